@@ -8,12 +8,12 @@ import { ClusterStore } from "../core/store/store.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 import { Agent } from "../nodes/agent/agent.ts"
 import type { AgentInput } from "../nodes/agent/io.ts"
-import { describeMachine } from "../nodes/engine/simulated/description.ts"
 import type { Dispatch } from "../nodes/manager/dispatcher/dispatch.ts"
 import { Dispatcher } from "../nodes/manager/dispatcher/dispatcher.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage } from "../nodes/protocol/dispatcher.ts"
 import { decodeEnvelope, encodeEnvelope } from "../nodes/transport/codec/envelope.ts"
 import { wireLimits } from "../nodes/transport/limits.ts"
+import { describeMachine } from "../sim/machine/engine/description.ts"
 
 const option = (name: string, fallback: number): number => {
   const at = process.argv.indexOf(`--${name}`)

@@ -1,6 +1,6 @@
 import type { Project, Service } from "../../compose/spec/types.ts"
-import { bytesOf } from "../../nodes/engine/simulated/files/bytes.ts"
-import { type ArchiveEntry, pack } from "../../nodes/engine/simulated/files/tar.ts"
+import { bytesOf } from "../../sim/machine/files/bytes.ts"
+import { type ArchiveEntry, pack } from "../../sim/machine/files/tar.ts"
 import type { Cli } from "../cli.ts"
 import { at } from "../client/engine.ts"
 import { CliError } from "../errors.ts"

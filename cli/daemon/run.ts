@@ -7,6 +7,7 @@ import { NewerDataError } from "../../core/format.ts"
 import { endRequest } from "../../nodes/daemon/api/proxy/guard.ts"
 import type { DaemonConfig } from "../../nodes/daemon/config.ts"
 import { startDaemon } from "../../nodes/daemon/daemon.ts"
+import type { OpenEngine } from "../../nodes/daemon/engine-runner.ts"
 import { effectLogger, type Log, makeLog } from "../../nodes/daemon/log.ts"
 import { PrivateFileError } from "../../nodes/daemon/private-file.ts"
 import { storageReason } from "../../nodes/daemon/storage-reason.ts"
@@ -47,7 +48,7 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   process.on("unhandledRejection", failed)
   const program = Effect.scoped(
     Effect.gen(function* () {
-      const daemon = yield* startDaemon({ config, log, failed })
+      const daemon = yield* startDaemon({ config, log, failed, openSimulated })
       const signal = yield* terminationSignal
       const isLeader = daemon.node.isLeader
       log.info("ending", { signal, ...(isLeader && { leads: "handing over" }) })
@@ -84,3 +85,10 @@ function describe(error: unknown): Parameters<Log["error"]>[1] {
   const stack = error instanceof Error ? error.stack : undefined
   return { reason: String(error), ...state, ...(stack !== undefined && { stack }) }
 }
+
+/** Loaded on demand: a daemon beside a real engine runs none of the simulation's code. */
+const openSimulated: OpenEngine = (options) =>
+  Effect.flatMap(
+    Effect.promise(() => import("../../sim/machine/daemon/open.ts")),
+    ({ openSimulatedEngine }) => openSimulatedEngine(options),
+  )

@@ -2,9 +2,9 @@ import * as Result from "effect/Result"
 import { parseImage } from "../../compose/convert/image.ts"
 import { relative } from "../../core/platform/path.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import type { ImageBehaviour } from "../../nodes/engine/simulated/image-behaviour.ts"
-import { fullName, repositoryOf } from "../../nodes/engine/simulated/image-name.ts"
 import type { Orchestrator } from "../../sim/cluster/failure-detector.ts"
+import type { ImageBehaviour } from "../../sim/machine/engine/image-behaviour.ts"
+import { fullName, repositoryOf } from "../../sim/machine/engine/image-name.ts"
 import {
   filesOf,
   hasRehearsal,

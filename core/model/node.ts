@@ -121,3 +121,13 @@ export const unknownDescription: NodeDescription = {
   Resources: { NanoCPUs: 0, MemoryBytes: 0 },
   Engine: { EngineVersion: "" },
 }
+
+/** The plugins that come with Docker. */
+export const builtInPlugins: ReadonlyArray<readonly [type: string, names: ReadonlyArray<string>]> = [
+  ["Log", ["awslogs", "fluentd", "gcplogs", "gelf", "journald", "json-file", "local", "splunk", "syslog"]],
+  ["Network", ["bridge", "host", "ipvlan", "macvlan", "null", "overlay"]],
+  ["Volume", ["local"]],
+]
+
+export const pluginsOf = (type: string): ReadonlyArray<string> =>
+  builtInPlugins.find(([each]) => each === type)?.[1] ?? []

@@ -13,7 +13,6 @@ import type { Gateway, Simulation } from "./backend.ts"
 import { configRoutes } from "./configs.ts"
 import { distributionRoutes } from "./distribution.ts"
 import { drydockRoutes, statusRoutes } from "./drydock.ts"
-import { localEngineRoutes } from "./engine/routes.ts"
 import { eventRoutes } from "./events.ts"
 import { infoRoutes } from "./info.ts"
 import { logRoutes } from "./logs.ts"
@@ -92,7 +91,7 @@ export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Ro
   ...distributionRoutes(gateway),
   ...eventRoutes(gateway),
   ...logRoutes(gateway),
-  ...(gateway.engine ? localEngineRoutes(gateway, gateway.engine) : []),
+  ...(gateway.engine?.routes(gateway) ?? []),
   ...planningRoutes(gateway),
   ...(simulation ? drydockRoutes(simulation) : gateway.status ? statusRoutes(gateway.status) : []),
 ]

@@ -3,14 +3,14 @@ import type * as Effect from "effect/Effect"
 import type * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
-import type { Ipam, Network } from "../../core/model/network.ts"
+import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
 import type { EventLog } from "../engine/event-log.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
-import type { LocalEngine } from "./engine/local-engine.ts"
+import type { Route } from "./route.ts"
 import type { SwarmBackend } from "./swarm-backend.ts"
 
 /** A network that one engine has for itself: bridge, host, none, docker_gwbridge. */
@@ -32,6 +32,24 @@ export interface LocalNetwork {
   readonly ConfigFrom?: { readonly Network: string }
   readonly Options?: Readonly<Record<string, string>>
   readonly Labels?: Readonly<Record<string, string>>
+}
+
+/** A running container's place on a local network. */
+export interface LocalEndpoint {
+  readonly Name: string
+  readonly EndpointID: string
+  readonly MacAddress: string
+  readonly IPv4Address: string
+  readonly IPv6Address: string
+}
+
+/** An engine in this process. It brings its own routes; /networks it shares with the swarm. */
+export interface EmbeddedEngine {
+  readonly routes: (gateway: Gateway) => ReadonlyArray<Route>
+  /** By container ID. */
+  readonly endpoints: (network: LocalNetwork) => Readonly<Record<string, LocalEndpoint>>
+  readonly createNetwork: (spec: NetworkCreate, now: Instant) => Effect.Effect<LocalNetwork, ApiError>
+  readonly removeNetwork: (network: LocalNetwork) => Effect.Effect<void, ApiError>
 }
 
 /** The machine behind an API server, as it knows itself without asking the cluster. */
@@ -83,7 +101,7 @@ export class ClusterBackend extends Context.Service<
     readonly request: (request: ControlRequest) => Effect.Effect<unknown, ApiError>
     readonly local: () => LocalView
     /** A simulated engine. Absent: the machine's engine is a real one and answers for itself, elsewhere. */
-    readonly engine?: LocalEngine
+    readonly engine?: EmbeddedEngine
     /** Absent: nothing is mounted from outside. */
     readonly hostFolders?: HostFolders
     /** What happened here and in the cluster. */

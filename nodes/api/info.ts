@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { atLeast } from "../../core/api-version.ts"
 import { toRfc3339 } from "../../core/instant.ts"
-import { pluginsOf } from "../engine/simulated/description.ts"
+import { pluginsOf } from "../../core/model/node.ts"
 import type { Gateway, LocalView } from "./backend.ts"
 import { engine } from "./engine.ts"
 import { ApiLevel } from "./protocol-version.ts"

@@ -1,10 +1,9 @@
-import { isUp, type SimulatedContainer } from "../engine/simulated/container.ts"
-import type { LocalNetwork } from "./backend.ts"
+import type { LocalEndpoint, LocalNetwork } from "./backend.ts"
 
 /** A network of the engine itself, as GET /networks shows it. */
 export const renderLocalNetwork = (
   network: LocalNetwork,
-  containers: ReadonlyArray<SimulatedContainer> = [],
+  Containers: Readonly<Record<string, LocalEndpoint>> = {},
 ): object => ({
   Name: network.Name,
   Id: network.Id,
@@ -23,19 +22,7 @@ export const renderLocalNetwork = (
   Ingress: false,
   ConfigFrom: network.ConfigFrom ?? { Network: "" },
   ConfigOnly: network.ConfigOnly ?? false,
-  Containers: Object.fromEntries(containers.flatMap((container) => endpointIn(network, container))),
+  Containers,
   Options: network.Options ?? {},
   Labels: network.Labels ?? {},
 })
-
-/** A container that was made by hand and is on the network, by its ID. */
-function endpointIn(
-  { Name: name }: LocalNetwork,
-  { Id, Name, State }: SimulatedContainer,
-): ReadonlyArray<[string, object]> {
-  const endpoint = isUp(State) && State.Addresses?.find(({ Network }) => Network === name)
-  if (!endpoint) return []
-  const { EndpointID, MacAddress, IPAddress, IPPrefixLen } = endpoint
-  const IPv4Address = IPAddress && `${IPAddress}/${IPPrefixLen}`
-  return [[Id, { Name, EndpointID, MacAddress, IPv4Address, IPv6Address: "" }]]
-}

@@ -1,11 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError, notFound } from "../../core/errors.ts"
-import { newHexId } from "../../core/id.ts"
-import { toRfc3339 } from "../../core/instant.ts"
 import { NetworkCreate, predefinedNetworks, serviceNetworks } from "../../core/model/network.ts"
-import { Random } from "../../core/random.ts"
-import { isUp } from "../engine/simulated/container.ts"
-import { makeLocalNetwork } from "../engine/simulated/networks.ts"
 import { networkFilterError, networkMatches } from "../manager/controlapi/network-filters.ts"
 import { joinedNetwork } from "../manager/controlapi/network-services.ts"
 import { swarmNetworks } from "../manager/controlapi/networks.ts"
@@ -45,7 +40,7 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   if (!networkScopes.includes(scope)) return yield* Effect.fail(notFound("network", name))
   const local = gateway.local().networks
   const own = scope === "swarm" ? undefined : exactly(local, name)
-  if (own) return json(renderLocalNetwork(own, gateway.engine?.containers()))
+  if (own) return json(renderLocalNetwork(own, gateway.engine?.endpoints(own)))
   if (scope === "local") return yield* Effect.fail(notFound("network", name))
   return yield* Effect.catch(
     Effect.map(ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose }), (network) =>
@@ -106,16 +101,13 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   return json(yield* ask(gateway, { op: "network.create", spec: { ...spec, Driver: driver } }), 201)
 })
 
-/** A network of the simulated engine alone: it is there, and connects nothing. */
+/** A network of the embedded engine alone. */
 const createLocal = Effect.fnUntraced(function* (gateway: Gateway, spec: NetworkCreate) {
   const { engine } = gateway
   if (!engine) {
     return yield* Effect.fail(apiError(501, "networks of a single engine cannot be created here: use --driver overlay"))
   }
-  const { now } = gateway.local()
-  const given = { Id: newHexId(new Random(`network ${spec.Name} ${now}`)), Created: toRfc3339(now) }
-  const network = yield* fromAnswer(makeLocalNetwork(spec, engine.networks(), given))
-  yield* engine.request({ op: "create-network", network })
+  const network = yield* engine.createNetwork(spec, gateway.local().now)
   return json({ Id: network.Id, Warning: "" }, 201)
 })
 
@@ -134,15 +126,7 @@ const remove = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const { networks } = gateway.local()
   const own = exactly(networks, name) ?? (yield* byPrefixOnly(gateway, networks, name))
   if (own && gateway.engine && !engineOwn.includes(own.Name)) {
-    const users = gateway.engine.containers().flatMap(({ Name, State }) => {
-      const used = isUp(State) && State.Addresses?.find(({ NetworkID }) => NetworkID === own.Id)
-      return used ? [`name:"${Name}" id:"${used.EndpointID.slice(0, 12)}"`] : []
-    })
-    if (users.length > 0) {
-      const text = `error while removing network: network ${own.Name} has active endpoints (${users.join(", ")})`
-      return yield* Effect.fail(apiError(403, text))
-    }
-    yield* gateway.engine.request({ op: "remove-network", id: own.Id })
+    yield* gateway.engine.removeNetwork(own)
     return nothing(204)
   }
   if (own) {

@@ -1,15 +1,15 @@
-import { createServer, IncomingMessage } from "node:http"
+import { createServer, IncomingMessage, type Server } from "node:http"
 import type { Socket } from "node:net"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as Effect from "effect/Effect"
 import type { ServeError } from "effect/http/HttpServerError"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
+import type { ApiError } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import { accessError } from "./access.ts"
 import { makeApp } from "./app.ts"
 import { ClusterBackend, SimulationBackend } from "./backend.ts"
-import { serveUpgrades } from "./engine/attach.ts"
 import { guestError } from "./host-folders-guard.ts"
 
 export interface ApiOptions {
@@ -23,6 +23,8 @@ export interface ApiOptions {
   readonly answers?: (path: string) => boolean
   /** What the clock shows there, for the answers' Date; the wall clock unless said otherwise. */
   readonly now?: () => Instant
+  /** Takes the connections that leave HTTP, as those of `docker attach`. Absent: there are none. */
+  readonly serveUpgrades?: (server: Server, refused: (request: IncomingMessage) => ApiError | undefined) => void
 }
 
 /** Where an API server listens. */
@@ -50,9 +52,8 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
     const server = yield* NodeHttpServer.make(() => node, { port: options.port, host })
     const hosts = options.hosts ?? []
     yield* server.serve(yield* makeApp({ gateway, simulation, hosts, refused: guest }))
-    serveUpgrades(
+    options.serveUpgrades?.(
       node,
-      gateway,
       (request) => accessError({ host: request.headers.host, origin: request.headers.origin }, hosts) ?? guest(request),
     )
     const sockets = new Set<Socket>()

@@ -23,7 +23,7 @@ import { type DaemonConfig, type HostPort, showHostPort, type TlsFiles } from ".
 import { type DataDirError, holdDataDir } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
 import { WallClock } from "./driver/wall-clock.ts"
-import { type EngineRunner, openEngine } from "./engine-runner.ts"
+import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
 import { EventLogger } from "./event-logger.ts"
 import { systemAddress } from "./host-address.ts"
@@ -42,6 +42,8 @@ import { describeSystem } from "./system-description.ts"
 class DaemonError extends Schema.TaggedError<DaemonError>()("DaemonError", { message: Schema.String }) {}
 
 export interface DaemonOptions {
+  /** Opens the engine of `--engine sim:`. */
+  readonly openSimulated: OpenEngine
   readonly config: DaemonConfig
   readonly log: Log
   /** Something is broken that must not be gone on with: the process is to end, and to be started again. */
@@ -87,6 +89,7 @@ export const startDaemon: (
     const ownStreams = () => ({ nodeId: live?.node.identity?.nodeId ?? "", links, leader })
     const runner = yield* openEngine({
       choice: config.engine,
+      openSimulated: options.openSimulated,
       dataDir: config.dataDir,
       publishAddr: config.publishAddr,
       dataPath: config.dataPath,

@@ -1,20 +1,15 @@
-import { rmSync } from "node:fs"
 import { hostname } from "node:os"
 import { join, resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { type ApiError, apiError } from "../../core/errors.ts"
-import type { Mount } from "../../core/model/container-spec.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
-import { Random } from "../../core/random.ts"
 import type { HostFolders } from "../api/backend.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
 import type { NetworkLease } from "../engine/docker/networks.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
-import { EventLog } from "../engine/event-log.ts"
-import { describeMachine } from "../engine/simulated/description.ts"
 import { NetworkExaminer } from "../network/doctor/examiner.ts"
 import { makeNetworkDriver } from "../network/driver/driver.ts"
 import { missingForOverlay } from "../network/driver/support.ts"
@@ -24,7 +19,6 @@ import { dataPathLabel, networksLabel, type RecordChanges } from "../network/rec
 import { type FrameTunnel, type FrameTunnelOptions, makeFrameTunnel } from "../network/tunnel/frame-tunnel.ts"
 import type { AttachmentRequest, RefusedAttachment } from "../protocol/dispatcher.ts"
 import type { DataPath, EngineChoice } from "./config.ts"
-import { socketIn } from "./data-dir.ts"
 import type { WallClock } from "./driver/wall-clock.ts"
 import { callEngine } from "./engine-client.ts"
 import type { Log } from "./log.ts"
@@ -71,6 +65,7 @@ export interface EngineRunner {
 
 export interface EngineRunnerOptions {
   readonly choice: EngineChoice
+  readonly openSimulated: OpenEngine
   readonly dataDir: string
   /** The address that ports are published on. */
   readonly publishAddr: string
@@ -89,9 +84,11 @@ export interface EngineRunnerOptions {
   readonly unreachable: (nodes: ReadonlyArray<string>) => void
 }
 
-export const openEngine = (options: EngineRunnerOptions): Effect.Effect<EngineRunner, never, Scope.Scope> => {
+export type OpenEngine = (options: EngineRunnerOptions) => Effect.Effect<EngineRunner, never, Scope.Scope>
+
+export const openEngine: OpenEngine = (options) => {
   const { choice } = options
-  return choice.type === "simulated" ? simulatedRunner(options) : dockerRunner(options, choice)
+  return choice.type === "simulated" ? options.openSimulated(options) : dockerRunner(options, choice)
 }
 
 /** A real engine. What is seen of it is what belongs to this node, and a node that joins anew is another one. */
@@ -147,7 +144,7 @@ const dockerRunner: (
       tunnel,
       networks,
       engine: Effect.runPromise(Scope.provide(made, scope)),
-      addressOf: noAddress,
+      addressOf: () => undefined,
     }
   }
   let current: (Omit<ReturnType<typeof open>, "addressOf"> & { addressOf: EngineRunner["addressOf"] }) | undefined
@@ -216,46 +213,3 @@ const dockerRunner: (
     }),
   }
 })
-
-const noAddress = (): undefined => undefined
-
-/** A simulated engine, on a socket of its own in the data folder. */
-const simulatedRunner: (options: EngineRunnerOptions) => Effect.Effect<EngineRunner, never, Scope.Scope> =
-  Effect.fnUntraced(function* ({ dataDir, clock, nodeName, log, event }) {
-    const { SimulatedRunner } = yield* Effect.promise(() => import("./simulated/runner.ts"))
-    const { EngineFile } = yield* Effect.promise(() => import("./simulated/engine-file.ts"))
-    const { serveSimulatedApi } = yield* Effect.promise(() => import("./simulated/engine-api.ts"))
-    const random = new Random(`${nodeName} ${clock.now()} ${process.pid}`)
-    const events = new EventLog()
-    const file = new EngineFile(join(dataDir, "engine.json"), (error) =>
-      log.error("the disk refused to keep what the simulated engine holds", { reason: String(error) }),
-    )
-    const runner = yield* Effect.acquireRelease(
-      Effect.sync(
-        () =>
-          new SimulatedRunner({
-            now: clock.now,
-            random,
-            event,
-            message: (message) => events.add(message),
-            file,
-          }),
-      ),
-      (one) => Effect.sync(() => one.stop()),
-    )
-    const socketPath = socketIn(dataDir, "engine.sock")
-    rmSync(socketPath, { force: true })
-    const isOfHost = ({ Type }: Mount): boolean => Type === "bind"
-    const hostFolders: HostFolders = {
-      areMounted: runner.engine.containers().some(({ Request }) => Request.spec.ContainerSpec?.Mounts?.some(isOfHost)),
-    }
-    const api = { runner, events, hostFolders, hostname: nodeName, now: clock.now, socketPath }
-    const address = yield* serveSimulatedApi(api)
-    return {
-      address,
-      hostFolders,
-      command: (_, number, command) => runner.command(number, command),
-      describe: Effect.sync(() => describeMachine(nodeName)),
-      addressOf: noAddress,
-    }
-  })

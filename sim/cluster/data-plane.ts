@@ -1,9 +1,9 @@
 import { contains, parseAddress, parseCidr } from "../../core/ip.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
-import { hostnameOf, type SimulatedContainer } from "../../nodes/engine/simulated/container.ts"
-import type { SimulatedEngine } from "../../nodes/engine/simulated/engine.ts"
-import type { Connection, NetworkSandbox } from "../../nodes/engine/simulated/sandbox.ts"
 import type { NetworkView } from "../../nodes/network/view.ts"
+import { hostnameOf, type SimulatedContainer } from "../machine/engine/container.ts"
+import type { Connection, NetworkSandbox } from "../machine/engine/sandbox.ts"
+import type { SimulatedEngine } from "../machine/engine/simulated-engine.ts"
 
 /** A host as the networks of containers see it. */
 export interface DataPlaneHost {

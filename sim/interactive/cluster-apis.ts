@@ -1,7 +1,6 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import type {
-  Gateway,
   HostFolders,
   NewSimulatedHost,
   SimulatedHost,
@@ -13,6 +12,7 @@ import { EventLog } from "../../nodes/engine/event-log.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Host } from "../cluster/host.ts"
 import { statusOf } from "../cluster/status.ts"
+import type { SimulatedGateway } from "../machine/api/local-engine.ts"
 import { faultsOf } from "./faults.ts"
 import { localEngineOf } from "./local-engine.ts"
 import { localViewOf } from "./local-view.ts"
@@ -62,7 +62,7 @@ export class ClusterApis {
   }
 
   /** Of one host. */
-  gateway(host: Host): Gateway {
+  gateway(host: Host): SimulatedGateway {
     return {
       request: (request) => this.#paced.request(host, request),
       local: () => localViewOf(this.#paced.cluster.world, host),

@@ -1,5 +1,5 @@
-import { isUp, type SimulatedContainer } from "../../nodes/engine/simulated/container.ts"
-import type { EngineFault } from "../../nodes/engine/simulated/fault.ts"
+import { isUp, type SimulatedContainer } from "../machine/engine/container.ts"
+import type { EngineFault } from "../machine/engine/fault.ts"
 
 /** How many times as long everything takes on a slow disk. */
 const slowFactor = 20

@@ -7,6 +7,7 @@ import { ClusterBackend, SimulationBackend } from "../../nodes/api/backend.ts"
 import { type ApiAddress, type ApiOptions, makeApi } from "../../nodes/api/server.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Host } from "../cluster/host.ts"
+import { serveUpgrades } from "../machine/api/attach.ts"
 import { ClusterApis } from "./cluster-apis.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 
@@ -105,8 +106,12 @@ export class Servers {
   }
 
   #serve(host: Host, options: ApiOptions): Effect.Effect<ApiAddress, ServeError, Scope.Scope> {
-    return makeApi(options).pipe(
-      Effect.provideService(ClusterBackend, this.#apis.gateway(host)),
+    const gateway = this.#apis.gateway(host)
+    return makeApi({
+      ...options,
+      serveUpgrades: (server, refused) => serveUpgrades(server, gateway.engine, refused),
+    }).pipe(
+      Effect.provideService(ClusterBackend, gateway),
       Effect.provideService(SimulationBackend, this.#apis.simulation()),
     )
   }

@@ -1,6 +1,6 @@
 import type { ComposeError } from "../../compose/index.ts"
 import { closestMatch } from "../../core/edit-distance.ts"
-import { familiarName, repositoryOf } from "../../nodes/engine/simulated/image-name.ts"
+import { familiarName, repositoryOf } from "../machine/engine/image-name.ts"
 import type { RehearsalPlan, TestStep } from "./plan.ts"
 import { targetOf } from "./step.ts"
 

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/instant.ts"
-import type { ImageBehaviour } from "../../nodes/engine/simulated/image-behaviour.ts"
 import type { Orchestrator } from "../cluster/failure-detector.ts"
+import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import type { RehearsedNode } from "./shape.ts"
 import type { Step } from "./step.ts"
 

@@ -1,7 +1,7 @@
 import type { StackSpecs } from "../../compose/index.ts"
 import type { Millis } from "../../core/instant.ts"
-import type { ImageBehaviour } from "../../nodes/engine/simulated/image-behaviour.ts"
 import { StackError } from "../cluster/stack.ts"
+import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import { mayOverlap, type Proposal } from "./advice.ts"
 import { type Batch, batchesOf, chainsOf, partOf } from "./batch.ts"
 import type { Player } from "./job.ts"

@@ -1,7 +1,7 @@
 import type { StackSpecs } from "../../compose/index.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
-import type { ImageBehaviour } from "../../nodes/engine/simulated/image-behaviour.ts"
-import { repositoryOf } from "../../nodes/engine/simulated/image-name.ts"
+import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
+import { repositoryOf } from "../machine/engine/image-name.ts"
 import type { Release } from "./step.ts"
 
 /** Until a server answers after its start, where nobody says more. */

@@ -1,8 +1,9 @@
 import type { StackSpecs } from "../../compose/index.ts"
 import { modeOf, replicasOf } from "../../core/model/index.ts"
 import type { Availability, Node, Role } from "../../core/model/node.ts"
-import { type MachineSize, type Plugin, pluginsOf } from "../../nodes/engine/simulated/description.ts"
+import { pluginsOf } from "../../core/model/node.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
+import type { MachineSize, Plugin } from "../machine/engine/description.ts"
 import { listed } from "./words.ts"
 
 /** A node of the cluster that a stack is rehearsed on. */

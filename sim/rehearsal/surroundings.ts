@@ -1,6 +1,6 @@
 import { descope, type StackSpecs } from "../../compose/index.ts"
 import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
-import { describeMachine } from "../../nodes/engine/simulated/description.ts"
+import { describeMachine } from "../machine/engine/description.ts"
 import { programCalls } from "./profile.ts"
 import type { ScenarioOutcome } from "./run-scenario.ts"
 import type { RehearsedNode } from "./shape.ts"

@@ -1,10 +1,10 @@
 import type { Answer } from "../../core/errors.ts"
-import type { MachineSize } from "../../nodes/engine/simulated/description.ts"
-import type { EngineRequest } from "../../nodes/engine/simulated/engine-request.ts"
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
 import type { LogChunk } from "../../nodes/manager/log-broker/chunk.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts"
+import type { MachineSize } from "../machine/engine/description.ts"
+import type { EngineRequest } from "../machine/engine/engine-request.ts"
 
 /**
  * An input from outside the simulated world, as plain JSON: a client's request, or an operation on a host or the

@@ -6,6 +6,7 @@ import * as raft from "../../raft/index.ts"
 import * as raftSqlite from "../../raft/storage/sqlite.ts"
 import * as raftTesting from "../../raft/testing/index.ts"
 import * as sim from "../../sim/index.ts"
+import { simulatedLocalEngine } from "../../sim/machine/api/simulated.ts"
 
 /** What a release offers to programs and scripts: each name with the names that belong to it. */
 export interface Offered {
@@ -67,7 +68,8 @@ async function commandsOf(
 
 /** The routes are made, and none is called. */
 function routes(): ReadonlyArray<string> {
-  const nobody = { engine: {}, status: undefined } as unknown as AppOptions["gateway"]
+  const engine = simulatedLocalEngine(undefined as never, undefined as never)
+  const nobody = { engine, status: undefined } as unknown as AppOptions["gateway"]
   const options = { gateway: nobody, simulation: {} as AppOptions["simulation"], hosts: [] }
   return ownRoutes(options)
     .map(({ method, path }) => `${method} ${path.replace(/:\w+/g, ":")}`)

@@ -1,7 +1,7 @@
 import type { Validate } from "../../compose/schema/compile.ts"
-import type * as Dockerfile from "../../nodes/api/engine/build/dockerfile.ts"
-import type * as EngineRoutes from "../../nodes/api/engine/routes.ts"
-import type * as Programs from "../../nodes/engine/simulated/tools/programs.ts"
+import type * as Dockerfile from "../../sim/machine/api/build/dockerfile.ts"
+import type * as EngineRoutes from "../../sim/machine/api/routes.ts"
+import type * as Programs from "../../sim/machine/tools/programs.ts"
 
 /** Large modules that the first picture and the example's stack do without. */
 export interface Later {
@@ -18,9 +18,9 @@ let loading: Promise<void> | undefined
 
 async function load(): Promise<void> {
   const [programs, dockerfile, engineRoutes, { validatorOf }] = await Promise.all([
-    import("../../nodes/engine/simulated/tools/programs.ts"),
-    import("../../nodes/api/engine/build/dockerfile.ts"),
-    import("../../nodes/api/engine/routes.ts"),
+    import("../../sim/machine/tools/programs.ts"),
+    import("../../sim/machine/api/build/dockerfile.ts"),
+    import("../../sim/machine/api/routes.ts"),
     import("./schemas.ts"),
   ])
   loaded = { programs, dockerfile, engineRoutes, validatorOf }

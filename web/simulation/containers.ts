@@ -8,7 +8,7 @@ import type { Input } from "../../cli/command.ts"
 import { CliError, interrupted } from "../../cli/errors.ts"
 import { pullImage } from "../../cli/image/pull.ts"
 import { parsePorts } from "../../core/go/ports.ts"
-import type { LocalEngine } from "../../nodes/api/engine/local-engine.ts"
+import type { LocalEngine } from "../../sim/machine/api/local-engine.ts"
 
 /** Where a process reads what is typed. */
 export interface Keyboard {

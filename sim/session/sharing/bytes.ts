@@ -1,5 +1,5 @@
-import { file } from "../../../nodes/engine/simulated/files/entry.ts"
-import { pack, unpack } from "../../../nodes/engine/simulated/files/tar.ts"
+import { file } from "../../machine/files/entry.ts"
+import { pack, unpack } from "../../machine/files/tar.ts"
 import type { Texts } from "./texts.ts"
 
 /** As many bytes, of which one knows nothing. */

@@ -1,4 +1,4 @@
-import { sha256 } from "../../../nodes/engine/simulated/image.ts"
+import { sha256 } from "../../machine/engine/image.ts"
 import type { Input } from "../input.ts"
 import type { SessionOptions } from "../session.ts"
 import { hiddenArchive, hiddenBytes, hiddenLogin } from "./bytes.ts"

@@ -1,6 +1,6 @@
-import type { EngineRequest } from "../../../nodes/engine/simulated/engine-request.ts"
-import type { EngineFault } from "../../../nodes/engine/simulated/fault.ts"
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
+import type { EngineRequest } from "../../machine/engine/engine-request.ts"
+import type { EngineFault } from "../../machine/engine/fault.ts"
 import type { Input } from "../input.ts"
 
 /**

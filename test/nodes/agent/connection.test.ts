@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest"
 import { Random } from "../../../core/random.ts"
 import { Session } from "../../../nodes/agent/session.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
-import { describeMachine } from "../../../nodes/engine/simulated/description.ts"
+import { describeMachine } from "../../../sim/machine/engine/description.ts"
 import { runs, SmallWorld } from "./small-world.ts"
 
 const ids = ["m1", "m2", "m3"]

@@ -2,8 +2,8 @@ import * as Result from "effect/Result"
 import { expect, test } from "vitest"
 import type { Task } from "../../../core/model/task.ts"
 import { containerRequest } from "../../../nodes/agent/container-request.ts"
-import { describeMachine } from "../../../nodes/engine/simulated/description.ts"
 import type { Assignment } from "../../../nodes/protocol/dispatcher.ts"
+import { describeMachine } from "../../../sim/machine/engine/description.ts"
 
 const node = { id: "node", description: describeMachine("w1", {}) }
 

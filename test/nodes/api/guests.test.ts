@@ -5,9 +5,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest"
-import { readHostFolder } from "../../../nodes/api/engine/host-folders.ts"
 import { isOwnClient, ownerByLsof } from "../../../nodes/api/own-client.ts"
-import { unpack } from "../../../nodes/engine/simulated/files/tar.ts"
+import { readHostFolder } from "../../../sim/machine/api/host-folders.ts"
+import { unpack } from "../../../sim/machine/files/tar.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-folder-"))

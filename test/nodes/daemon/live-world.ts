@@ -8,6 +8,7 @@ import * as Scope from "effect/Scope"
 import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 import { type Daemon, startDaemon } from "../../../nodes/daemon/daemon.ts"
 import { type Log, makeLog } from "../../../nodes/daemon/log.ts"
+import { openSimulatedEngine } from "../../../sim/machine/daemon/open.ts"
 
 /** One machine of this process: a daemon with a simulated engine, an address of its own, a folder that outlives it. */
 export class LiveMachine {
@@ -48,6 +49,7 @@ export class LiveMachine {
     if (this.#running) return
     const scope = Scope.makeUnsafe()
     const started = startDaemon({
+      openSimulated: openSimulatedEngine,
       config: this.#configured(),
       log: this.#log(),
       failed: (error) => this.failures.push(error),

@@ -1,0 +1,96 @@
+import * as Effect from "effect/Effect"
+import { bytesOf } from "../../files/bytes.ts"
+import { type Entry, type Folder, file, folder } from "../../files/entry.ts"
+import { programHeader } from "../../files/image-files.ts"
+import { merge } from "../../files/layer.ts"
+import { layerOf } from "../../files/layer-archive.ts"
+import { inflate } from "../inflate.ts"
+import { baseImage } from "./base-image.ts"
+import type { Build, BuildFailure, StageState } from "./build.ts"
+import { type Copied, copyInto, findSources, type Source } from "./copy.ts"
+import type { Instruction } from "./instruction.ts"
+import { expand, splitWords, type Variables } from "./words.ts"
+
+/** Carries out a COPY or ADD: what it adds to the image of a stage. */
+export const copyStep = (
+  build: Build,
+  stages: ReadonlyArray<StageState>,
+  state: StageState,
+  { name, text, json, flags, documents }: Instruction,
+  variables: Variables,
+): Effect.Effect<Copied & { readonly destination: string }, BuildFailure> =>
+  Effect.gen(function* () {
+    const words = (json ?? splitWords(text)).map((word) => expand(word, variables))
+    const paths = words.slice(0, -1).filter((word) => !word.startsWith("<<"))
+    const destination = words.at(-1) ?? ""
+    const from = flags.get("from")
+    const origin = from === undefined ? undefined : yield* originOf(build, stages, expand(from, variables))
+    const sources: Array<Source> = documents.map((document) => ({
+      name: bytesOf(document.name),
+      entry: file(bytesOf(document.expands ? expand(document.text, variables, true) : document.text)),
+    }))
+    for (const path of paths) {
+      if (name === "ADD" && /^(https?|git):\/\//.test(path))
+        return yield* Effect.fail({
+          message: `ADD failed: Get ${JSON.stringify(path)}: dial tcp: connect: network is unreachable`,
+        })
+      const found = findSources(origin?.files ?? build.context, path, flags.has("parents"))
+      if (found.length > 0) sources.push(...(name === "ADD" ? yield* Effect.forEach(found, unpacked) : found))
+      else if (origin?.runs) sources.push(productOf(path))
+      else if (!/[*?[]/.test(path))
+        return yield* Effect.fail({ message: notFound(name, path, from !== undefined), missing: path })
+    }
+    if (sources.length > 1 && !/(^|\/)\.?$/.test(destination)) {
+      const message = `When using ${name} with more than one source file, the destination must be a directory and end with a /`
+      return yield* Effect.fail({ message })
+    }
+    const copied = copyInto({
+      sources,
+      destination,
+      directory: state.settings.WorkingDir || "/",
+      target: build.engine.imageFiles(state.id),
+      owner: flags.has("chown") ? expand(flags.get("chown") ?? "", variables) : undefined,
+      mode: flags.get("chmod"),
+      keepsOwner: origin !== undefined,
+      parents: flags.has("parents"),
+    })
+    return typeof copied === "string" ? yield* Effect.fail({ message: copied }) : { ...copied, destination }
+  })
+
+const notFound = (name: string, path: string, isStage: boolean): string => {
+  const bare = path.replace(/^\/+/, "")
+  return isStage
+    ? `${name} failed: stat ${path}: file does not exist`
+    : `${name} failed: file not found in build context or excluded by .dockerignore: stat ${bare}: file does not exist`
+}
+
+const originOf = (build: Build, stages: ReadonlyArray<StageState>, from: string) =>
+  Effect.gen(function* () {
+    const stage =
+      stages.find(({ name }) => name === from.toLowerCase()) ?? stages[/^\d+$/.test(from) ? Number(from) : -1]
+    const id = stage?.id ?? (yield* baseImage(build, stages, from)).Id
+    return { files: build.engine.imageFiles(id), runs: stage?.runs === true }
+  })
+
+/** ADD takes archives apart. */
+const unpacked = (source: Source): Effect.Effect<Source> =>
+  Effect.gen(function* () {
+    const { name, entry } = source
+    if (entry.type !== "file" || !/\.(tar|tgz|tar\.gz)$/.test(name)) return source
+    const archive = yield* Effect.option(inflate(Buffer.from(entry.data, "latin1")))
+    if (archive._tag === "None") return source
+    const layer = layerOf(archive.value)
+    const files: Folder = merge([layer])
+    return layer.size > 0 ? { name, entry: files } : source
+  })
+
+/** What usually is a folder among the things that builds make. */
+const folders =
+  /(^|\/)(dist|build|public|out|target|node_modules|site-packages|lib|vendor|venv|\.venv|\.next|static|html|www)\/?$|\/$/
+
+/** Compilers are not simulated: what a later stage wants of them is there, as a program or a folder. */
+function productOf(path: string): Source {
+  const name = bytesOf(path.replace(/\/+$/, "").replace(/^.*\//, ""))
+  const entry: Entry = folders.test(path) ? folder() : file(programHeader, { mode: 0o755 })
+  return { name, entry }
+}

@@ -1,0 +1,85 @@
+import type { Instant } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
+import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
+import type { Print } from "./program.ts"
+
+/** Logs of an engine's containers, by container. They are on disk, as with Docker's json-file driver. */
+export class ContainerLogs {
+  readonly #entries = new Map<string, Array<LogEntry>>()
+  /** How many of the oldest entries are gone. */
+  readonly #dropped = new Map<string, number>()
+  /** Lines that have no end yet, by container and stream. */
+  readonly #begun = new Map<string, string>()
+
+  constructor(stored: ReadonlyMap<string, ReadonlyArray<LogEntry>> = new Map()) {
+    for (const [id, entries] of stored) this.#entries.set(id, [...entries])
+  }
+
+  /** The lines that a print ends, each an entry of its own. What has no end yet waits for it. */
+  add(containerId: string, at: Instant, { stream, data }: Print): ReadonlyArray<LogEntry> {
+    const key = `${containerId} ${stream}`
+    const lines = linesOf((this.#begun.get(key) ?? "") + data)
+    const last = lines.at(-1) ?? ""
+    if (last.endsWith("\n") || last.length > line_max) this.#begun.delete(key)
+    else this.#begun.set(key, lines.pop() ?? "")
+    return this.#append(containerId, at, stream, lines)
+  }
+
+  /** The container has ended: what it began to write is told as it is. */
+  end(containerId: string, at: Instant): ReadonlyArray<LogEntry> {
+    return (["stdout", "stderr"] as const).flatMap((stream) => {
+      const begun = this.#begun.get(`${containerId} ${stream}`)
+      this.#begun.delete(`${containerId} ${stream}`)
+      return begun ? this.#append(containerId, at, stream, [begun]) : []
+    })
+  }
+
+  #append(
+    containerId: string,
+    at: Instant,
+    stream: Print["stream"],
+    lines: ReadonlyArray<string>,
+  ): ReadonlyArray<LogEntry> {
+    const added = lines.map((line): LogEntry => ({ stream, at, data: line }))
+    if (added.length === 0) return added
+    const entries = this.#entries.get(containerId) ?? []
+    entries.push(...added)
+    const excess = entries.length - limits.simulatedLogLines
+    if (excess > 0) {
+      entries.splice(0, excess)
+      this.#dropped.set(containerId, (this.#dropped.get(containerId) ?? 0) + excess)
+    }
+    this.#entries.set(containerId, entries)
+    return added
+  }
+
+  read(containerId: string, since: Instant | undefined, tail: number | undefined): ReadonlyArray<LogEntry> {
+    const entries = this.#entries.get(containerId) ?? []
+    const recent = since === undefined ? entries : entries.filter(({ at }) => at >= since)
+    return tail === undefined ? [...recent] : tail === 0 ? [] : recent.slice(-tail)
+  }
+
+  /** How many lines it ever wrote. */
+  count(containerId: string): number {
+    return (this.#dropped.get(containerId) ?? 0) + (this.#entries.get(containerId)?.length ?? 0)
+  }
+
+  /** Those that came after so many. */
+  after(containerId: string, count: number): ReadonlyArray<LogEntry> {
+    return (this.#entries.get(containerId) ?? []).slice(Math.max(0, count - (this.#dropped.get(containerId) ?? 0)))
+  }
+
+  remove(containerId: string): void {
+    this.#entries.delete(containerId)
+    this.#dropped.delete(containerId)
+  }
+
+  stored(): ReadonlyMap<string, ReadonlyArray<LogEntry>> {
+    return this.#entries
+  }
+}
+
+/** Longer lines are broken, as the json-file driver does. */
+const line_max = 16_384
+
+const linesOf = (data: string): Array<string> => data.match(/[^\n]*\n|[^\n]+$/g) ?? []

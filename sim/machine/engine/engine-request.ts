@@ -1,0 +1,61 @@
+import type { Millis } from "../../../core/instant.ts"
+import type { ContainerNetwork, ContainerRequest } from "../../../nodes/engine/engine.ts"
+import type { AppRequest } from "../applications/request.ts"
+import type { ContainerSettings } from "./container.ts"
+import type { EngineFault } from "./fault.ts"
+import type { ImageRequest } from "./image-request.ts"
+import type { LocalVolume } from "./mounts.ts"
+import type { LocalNetwork } from "./networks.ts"
+
+/** What somebody does at the machine's own API, beside the agent: plain JSON. IDs are the asker's choice. */
+export type EngineRequest =
+  /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
+  | {
+      readonly op: "create"
+      readonly containerId: string
+      readonly container: ContainerRequest
+      readonly settings: ContainerSettings
+      readonly files?: Readonly<Record<string, string>>
+    }
+  | { readonly op: "kill"; readonly containerId: string; readonly signal: string }
+  | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: Millis }
+  | { readonly op: "start"; readonly containerId: string }
+  | { readonly op: "pause" | "unpause"; readonly containerId: string }
+  | { readonly op: "rename"; readonly containerId: string; readonly name: string }
+  | {
+      readonly op: "update"
+      readonly containerId: string
+      readonly container: ContainerRequest
+      readonly settings: ContainerSettings
+    }
+  /** The engine's own networks that a container is on from now on. */
+  | { readonly op: "networks"; readonly containerId: string; readonly networks: ReadonlyArray<ContainerNetwork> }
+  /** `engine.execResult` gives the outcome. */
+  | {
+      readonly op: "exec"
+      readonly execId: string
+      readonly containerId: string
+      readonly argv: ReadonlyArray<string>
+      readonly tty?: boolean
+      readonly stdin?: boolean
+      readonly privileged?: boolean
+      readonly user?: string
+      readonly directory?: string
+      readonly env?: ReadonlyArray<string>
+    }
+  /** Something breaks. */
+  | { readonly op: "fault"; readonly fault: EngineFault }
+  /** A client from outside asks an application in a container. `engine.visit` of `key` gives the answer. */
+  | { readonly op: "visit"; readonly key: string; readonly containerId: string; readonly request: AppRequest }
+  /** Somebody types at a container or a command in it (bytes as latin1), or will not any more. */
+  | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
+  | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }
+  /** Unpacks an archive (tar, base64) into a folder of a container. */
+  | { readonly op: "extract"; readonly containerId: string; readonly path: string; readonly archive: string }
+  /** `volumes`: with those that nobody named. */
+  | { readonly op: "remove"; readonly containerId: string; readonly volumes?: boolean }
+  | ImageRequest
+  | { readonly op: "create-volume"; readonly volume: LocalVolume }
+  | { readonly op: "remove-volume"; readonly name: string }
+  | { readonly op: "create-network"; readonly network: LocalNetwork }
+  | { readonly op: "remove-network"; readonly id: string }

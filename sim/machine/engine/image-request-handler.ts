@@ -1,0 +1,155 @@
+import { type Instant, toRfc3339 } from "../../../core/instant.ts"
+import type { Layer } from "../files/layer.ts"
+import { archiveOf, layerOf, sizeOf } from "../files/layer-archive.ts"
+import type { ImageCatalogue } from "./catalogue.ts"
+import { imageOf, sha256 } from "./image.ts"
+import { familiarName, repositoryOf } from "./image-name.ts"
+import type { ImageOutcome, ImageRequest } from "./image-request.ts"
+import type { ImageStore } from "./image-store.ts"
+import type { StoredLayer } from "./layer-store.ts"
+import type { Outbox } from "./outbox.ts"
+import type { RegistryClient } from "./registry-client.ts"
+import { remember } from "./remember.ts"
+
+type Request<Op extends ImageRequest["op"]> = Extract<ImageRequest, { readonly op: Op }>
+
+interface EngineParts {
+  readonly catalogue: ImageCatalogue
+  readonly images: ImageStore
+  readonly registries: RegistryClient
+  readonly outbox: Outbox
+  /** What a container has changed in the files of its image. */
+  readonly changes: (containerId: string) => Layer
+}
+
+/** Gets images from registries, archives and containers, and gives them away. */
+export class ImageRequestHandler {
+  readonly #engine: EngineParts
+  readonly #outcomes = new Map<string, ImageOutcome>()
+
+  constructor(engine: EngineParts) {
+    this.#engine = engine
+  }
+
+  /** What came of the request with this key. */
+  outcome(key: string): ImageOutcome | undefined {
+    return this.#outcomes.get(key)
+  }
+
+  handle(now: Instant, request: ImageRequest): void {
+    const { images, outbox } = this.#engine
+    if (request.op === "pull") this.pull(now, request.image, request.auth)
+    else if (request.op === "tag-image") {
+      images.tag(request.id, request.reference)
+      outbox.emitImageMessage(now, "tag", request.reference)
+    } else remember(this.#outcomes, request.key, this.#outcomeOf(now, request))
+  }
+
+  #outcomeOf(now: Instant, request: Exclude<ImageRequest, Request<"pull" | "tag-image">>): ImageOutcome {
+    switch (request.op) {
+      case "make-image":
+        return this.#make(now, request)
+      case "load-image":
+        return this.#load(request)
+      case "push-image":
+        return this.#push(request)
+      case "remove-image":
+        return { removed: this.#engine.images.remove(now, request.id, request.reference) }
+    }
+  }
+
+  /** Whether a pull would have to fetch it. */
+  needsDownload(image: string): boolean {
+    return !this.#engine.images.find(image) && this.#engine.registries.pullError(image) === undefined
+  }
+
+  /** Pulls it, or says why it cannot be. */
+  pull(now: Instant, image: string, auth?: string): string | undefined {
+    const error = this.#engine.registries.pullError(image, auth) ?? this.#fetch(image, auth)
+    if (error === undefined) this.#engine.outbox.emitImageMessage(now, "pull", familiarName(image))
+    return error
+  }
+
+  #fetch(image: string, auth?: string): string | undefined {
+    const { images, registries } = this.#engine
+    const remote = registries.pull(image, auth)
+    if (typeof remote === "string") return remote
+    if (remote === undefined) {
+      images.addKnown(image)
+      return undefined
+    }
+    const name = familiarName(image)
+    const references = name.includes("@") ? [] : [name]
+    const { id = "", error } = this.#add(remote.description, remote.layers, references)
+    images.addDigest(id, `${repositoryOf(image)}@${remote.digest}`)
+    return error
+  }
+
+  #push({ id, reference, auth }: Request<"push-image">): ImageOutcome {
+    const { images, registries } = this.#engine
+    const image = images.find(id)
+    if (image === undefined)
+      return { error: `An image does not exist locally with the tag: ${repositoryOf(reference)}` }
+    const pushed = registries.push(reference, image, (diffId) => images.layers.archive(image, diffId), auth)
+    if (typeof pushed === "string") return { error: pushed }
+    images.addDigest(id, `${repositoryOf(reference)}@${pushed.digest}`)
+    return { id: pushed.digest, size: pushed.size }
+  }
+
+  #make(now: Instant, request: Request<"make-image">): ImageOutcome {
+    const { parent = "", settings, step, layer, author, reference, isCache } = request
+    const { images, changes } = this.#engine
+    const before = images.find(parent)
+    const created = toRfc3339(now)
+    const archive = layer && "archive" in layer ? Buffer.from(layer.archive, "base64") : undefined
+    const files = layer && ("archive" in layer ? layerOf(archive ?? Buffer.of()) : changes(layer.containerId))
+    const bytes = files && (archive ?? archiveOf(files))
+    const added = bytes && { DiffID: sha256(bytes), Size: sizeOf(files), files, ...(archive && { archive }) }
+    const { "drydock.base": base, history = [], rootfs } = before?.File ?? {}
+    const description = JSON.stringify({
+      architecture: "amd64",
+      ...(author && { author }),
+      config: settings,
+      created,
+      history: [...history, { created, ...step, ...(!added && { empty_layer: true }) }],
+      os: "linux",
+      rootfs: { type: "layers", diff_ids: [...(rootfs?.diff_ids ?? []), ...(added ? [added.DiffID] : [])] },
+      ...(base && { "drydock.base": base }),
+      ...(isCache && { "drydock.cache": true }),
+    })
+    const sizes = [...(before?.Layers.map(({ Size }) => Size) ?? []), ...(added ? [added.Size] : [])]
+    return images.add(description, sizes, added ? [added] : [], reference ? [reference] : [], before?.Id)
+  }
+
+  #load({ description, layers, references }: Request<"load-image">): ImageOutcome {
+    const archives = layers.map((text) => (text === null ? undefined : Buffer.from(text, "base64")))
+    return this.#add(description, archives, references)
+  }
+
+  /** Adds an image that was made elsewhere. An archive may be missing if its layer is here. */
+  #add(
+    description: string,
+    archives: ReadonlyArray<Buffer | undefined>,
+    references: ReadonlyArray<string>,
+  ): ImageOutcome {
+    const { catalogue, images } = this.#engine
+    const read = imageOf(description, Array(archives.length).fill(0))
+    if (typeof read === "string") return { error: read }
+    const known = read.Base ? catalogue.image(read.Base).Layers : []
+    const layers: Array<StoredLayer> = []
+    const sizes: Array<number> = []
+    for (const [at, { DiffID }] of read.Layers.entries()) {
+      const archive = archives[at]
+      const here = known.find((one) => one.DiffID === DiffID) ?? images.layers.get(DiffID)
+      if (here) sizes.push(here.Size)
+      else if (archive === undefined || sha256(archive) !== DiffID)
+        return { error: `invalid diffID for layer ${at}: expected "${DiffID}", got "${sha256(archive ?? "")}"` }
+      else {
+        const files = layerOf(archive)
+        sizes.push(sizeOf(files))
+        layers.push({ DiffID, Size: sizeOf(files), files, archive })
+      }
+    }
+    return images.add(description, sizes, layers, references)
+  }
+}

@@ -1,0 +1,91 @@
+import { type Folder, folder } from "../files/entry.ts"
+import { imageFiles } from "../files/image-files.ts"
+import { type Layer, merge } from "../files/layer.ts"
+import { archiveOf } from "../files/layer-archive.ts"
+import { catalogueLayers } from "./catalogue-image.ts"
+import { type ImageLayer, type SimulatedImage, sha256 } from "./image.ts"
+
+/** A layer that no image of the catalogue has. */
+export interface StoredLayer extends ImageLayer {
+  readonly files: Layer
+  /** As it came from elsewhere: its digest is that of these very bytes. */
+  readonly archive?: Buffer
+}
+
+/** Bytes of all layers that an engine keeps. */
+const stored_max = 512 * 2 ** 20
+
+/** The files of images, in layers that they share. Those of the catalogue are not kept: they follow from its images' names. */
+export class LayerStore {
+  readonly #layers = new Map<string, StoredLayer>()
+  /** By the ID of the image. */
+  readonly #trees = new Map<string, Folder>()
+  #bytes = 0
+
+  constructor(layers: ReadonlyArray<StoredLayer> = []) {
+    this.add(layers)
+  }
+
+  list(): ReadonlyArray<StoredLayer> {
+    return [...this.#layers.values()]
+  }
+
+  get(diffId: string): StoredLayer | undefined {
+    return this.#layers.get(diffId)
+  }
+
+  hasRoomFor(layers: ReadonlyArray<StoredLayer>): boolean {
+    return layers.reduce((sum, layer) => sum + lengthOf(layer), this.#bytes) <= stored_max
+  }
+
+  add(layers: ReadonlyArray<StoredLayer>): void {
+    for (const layer of layers) {
+      if (this.#layers.has(layer.DiffID)) continue
+      this.#layers.set(layer.DiffID, layer)
+      this.#bytes += lengthOf(layer)
+    }
+  }
+
+  /** All files of an image. */
+  files({ Id, Base, Layers }: SimulatedImage): Folder {
+    const own = Base ? catalogueLayers(Base) : []
+    const isPlain = own.length > 0 && own.every(({ DiffID }, at) => Layers[at]?.DiffID === DiffID)
+    if (isPlain && own.length === Layers.length) return imageFiles(Base)
+    const found = this.#trees.get(Id)
+    if (found) return found
+    const above = Layers.slice(isPlain ? own.length : 0)
+    const tree = merge(
+      above.map(({ DiffID }) => this.#layers.get(DiffID)?.files ?? new Map()),
+      isPlain ? imageFiles(Base) : folder(),
+    )
+    this.#trees.set(Id, tree)
+    return tree
+  }
+
+  /** The archive of a layer that an image here has. */
+  archive({ Base }: SimulatedImage, diffId: string): Buffer {
+    const stored = this.#layers.get(diffId)
+    const files = stored?.files ?? catalogueLayers(Base).find(({ DiffID }) => DiffID === diffId)?.files
+    return stored?.archive ?? archiveOf(files ?? new Map())
+  }
+
+  /** Frees the layers of an image that no other one has. Returns their IDs, the uppermost first: each is the digest of itself and what is below. */
+  remove({ Id, Layers }: SimulatedImage, others: ReadonlyArray<SimulatedImage>): ReadonlyArray<string> {
+    this.#trees.delete(Id)
+    const used = new Set(others.flatMap((image) => image.Layers.map(({ DiffID }) => DiffID)))
+    const freed: Array<string> = []
+    let chain = ""
+    for (const { DiffID } of Layers) {
+      chain = chain === "" ? DiffID : sha256(`${chain} ${DiffID}`)
+      if (used.has(DiffID)) continue
+      freed.unshift(chain)
+      const layer = this.#layers.get(DiffID)
+      if (layer === undefined) continue
+      this.#layers.delete(DiffID)
+      this.#bytes -= lengthOf(layer)
+    }
+    return freed
+  }
+}
+
+const lengthOf = ({ archive, Size }: StoredLayer): number => archive?.length ?? Size

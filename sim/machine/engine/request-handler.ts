@@ -1,0 +1,176 @@
+import type { Instant } from "../../../core/instant.ts"
+import type { AppResponse } from "../applications/request.ts"
+import { bytesOf } from "../files/bytes.ts"
+import type { Disks } from "../files/disks.ts"
+import { FileSystem } from "../files/file-system.ts"
+import { extract } from "../files/tar.ts"
+import { dirname } from "../tools/paths.ts"
+import type { SimulatedContainer } from "./container.ts"
+import { makePlace } from "./container-kernel.ts"
+import type { ContainerLifecycle } from "./container-lifecycle.ts"
+import type { ContainerRuntime } from "./container-runtime.ts"
+import type { ContainerServers } from "./container-servers.ts"
+import type { Containers } from "./containers.ts"
+import type { EngineRequest } from "./engine-request.ts"
+import type { Execs } from "./exec.ts"
+import type { ImageRequestHandler } from "./image-request-handler.ts"
+import type { Outbox } from "./outbox.ts"
+import { remember } from "./remember.ts"
+
+type AtConsole = Extract<EngineRequest, { readonly op: "input" | "resize" }>
+
+/** Requests at a console whose container has not started yet. */
+const early_max = 1_000
+
+interface EngineParts {
+  readonly containers: Containers
+  readonly runtime: ContainerRuntime
+  readonly execs: Execs
+  readonly lifecycle: ContainerLifecycle
+  readonly imageRequests: ImageRequestHandler
+  readonly disks: Disks
+  readonly outbox: Outbox
+  readonly files: (container: SimulatedContainer) => FileSystem
+  readonly servers: ContainerServers
+}
+
+/** Carries out what somebody does at the machine's own API, beside the agent. */
+export class RequestHandler {
+  readonly #engine: EngineParts
+  /** Answers to clients from outside. */
+  readonly visits = new Map<string, AppResponse>()
+  /** What was typed at containers that had not started yet. */
+  readonly #early = new Map<string, ReadonlyArray<AtConsole>>()
+
+  constructor(engine: EngineParts) {
+    this.#engine = engine
+  }
+
+  handle(now: Instant, request: EngineRequest): void {
+    const { containers, runtime, execs, lifecycle, imageRequests } = this.#engine
+    switch (request.op) {
+      case "create":
+        this.#create(now, request)
+        return
+      case "start":
+        lifecycle.start(now, request.containerId)
+        return
+      case "remove":
+        lifecycle.remove(now, request.containerId, request.volumes === true)
+        return
+      case "networks":
+        lifecycle.reconnect(now, request.containerId, request.networks)
+        return
+      case "create-volume":
+        lifecycle.volumes.set(request.volume.Name, request.volume)
+        return
+      case "remove-volume":
+        lifecycle.removeVolume(request.name)
+        return
+      case "create-network":
+        lifecycle.networks = [...lifecycle.networks, request.network]
+        return
+      case "remove-network":
+        lifecycle.networks = lifecycle.networks.filter(({ Id }) => Id !== request.id)
+        return
+      case "pull":
+      case "make-image":
+      case "load-image":
+      case "push-image":
+      case "tag-image":
+      case "remove-image":
+        imageRequests.handle(now, request)
+        return
+      case "kill":
+        runtime.signal(now, request.containerId, request.signal)
+        return
+      case "stop":
+        runtime.signal(now, request.containerId, request.signal, request.grace_ms)
+        return
+      case "pause":
+        runtime.pause(now, request.containerId)
+        return
+      case "unpause":
+        runtime.unpause(now, request.containerId)
+        return
+      case "rename":
+      case "update":
+        this.#change(now, request)
+        return
+      case "exec":
+        execs.run(now, request)
+        return
+      case "visit": {
+        const { answer } = this.#engine.servers.answering(containers.get(request.containerId))
+        if (answer) remember(this.visits, request.key, answer(request.request))
+        return
+      }
+      case "input":
+      case "resize":
+        this.#atConsole(now, request)
+        return
+      case "extract": {
+        const container = containers.get(request.containerId)
+        if (container) extract(this.#engine.files(container), bytesOf(request.path), request.archive)
+      }
+    }
+  }
+
+  /** A container has started: it gets what was typed before. */
+  started(now: Instant, containerId: string): void {
+    for (const request of this.#early.get(containerId) ?? []) this.#atConsole(now, request)
+    this.#early.delete(containerId)
+  }
+
+  #create(now: Instant, request: Extract<EngineRequest, { readonly op: "create" }>): void {
+    const { lifecycle, disks } = this.#engine
+    for (const [source, archive] of Object.entries(request.files ?? {})) {
+      const path = bytesOf(source)
+      const above = dirname(path)
+      const before = disks.host.get(path)
+      // Made for a mount of what was not there yet, which may be a file by now.
+      if (before?.type === "folder" && before.entries.size === 0) disks.host.delete(path)
+      makePlace(disks.host, above, true)
+      extract(new FileSystem([{ path: "/", tree: disks.host }], () => now), above, archive)
+    }
+    lifecycle.create(now, request.container, request.containerId, request.settings)
+  }
+
+  #change(now: Instant, request: Extract<EngineRequest, { readonly op: "rename" | "update" }>): void {
+    const container = this.#engine.containers.get(request.containerId)
+    if (container === undefined) return
+    if (request.op === "rename") {
+      const changed = this.#engine.containers.replace({ ...container, Name: request.name })
+      this.#engine.outbox.emitContainerMessage(now, changed, "rename", { oldName: `/${container.Name}` })
+      return
+    }
+    const { container: Request, settings: Settings } = request
+    const { MemoryBytes, NanoCPUs } = Request.spec.Resources?.Limits ?? {}
+    const kernel = this.#engine.runtime.kernel(container.Id)
+    if (kernel && MemoryBytes) kernel.memoryLimit = MemoryBytes
+    if (kernel && NanoCPUs) kernel.cpus = NanoCPUs / 1e9
+    this.#engine.outbox.emitContainerMessage(
+      now,
+      // A task stays the swarm's.
+      this.#engine.containers.replace({ ...container, Request, ...(container.Settings && { Settings }) }),
+      "update",
+    )
+  }
+
+  /** Somebody types at a container or a command in it, or has another window. */
+  #atConsole(now: Instant, request: AtConsole): void {
+    const { id } = request
+    const console = this.#engine.execs.console(id) ?? this.#engine.runtime.console(id)
+    if (console === undefined) {
+      const early = [...(this.#early.get(id) ?? []), request].slice(-early_max)
+      if (this.#engine.containers.get(id)?.State.Status === "created") remember(this.#early, id, early)
+      return
+    }
+    if (request.op === "resize") console.resize(request.rows, request.columns)
+    else {
+      console.input(request.data)
+      if (request.ends) console.end()
+    }
+    this.#engine.runtime.operate(now, this.#engine.execs.get(id)?.containerId ?? id, () => {})
+  }
+}

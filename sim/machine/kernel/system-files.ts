@@ -1,0 +1,88 @@
+import { capabilityMask } from "../engine/capabilities.ts"
+import { device, type Entry, type Folder, file, folder, symlink } from "../files/entry.ts"
+import type { Mount } from "../files/file-system.ts"
+import { FileTree } from "../files/file-tree.ts"
+import type { Kernel } from "./kernel.ts"
+
+const devices = folder(
+  {},
+  new Map<string, Entry>([
+    ...["null", "zero", "full"].map((name) => [name, device(name)] as const),
+    ...["random", "urandom"].map((name) => [name, device("random")] as const),
+    ["tty", device("tty")],
+    ["pts", folder()],
+    ["shm", folder({ mode: 0o1777 })],
+    ["fd", symlink("/proc/self/fd")],
+    ["stdin", symlink("/proc/self/fd/0")],
+    ["stdout", symlink("/proc/self/fd/1")],
+    ["stderr", symlink("/proc/self/fd/2")],
+  ]),
+)
+
+/** What the kernel itself shows: /dev and /proc. */
+export function systemMounts(kernel: () => Kernel): ReadonlyArray<Mount> {
+  let shown: { readonly processes: string; readonly tree: FileTree } | undefined
+  return [
+    { path: "/dev", tree: new FileTree(devices), tmpfs: "nosuid,size=65536k,mode=755" },
+    {
+      path: "/proc",
+      readOnly: true,
+      // Made when somebody looks, and again when there are other processes.
+      get tree() {
+        const processes = kernel()
+          .processes.map(({ pid, argv }) => `${pid} ${argv.join(" ")}`)
+          .join("\n")
+        if (shown?.processes !== processes) shown = { processes, tree: new FileTree(processFiles(kernel())) }
+        return shown.tree
+      },
+    },
+  ]
+}
+
+function mountLine({ path, readOnly, tmpfs }: Mount): string {
+  const type = path === "/" ? "overlay" : path === "/proc" ? "proc" : tmpfs === undefined ? "ext4" : "tmpfs"
+  const options = [readOnly && type !== "proc" ? "ro" : "rw", tmpfs || "relatime"].join(",")
+  return `${type === "ext4" ? "/dev/sda1" : type} ${path} ${type} ${options} 0 0\n`
+}
+
+function processFiles({ processes, memoryLimit, cpus, memory, files }: Kernel): Folder {
+  const kilobytes = (bytes: number): string => `${String(Math.floor(bytes / 1_024)).padStart(8)} kB`
+  const processors = Array.from(
+    { length: Math.max(1, Math.ceil(cpus)) },
+    (_, at) => `processor\t: ${at}\nmodel name\t: simulated\n\n`,
+  )
+  const entries = new Map<string, Entry>([
+    ["cpuinfo", file(processors.join(""))],
+    [
+      "meminfo",
+      file(
+        `MemTotal:       ${kilobytes(memoryLimit)}\nMemFree:        ${kilobytes(memoryLimit - memory)}\nMemAvailable:   ${kilobytes(memoryLimit - memory)}\n`,
+      ),
+    ],
+    ["version", file("Linux version 6.1.0 (simulated)\n")],
+    ["uptime", file("86400.00 345600.00\n")],
+    ["loadavg", file("0.00 0.00 0.00 1/100 1\n")],
+    ["mounts", file(files.mounts().map(mountLine).join(""))],
+    ["sys", folder()],
+  ])
+  for (const { pid, argv, name, parent, stopped, user } of processes) {
+    entries.set(
+      String(pid),
+      folder(
+        {},
+        new Map<string, Entry>([
+          ["cmdline", file(argv.map((word) => `${word}\0`).join(""))],
+          ["comm", file(`${name}\n`)],
+          [
+            "status",
+            file(
+              `Name:\t${name}\nState:\t${stopped ? "T (stopped)" : "S (sleeping)"}\nPid:\t${pid}\nPPid:\t${parent?.pid ?? 0}\nUid:\t${user.uid}\nCapEff:\t${capabilityMask(user)}\n`,
+            ),
+          ],
+          ["fd", folder()],
+        ]),
+      ),
+    )
+  }
+  return folder({}, entries)
+}

@@ -1,0 +1,92 @@
+import type { CommandLine } from "../engine/options.ts"
+import type { FileSystem } from "../files/file-system.ts"
+import type { Process, Run } from "../kernel/process.ts"
+import { makeFolders } from "./copy.ts"
+import { complain, tool } from "./tool.ts"
+import { accountsOf, groupId, groupsOf } from "./users.ts"
+
+const nobody = 65_534
+
+function free(taken: ReadonlyArray<number>, from: number): number {
+  let number = from
+  while (taken.includes(number)) number++
+  return number
+}
+
+/** The value of the first of some options that is there. */
+const optionOf = ({ options }: CommandLine, ...names: ReadonlyArray<string>): string | undefined =>
+  names.map((name) => options.get(name)).find(Boolean)
+
+const isSystem = ({ options }: CommandLine): boolean => ["S", "r", "system"].some((name) => options.has(name))
+
+/** Puts a user into a group, too. */
+function join(files: FileSystem, user: string, group: string): void {
+  const lines = files.read("/etc/group").split("\n")
+  const joined = (line: string) => (/:$/.test(line) ? `${line}${user}` : `${line},${user}`)
+  files.write("/etc/group", lines.map((line) => (line.startsWith(`${group}:`) ? joined(line) : line)).join("\n"))
+}
+
+/** busybox's `addgroup`, and `groupadd`. */
+function* addGroup(process: Process, line: CommandLine): Run<number> {
+  const { files } = process
+  const [name = "", group] = line.operands
+  const groups = groupsOf(files)
+  if (group !== undefined) join(files, name, group)
+  else if (groups.some((one) => one.name === name)) {
+    yield* complain(process, `group '${name}' in use`)
+    return 1
+  } else {
+    const gids = groups.map(({ gid }) => gid)
+    const gid = optionOf(line, "g", "gid") ?? free(gids, isSystem(line) ? 101 : 1_000)
+    files.write("/etc/group", `${name}:x:${gid}:\n`, { append: true })
+  }
+  return 0
+}
+
+/** busybox's and Debian's `adduser`, and `useradd`, which makes a home only when it is told to. */
+function* addUser(process: Process, line: CommandLine): Run<number> {
+  const { files } = process
+  const isUseradd = process.name === "useradd"
+  const [name = "", group] = line.operands
+  const accounts = accountsOf(files)
+  if (group !== undefined) {
+    join(files, name, group)
+    return 0
+  }
+  if (accounts.some((one) => one.name === name)) {
+    yield* complain(process, `user '${name}' in use`)
+    return 1
+  }
+  const own = isUseradd ? optionOf(line, "g", "gid") : optionOf(line, "G", "ingroup", "gid")
+  if (own && groupId(files, own) === undefined) {
+    yield* complain(process, `unknown group ${own}`)
+    return 1
+  }
+  const uids = accounts.map(({ uid }) => uid)
+  const uid = Number(optionOf(line, "u", "uid") ?? free(uids, isSystem(line) ? 100 : 1_000))
+  const hasNoGroup = !isUseradd && isSystem(line) && !line.options.has("group")
+  const gids = groupsOf(files).map(({ gid }) => gid)
+  const gid = (own && groupId(files, own)) || (hasNoGroup ? nobody : free(gids, uid))
+  if (!own && !hasNoGroup) files.write("/etc/group", `${name}:x:${gid}:\n`, { append: true })
+  const home = optionOf(line, "h", "d", "home", "home-dir") ?? `/home/${name}`
+  const shell = optionOf(line, "s", "shell") ?? (isSystem(line) ? "/sbin/nologin" : "/bin/sh")
+  files.write("/etc/passwd", `${name}:x:${uid}:${gid}::${home}:${shell}\n`, { append: true })
+  const hasHome = isUseradd
+    ? line.options.has("m") || line.options.has("create-home")
+    : !line.options.has("H") && !line.options.has("no-create-home")
+  if (hasHome && files.find(home) === undefined) {
+    makeFolders(process, home)
+    files.change(home, { uid, gid })
+  }
+  for (const one of (isUseradd ? optionOf(line, "G", "groups")?.split(",") : undefined) ?? []) join(files, name, one)
+  return 0
+}
+
+const valued = ["u", "g", "G", "s", "c", "k", "uid", "gid", "groups", "shell", "gecos", "ingroup", "home", "home-dir"]
+
+export const accountTools = [
+  ["addgroup", tool(addGroup, ["g", "gid"])],
+  ["groupadd", tool(addGroup, ["g", "gid"])],
+  ["adduser", tool(addUser, [...valued, "h"])],
+  ["useradd", tool(addUser, [...valued, "d"])],
+] as const

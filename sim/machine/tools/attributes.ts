@@ -1,0 +1,117 @@
+import type { CommandLine } from "../engine/options.ts"
+import type { Entry } from "../files/entry.ts"
+import { SystemError } from "../files/error.ts"
+import type { Process, Program, Run } from "../kernel/process.ts"
+import { bytesOf, modeText } from "./list.ts"
+import { join } from "./paths.ts"
+import { attempt, complain } from "./tool.ts"
+import { groupId, groupName, userName, userOf } from "./users.ts"
+
+/** The new mode of "755", "u+x,go-w" or "a=rX". */
+function changedMode(text: string, entry: Entry): number {
+  if (/^[0-7]+$/.test(text)) return Number.parseInt(text, 8)
+  let { mode } = entry
+  for (const part of text.split(",")) {
+    const [, who = "", operator = "", letters = ""] = /^([ugoa]*)([-+=])([rwxXst]*)$/.exec(part) ?? []
+    if (operator === "") throw new SystemError("EINVAL")
+    const isRunnable = entry.type === "folder" || (mode & 0o111) !== 0
+    const bits =
+      (letters.includes("r") ? 4 : 0) |
+      (letters.includes("w") ? 2 : 0) |
+      (letters.includes("x") || (letters.includes("X") && isRunnable) ? 1 : 0)
+    const places = who === "" || who.includes("a") ? "ugo" : who
+    let mask = letters.includes("t") ? 0o1000 : 0
+    for (const [at, place] of [..."ugo"].entries()) if (places.includes(place)) mask |= bits << (6 - 3 * at)
+    if (letters.includes("s")) mask |= (places.includes("u") ? 0o4000 : 0) | (places.includes("g") ? 0o2000 : 0)
+    let whole = 0
+    for (const [at, place] of [..."ugo"].entries()) if (places.includes(place)) whole |= 7 << (6 - 3 * at)
+    mode = operator === "+" ? mode | mask : operator === "-" ? mode & ~mask : (mode & ~whole) | mask
+  }
+  return mode
+}
+
+/** Changes entries, with -R all below them. */
+function* changing(
+  process: Process,
+  options: ReadonlyMap<string, string>,
+  names: ReadonlyArray<string>,
+  change: (entry: Entry) => Partial<Entry>,
+): Run<number> {
+  let status = 0
+  const apply = function* (path: string): Run<void> {
+    const entry = process.files.get(path, !options.has("R"))
+    yield* process.step()
+    if (entry.type !== "symlink") process.files.change(path, change(entry))
+    if (options.has("R") && entry.type === "folder")
+      for (const [name] of process.files.list(path)) yield* apply(join(path, name))
+  }
+  for (const name of names) status |= yield* attempt(process, name, () => apply(process.path(name)))
+  return status
+}
+
+export const chmod: Program = (process, args) => {
+  // A mode may begin as an option does.
+  const at = args.findIndex((arg) => !/^-[Rvcf]+$/.test(arg))
+  const options = new Map(args.slice(0, at).flatMap((arg) => [...arg.slice(1)].map((letter) => [letter, ""] as const)))
+  return changing(process, options, args.slice(at + 1), (entry) => ({ mode: changedMode(args[at] ?? "", entry) }))
+}
+
+export function* chown(process: Process, { options, operands: [given = "", ...names] }: CommandLine): Run<number> {
+  const isGroup = process.name === "chgrp"
+  const [user = "", group] = isGroup ? ["", given] : given.split(":")
+  const owner = user === "" ? undefined : userOf(process.files, user)
+  const gid = group ? groupId(process.files, group) : group === "" ? owner?.gid : undefined
+  if ((user !== "" && !owner) || (group && gid === undefined)) {
+    yield* complain(process, user !== "" && !owner ? `unknown user ${user}` : `unknown group ${group}`)
+    return 1
+  }
+  return yield* changing(process, options, names, () => ({
+    ...(owner && { uid: owner.uid }),
+    ...(gid !== undefined && { gid }),
+  }))
+}
+
+export function* touch(process: Process, { options, operands }: CommandLine): Run<number> {
+  let status = 0
+  const given = Date.parse(`${(options.get("d") ?? "").replace(" ", "T")}Z`)
+  const time = Number.isNaN(given) ? process.kernel.now : given
+  for (const name of operands) {
+    status |= yield* attempt(process, name, () => {
+      const path = process.path(name)
+      if (process.files.find(path)) process.files.change(path, { time })
+      else if (!options.has("c")) process.files.write(path, "", { mode: 0o666 & ~process.umask })
+      return undefined
+    })
+  }
+  return status
+}
+
+export function* stat(process: Process, { options, operands }: CommandLine): Run<number> {
+  let status = 0
+  const format = options.get("c")
+  for (const name of operands) {
+    status |= yield* attempt(process, `can't stat '${name}'`, function* () {
+      const entry = process.files.get(process.path(name), options.has("L"))
+      const values: Readonly<Record<string, string | number>> = {
+        n: name,
+        s: bytesOf(entry),
+        a: entry.mode.toString(8),
+        A: modeText(entry),
+        u: entry.uid,
+        g: entry.gid,
+        U: userName(process.files, entry.uid),
+        G: groupName(process.files, entry.gid),
+        Y: Math.floor(entry.time / 1_000),
+        y: new Date(entry.time).toISOString().replace("T", " ").replace(/Z$/, "000000 +0000"),
+        F: { file: "regular file", folder: "directory", symlink: "symbolic link", device: "character special file" }[
+          entry.type
+        ],
+      }
+      const text = (
+        format ?? "  File: %n\n  Size: %s\t%F\nAccess: (0%a/%A)  Uid: (%u/%U)   Gid: (%g/%G)\nModify: %y"
+      ).replace(/%([a-zA-Z])/g, (all, letter: string) => String(values[letter] ?? all))
+      yield* process.write(`${text}\n`)
+    })
+  }
+  return status
+}

@@ -1,0 +1,68 @@
+import type { CommandLine } from "../engine/options.ts"
+import type { Process, Run } from "../kernel/process.ts"
+import { complain } from "./tool.ts"
+
+const days = "Sun Mon Tue Wed Thu Fri Sat".split(" ")
+
+const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ")
+
+/** strftime for UTC. */
+export function formatTime(format: string, time: number): string {
+  const date = new Date(time)
+  const two = (value: number): string => String(value).padStart(2, "0")
+  const [year, month, day] = [date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate()]
+  const parts: Readonly<Record<string, () => string>> = {
+    Y: () => String(year),
+    y: () => two(year % 100),
+    m: () => two(month + 1),
+    d: () => two(day),
+    e: () => String(day).padStart(2),
+    H: () => two(date.getUTCHours()),
+    I: () => two(date.getUTCHours() % 12 || 12),
+    p: () => (date.getUTCHours() < 12 ? "AM" : "PM"),
+    M: () => two(date.getUTCMinutes()),
+    S: () => two(date.getUTCSeconds()),
+    N: () => `${String(date.getUTCMilliseconds()).padStart(3, "0")}000000`,
+    s: () => String(Math.floor(time / 1_000)),
+    a: () => days[date.getUTCDay()] ?? "",
+    b: () => months[month] ?? "",
+    j: () => String(Math.floor((time - Date.UTC(year, 0)) / 86_400_000) + 1).padStart(3, "0"),
+    u: () => String(date.getUTCDay() || 7),
+    w: () => String(date.getUTCDay()),
+    Z: () => "UTC",
+    z: () => "+0000",
+    F: () => formatTime("%Y-%m-%d", time),
+    T: () => formatTime("%H:%M:%S", time),
+    R: () => formatTime("%H:%M", time),
+    D: () => formatTime("%m/%d/%y", time),
+    c: () => formatTime("%a %b %e %H:%M:%S %Y", time),
+    n: () => "\n",
+    t: () => "\t",
+    "%": () => "%",
+  }
+  return format.replace(
+    /%-?([a-zA-Z%])/g,
+    (all, letter: string) => parts[letter]?.().replace(all.startsWith("%-") ? /^0(?=.)/ : /(?!)/, "") ?? all,
+  )
+}
+
+export function* date(process: Process, { options, operands }: CommandLine): Run<number> {
+  const given = options.get("d") ?? options.get("date")
+  const time =
+    given === undefined
+      ? process.kernel.now
+      : given.startsWith("@")
+        ? Number(given.slice(1)) * 1_000
+        : Date.parse(`${given.replace(" ", "T")}Z`)
+  if (Number.isNaN(time)) {
+    yield* complain(process, `invalid date '${given}'`)
+    return 1
+  }
+  const plain = options.has("R")
+    ? "%a, %d %b %Y %H:%M:%S +0000"
+    : options.has("I")
+      ? "%Y-%m-%d"
+      : "%a %b %e %H:%M:%S UTC %Y"
+  yield* process.write(`${formatTime(operands[0]?.replace(/^\+/, "") ?? plain, time)}\n`)
+  return 0
+}

@@ -1,0 +1,144 @@
+import { isCapable } from "../engine/capabilities.ts"
+import type { CommandLine } from "../engine/options.ts"
+import type { Process, Run } from "../kernel/process.ts"
+import { signalNames, signalNumber } from "../kernel/signals.ts"
+import { durationOf } from "./duration.ts"
+import { complain, readInputs } from "./tool.ts"
+import { userOf } from "./users.ts"
+
+/** `env`, and what runs another program in its place. */
+export function* env(process: Process, args: ReadonlyArray<string>): Run<number> {
+  const left = [...args]
+  const variables = new Map(process.env)
+  for (let word = left[0]; word !== undefined; word = left[0]) {
+    if (word === "-i" || word === "-") variables.clear()
+    else if (word === "-u") {
+      left.shift()
+      variables.delete(left[0] ?? "")
+    } else if (/^\w+=/.test(word)) variables.set(word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1))
+    else break
+    left.shift()
+  }
+  if (left.length > 0) return yield* replaced(process, left, variables)
+  yield* process.write([...variables].map(([name, value]) => `${name}=${value}\n`).join(""))
+  return 0
+}
+
+export function* replaced(
+  process: Process,
+  argv: ReadonlyArray<string>,
+  variables?: ReadonlyMap<string, string>,
+): Run<number> {
+  const { name } = process
+  try {
+    return yield* process.exec(argv, variables)
+  } catch (error) {
+    if (!(error instanceof Error) || !("code" in error)) throw error
+    yield* process.write(`${name}: can't execute '${argv[0]}': ${error.message}\n`, 2)
+    return error.code === "ENOENT" ? 127 : 126
+  }
+}
+
+/** `gosu redis redis-server`, `su-exec`: another user's program. */
+export function* asUser(process: Process, [name = "", ...argv]: ReadonlyArray<string>): Run<number> {
+  const user = userOf(process.files, name)
+  if (user === undefined || !isCapable(process.user, "CAP_SETUID")) {
+    yield* complain(process, user ? "operation not permitted" : `unknown user ${name}`)
+    return 1
+  }
+  process.user = { ...process.user, uid: user.uid, gid: user.gid }
+  process.files = process.files.as(process.user)
+  process.env.set("HOME", user.home)
+  return yield* replaced(process, argv)
+}
+
+/** `su postgres -c 'psql ...'`: another user's shell, which only root gets here. `-` and `-l`: as if he had logged in. */
+export function* su(process: Process, { options, operands }: CommandLine): Run<number> {
+  const logsIn = options.has("l") || options.has("login") || operands[0] === "-"
+  const [name = "root", ...args] = operands.filter((word) => word !== "-")
+  const user = userOf(process.files, name)
+  if (user === undefined || !isCapable(process.user, "CAP_SETUID")) {
+    const why = process.user.uid === 0 ? "setuid: Operation not permitted" : "must be suid to work properly"
+    yield* complain(process, user ? why : `unknown user ${name}`)
+    return 1
+  }
+  const command = options.get("c")
+  const shell = options.get("s") || user.shell || "/bin/sh"
+  if (logsIn) {
+    process.env.clear()
+    process.env.set("PATH", user.uid === 0 ? "/sbin:/usr/sbin:/bin:/usr/bin" : "/bin:/usr/bin")
+    const hasHome = process.files.find(user.home)?.type === "folder"
+    if (!hasHome) yield* complain(process, `can't change directory to '${user.home}'`)
+    process.directory = hasHome ? user.home : "/"
+  }
+  if (logsIn || user.uid !== 0) for (const key of ["USER", "LOGNAME"]) process.env.set(key, user.name)
+  process.env.set("SHELL", shell)
+  return yield* asUser(process, [name, shell, ...(command ? ["-c", command] : []), ...args])
+}
+
+/** A first process that passes signals on, and ends with its child. */
+export function* init(process: Process, args: ReadonlyArray<string>): Run<number> {
+  const argv = args[0] === "--" ? args.slice(1) : args.filter((arg, at) => !(at === 0 && /^-[gsvwp]+$/.test(arg)))
+  for (const signal of signalNames.keys()) process.handlers.set(signal + 1, "catch")
+  const child = process.spawn(argv[0] === "--" ? argv.slice(1) : argv)
+  child.group = child.pid
+  if (process.terminal) process.terminal.foreground = child.pid
+  for (;;) {
+    for (let signal = process.pending.shift(); signal !== undefined; signal = process.pending.shift())
+      process.kernel.deliver(child, signal)
+    if (child.exitCode !== undefined) return child.exitCode
+    yield* process.pause()
+  }
+}
+
+export function* timeout(process: Process, { options, operands }: CommandLine): Run<number> {
+  const [duration = "0", ...argv] = operands
+  const signal = signalNumber(options.get("s") ?? "TERM") ?? 15
+  const child = process.spawn(argv)
+  const end = process.kernel.now + (durationOf(duration) ?? 0)
+  const waiter = process.fork(function* (alarm) {
+    yield* alarm.sleep(end - alarm.kernel.now)
+    process.kernel.deliver(child, signal)
+    return 0
+  })
+  const code = (yield* process.wait(child)) ?? 0
+  const isOver = waiter.exitCode !== undefined || process.kernel.now >= end
+  process.kernel.exit(waiter, 0)
+  return isOver && child.killed
+    ? signal === 9
+      ? 137
+      : options.has("preserve-status")
+        ? code
+        : busyboxCode(process, code)
+    : code
+}
+
+/** Busybox ends by the signal, too; others with 124. */
+function busyboxCode(process: Process, code: number): number {
+  process.killed = process.files.find("/bin/busybox") !== undefined
+  return process.killed ? code : 124
+}
+
+/** As many words to each command as `-n` says, or all. */
+export function* xargs(process: Process, { options, operands }: CommandLine): Run<number> {
+  const { text } = yield* readInputs(process, [])
+  const place = options.get("I")
+  const words = options.has("0")
+    ? text.split("\0").filter(Boolean)
+    : place || options.has("d")
+      ? text.split(options.get("d")?.replace("\\n", "\n") ?? "\n").filter(Boolean)
+      : [...text.matchAll(/(?:[^\s"'\\]|\\.|"[^"]*"|'[^']*')+/gs)].map(([word]) => word.replace(/\\(.)|["']/gs, "$1"))
+  const command = operands.length > 0 ? operands : ["echo"]
+  const size = place ? 1 : Number(options.get("n") ?? options.get("L") ?? Number.POSITIVE_INFINITY)
+  if (words.length === 0 && (options.has("r") || place)) return 0
+  let status = 0
+  for (let at = 0; at === 0 || at < words.length; at += size) {
+    const part = words.slice(at, at + size)
+    const argv = place ? command.map((word) => word.replaceAll(place, part[0] ?? "")) : [...command, ...part]
+    if (options.has("t")) yield* process.write(`${argv.join(" ")}\n`, 2)
+    const child = process.spawn(argv)
+    child.setDescriptor(0, process.open("/dev/null", "read"))
+    if ((yield* process.wait(child)) !== 0) status = 123
+  }
+  return status
+}

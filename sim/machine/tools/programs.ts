@@ -1,0 +1,177 @@
+import { parse } from "unbash"
+import { isCapable } from "../engine/capabilities.ts"
+import { wellKnownImages } from "../engine/image-behaviour.ts"
+import { isNetworkTool, runNetworkTool } from "../engine/network-tools.ts"
+import { isQuestion, parseOptions } from "../engine/options.ts"
+import type { NetworkSandbox } from "../engine/sandbox.ts"
+import { applets } from "../files/image-files.ts"
+import type { Process, Program, Run } from "../kernel/process.ts"
+import { builtins } from "../shell/builtins.ts"
+import { interactive } from "../shell/interactive.ts"
+import { Shell } from "../shell/shell.ts"
+import { awk } from "./awk.ts"
+import { fileTools } from "./files.ts"
+import { grep } from "./grep.ts"
+import { htpasswd } from "./htpasswd.ts"
+import { installer } from "./packages.ts"
+import { sed } from "./sed.ts"
+import { systemTools } from "./system.ts"
+import { textTools } from "./text.ts"
+import { complain, tool } from "./tool.ts"
+
+export { isAdmitted } from "./htpasswd.ts"
+export { init } from "./launch.ts"
+
+/** `sh -c text`, `sh script args`, or what standard input says. */
+function* shell(process: Process, args: ReadonlyArray<string>): Run<number> {
+  const bash = process.name === "bash"
+  const left = [...args]
+  const options: Array<string> = []
+  while (/^[-+]./.test(left[0] ?? "")) {
+    const word = left.shift() ?? ""
+    if (word === "--") break
+    options.push(word)
+    if (/o$/.test(word)) options.push(left.shift() ?? "")
+  }
+  const letters = options.filter((word) => /^-[^-]/.test(word)).join("")
+  const has = (letter: string): boolean => letters.includes(letter)
+  const command = has("c") ? (left.shift() ?? "") : undefined
+  const file = command === undefined && !has("s") ? left.shift() : undefined
+  const name = file ?? (command === undefined ? undefined : left.shift()) ?? process.argv[0] ?? "sh"
+  const running = new Shell(process, { bash, builtins, name, args: left, fromFile: file !== undefined })
+  for (const letter of "eufxnva") if (has(letter)) running.options.add(letter)
+  if (options.includes("pipefail")) running.options.add("pipefail")
+  if (file !== undefined) {
+    const path = process.path(file)
+    const entry = process.files.find(path)
+    if (entry?.type !== "file") {
+      yield* process.write(`${process.argv[0]}: can't open '${file}': No such file or directory\n`, 2)
+      return bash ? 127 : 2
+    }
+    return yield* running.main(parse(entry.data), entry.data)
+  }
+  if (command !== undefined) return yield* running.main(parse(command), command)
+  return yield* interactive(running, has("i") || process.terminal !== undefined)
+}
+
+/** A program that is known by its name alone: a server, which runs until it is stopped. */
+export const server: Program = function* (process) {
+  process.kernel.listen(true)
+  for (const signal of [1, 2, 3, 15, 28]) process.handlers.set(signal, "catch")
+  while (process.pending.length === 0) yield* process.pause()
+  return process.kernel.stopExitCode(process.pending[0] ?? 15)
+}
+
+/** The servers of well-known images, which their applications stand for. */
+const servers = new Set(wellKnownImages.flatMap(({ settings }) => settings?.Cmd?.[0] ?? []))
+
+/**
+ * A program that is not simulated says so. A container's own runs until it is stopped, as most do. What somebody calls beside it, or in a build, has
+ * done its work at once.
+ */
+export const unsimulated = function* (process: Process, args: ReadonlyArray<string>, ends = false): Run<number> {
+  const { name } = process
+  let first = process
+  while (first.parent) first = first.parent
+  const isOwn = !ends && first.pid === 1 && !args.some(isQuestion)
+  if (isOwn && servers.has(name)) return yield* server(process, args)
+  yield* complain(process, `not simulated: ${isOwn ? "it runs until it is stopped" : "its work counts as done"}`)
+  return isOwn ? yield* server(process, args) : 0
+}
+
+/** The network, with the names of /etc/hosts. */
+function networkOf({ files, kernel: { network } }: Process): NetworkSandbox | undefined {
+  const entry = files.find("/etc/hosts")
+  const lines = entry?.type === "file" ? entry.data.split("\n").map((line) => line.split(/\s+/)) : []
+  const named = (name: string) => lines.find(([address = "", ...names]) => isIPv4(address) && names.includes(name))?.[0]
+  return network && { ...network, resolve: (name) => (named(name) ? [named(name) ?? ""] : network.resolve(name)) }
+}
+
+const isIPv4 = (address: string): boolean => /^\d+(\.\d+){3}$/.test(address)
+
+const network = (name: string): Program =>
+  function* (process, args) {
+    const { stdout, stderr, exitCode, lasts_ms, saved } = runNetworkTool(name, args, networkOf(process))
+    if (name === "ping" && stdout && !isCapable(process.user, "CAP_NET_RAW")) {
+      yield* process.write(stdout.replace(/\n.*/s, "\n"))
+      yield* complain(process, "permission denied (are you root?)")
+      return 1
+    }
+    yield* process.sleep(lasts_ms)
+    if (saved) process.open(saved.name, "write").write(saved.data)
+    yield* process.write(stdout)
+    yield* process.write(stderr, 2)
+    return exitCode
+  }
+
+/** `nc -l -p 80`: it takes connections, and says nothing. */
+const netcat: Program = function* (process, args) {
+  const at = args.findIndex((arg) => /^-\w*l/.test(arg))
+  if (at < 0) return yield* network("nc")(process, args)
+  const port = args.findLast((arg) => /^\d+$/.test(arg))
+  if (port) process.kernel.listen(Number(port))
+  yield* process.sleep(Number.POSITIVE_INFINITY)
+  return 0
+}
+
+/** The only program of the image hello-world. */
+const hello: Program = function* (process) {
+  yield* process.write(
+    "\nHello from Docker!\nA simulated engine has pulled an image, made a container of it and run its program, which says this.\n\n" +
+      "Try a shell next:\n $ docker run -it busybox\n\n",
+  )
+  return 0
+}
+
+/** `busybox TOOL ...`, for images that have nothing else. */
+const busybox: Program = function* (process, args) {
+  const [name, ...rest] = args
+  if (name === "--list") yield* process.write(`${applets.join("\n")}\n`)
+  else if (name === "--install") {
+    const folder = rest.find((word) => !word.startsWith("-")) ?? "/bin"
+    for (const tool of applets)
+      if (process.files.find(process.path(`${folder}/${tool}`)) === undefined)
+        process.files.link(process.path(`${folder}/${tool}`), process.argv[0] ?? "")
+  } else if (name === undefined)
+    yield* process.write(
+      `BusyBox multi-call binary.\n\nUsage: busybox [function [arguments]...]\n   or: busybox --list\n   or: busybox --install [DIR]\n\nCurrently defined functions:\n\t${applets.join(", ")}\n`,
+    )
+  else {
+    const program = knownProgram(name)
+    process.argv = args
+    if (program) return yield* program(process, rest)
+    yield* process.write(`${name}: applet not found\n`, 2)
+    return 127
+  }
+  return 0
+}
+
+/** busybox's web server, `httpd -f -p 80`: without -f it goes on in the background. Apache's takes other options. */
+const httpd: Program = function* (process, args) {
+  const { options } = parseOptions(args, [..."pucrhm"])
+  const port = Number(options.get("p")?.replace(/^.*:/, "") ?? 80)
+  process.kernel.listen(port)
+  if (options.has("f") || !options.has("p")) return yield* server(process, args)
+  process.fork((child) => server(child, args))
+  return 0
+}
+
+const programs: ReadonlyMap<string, Program> = new Map([
+  ["busybox", busybox],
+  ["htpasswd", tool(htpasswd, "C")],
+  ["httpd", httpd],
+  ["hello", hello],
+  ...textTools,
+  ...fileTools,
+  ...systemTools,
+  ...["grep", "egrep", "fgrep"].map((name) => [name, tool(grep, "efmABC")] as const),
+  ...["sh", "ash", "bash", "dash"].map((name) => [name, shell] as const),
+  ...["apk", "apt", "apt-get"].map((name) => [name, installer] as const),
+  ["awk", awk],
+  ["sed", sed],
+  ["nc", netcat],
+])
+
+/** The program of this name, when it is simulated. */
+export const knownProgram = (name: string): Program | undefined =>
+  programs.get(name) ?? (isNetworkTool(name) ? network(name) : undefined)

@@ -1,0 +1,201 @@
+import type { CommandLine } from "../engine/options.ts"
+import type { Process, Program, Run } from "../kernel/process.ts"
+import { cut, tr } from "./characters.ts"
+import { cmp, diff } from "./compare.ts"
+import { base64, digest, od } from "./encodings.ts"
+import { head, tail, withCount } from "./head-tail.ts"
+import { sizeOf } from "./size.ts"
+import { sort, uniq, withKeys } from "./sort.ts"
+import { attempt, complain, LineReader, readInputs, tool, withoutEnd } from "./tool.ts"
+
+function* cat(process: Process, { options, operands }: CommandLine): Run<number> {
+  let status = 0
+  if (options.has("n") || options.has("b")) {
+    const reader = new LineReader(process, operands)
+    let number = 0
+    for (let line = yield* reader.next(); line !== undefined; line = yield* reader.next()) {
+      const counts = options.has("n") || line !== "\n"
+      if (counts) number++
+      yield* process.write(`${counts ? `${String(number).padStart(6)}\t` : ""}${line}`)
+    }
+    return reader.failed ? 1 : 0
+  }
+  for (const file of operands.length > 0 ? operands : ["-"]) {
+    if (file === "-") {
+      yield* copy(process, 0)
+      continue
+    }
+    const entry = process.files.find(process.path(file))
+    if (entry?.type === "folder") {
+      yield* complain(process, "read error: Is a directory")
+      status = 1
+      continue
+    }
+    status |= yield* attempt(process, `can't open '${file}'`, function* () {
+      process.setDescriptor(100, process.open(file, "read"))
+      yield* copy(process, 100)
+      process.setDescriptor(100, undefined)
+    })
+  }
+  return status
+}
+
+function* copy(process: Process, fd: number): Run<void> {
+  for (let data = yield* process.read(fd); data !== ""; data = yield* process.read(fd)) {
+    yield* process.write(data)
+    yield* process.step(10)
+  }
+}
+
+function* wc(process: Process, { options, operands }: CommandLine): Run<number> {
+  const wanted = ["l", "w", "c", "m"].filter((letter) => options.has(letter))
+  const shown = wanted.length > 0 ? wanted : ["l", "w", "c"]
+  const totals = [0, 0, 0, 0]
+  let status = 0
+  const render = (counts: ReadonlyArray<number>, name: string): string => {
+    const numbers = ["l", "w", "m", "c"].flatMap((letter, at) => (shown.includes(letter) ? [counts[at] ?? 0] : []))
+    const width = numbers.length > 1 ? 9 : 0
+    return `${numbers.map((number) => String(number).padStart(width)).join(" ")}${name === "" ? "" : ` ${name}`}\n`
+  }
+  for (const file of operands.length > 0 ? operands : ["-"]) {
+    const { text, failed } = yield* readInputs(process, [file])
+    if (failed) {
+      status = 1
+      continue
+    }
+    const characters = Buffer.from(text, "latin1").toString("utf8").length
+    const counts = [text.split("\n").length - 1, text.split(/\s+/).filter(Boolean).length, characters, text.length]
+    for (const [at, count] of counts.entries()) totals[at] = (totals[at] ?? 0) + count
+    yield* process.write(render(counts, operands.length > 0 ? file : ""))
+  }
+  if (operands.length > 1) yield* process.write(render(totals, "total"))
+  return status
+}
+
+function* seq(process: Process, { options, operands }: CommandLine): Run<number> {
+  const numbers = operands.map(Number)
+  const [from = 1, step = 1, to = from] =
+    numbers.length === 1 ? [1, 1, numbers[0]] : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : numbers
+  const decimals = Math.max(...operands.map((text) => text.split(".")[1]?.length ?? 0), 0)
+  const width = options.has("w") ? Math.max(from.toFixed(decimals).length, to.toFixed(decimals).length) : 0
+  const separator = options.get("s") ?? "\n"
+  if (step === 0 || numbers.some(Number.isNaN)) return 1
+  let isFirst = true
+  for (let at = 0; ; at++) {
+    const value = from + at * step
+    if (step > 0 ? value > to + 1e-9 : value < to - 1e-9) break
+    yield* process.write(`${isFirst ? "" : separator}${value.toFixed(decimals).padStart(width, "0")}`)
+    yield* process.step()
+    isFirst = false
+  }
+  if (!isFirst) yield* process.write("\n")
+  return 0
+}
+
+function* yes(process: Process, { operands }: CommandLine): Run<number> {
+  const text = `${operands.join(" ") || "y"}\n`.repeat(100)
+  for (;;) {
+    yield* process.write(text)
+    yield* process.step(100)
+  }
+}
+
+function* tee(process: Process, { options, operands }: CommandLine): Run<number> {
+  for (const [at, file] of operands.entries())
+    process.setDescriptor(100 + at, process.open(file, options.has("a") ? "append" : "write"))
+  for (let data = yield* process.read(); data !== ""; data = yield* process.read()) {
+    yield* process.write(data)
+    for (const at of operands.keys()) yield* process.write(data, 100 + at)
+  }
+  return 0
+}
+
+const mapped = (change: (line: string, number: number, line_: CommandLine) => string, valued = ""): Program =>
+  tool(function* (process, commandLine) {
+    const reader = new LineReader(process, commandLine.operands)
+    let number = 0
+    for (let line = yield* reader.next(); line !== undefined; line = yield* reader.next())
+      yield* process.write(`${change(withoutEnd(line), ++number, commandLine)}\n`)
+    return reader.failed ? 1 : 0
+  }, valued)
+
+function* paste(process: Process, { options, operands }: CommandLine): Run<number> {
+  const files: Array<ReadonlyArray<string>> = []
+  for (const file of operands.length > 0 ? operands : ["-"])
+    files.push(withoutEnd((yield* readInputs(process, [file])).text).split("\n"))
+  const delimiter = options.get("d") ?? "\t"
+  if (options.has("s")) yield* process.write(files.map((lines) => `${lines.join(delimiter)}\n`).join(""))
+  else {
+    const length = Math.max(...files.map((lines) => lines.length))
+    for (let at = 0; at < length; at++)
+      yield* process.write(`${files.map((lines) => lines[at] ?? "").join(delimiter)}\n`)
+  }
+  return 0
+}
+
+function* split(process: Process, { options, operands: [file = "-", prefix = "x"] }: CommandLine): Run<number> {
+  const { text } = yield* readInputs(process, [file])
+  const bytes = options.get("b")
+  const count = bytes ? sizeOf(bytes) : Number(options.get("l") ?? 1_000)
+  const lines = text.match(/[^\n]*\n|[^\n]+$/g) ?? []
+  const total = bytes ? text.length : lines.length
+  for (let at = 0, part = 0; at < total; at += count, part++) {
+    const name = `${prefix}${String.fromCharCode(97 + Math.floor(part / 26))}${String.fromCharCode(97 + (part % 26))}`
+    process.files.write(process.path(name), bytes ? text.slice(at, at + count) : lines.slice(at, at + count).join(""))
+  }
+  return 0
+}
+
+/** Negative numbers are no options. */
+const withNumbers =
+  (program: Program): Program =>
+  (process, args) => {
+    const first = args.findIndex((arg, at) => /^-?[\d.]/.test(arg) && args[at - 1] !== "-s")
+    return program(process, first < 0 ? args : [...args.slice(0, first), "--", ...args.slice(first)])
+  }
+
+/** Tools that read text and write text. */
+export const textTools: ReadonlyMap<string, Program> = new Map([
+  ["cat", tool(cat)],
+  ["head", withCount(tool(head, "nc"))],
+  ["tail", withCount(tool(tail, "ncs"))],
+  ["wc", tool(wc)],
+  ["sort", withKeys(tool(sort, "ktoTS"))],
+  ["uniq", tool(uniq, "fsw")],
+  ["cut", tool(cut, "fcbd")],
+  ["tr", tool(tr)],
+  ["seq", withNumbers(tool(seq, "s"))],
+  ["yes", tool(yes)],
+  ["tee", tool(tee)],
+  ["rev", mapped((line) => [...line].reverse().join(""))],
+  ["nl", mapped((line, number) => `${String(number).padStart(6)}\t${line}`, "bw")],
+  [
+    "fold",
+    mapped(
+      (line, _, { options }) => line.replace(new RegExp(`.{${Number(options.get("w") ?? 80)}}(?=.)`, "g"), "$&\n"),
+      "w",
+    ),
+  ],
+  ["strings", mapped((line) => line.replace(/[^\x20-\x7e]+/g, "\n"), "n")],
+  [
+    "tac",
+    tool(function* (process, { operands }) {
+      const { text, failed } = yield* readInputs(process, operands)
+      yield* process.write((text.match(/[^\n]*\n|[^\n]+$/g) ?? []).reverse().join(""))
+      return failed ? 1 : 0
+    }),
+  ],
+  ["md5sum", digest("md5")],
+  ["sha1sum", digest("sha1")],
+  ["sha256sum", digest("sha256")],
+  ["sha512sum", digest("sha512")],
+  ["base64", tool(base64, "w")],
+  ["paste", tool(paste, "d")],
+  ["cmp", tool(cmp)],
+  ["diff", tool(diff, "U")],
+  ["od", tool(od, "AtjN")],
+  ["hexdump", tool(od, "esn")],
+  ["split", tool(split, "bl")],
+  ["less", tool(cat)],
+  ["more", tool(cat)],
+])

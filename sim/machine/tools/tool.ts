@@ -1,0 +1,125 @@
+import { type CommandLine, parseOptions } from "../engine/options.ts"
+import { SystemError } from "../files/error.ts"
+import type { Process, Program, Run } from "../kernel/process.ts"
+
+/** A tool with its command line taken apart. `valued`: options that take a value, e.g. "nc" or ["n", "lines"]. What it cannot do ends it with 1. `runs`: another command line follows. */
+export const tool =
+  (
+    run: (process: Process, line: CommandLine) => Run<number | undefined>,
+    valued: Iterable<string> = "",
+    runs = false,
+  ): Program =>
+  (process, args) =>
+    guarded(process, () => run(process, parseOptions(args, [...valued], runs)))
+
+export function* guarded(process: Process, run: () => Run<number | undefined>): Run<number> {
+  try {
+    return (yield* run()) ?? 0
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error
+    yield* complain(process, error.message)
+    return 1
+  }
+}
+
+export const complain = (process: Process, text: string): Run<void> => process.write(`${process.name}: ${text}\n`, 2)
+
+/** Says why something could not be done, and goes on: 1. */
+export function* attempt(process: Process, what: string, run: () => Run<void> | undefined): Run<number> {
+  try {
+    yield* run() ?? []
+    return 0
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error
+    yield* complain(process, `${what}: ${error.message}`)
+    return 1
+  }
+}
+
+/** Private descriptors begin here. */
+const firstDescriptor = 100
+
+/** The lines of some files one after the other, or of standard input when there is none or for "-". */
+export class LineReader {
+  readonly #process: Process
+  readonly #left: Array<string>
+  #fd: number | undefined
+  /** The file that the last line is from; "-" for standard input. */
+  file = "-"
+  /** Of the last line in its file. */
+  number = 0
+  /** A file could not be read. */
+  failed = false
+
+  constructor(process: Process, files: ReadonlyArray<string>) {
+    this.#process = process
+    this.#left = files.length > 0 ? [...files] : ["-"]
+  }
+
+  /** With its line end, if it has one. */
+  *next(): Run<string | undefined> {
+    const process = this.#process
+    for (;;) {
+      if (this.#fd === undefined) {
+        const file = this.#left.shift()
+        if (file === undefined) return undefined
+        this.file = file
+        this.number = 0
+        this.#fd = yield* this.#open(file)
+        continue
+      }
+      const line = yield* process.readLine(this.#fd)
+      yield* process.step()
+      if (line) {
+        this.number++
+        return line
+      }
+      if (this.#fd !== 0) process.setDescriptor(this.#fd, undefined)
+      this.#fd = undefined
+    }
+  }
+
+  *#open(file: string): Run<number | undefined> {
+    const process = this.#process
+    if (file === "-") return 0
+    try {
+      if (process.files.get(process.path(file)).type === "folder") throw new SystemError("EISDIR")
+      const handle = process.open(file, "read")
+      const fd = firstDescriptor
+      process.setDescriptor(fd, handle)
+      return fd
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error
+      this.failed = true
+      yield* complain(
+        process,
+        error.code === "EISDIR" ? `read error: ${error.message}` : openError(process, file, error),
+      )
+      return undefined
+    }
+  }
+}
+
+const openError = (process: Process, file: string, { message }: SystemError): string =>
+  /^(cat|sort|cut|tac|rev|nl|paste|wc|uniq|fold|head|tail)$/.test(process.name) &&
+  !/^(head|tail|sort|uniq|paste)$/.test(process.name)
+    ? `can't open '${file}': ${message}`
+    : `${file}: ${message}`
+
+export const withoutEnd = (line: string): string => (line.endsWith("\n") ? line.slice(0, -1) : line)
+
+/** All that is in some files, or standard input. */
+export function* readInputs(
+  process: Process,
+  files: ReadonlyArray<string>,
+): Run<{ readonly text: string; readonly failed: boolean }> {
+  const reader = new LineReader(process, files)
+  const lines: Array<string> = []
+  let length = 0
+  for (let line = yield* reader.next(); line !== undefined; line = yield* reader.next()) {
+    lines.push(line)
+    length += line.length
+    if (length > 65_536) yield* process.hold(length)
+  }
+  return { text: lines.join(""), failed: reader.failed }
+}
