@@ -13,7 +13,7 @@ import { Dispatcher } from "../nodes/manager/dispatcher/dispatcher.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage } from "../nodes/protocol/dispatcher.ts"
 import { decodeEnvelope, encodeEnvelope } from "../nodes/transport/codec/envelope.ts"
 import { wireLimits } from "../nodes/transport/limits.ts"
-import { describeMachine } from "../sim/machine/engine/description.ts"
+import { describeHost } from "../sim/machine/engine/description.ts"
 
 const option = (name: string, fallback: number): number => {
   const at = process.argv.indexOf(`--${name}`)
@@ -93,7 +93,7 @@ function cycle(write: (tx: Transaction) => void): ReadonlyArray<Dispatch> {
 
 const managers = leaders.map((nodeId) => ({ nodeId, addr: `${nodeId}:2377` }))
 const worker = { addr: "192.168.0.0", managers, random: new Random("worker"), now }
-const agent = new Agent({ nodeId: "node0", description: describeMachine("node0"), ...worker })
+const agent = new Agent({ nodeId: "node0", description: describeHost("node0"), ...worker })
 
 /** What the agent says to its input, told the dispatcher. Returns the last registration, if it is one. */
 function step(input: AgentInput | { readonly type: "wake" }): Registration | undefined {

@@ -1,5 +1,5 @@
 import type { Readable } from "node:stream"
-import type { Engine } from "./client/engine.ts"
+import type { Engine } from "./client/engine-client.ts"
 
 /** The terminal or pipe on standard input, for a process elsewhere that reads from it. */
 export interface Console {

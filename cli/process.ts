@@ -2,7 +2,7 @@ import { writeSync } from "node:fs"
 import { setTimeout as delay } from "node:timers/promises"
 import { drydockVersion } from "../core/version.ts"
 import type { Cli, Console } from "./cli.ts"
-import type { Engine } from "./client/engine.ts"
+import type { Engine } from "./client/engine-client.ts"
 import { chooseHost, tlsFiles } from "./client/host.ts"
 import { httpEngine } from "./client/http.ts"
 

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from "node:http"
 import type { SecureContextOptions } from "node:tls"
 import { type Address, type ApiRequest, hijack, open, StatusError, send } from "../../nodes/engine/client/client.ts"
 import { CliError, ResponseError } from "../errors.ts"
-import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine.ts"
+import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { parseHost } from "./host.ts"
 
 /**

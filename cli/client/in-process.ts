@@ -1,5 +1,5 @@
 import { CliError, ResponseError } from "../errors.ts"
-import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine.ts"
+import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { type Handler, requestOf } from "./request.ts"
 
 /** A client of an API in the same process, for the commands. */

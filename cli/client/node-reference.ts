@@ -1,5 +1,5 @@
 import { CliError } from "../errors.ts"
-import type { Engine, Filters } from "./engine.ts"
+import type { Engine, Filters } from "./engine-client.ts"
 
 /** Resolves a node argument. "self" is the node that answers. */
 export async function nodeReference(engine: Engine, ref: string): Promise<string> {

@@ -1,5 +1,5 @@
 import { bool, int, text } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { command as define, exactly } from "../command.ts"
 import { converse } from "../container/converse.ts"
 import { CliError } from "../errors.ts"

@@ -1,6 +1,6 @@
 import type { PlannedOperation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { ContainerSummary } from "../client/types.ts"
 import { CliError, interrupted } from "../errors.ts"
 import { execute } from "./execute.ts"

@@ -2,7 +2,7 @@ import type { Project, Service } from "../../compose/spec/types.ts"
 import { bytesOf } from "../../sim/machine/files/bytes.ts"
 import { type ArchiveEntry, pack } from "../../sim/machine/files/tar.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { CliError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from "../../core/platform/files.ts"
 import { resolve } from "../../core/platform/path.ts"
 import { int, text } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { command as define, exactly } from "../command.ts"
 import { openNamed } from "./open.ts"
 import { projectFlags } from "./project.ts"

@@ -1,6 +1,6 @@
 import { humanSize } from "../../core/go/units.ts"
 import { bool, text } from "../args/flag.ts"
-import { at, engineNow } from "../client/engine.ts"
+import { at, engineNow } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
 import { ago, shortId } from "../format/human.ts"
 import { familiarImage, splitTag } from "../format/image.ts"

@@ -1,6 +1,6 @@
 import { labels } from "../../compose/engine/labels.ts"
 import type { Cli } from "../cli.ts"
-import { at, type Query } from "../client/engine.ts"
+import { at, type Query } from "../client/engine-client.ts"
 import { frames, linesOf } from "../client/stream.ts"
 import type { ContainerSummary } from "../client/types.ts"
 import { drawn } from "../written.ts"

@@ -13,7 +13,7 @@ export const progressFlags = {
 } as const
 
 /** Something that happens to an object, such as "Container shop-web-1". */
-export interface Step {
+export interface ProgressLine {
   readonly id: string
   readonly text?: string
   readonly status?: string
@@ -25,9 +25,9 @@ export interface Progress {
   readonly isDry: boolean
   /** Operations at the same time; undefined: as many as there are. */
   readonly parallel: number | undefined
-  readonly tell: (step: Step) => void
+  readonly tell: (step: ProgressLine) => void
   /** The same where containers write meanwhile: nothing is drawn over. */
-  readonly tellAmong: (step: Step) => void
+  readonly tellAmong: (step: ProgressLine) => void
   /** Shows how the time passes, until something is done. */
   readonly during: <A>(work: Promise<A>) => Promise<A>
   /** Something else is written now: what was drawn stays above it. */
@@ -62,18 +62,18 @@ const dryPrefix = "DRY-RUN MODE - "
 
 const plain =
   (cli: Cli, isDry: boolean) =>
-  ({ id, text = "", status = "" }: Step): void =>
+  ({ id, text = "", status = "" }: ProgressLine): void =>
     cli.err(`${isDry ? ` ${dryPrefix}` : ""} ${shownLine(`${id} ${text} ${status}`)}\n`)
 
 const inJson =
   (cli: Cli, isDry: boolean) =>
-  ({ id, text, status }: Step): void =>
+  ({ id, text, status }: ProgressLine): void =>
     cli.err(
       `${JSON.stringify({ ...(isDry && { "dry-run": true }), id, ...(text && { text }), ...(status && { status }) })}\n`,
     )
 
 interface Row {
-  readonly step: Step
+  readonly step: ProgressLine
   readonly since: number
   readonly until?: number
 }

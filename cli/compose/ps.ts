@@ -1,7 +1,7 @@
 import { labels } from "../../compose/engine/labels.ts"
 import { bool, filters, format, list } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { engineNow } from "../client/engine.ts"
+import { engineNow } from "../client/engine-client.ts"
 import type { ContainerSummary } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { containerRow } from "../container/listing.ts"

@@ -3,7 +3,7 @@ import { imageOf } from "../../compose/engine/plan.ts"
 import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
 import type { Project } from "../../compose/index.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { ContainerSummary } from "../client/types.ts"
 import { CliError, isNotFound } from "../errors.ts"
 

@@ -1,5 +1,5 @@
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { ResponseError } from "../errors.ts"
 import { runHooks } from "./hooks.ts"
 import type { OpenProject } from "./open.ts"

@@ -1,6 +1,6 @@
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { CliError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
 import { warn } from "./report.ts"

@@ -1,6 +1,6 @@
 import { planDown } from "../../compose/engine/plan.ts"
 import { bool } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError } from "../errors.ts"
 import { execute } from "./execute.ts"

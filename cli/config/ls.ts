@@ -1,6 +1,6 @@
 import { byName } from "../../core/go/natural-order.ts"
 import { bool, filters, format } from "../args/flag.ts"
-import { engineNow } from "../client/engine.ts"
+import { engineNow } from "../client/engine-client.ts"
 import type { Config } from "../client/types.ts"
 import { command as define, noArgs } from "../command.ts"
 import { datedRow } from "../format/dated.ts"

@@ -1,6 +1,6 @@
 import { basename, dirname, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
 import { isFolder, packPath } from "./archive.ts"
 import { unpackTo } from "./unpack.ts"

@@ -1,6 +1,6 @@
 import { int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import type { Query } from "../client/engine.ts"
+import type { Query } from "../client/engine-client.ts"
 import { CliError } from "../errors.ts"
 
 /** Options of `container stop` and `container restart`. */

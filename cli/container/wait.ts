@@ -1,4 +1,4 @@
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError, forEach } from "../errors.ts"
 

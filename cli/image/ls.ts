@@ -1,5 +1,5 @@
 import { bool, filters, format } from "../args/flag.ts"
-import { engineNow } from "../client/engine.ts"
+import { engineNow } from "../client/engine-client.ts"
 import type { ImageSummary } from "../client/types.ts"
 import { command as define } from "../command.ts"
 import { isTable, renderList } from "../format/listing.ts"

@@ -1,5 +1,5 @@
 import type { Cli } from "../cli.ts"
-import type { Query } from "../client/engine.ts"
+import type { Query } from "../client/engine-client.ts"
 import { frames } from "../client/stream.ts"
 import { CliError } from "../errors.ts"
 import { interruptible } from "../interruptible.ts"

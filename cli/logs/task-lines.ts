@@ -1,5 +1,5 @@
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Task } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import { shortId } from "../format/human.ts"

@@ -1,15 +1,15 @@
-import { at, type Engine } from "../client/engine.ts"
+import { at, type Engine } from "../client/engine-client.ts"
 import { CliError, isNotFound, ResponseError } from "../errors.ts"
 
 /** A host of a simulated cluster. `Port` is its API's port, if it has one. */
 export interface Machine {
   readonly Name: string
-  /** Empty for a machine that belongs to no swarm. */
+  /** Empty for a host that belongs to no swarm. */
   readonly Role: "manager" | "worker" | ""
   readonly State: "running" | "crashed"
   readonly Port?: number
   readonly Leader?: boolean
-  /** Its IP address among the machines. */
+  /** Its IP address among the hosts. */
   readonly Address?: string
 }
 

@@ -1,6 +1,6 @@
 import type { ExaminedNode, NetworkReport } from "../../nodes/network/doctor/diagnose.ts"
 import { format } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { NetworkSummary } from "../client/types.ts"
 import { command as define } from "../command.ts"
 import { CliError } from "../errors.ts"

@@ -1,6 +1,6 @@
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { NetworkSummary } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { confirmed } from "../confirm.ts"

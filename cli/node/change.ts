@@ -1,6 +1,6 @@
 import type { NodeSpec } from "../../core/model/index.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Node } from "../client/types.ts"
 
 /**

@@ -1,5 +1,5 @@
 import { bool, inspectFormat } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { nodeReference } from "../client/node-reference.ts"
 import type { Node } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"

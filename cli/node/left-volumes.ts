@@ -1,6 +1,6 @@
 import { localVolumes } from "../../scheduler/explain/volumes.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Node, Service, Task } from "../client/types.ts"
 
 /** Volumes that stay behind when a node is drained, as one warning for each. */

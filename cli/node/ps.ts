@@ -1,4 +1,4 @@
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { nodeReference } from "../client/node-reference.ts"
 import type { Node, Task } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"

@@ -5,7 +5,7 @@ import type { AuthConfig } from "../../core/registry-auth.ts"
 import type { ImageBehaviour } from "../../sim/machine/engine/image-behaviour.ts"
 import { repositoryOf } from "../../sim/machine/engine/image-name.ts"
 import { listed } from "../../sim/rehearsal/words.ts"
-import type { Engine } from "../client/engine.ts"
+import type { Engine } from "../client/engine-client.ts"
 import { type ImageConfig, Registry } from "./registry.ts"
 import { RegistryError } from "./registry-error.ts"
 

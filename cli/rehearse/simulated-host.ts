@@ -5,7 +5,7 @@ import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
-import type { Engine } from "../client/engine.ts"
+import type { Engine } from "../client/engine-client.ts"
 import { engineOf } from "../client/in-process.ts"
 import { CliError } from "../errors.ts"
 

@@ -1,6 +1,6 @@
 import { goTime } from "../../core/go/time.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Secret } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { capitalize } from "../format/human.ts"

@@ -1,6 +1,6 @@
 import { bool, inspectFormat } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at, engineNow } from "../client/engine.ts"
+import { at, engineNow } from "../client/engine-client.ts"
 import type { NetworkSummary, Service } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError, isNotFound } from "../errors.ts"

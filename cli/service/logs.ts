@@ -1,6 +1,6 @@
 import { timestamp } from "../args/timestamp.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Service, Task } from "../client/types.ts"
 import { command as define, exactly } from "../command.ts"
 import { CliError, isNotFound } from "../errors.ts"

@@ -1,6 +1,6 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Cli } from "../cli.ts"
-import { at, engineNow } from "../client/engine.ts"
+import { at, engineNow } from "../client/engine-client.ts"
 import type { Node, Service, Task } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import { ago, capitalize, ellipsis, shortId } from "../format/human.ts"

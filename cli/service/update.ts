@@ -1,7 +1,7 @@
 import type { ServiceSpec } from "../../core/model/index.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Service, UpdatedService } from "../client/types.ts"
 import { command as define, exactly } from "../command.ts"
 import { CliError } from "../errors.ts"

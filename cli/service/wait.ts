@@ -1,9 +1,9 @@
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Node, Service, Task } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import { drawn } from "../written.ts"
-import { Convergence, type Step } from "./progress/convergence.ts"
+import { Convergence, type ProgressUpdate } from "./progress/convergence.ts"
 import { plainDisplay, terminalDisplay } from "./progress/display.ts"
 
 const pollMs = 200
@@ -12,7 +12,7 @@ const pollMs = 200
 export async function waitOnService(cli: Cli, name: string, quiet = false): Promise<void> {
   const convergence = new Convergence(name)
   const display = cli.isTerminal ? terminalDisplay(cli.columns) : plainDisplay
-  const isOver = (step: Step): boolean => {
+  const isOver = (step: ProgressUpdate): boolean => {
     if (!quiet) for (const line of step.lines) cli.out(drawn(display.show(line)))
     if (step.outcome?.error !== undefined) throw new CliError(step.outcome.error)
     return step.outcome !== undefined

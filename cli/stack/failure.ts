@@ -1,6 +1,6 @@
 import { fromRfc3339 } from "../../core/instant.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Node, Task } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import type { Followed } from "./follow.ts"

@@ -1,9 +1,9 @@
 import { shownLine } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Node, Service, Task } from "../client/types.ts"
 import { isNotFound } from "../errors.ts"
-import { Convergence, type Step } from "../service/progress/convergence.ts"
+import { Convergence, type ProgressUpdate } from "../service/progress/convergence.ts"
 import { type Display, terminalDisplay } from "../service/progress/display.ts"
 import { errorOf, type Line } from "../service/progress/line.ts"
 import { drawn } from "../written.ts"
@@ -114,7 +114,7 @@ async function check(
   screen: Screen,
 ): Promise<Outcome | undefined> {
   const service = await cli.engine.get<Service>(at("services", watched.id), { query: { insertDefaults: false } })
-  const over = (step: Step, error?: string): Outcome | undefined => {
+  const over = (step: ProgressUpdate, error?: string): Outcome | undefined => {
     screen.show(watched, step.lines, error)
     return step.outcome === undefined ? undefined : outcomeOf(service, step.outcome.error)
   }

@@ -1,6 +1,6 @@
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Config, NetworkSummary, Secret, Service, Task } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError, forEach, isNotFound } from "../errors.ts"

@@ -1,5 +1,5 @@
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import type { Node, Swarm } from "../client/types.ts"
 import { CliError, messageOf } from "../errors.ts"
 

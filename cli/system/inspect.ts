@@ -1,6 +1,6 @@
 import { bool, inspectFormat, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError, isNotFound, messageOf } from "../errors.ts"
 import { inspectAll } from "../format/inspect.ts"

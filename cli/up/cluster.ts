@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { shellWord } from "../../core/shell-word.ts"
 import type { Cli } from "../cli.ts"
-import type { Engine } from "../client/engine.ts"
+import type { Engine } from "../client/engine-client.ts"
 import { httpEngine } from "../client/http.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { isDaemonOf, startDaemon } from "./process.ts"

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import type { Cli } from "../cli.ts"
-import type { Engine } from "../client/engine.ts"
+import type { Engine } from "../client/engine-client.ts"
 import { httpEngine } from "../client/http.ts"
 import { CliError, isNotFound, messageOf } from "../errors.ts"
 import { isDaemonOf } from "./process.ts"

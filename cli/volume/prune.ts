@@ -1,5 +1,5 @@
 import { bool } from "../args/flag.ts"
-import { isOlder } from "../client/engine.ts"
+import { isOlder } from "../client/engine-client.ts"
 import { command as define, noArgs } from "../command.ts"
 import { confirmed } from "../confirm.ts"
 import { CliError } from "../errors.ts"

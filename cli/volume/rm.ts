@@ -1,5 +1,5 @@
 import { bool } from "../args/flag.ts"
-import { at } from "../client/engine.ts"
+import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
 import { forEach } from "../errors.ts"
 

@@ -16,7 +16,7 @@ export interface ClusterView {
   readonly index: number
   readonly managers: ReadonlyArray<ManagerRow>
   readonly nodes: ReadonlyArray<NodeRow>
-  /** Machines that run and belong to no swarm. */
+  /** Hosts that run and belong to no swarm. */
   readonly outside: ReadonlyArray<string>
   readonly services: ReadonlyArray<ServiceRow>
   readonly waiting: ReadonlyArray<Waiting>

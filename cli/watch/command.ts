@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/instant.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import type { Engine } from "../client/engine.ts"
+import type { Engine } from "../client/engine-client.ts"
 import { tlsFiles } from "../client/host.ts"
 import { httpEngine } from "../client/http.ts"
 import { CliError } from "../errors.ts"

@@ -1,5 +1,5 @@
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import type { Engine } from "../client/engine.ts"
+import type { Engine } from "../client/engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
 import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
 

@@ -26,14 +26,14 @@ interface Extending {
   readonly open: (path: string, at: Node, name: string) => Foreign
 }
 
-interface Step {
+interface ExtendsLink {
   readonly file: string
   readonly service: string
   /** the service that is extended, and where it is */
   readonly base: string
 }
 
-const circular = (steps: ReadonlyArray<Step>, again: Step): string =>
+const circular = (steps: ReadonlyArray<ExtendsLink>, again: ExtendsLink): string =>
   [
     "Circular reference:",
     ...[...steps, again].map(({ file, service }, i) => `  ${i === 0 ? "" : "extends "}${service} in ${file}`),
@@ -48,7 +48,7 @@ const referenceOf = (name: string, extended: Node): { readonly service: string; 
   return { service, ...(file === undefined ? {} : { file }) }
 }
 
-const resolve = (name: string, at: Extending, steps: ReadonlyArray<Step>): Node | undefined => {
+const resolve = (name: string, at: Extending, steps: ReadonlyArray<ExtendsLink>): Node | undefined => {
   const service = child(at.services, name)
   if (service === undefined || isNull(service)) return service
   if (service.kind !== "mapping") throw failureAt("extends", `services.${name} must be a mapping`, service)

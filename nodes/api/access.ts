@@ -2,7 +2,7 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import { parseAddress } from "../../core/ip.ts"
 
 /**
- * Why a request is not from a client that may be served. The API has no passwords and listens on loopback; web pages in this machine's
+ * Why a request is not from a client that may be served. The API has no passwords and listens on loopback; web pages in this host's
  * browser must not reach it, neither directly (they send an Origin) nor by a name of their own that leads here (a foreign Host).
  */
 export function accessError(

@@ -52,7 +52,7 @@ export interface EmbeddedEngine {
   readonly removeNetwork: (network: LocalNetwork) => Effect.Effect<void, ApiError>
 }
 
-/** The machine behind an API server, as it knows itself without asking the cluster. */
+/** The host behind an API server, as it knows itself without asking the cluster. */
 export interface LocalView {
   readonly nodeId: string
   readonly hostname: string
@@ -80,11 +80,11 @@ export interface LocalView {
   readonly joinedNetworks: ReadonlyArray<Network>
   /** What it knows of these. */
   readonly networkView?: NetworkView
-  /** The machine's clock. */
+  /** The host's clock. */
   readonly now: Instant
 }
 
-/** What a simulated cluster has of the folders of the machine that it runs on. */
+/** What a simulated cluster has of the folders of the host that it runs on. */
 export interface HostFolders {
   /** A container has one, or had. */
   areMounted: boolean
@@ -93,14 +93,14 @@ export interface HostFolders {
 /** Marks the requests of those who may not mount folders of this machine. A client that sends it itself only says so of itself. */
 export const guestHeader = "x-drydock-guest"
 
-/** What one API server stands before: its machine, and through it the cluster. */
+/** What one API server stands before: its host, and through it the cluster. */
 export class ClusterBackend extends Context.Service<
   ClusterBackend,
   {
     /** Answered by the leader, wherever it is: the body of the HTTP answer, null where there is none. */
     readonly request: (request: ControlRequest) => Effect.Effect<unknown, ApiError>
     readonly local: () => LocalView
-    /** A simulated engine. Absent: the machine's engine is a real one and answers for itself, elsewhere. */
+    /** A simulated engine. Absent: the host's engine is a real one and answers for itself, elsewhere. */
     readonly engine?: EmbeddedEngine
     /** Absent: nothing is mounted from outside. */
     readonly hostFolders?: HostFolders
@@ -118,19 +118,19 @@ export class ClusterBackend extends Context.Service<
 
 export type Gateway = ClusterBackend["Service"]
 
-/** A machine of a simulated cluster. Port: where its API listens. */
+/** A host of a simulated cluster. Port: where its API listens. */
 export interface SimulatedHost {
   readonly Name: string
-  /** Empty for a machine that belongs to no swarm. */
+  /** Empty for a host that belongs to no swarm. */
   readonly Role: "manager" | "worker" | ""
   readonly State: "running" | "crashed"
   readonly Port?: number
   readonly Leader?: boolean
-  /** Its IP address among the machines: what `docker swarm join` takes. */
+  /** Its IP address among the hosts: what `docker swarm join` takes. */
   readonly Address?: string
 }
 
-/** What a new machine has. NanoCPUs: 1e9 is one CPU; labels are its engine's. */
+/** What a new host has. NanoCPUs: 1e9 is one CPU; labels are its engine's. */
 export interface NewSimulatedHost {
   readonly name: string
   readonly NanoCPUs?: number
@@ -177,14 +177,14 @@ export class SimulationBackend extends Context.Service<
     /** Shuts it down in good order: if its manager leads, another one takes over first. */
     readonly stop: (name: string) => Effect.Effect<void, ApiError>
     readonly start: (name: string) => Effect.Effect<void, ApiError>
-    /** A new machine, which belongs to no swarm yet. */
+    /** A new host, which belongs to no swarm yet. */
     readonly create: (machine: NewSimulatedHost) => Effect.Effect<SimulatedHost, ApiError>
-    /** Takes a machine away for good, its power first. */
+    /** Takes a host away for good, its power first. */
     readonly remove: (name: string) => Effect.Effect<void, ApiError>
-    /** The link between two machines, or, without a second, all links of the first. */
+    /** The link between two hosts, or, without a second, all links of the first. */
     readonly cut: (a: string, b?: string) => Effect.Effect<void, ApiError>
     readonly heal: () => Effect.Effect<void, ApiError>
-    /** Breaks something in a machine: in one container, by its name or ID, or in all that run there. Errors: 400 for an unknown fault. */
+    /** Breaks something in a host: in one container, by its name or ID, or in all that run there. Errors: 400 for an unknown fault. */
     readonly fail: (name: string, fault: string, container?: string) => Effect.Effect<void, ApiError>
     readonly time: () => SimulatedTime
     /** Lets time stand still, go on, go faster or slower, or, while it stands still, one step on. */

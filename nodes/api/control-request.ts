@@ -3,14 +3,14 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { Gateway, LocalView } from "./backend.ts"
 
-/** Asks the cluster, which only a manager can. Errors: 503 on any other machine, and whatever the cluster answers. */
+/** Asks the cluster, which only a manager can. Errors: 503 on any other host, and whatever the cluster answers. */
 export const ask = (gateway: Gateway, request: ControlRequest): Effect.Effect<unknown, ApiError> =>
   Effect.suspend(() => {
     const error = noManager(gateway.local())
     return error ? Effect.fail(error) : gateway.request(request)
   })
 
-/** Why this machine cannot speak for the cluster (moby daemon/cluster/errors.go). */
+/** Why this host cannot speak for the cluster (moby daemon/cluster/errors.go). */
 export function noManager(local: LocalView): ApiError | undefined {
   if (local.swarm === "active" && local.manager) return undefined
   if (local.swarm === "locked") return apiError(503, locked)

@@ -48,7 +48,7 @@ export const eventQuery = Effect.fnUntraced(function* (call: Call) {
 
 const tooSlow = apiError(500, "more events came than the client took")
 
-/** How often the machine's own clock, which may be a virtual one, is looked at. */
+/** How often the host's own clock, which may be a virtual one, is looked at. */
 const look_ms = 50
 
 /** What is remembered since then, and what happens until then. A client that does not keep up is cut off. */

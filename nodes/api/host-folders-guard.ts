@@ -4,7 +4,7 @@ import { guestHeader, type HostFolders } from "./backend.ts"
 import { isOwnClient } from "./own-client.ts"
 
 /**
- * Keeps the files of the user who runs a simulated cluster from the others on his machine, all of whom reach its API. Only his own clients (and
+ * Keeps the files of the user who runs a simulated cluster from the others on his host, all of whom reach its API. Only his own clients (and
  * root's) may mount his folders. Once one did, nobody else is answered: there are many ways to what a container holds.
  */
 export function guestError(request: IncomingMessage, folders: HostFolders): ApiError | undefined {

@@ -3,13 +3,13 @@ import { atLeast } from "../../core/api-version.ts"
 import { toRfc3339 } from "../../core/instant.ts"
 import { pluginsOf } from "../../core/model/node.ts"
 import type { Gateway, LocalView } from "./backend.ts"
-import { engine } from "./engine.ts"
+import { engine } from "./engine-build.ts"
 import { ApiLevel } from "./protocol-version.ts"
 import { json } from "./reply.ts"
 import { type Route, route } from "./route.ts"
 import { infoWarnings, swarmSection } from "./swarm-section.ts"
 
-/** GET /info. It is answered whatever state the cluster is in; what keeps the machine from it stands in Swarm.Error. */
+/** GET /info. It is answered whatever state the cluster is in; what keeps the host from it stands in Swarm.Error. */
 export const infoRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/info", () =>
     Effect.gen(function* () {

@@ -23,7 +23,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const wrong = networkFilterError(filters)
   if (wrong) return yield* Effect.fail(wrong)
-  // A machine that cannot ask the cluster shows what it has.
+  // A host that cannot ask the cluster shows what it has.
   const { networks, joinedNetworks } = gateway.local()
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
     Effect.succeed(swarmNetworks(joinedNetworks, filters)),
@@ -73,7 +73,7 @@ const predefined = (local: ReadonlyArray<LocalNetwork>, name: string): object | 
   return own && serviceNetworks.includes(own.Name) ? { ...renderLocalNetwork(own), Scope: "swarm" } : undefined
 }
 
-/** On a machine that is no manager, a network that is not there is just that. */
+/** On a host that is no manager, a network that is not there is just that. */
 const clusterless = (error: ApiError, name: string): ApiError =>
   error.status === 503 ? notFound("network", name) : error
 

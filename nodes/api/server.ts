@@ -19,7 +19,7 @@ export interface ApiOptions {
   readonly host?: string
   /** Further names by which clients may call this server in their Host header. */
   readonly hosts?: ReadonlyArray<string>
-  /** False for what is to get no answer at all, the connection being cut: how a simulated machine that is down answers. Default: true. */
+  /** False for what is to get no answer at all, the connection being cut: how a simulated host that is down answers. Default: true. */
   readonly answers?: (path: string) => boolean
   /** What the clock shows there, for the answers' Date; the wall clock unless said otherwise. */
   readonly now?: () => Instant
@@ -34,8 +34,8 @@ export interface ApiAddress {
 }
 
 /**
- * Serves the Docker Engine API of one machine until the scope ends: from then on connections are refused, and those that were open are cut,
- * as when the machine stops. Any number of servers can run in one process, each with its own gateway.
+ * Serves the Docker Engine API of one host until the scope ends: from then on connections are refused, and those that were open are cut,
+ * as when the host stops. Any number of servers can run in one process, each with its own gateway.
  */
 export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeError, ClusterBackend | Scope.Scope> =
   Effect.fnUntraced(function* (options) {

@@ -5,7 +5,7 @@ import type { InitRequest, JoinRequest } from "../node/requests.ts"
 import type { SwarmNode } from "../node/swarm-node.ts"
 import { fromAnswer } from "./route.ts"
 
-/** What changes a machine's place in a swarm: each is answered as the Engine API answers it. */
+/** What changes a host's place in a swarm: each is answered as the Engine API answers it. */
 export interface SwarmBackend {
   /** The node's ID. */
   readonly init: (request: InitRequest) => Effect.Effect<string, ApiError>
@@ -16,7 +16,7 @@ export interface SwarmBackend {
 }
 
 /**
- * Asks the machine's node, once `node` has found it. `failed`: told what the node throws, such as a damaged database that an unlocked manager opens.
+ * Asks the host's node, once `node` has found it. `failed`: told what the node throws, such as a damaged database that an unlocked manager opens.
  * That concerns the whole node, not only who asked.
  */
 export const swarmBackend = (

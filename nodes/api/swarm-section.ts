@@ -6,9 +6,9 @@ import { ask } from "./control-request.ts"
 /** The Swarm section of GET /info. Counts and the cluster are a manager's to tell, and only while somebody leads. */
 export function swarmSection(gateway: Gateway): Effect.Effect<object> {
   const local = gateway.local()
-  if (local.swarm !== "active" || !local.manager) return Effect.succeed(machinePart(local, local.error ?? ""))
+  if (local.swarm !== "active" || !local.manager) return Effect.succeed(hostPart(local, local.error ?? ""))
   return Effect.match(ask(gateway, { op: "swarm.info" }), {
-    onFailure: (error) => machinePart(local, error.message),
+    onFailure: (error) => hostPart(local, error.message),
     // What answers swarm.info is swarmInfo(); the gateway knows answers only as bodies to be sent on.
     onSuccess: (info) => managerPart(local, info as SwarmInfo),
   })
@@ -20,7 +20,7 @@ export function infoWarnings(engine: unknown, { warnings = [] }: LocalView): Rea
   return all.length > 0 ? all : null
 }
 
-const machinePart = (local: LocalView, error: string): object => ({
+const hostPart = (local: LocalView, error: string): object => ({
   NodeID: local.swarm === "inactive" || local.swarm === "locked" ? "" : local.nodeId,
   NodeAddr: local.swarm === "inactive" ? "" : local.address,
   LocalNodeState: local.swarm,
@@ -30,6 +30,6 @@ const machinePart = (local: LocalView, error: string): object => ({
 })
 
 function managerPart(local: LocalView, { Nodes, Managers, Cluster, RemoteManagers }: SwarmInfo): object {
-  const part = machinePart({ ...local, managers: RemoteManagers }, "")
+  const part = hostPart({ ...local, managers: RemoteManagers }, "")
   return { ...part, Nodes, Managers, ...(Cluster && { Cluster }) }
 }

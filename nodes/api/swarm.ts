@@ -8,7 +8,7 @@ import { json, nothing } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
 import { initOf, initRequest, joinOf, joinRequest, unlockRequest } from "./swarm-body.ts"
 
-/** /swarm: the swarm's settings, and this machine's place in a swarm. */
+/** /swarm: the swarm's settings, and this host's place in a swarm. */
 export const swarmRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/swarm", () => Effect.map(ask(gateway, { op: "swarm.inspect" }), (swarm) => json(swarm))),
   route("GET", "/swarm/unlockkey", () => Effect.map(ask(gateway, { op: "swarm.unlockkey" }), (key) => json(key))),
@@ -56,7 +56,7 @@ export const swarmRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
 ]
 
-/** Clients say where to listen, even if it is everywhere. A machine that is part of a swarm is asked nothing more. */
+/** Clients say where to listen, even if it is everywhere. A host that is part of a swarm is asked nothing more. */
 const addressed = (gateway: Gateway, { ListenAddr }: { readonly ListenAddr: string }) =>
   ListenAddr === "" && gateway.local().swarm === "inactive"
     ? Effect.fail(apiError(400, 'invalid ListenAddr "": invalid empty address'))

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import type { Gateway, LocalView } from "./backend.ts"
-import { engine } from "./engine.ts"
+import { engine } from "./engine-build.ts"
 import { apiVersion, minApiVersion } from "./protocol-version.ts"
 import { json } from "./reply.ts"
 import { type Route, route } from "./route.ts"

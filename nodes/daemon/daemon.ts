@@ -237,11 +237,11 @@ export const startDaemon: (
   },
 )
 
-/** How often the engine is asked what machine it is on, as long as it does not say, and afterwards: a swarm hears of a change within 20 s. */
+/** How often the engine is asked what host it is on, as long as it does not say, and afterwards: a swarm hears of a change within 20 s. */
 const unknown_ms = 1_000
 const known_ms = 10_000
 
-/** What the engine says of the machine; until it does, what the system says. `changed`: it says something else than before. */
+/** What the engine says of the host; until it does, what the system says. `changed`: it says something else than before. */
 const keepDescription: (
   describe: EngineRunner["describe"],
   nodeName: string,

@@ -27,13 +27,13 @@ import type { Log } from "./log.ts"
 export interface EngineRunner {
   /** Where its API is. */
   readonly address: UnixAddress
-  /** What a simulated one has of this machine's folders. */
+  /** What a simulated one has of this host's folders. */
   readonly hostFolders?: HostFolders
   /** What this node's agent asks of it; answers come through `event`. */
   readonly command: (nodeId: string, number: number, command: EngineCommand) => void
-  /** What it says of its machine. */
+  /** What it says of its host. */
   readonly describe: Effect.Effect<NodeDescription, ApiError>
-  /** Where this machine reaches the container of one of its tasks; undefined while it does not run. */
+  /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
   readonly addressOf: (taskId: string) => string | undefined
   /**
    * The engine's network that stands for one of the cluster, for a container that somebody makes by hand; it stays until it is released. Absent:
@@ -96,7 +96,7 @@ const dockerRunner: (
   options: EngineRunnerOptions,
   address: UnixAddress,
 ) => Effect.Effect<EngineRunner, never, Scope.Scope> = Effect.fnUntraced(function* (options, address) {
-  const { makeDockerEngine } = yield* Effect.promise(() => import("../engine/docker/engine.ts"))
+  const { makeDockerEngine } = yield* Effect.promise(() => import("../engine/docker/docker-engine.ts"))
   const { describeEngine } = yield* Effect.promise(() => import("../engine/docker/describe.ts"))
   const { TaskFiles } = yield* Effect.promise(() => import("../engine/docker/files.ts"))
   const filesFolder = join(options.dataDir, "files")

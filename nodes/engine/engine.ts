@@ -6,8 +6,8 @@ import type { ConfigFile, SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
 /**
- * The Engine port: what an agent asks of the container engine of its machine. A command is answered by exactly one `done` or `failed`
- * with its number (unless the machine crashes); containers that end by themselves are told by `exited`. What a `stop` ended is told by its
+ * The Engine port: what an agent asks of the container engine of its host. A command is answered by exactly one `done` or `failed`
+ * with its number (unless the host crashes); containers that end by themselves are told by `exited`. What a `stop` ended is told by its
  * answer alone. The `exited` of a container comes after the answer to its `start`.
  */
 export type EngineCommand =

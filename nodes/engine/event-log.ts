@@ -6,7 +6,7 @@ import type { EngineMessage } from "./event-message.ts"
 
 export type MessageListener = (message: EngineMessage) => void
 
-/** What happened on one machine and in its cluster, for GET /events: the latest messages, and whoever waits for more. */
+/** What happened on one host and in its cluster, for GET /events: the latest messages, and whoever waits for more. */
 export class EventLog {
   #messages: Array<EngineMessage> = []
   readonly #listeners = new Set<MessageListener>()
@@ -31,7 +31,7 @@ export class EventLog {
     for (const message of swarmMessagesOf(at, changes)) this.add(message)
   }
 
-  /** The machine went down: it remembers nothing of what it told. */
+  /** The host went down: it remembers nothing of what it told. */
   forget(): void {
     this.#messages = []
   }

@@ -15,7 +15,7 @@ export interface Addresses {
 
 export const defaultPort = "2377"
 
-/** What `--listen-addr` and `--advertise-addr` mean on this machine (moby daemon/cluster/listen_addr.go). */
+/** What `--listen-addr` and `--advertise-addr` mean on this host (moby daemon/cluster/listen_addr.go). */
 export function addressesOf(
   given: { readonly listenAddr: string; readonly advertiseAddr: string; readonly dataPathAddr?: string },
   machine: { readonly address: string; readonly addressOf?: (interfaceName: string) => string | undefined },

@@ -13,7 +13,7 @@ export interface NewSwarm extends Addresses, Addressing, Pick<InitRequest, "avai
   readonly ownRoot: RootKeys | undefined
 }
 
-/** A new swarm, of which this machine is the only node. Calls back with who that makes it, and the key under which the swarm is locked, if it is. */
+/** A new swarm, of which this host is the only node. Calls back with who that makes it, and the key under which the swarm is locked, if it is. */
 export function bootstrapSwarm(
   { authority, random }: Platform,
   { addr, advertiseAddr, listenAddr, dataPathAddr, spec, availability, ownRoot, ...addressing }: NewSwarm,

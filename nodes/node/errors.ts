@@ -1,6 +1,6 @@
 import { type ApiError, apiError, rpcError } from "../../core/errors.ts"
 
-/** What Docker says of a machine that cannot do what it is asked (moby daemon/cluster/errors.go). */
+/** What Docker says of a host that cannot do what it is asked (moby daemon/cluster/errors.go). */
 
 export const notPart = apiError(503, "This node is not part of a swarm")
 
@@ -32,7 +32,7 @@ export const emptyRemote = apiError(400, 'invalid remoteAddr "": invalid empty a
 export const noToken = rpcError("InvalidArgument", "A valid join token is necessary to join this cluster")
 export const malformedToken = apiError(500, "invalid join token")
 
-/** The port of a manager is taken, or its address is none of this machine's (swarmkit manager/manager.go). `why`: the system's words. */
+/** The port of a manager is taken, or its address is none of this host's (swarmkit manager/manager.go). `why`: the system's words. */
 export const cannotListen = (why: string): ApiError =>
   apiError(500, `manager stopped: failed to listen on remote API address: ${why}`)
 

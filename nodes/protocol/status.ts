@@ -3,7 +3,7 @@ import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 
-/** What GET /drydock/status answers and the terminal shows: the cluster as one manager knows it, and the machines as the simulation does. */
+/** What GET /drydock/status answers and the terminal shows: the cluster as one manager knows it, and the hosts as the simulation does. */
 export interface ClusterStatus {
   /** The cluster's clock (virtual in simulation), milliseconds since the epoch. */
   readonly now: Instant
@@ -30,7 +30,7 @@ export interface SimulationView {
   readonly event?: number
   /** Replayed from a recording: nothing can be done in it. */
   readonly recorded?: true
-  /** Machines that run and belong to no swarm, where there are any. */
+  /** Hosts that run and belong to no swarm, where there are any. */
   readonly outside?: ReadonlyArray<string>
 }
 
@@ -47,7 +47,7 @@ export interface ManagerView {
   readonly commit: number
   readonly applied: number
   readonly lastIndex: number
-  /** Nothing but its name, its role and, where its leader was asked, `lastIndex` (what it has confirmed) is known: it is another machine. */
+  /** Nothing but its name, its role and, where its leader was asked, `lastIndex` (what it has confirmed) is known: it is another host. */
   readonly partial?: true
   /** While it leads: what it knows of each other member. */
   readonly followers?: ReadonlyArray<FollowerView>

@@ -181,7 +181,7 @@ export class Allocation {
     return address === undefined ? [] : [text, ...(this.networks.space(ID)?.formatIpv6(address) ?? [])]
   }
 
-  /** Undefined when there is none left. Networks of other drivers give theirs on each machine: "". */
+  /** Undefined when there is none left. Networks of other drivers give theirs on each host: "". */
   #take(network: Network, requested?: number): string | undefined {
     if (!isOverlay(network)) return ""
     const space = this.networks.space(network.ID)

@@ -30,7 +30,7 @@ export type TaskView = Task & { readonly Spec: TaskSpec }
 /** Everything but the seed has a default: 3 managers, 3 workers. */
 export interface ClusterOptions extends Partial<Omit<WorldOptions, "seed">>, Pick<WorldOptions, "seed"> {
   /**
-   * The cluster's first moments are still to come: no leader, no nodes. Default: a leader leads and every machine has
+   * The cluster's first moments are still to come: no leader, no nodes. Default: a leader leads and every host has
    * joined.
    */
   readonly cold?: boolean
@@ -141,7 +141,7 @@ export class ClusterView {
     return tasks.map((task) => ({ ...task, Spec: specOf(store, task) ?? {} }))
   }
 
-  /** The tasks of a service (all, if none is named) that run, are meant to, and whose machine is up. */
+  /** The tasks of a service (all, if none is named) that run, are meant to, and whose host is up. */
   running(service?: string): ReadonlyArray<TaskView> {
     return this.tasks(service).filter(
       (task) =>
@@ -151,12 +151,12 @@ export class ClusterView {
     )
   }
 
-  /** The name of the machine a task is on. */
+  /** The name of the host a task is on. */
   hostOf(task: Task): string | undefined {
     return task.NodeID === undefined ? undefined : this.world.host(task.NodeID)?.name
   }
 
-  /** What machines join with. */
+  /** What hosts join with. */
   token(role: Role): string {
     const [cluster] = this.storeOf().all("clusters")
     return (role === "manager" ? cluster?.JoinTokens?.Manager : cluster?.JoinTokens?.Worker) ?? ""

@@ -7,7 +7,7 @@ import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi
 import type { LogReader } from "../../nodes/node/control-client.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import type { SwarmNode } from "../../nodes/node/swarm-node.ts"
-import type { MachineSize } from "../machine/engine/description.ts"
+import type { HostSize } from "../machine/engine/description.ts"
 import type { EngineFault } from "../machine/engine/fault.ts"
 import type { CommandOutput } from "../machine/engine/network-tools.ts"
 import type { Input, InputCallbacks } from "../session/input.ts"
@@ -15,7 +15,7 @@ import { type ClusterOptions, ClusterView, RequestError, TimeoutError } from "./
 import type { Host } from "./host.ts"
 
 /**
- * A simulated cluster in one object, for tests: machines that can be crashed and cut off, a clock that moves only when
+ * A simulated cluster in one object, for tests: hosts that can be crashed and cut off, a clock that moves only when
  * told to, the requests that the docker CLI would make. Nothing here waits on the wall clock.
  */
 export class Cluster extends ClusterView {
@@ -234,12 +234,12 @@ export class Cluster extends ClusterView {
     this.#setAvailability(node, "active")
   }
 
-  /** Takes a machine's power away: processes, containers, and what was not on disk. */
+  /** Takes a host's power away: processes, containers, and what was not on disk. */
   crash(name: string): void {
     this.apply({ type: "crash", host: this.host(name).name })
   }
 
-  /** Stops a machine in good order: if its manager leads, another one takes over first. */
+  /** Stops a host in good order: if its manager leads, another one takes over first. */
   stop(name: string): void {
     this.apply({ type: "stop", host: this.host(name).name })
   }
@@ -248,7 +248,7 @@ export class Cluster extends ClusterView {
     this.apply({ type: "start", host: this.host(name).name })
   }
 
-  /** The engine of a machine ends, with its containers, and the machine goes on. */
+  /** The engine of a host ends, with its containers, and the host goes on. */
   stopEngine(name: string): void {
     this.#injectEngineFault(name, { kind: "down" })
     this.journal.addHostEvent(`engine of ${name} stopped`)
@@ -264,12 +264,12 @@ export class Cluster extends ClusterView {
     this.apply({ type: "engine", host: this.host(name).name, request })
   }
 
-  /** Nothing passes between the two machines any more. */
+  /** Nothing passes between the two hosts any more. */
   cut(a: string, b: string): void {
     this.apply({ type: "cut", a: this.host(a).name, b: this.host(b).name })
   }
 
-  /** Cuts a machine off from all others. */
+  /** Cuts a host off from all others. */
   isolate(name: string): void {
     this.apply({ type: "isolate", host: this.host(name).name })
   }
@@ -279,25 +279,25 @@ export class Cluster extends ClusterView {
     this.apply({ type: "heal" })
   }
 
-  /** A new machine in the world, running, in no swarm. */
-  addHost(name: string, size: MachineSize = {}): Host {
+  /** A new host in the world, running, in no swarm. */
+  addHost(name: string, size: HostSize = {}): Host {
     this.apply({ type: "create", host: name, size })
     return this.host(name)
   }
 
-  /** Takes a machine away for good: its power first, if it runs. */
+  /** Takes a host away for good: its power first, if it runs. */
   removeHost(name: string): void {
     this.apply({ type: "remove", host: this.host(name).name })
   }
 
-  /** `docker swarm init` on a machine. Returns the node's ID. */
+  /** `docker swarm init` on a host. Returns the node's ID. */
   init(name: string, more: Partial<InitRequest> = {}): string {
     const request = { ...defaultInit, ...more }
     return String(this.#askHost("swarm init", { type: "init", host: this.host(name).name, request }))
   }
 
   /**
-   * `docker swarm join` on a machine, with the token for this role, through a manager (the first one up, unless named).
+   * `docker swarm join` on a host, with the token for this role, through a manager (the first one up, unless named).
    */
   join(
     name: string,
@@ -316,12 +316,12 @@ export class Cluster extends ClusterView {
     this.#askHost("swarm join", { type: "join", host: this.host(name).name, request })
   }
 
-  /** `docker swarm leave` on a machine. */
+  /** `docker swarm leave` on a host. */
   leave(name: string, options: { readonly force?: boolean } = {}): void {
     this.#askHost("swarm leave", { type: "leave", host: this.host(name).name, force: options.force === true })
   }
 
-  /** `docker swarm unlock` on a machine. */
+  /** `docker swarm unlock` on a host. */
   unlock(name: string, key: string): void {
     this.#askHost("swarm unlock", { type: "unlock", host: this.host(name).name, key })
   }
@@ -361,7 +361,7 @@ export class Cluster extends ClusterView {
     })
   }
 
-  /** Lets time pass until the machine has answered; throws what it refuses. */
+  /** Lets time pass until the host has answered; throws what it refuses. */
   #askHost(what: string, input: Extract<Input, { readonly host: string }>): unknown {
     const answer = this.#answerTo(input, `${what} on ${input.host}`, seconds(120))
     if (Result.isFailure(answer)) throw new RequestError(answer.failure)
@@ -386,7 +386,7 @@ export class Cluster extends ClusterView {
   }
 }
 
-/** What happens to machines and to the network between them. */
+/** What happens to hosts and to the network between them. */
 type Disturbance = Extract<
   Input,
   { readonly type: "create" | "remove" | "crash" | "stop" | "start" | "isolate" | "cut" | "heal" }

@@ -19,7 +19,7 @@ export interface EngineProcessOptions {
   readonly observe?: ((now: number, input: unknown, outputs: ReadonlyArray<unknown>) => void) | undefined
 }
 
-/** The process of a machine's engine: it may end and start again while the machine goes on, and commands wait for it. */
+/** The process of a host's engine: it may end and start again while the host goes on, and commands wait for it. */
 export class EngineProcess {
   readonly #options: EngineProcessOptions
   #engine: SimulatedEngine
@@ -36,7 +36,7 @@ export class EngineProcess {
     this.#driver = this.#drive()
   }
 
-  /** What the machine's containers are, also while nobody can ask the engine. */
+  /** What the host's containers are, also while nobody can ask the engine. */
   get engine(): SimulatedEngine {
     return this.#engine
   }
@@ -82,7 +82,7 @@ export class EngineProcess {
     this.#tell({ type: "back" })
   }
 
-  /** The machine is off. */
+  /** The host is off. */
   end(): void {
     this.#ended = true
     this.#driver.stop()

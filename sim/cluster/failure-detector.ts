@@ -7,7 +7,7 @@ import type { Packet } from "./packet.ts"
 
 export type Orchestrator = "drydock" | "swarm"
 
-/** The machines, and what connects them. */
+/** The hosts, and what connects them. */
 interface Surroundings {
   readonly seed: string
   readonly queue: EventQueue
@@ -27,10 +27,10 @@ function unnoticed(orchestrator: Orchestrator, nodes: number, answering: number)
   return [suspected + 1_000, suspected + 4_000]
 }
 
-/** For each machine that is up, the others that do not answer it; without those that all others answer. */
+/** For each host that is up, the others that do not answer it; without those that all others answer. */
 type Unreachable = ReadonlyMap<Host, ReadonlyArray<Host>>
 
-/** Tells the machines of a world which others do not answer them, as late as real ones find out by asking each other. */
+/** Tells the hosts of a world which others do not answer them, as late as real ones find out by asking each other. */
 export class FailureDetector {
   readonly #world: Surroundings
   readonly #orchestrator: Orchestrator
@@ -60,7 +60,7 @@ export class FailureDetector {
     })
   }
 
-  /** Whom each machine that is up has not reached `since` then. */
+  /** Whom each host that is up has not reached `since` then. */
   #tell(since: Unreachable): void {
     this.#hasTold = false
     const now = this.#unreachable()

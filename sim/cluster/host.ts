@@ -16,7 +16,7 @@ import { SwarmNode } from "../../nodes/node/swarm-node.ts"
 import { type Limits, MemoryLogStorage, type Timing } from "../../raft/index.ts"
 import { RaftDisk } from "../disk/raft-disk.ts"
 import type { SharedEntries } from "../disk/shared-entries.ts"
-import { describeMachine, type MachineSize } from "../machine/engine/description.ts"
+import { describeHost, type HostSize } from "../machine/engine/description.ts"
 import type { EngineRequest } from "../machine/engine/engine-request.ts"
 import type { EngineFault } from "../machine/engine/fault.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
@@ -41,7 +41,7 @@ export interface HostOptions {
    * What its secrets are drawn from: sequences of their own, so that what they draw leaves everything else as it is.
    */
   readonly secrets: Random
-  readonly size: MachineSize
+  readonly size: HostSize
   readonly raftLimits?: Partial<Limits> | undefined
   readonly raftTiming?: Partial<Timing> | undefined
 }
@@ -71,7 +71,7 @@ interface Running {
 }
 
 /**
- * A simulated machine: a container engine, disks, a socket in the network, and what it is to a swarm, if it belongs to
+ * A simulated host: a container engine, disks, a socket in the network, and what it is to a swarm, if it belongs to
  * one.
  */
 export class Host {
@@ -117,12 +117,12 @@ export class Host {
     return this.#running?.node.identity ?? this.#identity.identity
   }
 
-  /** Empty for a machine that belongs to no swarm. */
+  /** Empty for a host that belongs to no swarm. */
   get nodeId(): string {
     return this.identity?.nodeId ?? ""
   }
 
-  /** Undefined for a machine that belongs to no swarm. */
+  /** Undefined for a host that belongs to no swarm. */
   get role(): Role | undefined {
     return this.identity?.role
   }
@@ -148,7 +148,7 @@ export class Host {
 
   /** NanoCPUs: 1e9 is one CPU. */
   get size(): NodeDescription["Resources"] {
-    return describeMachine(this.name, this.#options.size).Resources
+    return describeHost(this.name, this.#options.size).Resources
   }
 
   /** Makes it a member of a swarm that existed before the simulation began. */
@@ -232,7 +232,7 @@ export class Host {
       random,
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
-      describe: () => describeMachine(name, size),
+      describe: () => describeHost(name, size),
       engine: (number, command) => engine.command(number, command),
       member: this.#member(),
       identity: this.#identity,
@@ -279,7 +279,7 @@ export class Host {
     })
   }
 
-  /** Who answers at a port of a machine: a container made by hand, or one of the tasks of a service. */
+  /** Who answers at a port of a host: a container made by hand, or one of the tasks of a service. */
   #machine(name: string, port: number): { readonly answer?: Server["answer"] } | undefined {
     const hosts = this.#world.hosts()
     const host = name === "localhost" ? this : hosts.find((one) => one.name === name || one.addr === name)

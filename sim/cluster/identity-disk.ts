@@ -9,7 +9,7 @@ interface Record {
   readonly unlockKey: string | undefined
 }
 
-/** Where a simulated machine keeps who it is: a crash leaves what was durable. Sealing is a matter of honour. */
+/** Where a simulated host keeps who it is: a crash leaves what was durable. Sealing is a matter of honour. */
 export class IdentityDisk implements IdentityStorage {
   readonly #disk: Disk<Record | undefined>
   #kept: Record | undefined
@@ -22,12 +22,12 @@ export class IdentityDisk implements IdentityStorage {
     })
   }
 
-  /** Who the machine is, or was when it was last up; also while it is locked. */
+  /** Who the host is, or was when it was last up; also while it is locked. */
   get identity(): Identity | undefined {
     return this.#written?.identity
   }
 
-  /** The machine was made with this on its disk. */
+  /** The host was made with this on its disk. */
   preset(identity: Identity): void {
     this.#kept = { identity, unlockKey: undefined }
     this.#written = this.#kept

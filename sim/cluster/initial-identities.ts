@@ -15,7 +15,7 @@ interface Founder {
 }
 
 /**
- * What machines remember that have formed a swarm before anybody looks, in which nothing has happened yet: by node ID.
+ * What hosts remember that have formed a swarm before anybody looks, in which nothing has happened yet: by node ID.
  */
 export function initialIdentities(
   nodes: ReadonlyArray<Founder>,

@@ -7,7 +7,7 @@ import type { World } from "./world.ts"
 
 /**
  * What happened in a world, as lines: each entry of the log once, when the first manager applied it, each change of a
- * leader, and what was done to the machines.
+ * leader, and what was done to the hosts.
  */
 export class Journal {
   readonly #world: World

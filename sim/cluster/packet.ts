@@ -3,14 +3,14 @@ import type { CertificateOutcome } from "../../nodes/node/platform.ts"
 import type { Envelope } from "../../nodes/protocol/envelope.ts"
 import type { Peer } from "../../nodes/protocol/peer.ts"
 
-/** What passes between simulated machines. */
+/** What passes between simulated hosts. */
 export type Packet =
   /**
-   * From one node to another. `from` is what the sender's certificate says; a machine that is not `to` (any more) does
+   * From one node to another. `from` is what the sender's certificate says; a host that is not `to` (any more) does
    * not take it.
    */
   | { readonly kind: "envelope"; readonly from: Peer; readonly to: string; readonly envelope: Envelope }
-  /** A machine asks the manager that listens on `port` for a certificate. */
+  /** A host asks the manager that listens on `port` for a certificate. */
   | { readonly kind: "ask"; readonly number: number; readonly port: string; readonly ask: CertificateCall }
   | { readonly kind: "answer"; readonly number: number; readonly outcome: CertificateOutcome }
 

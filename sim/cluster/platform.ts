@@ -48,7 +48,7 @@ export interface SimulatedPlatformOptions {
   readonly trace?: NonNullable<Platform["trace"]> | undefined
 }
 
-/** How long a machine waits for the answer of a manager that it asks for a certificate. */
+/** How long a host waits for the answer of a manager that it asks for a certificate. */
 const patience_ms = 3_000
 
 /**
@@ -130,7 +130,7 @@ export class SimulatedPlatform implements Platform {
     return (at) => timer.set(at)
   }
 
-  /** The machine is off: nothing calls back any more. */
+  /** The host is off: nothing calls back any more. */
   end(): void {
     this.#ended = true
     this.#asked.clear()
@@ -187,7 +187,7 @@ export class SimulatedPlatform implements Platform {
     this.#options.network.send(this.#options.endpoint, endpoint, { kind: "ask", number, port: portOf(remote), ask })
   }
 
-  /** As a manager: what a machine is told that asks for a certificate. */
+  /** As a manager: what a host is told that asks for a certificate. */
   #answer(
     node: SwarmNode,
     { ask, port }: Extract<Packet, { kind: "ask" }>,

@@ -9,7 +9,7 @@ import type { World } from "./world.ts"
 /** What a world does not know of itself. */
 export interface StatusExtra {
   readonly speed: number
-  /** Where a machine's API listens. */
+  /** Where a host's API listens. */
   readonly hostOf: (host: Host) => string | undefined
   readonly recorded?: boolean
   readonly events_max?: number
@@ -18,7 +18,7 @@ export interface StatusExtra {
 const shownEvents = 100
 
 /**
- * The picture of a world as one of its managers knows the cluster; with every machine's own state, which only a
+ * The picture of a world as one of its managers knows the cluster; with every host's own state, which only a
  * simulation can know.
  */
 export function statusOf(

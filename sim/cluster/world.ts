@@ -7,7 +7,7 @@ import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
 import type { Limits, Timing } from "../../raft/index.ts"
 import { SharedEntries } from "../disk/shared-entries.ts"
-import type { MachineSize } from "../machine/engine/description.ts"
+import type { HostSize } from "../machine/engine/description.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import { Network } from "../network/network.ts"
 import { EventQueue } from "../time/event-queue.ts"
@@ -17,11 +17,11 @@ import { Host, type HostEnvironment, type HostOptions } from "./host.ts"
 import { initialIdentities } from "./initial-identities.ts"
 import type { Packet } from "./packet.ts"
 
-/** By the machines' names. */
-export type HostSizes = Readonly<Record<string, MachineSize>>
+/** By the hosts' names. */
+export type HostSizes = Readonly<Record<string, HostSize>>
 
 export interface WorldOptions {
-  /** 1 to 7; 0: there is no swarm yet, and `workers` machines that belong to none. */
+  /** 1 to 7; 0: there is no swarm yet, and `workers` hosts that belong to none. */
   readonly managers: number
   readonly workers: number
   /** The same seed gives the same run. */
@@ -32,9 +32,9 @@ export interface WorldOptions {
   readonly trace?: boolean
   /** The nodes by name, in place of `managers` and `workers`. */
   readonly nodes?: ReadonlyArray<{ readonly name: string; readonly role: Role }> | undefined
-  /** What each machine has. NanoCPUs: 1e9 is one CPU. Default: 4 CPUs, 8 GiB. */
-  readonly size?: MachineSize
-  /** What machines have that differ from the others. */
+  /** What each host has. NanoCPUs: 1e9 is one CPU. Default: 4 CPUs, 8 GiB. */
+  readonly size?: HostSize
+  /** What hosts have that differ from the others. */
   readonly sizes?: HostSizes | undefined
   /** Raft's limits, where a story needs others: snapshots more often, say. */
   readonly raftLimits?: Partial<Limits>
@@ -62,7 +62,7 @@ export class World {
   readonly #hosts: Array<Host> = []
   readonly #byName = new Map<string, Host>()
   readonly #byAddr = new Map<string, Host>()
-  /** Where a node was found last; machines join and leave. */
+  /** Where a node was found last; hosts join and leave. */
   readonly #byNode = new Map<string, Host>()
   /** The hosts on which a manager ran at some time. */
   readonly #withManager = new Set<Host>()
@@ -165,8 +165,8 @@ export class World {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Another machine, which belongs to no swarm yet; it is off. */
-  addHost(name: string, size: MachineSize = {}): Host {
+  /** Another host, which belongs to no swarm yet; it is off. */
+  addHost(name: string, size: HostSize = {}): Host {
     if (this.#byName.has(name)) throw new Error(`there is a machine ${name} already`)
     const host = new Host(
       {
@@ -187,7 +187,7 @@ export class World {
     return host
   }
 
-  /** Takes a machine that is off out of the world. */
+  /** Takes a host that is off out of the world. */
   removeHost(name: string): void {
     const host = this.#byName.get(name)
     if (host === undefined) return
@@ -197,7 +197,7 @@ export class World {
   }
 
   #makeHosts({ managers, workers, nodes: named, size, sizes = {} }: WorldOptions): void {
-    // Without managers there is no swarm yet: only machines.
+    // Without managers there is no swarm yet: only hosts.
     const planned =
       named ??
       (managers === 0
@@ -216,7 +216,7 @@ export class World {
 }
 
 /**
- * The address of the machine that was made as this one, counted from 0: 10.77.0.11 and up. There is room for 65,000.
+ * The address of the host that was made as this one, counted from 0: 10.77.0.11 and up. There is room for 65,000.
  */
 const addressOf = (machine: number): string => {
   const number = 11 + machine

@@ -176,7 +176,7 @@ export class ClusterApis {
     })
   }
 
-  /** The machine of this name, at the present moment. */
+  /** The host of this name, at the present moment. */
   #find(name: string): Effect.Effect<Host, ApiError> {
     return Effect.andThen(this.#paced.catchUp, () => {
       const { hosts } = this.#paced.cluster.world

@@ -27,7 +27,7 @@ export class Servers {
   readonly #apis: ClusterApis
   readonly #scope: Scope.Scope
   readonly #addresses = new Map<string, ApiAddress>()
-  /** How to stop listening for each machine. */
+  /** How to stop listening for each host. */
   readonly #listening = new Map<string, Scope.Closeable>()
   #nextPort: number
 
@@ -65,7 +65,7 @@ export class Servers {
     return this.#apis.status()
   }
 
-  /** Listens for a machine until it is taken away. */
+  /** Listens for a host until it is taken away. */
   #open(host: Host, onTaken: ServersOptions["onTaken"]): Effect.Effect<ApiAddress, ServeError> {
     return Effect.gen({ self: this }, function* () {
       const scope = yield* Scope.fork(this.#scope)

@@ -30,7 +30,7 @@ export function changeSwarm(cluster: Cluster, kind: MembershipOperation, { n, m 
   }
 }
 
-/** A machine that is in no swarm: one that never was, or one that left. */
+/** A host that is in no swarm: one that never was, or one that left. */
 function join(cluster: Cluster, manager: Host, store: ClusterStore, role: Role, n: number): void {
   const free = cluster.world.hosts.filter(({ node }) => node?.state === "inactive")
   const [swarm] = store.all("clusters")

@@ -88,7 +88,7 @@ export class Monitor {
   }
 }
 
-/** The containers of tasks that run on machines that are up. */
+/** The containers of tasks that run on hosts that are up. */
 export const runningContainers = (hosts: ReadonlyArray<Host>): ReadonlyArray<RunningContainer> =>
   hosts.flatMap((host) =>
     host.running

@@ -16,7 +16,7 @@ export interface CommittedEntry {
   readonly after: ClusterStore
 }
 
-/** A container that runs at this moment, wherever its machine may be cut off to. */
+/** A container that runs at this moment, wherever its host may be cut off to. */
 export interface RunningContainer {
   readonly taskId: string
   readonly nodeId: string

@@ -15,7 +15,7 @@ export interface Plan {
   readonly seed: number
   readonly managers: number
   readonly workers: number
-  /** Machines that belong to no swarm at first. */
+  /** Hosts that belong to no swarm at first. */
   readonly spares: number
   readonly raftLimits: Partial<Limits>
   readonly network: Conditions

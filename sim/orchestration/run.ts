@@ -7,7 +7,7 @@ import type { Plan } from "./plan.ts"
 import { checkEventually, type RunUntil } from "./settle.ts"
 
 export interface Failure {
-  /** The checker that found it; "eventually"; "assertion" for the machines' own; "error" for what nobody foresaw. */
+  /** The checker that found it; "eventually"; "assertion" for the hosts' own; "error" for what nobody foresaw. */
   readonly kind: string
   readonly at_ms: number
   readonly what: string

@@ -31,7 +31,7 @@ export type RunUntil = (condition: () => boolean, within: Millis) => boolean
  * wrong, in words.
  */
 export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunUntil): string | undefined {
-  // A machine that is being stopped takes a second to be down; only then can it be started again.
+  // A host that is being stopped takes a second to be down; only then can it be started again.
   runUntil(() => false, seconds(2))
   heal(cluster)
   if (

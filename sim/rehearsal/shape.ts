@@ -3,11 +3,11 @@ import { modeOf, replicasOf } from "../../core/model/index.ts"
 import type { Availability, Node, Role } from "../../core/model/node.ts"
 import { pluginsOf } from "../../core/model/node.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
-import type { MachineSize, Plugin } from "../machine/engine/description.ts"
+import type { HostSize, Plugin } from "../machine/engine/description.ts"
 import { listed } from "./words.ts"
 
 /** A node of the cluster that a stack is rehearsed on. */
-export interface RehearsedNode extends MachineSize {
+export interface RehearsedNode extends HostSize {
   readonly name: string
   readonly role: Role
   /** Labels of the node, as `docker node update --label-add` sets them; `labels` are its engine's. */

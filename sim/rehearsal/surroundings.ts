@@ -1,6 +1,6 @@
 import { descope, type StackSpecs } from "../../compose/index.ts"
 import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
-import { describeMachine } from "../machine/engine/description.ts"
+import { describeHost } from "../machine/engine/description.ts"
 import { programCalls } from "./profile.ts"
 import type { ScenarioOutcome } from "./run-scenario.ts"
 import type { RehearsedNode } from "./shape.ts"
@@ -42,7 +42,7 @@ export function surroundingsOf(
 
 /** All that is reserved takes a third of the cluster at most, and what may not run everywhere a third of one node. */
 function isRoomy(services: ReadonlyArray<ServiceSpec>, nodes: ReadonlyArray<RehearsedNode>): boolean {
-  const sizes = nodes.map(({ name, role: _, ...size }) => describeMachine(name, size).Resources)
+  const sizes = nodes.map(({ name, role: _, ...size }) => describeHost(name, size).Resources)
   const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((all, one) => all + one, 0)
   return (["NanoCPUs", "MemoryBytes"] as const).every((kind) => {
     const reserved = (spec: ServiceSpec): number =>

@@ -3,7 +3,7 @@ import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi
 import type { LogChunk } from "../../nodes/manager/log-broker/chunk.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts"
-import type { MachineSize } from "../machine/engine/description.ts"
+import type { HostSize } from "../machine/engine/description.ts"
 import type { EngineRequest } from "../machine/engine/engine-request.ts"
 
 /**
@@ -30,7 +30,7 @@ export type Input =
   /** An operation on a host's engine, as `docker` on that host would do it. */
   | { readonly type: "engine"; readonly host: string; readonly request: EngineRequest }
   | { readonly type: "crash" | "stop" | "start" | "isolate" | "remove"; readonly host: string }
-  | { readonly type: "create"; readonly host: string; readonly size: MachineSize }
+  | { readonly type: "create"; readonly host: string; readonly size: HostSize }
   | { readonly type: "cut"; readonly a: string; readonly b: string }
   | { readonly type: "heal" }
 

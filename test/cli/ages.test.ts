@@ -1,6 +1,6 @@
 import { createServer } from "node:http"
 import { expect, it } from "vitest"
-import { engineNow } from "../../cli/client/engine.ts"
+import { engineNow } from "../../cli/client/engine-client.ts"
 import { httpEngine } from "../../cli/client/http.ts"
 
 it.each([

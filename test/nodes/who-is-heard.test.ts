@@ -10,7 +10,7 @@ import type { LogMessage } from "../../nodes/protocol/log-broker.ts"
 import type { Peer } from "../../nodes/protocol/peer.ts"
 import { kinds } from "../../nodes/transport/codec/kinds.ts"
 import { Cluster } from "../../sim/index.ts"
-import { describeMachine } from "../../sim/machine/engine/description.ts"
+import { describeHost } from "../../sim/machine/engine/description.ts"
 import { messagesByType } from "../raft/codec/arbitraries.ts"
 
 const senders = ["manager", "former manager", "worker", "removed node", "stranger"] as const
@@ -56,7 +56,7 @@ const examples: { readonly [N in Name]: Example } = {
   "logs ack": logs({ type: "ack", id: "x", nodeId: "w", ack }),
   "logs members": logs({ type: "members", id: "x", members: [], gone: false }, true),
   "logs batch": logs({ type: "batch", id: "x", nodeId: "w", batch }, true),
-  "agent register": agent({ type: "register", attempt: "a", description: describeMachine("liar"), addr: "10.9.9.9" }),
+  "agent register": agent({ type: "register", attempt: "a", description: describeHost("liar"), addr: "10.9.9.9" }),
   "agent heartbeat": agent({ type: "heartbeat", session: "x" }),
   "agent assigned": agent({ type: "assigned", session: "x", sequence: 1 }),
   "agent draining": agent({ type: "draining", session: "x", tasks: [] }),
@@ -208,7 +208,7 @@ describe("Who is heard", () => {
 /** Its session is with m1; it knows m2, too. */
 function agentInSession(): Agent {
   const made = new Agent({
-    ...{ nodeId: "w1", description: describeMachine("w1"), addr: "10.0.0.2", managers: managers.slice(0, 1) },
+    ...{ nodeId: "w1", description: describeHost("w1"), addr: "10.0.0.2", managers: managers.slice(0, 1) },
     ...{ random: new Random("heard"), now: 0 },
   })
   const from = { id: "m1", role: "manager" } as const

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import type { ConfigReference, FileTarget, SecretReference } from "../../../core/model/index.ts"
 
-import type { Engine } from "../../client/engine.ts"
+import type { Engine } from "../../client/engine-client.ts"
 import type { Config, Secret } from "../../client/types.ts"
 import { CliError } from "../../errors.ts"
 import { csvFields, cut } from "./key-value.ts"

@@ -6,7 +6,7 @@ import { ReplicatedUpdater } from "./replicated.ts"
 import type { Updater } from "./updater.ts"
 
 /** Result of one observation. With an outcome, waiting is over. */
-export interface Step {
+export interface ProgressUpdate {
   readonly lines: ReadonlyArray<Line>
   readonly outcome?: { readonly error?: string }
 }
@@ -36,7 +36,7 @@ export class Convergence {
   }
 
   /** First of the two: what the service itself says of its update. */
-  seeService(service: Service, now: number): Step {
+  seeService(service: Service, now: number): ProgressUpdate {
     const monitor = service.Spec.UpdateConfig?.Monitor ?? 0
     if (monitor !== 0) this.#monitorMs = monitor / 1e6
     this.#updater ??= updaterFor(service)
@@ -50,7 +50,7 @@ export class Convergence {
   }
 
   /** Second: its tasks that have the present spec, and the nodes. */
-  seeTasks(service: Service, tasks: ReadonlyArray<Task>, nodes: ReadonlyArray<Node>, now: number): Step {
+  seeTasks(service: Service, tasks: ReadonlyArray<Task>, nodes: ReadonlyArray<Node>, now: number): ProgressUpdate {
     const activeNodes = new Set(nodes.filter((node) => node.Status.State !== "down").map((node) => node.ID))
     const progress = this.#updater?.update({ service, tasks, activeNodes, rollback: this.#rollback })
     if (progress === undefined) return { lines: [] }
@@ -70,7 +70,7 @@ export class Convergence {
     return { lines: [...progress.lines, { id: "verify", text }] }
   }
 
-  #seeUpdateStatus(service: Service): Step {
+  #seeUpdateStatus(service: Service): ProgressUpdate {
     const message = service.UpdateStatus?.Message ?? ""
     switch (service.UpdateStatus?.State) {
       case "updating":

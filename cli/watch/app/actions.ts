@@ -5,15 +5,15 @@ import { modelOf } from "./model.ts"
 import type { Message, State } from "./state.ts"
 
 /** A new state and the effects to execute. */
-export interface Step {
+export interface Transition {
   readonly state: State
   readonly effects: ReadonlyArray<Effect>
 }
 
-export const still = (state: State): Step => ({ state, effects: [] })
-export const doing = (state: State, ...effects: ReadonlyArray<Effect>): Step => ({ state, effects })
+export const still = (state: State): Transition => ({ state, effects: [] })
+export const doing = (state: State, ...effects: ReadonlyArray<Effect>): Transition => ({ state, effects })
 
-export const showMessage = (state: State, text: string, tone: Message["tone"] = "warn"): Step =>
+export const showMessage = (state: State, text: string, tone: Message["tone"] = "warn"): Transition =>
   still({ ...state, message: { text, tone } })
 
 interface Named {
@@ -44,12 +44,12 @@ export function selectedService(state: State): Named | undefined {
   return service && { id: service.ID, name: service.Spec.Name }
 }
 
-export const confirm = (state: State, question: string, effect: Effect): Step =>
+export const confirm = (state: State, question: string, effect: Effect): Transition =>
   still({ ...state, prompt: { type: "confirm", question, effect } })
 
 const availabilityWord = { drain: "Drain", pause: "Pause", active: "Activate" } as const
 
-export function setAvailability(state: State, node: Named | undefined, to: Availability): Step {
+export function setAvailability(state: State, node: Named | undefined, to: Availability): Transition {
   if (node === undefined) return showMessage(state, "select a node first (1)")
   const volumes = to === "drain" ? volumesOn(state, node.id) : []
   const data = volumes.length === 0 ? "" : ` Its volumes stay: ${volumes.join(", ")}.`
@@ -71,7 +71,7 @@ function volumesOn({ status }: State, nodeId: string): ReadonlyArray<string> {
   return [...new Set(specs.flatMap(localVolumes))]
 }
 
-export function restart(state: State, service: Named | undefined): Step {
+export function restart(state: State, service: Named | undefined): Transition {
   if (service === undefined) return showMessage(state, "select a service first (3)")
   return confirm(state, `Restart all tasks of ${service.name}?`, {
     type: "restart",
@@ -81,7 +81,7 @@ export function restart(state: State, service: Named | undefined): Step {
 }
 
 /** Prompts for the number of replicas, starting with the present one. */
-export function askScale(state: State): Step {
+export function askScale(state: State): Transition {
   const service = selectedService(state)
   if (service === undefined) return showMessage(state, "select a service first (3)")
   const replicas = modelOf(state.status, state.unicode).services.get(service.id)?.Spec.Mode?.Replicated
@@ -96,7 +96,7 @@ export function askScale(state: State): Step {
   return still({ ...state, prompt })
 }
 
-export function scale(state: State, service: Named, text: string): Step {
+export function scale(state: State, service: Named, text: string): Transition {
   const replicas = Number(text)
   if (!/^\d{1,6}$/.test(text.trim())) return showMessage(state, `invalid number of replicas: ${text || "none"}`, "bad")
   return doing(state, { type: "scale", service: service.id, name: service.name, replicas })
@@ -112,7 +112,7 @@ const machinePrompts: Readonly<Record<MachineVerb, (name: string) => string>> = 
 
 const onlySimulated = "only available in a simulated cluster"
 
-export function confirmMachine(state: State, verb: MachineVerb, machine: Named | undefined): Step {
+export function confirmMachine(state: State, verb: MachineVerb, machine: Named | undefined): Transition {
   if (state.status.simulation === undefined) return showMessage(state, onlySimulated)
   if (machine === undefined) return showMessage(state, "select a machine first (1 or 2)")
   const { name } = machine
@@ -129,7 +129,7 @@ export function confirmMachine(state: State, verb: MachineVerb, machine: Named |
   )
 }
 
-export function heal(state: State): Step {
+export function heal(state: State): Transition {
   if (state.status.simulation === undefined) return showMessage(state, onlySimulated)
   return confirm(state, "Reconnect all machines?", {
     type: "drydock",
@@ -138,22 +138,24 @@ export function heal(state: State): Step {
   })
 }
 
-const time = (state: State, body: unknown, done: string): Step =>
+const time = (state: State, body: unknown, done: string): Transition =>
   state.status.simulation === undefined
     ? showMessage(state, onlySimulated)
     : doing(state, { type: "drydock", path: "/drydock/time", body, done })
 
-export const freeze = (state: State): Step => time(state, { Paused: true }, "time is paused: . steps, space continues")
-export const go = (state: State): Step => time(state, { Paused: false }, "time continues")
-export const toggleTime = (state: State): Step => (state.status.simulation?.speed === 0 ? go(state) : freeze(state))
-export const stepTime = (state: State, step: number | "event"): Step =>
+export const freeze = (state: State): Transition =>
+  time(state, { Paused: true }, "time is paused: . steps, space continues")
+export const go = (state: State): Transition => time(state, { Paused: false }, "time continues")
+export const toggleTime = (state: State): Transition =>
+  state.status.simulation?.speed === 0 ? go(state) : freeze(state)
+export const stepTime = (state: State, step: number | "event"): Transition =>
   time(state, { Paused: true, Step: step }, step === "event" ? "one event" : `${step} ms`)
 
 export const isSpeed = (speed: number): boolean => speed > 0 && speed <= 1000
-export const notASpeed = (state: State): Step =>
+export const notASpeed = (state: State): Transition =>
   showMessage(state, "the speed must be more than 0 and at most 1000", "bad")
 
-export function setSpeed(state: State, speed: number): Step {
+export function setSpeed(state: State, speed: number): Transition {
   if (!isSpeed(speed)) return notASpeed(state)
   const { status } = state
   const simulation = status.simulation && { ...status.simulation, speed }
@@ -163,7 +165,7 @@ export function setSpeed(state: State, speed: number): Step {
 }
 
 /** Multiplies the simulation's speed. If it is paused, it continues. */
-export function changeSpeed(state: State, factor: number): Step {
+export function changeSpeed(state: State, factor: number): Transition {
   const speed = state.status.simulation?.speed ?? 1
   return speed === 0 ? go(state) : setSpeed(state, Math.min(1000, Math.max(0.01, speed * factor)))
 }

@@ -1,5 +1,5 @@
 import * as act from "./actions.ts"
-import { doing, type Step, showMessage, still } from "./actions.ts"
+import { doing, showMessage, still, type Transition } from "./actions.ts"
 import type { Past } from "./history.ts"
 import { beginningOf, chosenIndex, chosenItem, itemsOf, pageOf, positionOf, withPosition } from "./items.ts"
 import { bodyRows, gridOf } from "./layout.ts"
@@ -11,7 +11,7 @@ import { byEvents, byLines, byTime, goToPast, playAt, togglePlay, toNow } from "
 import { type View, views } from "./views.ts"
 
 /** Handles a key while no prompt is open: navigation and actions. */
-export function browse(state: State, key: string): Step {
+export function browse(state: State, key: string): Transition {
   const view = views[Number(key) - 1]
   if (view !== undefined) return goTo(state, view)
   switch (key) {
@@ -66,7 +66,7 @@ export function browse(state: State, key: string): Step {
 
 const acting = new Set(["D", "P", "A", "S", "R", "c", "s", "x", "h"])
 
-function action(state: State, key: string): Step {
+function action(state: State, key: string): Transition {
   const refused = acting.has(key) ? refusal(state) : undefined
   if (refused !== undefined) return showMessage(state, refused)
   if (state.past !== undefined) return inPast(state, state.past, key)
@@ -106,7 +106,7 @@ function action(state: State, key: string): Step {
 }
 
 /** The keys of the clock mean the past's while that is shown. */
-function inPast(state: State, past: Past, key: string): Step {
+function inPast(state: State, past: Past, key: string): Transition {
   switch (key) {
     case " ":
       return togglePlay(state, past)
@@ -125,7 +125,7 @@ function inPast(state: State, past: Past, key: string): Step {
 }
 
 /** Going back in time, and forth. */
-function travel(state: State, key: string): Step {
+function travel(state: State, key: string): Transition {
   switch (key) {
     case "[":
       return byEvents(state, -1)
@@ -149,19 +149,19 @@ function travel(state: State, key: string): Step {
 }
 
 /** Opens a view and closes all pages. */
-export function goTo(state: State, view: View): Step {
+export function goTo(state: State, view: View): Transition {
   return leaving(state, { ...state, view, pages: [] })
 }
 
 /** The logs that are not shown any more are not followed any more. */
-function leaving(before: State, after: State): Step {
+function leaving(before: State, after: State): Transition {
   const hadLogs = before.pages.some(({ type }) => type === "logs")
   const hasLogs = after.pages.some(({ type }) => type === "logs")
   return hadLogs && !hasLogs ? doing(after, { type: "unfollow" }) : still(after)
 }
 
 /** First the filter goes, then the page. */
-function back(state: State): Step {
+function back(state: State): Transition {
   if (positionOf(state).filter !== "")
     return still(withPosition(state, { ...beginningOf(pageOf(state), state), filter: "" }))
   // Then the past.
@@ -175,7 +175,7 @@ function rowStep(state: State): number {
   return isGrid ? gridOf(state, itemsOf(state).length).columns : 1
 }
 
-function move(state: State, by: number): Step {
+function move(state: State, by: number): Transition {
   const items = itemsOf(state)
   const from = chosenIndex(items, positionOf(state))
   const index = Math.max(0, Math.min(items.length - 1, from + by))
@@ -185,7 +185,7 @@ function move(state: State, by: number): Step {
 
 export const open = (state: State, page: Page): State => ({ ...state, pages: [...state.pages, page] })
 
-function openSelected(state: State): Step {
+function openSelected(state: State): Transition {
   const item = chosenItem(state)
   switch (item?.type) {
     case "node":
@@ -207,11 +207,11 @@ function openSelected(state: State): Step {
 }
 
 /** What is chosen, in full. */
-function text(state: State, what: string, lines: (object: unknown) => ReadonlyArray<string>): Step {
+function text(state: State, what: string, lines: (object: unknown) => ReadonlyArray<string>): Transition {
   const item = chosenItem(state)
   const model = modelOf(state.status, state.unicode)
   const page = pageOf(state)
-  const named = (name: string, object: unknown): Step =>
+  const named = (name: string, object: unknown): Transition =>
     still(open(state, { type: "text", name: `${name} ${what}`, lines: lines(object), position: top }))
   switch (item?.type) {
     case "node":
@@ -233,7 +233,7 @@ function text(state: State, what: string, lines: (object: unknown) => ReadonlyAr
   }
 }
 
-function openLogs(state: State): Step {
+function openLogs(state: State): Transition {
   const refused = refusal(state)
   if (refused !== undefined) return showMessage(state, refused)
   const item = chosenItem(state)
@@ -243,7 +243,7 @@ function openLogs(state: State): Step {
   return followLogs(state, service.name, `/services/${service.id}/logs`)
 }
 
-export function followLogs(state: State, name: string, path: string): Step {
+export function followLogs(state: State, name: string, path: string): Transition {
   const stream = state.streams + 1
   const page: Page = { type: "logs", name: `${name} logs`, stream, lines: [], ended: undefined, position: bottom }
   return doing(open({ ...state, streams: stream }, page), { type: "logs", path, stream })

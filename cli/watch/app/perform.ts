@@ -1,4 +1,4 @@
-import { at, type Engine } from "../../client/engine.ts"
+import { at, type Engine } from "../../client/engine-client.ts"
 import { frames } from "../../client/stream.ts"
 import { messageOf, ResponseError } from "../../errors.ts"
 import type { Effect } from "./effects.ts"

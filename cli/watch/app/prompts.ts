@@ -1,5 +1,5 @@
 import * as act from "./actions.ts"
-import { doing, type Step, showMessage, still } from "./actions.ts"
+import { doing, showMessage, still, type Transition } from "./actions.ts"
 import { followLogs, goTo, open } from "./browse.ts"
 import type { Past } from "./history.ts"
 import { beginningOf, pageOf, withPosition } from "./items.ts"
@@ -13,7 +13,7 @@ import { views } from "./views.ts"
 const text_max = 200
 
 /** Handles a key while a prompt is open. */
-export function answerPrompt(state: State, prompt: Prompt, key: string): Step {
+export function answerPrompt(state: State, prompt: Prompt, key: string): Transition {
   const closed: State = { ...state, prompt: undefined }
   if (prompt.type === "confirm") {
     if (key === "y" || key === "Y" || key === "enter") return doing(closed, prompt.effect)
@@ -45,7 +45,7 @@ function edited(state: State, prompt: Exclude<Prompt, { type: "confirm" }>, key:
 const filtered = (state: State, filter: string): State =>
   withPosition(state, { ...beginningOf(pageOf(state), state), filter })
 
-function submit(state: State, prompt: Exclude<Prompt, { type: "confirm" }>): Step {
+function submit(state: State, prompt: Exclude<Prompt, { type: "confirm" }>): Transition {
   if (prompt.type === "filter") return still(filtered(state, prompt.text))
   if (prompt.type === "time") return toTime(state, prompt.text)
   if (prompt.type === "scale") return act.scale(state, { id: prompt.service, name: prompt.name }, prompt.text)
@@ -53,7 +53,7 @@ function submit(state: State, prompt: Exclude<Prompt, { type: "confirm" }>): Ste
 }
 
 /** A line of the palette. */
-function run(state: State, line: string): Step {
+function run(state: State, line: string): Transition {
   if (line === "") return still(state)
   const [word = "", ...operands] = line.split(/\s+/)
   const known = commandsFor(state)
@@ -67,7 +67,7 @@ function run(state: State, line: string): Step {
 }
 
 /** The clock's commands, while the past is shown. */
-function inPast(state: State, past: Past, name: string, operand: string): Step | undefined {
+function inPast(state: State, past: Past, name: string, operand: string): Transition | undefined {
   switch (name) {
     case "freeze":
       return past.playing ? togglePlay(state, past) : still(state)
@@ -82,7 +82,7 @@ function inPast(state: State, past: Past, name: string, operand: string): Step |
   }
 }
 
-function execute(state: State, { name, takes }: PaletteCommand, [first = "", second = ""]: string[]): Step {
+function execute(state: State, { name, takes }: PaletteCommand, [first = "", second = ""]: string[]): Transition {
   const view = views.find((each) => each === name)
   if (view) return goTo(state, view)
   const refused = harmless.has(name) ? undefined : refusal(state)
@@ -116,9 +116,9 @@ function execute(state: State, { name, takes }: PaletteCommand, [first = "", sec
 /** What one may do while the past is shown. */
 const harmless = new Set(["node", "service", "goto", "now", "freeze", "go", "speed", "step", "help", "quit"])
 
-function onNode(state: State, command: string, takes: "node" | "machine", name: string): Step {
+function onNode(state: State, command: string, takes: "node" | "machine", name: string): Transition {
   const row = modelOf(state.status, state.unicode).cluster.nodes.find((node) => node.name === name || node.id === name)
-  // A machine may run that is no node yet.
+  // A host may run that is no node yet.
   const node = row ?? (takes === "machine" && name !== "" ? { id: "", name } : act.selectedNode(state))
   if (name !== "" && row === undefined && takes === "node") return showMessage(state, `no such node: ${name}`, "bad")
   switch (command) {
@@ -138,7 +138,7 @@ function onNode(state: State, command: string, takes: "node" | "machine", name: 
   }
 }
 
-function onService(state: State, command: string, name: string, number: string): Step {
+function onService(state: State, command: string, name: string, number: string): Transition {
   const row = modelOf(state.status, state.unicode).cluster.services.find(
     (each) => each.name === name || each.id === name,
   )

@@ -3,7 +3,7 @@ import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { newEvents } from "../changes.ts"
 import type { Size } from "../picture.ts"
 import { printable } from "../width.ts"
-import { type Step, still } from "./actions.ts"
+import { still, type Transition } from "./actions.ts"
 import { browse } from "./browse.ts"
 import type { HistorySnapshot } from "./history.ts"
 import { answerPrompt } from "./prompts.ts"
@@ -29,7 +29,7 @@ export type ScreenEvent =
 const logLines_max = 5_000
 
 /** The screen's state machine. Pure. */
-export function reduce(state: State, happening: ScreenEvent): Step {
+export function reduce(state: State, happening: ScreenEvent): Transition {
   switch (happening.type) {
     case "key":
       return onKey(state, happening.key)
@@ -62,7 +62,7 @@ export function reduce(state: State, happening: ScreenEvent): Step {
   }
 }
 
-function onKey(state: State, key: string): Step {
+function onKey(state: State, key: string): Transition {
   if (key === "ctrl-c") return { state, effects: [{ type: "quit" }] }
   if (key === "ctrl-z") return { state, effects: [{ type: "suspend" }] }
   // Whatever was said has been read by whoever goes on.

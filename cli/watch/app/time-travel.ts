@@ -1,12 +1,12 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
-import { isSpeed, notASpeed, type Step, showMessage, still } from "./actions.ts"
+import { isSpeed, notASpeed, showMessage, still, type Transition } from "./actions.ts"
 import { type HistoryPosition, type HistorySnapshot, type Moment, type Past, parseSpan } from "./history.ts"
 import { allEvents, canGoBack, here, isRecorded } from "./past.ts"
 import { bottom, isLeadership, lastOf, type State } from "./state.ts"
 
 const onlySimulated = "history is only available in a simulated cluster"
 
-export function goToPast(state: State, ask: HistoryPosition): Step {
+export function goToPast(state: State, ask: HistoryPosition): Transition {
   const { simulation } = state.status
   if (simulation === undefined || !canGoBack(state)) return showMessage(state, onlySimulated)
   const end = state.past?.end ?? here(state)
@@ -28,7 +28,7 @@ const beginning = ({ status, events, leadership }: State, end: Moment): Past => 
 })
 
 /** Returns to the present, or to the end of a recording. */
-export function toNow(state: State): Step {
+export function toNow(state: State): Transition {
   const { past } = state
   if (past === undefined) return still(state)
   if (isRecorded(state)) {
@@ -42,7 +42,7 @@ export function toNow(state: State): Step {
   return still({ ...state, ...past.live, positions, past: undefined })
 }
 
-export function byEvents(state: State, count: number): Step {
+export function byEvents(state: State, count: number): Transition {
   const requested = state.past?.requested
   const from = requested && "event" in requested ? requested.event : here(state).event
   return goToPast(state, { event: from + count })
@@ -54,12 +54,12 @@ function requestedTime(state: State): Instant {
   return requested && "at" in requested ? requested.at : here(state).at
 }
 
-export function byTime(state: State, span_ms: Millis): Step {
+export function byTime(state: State, span_ms: Millis): Transition {
   return goToPast(state, { at: requestedTime(state) + span_ms })
 }
 
 /** Goes to the previous or next event. */
-export function byLines(state: State, direction: 1 | -1): Step {
+export function byLines(state: State, direction: 1 | -1): Transition {
   const from = requestedTime(state)
   const times = allEvents(state).map(({ at }) => at)
   const at = direction < 0 ? times.findLast((time) => time < from) : times.find((time) => time > from)
@@ -68,7 +68,7 @@ export function byLines(state: State, direction: 1 | -1): Step {
 }
 
 /** Goes to a time from the prompt: seconds or a duration like 1m30s since the start, or before the end with a minus. */
-export function toTime(state: State, text: string): Step {
+export function toTime(state: State, text: string): Transition {
   const { simulation } = state.status
   if (simulation === undefined) return showMessage(state, onlySimulated)
   const span_ms = parseSpan(text.trim().replace(/^-/, ""))
@@ -78,20 +78,20 @@ export function toTime(state: State, text: string): Step {
   return goToPast(state, { at: text.trim().startsWith("-") ? end.at - span_ms : simulation.started + span_ms })
 }
 
-export function togglePlay(state: State, past: Past): Step {
+export function togglePlay(state: State, past: Past): Transition {
   if (past.playing) return still({ ...state, past: { ...past, playing: false } })
   const atEnd = isRecorded(state) && past.moment !== undefined && past.moment.at >= past.end.at
   const playing: State = { ...state, past: { ...past, playing: true } }
   return atEnd ? goToPast(playing, { at: state.status.simulation?.started ?? 0 }) : still(playing)
 }
 
-export function playAt(state: State, past: Past, speed: number): Step {
+export function playAt(state: State, past: Past, speed: number): Transition {
   if (!isSpeed(speed)) return notASpeed(state)
   return still({ ...state, past: { ...past, speed } })
 }
 
 /** Continues playback after some real time. */
-export function playOn(state: State, passed_ms: Millis): Step {
+export function playOn(state: State, passed_ms: Millis): Transition {
   const { past } = state
   if (!past?.playing || past.requested !== undefined || past.moment === undefined) return still(state)
   if (isRecorded(state) && past.moment.at >= past.end.at) return still({ ...state, past: { ...past, playing: false } })

@@ -22,7 +22,7 @@ export class LiveStatus {
   #events: Array<StatusEvent> = []
   #index = 0
 
-  /** `name`: this machine's. */
+  /** `name`: this host's. */
   constructor(name: string, now: () => Instant, node: () => SwarmNode | undefined) {
     this.#name = name
     this.#now = now

@@ -152,7 +152,7 @@ const outcomeOf = (asked: CertificateReply, before: NodeCredentials | undefined)
     return Result.succeed({ admission: asked.admission, certificate })
   })
 
-/** What the machines know of a certificate. */
+/** What the hosts know of a certificate. */
 const certificateFor = (material: NodeCredentials): Effect.Effect<Certificate> =>
   Effect.gen(function* () {
     const { certificate, trust } = material

@@ -15,7 +15,7 @@ export interface LiveIngressOptions extends NodeStreamOptions {
   /** Where published ports are listened for. */
   readonly host: string
   readonly log: Log
-  /** Where this machine reaches the container of one of its tasks. */
+  /** Where this host reaches the container of one of its tasks. */
   readonly addressOf: (taskId: string) => string | undefined
   /** Has the kernel forward published ports where it can. */
   readonly forward: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
@@ -91,7 +91,7 @@ export class NodeIngress {
     return this.#current?.ingress.ports() ?? []
   }
 
-  /** The machine belongs to no swarm any more. */
+  /** The host belongs to no swarm any more. */
   end(): void {
     const current = this.#current
     this.#current = undefined

@@ -30,7 +30,7 @@ export interface NodeLinksOptions {
   /** The root certificate whose digest is in join tokens; undefined while this node knows none. */
   readonly rootCertificate: () => string | undefined
   readonly admit: AdmissionDecider
-  /** The machine belongs to no swarm any more. */
+  /** The host belongs to no swarm any more. */
   readonly closed: () => void
 }
 
@@ -60,7 +60,7 @@ export class NodeLinks implements Links {
   #self = ""
   #current: { readonly identity: Identity; readonly material: NodeCredentials } | undefined
   #acceptsPeers = false
-  /** Said before the links were open: what machines say first when they start. */
+  /** Said before the links were open: what hosts say first when they start. */
   #queued: Array<readonly [nodeId: string, envelope: Envelope]> = []
   #open: Open | undefined
   /** Openings and closings happen one after the other. */

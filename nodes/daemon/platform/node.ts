@@ -30,12 +30,12 @@ export interface LiveNodeOptions {
   readonly dataDir: string
   readonly clock: WallClock
   readonly log: Log
-  /** The machine's own address; "" when nobody can tell. */
+  /** The host's own address; "" when nobody can tell. */
   readonly address: string
   readonly describe: () => NodeDescription
   readonly engine: (nodeId: string, number: number, command: EngineCommand) => void
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
-  /** The machine belongs to no swarm any more. */
+  /** The host belongs to no swarm any more. */
   readonly onLeave: () => void
   readonly observeManager: (output: ManagerOutput) => void
   readonly observeAgent: (output: AgentOutput) => void
@@ -91,7 +91,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
           advice: "if other managers have gone on since, start this one without manager.db and the files beside it",
         }),
     })
-    /** What breaks a machine ends the process: it must not go on with what it has. */
+    /** What breaks a host ends the process: it must not go on with what it has. */
     const guarded = <A>(act: () => A): A | undefined => {
       try {
         return act()

@@ -30,7 +30,7 @@ export interface CommandsOptions {
   readonly cleared?: Effect.Effect<void>
 }
 
-/** Where a container is reached from its machine, by its task. */
+/** Where a container is reached from its host, by its task. */
 interface Place {
   readonly containerId: string
   readonly address: string
@@ -65,7 +65,7 @@ export class Commands {
     )
   }
 
-  /** Where a task's container is reached from this machine, while it runs. */
+  /** Where a task's container is reached from this host, while it runs. */
   addressOf(taskId: string): string | undefined {
     return this.#places.get(taskId)?.address
   }

@@ -13,15 +13,15 @@ export interface Attachment {
   readonly names?: NetworkNames
 }
 
-/** What the request does not say by itself: made on this machine for this container. */
+/** What the request does not say by itself: made on this host for this container. */
 export interface HostContext {
   /** The first is the container's main network. */
   readonly attachments: ReadonlyArray<Attachment>
   /** Only the main network's place is told: the container is connected to the others once it is created. */
   readonly isMainAlone?: boolean
-  /** Secrets and configs as bind mounts of the machine's files. */
+  /** Secrets and configs as bind mounts of the host's files. */
   readonly files: ReadonlyArray<FileMount>
-  /** More labels, of the machine's own use. */
+  /** More labels, of the host's own use. */
   readonly labels?: Readonly<Record<string, string>>
 }
 

@@ -20,7 +20,7 @@ const Info = Schema.Struct({
 
 const decode = Schema.decodeUnknownSync(Info)
 
-/** What the engine says of its machine, as Swarm's nodes tell it. */
+/** What the engine says of its host, as Swarm's nodes tell it. */
 export function describeEngine(info: unknown): NodeDescription {
   const { Name, Architecture, OSType, NCPU, MemTotal, ServerVersion, ...more } = decode(info)
   const { Labels, Plugins = {}, GenericResources } = more

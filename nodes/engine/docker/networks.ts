@@ -260,7 +260,7 @@ export class Networks {
   }
 
   /**
-   * What this machine's configuration network says, where the spec names one. The engine would take its name instead, but then no label, by which
+   * What this host's configuration network says, where the spec names one. The engine would take its name instead, but then no label, by which
    * the network is known again.
    */
   #configuration({ ConfigFrom }: NetworkCreate): Effect.Effect<object, EngineError> {
@@ -308,7 +308,7 @@ export class Networks {
   }
 }
 
-/** An overlay becomes a bridge; a driver that works on one machine stays what it is. */
+/** An overlay becomes a bridge; a driver that works on one host stays what it is. */
 function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): object {
   const isOverlay = spec.Driver === undefined || spec.Driver === "" || spec.Driver === "overlay"
   const asked = Object.entries(spec.Options ?? {})

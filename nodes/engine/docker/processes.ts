@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 
-/** The processes of containers, as the machine's kernel knows them: it can be asked while the engine is away. */
+/** The processes of containers, as the host's kernel knows them: it can be asked while the engine is away. */
 export class Processes {
   /** By container. */
   readonly #pids = new Map<string, number>()

@@ -43,7 +43,7 @@ export function hostPorts({ NetworkSettings }: ContainerInspect): ReadonlyArray<
   })
 }
 
-/** Where the machine reaches a container: on one of its bridges, or on the machine itself. */
+/** Where the host reaches a container: on one of its bridges, or on the host itself. */
 export function addressOf({ NetworkSettings, HostConfig }: ContainerInspect): string | undefined {
   if (HostConfig.NetworkMode === "host") return "127.0.0.1"
   return Object.values(NetworkSettings.Networks).find(({ IPAddress }) => IPAddress !== "")?.IPAddress

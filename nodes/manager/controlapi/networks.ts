@@ -68,7 +68,7 @@ export function createNetwork(context: ControlContext, asked: NetworkCreate): An
   const network = context.tx.create("networks", {
     ID: newId(context.random),
     Spec: storedSpec(spec),
-    // There is nothing to allocate for a network that each machine makes for itself.
+    // There is nothing to allocate for a network that each host makes for itself.
     ...(spec.Driver !== "overlay" && { DriverState: { Name: spec.Driver } }),
   })
   return Result.succeed({ Id: network.ID, Warning: "" })

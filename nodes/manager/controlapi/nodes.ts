@@ -104,7 +104,7 @@ export function removeNode(context: ControlContext, name: string, force: boolean
   return Result.succeed(null)
 }
 
-/** The machine may still run and ask to be let in again; as this node it never will be. */
+/** The host may still run and ask to be let in again; as this node it never will be. */
 function blockNode(context: ControlContext, nodeId: string): void {
   for (const cluster of context.tx.all("clusters")) {
     context.tx.update("clusters", { ...cluster, RemovedNodes: [...(cluster.RemovedNodes ?? []), nodeId] })

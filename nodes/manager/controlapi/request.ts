@@ -16,7 +16,7 @@ export type ControlRequest =
   | { readonly op: "node.inspect"; readonly name: string }
   | { readonly op: "node.update"; readonly name: string; readonly version: number; readonly spec: NodeSpec }
   | { readonly op: "node.remove"; readonly name: string; readonly force: boolean }
-  /** A machine with a join token's secret asks to be let in: it becomes a node with a new ID. Answer: Admission. */
+  /** A host with a join token's secret asks to be let in: it becomes a node with a new ID. Answer: Admission. */
   | {
       readonly op: "node.admit"
       readonly secret: string

@@ -70,7 +70,7 @@ export function diagnose(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<stri
   return [...own, ...unknown, ...twice(nodes), ...blocked(pairs), ...cut(pairs)]
 }
 
-/** Addresses that several machines have. */
+/** Addresses that several hosts have. */
 function twice(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
   const places = new Map<string, Array<string>>()
   for (const { name, report } of nodes)

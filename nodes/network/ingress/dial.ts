@@ -11,7 +11,7 @@ export interface DialledPort {
 }
 
 /**
- * A connection to a container on this machine; UDP looks the same, each datagram after its length (`frame`). Destroyed with an error when it
+ * A connection to a container on this host; UDP looks the same, each datagram after its length (`frame`). Destroyed with an error when it
  * cannot be had. `connected` is called once it stands.
  */
 export function dial(protocol: "tcp" | "udp", { host, port, limits }: DialledPort, connected: () => void): Duplex {

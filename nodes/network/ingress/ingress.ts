@@ -13,11 +13,11 @@ export interface IngressOptions {
   readonly nodeId: string
   readonly addressOf: (taskId: string) => string | undefined
   readonly tunnel: Tunnel
-  /** The address to listen on; all of the machine's ("::") unless said otherwise. */
+  /** The address to listen on; all of the host's ("::") unless said otherwise. */
   readonly host?: string
   readonly limits?: Partial<IngressLimits>
   /**
-   * Told of all its ports whenever they change, without targets those that something else on the machine has: the kernel may forward them. Succeeds
+   * Told of all its ports whenever they change, without targets those that something else on the host has: the kernel may forward them. Succeeds
    * once it does.
    */
   readonly forward?: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
@@ -93,7 +93,7 @@ class Ports implements Ingress {
 
 const keyOf = ({ protocol, publishedPort }: IngressRoute): string => `${publishedPort}/${protocol}`
 
-/** A port that is to be open; tried again while something else on the machine has it. */
+/** A port that is to be open; tried again while something else on the host has it. */
 class OpenPort {
   readonly #balancer = new Balancer()
   readonly #reach: TaskDialer

@@ -12,7 +12,7 @@ export interface IngressLimits {
   readonly flow_ms: number
   /** How many bytes of datagrams may wait for one slow flow; more are dropped, as a network would. */
   readonly datagrams_bytes: number
-  /** Pause before a port that something else on the machine holds is tried again. */
+  /** Pause before a port that something else on the host holds is tried again. */
   readonly retry_ms: number
 }
 

@@ -7,7 +7,7 @@ import { accepted, headerOf, type Tunnel } from "./tunnel.ts"
 /** What reaching tasks needs of the node. */
 export interface TaskDialer {
   readonly nodeId: string
-  /** Where this machine reaches the container of a task of its own; undefined while it does not run. */
+  /** Where this host reaches the container of a task of its own; undefined while it does not run. */
   readonly addressOf: (taskId: string) => string | undefined
   readonly tunnel: Tunnel
   readonly limits: IngressLimits

@@ -1,5 +1,5 @@
 /**
- * The part of an address that rate limits count: all of IPv4, the first 64 bits of IPv6, as a machine has all the rest.
+ * The part of an address that rate limits count: all of IPv4, the first 64 bits of IPv6, as a host has all the rest.
  */
 export function networkOf(address: string): string {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1]

@@ -30,7 +30,7 @@ import { readHostFolder } from "./host-folders.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { isOwnPlatform } from "./platform.ts"
 
-/** /containers of a simulated machine: those of its tasks, and those that somebody makes by hand. */
+/** /containers of a simulated host: those of its tasks, and those that somebody makes by hand. */
 export const containerRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/containers/json", (call) => list(gateway, engine, call)),
   route("GET", "/containers/:name/json", (call) =>

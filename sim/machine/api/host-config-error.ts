@@ -1,7 +1,7 @@
 import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
 import type { SimulatedContainer } from "../engine/container.ts"
 
-/** What a machine has that is asked about in a container's settings. */
+/** What a host has that is asked about in a container's settings. */
 interface Machine {
   readonly cpus: number
   readonly find: (name: string) => SimulatedContainer | undefined

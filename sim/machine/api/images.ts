@@ -16,7 +16,7 @@ import { historyOf, listedImage, renderImage, sharedSizes } from "./image-render
 import { askImages, newReference } from "./image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** /images of a simulated machine. Names of images have slashes in them, so routes take the rest of the path. */
+/** /images of a simulated host. Names of images have slashes in them, so routes take the rest of the path. */
 export const imageRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/images/json", (call) => list(gateway, engine, call)),
   route("GET", "/images/*", (call) => look(engine, call)),

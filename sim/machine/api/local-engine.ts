@@ -37,7 +37,7 @@ export interface ExecInstance {
   readonly directory?: string
 }
 
-/** The simulated engine of one machine, as its own API sees it. A real engine speaks for itself. */
+/** The simulated engine of one host, as its own API sees it. A real engine speaks for itself. */
 export interface LocalEngine extends EmbeddedEngine {
   readonly containers: () => ReadonlyArray<SimulatedContainer>
   readonly images: () => ReadonlyArray<SimulatedImage>

@@ -84,7 +84,7 @@ const stats = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine
   return streamed(samples, "application/json")
 })
 
-/** What is measured of a container: its time on CPUs and that of its machine, in nanoseconds, and its memory. */
+/** What is measured of a container: its time on CPUs and that of its host, in nanoseconds, and its memory. */
 interface Sample {
   readonly at: Instant
   readonly cpu: number

@@ -12,7 +12,7 @@ import { layersSize } from "./image-render.ts"
 import { askImages } from "./image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** What clears a simulated machine of what nobody uses (moby daemon/prune.go, daemon/images/image_prune.go, volume/service). */
+/** What clears a simulated host of what nobody uses (moby daemon/prune.go, daemon/images/image_prune.go, volume/service). */
 export const pruneRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/containers/prune", (call) => pruneContainers(gateway, engine, call)),
   route("POST", "/images/prune", (call) => pruneImages(gateway, engine, call)),

@@ -11,7 +11,7 @@ import { localEngineRoutes } from "./routes.ts"
 /** How often one who waits for a container looks. */
 const look_ms = 10
 
-/** A simulated engine, for those who stand before its machine. `engine` gives the one that is there now: a crash puts another in its place. */
+/** A simulated engine, for those who stand before its host. `engine` gives the one that is there now: a crash puts another in its place. */
 export function simulatedLocalEngine(engine: () => SimulatedEngine, request: LocalEngine["request"]): LocalEngine {
   const running = (id: string): SimulatedContainer | undefined => {
     const container = engine().container(id)

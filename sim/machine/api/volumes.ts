@@ -12,7 +12,7 @@ import type { Filters } from "../../../nodes/manager/controlapi/request.ts"
 import { type LocalVolume, volumeNameError } from "../engine/mounts.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** /volumes of a simulated machine. */
+/** /volumes of a simulated host. */
 export const volumeRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/volumes", (call) => list(engine, call)),
   route("GET", "/volumes/:name", (call) =>

@@ -12,7 +12,7 @@ import { serveUpgrades } from "../api/attach.ts"
 import type { SimulatedGateway } from "../api/local-engine.ts"
 import { simulatedLocalEngine } from "../api/simulated.ts"
 import { type ContainerState, isUp } from "../engine/container.ts"
-import { describeMachine, simulatedEngineVersion } from "../engine/description.ts"
+import { describeHost, simulatedEngineVersion } from "../engine/description.ts"
 import type { SimulatedRunner } from "./runner.ts"
 
 export interface SimulatedApiOptions {
@@ -74,7 +74,7 @@ function localView({ engine }: SimulatedRunner, hostname: string, now: number): 
     containers.filter(({ State }) => isCounted(State)).length
   const paused = count(({ Status }) => Status === "paused")
   const running = count(isUp) - paused
-  const { NanoCPUs = 0, MemoryBytes = 0 } = describeMachine(hostname).Resources
+  const { NanoCPUs = 0, MemoryBytes = 0 } = describeHost(hostname).Resources
   return {
     nodeId: "",
     hostname,

@@ -7,7 +7,7 @@ import type { HostFolders } from "../../../nodes/api/backend.ts"
 import { socketIn } from "../../../nodes/daemon/data-dir.ts"
 import type { OpenEngine } from "../../../nodes/daemon/engine-runner.ts"
 import { EventLog } from "../../../nodes/engine/event-log.ts"
-import { describeMachine } from "../engine/description.ts"
+import { describeHost } from "../engine/description.ts"
 import { serveSimulatedApi } from "./engine-api.ts"
 import { EngineFile } from "./engine-file.ts"
 import { SimulatedRunner } from "./runner.ts"
@@ -44,7 +44,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* ({ da
     address,
     hostFolders,
     command: (_, number, command) => runner.command(number, command),
-    describe: Effect.sync(() => describeMachine(nodeName)),
+    describe: Effect.sync(() => describeHost(nodeName)),
     addressOf: () => undefined,
   }
 })

@@ -52,7 +52,7 @@ export class SimulatedRunner {
     this.#driver.input({ type: "command", number, command })
   }
 
-  /** Somebody at the machine itself does something to its engine. */
+  /** Somebody at the host itself does something to its engine. */
   request(request: EngineRequest): void {
     this.#driver.input({ type: "request", request })
   }

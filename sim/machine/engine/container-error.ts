@@ -5,14 +5,14 @@ import { pluginsOf } from "../../../core/model/node.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { signalNumber } from "../kernel/signals.ts"
 import { isCapability } from "./capabilities.ts"
-import type { MachineSize } from "./description.ts"
+import type { HostSize } from "./description.ts"
 
 const logOptions = "compress env env-regex labels labels-regex max-buffer-size max-file max-size mode tag".split(" ")
 
-/** The engine's reason for refusing a container on a machine of this size. Swarm leaves these checks to the engine. */
+/** The engine's reason for refusing a container on a host of this size. Swarm leaves these checks to the engine. */
 export function containerError(
   { ContainerSpec: spec = {}, ...task }: TaskSpec,
-  { NanoCPUs = 4e9, plugins = [] }: MachineSize,
+  { NanoCPUs = 4e9, plugins = [] }: HostSize,
 ): string | undefined {
   for (const [key, names = []] of [
     ["CapAdd", spec.CapabilityAdd],
@@ -32,7 +32,7 @@ export function containerError(
   return task.LogDriver && logError(task.LogDriver, ["", "none", ...pluginsOf("Log"), ...ownDrivers])
 }
 
-/** Whether a limit is more than a machine has. */
+/** Whether a limit is more than a host has. */
 export const cpusError = (limit = 0, cpus: number): string | undefined =>
   limit < 0 || limit > cpus * 1e9
     ? `range of CPUs is from 0.01 to ${cpus.toFixed(2)}, as there are only ${Math.floor(cpus)} CPUs available`

@@ -19,7 +19,7 @@ import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.
 import { pairOf } from "./options.ts"
 import type { NetworkSandbox } from "./sandbox.ts"
 
-/** Memory and CPUs of a machine, for containers without limits. */
+/** Memory and CPUs of a host, for containers without limits. */
 const machine = { memory: 8 * 2 ** 30, cpus: 4 }
 const processes_max = 1_000
 

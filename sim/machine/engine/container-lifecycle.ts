@@ -21,7 +21,7 @@ import { containerError, startError } from "./container-error.ts"
 import type { ContainerLogs } from "./container-logs.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
-import type { MachineSize } from "./description.ts"
+import type { HostSize } from "./description.ts"
 import { connect } from "./endpoints.ts"
 import type { SimulatedImage } from "./image.ts"
 import { familiarName } from "./image-name.ts"
@@ -41,7 +41,7 @@ interface EngineParts {
   readonly outbox: Outbox
   readonly runtime: ContainerRuntime
   readonly hostPath: (path: string) => boolean
-  readonly size: MachineSize
+  readonly size: HostSize
   /** A container has started. */
   readonly started: (now: Instant, containerId: string) => void
 }

@@ -29,7 +29,7 @@ export class ContainerRun {
   readonly probe: HealthProbe | undefined
   /** The stop commands that wait for its end. */
   readonly stops: Array<number> = []
-  /** Somebody at the machine stops it. */
+  /** Somebody at the host stops it. */
   manuallyStopped = false
   kernel: Kernel | undefined
   console: Console | undefined

@@ -130,7 +130,7 @@ export class ContainerRuntime {
     return true
   }
 
-  /** Somebody at the machine stops a container, or sends it a signal and no more: then there is no grace period. */
+  /** Somebody at the host stops a container, or sends it a signal and no more: then there is no grace period. */
   signal(now: Instant, id: string, signal: string | undefined, grace_ms?: Millis): void {
     const run = this.#runs.get(id)
     if (run === undefined) return

@@ -5,7 +5,7 @@ export const simulatedEngineVersion = "28.5.2"
 
 const ownPlugins = builtInPlugins.flatMap(([Type, names]) => names.map((Name) => ({ Type, Name })))
 
-export interface MachineSize {
+export interface HostSize {
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number
   /** Engine labels, for constraints such as engine.labels.disk==ssd. */
@@ -20,7 +20,7 @@ export interface Plugin {
 }
 
 /** Node description of a simulated host. It has 4 CPUs and 8 GiB by default. */
-export const describeMachine = (hostname: string, size: MachineSize = {}): NodeDescription => ({
+export const describeHost = (hostname: string, size: HostSize = {}): NodeDescription => ({
   Hostname: hostname,
   Platform: { Architecture: "x86_64", OS: "linux" },
   Resources: { NanoCPUs: size.NanoCPUs ?? 4e9, MemoryBytes: size.MemoryBytes ?? 8 * 1024 ** 3 },

@@ -7,7 +7,7 @@ import type { ImageRequest } from "./image-request.ts"
 import type { LocalVolume } from "./mounts.ts"
 import type { LocalNetwork } from "./networks.ts"
 
-/** What somebody does at the machine's own API, beside the agent: plain JSON. IDs are the asker's choice. */
+/** What somebody does at the host's own API, beside the agent: plain JSON. IDs are the asker's choice. */
 export type EngineRequest =
   /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
   | {

@@ -16,7 +16,7 @@ export interface RemoteImage {
   readonly layers: ReadonlyArray<Buffer>
 }
 
-/** Where a reference names a registry on a machine: "worker1:5000/shop/web:2". */
+/** Where a reference names a registry on a host: "worker1:5000/shop/web:2". */
 const pattern = /^(localhost|[\w.-]+)(?::(\d+))?\/(.+?)(?::([\w.-]+))?(?:@(sha256:[0-9a-f]{64}))?$/
 
 /** Speaks with registries: with those that run in the simulation, and with all others, which have what the catalogue knows. */
@@ -25,7 +25,7 @@ export class RegistryClient {
   readonly #machineAt: (name: string, port: number) => Machine | undefined
   isOnline = true
 
-  /** `machineAt`: who answers at a port; undefined: no such machine is simulated. */
+  /** `machineAt`: who answers at a port; undefined: no such host is simulated. */
   constructor(catalogue: ImageCatalogue, machineAt: (name: string, port: number) => Machine | undefined) {
     this.#catalogue = catalogue
     this.#machineAt = machineAt

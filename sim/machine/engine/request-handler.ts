@@ -34,7 +34,7 @@ interface EngineParts {
   readonly servers: ContainerServers
 }
 
-/** Carries out what somebody does at the machine's own API, beside the agent. */
+/** Carries out what somebody does at the host's own API, beside the agent. */
 export class RequestHandler {
   readonly #engine: EngineParts
   /** Answers to clients from outside. */

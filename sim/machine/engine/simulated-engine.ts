@@ -20,7 +20,7 @@ import type { RuntimeEvent } from "./container-run.ts"
 import { ContainerRuntime } from "./container-runtime.ts"
 import { ContainerServers } from "./container-servers.ts"
 import { Containers } from "./containers.ts"
-import type { MachineSize } from "./description.ts"
+import type { HostSize } from "./description.ts"
 import type { EngineRequest } from "./engine-request.ts"
 import { type ExecResult, Execs } from "./exec.ts"
 import type { EngineFault } from "./fault.ts"
@@ -45,7 +45,7 @@ import type { NetworkSandbox, Server } from "./sandbox.ts"
 export type EngineInput =
   | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
   | { readonly type: "fault"; readonly fault: EngineFault }
-  /** What somebody does at the machine's own API, beside the agent. */
+  /** What somebody does at the host's own API, beside the agent. */
   | { readonly type: "request"; readonly request: EngineRequest }
 
 export type { EngineOutput }
@@ -71,13 +71,13 @@ export interface SimulatedEngineOptions {
   readonly latencies?: Partial<Latencies>
   /** Whether a path of the host is there, for bind mounts. */
   readonly hostPath?: (path: string) => boolean
-  /** Of the machine that it runs on. */
-  readonly size?: MachineSize
+  /** Of the host that it runs on. */
+  readonly size?: HostSize
   /** What a crash left: its containers that ran are found exited with 137. */
   readonly restored?: DurableEngine
   /** The network of a container. Without it no network is simulated: what uses it succeeds, and says nothing. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
-  /** Who answers at a port of a machine, also of this one, "localhost". Undefined: there is no such machine. Default: there is this one alone. */
+  /** Who answers at a port of a host, also of this one, "localhost". Undefined: there is no such host. Default: there is this one alone. */
   readonly machine?: (name: string, port: number) => { readonly answer?: Server["answer"] } | undefined
   /** The restored engine was not looked at for a while, but there: what ran has gone on running. */
   readonly liveRestore?: boolean

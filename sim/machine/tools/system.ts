@@ -113,7 +113,7 @@ export const status = (code: number): Program =>
     return code
   }
 
-/** Tools for processes, users, the clock and the machine. */
+/** Tools for processes, users, the clock and the host. */
 export const systemTools: ReadonlyMap<string, Program> = new Map([
   ["true", status(0)],
   ["false", status(1)],

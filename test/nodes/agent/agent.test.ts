@@ -6,13 +6,13 @@ import type { ContainerSummary, EngineReply } from "../../../nodes/engine/engine
 import type { NetworkRecord, RecordChanges } from "../../../nodes/network/record.ts"
 import type { Assignment, DispatchMessage } from "../../../nodes/protocol/dispatcher.ts"
 import type { Peer } from "../../../nodes/protocol/peer.ts"
-import { describeMachine } from "../../../sim/machine/engine/description.ts"
+import { describeHost } from "../../../sim/machine/engine/description.ts"
 
 const manager: Peer = { id: "m1", role: "manager" }
 
 const usual: AgentOptions = {
   nodeId: "w1",
-  description: describeMachine("w1"),
+  description: describeHost("w1"),
   addr: "10.0.0.2",
   managers: [{ nodeId: "m1", addr: "10.0.0.1:2377" }],
   random: new Random("played"),

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest"
 import { Random } from "../../../core/random.ts"
 import { Session } from "../../../nodes/agent/session.ts"
 import { defaultAgentTiming } from "../../../nodes/agent/timing.ts"
-import { describeMachine } from "../../../sim/machine/engine/description.ts"
+import { describeHost } from "../../../sim/machine/engine/description.ts"
 import { runs, SmallWorld } from "./small-world.ts"
 
 const ids = ["m1", "m2", "m3"]
@@ -14,7 +14,7 @@ function connection(nodeId = "w1"): Session {
   return new Session(
     {
       nodeId,
-      description: describeMachine(nodeId),
+      description: describeHost(nodeId),
       addr: "10.0.0.9",
       managers,
       random: new Random("connection"),

@@ -3,9 +3,9 @@ import { expect, test } from "vitest"
 import type { Task } from "../../../core/model/task.ts"
 import { containerRequest } from "../../../nodes/agent/container-request.ts"
 import type { Assignment } from "../../../nodes/protocol/dispatcher.ts"
-import { describeMachine } from "../../../sim/machine/engine/description.ts"
+import { describeHost } from "../../../sim/machine/engine/description.ts"
 
-const node = { id: "node", description: describeMachine("w1", {}) }
+const node = { id: "node", description: describeHost("w1", {}) }
 
 const assignment = (task: Partial<Task>, spec: Assignment["spec"] = {}): Assignment => ({
   serviceName: "app",

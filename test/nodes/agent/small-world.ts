@@ -12,7 +12,7 @@ import type { EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { Dispatch } from "../../../nodes/manager/dispatcher/dispatch.ts"
 import { Dispatcher } from "../../../nodes/manager/dispatcher/dispatcher.ts"
 import type { AgentMessage, DispatchMessage } from "../../../nodes/protocol/dispatcher.ts"
-import { describeMachine } from "../../../sim/machine/engine/description.ts"
+import { describeHost } from "../../../sim/machine/engine/description.ts"
 import { SimulatedEngine, type SimulatedEngineOptions } from "../../../sim/machine/engine/simulated-engine.ts"
 import type { Conditions } from "../../../sim/network/conditions.ts"
 import { Network } from "../../../sim/network/network.ts"
@@ -293,7 +293,7 @@ export class SmallWorld {
     const epoch = ++this.#crashes
     const agent = new Agent({
       nodeId: id,
-      description: describeMachine(id),
+      description: describeHost(id),
       addr: `10.0.0.${this.hosts.size + 1}`,
       managers: this.managers.map(managerAt),
       random: this.random.fork(`agent ${id} ${epoch}`),

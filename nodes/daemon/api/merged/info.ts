@@ -9,7 +9,7 @@ import type { EngineState } from "../../engine-state.ts"
 
 /**
  * GET /info: the engine's answer with the swarm's section. Clients ask for it before they list nodes, so it is answered without the engine, too: with what
- * this node knows of its machine, and a warning.
+ * this node knows of its host, and a warning.
  */
 export const infoRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/info", () =>

@@ -36,7 +36,7 @@ const list = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm, c
   const asked = callEngine(engine, { path: "/networks", query: { filters: call.query("filters") } })
   // Stacks are deployed with a list of their networks, which are the swarm's, and that does not need the engine.
   const own = yield* filters.label || filters.scope?.includes("swarm") ? unlessAway(asked) : asked
-  // A machine that cannot ask the cluster shows what it has.
+  // A host that cannot ask the cluster shows what it has.
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
     Effect.succeed(swarmNetworks(gateway.local().joinedNetworks, filters)),
   )

@@ -9,7 +9,7 @@ import { expand, splitWords, type Variables } from "../build/words.ts"
 import { mountsOf } from "./mounts.ts"
 
 /** An instruction that changes files, in the state that the ones before it leave. */
-export interface Step {
+export interface BuildStep {
   readonly instruction: Instruction
   /** As clients show it: "[build 2/6] WORKDIR /app". */
   readonly title: string
@@ -29,7 +29,7 @@ export interface PlannedStage {
   /** An image's reference, an earlier stage or nothing at all. */
   readonly base: string | PlannedStage | undefined
   readonly image: SimulatedImage | undefined
-  readonly steps: ReadonlyArray<Step>
+  readonly steps: ReadonlyArray<BuildStep>
   readonly settings: ImageSettings
   readonly author: string | undefined
   /** What the Dockerfile adds to the history of the base. */
@@ -131,7 +131,7 @@ export function planStage(options: PlanOptions): PlannedStage | BuildFailure {
   const title = typeof base === "string" ? titled(`FROM ${base}`) : undefined
   const variables = new Map((settings.Env ?? []).map(pairOf))
   const args = new Map<string, string>()
-  const steps: Array<Step> = []
+  const steps: Array<BuildStep> = []
   const history: Array<HistoryEntry> = []
   let author: string | undefined
   for (const [number, instruction] of instructions.entries()) {

@@ -12,7 +12,7 @@ import { runCommand } from "../build/run-step.ts"
 import type { StageBuild } from "./build.ts"
 import { SecretRequest, SecretResponse } from "./messages.ts"
 import { type Mount, mountsOf } from "./mounts.ts"
-import { commandOf, failureAt, type Step } from "./plan.ts"
+import { type BuildStep, commandOf, failureAt } from "./plan.ts"
 import type { Vertex } from "./progress.ts"
 import { decode, encode } from "./protobuf.ts"
 
@@ -59,7 +59,7 @@ export const mountedFiles = (
 export const runStep = (
   { engine, caches, attributes }: StageBuild,
   Image: string,
-  { instruction, settings, variables }: Step,
+  { instruction, settings, variables }: BuildStep,
   { mounts, files, env }: Mounted,
   vertex: Vertex,
 ): Effect.Effect<Layer, BuildFailure> =>

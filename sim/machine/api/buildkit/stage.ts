@@ -10,7 +10,7 @@ import { askImages } from "../image-request.ts"
 import { loadBase } from "./base.ts"
 import type { StageBuild } from "./build.ts"
 import { mountsOf } from "./mounts.ts"
-import { commandOf, failureAt, type PlannedStage, type Step } from "./plan.ts"
+import { type BuildStep, commandOf, failureAt, type PlannedStage } from "./plan.ts"
 import { mountedFiles, runStep } from "./run.ts"
 
 /** A stage whose steps are done. */
@@ -56,7 +56,7 @@ export const buildStage = (
   })
 
 /** Carries out a step. Returns the image of the build cache that has its files. */
-const buildStep = (build: StageBuild, built: ReadonlyMap<number, BuiltStage>, parent: string, step: Step) =>
+const buildStep = (build: StageBuild, built: ReadonlyMap<number, BuiltStage>, parent: string, step: BuildStep) =>
   Effect.gen(function* () {
     const { engine, progress, isCached } = build
     const { instruction, settings, title, variables } = step
@@ -102,7 +102,7 @@ const sourcesOf = (build: StageBuild, built: ReadonlyMap<number, BuiltStage>, in
     return stages
   })
 
-const copiedFiles = (build: StageBuild, stages: ReadonlyArray<StageState>, parent: string, step: Step) => {
+const copiedFiles = (build: StageBuild, stages: ReadonlyArray<StageState>, parent: string, step: BuildStep) => {
   const { instruction, settings, title, variables } = step
   const { engine, progress } = build
   if (instruction.name === "WORKDIR")

@@ -8,7 +8,7 @@ import type { Dispatch } from "../../../../nodes/manager/dispatcher/dispatch.ts"
 import { Dispatcher } from "../../../../nodes/manager/dispatcher/dispatcher.ts"
 import type { AgentMessage, DispatchMessage, SessionMessage } from "../../../../nodes/protocol/dispatcher.ts"
 import type { Peer } from "../../../../nodes/protocol/peer.ts"
-import { describeMachine } from "../../../../sim/machine/engine/description.ts"
+import { describeHost } from "../../../../sim/machine/engine/description.ts"
 import { admitted } from "../../admitted.ts"
 
 export const worker: Peer = { id: "w1", role: "worker" }
@@ -103,7 +103,7 @@ export class Bench {
 export const register = (attempt: string): Extract<AgentMessage, { readonly type: "register" }> => ({
   type: "register",
   attempt,
-  description: describeMachine("worker-1"),
+  description: describeHost("worker-1"),
   addr: "10.0.0.2",
 })
 

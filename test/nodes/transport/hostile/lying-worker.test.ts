@@ -9,7 +9,7 @@ import { readEnvelope } from "../../../../nodes/transport/codec/envelope.ts"
 import { kinds } from "../../../../nodes/transport/codec/kinds.ts"
 import { wireLimits } from "../../../../nodes/transport/limits.ts"
 import { Cluster } from "../../../../sim/index.ts"
-import { describeMachine } from "../../../../sim/machine/engine/description.ts"
+import { describeHost } from "../../../../sim/machine/engine/description.ts"
 import { randomRuns } from "../../../support/runs.ts"
 
 const nasty: ReadonlyArray<unknown> = [
@@ -54,7 +54,7 @@ let reports = 0
 const later = (): string => toRfc3339(Date.UTC(2027) + ++reports)
 
 const messages = (session: string, taskId: string, attempt: string, State: TaskState): ReadonlyArray<AgentMessage> => {
-  const { Resources, Engine, ...machine } = describeMachine("liar", { labels: { disk: "ssd" } })
+  const { Resources, Engine, ...machine } = describeHost("liar", { labels: { disk: "ssd" } })
   const GenericResources = [{ DiscreteResourceSpec: { Kind: "gpu", Value: 1 } }]
   const description = { ...machine, Engine, Resources: { ...Resources, GenericResources }, TLSInfo }
   const ContainerStatus = { ContainerID: "c", PID: 1, ExitCode: 1 }

@@ -7,9 +7,9 @@ import { defaultLatencies } from "../../../sim/machine/engine/latencies.ts"
 import { SimulatedEngine } from "../../../sim/machine/engine/simulated-engine.ts"
 import { file } from "../../../sim/machine/files/entry.ts"
 import { pack } from "../../../sim/machine/files/tar.ts"
-import { Bench } from "../../sim/machine/bench.ts"
-import { runSimulated } from "../../sim/machine/small-kernel.ts"
-import { engineContract } from "./contract.ts"
+import { engineContract } from "../../nodes/engine/contract.ts"
+import { Bench } from "./bench.ts"
+import { runSimulated } from "./small-kernel.ts"
 
 engineContract("the simulated engine", { image: "busybox:1.36", open: async () => new Bench() })
 

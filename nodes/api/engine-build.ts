@@ -1,4 +1,4 @@
-/** What an engine says of itself in /version and /info beside its own version: that of the machine simulated or spoken for. */
+/** What an engine says of itself in /version and /info beside its own version: that of the host simulated or spoken for. */
 export const engine = {
   kernelVersion: "6.1.0",
   operatingSystem: "Drydock",

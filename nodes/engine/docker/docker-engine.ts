@@ -43,9 +43,9 @@ export interface DockerEngineOptions {
 export interface DockerEngine {
   /** Returns at once; the answer comes as an event with this number. Nothing is told after the scope has closed. */
   readonly command: (number: number, command: EngineCommand) => void
-  /** The machine as its engine describes it. */
+  /** The host as its engine describes it. */
   readonly describe: Effect.Effect<NodeDescription, EngineError>
-  /** Where this machine reaches the container of one of its tasks; undefined while it does not run. */
+  /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
   readonly addressOf: (taskId: string) => string | undefined
   /** What stands for a network of the cluster, for a container that is no task's. */
   readonly holdNetwork: (network: Network) => Effect.Effect<NetworkLease, EngineError>
