@@ -1,16 +1,13 @@
-/**
- * Fields that are there or not, whatever they hold: an absent one means its default instead. An update that only adds one of them, empty,
- * restarts tasks (seen on Docker 28.5); an empty list, map, number or text does not.
- */
-const presenceCounts: ReadonlySet<string> = new Set([
-  ...["Delay", "Init", "Monitor", "Replicas", "StopGracePeriod"],
-  ...["Resources", "Limits", "Reservations", "RestartPolicy", "LogDriver"],
-  ...["DNSConfig", "Healthcheck", "Privileges", "SELinuxContext", "Seccomp", "AppArmor", "CredentialSpec"],
-])
+import { membersWithin } from "../core/go/json/walk.ts"
+import { ServiceSpec } from "../core/model/service.ts"
+
+const presenceCounts: ReadonlySet<string> = new Set(
+  membersWithin(ServiceSpec).flatMap(([name, type]) => (type.explicit ? [name] : [])),
+)
 
 /**
  * Whether two parts of a spec are equal. Zero values (false, 0, "", empty lists and objects) equal missing ones, as in
- * protobuf.
+ * protobuf, except for members that the model calls `explicit`.
  */
 export function isEqualSpec(a: unknown, b: unknown): boolean {
   if (a === b) return true

@@ -1,8 +1,9 @@
 import * as Result from "effect/Result"
+import type { GoType } from "../../core/go/json/types.ts"
+import { membersOf, ordered } from "../../core/go/json/walk.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
 import type { Cli } from "../cli.ts"
 import { CliError } from "../errors.ts"
-import { ordered, type TypeName } from "./field-order.ts"
 
 interface InspectStyle {
   /** "", "json" or a Go template. */
@@ -14,10 +15,19 @@ interface InspectStyle {
   /** Whether docker shows what the engine sent as it came, and looks for a template's fields there, too. */
   readonly raw?: boolean
   /** Otherwise, the type in whose order it prints the fields. */
-  readonly order?: TypeName
+  readonly order?: GoType<unknown>
   /** The exit code for a template that is none; 64 where nothing is said. */
   readonly templateStatus?: number
 }
+
+/** The style of a swarm's object, which docker prints from its own Go type. */
+export const styleOf = (type: GoType<unknown>, format: string): InspectStyle => ({
+  format,
+  type: type.name,
+  fields: membersOf(type).flatMap(([name, member]) => (member.printed ? [] : [name])),
+  order: type,
+  templateStatus: 1,
+})
 
 /** Prints objects as JSON or with a template. Errors are reported at the end, with exit code 1. */
 export async function inspectAll(
@@ -73,7 +83,7 @@ async function presenter(style: InspectStyle): Promise<(objects: ReadonlyArray<u
 
 function jsonOf(objects: ReadonlyArray<unknown>, { raw, order }: InspectStyle, indent: number): string {
   if (raw) return JSON.stringify(objects, null, indent)
-  return goJson(order === undefined ? objects : ordered(objects, order), indent)
+  return goJson(order === undefined ? objects : objects.map((object) => ordered(object, order)), indent)
 }
 
 /** The object with nil for the fields it could have. */

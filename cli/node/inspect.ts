@@ -1,10 +1,10 @@
+import { Node } from "../../core/model/node.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import { at } from "../client/engine-client.ts"
 import { nodeReference } from "../client/node-reference.ts"
-import type { Node } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError } from "../errors.ts"
-import { inspectAll } from "../format/inspect.ts"
+import { inspectAll, styleOf } from "../format/inspect.ts"
 
 export const command = define({
   usage: "[OPTIONS] self|NODE [NODE...]",
@@ -20,13 +20,7 @@ export const command = define({
     if (format.startsWith("pretty") && format !== "pretty") {
       throw new CliError("cannot supply extra formatting options to the pretty template")
     }
-    if (format !== "pretty")
-      return inspectAll(
-        cli,
-        args,
-        { format, type: "swarm.Node", fields: ["ManagerStatus"], order: "Node", templateStatus: 1 },
-        get,
-      )
+    if (format !== "pretty") return inspectAll(cli, args, styleOf(Node, format), get)
     const { prettyNode } = await import("./pretty.ts")
     for (const ref of args) cli.out(`${prettyNode(await get(ref))}\n`)
   },

@@ -1,10 +1,11 @@
+import { Service as ServiceType } from "../../core/model/service.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { at, engineNow } from "../client/engine-client.ts"
 import type { NetworkSummary, Service } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError, isNotFound } from "../errors.ts"
-import { inspectAll } from "../format/inspect.ts"
+import { inspectAll, styleOf } from "../format/inspect.ts"
 
 export const command = define({
   usage: "[OPTIONS] SERVICE [SERVICE...]",
@@ -20,16 +21,9 @@ export const command = define({
       throw new CliError("Cannot supply extra formatting options to the pretty template")
     }
     if (flags.pretty || flags.format === "pretty") return inspectPretty(cli, args)
-    await inspectAll(
-      cli,
-      args,
-      { format: flags.format, type: "swarm.Service", fields, order: "Service", templateStatus: 1 },
-      (ref) => inspectService(cli, ref),
-    )
+    await inspectAll(cli, args, styleOf(ServiceType, flags.format), (ref) => inspectService(cli, ref))
   },
 })
-
-const fields = ["PreviousSpec", "UpdateStatus", "ServiceStatus", "JobStatus"]
 
 async function inspectService(cli: Cli, ref: string): Promise<Service> {
   try {

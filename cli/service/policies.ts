@@ -1,23 +1,11 @@
+import { defaultRestartPolicy, defaultUpdateConfig } from "../../core/model/defaults.ts"
 import type { Healthcheck, RestartPolicy, UpdateConfig } from "../../core/model/index.ts"
-import type { FlagValues } from "../args/flag.ts"
 import { CliError } from "../errors.ts"
-import type { serviceFlags } from "./flags.ts"
+import type { ServiceFlagValues } from "./flags.ts"
 import { omitEmpty } from "./options/key-value.ts"
-
-export type ServiceFlagValues = FlagValues<typeof serviceFlags>
-
-const second = 1e9
 
 /** The word as the API's own; whether it is one of them, the engine decides. */
 const word = <A extends string>(text: string): A => text as A
-
-const updateDefaults: UpdateConfig = {
-  Parallelism: 1,
-  FailureAction: "pause",
-  Monitor: 5 * second,
-  MaxFailureRatio: 0,
-  Order: "stop-first",
-}
 
 /**
  * Update settings with the given options applied to `previous` or Swarm's defaults; undefined if no option was given.
@@ -26,7 +14,7 @@ export function updateConfig(
   family: "update" | "rollback",
   flags: ServiceFlagValues,
   changed: ReadonlySet<string>,
-  previous: UpdateConfig = updateDefaults,
+  previous: UpdateConfig = defaultUpdateConfig,
 ): UpdateConfig | undefined {
   const given = <A>(name: string, field: A): A | undefined => (changed.has(`${family}-${name}`) ? field : undefined)
   const fields = {
@@ -40,12 +28,10 @@ export function updateConfig(
   return merged(previous, fields)
 }
 
-const restartDefaults: RestartPolicy = { Condition: "any", Delay: 5 * second, MaxAttempts: 0 }
-
 export function restartPolicy(
   flags: ServiceFlagValues,
   changed: ReadonlySet<string>,
-  previous: RestartPolicy = restartDefaults,
+  previous: RestartPolicy = defaultRestartPolicy,
 ): RestartPolicy | undefined {
   return merged(previous, {
     Condition: changed.has("restart-condition") ? word<"any">(flags["restart-condition"]) : undefined,

@@ -1,8 +1,9 @@
 import { effectiveCapabilities } from "../../core/go/capabilities.ts"
-import type { ContainerSpec, EndpointSpec, ServiceMode, ServiceSpec } from "../../core/model/index.ts"
+import type { ContainerSpec, EndpointSpec, ServiceMode, ServiceSpec, TaskSpec } from "../../core/model/index.ts"
 import type { FlagValues } from "../args/flag.ts"
 import { CliError } from "../errors.ts"
 import type { createFlags } from "./create-flags.ts"
+import { withFieldOptions } from "./flags.ts"
 import { omitEmpty, toMap } from "./options/key-value.ts"
 import { hostsLine } from "./options/simple-values.ts"
 import { healthcheck, restartPolicy, updateConfig } from "./policies.ts"
@@ -27,23 +28,23 @@ export function buildSpec(input: SpecInput): ServiceSpec {
     throw new CliError("update and rollback configuration is not supported for jobs")
   }
   const restart = restartPolicy(flags, changed)
+  const task: TaskSpec = {
+    ContainerSpec: buildContainer(input),
+    Resources: { Limits: {}, Reservations: omitEmpty({ GenericResources: flags["generic-resource"] }) },
+    ...(restart !== undefined && { RestartPolicy: restart }),
+    Placement: omitEmpty({
+      Constraints: flags.constraint,
+      Preferences: flags["placement-pref"],
+    }),
+    ...(flags["log-driver"] !== "" && {
+      LogDriver: { Name: flags["log-driver"], ...omitEmpty({ Options: toMap(flags["log-opt"]) }) },
+    }),
+    ForceUpdate: 0,
+  }
   return {
     Name: flags.name,
     Labels: toMap(flags.label),
-    TaskTemplate: {
-      ContainerSpec: buildContainer(input),
-      Resources: buildResources(flags),
-      ...(restart !== undefined && { RestartPolicy: restart }),
-      Placement: omitEmpty({
-        Constraints: flags.constraint,
-        Preferences: flags["placement-pref"],
-        MaxReplicas: flags["replicas-max-per-node"],
-      }),
-      ...(flags["log-driver"] !== "" && {
-        LogDriver: { Name: flags["log-driver"], ...omitEmpty({ Options: toMap(flags["log-opt"]) }) },
-      }),
-      ForceUpdate: 0,
-    },
+    TaskTemplate: withFieldOptions(task, flags, changed),
     Mode: mode,
     ...(update !== undefined && { UpdateConfig: update }),
     ...(rollback !== undefined && { RollbackConfig: rollback }),
@@ -51,7 +52,7 @@ export function buildSpec(input: SpecInput): ServiceSpec {
   }
 }
 
-function buildContainer({ flags, changed, image, args, env }: SpecInput): ContainerSpec {
+function buildContainer({ flags, image, args, env }: SpecInput): ContainerSpec {
   const caps = effectiveCapabilities({ add: flags["cap-add"], drop: flags["cap-drop"] })
   return {
     ...omitEmpty({
@@ -59,39 +60,20 @@ function buildContainer({ flags, changed, image, args, env }: SpecInput): Contai
       Labels: toMap(flags["container-label"]),
       Command: flags.entrypoint,
       Args: args,
-      Hostname: flags.hostname,
       Env: env,
-      Dir: flags.workdir,
-      User: flags.user,
       Groups: flags.group,
-      StopSignal: flags["stop-signal"],
-      TTY: flags.tty,
-      ReadOnly: flags["read-only"],
       Mounts: flags.mount,
       Hosts: flags.host.map(hostsLine),
       Healthcheck: healthcheck(flags),
-      Isolation: flags.isolation,
       Sysctls: toMap(flags.sysctl),
       CapabilityAdd: caps.add,
       CapabilityDrop: caps.drop,
       Ulimits: flags.ulimit,
-      OomScoreAdj: flags["oom-score-adj"],
     }),
-    ...(changed.has("stop-grace-period") &&
-      flags["stop-grace-period"] !== undefined && { StopGracePeriod: flags["stop-grace-period"] }),
-    Init: flags.init,
+    Init: false,
     DNSConfig: omitEmpty({ Nameservers: flags.dns, Search: flags["dns-search"], Options: flags["dns-option"] }),
   }
 }
-
-const buildResources = (flags: CreateFlagValues) => ({
-  Limits: omitEmpty({ NanoCPUs: flags["limit-cpu"], MemoryBytes: flags["limit-memory"], Pids: flags["limit-pids"] }),
-  Reservations: omitEmpty({
-    NanoCPUs: flags["reserve-cpu"],
-    MemoryBytes: flags["reserve-memory"],
-    GenericResources: flags["generic-resource"],
-  }),
-})
 
 /** The endpoint's mode is the engine's to judge. */
 const buildEndpoint = (flags: CreateFlagValues): EndpointSpec => ({

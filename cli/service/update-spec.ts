@@ -9,6 +9,7 @@ import type {
 } from "../../core/model/index.ts"
 import type { FlagValues } from "../args/flag.ts"
 import { CliError } from "../errors.ts"
+import { withFieldOptions } from "./flags.ts"
 import {
   editDns,
   editEnv,
@@ -61,7 +62,7 @@ export function changeSpec(spec: ServiceSpec, change: Change): ServiceSpec {
     ...when(change.has("label-add", "label-rm"), () => ({
       Labels: editMap(spec.Labels, flags["label-add"], flags["label-rm"]),
     })),
-    TaskTemplate: changeTask(spec.TaskTemplate, change),
+    TaskTemplate: withFieldOptions(changeTask(spec.TaskTemplate, change), flags, change.names),
     ...when(change.has("replicas"), () => ({ Mode: changeReplicas(spec.Mode, flags.replicas ?? 0) })),
     ...(update !== undefined && { UpdateConfig: update }),
     ...(rollback !== undefined && { RollbackConfig: rollback }),
@@ -100,21 +101,13 @@ function changePlacement({ Placement: placement }: TaskSpec, change: Change): Pi
         flags["placement-pref-rm"],
       ),
     })),
-    ...when(change.has("replicas-max-per-node"), () => ({ MaxReplicas: flags["replicas-max-per-node"] ?? 0 })),
   }
   return Object.keys(fields).length === 0 ? {} : { Placement: omitEmptyLists({ ...placement, ...fields }) }
 }
 
 function changeResources(resources: ResourceRequirements | undefined, change: Change): Pick<TaskSpec, "Resources"> {
   const { flags } = change
-  const limits = {
-    ...when(change.has("limit-cpu"), () => ({ NanoCPUs: flags["limit-cpu"] ?? 0 })),
-    ...when(change.has("limit-memory"), () => ({ MemoryBytes: flags["limit-memory"] ?? 0 })),
-    ...when(change.has("limit-pids"), () => ({ Pids: flags["limit-pids"] ?? 0 })),
-  }
   const reservations = {
-    ...when(change.has("reserve-cpu"), () => ({ NanoCPUs: flags["reserve-cpu"] ?? 0 })),
-    ...when(change.has("reserve-memory"), () => ({ MemoryBytes: flags["reserve-memory"] ?? 0 })),
     ...when(change.has("generic-resource-add", "generic-resource-rm"), () => ({
       GenericResources: editGenericResources(
         resources?.Reservations?.GenericResources ?? [],
@@ -123,10 +116,12 @@ function changeResources(resources: ResourceRequirements | undefined, change: Ch
       ),
     })),
   }
-  if (Object.keys({ ...limits, ...reservations }).length === 0) return {}
+  // Docker sends both parts when an option names either.
+  if (![...change.names].some((name) => /^(limit|reserve|generic-resource)-/.test(name))) return {}
   return {
     Resources: {
-      Limits: { ...resources?.Limits, ...limits },
+      ...resources,
+      Limits: { ...resources?.Limits },
       Reservations: { ...resources?.Reservations, ...reservations },
     },
   }
@@ -177,19 +172,9 @@ function changeProcess(container: ContainerSpec, change: Change): ContainerSpec 
     ...when(change.has("env-add", "env-rm"), () => ({
       Env: editEnv(container.Env ?? [], flags["env-add"], flags["env-rm"]),
     })),
-    ...when(change.has("workdir"), () => ({ Dir: flags.workdir })),
-    ...when(change.has("user"), () => ({ User: flags.user })),
     ...when(change.has("group-add", "group-rm"), () => ({
       Groups: editSorted(container.Groups ?? [], flags["group-add"], flags["group-rm"]),
     })),
-    ...when(change.has("hostname"), () => ({ Hostname: flags.hostname })),
-    ...when(change.has("init"), () => ({ Init: flags.init })),
-    ...when(change.has("isolation"), () => ({ Isolation: flags.isolation })),
-    ...when(change.has("oom-score-adj"), () => ({ OomScoreAdj: flags["oom-score-adj"] ?? 0 })),
-    ...when(change.has("stop-grace-period"), () => ({ StopGracePeriod: flags["stop-grace-period"] ?? 0 })),
-    ...when(change.has("stop-signal"), () => ({ StopSignal: flags["stop-signal"] })),
-    ...when(change.has("tty"), () => ({ TTY: flags.tty })),
-    ...when(change.has("read-only"), () => ({ ReadOnly: flags["read-only"] })),
   }
 }
 

@@ -1,8 +1,23 @@
+import { struct, text, texts } from "../../core/go/json/types.ts"
 import { inspectFormat } from "../args/flag.ts"
 import { at } from "../client/engine-client.ts"
 import type { Volume } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
+
+/** Only for the order of its members. */
+const order = struct("volume.Volume", {
+  ClusterVolume: struct("volume.ClusterVolume", {}),
+  CreatedAt: text,
+  Driver: text,
+  Labels: texts,
+  Mountpoint: text,
+  Name: text,
+  Options: texts,
+  Scope: text,
+  Status: struct("map[string]interface {}", {}),
+  UsageData: struct("volume.UsageData", {}),
+})
 
 export const command = define({
   usage: "[OPTIONS] VOLUME [VOLUME...]",
@@ -10,7 +25,7 @@ export const command = define({
   flags: { format: inspectFormat() },
   examples: [["drydock volume inspect --format '{{.Mountpoint}}' data", "Show the path of a volume's files"]],
   run: (cli, { flags, args }) =>
-    inspectAll(cli, args, { format: flags.format, type: "volume.Volume", order: "Volume" }, (name) =>
+    inspectAll(cli, args, { format: flags.format, type: order.name, order }, (name) =>
       cli.engine.get<Volume>(at("volumes", name)),
     ),
 })

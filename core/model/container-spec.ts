@@ -4,6 +4,7 @@ import {
   bool,
   bytes,
   duration,
+  explicit,
   fileMode,
   ignored,
   int,
@@ -136,31 +137,37 @@ const CredentialSpec = made(
 )
 
 export const Privileges = struct("swarm.Privileges", {
-  CredentialSpec: pointer(CredentialSpec),
-  SELinuxContext: pointer(
-    struct("swarm.SELinuxContext", {
-      Disable: printed(bool),
-      User: printed(text),
-      Role: printed(text),
-      Type: printed(text),
-      Level: printed(text),
-    }),
+  CredentialSpec: explicit(pointer(CredentialSpec)),
+  SELinuxContext: explicit(
+    pointer(
+      struct("swarm.SELinuxContext", {
+        Disable: printed(bool),
+        User: printed(text),
+        Role: printed(text),
+        Type: printed(text),
+        Level: printed(text),
+      }),
+    ),
   ),
   Seccomp: since(
     "1.44",
-    pointer(
-      struct("swarm.SeccompOpts", {
-        Mode: printed(open(word("swarm.SeccompMode", ["default", "unconfined", "custom"], { usual: "default" }))),
-        Profile: bytes,
-      }),
+    explicit(
+      pointer(
+        struct("swarm.SeccompOpts", {
+          Mode: printed(open(word("swarm.SeccompMode", ["default", "unconfined", "custom"], { usual: "default" }))),
+          Profile: bytes,
+        }),
+      ),
     ),
   ),
   AppArmor: since(
     "1.44",
-    pointer(
-      struct("swarm.AppArmorOpts", {
-        Mode: printed(open(word("swarm.AppArmorMode", ["default", "disabled"], { usual: "default" }))),
-      }),
+    explicit(
+      pointer(
+        struct("swarm.AppArmorOpts", {
+          Mode: printed(open(word("swarm.AppArmorMode", ["default", "disabled"], { usual: "default" }))),
+        }),
+      ),
     ),
   ),
   NoNewPrivileges: since("1.44", printed(bool)),
@@ -181,17 +188,17 @@ export const ContainerSpec = struct("swarm.ContainerSpec", {
   Dir: text,
   User: text,
   Groups: listOf(text),
-  Privileges: pointer(Privileges),
-  Init: pointer(bool),
+  Privileges: explicit(pointer(Privileges)),
+  Init: explicit(pointer(bool)),
   StopSignal: text,
   TTY: bool,
   OpenStdin: bool,
   ReadOnly: bool,
   Mounts: listOf(Mount),
-  StopGracePeriod: pointer(duration),
-  Healthcheck: pointer(Healthcheck),
+  StopGracePeriod: explicit(pointer(duration)),
+  Healthcheck: explicit(pointer(Healthcheck)),
   Hosts: listOf(text),
-  DNSConfig: pointer(DnsConfig),
+  DNSConfig: explicit(pointer(DnsConfig)),
   Secrets: listOf(SecretReference, "*"),
   Configs: listOf(ConfigReference, "*"),
   Isolation: open(word("container.Isolation", ["default", "process", "hyperv"], { anyCase: true, usual: "default" })),

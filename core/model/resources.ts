@@ -1,4 +1,4 @@
-import { always, int64, listOf, pointer, since, struct, type TypeOf, text } from "../go/json/types.ts"
+import { always, explicit, int64, listOf, pointer, since, struct, type TypeOf, text } from "../go/json/types.ts"
 
 /** A generic resource of a node, by name (NamedResourceSpec) or by number (DiscreteResourceSpec). */
 export const GenericResource = struct("swarm.GenericResource", {
@@ -19,7 +19,7 @@ export interface Reservations extends TypeOf<typeof Reservations> {}
 
 /** Limits apply to the container; only Reservations count for scheduling. */
 export const ResourceRequirements = struct("swarm.ResourceRequirements", {
-  Limits: pointer(Limits),
-  Reservations: pointer(Reservations),
+  Limits: explicit(pointer(Limits)),
+  Reservations: explicit(pointer(Reservations)),
 })
 export interface ResourceRequirements extends TypeOf<typeof ResourceRequirements> {}

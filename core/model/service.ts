@@ -1,6 +1,7 @@
 import {
   always,
   duration,
+  explicit,
   float32,
   listOf,
   own,
@@ -20,7 +21,7 @@ import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 
 /** Exactly one of the four is present. */
 export const ServiceMode = struct("swarm.ServiceMode", {
-  Replicated: pointer(struct("swarm.ReplicatedService", { Replicas: pointer(uint64) })),
+  Replicated: pointer(struct("swarm.ReplicatedService", { Replicas: explicit(pointer(uint64)) })),
   Global: pointer(struct("swarm.GlobalService", {})),
   ReplicatedJob: since(
     "1.41",
@@ -37,7 +38,7 @@ export const UpdateConfig = struct("swarm.UpdateConfig", {
   Parallelism: always(uint64),
   Delay: duration,
   FailureAction: word("string", ["pause", "continue", "rollback"], { refusal: unrecognized("failure action") }),
-  Monitor: duration,
+  Monitor: explicit(duration),
   MaxFailureRatio: printed(float32),
   Order: word("string", ["stop-first", "start-first"], { refusal: unrecognized("order") }),
 })

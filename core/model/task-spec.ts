@@ -1,6 +1,7 @@
 import {
   always,
   duration,
+  explicit,
   invalid,
   listOf,
   made,
@@ -25,7 +26,7 @@ export const RestartPolicy = struct("swarm.RestartPolicy", {
   Condition: word("swarm.RestartPolicyCondition", ["none", "on-failure", "any"], {
     refusal: invalid("RestartCondition"),
   }),
-  Delay: pointer(duration),
+  Delay: explicit(pointer(duration)),
   MaxAttempts: pointer(uint64),
   Window: pointer(duration),
 })
@@ -59,11 +60,11 @@ export interface NetworkAttachmentConfig extends TypeOf<typeof NetworkAttachment
 /** The spec of a task: ServiceSpec.TaskTemplate, and a task's Spec. */
 export const TaskSpec = struct("swarm.TaskSpec", {
   ContainerSpec: pointer(ContainerSpec),
-  Resources: pointer(ResourceRequirements),
-  RestartPolicy: pointer(RestartPolicy),
+  Resources: explicit(pointer(ResourceRequirements)),
+  RestartPolicy: explicit(pointer(RestartPolicy)),
   Placement: pointer(Placement),
   Networks: listOf(NetworkAttachmentConfig),
-  LogDriver: pointer(Driver),
+  LogDriver: explicit(pointer(Driver)),
   ForceUpdate: printed(uint64),
   Runtime: textOf("swarm.RuntimeType"),
 })

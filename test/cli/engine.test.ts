@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest"
 import { timestamp } from "../../cli/args/timestamp.ts"
 import { shownPorts } from "../../cli/container/ports.ts"
-import { ordered } from "../../cli/format/field-order.ts"
+import { ordered } from "../../core/go/json/walk.ts"
 import { humanSize } from "../../core/go/units.ts"
+import { Service } from "../../core/model/service.ts"
 import { idOf, node, service, task } from "./fixtures.ts"
 import { calls, drydock, now, type Routes } from "./helper.ts"
 
@@ -317,7 +318,7 @@ describe("the order of fields", () => {
         },
         ID: "i",
       },
-      "Service",
+      Service,
     )
     expect(JSON.stringify(made)).toBe(
       '{"ID":"i","Spec":{"Name":"x","Labels":{"a":2,"b":1},"Mode":{},"EndpointSpec":{"Mode":"vip","Ports":[{"Name":"n","TargetPort":1}]}},"New":1}',

@@ -23,6 +23,10 @@ export interface GoType<A> {
   readonly printed?: boolean
   /** Whether the member is the cluster's own: no client can say it. */
   readonly own?: boolean
+  /** Whether a spec with an empty value differs from one without the member. */
+  readonly explicit?: boolean
+  /** The API level that introduced the member. */
+  readonly since?: string
 }
 
 /** What a type is made of, for whoever derives something else from it. */
@@ -278,10 +282,14 @@ export function struct<M extends Members>(name: string, members: M): GoStruct<M>
 }
 
 /** What omitempty leaves out. */
-const isEmpty = (value: unknown): boolean => !value || (typeof value === "object" && Object.keys(value).length === 0)
+export const isEmpty = (value: unknown): boolean =>
+  !value || (typeof value === "object" && Object.keys(value).length === 0)
 
 /** A member that tells "nothing said" from an empty value. */
 export const pointer = <A>(type: GoType<A>): GoType<A> => ({ ...type, kept: true })
+
+/** A member whose absence means a default. An update that only adds it, empty, restarts tasks (seen on Docker 28.5). */
+export const explicit = <A>(type: GoType<A>): GoType<A> => ({ ...type, explicit: true })
 
 /** A member without omitempty: once read it is there, whatever was said. Who makes an object here may leave it out. */
 export const printed = <A>(type: GoType<A>): GoType<A> => ({ ...type, kept: true, printed: true })
@@ -308,6 +316,7 @@ export const since = <A>(
   refusal?: (level: string) => string,
 ): GoType<A> => ({
   ...type,
+  since: level,
   read: (value, path) => {
     const read = type.read(value, path)
     const { reading } = path
