@@ -68,7 +68,7 @@ export class Cluster extends ClusterView {
         this.#readers.delete(input.reader)
         break
       case "engine":
-        this.host(input.host).engineRequest(input.request)
+        this.host(input.host).engineRequest(input.request, answer)
         break
       default:
         this.journal.addHostEvent(this.#disturb(input))

@@ -2,6 +2,7 @@ import { StateMachineDriver } from "../../core/driver.ts"
 import { seconds } from "../../core/instant.ts"
 import type { EngineCommand, EngineEvent } from "../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
+import type { EngineClients } from "../machine/engine/clients.ts"
 import { isUp } from "../machine/engine/container.ts"
 import type { DurableEngine, EngineInput, EngineOutput, SimulatedEngine } from "../machine/engine/simulated-engine.ts"
 import type { EventQueue } from "../time/event-queue.ts"
@@ -14,6 +15,7 @@ export interface EngineProcessOptions {
   readonly queue: EventQueue
   /** `runs`: its containers have gone on running meanwhile. */
   readonly restore: (restored: DurableEngine, runs: boolean) => SimulatedEngine
+  readonly clients: EngineClients
   readonly event: (event: EngineEvent) => void
   readonly message: (message: EngineMessage) => void
   readonly observe?: ((now: number, input: unknown, outputs: ReadonlyArray<unknown>) => void) | undefined
@@ -62,6 +64,7 @@ export class EngineProcess {
     const left = this.#engine.durable()
     this.#away = { left, runs }
     this.#engine = this.#options.restore(left, runs)
+    this.#options.clients.disconnect()
     this.#tell({ type: "away", reason: "connect ECONNREFUSED /var/run/docker.sock" })
     for (const [number, command] of this.#asked) this.#expire(number, command)
     for (const { Id, State } of runs ? [] : left.containers)
@@ -104,16 +107,20 @@ export class EngineProcess {
   }
 
   #drive(): StateMachineDriver<EngineInput, EngineOutput> {
-    const { queue, observe } = this.#options
+    const { queue, clients, observe } = this.#options
     const timer = new WakeTimer(queue, () => driver.wake())
     const driver = new StateMachineDriver<EngineInput, EngineOutput>(this.#engine, {
       now: () => queue.now,
       execute: (output) => {
         if (output.type === "event") this.#tell(output.event)
+        else if (output.type === "reply") clients.reply(output.number, output.outcome)
         else this.#options.message(output.message)
       },
       setAlarm: (at) => timer.set(at),
-      ...(observe && { observe }),
+      observe: (now, input, outputs) => {
+        observe?.(now, input, outputs)
+        clients.changed()
+      },
     })
     return driver
   }

@@ -16,8 +16,9 @@ import { SwarmNode } from "../../nodes/node/swarm-node.ts"
 import { type Limits, MemoryLogStorage, type Timing } from "../../raft/index.ts"
 import { RaftDisk } from "../disk/raft-disk.ts"
 import type { SharedEntries } from "../disk/shared-entries.ts"
+import { EngineClients, engineDown } from "../machine/engine/clients.ts"
 import { describeHost, type HostSize } from "../machine/engine/description.ts"
-import type { EngineRequest } from "../machine/engine/engine-request.ts"
+import type { EngineRequest, Reply } from "../machine/engine/engine-request.ts"
 import type { EngineFault } from "../machine/engine/fault.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import type { Server } from "../machine/engine/sandbox.ts"
@@ -77,6 +78,7 @@ interface Running {
 export class Host {
   readonly name: string
   readonly addr: string
+  readonly engineClients = new EngineClients()
   readonly #options: HostOptions
   readonly #world: HostEnvironment
   readonly #identity: IdentityDisk
@@ -189,6 +191,7 @@ export class Host {
     this.#disk.crash()
     this.#identity.crash()
     this.#engine = this.#newEngine(running.engine.engine.durable())
+    this.engineClients.disconnect()
   }
 
   /** Replaces its Raft disk by an empty one, while it is down. Its identity stays. */
@@ -197,9 +200,13 @@ export class Host {
   }
 
   /** Operates its engine, as `docker` on that host does. */
-  engineRequest(request: EngineRequest): void {
-    if (request.op === "fault") this.injectEngineFault(request.fault)
-    else this.#running?.engine.input({ type: "request", request })
+  engineRequest(request: EngineRequest, answer: (answer: Answer<Reply>) => void = () => {}): void {
+    if (request.op === "fault") {
+      this.injectEngineFault(request.fault)
+      answer(Result.succeed({ op: "fault" }))
+    } else if (this.hasEngine)
+      this.#running?.engine.input({ type: "request", request, number: this.engineClients.expect(answer) })
+    else answer(engineDown)
   }
 
   /** A client's request at this manager's API. `reply` is never called if the host crashes first. */
@@ -294,6 +301,7 @@ export class Host {
     const { queue, trace } = this.#world
     return new EngineProcess(this.#engine, {
       queue,
+      clients: this.engineClients,
       restore: (restored, runs) => this.#newEngine(restored, runs),
       event: (event) => this.#running?.node.runtime.engineEvent(event),
       message: (message) => this.#world.hear(this, message),

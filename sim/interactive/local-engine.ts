@@ -5,7 +5,4 @@ import type { PacedCluster } from "./paced-cluster.ts"
 
 /** The engine of a simulated host, behind that host's own API. */
 export const localEngineOf = (paced: PacedCluster, host: Host): LocalEngine =>
-  simulatedLocalEngine(
-    () => host.engine,
-    (request) => paced.engineRequest(host, request),
-  )
+  simulatedLocalEngine(host, (request) => paced.engineRequest(host, request))

@@ -104,12 +104,11 @@ export class PacedCluster {
   }
 
   /** Operates a host's engine, as `docker` on that host does. */
-  engineRequest(host: Host, request: EngineRequest): Effect.Effect<void> {
-    if (!host.running) return Effect.void
+  engineRequest(host: Host, request: EngineRequest): Effect.Effect<Answer<unknown>> {
     // JSON has no Infinity.
     const finite =
       request.op === "stop" ? { ...request, grace_ms: Math.min(request.grace_ms, longestGrace_ms) } : request
-    return this.apply({ type: "engine", host: host.name, request: finite })
+    return Effect.result(this.#ask(host, { type: "engine", host: host.name, request: finite }))
   }
 
   /** Applies an input now. */

@@ -1,13 +1,14 @@
 import { createServer, type IncomingMessage, type Server } from "node:http"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import type * as Scope from "effect/Scope"
 import { limits } from "../../core/limits.ts"
-import { randomBytes } from "../../core/platform/crypto.ts"
 import type { Host } from "../cluster/host.ts"
 import { publishedTasks } from "../cluster/published-tasks.ts"
 import { isUp, type SimulatedContainer } from "../machine/engine/container.ts"
 import { publisherOf } from "../machine/engine/local-sandbox.ts"
 import { pageOf } from "../machine/engine/network-tools.ts"
+import { localEngineOf } from "./local-engine.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 
 /** How often the published ports are compared with those that are open; containers that start open theirs at once. */
@@ -112,11 +113,10 @@ const visit = Effect.fnUntraced(function* (
 ) {
   const body = yield* Effect.tryPromise(() => bodyOf(request))
   const { method = "GET", url: path = "/", headers } = request
-  const key = randomBytes(8).toString("hex")
   const { cookie, authorization } = headers
   const asked = { method, path, body, ...(cookie && { cookie }), ...(authorization && { authorization }) }
-  yield* paced.engineRequest(host, { op: "visit", key, containerId, request: asked })
-  return host.engine.visit(key)
+  const answer = yield* localEngineOf(paced, host).request({ op: "visit", containerId, request: asked })
+  return Result.getOrUndefined(answer)?.response
 })
 
 async function bodyOf(request: IncomingMessage): Promise<string> {

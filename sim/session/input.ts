@@ -74,11 +74,15 @@ export function inputOf(json: unknown): Input | undefined {
   return isInput(input) ? input : undefined
 }
 
-/** 0.1.0 had other words for what somebody does at an engine. */
+/** Requests to engines had other words in 0.1.0, and in 0.2.0 a key under which their outcome was kept. */
 function ofToday(json: unknown): unknown {
+  if (isRecord(json) && json.type === "engine" && isRecord(json.request)) {
+    const { key: _, ...request } = json.request
+    return { ...json, request }
+  }
   if (!isRecord(json) || json.type !== "hand" || !isRecord(json.act)) return json
   const { type: _, act, ...rest } = json
-  const image = act.op === "remove-image" ? { key: "", id: act.reference } : {}
+  const image = act.op === "remove-image" ? { id: act.reference } : {}
   return { ...rest, type: "engine", request: { ...act, ...image } }
 }
 

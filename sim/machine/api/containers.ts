@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
 import { apiError } from "../../../core/errors.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
@@ -279,7 +280,6 @@ const stop = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
     return yield* Effect.fail(apiError(400, text))
   }
   yield* engine.request({ op: "stop", containerId: container.Id, grace_ms, ...(signal && { signal }) })
-  yield* engine.ended(container.Id)
   return nothing(204)
 })
 
@@ -289,9 +289,9 @@ const start = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
 })
 
 const begin = Effect.fnUntraced(function* (engine: LocalEngine, { Id }: SimulatedContainer) {
-  yield* engine.request({ op: "start", containerId: Id })
-  const error = engine.startError(Id)
-  if (error === undefined) return nothing(204)
+  const started = yield* engine.request({ op: "start", containerId: Id })
+  if (Result.isSuccess(started)) return nothing(204)
+  const error = started.failure.message
   return yield* Effect.fail(apiError(/^failed to create task|^unable to find user/.test(error) ? 400 : 500, error))
 })
 

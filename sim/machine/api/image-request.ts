@@ -1,22 +1,16 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import { randomBytes } from "../../../core/platform/crypto.ts"
+import { fromAnswer } from "../../../nodes/api/route.ts"
 import { imageReferenceError } from "../../../nodes/manager/controlapi/image-reference.ts"
 import { familiarName } from "../engine/image-name.ts"
 import type { ImageOutcome, ImageRequest } from "../engine/image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-type Keyed = Extract<ImageRequest, { readonly key: string }>
-type WithoutKey<A> = A extends unknown ? Omit<A, "key"> : never
-
-/** Asks an engine to change its images, and for what came of it. Errors: 500 in the engine's words. */
-export const askImages = (engine: LocalEngine, request: WithoutKey<Keyed>): Effect.Effect<ImageOutcome, ApiError> =>
-  Effect.gen(function* () {
-    const key = randomBytes(8).toString("hex")
-    yield* engine.request({ ...request, key })
-    const outcome = engine.imageOutcome(key) ?? { error: "the engine is down" }
-    return outcome.error === undefined ? outcome : yield* Effect.fail(apiError(500, outcome.error))
-  })
+/** Changes an engine's images. Errors: 500 in the engine's words. */
+export const askImages = (
+  engine: LocalEngine,
+  request: Exclude<ImageRequest, { readonly op: "pull" | "tag-image" }>,
+): Effect.Effect<ImageOutcome, ApiError> => Effect.flatMap(engine.request(request), fromAnswer)
 
 /** The name that somebody gives to an image. Errors: 400 in the engine's words. */
 export const newReference = Effect.fnUntraced(function* (repository: string, tag: string | undefined) {

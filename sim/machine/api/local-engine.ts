@@ -1,14 +1,13 @@
 import type * as Effect from "effect/Effect"
 import type * as Stream from "effect/Stream"
-import type { ApiError } from "../../../core/errors.ts"
+import type { Answer, ApiError } from "../../../core/errors.ts"
 import type { EmbeddedEngine, Gateway } from "../../../nodes/api/backend.ts"
 import type { ContainerRequest } from "../../../nodes/engine/engine.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import type { SimulatedContainer } from "../engine/container.ts"
-import type { EngineRequest } from "../engine/engine-request.ts"
+import type { EngineRequest, Reply } from "../engine/engine-request.ts"
 import type { ExecResult } from "../engine/exec.ts"
 import type { SimulatedImage } from "../engine/image.ts"
-import type { ImageOutcome } from "../engine/image-request.ts"
 import type { LocalVolume } from "../engine/mounts.ts"
 import type { LocalNetwork } from "../engine/networks.ts"
 import type { Print } from "../engine/program.ts"
@@ -49,8 +48,6 @@ export interface LocalEngine extends EmbeddedEngine {
   /** The archive of one of an image's layers. */
   readonly layerArchive: (image: SimulatedImage, diffId: string) => Buffer
   readonly hasLayer: (diffId: string) => boolean
-  /** What came of a request about images. */
-  readonly imageOutcome: (key: string) => ImageOutcome | undefined
   readonly volumes: () => ReadonlyArray<LocalVolume>
   readonly networks: () => ReadonlyArray<LocalNetwork>
   /** Why an image cannot be pulled, in the engine's words. `auth`: X-Registry-Auth. */
@@ -58,8 +55,6 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly loginError: (server: string, auth: string) => string | undefined
   /** Why no container can be made of a request, in the engine's words. */
   readonly createError: (container: ContainerRequest) => string | undefined
-  /** Why a container could not be started the last time. */
-  readonly startError: (containerId: string) => string | undefined
   /** The ports at which an image's server listens. */
   readonly imagePorts: (image: string) => ReadonlyArray<string>
   readonly files: (container: SimulatedContainer) => FileSystem
@@ -74,7 +69,7 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly output: (containerId: string) => ReadonlyArray<Print>
   readonly execs: Map<string, ExecInstance>
   readonly execResult: (execId: string) => ExecResult | undefined
-  readonly request: (request: EngineRequest) => Effect.Effect<void>
+  readonly request: <Request extends EngineRequest>(request: Request) => Effect.Effect<Answer<Reply<Request["op"]>>>
   /** Waits until the container does not run (any more), or is gone. */
   readonly ended: (containerId: string) => Effect.Effect<SimulatedContainer | undefined>
   /** Waits until the container ends once more, or is gone; its exit code. */

@@ -1,26 +1,34 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
+import type { Answer } from "../../../core/errors.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
+import type { EngineClients } from "../engine/clients.ts"
 import { isUp, type SimulatedContainer } from "../engine/container.ts"
+import type { EngineRequest } from "../engine/engine-request.ts"
 import type { SimulatedEngine } from "../engine/simulated-engine.ts"
 import type { ContainerLogOptions, LocalEngine } from "./local-engine.ts"
 import { createNetwork, endpointsOn, removeNetwork } from "./networks.ts"
 import { localEngineRoutes } from "./routes.ts"
 
-/** How often one who waits for a container looks. */
-const look_ms = 10
+/** Whatever runs a simulated engine: a host of a simulated cluster, or a daemon. */
+export interface EngineOwner {
+  /** The one that is there now: a crash puts another in its place. */
+  readonly engine: SimulatedEngine
+  readonly engineClients: EngineClients
+}
 
-/** A simulated engine, for those who stand before its host. `engine` gives the one that is there now: a crash puts another in its place. */
-export function simulatedLocalEngine(engine: () => SimulatedEngine, request: LocalEngine["request"]): LocalEngine {
+/** A simulated engine, as its API uses it. */
+export function simulatedLocalEngine(
+  owner: EngineOwner,
+  request: (request: EngineRequest) => Effect.Effect<Answer<unknown>>,
+): LocalEngine {
+  const engine = (): SimulatedEngine => owner.engine
   const running = (id: string): SimulatedContainer | undefined => {
     const container = engine().container(id)
     return container && isUp(container.State) ? container : undefined
   }
-  const until = (condition: () => boolean) =>
-    Effect.gen(function* () {
-      while (!condition()) yield* Effect.sleep(look_ms)
-    })
+  const until = (condition: () => boolean) => waitFor(owner, condition)
   const exitCode = (id: string): number => engine().container(id)?.State.ExitCode ?? engine().exitCode(id) ?? 0
   const local: LocalEngine = {
     routes: (gateway) => localEngineRoutes(gateway, local),
@@ -34,16 +42,15 @@ export function simulatedLocalEngine(engine: () => SimulatedEngine, request: Loc
     imageFiles: (id) => engine().imageFiles(id),
     layerArchive: (image, diffId) => engine().layerArchive(image, diffId),
     hasLayer: (diffId) => engine().hasLayer(diffId),
-    imageOutcome: (key) => engine().imageOutcome(key),
     volumes: () => engine().volumes(),
     networks: () => engine().networks(),
     pullError: (image, auth) => engine().pullError(image, auth),
     loginError: (server, auth) => engine().loginError(server, auth),
     execs: new Map(),
     execResult: (id) => engine().execResult(id),
-    request,
+    // The engine gives each reply the `op` of its request.
+    request: request as LocalEngine["request"],
     createError: (container) => engine().createError(container),
-    startError: (id) => engine().startError(id),
     imagePorts: (image) => engine().imagePorts(image),
     files: (container) => engine().files(container),
     changes: (container) => engine().changes(container),
@@ -68,14 +75,26 @@ export function simulatedLocalEngine(engine: () => SimulatedEngine, request: Loc
         () => exitCode(id),
       ),
     execEnded: (id) => until(() => engine().execResult(id)?.exitCode !== undefined),
-    logs: (id, options) => follow(engine, id, options, () => running(id) !== undefined),
+    logs: (id, options) => follow(owner, id, options, () => running(id) !== undefined),
   }
   return local
 }
 
+/** Goes on after the step of the engine that makes the condition true, not within it: inputs come between two events. */
+const waitFor = ({ engineClients }: EngineOwner, condition: () => boolean): Effect.Effect<void> =>
+  Effect.callback((resume) => {
+    if (condition()) return resume(Effect.void)
+    const stop = engineClients.watch(() => {
+      if (!condition()) return
+      stop()
+      queueMicrotask(() => resume(Effect.void))
+    })
+    return Effect.sync(stop)
+  })
+
 /** Reads what is there, then, while it is followed and the container runs, what is new. */
 function follow(
-  engine: () => SimulatedEngine,
+  owner: EngineOwner,
   id: string,
   { follow: more, tail, since, until }: ContainerLogOptions,
   running: () => boolean,
@@ -83,11 +102,11 @@ function follow(
   const wanted = (entry: LogEntry) => until === undefined || entry.at <= until
   return Stream.paginate<number | undefined, LogEntry>(undefined, (read) =>
     Effect.gen(function* () {
-      if (read !== undefined) yield* Effect.sleep(look_ms)
+      if (read !== undefined) yield* waitFor(owner, () => owner.engine.logLineCount(id) !== read || !running())
       // Before the look: what it wrote last is still to be read when it has ended.
       const over = !more || !running()
-      const entries = engine().logs(id, read === undefined ? { since, tail } : { after: read })
-      return [entries.filter(wanted), over ? Option.none() : Option.some(engine().logLineCount(id))] as const
+      const entries = owner.engine.logs(id, read === undefined ? { since, tail } : { after: read })
+      return [entries.filter(wanted), over ? Option.none() : Option.some(owner.engine.logLineCount(id))] as const
     }),
   )
 }

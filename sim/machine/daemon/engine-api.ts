@@ -31,9 +31,8 @@ export const serveSimulatedApi: (options: SimulatedApiOptions) => Effect.Effect<
     const gateway: SimulatedGateway = {
       request: () => noSwarm,
       local: () => localView(runner, hostname, now()),
-      engine: simulatedLocalEngine(
-        () => runner.engine,
-        (act) => Effect.sync(() => runner.request(act)),
+      engine: simulatedLocalEngine(runner, (request) =>
+        Effect.callback((resume) => runner.request(request, (answer) => resume(Effect.succeed(answer)))),
       ),
       events,
       hostFolders,

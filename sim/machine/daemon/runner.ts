@@ -1,10 +1,12 @@
 import { StateMachineDriver } from "../../../core/driver.ts"
+import type { Answer } from "../../../core/errors.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { Alarm } from "../../../nodes/daemon/driver/alarm.ts"
 import type { EngineCommand, EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
-import type { EngineRequest } from "../engine/engine-request.ts"
+import { EngineClients } from "../engine/clients.ts"
+import type { EngineRequest, Reply } from "../engine/engine-request.ts"
 import {
   type EngineInput,
   type EngineOutput,
@@ -29,6 +31,7 @@ export interface SimulatedRunnerOptions {
  */
 export class SimulatedRunner {
   readonly engine: SimulatedEngine
+  readonly engineClients = new EngineClients()
   readonly #driver: StateMachineDriver<EngineInput, EngineOutput>
   readonly #file: EngineFile
 
@@ -40,9 +43,13 @@ export class SimulatedRunner {
       now,
       setAlarm: alarm.set,
       // Before anybody is told of it.
-      observe: () => file.save(this.engine),
+      observe: () => {
+        file.save(this.engine)
+        this.engineClients.changed()
+      },
       execute: (output) => {
         if (output.type === "message") message(output.message)
+        else if (output.type === "reply") this.engineClients.reply(output.number, output.outcome)
         else setImmediate(() => event(output.event))
       },
     })
@@ -52,9 +59,10 @@ export class SimulatedRunner {
     this.#driver.input({ type: "command", number, command })
   }
 
-  /** Somebody at the host itself does something to its engine. */
-  request(request: EngineRequest): void {
-    this.#driver.input({ type: "request", request })
+  /** A client's request. `answer` is called when the engine has finished its step. */
+  request(request: EngineRequest, answer: (answer: Answer<Reply>) => void): void {
+    const number = this.engineClients.expect((given) => queueMicrotask(() => answer(given)))
+    this.#driver.input({ type: "request", request, number })
   }
 
   stop(): void {

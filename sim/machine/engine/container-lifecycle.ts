@@ -53,7 +53,6 @@ export class ContainerLifecycle {
   networks: ReadonlyArray<LocalNetwork>
   /** Of containers made by hand, which may be gone before anybody asks: the last few. */
   readonly exitCodes = new Map<string, number>()
-  readonly startErrors = new Map<string, string>()
 
   constructor(engine: EngineParts, volumes: ReadonlyArray<LocalVolume>, networks: ReadonlyArray<LocalNetwork>) {
     this.#engine = engine
@@ -121,7 +120,6 @@ export class ContainerLifecycle {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return `No such container: ${id}`
     if (isUp(container.State)) return { op: "start", pid: container.State.Pid }
-    this.startErrors.delete(id)
     const endpoints =
       container.Settings && connect(container, this.#engine.containers.list(), this.networks, this.#engine.random)
     if (typeof endpoints === "string") return this.#notStarted(now, container, endpoints)
@@ -163,7 +161,6 @@ export class ContainerLifecycle {
     this.#engine.outbox.emitNetworkMessages(now, container, "disconnect")
     this.#engine.containers.set(container, { Status: "created", ExitCode, Error: error })
     if (container.Settings === undefined) return error
-    remember(this.startErrors, container.Id, error)
     this.ended(now, container, ExitCode)
     return error
   }

@@ -1,23 +1,25 @@
 import type { Millis } from "../../../core/instant.ts"
-import type { ContainerNetwork, ContainerRequest } from "../../../nodes/engine/engine.ts"
-import type { AppRequest } from "../applications/request.ts"
+import type { ContainerNetwork, ContainerRequest, EngineReply } from "../../../nodes/engine/engine.ts"
+import type { AppRequest, AppResponse } from "../applications/request.ts"
 import type { ContainerSettings } from "./container.ts"
 import type { EngineFault } from "./fault.ts"
-import type { ImageRequest } from "./image-request.ts"
+import type { ImageOutcome, ImageRequest } from "./image-request.ts"
 import type { LocalVolume } from "./mounts.ts"
 import type { LocalNetwork } from "./networks.ts"
 
-/** What somebody does at the host's own API, beside the agent: plain JSON. IDs are the asker's choice. */
+/** A request to a simulated engine, as plain JSON, from its agent or a client of its API. Each has one `Outcome`. IDs are the asker's choice. */
 export type EngineRequest =
   /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
   | {
       readonly op: "create"
-      readonly containerId: string
+      readonly containerId?: string
       readonly container: ContainerRequest
-      readonly settings: ContainerSettings
+      /** Absent: it is a task's. */
+      readonly settings?: ContainerSettings
       readonly files?: Readonly<Record<string, string>>
     }
   | { readonly op: "kill"; readonly containerId: string; readonly signal: string }
+  /** Answered when the container has ended. */
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: Millis }
   | { readonly op: "start"; readonly containerId: string }
   | { readonly op: "pause" | "unpause"; readonly containerId: string }
@@ -30,7 +32,7 @@ export type EngineRequest =
     }
   /** The engine's own networks that a container is on from now on. */
   | { readonly op: "networks"; readonly containerId: string; readonly networks: ReadonlyArray<ContainerNetwork> }
-  /** `engine.execResult` gives the outcome. */
+  /** Starts a process, which `engine.execResult` shows from then on. */
   | {
       readonly op: "exec"
       readonly execId: string
@@ -45,8 +47,8 @@ export type EngineRequest =
     }
   /** Something breaks. */
   | { readonly op: "fault"; readonly fault: EngineFault }
-  /** A client from outside asks an application in a container. `engine.visit` of `key` gives the answer. */
-  | { readonly op: "visit"; readonly key: string; readonly containerId: string; readonly request: AppRequest }
+  /** A client from outside asks an application in a container. */
+  | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
   /** Somebody types at a container or a command in it (bytes as latin1), or will not any more. */
   | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
   | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }
@@ -59,3 +61,19 @@ export type EngineRequest =
   | { readonly op: "remove-volume"; readonly name: string }
   | { readonly op: "create-network"; readonly network: LocalNetwork }
   | { readonly op: "remove-network"; readonly id: string }
+
+type ImageOp = Exclude<ImageRequest["op"], "pull" | "tag-image">
+
+/** Replies that say more than that the request was carried out. */
+type Results =
+  | EngineReply
+  | ({ readonly op: ImageOp } & Omit<ImageOutcome, "error">)
+  | { readonly op: "visit"; readonly response: AppResponse }
+
+/** The reply to a request has the request's `op`. */
+export type Reply<Op = unknown> = (Results | { readonly op: Exclude<EngineRequest["op"], Results["op"]> }) & {
+  readonly op: Op
+}
+
+/** A reply, or an error in Docker's words. */
+export type Outcome = Reply | string

@@ -2,6 +2,7 @@ import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { Layer } from "../files/layer.ts"
 import { archiveOf, layerOf, sizeOf } from "../files/layer-archive.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
+import type { Outcome } from "./engine-request.ts"
 import { imageOf, sha256 } from "./image.ts"
 import { familiarName, repositoryOf } from "./image-name.ts"
 import type { ImageOutcome, ImageRequest } from "./image-request.ts"
@@ -9,7 +10,6 @@ import type { ImageStore } from "./image-store.ts"
 import type { StoredLayer } from "./layer-store.ts"
 import type { Outbox } from "./outbox.ts"
 import type { RegistryClient } from "./registry-client.ts"
-import { remember } from "./remember.ts"
 
 type Request<Op extends ImageRequest["op"]> = Extract<ImageRequest, { readonly op: Op }>
 
@@ -25,24 +25,21 @@ interface EngineParts {
 /** Gets images from registries, archives and containers, and gives them away. */
 export class ImageRequestHandler {
   readonly #engine: EngineParts
-  readonly #outcomes = new Map<string, ImageOutcome>()
 
   constructor(engine: EngineParts) {
     this.#engine = engine
   }
 
-  /** What came of the request with this key. */
-  outcome(key: string): ImageOutcome | undefined {
-    return this.#outcomes.get(key)
-  }
-
-  handle(now: Instant, request: ImageRequest): void {
+  handle(now: Instant, request: ImageRequest): Outcome {
     const { images, outbox } = this.#engine
-    if (request.op === "pull") this.pull(now, request.image, request.auth)
-    else if (request.op === "tag-image") {
+    if (request.op === "pull") return this.pull(now, request.image, request.auth) ?? { op: "pull" }
+    if (request.op === "tag-image") {
       images.tag(request.id, request.reference)
       outbox.emitImageMessage(now, "tag", request.reference)
-    } else remember(this.#outcomes, request.key, this.#outcomeOf(now, request))
+      return { op: "tag-image" }
+    }
+    const { error, ...result } = this.#outcomeOf(now, request)
+    return error ?? { op: request.op, ...result }
   }
 
   #outcomeOf(now: Instant, request: Exclude<ImageRequest, Request<"pull" | "tag-image">>): ImageOutcome {

@@ -1,12 +1,11 @@
 import type { HistoryEntry, ImageSettings } from "./image.ts"
 
-/** What changes the images of an engine: plain JSON. `key`: the asker's choice; `imageOutcome` tells under it what came of the request. */
+/** What changes the images of an engine: plain JSON. */
 export type ImageRequest =
   | { readonly op: "pull"; readonly image: string; readonly auth?: string }
   /** Makes an image of another one, or of none, and what a container has changed or an archive (tar, base64) holds. */
   | {
       readonly op: "make-image"
-      readonly key: string
       readonly parent?: string
       readonly settings: ImageSettings
       readonly step: HistoryEntry
@@ -19,7 +18,6 @@ export type ImageRequest =
   /** Adds an image as another engine has described it. `layers`: their archives (tar, base64); null where this engine is thought to have one. */
   | {
       readonly op: "load-image"
-      readonly key: string
       readonly description: string
       readonly layers: ReadonlyArray<string | null>
       readonly references: ReadonlyArray<string>
@@ -27,14 +25,13 @@ export type ImageRequest =
   /** Sends an image to the registry that its name has in front. The outcome's ID is its digest there. */
   | {
       readonly op: "push-image"
-      readonly key: string
       readonly id: string
       readonly reference: string
       readonly auth?: string
     }
   | { readonly op: "tag-image"; readonly id: string; readonly reference: string }
   /** Takes a name from an image; the last one takes the image with it. Without a name: the image with all that it has. */
-  | { readonly op: "remove-image"; readonly key: string; readonly id: string; readonly reference?: string }
+  | { readonly op: "remove-image"; readonly id: string; readonly reference?: string }
 
 /** What came of a request: an image's ID, why there is none, or what was removed. */
 export interface ImageOutcome {

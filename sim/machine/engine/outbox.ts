@@ -2,18 +2,24 @@ import type { Instant } from "../../../core/instant.ts"
 import type { EngineEvent } from "../../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../../nodes/engine/event-message.ts"
 import type { SimulatedContainer } from "./container.ts"
+import type { Outcome } from "./engine-request.ts"
 
 export type EngineOutput =
   | { readonly type: "event"; readonly event: EngineEvent }
+  | { readonly type: "reply"; readonly number: number; readonly outcome: Outcome }
   /** For observers: a line of `docker events`. */
   | { readonly type: "message"; readonly message: EngineMessage }
 
-/** Collects the output of one step: events for the agent, and messages for `docker events`. */
+/** Collects the output of one step: events for the agent, replies for clients, and messages for `docker events`. */
 export class Outbox {
   #outputs: Array<EngineOutput> = []
 
   emit(event: EngineEvent): void {
     this.#outputs.push({ type: "event", event })
+  }
+
+  reply(number: number, outcome: Outcome): void {
+    this.#outputs.push({ type: "reply", number, outcome })
   }
 
   emitAll(events: ReadonlyArray<EngineEvent>): void {

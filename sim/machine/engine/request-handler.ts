@@ -1,18 +1,19 @@
 import type { Instant } from "../../../core/instant.ts"
-import type { AppResponse } from "../applications/request.ts"
+import type { EngineReply } from "../../../nodes/engine/engine.ts"
 import { bytesOf } from "../files/bytes.ts"
 import type { Disks } from "../files/disks.ts"
 import { FileSystem } from "../files/file-system.ts"
 import { extract } from "../files/tar.ts"
 import { dirname } from "../tools/paths.ts"
-import type { SimulatedContainer } from "./container.ts"
+import { isUp, type SimulatedContainer } from "./container.ts"
 import { makePlace } from "./container-kernel.ts"
 import type { ContainerLifecycle } from "./container-lifecycle.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { ContainerServers } from "./container-servers.ts"
 import type { Containers } from "./containers.ts"
-import type { EngineRequest } from "./engine-request.ts"
+import type { EngineRequest, Outcome } from "./engine-request.ts"
 import type { Execs } from "./exec.ts"
+import type { EngineFault } from "./fault.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
 import type { Outbox } from "./outbox.ts"
 import { remember } from "./remember.ts"
@@ -32,13 +33,17 @@ interface EngineParts {
   readonly outbox: Outbox
   readonly files: (container: SimulatedContainer) => FileSystem
   readonly servers: ContainerServers
+  readonly fault: (fault: EngineFault) => void
 }
 
-/** Carries out what somebody does at the host's own API, beside the agent. */
+/** The outcome of a request that takes time: undefined until there is one. */
+type Pending = () => Outcome | undefined
+
+/** Carries out requests, and replies to each. */
 export class RequestHandler {
   readonly #engine: EngineParts
-  /** Answers to clients from outside. */
-  readonly visits = new Map<string, AppResponse>()
+  /** By the number of their request. */
+  readonly #pending = new Map<number, Pending>()
   /** What was typed at containers that had not started yet. */
   readonly #early = new Map<string, ReadonlyArray<AtConsole>>()
 
@@ -46,74 +51,100 @@ export class RequestHandler {
     this.#engine = engine
   }
 
-  handle(now: Instant, request: EngineRequest): void {
+  /** A request without a number gets no reply. */
+  handle(now: Instant, request: EngineRequest, number: number | undefined): void {
+    const outcome = this.execute(now, request)
+    if (number !== undefined) this.#pending.set(number, typeof outcome === "function" ? outcome : () => outcome)
+  }
+
+  /** Replies to the requests that have their outcome by now. */
+  settle(): void {
+    for (const [number, pending] of this.#pending) {
+      const outcome = pending()
+      if (outcome === undefined) continue
+      this.#pending.delete(number)
+      this.#engine.outbox.reply(number, outcome)
+    }
+  }
+
+  execute(
+    now: Instant,
+    request: EngineRequest & { readonly op: "pull" | "create" | "start" | "remove" },
+  ): EngineReply | string
+  execute(now: Instant, request: EngineRequest): Outcome | Pending
+  execute(now: Instant, request: EngineRequest): Outcome | Pending {
     const { containers, runtime, execs, lifecycle, imageRequests } = this.#engine
     switch (request.op) {
       case "create":
-        this.#create(now, request)
-        return
+        return this.#create(now, request)
       case "start":
-        lifecycle.start(now, request.containerId)
-        return
+        return lifecycle.start(now, request.containerId)
       case "remove":
-        lifecycle.remove(now, request.containerId, request.volumes === true)
-        return
+        return lifecycle.remove(now, request.containerId, request.volumes === true)
       case "networks":
         lifecycle.reconnect(now, request.containerId, request.networks)
-        return
+        break
       case "create-volume":
         lifecycle.volumes.set(request.volume.Name, request.volume)
-        return
+        break
       case "remove-volume":
         lifecycle.removeVolume(request.name)
-        return
+        break
       case "create-network":
         lifecycle.networks = [...lifecycle.networks, request.network]
-        return
+        break
       case "remove-network":
         lifecycle.networks = lifecycle.networks.filter(({ Id }) => Id !== request.id)
-        return
+        break
       case "pull":
       case "make-image":
       case "load-image":
       case "push-image":
       case "tag-image":
       case "remove-image":
-        imageRequests.handle(now, request)
-        return
+        return imageRequests.handle(now, request)
       case "kill":
         runtime.signal(now, request.containerId, request.signal)
-        return
+        break
       case "stop":
         runtime.signal(now, request.containerId, request.signal, request.grace_ms)
-        return
+        return () => this.#stopped(request.containerId)
+      case "fault":
+        this.#engine.fault(request.fault)
+        break
       case "pause":
         runtime.pause(now, request.containerId)
-        return
+        break
       case "unpause":
         runtime.unpause(now, request.containerId)
-        return
+        break
       case "rename":
       case "update":
         this.#change(now, request)
-        return
+        break
       case "exec":
         execs.run(now, request)
-        return
+        break
       case "visit": {
         const { answer } = this.#engine.servers.answering(containers.get(request.containerId))
-        if (answer) remember(this.visits, request.key, answer(request.request))
-        return
+        return answer ? { op: "visit", response: answer(request.request) } : "connection refused"
       }
       case "input":
       case "resize":
         this.#atConsole(now, request)
-        return
+        break
       case "extract": {
         const container = containers.get(request.containerId)
         if (container) extract(this.#engine.files(container), bytesOf(request.path), request.archive)
       }
     }
+    return { op: request.op }
+  }
+
+  #stopped(id: string): Outcome | undefined {
+    const state = this.#engine.containers.get(id)?.State
+    if (state && isUp(state)) return undefined
+    return { op: "stop", exitCode: state?.ExitCode ?? this.#engine.lifecycle.exitCodes.get(id) ?? 0 }
   }
 
   /** A container has started: it gets what was typed before. */
@@ -122,7 +153,7 @@ export class RequestHandler {
     this.#early.delete(containerId)
   }
 
-  #create(now: Instant, request: Extract<EngineRequest, { readonly op: "create" }>): void {
+  #create(now: Instant, request: Extract<EngineRequest, { readonly op: "create" }>): Outcome {
     const { lifecycle, disks } = this.#engine
     for (const [source, archive] of Object.entries(request.files ?? {})) {
       const path = bytesOf(source)
@@ -133,7 +164,7 @@ export class RequestHandler {
       makePlace(disks.host, above, true)
       extract(new FileSystem([{ path: "/", tree: disks.host }], () => now), above, archive)
     }
-    lifecycle.create(now, request.container, request.containerId, request.settings)
+    return lifecycle.create(now, request.container, request.containerId, request.settings)
   }
 
   #change(now: Instant, request: Extract<EngineRequest, { readonly op: "rename" | "update" }>): void {

@@ -4,14 +4,13 @@ import type { StateMachine, Wake } from "../../../core/state-machine.ts"
 import { TimerQueue } from "../../../core/timer-queue.ts"
 import type { ContainerRequest, EngineCommand } from "../../../nodes/engine/engine.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
-import type { AppResponse } from "../applications/request.ts"
 import { Disks, type StoredFiles } from "../files/disks.ts"
 import type { Folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { type Layer, layerBetween } from "../files/layer.ts"
 import type { Kernel } from "../kernel/kernel.ts"
+import { AgentConnection, type CommandDue } from "./agent-connection.ts"
 import { ImageCatalogue } from "./catalogue.ts"
-import { type CommandDue, CommandHandler } from "./command-handler.ts"
 import { afterCrash, type SimulatedContainer } from "./container.ts"
 import { containerFiles } from "./container-kernel.ts"
 import { ContainerLifecycle } from "./container-lifecycle.ts"
@@ -27,7 +26,6 @@ import type { EngineFault } from "./fault.ts"
 import type { HealthProbe } from "./health.ts"
 import type { SimulatedImage } from "./image.ts"
 import type { ImageBehaviour } from "./image-behaviour.ts"
-import type { ImageOutcome } from "./image-request.ts"
 import { ImageRequestHandler } from "./image-request-handler.ts"
 import { ImageStore } from "./image-store.ts"
 import type { Latencies } from "./latencies.ts"
@@ -45,8 +43,8 @@ import type { NetworkSandbox, Server } from "./sandbox.ts"
 export type EngineInput =
   | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
   | { readonly type: "fault"; readonly fault: EngineFault }
-  /** What somebody does at the host's own API, beside the agent. */
-  | { readonly type: "request"; readonly request: EngineRequest }
+  /** From a client of the API. The reply has its number. */
+  | { readonly type: "request"; readonly request: EngineRequest; readonly number?: number }
 
 export type { EngineOutput }
 
@@ -101,7 +99,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly #timers = new TimerQueue<Due>()
   readonly #outbox = new Outbox()
   readonly #execs: Execs
-  readonly #commands: CommandHandler
+  readonly #agent: AgentConnection
   readonly #requests: RequestHandler
   readonly #lifecycle: ContainerLifecycle
   readonly #disks: Disks
@@ -144,6 +142,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       size: options.size ?? {},
       taskSandbox: options.sandbox,
       now: () => this.#now,
+      fault: (fault: EngineFault) => this.#fault(fault),
       files: (container: SimulatedContainer) => this.files(container),
       sandbox: (container: SimulatedContainer) => this.servers.sandbox(container),
       changes: (id: string) => {
@@ -165,8 +164,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     const networks = restored?.networks ?? localNetworks(options.random, at)
     this.#lifecycle = new ContainerLifecycle(running, restored?.volumes ?? [], networks)
     const parts = Object.assign(running, { servers: this.servers, lifecycle: this.#lifecycle })
-    this.#commands = new CommandHandler(parts)
     this.#requests = new RequestHandler(parts)
+    this.#agent = new AgentConnection(Object.assign(parts, { requests: this.#requests }))
     for (const image of options.cached ?? []) this.#images.addKnown(image)
     for (const container of restored?.containers ?? []) {
       const isRunning = container.State.Status === "running" || container.State.Status === "restarting"
@@ -180,14 +179,14 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   step(now: Instant, input: EngineInput | Wake): ReadonlyArray<EngineOutput> {
     for (let due = this.#timers.take(now); due !== undefined; due = this.#timers.take(now)) {
       this.#now = now
-      if (due.item.kind === "finish") this.#commands.finish(now, due.item)
+      if (due.item.kind === "finish") this.#agent.finish(now, due.item)
       else this.#runtime.handle(now, due.item)
     }
     this.#now = now
-    if (input.type === "command") this.#commands.begin(now, input.number, input.command)
+    if (input.type === "command") this.#agent.begin(now, input.number, input.command)
     else if (input.type === "fault") this.#fault(input.fault)
-    else if (input.type === "request" && input.request.op === "fault") this.#fault(input.request.fault)
-    else if (input.type === "request") this.#requests.handle(now, input.request)
+    else if (input.type === "request") this.#requests.handle(now, input.request, input.number)
+    this.#requests.settle()
     return this.#outbox.take()
   }
 
@@ -247,11 +246,6 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#images.layers.archive(image, diffId)
   }
 
-  /** What came of a request about images. */
-  imageOutcome(key: string): ImageOutcome | undefined {
-    return this.#imageRequests.outcome(key)
-  }
-
   /** Why a pull would fail, of one who has these passwords (X-Registry-Auth). */
   pullError(image: string, auth?: string): string | undefined {
     return this.#registries.pullError(image, auth)
@@ -300,11 +294,6 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#lifecycle.exitCodes.get(containerId)
   }
 
-  /** Why a container could not be started the last time, also when it is gone. */
-  startError(containerId: string): string | undefined {
-    return this.#lifecycle.startErrors.get(containerId)
-  }
-
   /** Why no container can be made of a request, in the engine's words. */
   createError(request: ContainerRequest): string | undefined {
     return this.#lifecycle.createError(request)
@@ -323,11 +312,6 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   files(container: SimulatedContainer): FileSystem {
     const kernel = this.#runtime.kernel(container.Id)
     return kernel?.files ?? containerFiles(container, this.#disks, () => this.#now)
-  }
-
-  /** What came of a visit. */
-  visit(key: string): AppResponse | undefined {
-    return this.#requests.visits.get(key)
   }
 
   /** What a container has changed in the files of its image. */
@@ -355,7 +339,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
         this.#runtime.setHealth(this.#now, fault.containerId, fault.health)
         break
       case "fail-next":
-        this.#commands.failNext(fault.op, fault.error)
+        this.#agent.failNext(fault.op, fault.error)
         break
       case "slow":
         this.#latency.factor = fault.factor

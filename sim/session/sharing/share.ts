@@ -1,3 +1,5 @@
+import * as Result from "effect/Result"
+import { objectAt } from "../../../nodes/api/json.ts"
 import { digestOf } from "../digest.ts"
 import type { Input, InputCallbacks } from "../input.ts"
 import { LiveSession } from "../live-session.ts"
@@ -56,10 +58,12 @@ class CleanSession extends LiveSession {
   override apply(given: Input, callbacks?: InputCallbacks): boolean {
     const { own, image } = this.#facts.get(given) ?? {}
     const input = this.#cleaner.input(given, own)
-    const isApplied = super.apply(input, callbacks)
-    const made = imageOf(this, input)
-    if (image !== undefined && made !== undefined) this.#cleaner.texts.rename(hexOf(image), hexOf(made))
-    return isApplied
+    return super.apply(
+      input,
+      onImage(input, callbacks, (made) => {
+        if (image !== undefined) this.#cleaner.texts.rename(hexOf(image), hexOf(made))
+      }),
+    )
   }
 }
 
@@ -69,9 +73,11 @@ function factsOf({ options, entries, end }: Run): ReadonlyMap<Input, Fact> | und
   const session = new (class extends Session {
     override apply(input: Input, callbacks?: InputCallbacks): boolean {
       const own = ownSecretOf(this, input)
-      const isApplied = super.apply(input, callbacks)
-      facts.set(input, { own, image: imageOf(this, input) })
-      return isApplied
+      facts.set(input, { own })
+      return super.apply(
+        input,
+        onImage(input, callbacks, (image) => facts.set(input, { own, image })),
+      )
     }
   })(options)
   const last = end ?? entries.at(-1)
@@ -91,9 +97,14 @@ function ownSecretOf({ swarm }: Session, input: Input): OwnSecret | undefined {
   return input.request.token === swarm?.JoinTokens?.Worker ? "SWMTKN-worker" : undefined
 }
 
-function imageOf({ cluster }: Session, input: Input): string | undefined {
-  if (input.type !== "engine" || !("key" in input.request) || input.request.op === "visit") return undefined
-  return cluster.world.host(input.host)?.engine.imageOutcome(input.request.key)?.id
-}
+/** The callbacks of an input, and one more that hears which image it makes. */
+const onImage = (input: Input, callbacks: InputCallbacks | undefined, made: (id: string) => void): InputCallbacks => ({
+  ...callbacks,
+  answer: (answer) => {
+    const { id } = objectAt(Result.getOrUndefined(answer))
+    if (input.type === "engine" && typeof id === "string") made(id)
+    callbacks?.answer?.(answer)
+  },
+})
 
 const hexOf = (id: string): string => id.replace(/^sha256:/, "")

@@ -25,13 +25,12 @@ function engineWith(...requests: ReadonlyArray<EngineRequest>): SimulatedEngine 
   return engine
 }
 
-const imported = (key: string, text: string): EngineRequest => ({
+const imported = (name: string, text: string): EngineRequest => ({
   op: "make-image",
-  key,
   settings: {},
   step: {},
   layer: { archive: pack([["note", file(text)]]).toString("base64") },
-  reference: `${key}:latest`,
+  reference: `${name}:latest`,
 })
 
 it("keeps the files of images, each layer in a file that is written once and goes with its image", () => {
@@ -48,7 +47,7 @@ it("keeps the files of images, each layer in a file that is written once and goe
   expect(note?.type === "file" && note.data).toBe("second")
 
   const id = engine.image("one")?.Id ?? ""
-  engine.step(0, { type: "request", request: { op: "remove-image", key: "gone", id } })
+  engine.step(0, { type: "request", request: { op: "remove-image", id } })
   kept.save(engine)
   expect(layers()).toHaveLength(1)
   expect(before).toContain(layers()[0])

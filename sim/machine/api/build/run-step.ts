@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import { randomBytes } from "../../../../core/platform/crypto.ts"
 import type { Print } from "../../engine/program.ts"
 import { containerName } from "../container-name.ts"
@@ -94,17 +95,20 @@ export const runCommand = (
       })
     }
     const { container, settings } = readCreateBody(name, { ...config, Entrypoint: [""] }, [])
-    const refused = engine.createError(container)
-    if (refused) return yield* Effect.fail({ message: refused })
-    yield* engine.request({ op: "create", containerId, container, settings: { ...settings, IsBuildStep: true } })
+    const created = yield* engine.request({
+      op: "create",
+      containerId,
+      container,
+      settings: { ...settings, IsBuildStep: true },
+    })
+    if (Result.isFailure(created)) return yield* Effect.fail({ message: created.failure.message })
     begun?.(containerId)
     const remove = engine.request({ op: "remove", containerId, volumes: true })
     const stop = engine.listen(containerId, heard)
     const exitCode = yield* Effect.gen(function* () {
       if (files) yield* engine.request({ op: "extract", containerId, path: "/", archive: files })
-      yield* engine.request({ op: "start", containerId })
-      const error = engine.startError(containerId)
-      if (error) return yield* Effect.fail({ message: error })
+      const started = yield* engine.request({ op: "start", containerId })
+      if (Result.isFailure(started)) return yield* Effect.fail({ message: started.failure.message })
       return (yield* engine.ended(containerId))?.State.ExitCode ?? 137
     }).pipe(
       Effect.onInterrupt(() =>

@@ -1,13 +1,13 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { EngineCommand, EngineOp, EngineReply } from "../../../nodes/engine/engine.ts"
 import { type SimulatedContainer, summaryOf } from "./container.ts"
-import type { ContainerLifecycle } from "./container-lifecycle.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import type { ImageRequestHandler } from "./image-request-handler.ts"
 import type { LatencyModel, LaterCommand } from "./latency-model.ts"
 import type { LogReaders } from "./log-readers.ts"
 import type { Outbox } from "./outbox.ts"
+import type { RequestHandler } from "./request-handler.ts"
 
 /** A command that is to be carried out later. */
 export interface CommandDue {
@@ -19,7 +19,7 @@ export interface CommandDue {
 interface EngineParts {
   readonly containers: Containers
   readonly imageRequests: ImageRequestHandler
-  readonly lifecycle: ContainerLifecycle
+  readonly requests: RequestHandler
   readonly runtime: ContainerRuntime
   readonly readers: LogReaders
   readonly latency: LatencyModel
@@ -27,8 +27,8 @@ interface EngineParts {
   readonly timers: { add(at: Instant, item: CommandDue): void }
 }
 
-/** Carries out the agent's commands, each after the time that it takes. */
-export class CommandHandler {
+/** The agent's connection to the engine. Its requests take time and can be made to fail; it also lists tasks and streams their logs. */
+export class AgentConnection {
   readonly #engine: EngineParts
   /** Errors that are to come, whatever is asked. */
   readonly #failNext = new Map<EngineOp, Array<string>>()
@@ -65,18 +65,16 @@ export class CommandHandler {
 
   /** The reply, an error, or nothing when the answer comes later. */
   #execute(now: Instant, number: number, command: LaterCommand): EngineReply | string | undefined {
-    const { containers, imageRequests, lifecycle, runtime, readers, outbox } = this.#engine
+    const { containers, requests, runtime, readers, outbox } = this.#engine
     switch (command.op) {
       case "pull":
-        return imageRequests.pull(now, command.image, command.auth) ?? { op: "pull" }
       case "create":
-        return lifecycle.create(now, command.container)
       case "start":
-        return lifecycle.start(now, command.containerId)
+        return requests.execute(now, command)
       case "stop":
         return this.#signal(now, number, command) ? undefined : this.#stopped(command.containerId)
       case "remove":
-        return lifecycle.remove(now, command.containerId, true)
+        return requests.execute(now, { ...command, volumes: true })
       case "list":
         return { op: "list", containers: containers.list().filter(isOfTask).map(summaryOf) }
       case "logs": {
