@@ -1,12 +1,14 @@
 import type { Validate } from "../../compose/schema/compile.ts"
 import type * as Dockerfile from "../../sim/machine/api/build/dockerfile.ts"
 import type * as EngineRoutes from "../../sim/machine/api/routes.ts"
+import type * as ImageContents from "../../sim/machine/images/contents.ts"
 import type * as Programs from "../../sim/machine/tools/programs.ts"
 
 /** Large modules that the first picture and the example's stack do without. */
 export interface Later {
   /** What containers run that do more than serve. */
   readonly programs: typeof Programs
+  readonly imageContents: typeof ImageContents
   readonly dockerfile: typeof Dockerfile
   readonly engineRoutes: typeof EngineRoutes
   /** By the name of the file that the build has made. */
@@ -17,13 +19,14 @@ let loaded: Later | undefined
 let loading: Promise<void> | undefined
 
 async function load(): Promise<void> {
-  const [programs, dockerfile, engineRoutes, { validatorOf }] = await Promise.all([
+  const [programs, imageContents, dockerfile, engineRoutes, { validatorOf }] = await Promise.all([
     import("../../sim/machine/tools/programs.ts"),
+    import("../../sim/machine/images/contents.ts"),
     import("../../sim/machine/api/build/dockerfile.ts"),
     import("../../sim/machine/api/routes.ts"),
     import("./schemas.ts"),
   ])
-  loaded = { programs, dockerfile, engineRoutes, validatorOf }
+  loaded = { programs, imageContents, dockerfile, engineRoutes, validatorOf }
 }
 
 /** Whoever does anything but begin has to wait for this. */

@@ -12,6 +12,7 @@ const replaced: Readonly<Record<string, string>> = {
   "core/platform/zlib.ts": "zlib.ts",
   "compose/schema/compile.ts": "compile-schema.ts",
   "sim/machine/tools/programs.ts": "programs.ts",
+  "sim/machine/images/contents.ts": "image-contents.ts",
   "sim/machine/api/build/dockerfile.ts": "dockerfile.ts",
   "sim/machine/api/build/routes.ts": "build-routes.ts",
   "sim/machine/api/routes.ts": "engine-routes.ts",

@@ -14,7 +14,6 @@ import { hostnameOf, isUp, type SimulatedContainer } from "../engine/container.t
 import { cpusError } from "../engine/container-error.ts"
 import { networkOwner } from "../engine/local-sandbox.ts"
 import { type Entry, partsOf } from "../files/entry.ts"
-import { imageFiles } from "../files/image-files.ts"
 import { signalNumber } from "../kernel/signals.ts"
 import { engineBody } from "./body.ts"
 import { renderContainer } from "./container-inspect.ts"
@@ -237,7 +236,7 @@ const update = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
 
 /** What `docker diff` shows: 0 for changed, 1 for added, 2 for deleted. */
 function changesOf(engine: LocalEngine, container: SimulatedContainer): ReadonlyArray<object> | null {
-  const before = imageFiles(container.Image)
+  const before = engine.imageFiles(container.ImageID)
   const hadPath = (path: string): boolean =>
     partsOf(path).reduce<Entry | undefined>(
       (at, part) => (at?.type === "folder" ? at.entries.get(part) : undefined),

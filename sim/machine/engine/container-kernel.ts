@@ -7,7 +7,7 @@ import { type Entry, file, folder, partsOf, pathsTo } from "../files/entry.ts"
 import { SystemError } from "../files/error.ts"
 import { type Mount as FileMount, FileSystem, type User } from "../files/file-system.ts"
 import { FileTree } from "../files/file-tree.ts"
-import { hasUnknownPrograms, isDistribution } from "../files/image-files.ts"
+import { contentsOf } from "../images/contents.ts"
 import type { Console } from "../kernel/console.ts"
 import { Kernel } from "../kernel/kernel.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
@@ -56,7 +56,10 @@ export function bootKernel(
     pids: Math.min(limits.Pids || processes_max, processes_max),
     program: (name) => knownProgram(name) ?? other,
     // In an image that nobody knows, whatever is called is there.
-    missing: hasUnknownPrograms(baseOf(container)) ? other : undefined,
+    missing: (name) =>
+      contentsOf(baseOf(container)).mayHave(name, kernel.files)
+        ? (knownProgram(name.replace(/^.*\//, "")) ?? other)
+        : undefined,
     server: {
       startup_ms:
         container.Defect === undefined
@@ -81,7 +84,15 @@ export function containerFiles(
   const spec = container.Request.spec.ContainerSpec ?? {}
   const tree = disks.container(container)
   const mounts = containerMounts(container, spec, disks)
-  for (const mount of mounts) makePlace(tree, mount.path, mount.tree.get(mount.source ?? "")?.type !== "file")
+  for (const mount of mounts) {
+    // A mount within another one has its place there.
+    const [outer] = mounts
+      .filter(({ path }) => mount.path.startsWith(`${path}/`))
+      .sort((a, b) => b.path.length - a.path.length)
+    const isFolder = mount.tree.get(mount.source ?? "")?.type !== "file"
+    makePlace(tree, mount.path, isFolder)
+    if (outer) makePlace(outer.tree, `${outer.source ?? ""}${mount.path.slice(outer.path.length)}`, isFolder)
+  }
   const directory = directoryOf(container)
   if (directory) makePlace(tree, directory, true)
   return new FileSystem([{ path: "/", tree, readOnly: spec.ReadOnly === true }, ...mounts, ...system], now)
@@ -94,8 +105,11 @@ const directoryOf = ({ Request, Defaults }: SimulatedContainer): string | undefi
 /** Makes the folder or file that something is mounted at, as an engine does. */
 export function makePlace(tree: FileTree, path: string, isFolder: boolean): void {
   const places = pathsTo(path)
-  for (const place of places)
-    if (tree.get(place) === undefined) tree.set(place, place !== places.at(-1) || isFolder ? folder() : file(""))
+  for (const place of places) {
+    const entry = tree.get(place)
+    if (entry === undefined) tree.set(place, place !== places.at(-1) || isFolder ? folder() : file(""))
+    else if (entry.type !== "folder") return
+  }
 }
 
 function containerMounts(container: SimulatedContainer, spec: ContainerSpec, disks: Disks): ReadonlyArray<FileMount> {
@@ -194,14 +208,9 @@ function filesGiven({ Request, ...container }: SimulatedContainer, spec: Contain
 
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-const systemUsers =
-  "_apt backup bin cron ftp games guest halt irc list lp mail man news ntp operator proxy shutdown sshd sync sys uucp"
-
-/** Why nothing can run as a user there, in the engine's words. An image that is more than a distribution may have any user. */
+/** Why nothing can run as a user there, in the engine's words. An image that is not in the table may have any user. */
 export const userRefusal = (container: SimulatedContainer, files: FileSystem, user: string): string | undefined =>
-  user === "" || !isDistribution(baseOf(container)) || systemUsers.split(" ").includes(user)
-    ? undefined
-    : userError(files, user)
+  user === "" || !contentsOf(baseOf(container)).hasAllUsers ? undefined : userError(files, user)
 
 export interface ProcessRequest {
   readonly argv: ReadonlyArray<string>
@@ -232,6 +241,7 @@ export function startProcess(kernel: Kernel, container: SimulatedContainer, requ
     ["PATH", defaultPath],
     ["HOSTNAME", hostnameOf(container)],
     ...(request.tty ? [["TERM", "xterm"] as const] : []),
+    ...contentsOf(baseOf(container)).env.map(pairOf),
     ...envOf(container),
     ...own.map((pair) => pairOf(bytesOf(pair))),
   ])
@@ -276,7 +286,7 @@ function pathOf(process: Process, name: string): string | undefined {
 
 function* failed(process: Process, text: string): Run<number> {
   yield* process.write(text, 2)
-  return 1
+  return 255
 }
 
 function startError(name: string, { code, message }: SystemError): string {

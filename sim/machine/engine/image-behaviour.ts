@@ -112,6 +112,8 @@ export const wellKnownImages: ReadonlyArray<ImageBehaviour> = [
       Volumes: { "/var/lib/registry": {} },
     },
   },
+  { repository: "estesp/hogit", entrypoint: [], cmd: ["/hogit"] },
+  { repository: "progrium/stress", entrypoint: ["/usr/bin/stress", "--verbose"] },
   { repository: "traefik/whoami", ports: [80] },
   { repository: "dockersamples/examplevotingapp_vote", ports: [80] },
   { repository: "dockersamples/examplevotingapp_result", ports: [80] },

@@ -1,7 +1,7 @@
 import { type Folder, folder } from "../files/entry.ts"
-import { imageFiles } from "../files/image-files.ts"
 import { type Layer, merge } from "../files/layer.ts"
 import { archiveOf } from "../files/layer-archive.ts"
+import { contentsOf } from "../images/contents.ts"
 import { catalogueLayers } from "./catalogue-image.ts"
 import { type ImageLayer, type SimulatedImage, sha256 } from "./image.ts"
 
@@ -50,13 +50,13 @@ export class LayerStore {
   files({ Id, Base, Layers }: SimulatedImage): Folder {
     const own = Base ? catalogueLayers(Base) : []
     const isPlain = own.length > 0 && own.every(({ DiffID }, at) => Layers[at]?.DiffID === DiffID)
-    if (isPlain && own.length === Layers.length) return imageFiles(Base)
+    if (isPlain && own.length === Layers.length) return contentsOf(Base).files
     const found = this.#trees.get(Id)
     if (found) return found
     const above = Layers.slice(isPlain ? own.length : 0)
     const tree = merge(
       above.map(({ DiffID }) => this.#layers.get(DiffID)?.files ?? new Map()),
-      isPlain ? imageFiles(Base) : folder(),
+      isPlain ? contentsOf(Base).files : folder(),
     )
     this.#trees.set(Id, tree)
     return tree

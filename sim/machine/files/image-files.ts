@@ -6,14 +6,14 @@ import { type Layer, layerBetween, merge } from "./layer.ts"
 /** What the file of every program begins with. Which program it is, its name tells. */
 export const programHeader = "\x7fELF"
 
-const program = file(programHeader, { mode: 0o755 })
+export const program = file(programHeader, { mode: 0o755 })
 
 const busybox =
   "busybox [ addgroup adduser ash awk base64 basename cat chgrp chmod chown cmp cp cut date dd df diff dirname du echo env expr false find fold free getent grep egrep " +
   "fgrep groups gunzip gzip head hexdump hostname httpd id install ip kill killall less ln ls md5sum mkdir mktemp more mount mv nc nl nohup nproc nslookup od paste pgrep pidof ping " +
   "pkill printenv printf ps pwd readlink realpath rev rm rmdir sed seq setsid sh sha1sum sha256sum sha512sum sleep sort split stat strings stty su sync tac " +
   "tail tar tee test timeout top touch tr true truncate tty umount uname uniq unlink uptime wc wget which who whoami xargs yes zcat"
-const coreutils =
+export const coreutils =
   "[ awk base64 basename bash cat chgrp chmod chown cmp cp cut date dd df diff dirname du echo env expr false find fold getent grep egrep fgrep " +
   "groupadd groups gunzip gzip head hostname id install ln ls md5sum mkdir mktemp more mount mv nl nohup nproc od paste printenv printf pwd readlink realpath rm rmdir sed seq setsid sh " +
   "sha1sum sha256sum sha512sum sleep sort split stat stty su sync tac tail tar tee test timeout touch tr true truncate tty umount uname uniq unlink useradd wc which " +
@@ -93,17 +93,6 @@ const additions: Readonly<
 const isOpen = (repository: string): boolean =>
   /^(node|python)$/.test(repository) || additions[repository] === undefined
 
-/** Whether an image may have programs that nobody here knows of. */
-export function hasUnknownPrograms(reference: string): boolean {
-  if (reference === "") return false
-  const repository = repositoryOf(reference)
-  return isOpen(repository) && !(repository in distributions) && repository !== "hello-world"
-}
-
-/** Whether an image is a distribution and no more, so that it has no users but those that every system has. */
-export const isDistribution = (reference: string): boolean =>
-  ["busybox", "alpine", "debian", "ubuntu"].includes(repositoryOf(reference))
-
 /** The files of an image of which nobody has said more than its name, in two layers: its distribution's, and its own. */
 interface KnownFiles {
   readonly distribution: string
@@ -114,9 +103,10 @@ interface KnownFiles {
 const known = new Map<string, KnownFiles>()
 const known_max = 200
 
-/** A small plausible tree, the same object each time. */
-export const imageFiles = (reference: string): Folder => knownFiles(reference).files
-
+/**
+ * The layers by which the image of a registry is known. Stored engines, saved images and recordings have their digests, so nothing in this file may
+ * change them: what containers find in an image is extended in images/table.ts.
+ */
 export function knownFiles(reference: string): KnownFiles {
   const name = familiarName(reference)
   const found = known.get(name)

@@ -28,7 +28,7 @@ export interface KernelOptions {
   /** Undefined: no network is simulated. */
   readonly network: () => NetworkSandbox | undefined
   /** What stands for a program that is not there; by default nothing does. */
-  readonly missing?: Program | undefined
+  readonly missing?: (name: string) => Program | undefined
   /** How servers behave. */
   readonly server?: { readonly startup_ms: Millis; readonly stopSignal: string; readonly stopExitCode: number }
   /** The first process has ended, and with it all others. */
@@ -169,7 +169,7 @@ export class Kernel implements System<Process> {
         }
       }
       const [, interpreter, argument] =
-        /^#![ \t]*(\S+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(entry.data.slice(0, 256)) ?? []
+        /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*?)[ \t]*(?:\n|$)/.exec(entry.data.slice(0, 256)) ?? []
       if (interpreter === undefined) throw new SystemError("ENOEXEC")
       line = [interpreter, ...(argument ? [argument] : []), path, ...line.slice(1)]
     }
@@ -182,8 +182,8 @@ export class Kernel implements System<Process> {
       process.files.get(path)
       return path
     } catch (error) {
-      const isNamedMissing = /^(\/no\/|nosuch)/.test(name) || name === ""
-      const substitute = isNamedMissing ? undefined : this.#options.missing
+      const isNamedMissing = /^(\/no\/|nosuch)|\r$/.test(name) || name === ""
+      const substitute = isNamedMissing ? undefined : this.#options.missing?.(name)
       if (error instanceof SystemError && error.code === "ENOENT" && substitute) return substitute
       throw error
     }

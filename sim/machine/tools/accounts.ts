@@ -2,7 +2,7 @@ import type { CommandLine } from "../engine/options.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import type { Process, Run } from "../kernel/process.ts"
 import { makeFolders } from "./copy.ts"
-import { complain, tool } from "./tool.ts"
+import { complain, fail, hasOption, optionOf, tool } from "./tool.ts"
 import { accountsOf, groupId, groupsOf } from "./users.ts"
 
 const nobody = 65_534
@@ -13,11 +13,7 @@ function free(taken: ReadonlyArray<number>, from: number): number {
   return number
 }
 
-/** The value of the first of some options that is there. */
-const optionOf = ({ options }: CommandLine, ...names: ReadonlyArray<string>): string | undefined =>
-  names.map((name) => options.get(name)).find(Boolean)
-
-const isSystem = ({ options }: CommandLine): boolean => ["S", "r", "system"].some((name) => options.has(name))
+const isSystem = (line: CommandLine): boolean => hasOption(line, "S", "r", "system")
 
 /** Puts a user into a group, too. */
 function join(files: FileSystem, user: string, group: string): void {
@@ -82,11 +78,44 @@ function* addUser(process: Process, line: CommandLine): Run<number> {
   return 0
 }
 
+/** `usermod` and `groupmod`: another number or name, and further groups. */
+function* modify(process: Process, line: CommandLine): Run<number> {
+  const { files } = process
+  const [name = ""] = line.operands
+  const isUser = process.name === "usermod"
+  const path = isUser ? "/etc/passwd" : "/etc/group"
+  const rows = files
+    .read(path)
+    .split("\n")
+    .map((row) => row.split(":"))
+  const row = rows.find(([first]) => first === name)
+  if (row === undefined)
+    return yield* fail(process, `${process.name}: ${isUser ? "user" : "group"} '${name}' does not exist`, 6)
+  const gid = groupId(files, optionOf(line, "g", "gid") ?? "")?.toString()
+  const changed = isUser
+    ? [
+        optionOf(line, "l"),
+        "",
+        optionOf(line, "u", "uid"),
+        gid,
+        "",
+        optionOf(line, "d", "home"),
+        optionOf(line, "s", "shell"),
+      ]
+    : [optionOf(line, "n"), "", gid]
+  for (const [at, value] of changed.entries()) if (value) row[at] = value
+  files.write(path, rows.map((one) => one.join(":")).join("\n"))
+  for (const group of optionOf(line, "G", "groups")?.split(",") ?? []) join(files, name, group)
+  return 0
+}
+
 const valued = ["u", "g", "G", "s", "c", "k", "uid", "gid", "groups", "shell", "gecos", "ingroup", "home", "home-dir"]
 
 export const accountTools = [
   ["addgroup", tool(addGroup, ["g", "gid"])],
   ["groupadd", tool(addGroup, ["g", "gid"])],
   ["adduser", tool(addUser, [...valued, "h"])],
+  ["usermod", tool(modify, [...valued, "d", "l"])],
+  ["groupmod", tool(modify, ["g", "gid", "n"])],
   ["useradd", tool(addUser, [...valued, "d"])],
 ] as const

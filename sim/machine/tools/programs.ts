@@ -6,6 +6,7 @@ import { isQuestion, parseOptions } from "../engine/options.ts"
 import type { NetworkSandbox } from "../engine/sandbox.ts"
 import { applets } from "../files/image-files.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
+import { packageManagers } from "../packages/managers.ts"
 import { builtins } from "../shell/builtins.ts"
 import { interactive } from "../shell/interactive.ts"
 import { Shell } from "../shell/shell.ts"
@@ -13,11 +14,13 @@ import { awk } from "./awk.ts"
 import { fileTools } from "./files.ts"
 import { grep } from "./grep.ts"
 import { htpasswd } from "./htpasswd.ts"
-import { installer } from "./packages.ts"
+import { loadTools } from "./load.ts"
+import { echo } from "./print.ts"
 import { sed } from "./sed.ts"
 import { systemTools } from "./system.ts"
 import { textTools } from "./text.ts"
 import { complain, tool } from "./tool.ts"
+import { versionText } from "./versions.ts"
 
 export { isAdmitted } from "./htpasswd.ts"
 export { init } from "./launch.ts"
@@ -71,6 +74,8 @@ const servers = new Set(wellKnownImages.flatMap(({ settings }) => settings?.Cmd?
  */
 export const unsimulated = function* (process: Process, args: ReadonlyArray<string>, ends = false): Run<number> {
   const { name } = process
+  const told = version(process, args)
+  if (told) return yield* told
   let first = process
   while (first.parent) first = first.parent
   const isOwn = !ends && first.pid === 1 && !args.some(isQuestion)
@@ -166,12 +171,21 @@ const programs: ReadonlyMap<string, Program> = new Map([
   ...systemTools,
   ...["grep", "egrep", "fgrep"].map((name) => [name, tool(grep, "efmABC")] as const),
   ...["sh", "ash", "bash", "dash"].map((name) => [name, shell] as const),
-  ...["apk", "apt", "apt-get"].map((name) => [name, installer] as const),
+  ...packageManagers,
+  ...loadTools,
   ["awk", awk],
   ["sed", sed],
   ["nc", netcat],
 ])
 
 /** The program of this name, when it is simulated. */
-export const knownProgram = (name: string): Program | undefined =>
-  programs.get(name) ?? (isNetworkTool(name) ? network(name) : undefined)
+export function knownProgram(name: string): Program | undefined {
+  const program = programs.get(name) ?? (isNetworkTool(name) ? network(name) : undefined)
+  return program && ((process, args) => version(process, args) ?? program(process, args))
+}
+
+/** Undefined: the arguments do not ask for the version. */
+function version(process: Process, args: ReadonlyArray<string>): Run<number> | undefined {
+  const text = versionText(process, args)
+  return text === undefined ? undefined : echo(process, [text])
+}

@@ -79,6 +79,17 @@ const printenv: Program = tool(function* (process, { operands: [name] }) {
   return 0
 })
 
+/** With an operand, only the variables that it names are replaced. */
+const envsubst: Program = tool(function* (process, { operands: [format] }) {
+  const variable = /\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})/g
+  const named =
+    format === undefined ? undefined : [...format.matchAll(variable)].map(([, bare, braced]) => bare ?? braced)
+  const replace = (whole: string, bare: string | undefined, braced: string): string =>
+    named?.includes(bare ?? braced) === false ? whole : (process.env.get(bare ?? braced) ?? "")
+  yield* process.write((yield* process.readAll()).replace(variable, replace))
+  return 0
+})
+
 const which: Program = tool(function* (process, { operands }) {
   let status = 0
   for (const name of operands) {
@@ -125,6 +136,7 @@ export const systemTools: ReadonlyMap<string, Program> = new Map([
   ["sleep", sleep],
   ["env", env],
   ["printenv", printenv],
+  ["envsubst", envsubst],
   ["pwd", told(({ directory }) => `${directory}\n`)],
   ["gosu", asUser],
   ["su", tool(su, "cs")],

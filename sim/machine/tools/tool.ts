@@ -123,3 +123,16 @@ export function* readInputs(
   }
   return { text: lines.join(""), failed: reader.failed }
 }
+
+/** Writes a line to standard error, and gives the exit code. */
+export function* fail(process: Process, text: string, exitCode = 1): Run<number> {
+  yield* process.write(`${text}\n`, 2)
+  return exitCode
+}
+
+/** The value of the first of some options that has one. */
+export const optionOf = ({ options }: CommandLine, ...names: ReadonlyArray<string>): string | undefined =>
+  names.map((name) => options.get(name)).find(Boolean)
+
+export const hasOption = ({ options }: CommandLine, ...names: ReadonlyArray<string>): boolean =>
+  names.some((name) => options.has(name))

@@ -4,8 +4,8 @@ import { type Entry, type Folder, file, folder } from "../../../sim/machine/file
 import { SystemError } from "../../../sim/machine/files/error.ts"
 import { FileSystem, walk } from "../../../sim/machine/files/file-system.ts"
 import { FileTree } from "../../../sim/machine/files/file-tree.ts"
-import { imageFiles } from "../../../sim/machine/files/image-files.ts"
 import { layerBetween, merge } from "../../../sim/machine/files/layer.ts"
+import { contentsOf } from "../../../sim/machine/images/contents.ts"
 
 const name = fc.constantFrom("a", "b", "c")
 const path = fc.array(name, { minLength: 1, maxLength: 3 }).map((parts) => `/${parts.join("/")}`)
@@ -179,8 +179,8 @@ test.each([
   ["nginx:alpine", "/usr/share/nginx/html/index.html", "/bin/bash"],
   ["some/server", "/bin/curl", "/usr/share/nginx"],
 ])("the image %s has %s, and no %s", (reference, there, missing) => {
-  const { files } = over(imageFiles(reference))
+  const { files } = over(contentsOf(reference).files)
   expect(files.find(there)).toBeDefined()
   expect(files.find(missing)).toBeUndefined()
-  expect(imageFiles(reference)).toBe(imageFiles(reference))
+  expect(contentsOf(reference).files).toBe(contentsOf(reference).files)
 })

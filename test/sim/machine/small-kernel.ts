@@ -1,7 +1,7 @@
 import { Random } from "../../../core/random.ts"
 import { FileSystem } from "../../../sim/machine/files/file-system.ts"
 import { FileTree } from "../../../sim/machine/files/file-tree.ts"
-import { imageFiles } from "../../../sim/machine/files/image-files.ts"
+import { contentsOf } from "../../../sim/machine/images/contents.ts"
 import { Kernel, type KernelOptions } from "../../../sim/machine/kernel/kernel.ts"
 import { type OpenFile, Sink, TextFile } from "../../../sim/machine/kernel/open-file.ts"
 import { systemMounts } from "../../../sim/machine/kernel/system-files.ts"
@@ -36,7 +36,7 @@ export function runSimulated(
     now,
     random: new Random("small"),
     files: new FileSystem(
-      [{ path: "/", tree: new FileTree(imageFiles(image)) }, ...systemMounts(() => kernel)],
+      [{ path: "/", tree: new FileTree(contentsOf(image).files) }, ...systemMounts(() => kernel)],
       () => now,
     ),
     hostname: "small",
