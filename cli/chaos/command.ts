@@ -23,7 +23,7 @@ export const command = define({
   async run(cli, { flags, changed }) {
     // The same words as `npm run chaos` takes, so that a printed replay works with both.
     const { parseArguments } = await import("../../sim/chaos/arguments.ts")
-    const { runChaos } = await import("../../sim/chaos/chaos.ts")
+    const { runChaos } = await import("../../sim/chaos/runner.ts")
     const words = [...changed].flatMap((name) =>
       name in { log: 0, cluster: 0 } ? [] : `--${name}=${textOf(flags, name)}`,
     )
@@ -32,10 +32,7 @@ export const command = define({
       (error) => new CliError(error, 125),
     )
     const io = { print: (line: string) => cli.out(`${line}\n`), now_ms: () => cli.now() }
-    const ok = flags.cluster
-      ? (await import("../../sim/orchestration/chaos.ts")).runClusterChaos(options, io)
-      : runChaos(options, io)
-    if (!ok) throw new CliError("")
+    if (!runChaos({ ...options, cluster: flags.cluster }, io)) throw new CliError("")
   },
 })
 

@@ -1,8 +1,9 @@
+import { faultNames } from "../../sim/cluster/faults.ts"
 import { command as define } from "../command.ts"
 import { machines } from "./api.ts"
 
 export const command = define({
-  usage: "MACHINE oom|exit|unhealthy|slow-disk|registry-down|engine-down|recover [CONTAINER]",
+  usage: `MACHINE ${faultNames.join("|")} [CONTAINER]`,
   arity: { min: 2, max: 3 },
   flags: {},
   examples: [

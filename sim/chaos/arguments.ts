@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
-import type { ChaosOptions } from "./chaos.ts"
+import type { ChaosOptions } from "./runner.ts"
 
 export const usage =
-  "usage: npm run chaos -- [--seeds N] [--seed S] [--minutes M] [--steps I,J,...] [--clients I,J,...] [--log]"
+  "usage: npm run chaos -- [--cluster] [--seeds N] [--seed S] [--minutes M] [--steps I,J,...] [--clients I,J,...] [--log]"
 
 /** Parses the command line. With --seed alone, one seed is played; otherwise 300, from 1 on. */
 export function parseArguments(words: ReadonlyArray<string>): Result.Result<ChaosOptions, string> {
@@ -10,7 +10,7 @@ export function parseArguments(words: ReadonlyArray<string>): Result.Result<Chao
   for (let i = 0; i < words.length; i++) {
     const [name = "", inline] = (words[i] ?? "").split("=", 2)
     if (!names.includes(name)) return Result.fail(`unknown option: ${words[i]}`)
-    const value = name === "--log" ? "" : (inline ?? words[++i])
+    const value = name === "--log" || name === "--cluster" ? "" : (inline ?? words[++i])
     if (value === undefined) return Result.fail(`${name} needs a value`)
     given.set(name, value)
   }
@@ -29,13 +29,14 @@ export function parseArguments(words: ReadonlyArray<string>): Result.Result<Chao
     seed,
     seeds,
     minutes,
+    cluster: given.has("--cluster"),
     log: given.has("--log"),
     ...(steps && { steps }),
     ...(clients && { clients }),
   })
 }
 
-const names = ["--seed", "--seeds", "--minutes", "--steps", "--clients", "--log"]
+const names = ["--seed", "--seeds", "--minutes", "--steps", "--clients", "--log", "--cluster"]
 
 function places(text: string | undefined): ReadonlyArray<number> | undefined | "invalid" {
   if (text === undefined) return undefined

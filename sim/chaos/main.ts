@@ -1,7 +1,7 @@
-// Plays seeds until one fails, or all are done: node dist/sim/chaos/main.js --seeds 300
+// Plays seeds until one fails, or all are done: node dist/sim/chaos/main.js [--cluster] --seeds 300
 import * as Result from "effect/Result"
 import { parseArguments, usage } from "./arguments.ts"
-import { runChaos } from "./chaos.ts"
+import { runChaos } from "./runner.ts"
 
 const wanted = parseArguments(process.argv.slice(2))
 if (Result.isFailure(wanted)) {

@@ -1,5 +1,4 @@
-import type { Plan } from "./plan.ts"
-import { type Failure, play } from "./run.ts"
+import type { ChaosPlan, Failure } from "./suite.ts"
 
 /** Indexes of the steps and clients that are left of a plan. */
 export interface PlanParts {
@@ -7,19 +6,19 @@ export interface PlanParts {
   readonly clients: ReadonlyArray<number>
 }
 
-export interface Shrunk {
+export interface Shrunk<Plan> {
   readonly kept: PlanParts
   readonly plan: Plan
   readonly failure: Failure
   readonly runs: number
 }
 
-/** The plan with only these steps and clients. */
-export function selectParts(plan: Plan, { steps, clients }: PlanParts): Plan {
+/** The plan with only these steps and clients. Absent: all. */
+export function selectParts<Plan extends ChaosPlan>(plan: Plan, { steps, clients }: Partial<PlanParts>): Plan {
   return {
     ...plan,
-    steps: plan.steps.filter((_, i) => steps.includes(i)),
-    clients: plan.clients.filter((_, i) => clients.includes(i)),
+    ...(steps && { steps: plan.steps.filter((_, i) => steps.includes(i)) }),
+    ...(clients && plan.clients && { clients: plan.clients.filter((_, i) => clients.includes(i)) }),
   }
 }
 
@@ -27,15 +26,15 @@ export function selectParts(plan: Plan, { steps, clients }: PlanParts): Plan {
  * Removes steps and clients as long as the same kind of failure occurs (Zeller's delta debugging). Plays at most
  * `runs_max` plans.
  */
-export function shrink(
+export function shrink<Plan extends ChaosPlan>(
   plan: Plan,
   failure: Failure,
-  run: (plan: Plan) => Failure | undefined = (candidate) => play(candidate).failure,
+  run: (plan: Plan) => Failure | undefined,
   runs_max = 400,
-): Shrunk {
+): Shrunk<Plan> {
   let runs = 0
   let found = failure
-  let kept: PlanParts = { steps: plan.steps.map((_, i) => i), clients: plan.clients.map((_, i) => i) }
+  let kept: PlanParts = { steps: plan.steps.map((_, i) => i), clients: plan.clients?.map((_, i) => i) ?? [] }
   const stillFails = (candidate: PlanParts): boolean => {
     if (runs >= runs_max) return false
     runs++
@@ -60,7 +59,7 @@ export function shrink(
 }
 
 /** Tries to remove parts of the list: halves first, then ever smaller ones. */
-export function minimize(current: () => ReadonlyArray<number>, works: (list: ReadonlyArray<number>) => unknown): void {
+function minimize(current: () => ReadonlyArray<number>, works: (list: ReadonlyArray<number>) => unknown): void {
   for (let size = Math.ceil(current().length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     // From the end, as later steps depend on earlier ones.
     for (let end = current().length; end > 0; end -= size) {

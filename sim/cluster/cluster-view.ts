@@ -4,8 +4,8 @@ import { modeOf, type Node, type Role, replicasOf, type Service, type Task } fro
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type ClusterStore, specOf } from "../../core/store/index.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
-import type { Input } from "../session/input.ts"
 import type { Host } from "./host.ts"
+import type { Input } from "./input.ts"
 import { Journal } from "./journal.ts"
 import { World, type WorldOptions } from "./world.ts"
 

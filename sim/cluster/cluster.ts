@@ -4,114 +4,26 @@ import { type Millis, seconds } from "../../core/instant.ts"
 import { type ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Availability, Role, ServiceSpec, Task } from "../../core/model/index.ts"
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
-import type { LogReader } from "../../nodes/node/control-client.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
-import type { SwarmNode } from "../../nodes/node/swarm-node.ts"
 import type { HostSize } from "../machine/engine/description.ts"
-import type { EngineFault } from "../machine/engine/fault.ts"
 import type { CommandOutput } from "../machine/engine/network-tools.ts"
-import type { Input, InputCallbacks } from "../session/input.ts"
-import { type ClusterOptions, ClusterView, RequestError, TimeoutError } from "./cluster-view.ts"
+import { BaseCluster } from "./base-cluster.ts"
+import { type ClusterOptions, RequestError, TimeoutError } from "./cluster-view.ts"
+import { faultInputs } from "./faults.ts"
 import type { Host } from "./host.ts"
+import type { Input } from "./input.ts"
 
 /**
  * A simulated cluster in one object, for tests: hosts that can be crashed and cut off, a clock that moves only when
  * told to, the requests that the docker CLI would make. Nothing here waits on the wall clock.
  */
-export class Cluster extends ClusterView {
-  readonly #observeInput: (input: Input) => void
-  readonly #readers = new Map<number, LogReader>()
+export class Cluster extends BaseCluster {
   #execs = 0
 
   constructor(options: ClusterOptions) {
     checkOptions(options)
     super({ managers: 3, workers: 3, ...options })
-    this.#observeInput = options.observeInput ?? (() => {})
     if (!options.cold && options.managers !== 0) this.converge()
-  }
-
-  /**
-   * Does one thing to the cluster. All that happens to it from outside comes through here, as plain JSON, so that it can be recorded and done again.
-   * Returns false if it was not done, since it could not be recorded.
-   */
-  apply(input: Input, { answer = ignore, chunk = ignore }: InputCallbacks = {}): boolean {
-    this.#observeInput(input)
-    switch (input.type) {
-      case "request":
-        this.host(input.host).request(input.request, answer)
-        break
-      case "init":
-        this.#nodeOf(input.host).init(input.request, answer)
-        break
-      case "join":
-        this.#nodeOf(input.host).join(input.request, answer)
-        break
-      case "leave":
-        this.#nodeOf(input.host).leave(input.force, answer)
-        break
-      case "unlock":
-        this.#nodeOf(input.host).unlock(input.key, answer)
-        break
-      case "update":
-        this.#nodeOf(input.host).update(input.update, answer)
-        break
-      case "logs": {
-        const { host, reader, selector, options } = input
-        this.#readers.set(reader, this.#nodeOf(host).control.readLogs(selector, options, chunk))
-        break
-      }
-      case "logs-taken":
-        this.#readers.get(input.reader)?.taken(input.ticket)
-        break
-      case "logs-stop":
-        this.#readers.get(input.reader)?.stop()
-        this.#readers.delete(input.reader)
-        break
-      case "engine":
-        this.host(input.host).engineRequest(input.request, answer)
-        break
-      default:
-        this.journal.addHostEvent(this.#disturb(input))
-    }
-    return true
-  }
-
-  /** Says what has happened. */
-  #disturb(input: Disturbance): string {
-    const { world } = this
-    switch (input.type) {
-      case "create":
-        world.addHost(input.host, input.size).start()
-        return `${input.host} added`
-      case "remove":
-        this.host(input.host).crash()
-        world.removeHost(input.host)
-        return `${input.host} removed`
-      case "crash":
-        this.host(input.host).crash()
-        return `${input.host} crashed`
-      case "stop":
-        this.host(input.host).stop(seconds(1))
-        return `${input.host} stopped`
-      case "start":
-        this.host(input.host).start()
-        return `${input.host} started`
-      case "isolate":
-        world.network.isolate(this.host(input.host).name)
-        return `${input.host} cut off`
-      case "cut":
-        world.network.cut(this.host(input.a).name, this.host(input.b).name)
-        return `link between ${input.a} and ${input.b} cut`
-      case "heal":
-        world.network.heal()
-        return "network healed"
-    }
-  }
-
-  #nodeOf(name: string): SwarmNode {
-    const { node } = this.host(name)
-    if (node === undefined) throw new TimeoutError(`${name} is down`)
-    return node
   }
 
   /** Lets time pass until the input has its answer. */
@@ -209,8 +121,7 @@ export class Cluster extends ClusterView {
   failTask(task: Task): void {
     const host = this.host(task.NodeID ?? "")
     const containerId = task.Status.ContainerStatus?.ContainerID ?? ""
-    const request = { op: "fault", fault: { kind: "exit", containerId, exitCode: 1 } } as const
-    this.apply({ type: "engine", host: host.name, request })
+    for (const input of faultInputs("exit", host.name, [containerId])) this.apply(input)
   }
 
   /** `docker node update --label-add`. */
@@ -250,18 +161,13 @@ export class Cluster extends ClusterView {
 
   /** The engine of a host ends, with its containers, and the host goes on. */
   stopEngine(name: string): void {
-    this.#injectEngineFault(name, { kind: "down" })
+    for (const input of faultInputs("engine-down", this.host(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} stopped`)
   }
 
   startEngine(name: string): void {
-    this.#injectEngineFault(name, { kind: "up" })
+    for (const input of faultInputs("engine-up", this.host(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} started`)
-  }
-
-  #injectEngineFault(name: string, fault: EngineFault): void {
-    const request = { op: "fault", fault } as const
-    this.apply({ type: "engine", host: this.host(name).name, request })
   }
 
   /** Nothing passes between the two hosts any more. */
@@ -385,14 +291,6 @@ export class Cluster extends ClusterView {
     }
   }
 }
-
-/** What happens to hosts and to the network between them. */
-type Disturbance = Extract<
-  Input,
-  { readonly type: "create" | "remove" | "crash" | "stop" | "start" | "isolate" | "cut" | "heal" }
->
-
-const ignore = () => {}
 
 const idOf = (created: unknown): string =>
   typeof created === "object" && created !== null && "ID" in created ? String(created.ID) : ""

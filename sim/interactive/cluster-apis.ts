@@ -10,10 +10,12 @@ import type {
 } from "../../nodes/api/backend.ts"
 import { EventLog } from "../../nodes/engine/event-log.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { faultInputs, faultNames, faults, isFaultName } from "../cluster/faults.ts"
 import type { Host } from "../cluster/host.ts"
+import type { Input } from "../cluster/input.ts"
 import { statusOf } from "../cluster/status.ts"
 import type { SimulatedGateway } from "../machine/api/local-engine.ts"
-import { faultsOf } from "./faults.ts"
+import { isUp, type SimulatedContainer } from "../machine/engine/container.ts"
 import { localEngineOf } from "./local-engine.ts"
 import { localViewOf } from "./local-view.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
@@ -135,9 +137,9 @@ export class ClusterApis {
   #fail(name: string, fault: string, container?: string): Effect.Effect<void, ApiError> {
     return Effect.gen({ self: this }, function* () {
       const host = yield* this.#find(name)
-      const faults = faultsOf(host.engine.containers(), fault, container)
-      if (typeof faults === "string") return yield* Effect.fail(apiError(400, faults))
-      for (const one of faults) yield* this.#paced.engineRequest(host, { op: "fault", fault: one })
+      const inputs = faultsOf(host, fault, container)
+      if (typeof inputs === "string") return yield* Effect.fail(apiError(400, inputs))
+      for (const input of inputs) yield* this.#paced.apply(input)
     })
   }
 
@@ -198,4 +200,18 @@ export class ClusterApis {
       ...(this.#paced.cluster.leader() === host.name ? { Leader: true } : {}),
     }
   }
+}
+
+/** The inputs of `drydock machine fail`, for all running containers, one of them or those of a service. A text: why there are none. */
+export function faultsOf(host: Host, word: string, container?: string): ReadonlyArray<Input> | string {
+  if (!isFaultName(word)) return `unknown fault ${JSON.stringify(word)}: must be one of ${faultNames.join(", ")}`
+  if (faults[word].scope === "engine")
+    return container === undefined ? faultInputs(word, host.name) : `${word} concerns a whole machine, not a container`
+  const isMeant = ({ Id, Name, Request }: SimulatedContainer): boolean =>
+    container === undefined ||
+    [Name, Request.labels["com.docker.swarm.service.name"]].includes(container) ||
+    Id.startsWith(container)
+  const ids = host.engine.containers().flatMap((one) => (isUp(one.State) && isMeant(one) ? [one.Id] : []))
+  if (ids.length > 0) return faultInputs(word, host.name, ids)
+  return container === undefined ? "no container runs there" : `no container ${container} runs there`
 }

@@ -63,12 +63,12 @@ export type Fault =
   | { readonly type: "damage"; readonly member: MemberId; readonly damage: Damage }
 
 /** A fault, and how long the group runs after it. */
-export interface Step {
+export interface TimedFault {
   readonly fault: Fault
   readonly run_ms: number
 }
 
-export function runSchedule(cluster: RaftCluster, schedule: ReadonlyArray<Step>): void {
+export function runSchedule(cluster: RaftCluster, schedule: ReadonlyArray<TimedFault>): void {
   for (const { fault, run_ms } of schedule) {
     inject(cluster, fault)
     cluster.runFor(run_ms)

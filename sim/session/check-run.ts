@@ -8,8 +8,8 @@ import { NetworkCreate } from "../../core/model/network.ts"
 import { NodeSpec } from "../../core/model/node.ts"
 import { SecretSpec } from "../../core/model/secret.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
+import { type Input, inputOf } from "../cluster/input.ts"
 import { isCount, isHostName, optionsOf } from "./check-options.ts"
-import { type Input, inputOf } from "./input.ts"
 import type { Checkpoint } from "./recording.ts"
 import type { Act, Run } from "./run.ts"
 import type { Entry } from "./session.ts"
@@ -81,7 +81,7 @@ const isClusterSpec = Schema.is(schemaOf(ClusterSpec))
 /** Whether it is what a client of the API can have asked for. */
 function isSound(input: Input): boolean {
   const names = input.type === "cut" ? [input.a, input.b] : "host" in input ? [input.host] : []
-  if (!names.every(isHostName) || !hasDecisions(input)) return false
+  if (!names.every(isHostName) || !hasDecisions(input) || input.type === "attach") return false
   if (input.type === "init") return isClusterSpec(input.request.spec)
   if (input.type === "update") return isClusterSpec(input.update.spec)
   if (input.type !== "request" || !("spec" in input.request)) return true

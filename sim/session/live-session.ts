@@ -1,5 +1,5 @@
+import { type Input, type InputCallbacks, inputOf } from "../cluster/input.ts"
 import { digestOf } from "./digest.ts"
-import { type Input, type InputCallbacks, inputOf } from "./input.ts"
 import { RecordingWriter } from "./recording.ts"
 import { Diverged, type Entry, type Moment, Session, type SessionOptions } from "./session.ts"
 import { SessionLog } from "./session-log.ts"

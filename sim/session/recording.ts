@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { crc32 } from "../../core/platform/zlib.ts"
+import { inputOf } from "../cluster/input.ts"
 import { isCount, optionsOf } from "./check-options.ts"
-import { inputOf } from "./input.ts"
 import type { Entry, Moment, SessionOptions } from "./session.ts"
 
 /**

@@ -1,8 +1,8 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Cluster as SwarmObject } from "../../core/model/cluster.ts"
 import { Cluster } from "../cluster/cluster.ts"
+import type { Input, InputCallbacks } from "../cluster/input.ts"
 import type { HostSizes, WorldOptions } from "../cluster/world.ts"
-import type { Input, InputCallbacks } from "./input.ts"
 
 /** With the inputs, these determine the whole session. */
 export interface SessionOptions {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
-import { drawPlan } from "../../sim/chaos/plan.ts"
-import { play } from "../../sim/chaos/run.ts"
-import { newStatistics } from "../../sim/chaos/statistics.ts"
+import { drawPlan } from "../../sim/chaos/raft/plan.ts"
+import { play } from "../../sim/chaos/raft/run.ts"
+import { newStatistics } from "../../sim/chaos/raft/statistics.ts"
 import { randomRuns } from "../support/runs.ts"
 
 /** DRYDOCK_SEEDS: how many seeds; DRYDOCK_SEED: the first of them. */

@@ -1,8 +1,8 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Action, Operation, Result } from "../../sim/chaos/history.ts"
-import { checkLinearizable } from "../../sim/chaos/linearizability.ts"
-import { perform, register, registerOfUniqueValues } from "../../sim/chaos/registers.ts"
+import type { Action, Operation, Result } from "../../sim/chaos/raft/history.ts"
+import { checkLinearizable } from "../../sim/chaos/raft/linearizability.ts"
+import { perform, register, registerOfUniqueValues } from "../../sim/chaos/raft/registers.ts"
 import { randomRuns } from "../support/runs.ts"
 
 const write = (value: number): Action => ({ type: "write", value })

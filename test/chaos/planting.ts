@@ -1,8 +1,8 @@
 import { expect } from "vitest"
-import { drawPlan, type Plan } from "../../sim/chaos/plan.ts"
-import { play } from "../../sim/chaos/run.ts"
-import type { Server } from "../../sim/chaos/server.ts"
-import type { WorldOptions } from "../../sim/chaos/world.ts"
+import { drawPlan, type RaftPlan } from "../../sim/chaos/raft/plan.ts"
+import { play } from "../../sim/chaos/raft/run.ts"
+import type { Server } from "../../sim/chaos/raft/server.ts"
+import type { WorldOptions } from "../../sim/chaos/raft/world.ts"
 
 /** Seeds that are played before a bug counts as not found. */
 const seeds_max = 1_500
@@ -16,7 +16,7 @@ export function seedsUntilFound(bug: Omit<WorldOptions, "checkers">, planOf = dr
 }
 
 /** A seed's plan with clients that ask anybody, often, for the same: what one of them misses, another sees. */
-export const busier = (seed: number): Plan => ({
+export const busier = (seed: number): RaftPlan => ({
   ...drawPlan(seed),
   clients: [1, 2, 3, 4].map((id) => ({ ...busy, id })),
 })

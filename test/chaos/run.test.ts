@@ -1,11 +1,12 @@
 import * as Result from "effect/Result"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { parseArguments } from "../../sim/chaos/arguments.ts"
-import { runChaos, traceOf } from "../../sim/chaos/chaos.ts"
-import { drawPlan } from "../../sim/chaos/plan.ts"
-import { Registers } from "../../sim/chaos/registers.ts"
-import { type Failure, play } from "../../sim/chaos/run.ts"
+import { drawPlan } from "../../sim/chaos/raft/plan.ts"
+import { Registers } from "../../sim/chaos/raft/registers.ts"
+import { play, traceOf } from "../../sim/chaos/raft/run.ts"
+import { runChaos } from "../../sim/chaos/runner.ts"
 import { selectParts, shrink } from "../../sim/chaos/shrink.ts"
+import type { Failure } from "../../sim/chaos/suite.ts"
 
 afterEach(() => {
   vi.restoreAllMocks()

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest"
-import { drawPlan } from "../../sim/orchestration/plan.ts"
-import { runPlan } from "../../sim/orchestration/run.ts"
+import { inputsOf } from "../../sim/chaos/cluster/inputs.ts"
+import { drawPlan } from "../../sim/chaos/cluster/plan.ts"
+import { runPlan } from "../../sim/chaos/cluster/run.ts"
+import { Cluster } from "../../sim/cluster/cluster.ts"
+import { inputOf } from "../../sim/cluster/input.ts"
+import { digestOf } from "../../sim/session/digest.ts"
 import { randomRuns } from "../support/runs.ts"
 
 /** DRYDOCK_SEEDS: how many seeds; DRYDOCK_SEED: the first of them. */
@@ -23,6 +27,22 @@ describe("whole clusters in random stories", () => {
     const plan = drawPlan(666681281)
     const steps = [8, 9, 10, 12, 13, 15, 21, 27, 45, 46, 47, 55]
     expect(runPlan({ ...plan, steps: plan.steps.filter((_, i) => steps.includes(i)) }).failure).toBeUndefined()
+  })
+
+  it("do nothing but apply inputs: a second cluster that gets only their JSON goes the same way", () => {
+    for (let seed = 1; seed <= 8; seed++) {
+      const { managers, workers, steps } = drawPlan(seed)
+      const played = new Cluster({ seed, managers, workers })
+      const copy = new Cluster({ seed, managers, workers })
+      for (const { act, run_ms } of steps) {
+        for (const input of inputsOf(played.world, act)) {
+          played.apply(input)
+          copy.apply(inputOf(JSON.parse(JSON.stringify(input))) ?? expect.fail(`unreadable: ${input.type}`))
+        }
+        for (const { world } of [played, copy]) world.queue.runFor(run_ms)
+      }
+      expect(digestOf(copy)).toBe(digestOf(played))
+    }
   })
 
   it("go the same way again from the same plan", () => {

@@ -8,9 +8,9 @@ import { Reaper } from "../../scheduler/orchestrator/reaper.ts"
 import { DelayedStarts } from "../../scheduler/orchestrator/starts.ts"
 import { filters } from "../../scheduler/placement/filters.ts"
 import { setDesiredState } from "../../scheduler/tasks.ts"
+import { type ClusterPlan, drawPlan } from "../../sim/chaos/cluster/plan.ts"
+import { runPlan } from "../../sim/chaos/cluster/run.ts"
 import { goodConditions } from "../../sim/network/conditions.ts"
-import { drawPlan, type Plan } from "../../sim/orchestration/plan.ts"
-import { runPlan } from "../../sim/orchestration/run.ts"
 
 /** The bug that is switched on in the functions replaced below, and how they are replaced. */
 const { planted, withBug } = vi.hoisted(() => {
@@ -103,7 +103,7 @@ afterEach(() => {
 const seeds_max = 1_000
 
 /** Plays seeds until the bug is found; says by which checker. DRYDOCK_TABLE=1 prints the table of docs/reliability.md. */
-function find(bug: string, planOf: (seed: number) => Plan = drawPlan): string | undefined {
+function find(bug: string, planOf: (seed: number) => ClusterPlan = drawPlan): string | undefined {
   planted.bug = bug
   for (let seed = 1; seed <= seeds_max; seed++) {
     const { failure } = runPlan(planOf(seed))
@@ -115,7 +115,7 @@ function find(bug: string, planOf: (seed: number) => Plan = drawPlan): string | 
 }
 
 /** Updates during which managers crash and come back, and nothing else happens. */
-function updatesWithoutLeaders(seed: number): Plan {
+function updatesWithoutLeaders(seed: number): ClusterPlan {
   const plan = drawPlan(seed)
   const kinds = ["create", "update", "crash", "start"] as const
   const steps = plan.steps.map((step, i) => ({ ...step, act: { ...step.act, kind: kinds[i % 4] ?? "create" } }))

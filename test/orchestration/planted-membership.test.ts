@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { Membership } from "../../nodes/manager/membership.ts"
 import { CertificateRenewer } from "../../nodes/node/certificate-renewer.ts"
-import { hostOperations, membershipOperations } from "../../sim/orchestration/operation.ts"
-import { drawPlan } from "../../sim/orchestration/plan.ts"
-import { runPlan } from "../../sim/orchestration/run.ts"
+import { hostOperations, membershipOperations } from "../../sim/chaos/cluster/operation.ts"
+import { drawPlan } from "../../sim/chaos/cluster/plan.ts"
+import { runPlan } from "../../sim/chaos/cluster/run.ts"
 
 /** The bug that is switched on in the functions replaced below, and how they are replaced. */
 const { withBug, plant } = vi.hoisted(() => {

@@ -1,9 +1,9 @@
 import { beforeEach, expect, it, vi } from "vitest"
 import { seconds } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
+import { drawPlan } from "../../sim/chaos/cluster/plan.ts"
+import { runPlan } from "../../sim/chaos/cluster/run.ts"
 import { Cluster } from "../../sim/cluster/cluster.ts"
-import { drawPlan } from "../../sim/orchestration/plan.ts"
-import { runPlan } from "../../sim/orchestration/run.ts"
 import { randomRuns } from "../support/runs.ts"
 
 // As if entries held three changes and a cycle had room for two new tasks: what only the largest clusters see happens all the time.

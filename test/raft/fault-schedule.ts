@@ -1,8 +1,8 @@
 import fc from "fast-check"
 import { Random } from "../../core/random.ts"
 import { type Behaviour, defaultLimits, type Limits, type Timing } from "../../raft/index.ts"
-import { drawPlan, type Plan } from "../../sim/chaos/plan.ts"
-import type { Fault, Step } from "../../sim/raft/fault.ts"
+import { drawPlan, type RaftPlan } from "../../sim/chaos/raft/plan.ts"
+import type { Fault, TimedFault } from "../../sim/raft/fault.ts"
 
 /** A run of a Raft group without clients. */
 export interface Scenario {
@@ -13,7 +13,7 @@ export interface Scenario {
   readonly timing: Timing
   readonly limits: Limits
   readonly behaviour: Behaviour
-  readonly schedule: ReadonlyArray<Step>
+  readonly schedule: ReadonlyArray<TimedFault>
   /** Members in the order in which they are healed in the end: first a majority, then the others. */
   readonly order: ReadonlyArray<number>
 }
@@ -22,8 +22,8 @@ export interface Scenario {
  * A plan of the chaos tests for a group without clients: each step comes with a write and a read. Damaged disks are
  * left out, as all members must come back in the end.
  */
-function scenarioOf(plan: Plan, order: ReadonlyArray<number>): Scenario {
-  const schedule = plan.steps.slice(0, steps_max).flatMap((step, i): ReadonlyArray<Step> => {
+function scenarioOf(plan: RaftPlan, order: ReadonlyArray<number>): Scenario {
+  const schedule = plan.steps.slice(0, steps_max).flatMap((step, i): ReadonlyArray<TimedFault> => {
     if (step.fault.type === "damage") return []
     const member = (i % plan.size) + 1
     return [{ fault: { type: "propose-to-leader" }, run_ms: 0 }, { fault: { type: "read", member }, run_ms: 0 }, step]

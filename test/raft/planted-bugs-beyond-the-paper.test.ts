@@ -8,15 +8,13 @@ import { majority } from "../../raft/quorum/majority.ts"
 import { ReadIndexQueue } from "../../raft/read-index.ts"
 import { IncomingSnapshot } from "../../raft/snapshot/incoming.ts"
 import { Progress } from "../../raft/tracker/progress.ts"
-import { ConfigurationOfTheLog } from "../../sim/raft/checkers/configuration-of-the-log.ts"
-import { DurableBeforeSent } from "../../sim/raft/checkers/durable-before-sent.ts"
-import { ElectionSafety } from "../../sim/raft/checkers/election-safety.ts"
-import { LeaderCompleteness } from "../../sim/raft/checkers/leader-completeness.ts"
-import { Monotonic } from "../../sim/raft/checkers/monotonic.ts"
-import { ReadsAreLinearizable } from "../../sim/raft/checkers/reads-are-linearizable.ts"
-import { RemovedStaysRemoved } from "../../sim/raft/checkers/removed-stays-removed.ts"
-import { SnapshotConfiguration } from "../../sim/raft/checkers/snapshot-configuration.ts"
-import { StateHash } from "../../sim/raft/checkers/state-hash.ts"
+import { DurableBeforeSent, Monotonic } from "../../sim/raft/checkers/durability.ts"
+import {
+  ConfigurationOfTheLog,
+  RemovedStaysRemoved,
+  SnapshotConfiguration,
+} from "../../sim/raft/checkers/membership.ts"
+import { ElectionSafety, LeaderCompleteness, ReadsAreLinearizable, StateHash } from "../../sim/raft/checkers/safety.ts"
 import { exchange, handover, lateAnswers, reconfiguration, scenario } from "./fault-schedule.ts"
 import { everyChecker, scenariosUntilFound, scenariosUntilStuck } from "./planting.ts"
 

@@ -4,14 +4,14 @@ import { Log } from "../../raft/log/log.ts"
 import { Outbox } from "../../raft/outbox.ts"
 import { Configuration } from "../../raft/quorum/configuration.ts"
 import type { State } from "../../raft/state.ts"
-import { CommittedIsDurable } from "../../sim/raft/checkers/committed-is-durable.ts"
-import { DurableBeforeSent } from "../../sim/raft/checkers/durable-before-sent.ts"
-import { ElectionSafety } from "../../sim/raft/checkers/election-safety.ts"
-import { LeaderAppendOnly } from "../../sim/raft/checkers/leader-append-only.ts"
-import { LeaderCompleteness } from "../../sim/raft/checkers/leader-completeness.ts"
-import { LogMatching } from "../../sim/raft/checkers/log-matching.ts"
-import { Monotonic } from "../../sim/raft/checkers/monotonic.ts"
-import { StateMachineSafety } from "../../sim/raft/checkers/state-machine-safety.ts"
+import { CommittedIsDurable, DurableBeforeSent, Monotonic } from "../../sim/raft/checkers/durability.ts"
+import {
+  ElectionSafety,
+  LeaderAppendOnly,
+  LeaderCompleteness,
+  LogMatching,
+  StateMachineSafety,
+} from "../../sim/raft/checkers/safety.ts"
 import { churn, figure8, scenario } from "./fault-schedule.ts"
 import { everyChecker, scenariosUntilFound, scenariosUntilStuck } from "./planting.ts"
 

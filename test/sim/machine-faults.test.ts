@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
 import { Cluster } from "../../sim/index.ts"
-import { faultsOf } from "../../sim/interactive/faults.ts"
+import { faultsOf } from "../../sim/interactive/cluster-apis.ts"
 
 test("a fault happens to a machine's containers, by the name of one or of its service", () => {
   const cluster = new Cluster({ seed: "faults", managers: 1, workers: 0 })
@@ -13,7 +13,7 @@ test("a fault happens to a machine's containers, by the name of one or of its se
   cluster.converge()
   const containers = cluster.world.leader()?.engine.containers() ?? []
   const count = (name?: string) => {
-    const faults = faultsOf(containers, "oom", name)
+    const faults = faultsOf(cluster.host("manager1"), "oom", name)
     return typeof faults === "string" ? faults : faults.length
   }
   const [first] = containers
@@ -26,9 +26,9 @@ test("a fault happens to a machine's containers, by the name of one or of its se
 test("a machine's engine is away until it recovers: its node gets no tasks, and is ready again afterwards", () => {
   const cluster = new Cluster({ seed: "engine", managers: 1, workers: 1 })
   const fail = (word: string) => {
-    const faults = faultsOf([], word)
+    const faults = faultsOf(cluster.host("worker1"), word)
     if (typeof faults === "string") throw new Error(faults)
-    for (const fault of faults) cluster.world.host("worker1")?.engineRequest({ op: "fault", fault })
+    for (const input of faults) cluster.apply(input)
   }
   const state = () => cluster.node("worker1").Status.State
   cluster.converge()

@@ -2,8 +2,8 @@ import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../core/instant.ts"
 import { roleOf } from "../../core/model/node.ts"
+import { isNeeded } from "../../sim/chaos/cluster/change-membership.ts"
 import { Cluster, type Host } from "../../sim/index.ts"
-import { isNeeded } from "../../sim/orchestration/change-membership.ts"
 import { randomRuns } from "../support/runs.ts"
 
 type Act = { readonly after: number; readonly kind: (typeof kinds)[number]; readonly n: number }
@@ -70,7 +70,7 @@ function perform(cluster: Cluster, { kind, n }: Act): void {
   else if (kind === "heal") cluster.heal()
   else if (kind === "leave") host.node?.leave(false, () => {})
   // Who leaves by force may take the swarm along; that is another story.
-  else if (kind === "leave by force" && !isNeeded(cluster, host)) host.node?.leave(true, () => {})
+  else if (kind === "leave by force" && !isNeeded(cluster.world, host)) host.node?.leave(true, () => {})
   else if (kind === "join manager" || kind === "join worker") {
     if (manager === undefined) return
     const token = cluster.token(kind === "join manager" ? "manager" : "worker")

@@ -1,7 +1,7 @@
 import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
+import type { Input } from "../../cluster/input.ts"
 import type { EngineRequest } from "../../machine/engine/engine-request.ts"
 import type { EngineFault } from "../../machine/engine/fault.ts"
-import type { Input } from "../input.ts"
 
 /**
  * What may pass of a value when a run is given to others:
@@ -153,8 +153,11 @@ export const inputs: Decisions<Input, "type"> = {
   isolate: onHost,
   remove: onHost,
   create: { ...onHost, size: "text" },
-  cut: { a: "text", b: "text" },
+  cut: { a: "text", b: "text", oneWay: "plain" },
   heal: {},
+  conditions: { loss: "plain", duplication: "plain", delay: "plain", reorder: "plain" },
+  "transfer-leadership": onHost,
+  attach: { ...onHost, attachments: "text" },
 }
 
 /** Whether it is one of the known inputs, with numbers and words of fixed lists where they belong. */

@@ -1,4 +1,4 @@
-import type { Input } from "../input.ts"
+import type { Input } from "../../cluster/input.ts"
 import { loginIn, secretsInArchive } from "./bytes.ts"
 import { isSecretName } from "./words.ts"
 

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { objectAt } from "../../../nodes/api/json.ts"
+import type { Input, InputCallbacks } from "../../cluster/input.ts"
 import { digestOf } from "../digest.ts"
-import type { Input, InputCallbacks } from "../input.ts"
 import { LiveSession } from "../live-session.ts"
 import { Replay } from "../replay.ts"
 import type { Run } from "../run.ts"

@@ -1,0 +1,103 @@
+import { type Instant, seconds } from "../../../../core/instant.ts"
+import type { Network, NetworkAttachment } from "../../../../core/model/network.ts"
+import type { Service } from "../../../../core/model/service.ts"
+import { isTerminal, type Task } from "../../../../core/model/task.ts"
+import type { NetworkRecord } from "../../../../nodes/network/record.ts"
+import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
+
+/**
+ * A published port belongs to one service, a subnet to one network, an address to one task, node or virtual IP: each is
+ * held by one at a time.
+ */
+export class AllocatedOnce implements Checker {
+  readonly name: string = "allocated once"
+  readonly #holders = new Map<string, string>()
+  readonly #held = new Map<string, ReadonlyArray<string>>()
+
+  committed({ changes }: CommittedEntry): string | undefined {
+    // What is given back in an entry may be given out again in it.
+    for (const change of changes) this.#release(change.id)
+    for (const { table, id, after } of changes) {
+      if (!after) continue
+      const things =
+        table === "services"
+          ? ofService(after)
+          : table === "tasks"
+            ? ofTask(after)
+            : table === "networks"
+              ? ofNetwork(after)
+              : table === "nodes"
+                ? attached(after.Attachments)
+                : table === "attachments"
+                  ? attached(after.NetworksAttachments)
+                  : []
+      for (const thing of things) {
+        const other = this.#holders.get(thing)
+        if (other !== undefined && other !== id) return `${thing} is held by ${other} and by ${id}`
+        this.#holders.set(thing, id)
+      }
+      if (things.length > 0) this.#held.set(id, things)
+    }
+    return undefined
+  }
+
+  /** Who has an address on a network; in CIDR form. */
+  protected holderOf(address: string, networkId: string): string | undefined {
+    return this.#holders.get(`address ${address} of ${networkId}`)
+  }
+
+  #release(id: string): void {
+    for (const thing of this.#held.get(id) ?? []) if (this.#holders.get(thing) === id) this.#holders.delete(thing)
+    this.#held.delete(id)
+  }
+}
+
+const ofService = ({ Endpoint }: Service): ReadonlyArray<string> => [
+  ...(Endpoint.Ports ?? [])
+    .filter(({ PublishMode, PublishedPort }) => PublishMode !== "host" && PublishedPort)
+    .map(({ PublishedPort, Protocol }) => `port ${PublishedPort}/${Protocol ?? "tcp"}`),
+  ...(Endpoint.VirtualIPs ?? []).flatMap(({ NetworkID, Addr }) => (Addr ? [`address ${Addr} of ${NetworkID}`] : [])),
+]
+
+/** A task that has ended holds nothing. */
+const ofTask = (task: Task): ReadonlyArray<string> =>
+  isTerminal(task.Status.State) ? [] : attached(task.NetworksAttachments)
+
+const attached = (attachments: ReadonlyArray<NetworkAttachment> = []): ReadonlyArray<string> =>
+  attachments.flatMap(({ NetworkID, Addresses }) => Addresses.map((address) => `address ${address} of ${NetworkID}`))
+
+const ofNetwork = ({ Allocation }: Network): ReadonlyArray<string> =>
+  (Allocation?.IPAM.Config ?? []).flatMap(({ Subnet }) => (Subnet ? [`subnet ${Subnet}`] : []))
+
+/** A node that cannot hear the managers goes on with what it knows, until they believe that it is lost. */
+const patience_ms = seconds(30)
+
+/** No node that the managers believe to be there goes on sending to an address that somebody else has been given since. */
+export class AddressesFollowed extends AllocatedOnce {
+  override readonly name = "addresses followed"
+  readonly #since = new Map<string, Instant>()
+
+  engines({ at, views, store }: ObservedEngines): string | undefined {
+    const stale = new Set<string>()
+    for (const [nodeId, view] of views) {
+      if (store.get("nodes", nodeId)?.Status.State !== "ready") continue
+      for (const record of view.records.values()) {
+        const other = this.#otherHolder(record, store.get("networks", record.networkId)?.Allocation?.IPAM.Config)
+        if (other === undefined || record.kind !== "endpoint") continue
+        const what = `node ${nodeId} sends to ${record.address} for task ${record.taskId}, though ${other} has it`
+        stale.add(what)
+        const since = this.#since.get(what) ?? at
+        this.#since.set(what, since)
+        if (at - since > patience_ms) return `${what} since ${at - since} ms`
+      }
+    }
+    for (const what of this.#since.keys()) if (!stale.has(what)) this.#since.delete(what)
+    return undefined
+  }
+
+  #otherHolder(record: NetworkRecord, [config]: ReadonlyArray<{ readonly Subnet?: string }> = []): string | undefined {
+    if (record.kind !== "endpoint" || !record.isActive || record.address === "") return undefined
+    const holder = this.holderOf(`${record.address}/${config?.Subnet?.split("/")[1]}`, record.networkId)
+    return holder === record.taskId ? undefined : holder
+  }
+}

@@ -1,0 +1,26 @@
+import type { Checker } from "../observation.ts"
+import { AddressesFollowed, AllocatedOnce } from "./addresses.ts"
+import { MembershipKept } from "./membership.ts"
+import { EligibleNode, EngineKnownAway, PlacedForGood, WithinCapacity } from "./placement.ts"
+import { RestartPolicyKept } from "./restart-policy.ts"
+import { ContainersPerSlot, ForwardOnly, LeftAlone, OnePerSlot } from "./slots.ts"
+import { StopFirst, UpdatePace, UpdateStatusOnce } from "./updates.ts"
+
+/** Every property that always holds, each fresh for one run. */
+export const allCheckers = (): ReadonlyArray<Checker> => [
+  new ForwardOnly(),
+  new PlacedForGood(),
+  new EligibleNode(),
+  new EngineKnownAway(),
+  new WithinCapacity(),
+  new OnePerSlot(),
+  new ContainersPerSlot(),
+  new UpdatePace(),
+  new StopFirst(),
+  new LeftAlone(),
+  new RestartPolicyKept(),
+  new AllocatedOnce(),
+  new AddressesFollowed(),
+  new UpdateStatusOnce(),
+  new MembershipKept(),
+]

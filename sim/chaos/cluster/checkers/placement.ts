@@ -1,0 +1,159 @@
+import { type Instant, seconds } from "../../../../core/instant.ts"
+import { modeOf } from "../../../../core/model/defaults.ts"
+import type { Node } from "../../../../core/model/node.ts"
+import { stateRank, type Task } from "../../../../core/model/task.ts"
+import type { TaskSpec } from "../../../../core/model/task-spec.ts"
+import { specOf, specRecordOf } from "../../../../core/store/reader.ts"
+import type { ClusterStore } from "../../../../core/store/store.ts"
+import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
+import { isAlive, isAssignment, isWanted } from "./tasks.ts"
+
+/**
+ * From `assigned` on a task has a node, and always the same; no task's ID is used twice; a task that is wanted has its
+ * service, and its spec is on record.
+ */
+export class PlacedForGood implements Checker {
+  readonly name = "placed for good"
+  readonly #gone = new Set<string>()
+
+  committed({ changes, after }: CommittedEntry): string | undefined {
+    for (const change of changes) {
+      if (change.table !== "tasks") continue
+      if (!change.after) {
+        this.#gone.add(change.id)
+        continue
+      }
+      if (this.#gone.has(change.id)) return `the ID ${change.id} of a deleted task is used again`
+      const wrong = judge(change.before, change.after, after)
+      if (wrong) return `task ${change.id} ${wrong}`
+    }
+    return undefined
+  }
+}
+
+function judge(before: Task | undefined, task: Task, store: ClusterStore): string | undefined {
+  const placed = stateRank(task.Status.State) >= stateRank("assigned")
+  // What never ran may end without a node.
+  if (placed && task.NodeID === undefined && stateRank(task.Status.State) <= stateRank("running"))
+    return `is ${task.Status.State} without a node`
+  if (before?.NodeID !== undefined && before.NodeID !== task.NodeID)
+    return `moved from node ${before.NodeID} to ${task.NodeID}`
+  if (!store.get("services", task.ServiceID) && task.DesiredState !== "remove")
+    return `is to be ${task.DesiredState}, but its service ${task.ServiceID} is gone`
+  if (!store.get("specs", `${task.ServiceID}.${task.SpecVersion.Index}`)) return "has no spec on record"
+  return undefined
+}
+
+/**
+ * Nothing is assigned to a node that is down, paused or drained, or that does not meet the task's constraints, in the
+ * state on which that was decided.
+ */
+export class EligibleNode implements Checker {
+  readonly name = "eligible node"
+
+  committed({ changes, after }: CommittedEntry): string | undefined {
+    for (const change of changes) {
+      if (!isAssignment(change)) continue
+      const node = after.get("nodes", change.after.NodeID ?? "")
+      const wrong = node ? judge(node, specOf(after, change.after), change.after) : "that is not there"
+      if (wrong) return `task ${change.id} was assigned to node ${change.after.NodeID} ${wrong}`
+    }
+    return undefined
+  }
+}
+
+function judge(node: Node, spec: TaskSpec | undefined, _task: Task): string | undefined {
+  if (node.Status.State !== "ready") return `which is ${node.Status.State}`
+  if (node.Spec.Availability !== "active") return `which is set to ${node.Spec.Availability}`
+  const broken = (spec?.Placement?.Constraints ?? []).find((constraint) => !meets(node, constraint))
+  return broken === undefined ? undefined : `which does not meet ${broken}`
+}
+
+/**
+ * What the runs here ask for: labels, roles and host names, equal or not. Apart from the scheduler's own reading, on
+ * purpose.
+ */
+function meets(node: Node, constraint: string): boolean {
+  const [, key = "", operator, value = ""] = /^\s*(\S+?)\s*(==|!=)\s*(.*?)\s*$/.exec(constraint) ?? []
+  const label = key.startsWith("node.labels.") ? (node.Spec.Labels[key.slice("node.labels.".length)] ?? "") : undefined
+  const has = label ?? (key === "node.role" ? node.Spec.Role : key === "node.hostname" ? node.Description.Hostname : "")
+  return (has.toLowerCase() === value.toLowerCase()) === (operator === "==")
+}
+
+/** Every heartbeat says it anew, over networks that lose and delay them. */
+const patience_ms = seconds(15)
+
+/**
+ * A node whose engine does not answer is not taken for one that can run tasks, as long as its agent is in touch with the managers. That nothing is assigned
+ * to nodes that are not ready is for EligibleNode.
+ */
+export class EngineKnownAway implements Checker {
+  readonly name = "engine known away"
+  /** By node and manager. */
+  readonly #since = new Map<string, Instant>()
+
+  engines({ at, withoutEngine, store }: ObservedEngines): string | undefined {
+    const present = new Map([...withoutEngine].map(([nodeId, manager]) => [`${nodeId} ${manager}`, nodeId]))
+    for (const key of this.#since.keys()) if (!present.has(key)) this.#since.delete(key)
+    for (const [key, nodeId] of present) {
+      const since = this.#since.get(key) ?? at
+      this.#since.set(key, since)
+      if (at - since > patience_ms && store.get("nodes", nodeId)?.Status.State === "ready")
+        return `node ${nodeId} is ready, though its engine has not answered for ${at - since} ms`
+    }
+    return undefined
+  }
+}
+
+/**
+ * Where tasks were assigned, reservations fit the node, its host ports are used once, and no service has more tasks
+ * there than it allows.
+ */
+export class WithinCapacity implements Checker {
+  readonly name = "within capacity"
+
+  committed({ changes, after }: CommittedEntry): string | undefined {
+    const fresh = new Set(changes.filter(isAssignment).map((change) => change.id))
+    const nodes = new Set(changes.filter(isAssignment).map((change) => change.after.NodeID ?? ""))
+    for (const id of nodes) {
+      const node = after.get("nodes", id)
+      const wrong = node && judge(after, node, fresh)
+      if (wrong) return `node ${node.Description.Hostname} (${id}) ${wrong}`
+    }
+    return undefined
+  }
+}
+
+function judge(store: ClusterStore, node: Node, fresh: ReadonlySet<string>): string | undefined {
+  let nanoCpus = 0
+  let memory = 0
+  const ports = new Map<string, string>()
+  const perService = new Map<string, number>()
+  for (const task of store.find("tasks", "node", node.ID)) {
+    if (!isAlive(task)) continue
+    const spec = specOf(store, task)
+    nanoCpus += spec?.Resources?.Reservations?.NanoCPUs ?? 0
+    memory += spec?.Resources?.Reservations?.MemoryBytes ?? 0
+    for (const { PublishMode, PublishedPort, Protocol } of specRecordOf(store, task)?.EndpointSpec?.Ports ?? []) {
+      if (PublishMode !== "host" || !PublishedPort) continue
+      const port = `${PublishedPort}/${Protocol ?? "tcp"}`
+      const other = ports.get(port)
+      if (other !== undefined) return `has host port ${port} twice: tasks ${other} and ${task.ID}`
+      ports.set(port, task.ID)
+    }
+    // Those that are placed in the same entry and know no limit may come after one that does.
+    if (!isWanted(task) || (fresh.has(task.ID) && !spec?.Placement?.MaxReplicas)) continue
+    perService.set(task.ServiceID, (perService.get(task.ServiceID) ?? 0) + 1)
+  }
+  for (const id of fresh) {
+    const task = store.get("tasks", id)
+    const allowed = (task && specOf(store, task)?.Placement?.MaxReplicas) ?? 0
+    const count = perService.get(task?.ServiceID ?? "") ?? 0
+    const service = store.get("services", task?.ServiceID ?? "")
+    if (task?.NodeID === node.ID && service && modeOf(service.Spec) === "replicated" && allowed > 0 && count > allowed)
+      return `has ${count} tasks of service ${service.Spec.Name}, which allows ${allowed}`
+  }
+  const { NanoCPUs, MemoryBytes } = node.Description.Resources
+  if (nanoCpus > NanoCPUs) return `has ${nanoCpus} of ${NanoCPUs} nano CPUs reserved`
+  return memory > MemoryBytes ? `has ${memory} of ${MemoryBytes} bytes reserved` : undefined
+}

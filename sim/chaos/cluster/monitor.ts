@@ -1,0 +1,100 @@
+import type { Instant } from "../../../core/instant.ts"
+import type { Change } from "../../../core/store/change.ts"
+import { ClusterStore } from "../../../core/store/store.ts"
+import type { ManagerOutput } from "../../../nodes/manager/io.ts"
+import type { MemberId } from "../../../raft/index.ts"
+import type { Host } from "../../cluster/host.ts"
+import type { World } from "../../cluster/world.ts"
+import { type Checker, type CommittedEntry, OrchestrationViolation, type RunningContainer } from "./observation.ts"
+
+/** How often the engines are looked at. Virtual time, milliseconds. */
+const enginesEvery_ms = 250
+
+/**
+ * Feeds each committed entry to the checkers, once and in order, when the first manager applies it. It keeps a store of
+ * its own, so that checkers see the state as of exactly that entry.
+ */
+export class Monitor {
+  readonly store = new ClusterStore()
+  /** Entries seen. */
+  entries = 0
+  leaderships = 0
+  readonly #world: World
+  readonly #checkers: ReadonlyArray<Checker>
+  #violation: OrchestrationViolation | undefined
+  /** When each member last did something. */
+  readonly #lastHeard = new Map<MemberId, Instant>()
+  #term = 0
+  #enginesAt = 0
+
+  constructor(world: World, checkers: ReadonlyArray<Checker>) {
+    this.#world = world
+    this.#checkers = checkers
+    world.observe((host, output) => {
+      const member = host.manager?.raftId
+      if (member !== undefined) this.#lastHeard.set(member, world.now)
+      this.#observe(output)
+      // A leader that makes itself a minority does not lead for long.
+      if (output.type === "save" && output.entries.some(({ kind }) => kind === "configuration"))
+        this.#observeRaftGroup(host)
+    })
+  }
+
+  /** Throws the first violation. Call it after every event: a violation must not interrupt a state machine's step. */
+  check(): void {
+    if (this.#violation) throw this.#violation
+    if (this.#world.now < this.#enginesAt) return
+    this.#enginesAt = this.#world.now + enginesEvery_ms
+    const { now: at, hosts } = this.#world
+    const views = new Map(hosts.flatMap(({ nodeId, view }) => (view ? [[nodeId, view]] : [])))
+    const withoutEngine = new Map(
+      hosts.flatMap(({ running, hasEngine, nodeId, node }) => {
+        const manager = node?.agent?.manager
+        return running && !hasEngine && manager !== undefined ? [[nodeId, manager]] : []
+      }),
+    )
+    const engines = { at, running: runningContainers(hosts), views, withoutEngine, store: this.store }
+    for (const checker of this.#checkers) this.#report(checker, checker.engines?.(engines))
+    this.#observeRaftGroup(this.#world.leader())
+    if (this.#violation) throw this.#violation
+  }
+
+  #observeRaftGroup(host: Host | undefined): void {
+    if (host?.node?.isLeader !== true) return
+    const status = host.manager?.status()
+    if (status === undefined) return
+    const { configurationIndex: index, configuration } = status
+    const group = { at: this.#world.now, index, voters: configuration.voters, lastHeard: this.#lastHeard }
+    for (const checker of this.#checkers) this.#report(checker, checker.group?.(group))
+  }
+
+  #observe(output: ManagerOutput): void {
+    if (output.type === "role" && output.role === "leader" && output.term > this.#term) {
+      this.#term = output.term
+      this.leaderships++
+    }
+    if (output.type !== "applied" || output.index !== this.store.index + 1) return
+    this.entries++
+    const changes = output.changes.map(
+      ({ table, id, after }) => (after ? { op: "put", table, object: after } : { op: "delete", table, id }) as Change,
+    )
+    const applied = this.store.apply(changes, output.index)
+    const entry: CommittedEntry = { at: this.#world.now, index: output.index, changes: applied, after: this.store }
+    for (const checker of this.#checkers) this.#report(checker, checker.committed?.(entry))
+  }
+
+  #report(checker: Checker, what: string | undefined): void {
+    if (what !== undefined) this.#violation ??= new OrchestrationViolation(checker.name, this.#world.now, what)
+  }
+}
+
+/** The containers of tasks that run on hosts that are up. */
+export const runningContainers = (hosts: ReadonlyArray<Host>): ReadonlyArray<RunningContainer> =>
+  hosts.flatMap((host) =>
+    host.running
+      ? host.engine
+          .containers()
+          .filter(({ State }) => State.Status === "running")
+          .map(({ Request }) => ({ taskId: Request.labels["com.docker.swarm.task.id"] ?? "", nodeId: host.nodeId }))
+      : [],
+  )

@@ -1,0 +1,74 @@
+/** Number of a shared register. */
+export type Key = number
+
+/** Value of a register, 0 at first. Every write has a unique value. */
+export type Value = number
+
+export type ClientId = number
+
+/** An action of a client on one register. */
+export type Action =
+  | { readonly type: "write"; readonly value: Value }
+  /** Compare-and-set: writes `value` if the register has `expected`. */
+  | { readonly type: "cas"; readonly expected: Value; readonly value: Value }
+  | { readonly type: "read" }
+
+/** Write: true. Compare-and-set: whether it succeeded. Read: the value. */
+export type Result = Value | boolean
+
+/**
+ * One action as its client saw it. `call` and `end` order all calls and ends of a run. Without an end the outcome is
+ * unknown: it may take effect at any time after the call, or never.
+ */
+export interface Operation {
+  readonly client: ClientId
+  readonly key: Key
+  readonly action: Action
+  readonly call: number
+  readonly end: number | undefined
+  readonly result: Result | undefined
+}
+
+interface Open extends Operation {
+  end: number | undefined
+  result: Result | undefined
+}
+
+/** All operations of one run, in the order of their calls. */
+export class ClientHistory {
+  readonly #operations: Open[] = []
+  #order = 0
+
+  get operations(): ReadonlyArray<Operation> {
+    return this.#operations
+  }
+
+  /** Returns the operation's index. */
+  call(client: ClientId, key: Key, action: Action): number {
+    const call = ++this.#order
+    return this.#operations.push({ client, key, action, call, end: undefined, result: undefined }) - 1
+  }
+
+  end(place: number, result: Result): void {
+    const operation = this.#operations[place]
+    if (operation === undefined || operation.end !== undefined) throw new RangeError(`operation ${place} is not open`)
+    operation.end = ++this.#order
+    operation.result = result
+  }
+}
+
+export function describe({ client, key, action, end, result }: Operation): string {
+  const outcome = end === undefined ? "?" : String(result)
+  return `client ${client}: ${describeAction(key, action)} -> ${outcome}`
+}
+
+function describeAction(key: Key, action: Action): string {
+  switch (action.type) {
+    case "write":
+      return `x${key} := ${action.value}`
+    case "cas":
+      return `x${key}: ${action.expected} => ${action.value}`
+    case "read":
+      return `x${key}`
+  }
+}

@@ -1,0 +1,100 @@
+import { clusterSuite } from "./cluster/run.ts"
+import { raftSuite } from "./raft/run.ts"
+import { type PlanParts, selectParts, shrink } from "./shrink.ts"
+import type { ChaosPlan, ChaosSuite, Failure, Run } from "./suite.ts"
+
+export interface ChaosOptions {
+  /** Whole clusters instead of Raft groups. */
+  readonly cluster?: boolean
+  /** The first seed. */
+  readonly seed: number
+  readonly seeds: number
+  /** Limit on wall-clock time, checked before each seed. */
+  readonly minutes: number
+  /** Indexes of the steps and clients of the plan to play. Default: all. */
+  readonly steps?: ReadonlyArray<number>
+  readonly clients?: ReadonlyArray<number>
+  /** Print the log even if nothing fails. */
+  readonly log: boolean
+}
+
+export interface ChaosIo {
+  readonly print: (line: string) => void
+  /** Wall-clock time. It has no influence on runs. */
+  readonly now_ms: () => number
+}
+
+/** Last lines of a failed run's log that are printed. */
+const logLines_max = 400
+
+/** Plays one seed after the other. At the first failure, prints a shrunk plan with its log, and returns false. */
+export const runChaos = (options: ChaosOptions, io: ChaosIo): boolean =>
+  options.cluster ? runSuite(clusterSuite, options, io) : runSuite(raftSuite, options, io)
+
+function runSuite<Plan extends ChaosPlan, Figures>(
+  suite: ChaosSuite<Plan, Figures>,
+  options: ChaosOptions,
+  io: ChaosIo,
+): boolean {
+  const began = io.now_ms()
+  const runs: Array<Figures> = []
+  const withTime = (totals: string): string => `${totals}; ${((io.now_ms() - began) / 1000).toFixed(0)} s`
+  for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
+    if (io.now_ms() - began > options.minutes * 60_000) break
+    const plan = selectParts(suite.draw(seed), options)
+    const { failure, figures } = options.log ? playWithLog(suite, plan, io) : suite.play(plan)
+    if (failure !== undefined) {
+      explain(suite, plan, failure, options, io)
+      return false
+    }
+    if (runs.push(figures) % 1000 === 0) io.print(withTime(suite.summarize(runs)[0]))
+  }
+  const [totals, ...details] = suite.summarize(runs)
+  for (const line of [`no violation. ${withTime(totals)}`, ...details]) io.print(line)
+  return true
+}
+
+function explain<Plan extends ChaosPlan, Figures>(
+  suite: ChaosSuite<Plan, Figures>,
+  plan: Plan,
+  failure: Failure,
+  options: ChaosOptions,
+  io: ChaosIo,
+): void {
+  io.print(`seed ${plan.seed} fails: ${failure.kind}, at ${failure.at_ms} ms: ${failure.what}`)
+  const { kept, plan: small, failure: found, runs } = shrink(plan, failure, (one) => suite.play(one).failure)
+  io.print(`\nshrunk in ${runs} runs to ${small.steps.length} of ${plan.steps.length} steps:`)
+  for (const line of suite.describe(small)) io.print(line)
+  io.print("\nlog:")
+  playWithLog(suite, small, io)
+  io.print(`\n${found.kind}, at ${found.at_ms} ms: ${found.what}`)
+  const command = `npm run ${suite.script} -- --seed ${plan.seed}`
+  io.print(`\nreplay the whole: ${command}${keptWords(options)}`)
+  io.print(`replay this:      ${command}${keptWords(original(kept, options))}`)
+}
+
+/** Converts indexes in a partial plan to indexes in the seed's whole plan. */
+function original(kept: PlanParts, { steps, clients }: ChaosOptions): PlanParts {
+  const within = (list: ReadonlyArray<number>, places: ReadonlyArray<number> | undefined) => {
+    const sorted = places && [...places].sort((a, b) => a - b)
+    return sorted === undefined ? list : list.flatMap((i) => sorted[i] ?? [])
+  }
+  return { steps: within(kept.steps, steps), clients: within(kept.clients, clients) }
+}
+
+function keptWords({ steps, clients }: Partial<PlanParts>): string {
+  return `${steps ? ` --steps ${steps.join() || '""'}` : ""}${clients?.length ? ` --clients ${clients.join()}` : ""}`
+}
+
+function playWithLog<Plan extends ChaosPlan, Figures>(
+  suite: ChaosSuite<Plan, Figures>,
+  plan: Plan,
+  { print }: ChaosIo,
+): Run<Figures> {
+  const lines: string[] = []
+  const run = suite.play(plan, { log: (at, line) => lines.push(`${String(at).padStart(8)}  ${line}`) })
+  const left = Math.max(0, lines.length - logLines_max)
+  if (left > 0) print(`  (${left} lines before)`)
+  for (const line of lines.slice(left)) print(line)
+  return run
+}

@@ -1,0 +1,30 @@
+/** A run as plain data, drawn from a seed. It determines everything that happens. */
+export interface ChaosPlan {
+  readonly seed: number
+  readonly steps: ReadonlyArray<unknown>
+  readonly clients?: ReadonlyArray<unknown>
+}
+
+export interface Failure {
+  /** The name of the checker that found it; "assertion" for an InvariantViolation; "error" for other exceptions. */
+  readonly kind: string
+  readonly at_ms: number
+  readonly what: string
+}
+
+export interface Run<Figures> {
+  readonly failure: Failure | undefined
+  readonly figures: Figures
+}
+
+/** What chaos is played on: Raft groups, or whole clusters. */
+export interface ChaosSuite<Plan extends ChaosPlan, Figures> {
+  /** The npm script that replays a seed. */
+  readonly script: string
+  readonly draw: (seed: number) => Plan
+  /** Deterministic, with or without a log. */
+  readonly play: (plan: Plan, options?: { readonly log: (at_ms: number, line: string) => void }) => Run<Figures>
+  readonly describe: (plan: Plan) => ReadonlyArray<string>
+  /** The totals of some runs in one line, then any details. */
+  readonly summarize: (runs: ReadonlyArray<Figures>) => readonly [string, ...ReadonlyArray<string>]
+}

@@ -1,0 +1,115 @@
+import { seconds } from "../../core/instant.ts"
+import type { LogReader } from "../../nodes/node/control-client.ts"
+import type { SwarmNode } from "../../nodes/node/swarm-node.ts"
+import { goodConditions } from "../network/conditions.ts"
+import { type ClusterOptions, ClusterView, TimeoutError } from "./cluster-view.ts"
+import type { Disturbance, Input, InputCallbacks } from "./input.ts"
+import type { WorldOptions } from "./world.ts"
+
+const ignore = (): void => {}
+
+/** A simulated cluster with the one way to act on it: `apply`. The methods of `Cluster` are shorthands for its inputs. */
+export class BaseCluster extends ClusterView {
+  readonly #observeInput: (input: Input) => void
+  readonly #readers = new Map<number, LogReader>()
+
+  constructor(options: WorldOptions & Pick<ClusterOptions, "observeInput">) {
+    super(options)
+    this.#observeInput = options.observeInput ?? ignore
+  }
+
+  /**
+   * Does one thing to the cluster. All that happens to it from outside comes through here, as plain JSON, so that it can be recorded and done again.
+   * Returns false if it was not done, since it could not be recorded.
+   */
+  apply(input: Input, { answer = ignore, chunk = ignore }: InputCallbacks = {}): boolean {
+    this.#observeInput(input)
+    switch (input.type) {
+      case "request":
+        this.host(input.host).request(input.request, answer)
+        break
+      case "init":
+        this.#nodeOf(input.host).init(input.request, answer)
+        break
+      case "join":
+        this.#nodeOf(input.host).join(input.request, answer)
+        break
+      case "leave":
+        this.#nodeOf(input.host).leave(input.force, answer)
+        break
+      case "unlock":
+        this.#nodeOf(input.host).unlock(input.key, answer)
+        break
+      case "update":
+        this.#nodeOf(input.host).update(input.update, answer)
+        break
+      case "logs": {
+        const { host, reader, selector, options } = input
+        this.#readers.set(reader, this.#nodeOf(host).control.readLogs(selector, options, chunk))
+        break
+      }
+      case "logs-taken":
+        this.#readers.get(input.reader)?.taken(input.ticket)
+        break
+      case "logs-stop":
+        this.#readers.get(input.reader)?.stop()
+        this.#readers.delete(input.reader)
+        break
+      case "engine":
+        this.host(input.host).engineRequest(input.request, answer)
+        break
+      case "attach":
+        this.host(input.host).node?.runtime.attach(input.attachments)
+        break
+      default:
+        this.journal.addHostEvent(this.#disturb(input))
+    }
+    return true
+  }
+
+  /** Says what has happened. */
+  #disturb(input: Disturbance): string {
+    const { world } = this
+    switch (input.type) {
+      case "create":
+        world.addHost(input.host, input.size).start()
+        return `${input.host} added`
+      case "remove":
+        this.host(input.host).crash()
+        world.removeHost(input.host)
+        return `${input.host} removed`
+      case "crash":
+        this.host(input.host).crash()
+        return `${input.host} crashed`
+      case "stop":
+        this.host(input.host).stop(seconds(1))
+        return `${input.host} stopped`
+      case "start":
+        this.host(input.host).start()
+        return `${input.host} started`
+      case "isolate":
+        world.network.isolate(this.host(input.host).name)
+        return `${input.host} cut off`
+      case "cut":
+        world.network.cut(this.host(input.a).name, this.host(input.b).name, { oneWay: input.oneWay === true })
+        return input.oneWay ? `link from ${input.a} to ${input.b} cut` : `link between ${input.a} and ${input.b} cut`
+      case "conditions": {
+        const { type: _, ...faults } = input
+        world.network.conditions = { ...goodConditions, ...faults }
+        return Object.values(faults).some(Boolean) ? "network unreliable" : "network reliable"
+      }
+      case "transfer-leadership":
+        this.host(input.host).transferLeadership()
+        return `${input.host} hands over leadership`
+      case "heal":
+        world.network.heal()
+        return "network healed"
+    }
+  }
+
+  #nodeOf(name: string): SwarmNode {
+    const { node } = this.host(name)
+    if (node === undefined) throw new TimeoutError(`${name} is down`)
+    return node
+  }
+}

@@ -1,0 +1,111 @@
+import type { Answer } from "../../core/errors.ts"
+import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
+import type { LogChunk } from "../../nodes/manager/log-broker/chunk.ts"
+import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
+import type { AttachmentRequest } from "../../nodes/protocol/dispatcher.ts"
+import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts"
+import type { HostSize } from "../machine/engine/description.ts"
+import type { EngineRequest } from "../machine/engine/engine-request.ts"
+import type { Conditions } from "../network/conditions.ts"
+
+/**
+ * An input from outside the simulated world, as plain JSON: a client's request, or an operation on a host or the
+ * network. Reads count too: they send messages, and so change later random choices. `host` is a host's name.
+ */
+export type Input =
+  | { readonly type: "request"; readonly host: string; readonly request: ControlRequest }
+  | { readonly type: "init"; readonly host: string; readonly request: InitRequest }
+  | { readonly type: "join"; readonly host: string; readonly request: JoinRequest }
+  | { readonly type: "leave"; readonly host: string; readonly force: boolean }
+  | { readonly type: "unlock"; readonly host: string; readonly key: string }
+  | { readonly type: "update"; readonly host: string; readonly update: SwarmUpdate }
+  /** Opens a log stream. `reader` is a new number for each. */
+  | {
+      readonly type: "logs"
+      readonly host: string
+      readonly reader: number
+      readonly selector: LogSelector
+      readonly options: LogOptions
+    }
+  | { readonly type: "logs-taken"; readonly reader: number; readonly ticket: string }
+  | { readonly type: "logs-stop"; readonly reader: number }
+  /** An operation on a host's engine, as `docker` on that host would do it. */
+  | { readonly type: "engine"; readonly host: string; readonly request: EngineRequest }
+  /** All containers of a host that are no tasks and want to be on the swarm's networks. */
+  | { readonly type: "attach"; readonly host: string; readonly attachments: ReadonlyArray<AttachmentRequest> }
+  | Disturbance
+
+/** What happens to hosts and to the network between them. */
+export type Disturbance =
+  | { readonly type: "crash" | "stop" | "start" | "isolate" | "remove" | "transfer-leadership"; readonly host: string }
+  | { readonly type: "create"; readonly host: string; readonly size: HostSize }
+  /** `oneWay`: only messages from a to b are lost. */
+  | { readonly type: "cut"; readonly a: string; readonly b: string; readonly oneWay?: boolean }
+  | { readonly type: "heal" }
+  | ({ readonly type: "conditions" } & NetworkFaults)
+
+/** How all links differ from good ones. */
+export type NetworkFaults = Partial<Pick<Conditions, "loss" | "duplication" | "delay" | "reorder">>
+
+/** Called with what an input leads to, while the event that caused it still runs: act on it only after that event. */
+export interface InputCallbacks {
+  readonly answer?: (answer: Answer<unknown>) => void
+  readonly chunk?: (chunk: LogChunk) => void
+}
+
+type Kind = "string" | "number" | "boolean" | "object" | "list"
+
+const onHost = { host: "string" } as const
+
+const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = {
+  request: { ...onHost, request: "object" },
+  init: { ...onHost, request: "object" },
+  join: { ...onHost, request: "object" },
+  leave: { ...onHost, force: "boolean" },
+  unlock: { ...onHost, key: "string" },
+  update: { ...onHost, update: "object" },
+  logs: { ...onHost, reader: "number", selector: "object", options: "object" },
+  "logs-taken": { reader: "number", ticket: "string" },
+  "logs-stop": { reader: "number" },
+  engine: { ...onHost, request: "object" },
+  crash: onHost,
+  stop: onHost,
+  start: onHost,
+  isolate: onHost,
+  remove: onHost,
+  create: { ...onHost, size: "object" },
+  cut: { a: "string", b: "string" },
+  heal: {},
+  conditions: {},
+  "transfer-leadership": onHost,
+  attach: { ...onHost, attachments: "list" },
+}
+
+const isRecord = (json: unknown): json is Readonly<Record<string, unknown>> =>
+  typeof json === "object" && json !== null && !Array.isArray(json)
+
+/** Parses an input; undefined if it is none. The content of requests is not checked: this program wrote it. */
+export function inputOf(json: unknown): Input | undefined {
+  const input = ofToday(json)
+  return isInput(input) ? input : undefined
+}
+
+/** Requests to engines had other words in 0.1.0, and in 0.2.0 a key under which their outcome was kept. */
+function ofToday(json: unknown): unknown {
+  if (isRecord(json) && json.type === "engine" && isRecord(json.request)) {
+    const { key: _, ...request } = json.request
+    return { ...json, request }
+  }
+  if (!isRecord(json) || json.type !== "hand" || !isRecord(json.act)) return json
+  const { type: _, act, ...rest } = json
+  const image = act.op === "remove-image" ? { id: act.reference } : {}
+  return { ...rest, type: "engine", request: { ...act, ...image } }
+}
+
+function isInput(json: unknown): json is Input {
+  if (!isRecord(json) || typeof json.type !== "string" || !Object.hasOwn(shapes, json.type)) return false
+  const shape = Object.entries(shapes[json.type as Input["type"]])
+  return shape.every(
+    ([key, kind]) => json[key] !== null && (Array.isArray(json[key]) ? "list" : typeof json[key]) === kind,
+  )
+}
