@@ -2,8 +2,7 @@ import type { ChangeResult, ForwardedProposal, ForwardResult, ProposeResult, Rea
 import type { ProposalResult } from "./proposals.ts"
 import { Configuration } from "./quorum/configuration.ts"
 import { Raft } from "./raft.ts"
-import { checkSave } from "./storage/check-save.ts"
-import type { PersistentState } from "./storage/log-storage.ts"
+import { checkSave, type PersistentState } from "./storage/log-storage.ts"
 
 /*
  * Names of earlier releases. They do what today's names do.

@@ -61,8 +61,8 @@ export {
 } from "./settings.ts"
 export type { RaftOptions } from "./start.ts"
 export type { FollowerStatus, RaftStatus } from "./status.ts"
-export { checkSave, type Extent } from "./storage/check-save.ts"
 export type { LogStorage, PersistentState } from "./storage/log-storage.ts"
+export { checkSave, type Extent } from "./storage/log-storage.ts"
 export { MemoryLogStorage } from "./storage/memory.ts"
 export { type Recovery, recoverAlone } from "./storage/recovery.ts"
 export type {

@@ -1,8 +1,7 @@
+import { advanceOwnMatch, nextWake, receive, wake } from "./algorithm.ts"
 import { checkChanges, checkCommand, checkCommands, checkInput, checkTime, limitsFrom } from "./arguments.ts"
 import type { ConfigurationChange } from "./confchange/changes.ts"
 import { proposeChange } from "./confchange/propose-change.ts"
-import { becomeFollower } from "./election/roles.ts"
-import { beginTransfer } from "./election/transfer.ts"
 import { InvariantViolation } from "./invariant.ts"
 import type {
   ChangeResult,
@@ -16,17 +15,16 @@ import type {
   TransferResult,
 } from "./io.ts"
 import type { Metrics } from "./metrics.ts"
-import { receive } from "./receive.ts"
-import { advanceOwnMatch, broadcastHeartbeat } from "./replication/leader.ts"
-import { proposalError, proposeBatch, proposeData } from "./replication/propose.ts"
+import { broadcastHeartbeat, proposalError, proposeBatch, proposeData } from "./replication.ts"
+import { becomeFollower } from "./roles.ts"
 import type { Limits } from "./settings.ts"
 import { takeSnapshot } from "./snapshot/compaction.ts"
 import { type RaftOptions, startingState } from "./start.ts"
 import type { State } from "./state.ts"
 import { type RaftStatus, statusOf } from "./status.ts"
 import { finishStep, type Reported, reportOf } from "./step-end.ts"
+import { beginTransfer } from "./transfer.ts"
 import { type Entry, type MemberId, none } from "./types.ts"
-import { nextWake, wake } from "./wake.ts"
 
 /**
  * One member of a Raft group, as a deterministic state machine: no I/O, clock or randomness of its own. Each call returns outputs, which the

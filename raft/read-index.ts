@@ -2,9 +2,9 @@ import type { ReadContext } from "./io.ts"
 import type { Log } from "./log/log.ts"
 import type { Metrics } from "./metrics.ts"
 import type { Outbox } from "./outbox.ts"
+import type { Progress } from "./progress.ts"
 import type { Configuration } from "./quorum/configuration.ts"
 import type { Timing } from "./settings.ts"
-import type { Progress } from "./tracker/progress.ts"
 import { type Index, type MemberId, none, type Term } from "./types.ts"
 
 /** The part of State that reads need. */

@@ -4,11 +4,11 @@ import type { Log } from "./log/log.ts"
 import type { Append } from "./message.ts"
 import type { Metrics } from "./metrics.ts"
 import type { Outbox } from "./outbox.ts"
+import type { Progress } from "./progress.ts"
 import type { Configuration } from "./quorum/configuration.ts"
 import type { ReadIndexQueue } from "./read-index.ts"
 import type { Behaviour, Limits, Timing } from "./settings.ts"
 import type { IncomingSnapshot } from "./snapshot/incoming.ts"
-import type { Progress } from "./tracker/progress.ts"
 import type { Index, MemberId, none, Role, Term } from "./types.ts"
 
 /**

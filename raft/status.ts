@@ -1,5 +1,5 @@
+import type { Progress } from "./progress.ts"
 import { diskHangs, type State } from "./state.ts"
-import type { Progress } from "./tracker/progress.ts"
 import type { ConfigurationData, Index, MemberId, none, Role, Term } from "./types.ts"
 
 /** A leader's view of one follower. */

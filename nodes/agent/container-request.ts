@@ -9,8 +9,8 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { ContainerNetwork, ContainerRequest } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { expandContainerSpec } from "./template/container-spec.ts"
+import { type TemplateNode, templateContext } from "./template/context.ts"
 import { expandPayloads } from "./template/payload.ts"
-import { type TemplateNode, templateContext } from "./template/task-context.ts"
 
 /** The label by which an agent knows its containers again. */
 export const taskIdLabel = "com.docker.swarm.task.id"

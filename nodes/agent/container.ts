@@ -1,5 +1,6 @@
 import type { PortConfig } from "../../core/model/endpoint.ts"
-import type { ContainerSummary, Health } from "../engine/engine.ts"
+import type { ContainerSummary, EngineEvent, Health } from "../engine/engine.ts"
+import { taskIdLabel } from "./container-request.ts"
 
 /** What is known of the task's container. */
 export interface Container {
@@ -22,3 +23,34 @@ export const containerFrom = (found: ContainerSummary): Container => ({
   health: found.health,
   ports: found.ports,
 })
+
+/** Containers that were there when the agent started and whose tasks it has not heard of, by task ID. */
+export class FoundContainers {
+  readonly #containers = new Map<string, ContainerSummary>()
+
+  constructor(containers: ReadonlyArray<ContainerSummary>) {
+    for (const container of containers) {
+      const taskId = container.labels[taskIdLabel]
+      if (taskId !== undefined) this.#containers.set(taskId, container)
+    }
+  }
+
+  get taskIds(): ReadonlyArray<string> {
+    return [...this.#containers.keys()]
+  }
+
+  /** The task's container, which is not among them any more. */
+  take(taskId: string): ContainerSummary | undefined {
+    const container = this.#containers.get(taskId)
+    this.#containers.delete(taskId)
+    return container
+  }
+
+  changed(event: Extract<EngineEvent, { readonly type: "exited" | "health" }>): void {
+    for (const [taskId, container] of this.#containers) {
+      if (container.containerId !== event.containerId) continue
+      if (event.type === "health") this.#containers.set(taskId, { ...container, health: event.health })
+      else this.#containers.set(taskId, { ...container, state: "exited", exitCode: event.exitCode })
+    }
+  }
+}

@@ -16,7 +16,7 @@ import { missingReference } from "../engine/references.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { type Container, containerFrom } from "./container.ts"
 import { containerName, containerRequest, stopGrace, taskIdLabel } from "./container-request.ts"
-import type { TemplateNode } from "./template/task-context.ts"
+import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
 
 export interface ControllerOptions {

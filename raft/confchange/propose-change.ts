@@ -1,9 +1,9 @@
-import { becomeFollower, stop } from "../election/roles.ts"
-import { isRecentlyActive, mostUpToDate, sendTimeoutNow } from "../election/transfer.ts"
 import type { ChangeError } from "../io.ts"
 import { type Configuration, encodeConfiguration } from "../quorum/configuration.ts"
-import { appendEntry } from "../replication/leader.ts"
+import { appendEntry } from "../replication.ts"
+import { becomeFollower, stop } from "../roles.ts"
 import type { State } from "../state.ts"
+import { isRecentlyActive, mostUpToDate, sendTimeoutNow } from "../transfer.ts"
 import { type Index, type MemberId, none } from "../types.ts"
 import { type ConfigurationChange, changeConfiguration, leaveJoint } from "./changes.ts"
 

@@ -1,6 +1,6 @@
 import { checksum as checksumOf } from "../codec/checksum.ts"
 import type { SnapshotChunk } from "../message.ts"
-import { accept } from "../replication/follower.ts"
+import { accept } from "../replication.ts"
 import type { State } from "../state.ts"
 import type { MemberId } from "../types.ts"
 import { IncomingSnapshot } from "./incoming.ts"

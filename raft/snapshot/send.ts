@@ -1,9 +1,9 @@
 import { checksum as checksumOf } from "../codec/checksum.ts"
 import { InvariantViolation } from "../invariant.ts"
 import type { SnapshotRefused, SnapshotReply } from "../message.ts"
+import type { Progress } from "../progress.ts"
 import type { State } from "../state.ts"
 import { statusOf } from "../status.ts"
-import type { Progress } from "../tracker/progress.ts"
 import type { MemberId } from "../types.ts"
 import type { OutgoingSnapshot } from "./outgoing.ts"
 

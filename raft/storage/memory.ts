@@ -1,6 +1,5 @@
 import { type Entry, type HardState, type Index, initialHardState, type Save, type Snapshot } from "../types.ts"
-import { checkSave } from "./check-save.ts"
-import type { LogStorage, PersistentState } from "./log-storage.ts"
+import { checkSave, type LogStorage, type PersistentState } from "./log-storage.ts"
 
 /** A LogStorage in memory, for tests and simulations. A member that loses it must not rejoin under its ID. */
 export class MemoryLogStorage implements LogStorage {

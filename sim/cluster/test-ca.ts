@@ -5,8 +5,7 @@ import type { Random } from "../../core/random.ts"
 import type { Secrets } from "../../nodes/manager/controlapi/request.ts"
 import type { Certificate } from "../../nodes/node/identity.ts"
 import type { SecretsRequest } from "../../nodes/node/platform.ts"
-import { issuerInfo } from "../../nodes/transport/ca/issuer-info.ts"
-import type { RootKeys } from "../../nodes/transport/ca/root-ca.ts"
+import { issuerInfo, type RootKeys } from "../../nodes/transport/ca/root-ca.ts"
 
 /**
  * A certificate authority that signs nothing: in a simulation a link vouches for who is at its other end by

@@ -14,7 +14,7 @@ import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
 import type { EngineRequest } from "../machine/engine/engine-request.ts"
 import type { LiveSession } from "../session/live-session.ts"
-import { Sequel } from "../session/sequel.ts"
+import { Sequel } from "../session/replay.ts"
 import type { Entry } from "../session/session.ts"
 
 /** Longest sleep between events: the longest that a request waits for its first event. */

@@ -18,14 +18,12 @@ import {
   type Timing,
 } from "../../raft/index.ts"
 import { type Damage, undetectedDamage } from "../disk/damage.ts"
-import type { DiskConditions } from "../disk/disk.ts"
-import { RaftDisk } from "../disk/raft-disk.ts"
+import { type DiskConditions, RaftDisk } from "../disk/disk.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
 import { SkewedClock } from "./clock.ts"
-import { MemoryView, saveOf } from "./memory-view.ts"
-import type { MemberView, Observation } from "./observation.ts"
+import { type MemberView, MemoryView, type Observation, saveOf } from "./observation.ts"
 import { type AppliedState, StateMachine } from "./state-machine.ts"
 
 export interface MemberOptions {

@@ -1,12 +1,15 @@
-import type {
-  Entry,
-  HardState,
-  Index,
-  MemberId,
-  RaftOutput,
-  RaftStatus,
-  ReadContext,
-  Snapshot,
+import {
+  type Entry,
+  type HardState,
+  type Index,
+  type MemberId,
+  MemoryLogStorage,
+  type PersistentState,
+  type RaftOutput,
+  type RaftStatus,
+  type ReadContext,
+  type Save,
+  type Snapshot,
 } from "../../raft/index.ts"
 import type { AppliedState } from "./state-machine.ts"
 
@@ -58,5 +61,24 @@ export class SafetyViolation extends Error {
     super(`${checker}, at ${at} ms: ${what}`)
     this.checker = checker
     this.at = at
+  }
+}
+
+/** The save that writes this state to an empty storage. */
+export function saveOf({ hardState, snapshot, entries }: PersistentState): Save {
+  const compactTo = snapshot && (entries[0]?.index ?? snapshot.index + 1) - 1
+  return { hardState, snapshot, compactTo, entries }
+}
+
+/** A process's log in memory, as followed from its saves. After a failed save, parts of it are saved again. */
+export class MemoryView extends MemoryLogStorage {
+  override save(save: Save): void {
+    const first = save.entries[0]?.index
+    const repeated = save.snapshot !== undefined && save.snapshot.index <= (this.snapshot?.index ?? 0)
+    const snapshot = repeated ? undefined : save.snapshot
+    const from = save.truncateFrom ?? first
+    // After what the save compacts, and within the log.
+    const cuts = from !== undefined && from <= this.lastIndex && from > (save.compactTo ?? 0)
+    super.save({ ...save, snapshot, truncateFrom: cuts ? from : undefined })
   }
 }

@@ -1,8 +1,8 @@
+import { limits } from "../../core/limits.ts"
 import { type Input, type InputCallbacks, inputOf } from "../cluster/input.ts"
 import { digestOf } from "./digest.ts"
 import { RecordingWriter } from "./recording.ts"
 import { Diverged, type Entry, type Moment, Session, type SessionOptions } from "./session.ts"
-import { SessionLog } from "./session-log.ts"
 
 export interface LiveSessionOptions extends SessionOptions {
   /** Writes a line of the recording before its input is applied. False if it failed; then the input is not applied. */
@@ -62,5 +62,37 @@ export class LiveSession extends Session {
   /** Formats the line only if the session is recorded. */
   #written(line: (writer: RecordingWriter) => string): boolean {
     return this.#record === undefined || this.#record(line(this.#writer))
+  }
+}
+
+/** A session's inputs in memory. When it is full it keeps the first ones and drops the rest. */
+export class SessionLog {
+  readonly #entries: Entry[] = []
+  readonly #bytes_max: number
+  #bytes = 0
+  #fullAt: Moment | undefined
+
+  constructor(bytes_max: number = limits.rememberedInputBytes) {
+    this.#bytes_max = bytes_max
+  }
+
+  get entries(): ReadonlyArray<Entry> {
+    return this.#entries
+  }
+
+  /** The moment of the first missing input; undefined if it is complete. */
+  get fullAt(): Moment | undefined {
+    return this.#fullAt
+  }
+
+  /** `bytes`: size of the entry as JSON. */
+  add(entry: Entry, bytes: number): void {
+    if (this.#fullAt !== undefined) return
+    if (this.#bytes + bytes > this.#bytes_max) {
+      this.#fullAt = { event: entry.event, at: entry.at }
+      return
+    }
+    this.#bytes += bytes
+    this.#entries.push(entry)
   }
 }

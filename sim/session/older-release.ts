@@ -3,10 +3,9 @@ import type { ClusterStore } from "../../core/store/store.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { Input, InputCallbacks } from "../cluster/input.ts"
 import { digestOf } from "./digest.ts"
-import { LiveSession } from "./live-session.ts"
+import { LiveSession, SessionLog } from "./live-session.ts"
+import { Sequel } from "./replay.ts"
 import type { Run } from "./run.ts"
-import { Sequel } from "./sequel.ts"
-import { SessionLog } from "./session-log.ts"
 
 /**
  * What the users of another release did, done again at the same times. This release draws other IDs, so inputs that name objects by them are made to

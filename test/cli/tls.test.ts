@@ -6,10 +6,9 @@ import * as Effect from "effect/Effect"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { tlsFiles } from "../../cli/client/host.ts"
 import { httpEngine } from "../../cli/client/http.ts"
-import { createRoot } from "../../nodes/transport/ca/create-root.ts"
-import { issue } from "../../nodes/transport/ca/issue.ts"
-import { createRequest } from "../../nodes/transport/ca/request.ts"
+import { createRoot, issue } from "../../nodes/transport/ca/issue.ts"
 import type { RootCA } from "../../nodes/transport/ca/root-ca.ts"
+import { createRequest } from "../../nodes/transport/ca/x509.ts"
 
 /** A certificate whose name is "localhost", with its key. */
 const certificate = (root: RootCA) =>

@@ -15,7 +15,7 @@ import {
   type RaftOutput,
   type SaveOutput,
 } from "../../raft/index.ts"
-import { saveOf } from "../../sim/raft/memory-view.ts"
+import { saveOf } from "../../sim/raft/observation.ts"
 
 export interface Letter {
   readonly from: MemberId

@@ -3,11 +3,11 @@ import { ConfigurationLog } from "../../raft/confchange/configuration-log.ts"
 import { Durability } from "../../raft/log/durability.ts"
 import { Log } from "../../raft/log/log.ts"
 import { Outbox } from "../../raft/outbox.ts"
+import { Progress } from "../../raft/progress.ts"
 import { Configuration } from "../../raft/quorum/configuration.ts"
 import { majority } from "../../raft/quorum/majority.ts"
 import { ReadIndexQueue } from "../../raft/read-index.ts"
 import { IncomingSnapshot } from "../../raft/snapshot/incoming.ts"
-import { Progress } from "../../raft/tracker/progress.ts"
 import { DurableBeforeSent, Monotonic } from "../../sim/raft/checkers/durability.ts"
 import {
   ConfigurationOfTheLog,
@@ -37,8 +37,8 @@ vi.mock("../../raft/confchange/changes.ts", async (original) => {
   return { ...real, changeConfiguration }
 })
 
-vi.mock("../../raft/election/election.ts", async (original) => {
-  const real = await original<typeof import("../../raft/election/election.ts")>()
+vi.mock("../../raft/roles.ts", async (original) => {
+  const real = await original<typeof import("../../raft/roles.ts")>()
   const isPromotable: typeof real.isPromotable = (state) =>
     bugs.standsOnlyAsVoter ? state.configuration.isVoter(state.id) : real.isPromotable(state)
   return { ...real, isPromotable }

@@ -3,7 +3,6 @@ import { MemoryLogStorage } from "../../raft/index.ts"
 import { Log } from "../../raft/log/log.ts"
 import { Outbox } from "../../raft/outbox.ts"
 import { Configuration } from "../../raft/quorum/configuration.ts"
-import type { State } from "../../raft/state.ts"
 import { CommittedIsDurable, DurableBeforeSent, Monotonic } from "../../sim/raft/checkers/durability.ts"
 import {
   ElectionSafety,
@@ -18,24 +17,16 @@ import { everyChecker, scenariosUntilFound, scenariosUntilStuck } from "./planti
 // Bugs that a module's own function would have. Off unless a test switches them on.
 const bugs = vi.hoisted(() => ({ commitsEarlierTerms: false, deafToHeartbeatReplies: false }))
 
-vi.mock("../../raft/replication/commit.ts", async (original) => {
-  const real = await original<typeof import("../../raft/replication/commit.ts")>()
-  const advanceCommit = (state: State): boolean => {
-    if (!bugs.commitsEarlierTerms) return real.advanceCommit(state)
+vi.mock("../../raft/algorithm.ts", async (original) => {
+  const real = await original<typeof import("../../raft/algorithm.ts")>()
+  const receive: typeof real.receive = (state, from, message) => {
+    if (bugs.deafToHeartbeatReplies && message.type === "heartbeat-reply" && message.term === state.term) return
+    real.receive(state, from, message)
+    if (!bugs.commitsEarlierTerms || state.role !== "leader") return
     const index = state.configuration.committedIndex(state.progress)
-    if (index <= state.log.commit) return false
-    state.log.commitTo(index)
-    return true
+    if (index > state.log.commit) state.log.commitTo(index)
   }
-  return { advanceCommit }
-})
-
-vi.mock("../../raft/replication/leader.ts", async (original) => {
-  const real = await original<typeof import("../../raft/replication/leader.ts")>()
-  const handleHeartbeatReply: typeof real.handleHeartbeatReply = (state, from, reply) => {
-    if (!bugs.deafToHeartbeatReplies) real.handleHeartbeatReply(state, from, reply)
-  }
-  return { ...real, handleHeartbeatReply }
+  return { ...real, receive }
 })
 
 afterEach(() => {

@@ -1,7 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { Inflights } from "../../raft/tracker/inflights.ts"
-import { Progress } from "../../raft/tracker/progress.ts"
+import { Inflights, Progress } from "../../raft/progress.ts"
 
 /** A follower that acknowledged entry 5, and was sent 6 and 7. */
 function replicating(): Progress {

@@ -13,7 +13,7 @@ test("a fault happens to a machine's containers, by the name of one or of its se
   cluster.converge()
   const containers = cluster.world.leader()?.engine.containers() ?? []
   const count = (name?: string) => {
-    const faults = faultsOf(cluster.host("manager1"), "oom", name)
+    const faults = faultsOf(cluster.world.host("manager1") ?? expect.fail(), "oom", name)
     return typeof faults === "string" ? faults : faults.length
   }
   const [first] = containers
@@ -26,7 +26,7 @@ test("a fault happens to a machine's containers, by the name of one or of its se
 test("a machine's engine is away until it recovers: its node gets no tasks, and is ready again afterwards", () => {
   const cluster = new Cluster({ seed: "engine", managers: 1, workers: 1 })
   const fail = (word: string) => {
-    const faults = faultsOf(cluster.host("worker1"), word)
+    const faults = faultsOf(cluster.world.host("worker1") ?? expect.fail(), word)
     if (typeof faults === "string") throw new Error(faults)
     for (const input of faults) cluster.apply(input)
   }

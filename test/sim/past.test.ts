@@ -7,8 +7,7 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { defaultStart } from "../../sim/cluster/world.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
-import { LiveSession } from "../../sim/session/live-session.ts"
-import { SessionLog } from "../../sim/session/session-log.ts"
+import { LiveSession, SessionLog } from "../../sim/session/live-session.ts"
 import { http } from "../nodes/api/http.ts"
 
 /** Time stands still but for the steps that are asked for. */

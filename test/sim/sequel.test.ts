@@ -1,8 +1,7 @@
 import { expect, it } from "vitest"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
-import { Replay } from "../../sim/session/replay.ts"
-import { Sequel } from "../../sim/session/sequel.ts"
+import { Replay, Sequel } from "../../sim/session/replay.ts"
 
 const options = { seed: "sequel", managers: 3, workers: 2, start: 1_767_225_600_000 }
 

@@ -1,9 +1,9 @@
 import * as Result from "effect/Result"
-import type { TemplateFunction } from "../../../core/go/template/functions.ts"
-import { functions as known } from "../../../core/go/template/functions.ts"
+import { functions as known, type TemplateFunction } from "../../../core/go/template/functions.ts"
 import { compile } from "../../../core/go/template/template.ts"
 import type { Labels } from "../../../core/model/common.ts"
-import type { Platform } from "../../../core/model/node.ts"
+import type { NodeDescription, Platform } from "../../../core/model/node.ts"
+import type { Assignment } from "../../protocol/dispatcher.ts"
 
 /** What the templates of a task may refer to (swarmkit template/context.go). */
 export interface TemplateContext {
@@ -51,4 +51,23 @@ export function expand(
       [Task, "struct { ID string; Name string; Slot string }"],
     ]),
   })
+}
+
+/** The node as a task's templates see it. */
+export interface TemplateNode {
+  readonly id: string
+  readonly description: NodeDescription
+}
+
+export function templateContext(
+  { task, serviceName, serviceLabels }: Assignment,
+  taskName: string,
+  { id, description }: TemplateNode,
+): TemplateContext {
+  const { Architecture = "", OS = "" } = description.Platform
+  return {
+    Service: { ID: task.ServiceID, Name: serviceName, Labels: serviceLabels ?? {} },
+    Node: { ID: id, Hostname: description.Hostname, Platform: { Architecture, OS } },
+    Task: { ID: task.ID, Name: taskName, Slot: String(task.Slot ?? id) },
+  }
 }

@@ -3,7 +3,7 @@ import { type Answer, type ApiError, apiError, outOfSequence, rpcError } from ".
 import { hours, nanosToMillis } from "../../../core/instant.ts"
 import { type Cluster, type ClusterSpec, defaultClusterSpec } from "../../../core/model/cluster.ts"
 import type { JoinTokens, RootCa } from "../../../core/model/root-ca.ts"
-import { splitCertificates } from "../../transport/ca/pem.ts"
+import { splitCertificates } from "../../transport/ca/root-ca.ts"
 import type { ControlContext } from "./context.ts"
 import type { Secrets, SwarmUpdate } from "./request.ts"
 import { clusterOf } from "./swarm.ts"

@@ -6,7 +6,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { isOverlay } from "../../../scheduler/allocator/networks.ts"
 import type { AttachmentChanges, AttachmentRequest, RefusedAttachment } from "../../protocol/dispatcher.ts"
 import { firstRelease } from "../../transport/links/hello.ts"
-import { releaseLabel } from "../../transport/releases/node-release.ts"
+import { releaseLabel } from "../../transport/releases/dialect.ts"
 import { resolve } from "../controlapi/resolve.ts"
 
 /**

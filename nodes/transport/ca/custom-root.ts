@@ -2,8 +2,7 @@ import * as Result from "effect/Result"
 import { type Answer, type ApiError, refuseRpc, rpcError } from "../../../core/errors.ts"
 import type { ClusterSpec } from "../../../core/model/cluster.ts"
 import { createPrivateKey, type KeyObject, X509Certificate } from "../../../core/platform/crypto.ts"
-import { splitCertificates } from "./pem.ts"
-import type { RootKeys } from "./root-ca.ts"
+import { type RootKeys, splitCertificates } from "./root-ca.ts"
 
 const wrong = (message: string) => refuseRpc("InvalidArgument", message)
 

@@ -1,8 +1,9 @@
 import { X509Certificate } from "node:crypto"
+import type { TLSSocket } from "node:tls"
 import type { Instant } from "../../../core/instant.ts"
+import type { Role } from "../../../core/model/node.ts"
 import type { Identity } from "../credentials.ts"
-import { splitCertificates } from "./pem.ts"
-import { memberIn, roleOf } from "./role-names.ts"
+import { splitCertificates } from "./root-ca.ts"
 
 /**
  * The identity in a node's certificate (the first of a chain), or undefined if it is no node's. Does not verify who
@@ -62,3 +63,34 @@ function attributes(subject: string): Subject {
  */
 export const renewAt = ({ notBefore, notAfter }: Identity, random: number): Instant =>
   Math.floor(notBefore + (notAfter - notBefore) * (0.5 + 0.3 * random))
+
+/** Roles in certificates, as organizational unit and DNS name (swarmkit ca/config.go). */
+export const unitOf = { manager: "swarm-manager", worker: "swarm-worker" } as const satisfies Record<Role, string>
+
+export function roleOf(unit: unknown): Role | undefined {
+  if (unit === unitOf.manager) return "manager"
+  return unit === unitOf.worker ? "worker" : undefined
+}
+
+/** Further DNS name of managers, for certificate requests. */
+export const authorityName = "swarm-ca"
+
+/** DNS name for a manager's Raft member. */
+export const memberName = (member: number): string => `member-${member}`
+
+/** The Raft member in a certificate's alternative names, as Node writes them: "DNS:a, DNS:b". */
+function memberIn(names: string | undefined): number | undefined {
+  const digits = /(?:^|, )DNS:member-([1-9]\d{0,14})(?:,|$)/.exec(names ?? "")?.[1]
+  return digits === undefined ? undefined : Number(digits)
+}
+
+/**
+ * The peer's identity on a TLS connection, or undefined if it showed no valid node certificate of a trusted root.
+ * Resumed sessions are not accepted, as the certificate may have expired or been revoked since.
+ */
+export function peerIdentity(socket: TLSSocket): Identity | undefined {
+  if (!socket.authorized || socket.isSessionReused()) return undefined
+  const { subject, subjectaltname, valid_from, valid_to } = socket.getPeerCertificate()
+  if (subject === undefined) return undefined
+  return identityFrom(subject, subjectaltname, valid_from, valid_to)
+}

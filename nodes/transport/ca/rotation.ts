@@ -1,14 +1,10 @@
 import { X509Certificate } from "node:crypto"
 import * as Effect from "effect/Effect"
 import type { Instant } from "../../../core/instant.ts"
-import { backdate_ms, rootExtensions } from "./create-root.ts"
-import { CertificateError } from "./error.ts"
 import type { ExternalSigner } from "./external-ca.ts"
-import { signedBy } from "./issue.ts"
-import { importKey } from "./keys.ts"
-import { splitCertificates, toPem } from "./pem.ts"
-import type { RootCA, RootKeys } from "./root-ca.ts"
-import { algorithm, firstCertificate, x509 } from "./x509.ts"
+import { backdate_ms, rootExtensions, signedBy } from "./issue.ts"
+import { type RootCA, type RootKeys, splitCertificates, toPem } from "./root-ca.ts"
+import { algorithm, CertificateError, firstCertificate, importKey, x509 } from "./x509.ts"
 
 /**
  * Starts a root rotation: from now on, `coming` signs certificates, cross-signed by the present root (by its external

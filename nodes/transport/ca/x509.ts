@@ -1,7 +1,10 @@
 // tsyringe, a dependency of @peculiar/x509, requires it first.
 import "reflect-metadata"
+import { createPrivateKey, webcrypto } from "node:crypto"
 import * as x509 from "@peculiar/x509"
-import { splitCertificates } from "./pem.ts"
+import * as Data from "effect/Data"
+import * as Effect from "effect/Effect"
+import { splitCertificates } from "./root-ca.ts"
 
 x509.cryptoProvider.set(crypto)
 
@@ -17,3 +20,42 @@ export function firstCertificate(text: string): x509.X509Certificate {
 
 /** With the crypto provider set above. */
 export { x509 }
+
+/** An invalid certificate, key or request. */
+export class CertificateError extends Data.TaggedError("CertificateError")<{ readonly message: string }> {}
+
+export const newKeyPair = (): Promise<webcrypto.CryptoKeyPair> =>
+  webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"])
+
+/** Exports a key as PKCS #8 in PEM. */
+export async function exportKey(key: webcrypto.CryptoKey): Promise<string> {
+  const der = await webcrypto.subtle.exportKey("pkcs8", key)
+  return `${x509.PemConverter.encode(der, "PRIVATE KEY")}\n`
+}
+
+const curves: Readonly<Record<string, string>> = { prime256v1: "P-256", secp384r1: "P-384", secp521r1: "P-521" }
+
+/** Imports a PEM key. The swarm's own keys use P-256; custom root certificates may use other curves or RSA. */
+export async function importKey(pem: string): Promise<webcrypto.CryptoKey> {
+  const key = createPrivateKey(pem)
+  const der = key.export({ type: "pkcs8", format: "der" })
+  const kind =
+    key.asymmetricKeyType === "rsa"
+      ? { name: "RSASSA-PKCS1-v1_5", hash: algorithm.hash }
+      : { ...algorithm, namedCurve: curves[key.asymmetricKeyDetails?.namedCurve ?? ""] ?? algorithm.namedCurve }
+  return await webcrypto.subtle.importKey("pkcs8", der, kind, true, ["sign"])
+}
+
+export interface CertificateRequest {
+  /** PKCS #10, PEM. */
+  readonly csr: string
+  /** PKCS #8, PEM: never leaves the node. */
+  readonly key: string
+}
+
+/** A new key and a certificate request for it. The signer decides what the certificate says. */
+export const createRequest: Effect.Effect<CertificateRequest> = Effect.promise(async () => {
+  const keys = await newKeyPair()
+  const csr = await x509.Pkcs10CertificateRequestGenerator.create({ keys, signingAlgorithm: algorithm })
+  return { csr: `${csr.toString("pem")}\n`, key: await exportKey(keys.privateKey) }
+})

@@ -1,7 +1,7 @@
 import { request } from "node:https"
+import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import { wireLimits } from "../limits.ts"
-import { JoinError } from "./error.ts"
 
 export interface Exchange {
   /** "ip:port" of a manager. */
@@ -85,4 +85,35 @@ function json(text: string): unknown {
   } catch {
     return undefined
   }
+}
+
+/**
+ * Reason why a node has no certificate.
+ * - token: the join token is invalid.
+ * - fingerprint: the manager has another root certificate than the token says.
+ * - refused: by the cluster; `status` is the HTTP status.
+ * - unreachable: no manager of this cluster answered.
+ */
+export class JoinError extends Data.TaggedError("JoinError")<{
+  readonly reason: "token" | "fingerprint" | "refused" | "unreachable"
+  readonly message: string
+  readonly status?: number
+}> {}
+
+/** Tries one manager after the other, as long as they are unreachable. */
+export const firstReachable = <A>(
+  addresses: ReadonlyArray<string>,
+  ask: (address: string) => Effect.Effect<A, JoinError>,
+): Effect.Effect<A, JoinError> => {
+  const nobody = new JoinError({ reason: "unreachable", message: "no manager to ask" })
+  return addresses.reduce(
+    (before: Effect.Effect<A, JoinError>, address) =>
+      before.pipe(
+        Effect.catchIf(
+          ({ reason }) => reason === "unreachable",
+          () => ask(address),
+        ),
+      ),
+    Effect.fail(nobody),
+  )
 }

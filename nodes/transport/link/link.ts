@@ -12,8 +12,8 @@ import { type Dialect, dialectOf } from "../releases/dialect.ts"
 import type { Counters } from "./counters.ts"
 import type { FrameSocket } from "./frame-socket.ts"
 import { laneOf, Outbox } from "./outbox.ts"
+import type { TokenBucket } from "./rate-limiter.ts"
 import { Streams } from "./streams.ts"
-import type { TokenBucket } from "./token-bucket.ts"
 
 /** Ping interval, and silence after which the peer is considered dead. Milliseconds. */
 export interface LinkTiming {

@@ -1,5 +1,4 @@
 import { wireLimits } from "../limits.ts"
-import { TokenBucket } from "./token-bucket.ts"
 
 /** Rate limits by address or node ID. Their number is limited; idle ones are forgotten first. */
 export class RateLimiter {
@@ -27,5 +26,46 @@ export class RateLimiter {
       this.#buckets.delete(first)
     }
     return bucket
+  }
+}
+
+/** A token bucket: a rate limit with a burst. Times are milliseconds of a monotonic clock. */
+export class TokenBucket {
+  readonly #burst: number
+  readonly #perSecond: number
+  #tokens: number
+  #at: number
+
+  constructor(burst: number, perSecond: number, now: number) {
+    this.#burst = burst
+    this.#perSecond = perSecond
+    this.#tokens = burst
+    this.#at = now
+  }
+
+  /** Takes one token. Returns false if there is none. */
+  take(now: number): boolean {
+    this.#refill(now)
+    if (this.#tokens < 1) return false
+    this.#tokens -= 1
+    return true
+  }
+
+  /** Takes tokens even if there are too few. Returns the milliseconds until the debt is repaid. */
+  takeOnCredit(now: number, tokens = 1): number {
+    this.#refill(now)
+    this.#tokens -= tokens
+    return this.#tokens >= 0 ? 0 : Math.ceil((-this.#tokens * 1000) / this.#perSecond)
+  }
+
+  /** Whether the bucket is full, as at first. */
+  isFull(now: number): boolean {
+    this.#refill(now)
+    return this.#tokens >= this.#burst
+  }
+
+  #refill(now: number): void {
+    this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#at) * this.#perSecond) / 1000)
+    this.#at = now
   }
 }

@@ -1,4 +1,5 @@
 import type { Identity } from "../credentials.ts"
+import { wireLimits } from "../limits.ts"
 import type { FrameSocket } from "../link/frame-socket.ts"
 import type { Hello } from "./hello.ts"
 
@@ -12,4 +13,25 @@ export interface Connection extends Hello {
 export interface Dialer {
   /** Rejects if the peer is unreachable or another node answers. `signal` cancels. */
   dial(id: string, address: string, signal: AbortSignal): Promise<Connection>
+}
+
+/** Exponential backoff with jitter: each delay is between half and the whole of a limit that doubles. */
+export class Backoff {
+  readonly #random: () => number
+  #tries = 0
+
+  /** `random` returns a number in [0, 1). */
+  constructor(random: () => number) {
+    this.#random = random
+  }
+
+  /** The next delay in milliseconds. */
+  next(): number {
+    const whole = Math.min(wireLimits.backoff_ms_max, wireLimits.backoff_ms_min * 2 ** Math.min(this.#tries++, 30))
+    return whole * (0.5 + 0.5 * this.#random())
+  }
+
+  reset(): void {
+    this.#tries = 0
+  }
 }

@@ -1,7 +1,7 @@
 import type { Envelope } from "../../protocol/envelope.ts"
 import { wireLimits } from "../limits.ts"
 import type { Link } from "../link/link.ts"
-import { Backoff } from "./backoff.ts"
+import { Backoff } from "./dialer.ts"
 
 interface Live {
   readonly link: Link
@@ -54,4 +54,30 @@ export class PeerLink {
     this.dialling?.abort()
     this.dialling = undefined
   }
+}
+
+/** One of two links to the same peer. */
+export interface CompetingLink {
+  readonly dialledBy: string
+  /** Of the peer's process. */
+  readonly instanceId: string
+  /** Milliseconds since it was established. */
+  readonly age_ms: number
+}
+
+/** Longest difference between two simultaneous dials, in milliseconds. */
+export const simultaneous_ms = 2 * wireLimits.dial_ms
+
+/**
+ * Decides which of two links to one peer to keep. Both ends decide alike: of two simultaneous dials, the one by the
+ * smaller ID stays. Otherwise the new link stays, as its dialler must have lost the present one.
+ */
+export function keepsNewLink(present: CompetingLink, coming: CompetingLink): boolean {
+  if (
+    present.instanceId !== coming.instanceId ||
+    present.dialledBy === coming.dialledBy ||
+    present.age_ms > simultaneous_ms
+  )
+    return true
+  return coming.dialledBy < present.dialledBy
 }

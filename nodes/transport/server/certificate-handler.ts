@@ -3,20 +3,20 @@ import { TLSSocket } from "node:tls"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import * as Option from "effect/Option"
 import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
 import { type Answer, type ApiError, apiError, refuse } from "../../../core/errors.ts"
-import type { CertificateError } from "../ca/error.ts"
 import { checkRequest, issue } from "../ca/issue.ts"
 import { trustBundle } from "../ca/rotation.ts"
+import type { CertificateError } from "../ca/x509.ts"
 import type { Identity } from "../credentials.ts"
 import { wireLimits } from "../limits.ts"
 import { RateLimiter } from "../link/rate-limiter.ts"
 import type { RemovedPeer } from "../links/links.ts"
 import type { Admission, AdmissionDecider, AdmissionRequest } from "./admission.ts"
-import type { CertificateRequestBody, CertificateResponse } from "./messages.ts"
-import { paths } from "./messages.ts"
-import { networkOf } from "./network-of.ts"
-import { readRequestBody } from "./read-request-body.ts"
+import { networkOf } from "./connection-limiter.ts"
+import { CertificateRequestBody, type CertificateResponse, paths } from "./messages.ts"
 
 export interface CertificateHandlerOptions {
   /** The root certificate for join tokens, PEM. Undefined while the node has none. */
@@ -138,3 +138,21 @@ const badRequest = ({ message }: CertificateError): ApiError => apiError(400, me
 /** The TLS socket of a request. */
 export const tlsOf = ({ socket }: IncomingMessage): TLSSocket | undefined =>
   socket instanceof TLSSocket ? socket : undefined
+
+const decode = Schema.decodeUnknownOption(Schema.fromJsonString(CertificateRequestBody))
+
+/**
+ * Reads a certificate request's body. Returns undefined if it is invalid or too large. Rejects if the connection is
+ * lost.
+ */
+async function readRequestBody(request: IncomingMessage): Promise<typeof CertificateRequestBody.Type | undefined> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of request) {
+    if (!Buffer.isBuffer(chunk)) return undefined
+    bytes += chunk.length
+    if (bytes > wireLimits.body_bytes) return undefined
+    chunks.push(chunk)
+  }
+  return Option.getOrUndefined(decode(Buffer.concat(chunks).toString()))
+}

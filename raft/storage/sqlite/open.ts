@@ -1,3 +1,4 @@
+import { chmodSync, closeSync, existsSync, openSync } from "node:fs"
 import type { Database } from "./database.ts"
 import { openSqlite } from "./driver.ts"
 import { StorageError } from "./error.ts"
@@ -53,5 +54,13 @@ function checkMark(path: string, marked: number | "damaged" | undefined, saves: 
   }
   if (marked !== undefined && marked > saves) {
     throw new StorageError("damaged", path, `${marked} saves were acknowledged, and only ${saves} are here`)
+  }
+}
+
+/** Makes the files readable for their owner only, existing ones, too. SQLite gives new files beside the database the same mode. */
+export function makePrivate(path: string): void {
+  for (const one of [path, `${path}-lock`]) closeSync(openSync(one, "a", 0o600))
+  for (const suffix of ["", "-lock", "-mark", "-wal", "-shm"]) {
+    if (existsSync(path + suffix)) chmodSync(path + suffix, 0o600)
   }
 }

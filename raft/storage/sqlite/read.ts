@@ -1,6 +1,5 @@
 import type { Entry } from "../../types.ts"
-import type { Extent } from "../check-save.ts"
-import type { PersistentState } from "../log-storage.ts"
+import type { Extent, PersistentState } from "../log-storage.ts"
 import type { Database } from "./database.ts"
 import { entriesOf } from "./log-rows.ts"
 import type { Sealing } from "./sealing.ts"

@@ -1,6 +1,6 @@
 import { xxh32 } from "../../codec/checksum.ts"
 import { type HardState, type Index, initialHardState } from "../../types.ts"
-import type { Extent } from "../check-save.ts"
+import type { Extent } from "../log-storage.ts"
 import type { Database } from "./database.ts"
 
 /** The row of raft_state: persistent state except entries and snapshot. */

@@ -105,7 +105,7 @@ function termBefore(log: LogView, index: Index): Term | undefined {
   return log.snapshot?.index === index - 1 ? log.snapshot.term : log.entry(index - 1)?.term
 }
 
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a === b) return true
   return a.length === b.length && a.every((byte, i) => byte === b[i])
 }

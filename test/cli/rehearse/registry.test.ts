@@ -11,9 +11,8 @@ import { lookUpImages } from "../../../cli/rehearse/look-up.ts"
 import { isDirect } from "../../../cli/rehearse/proxy.ts"
 import { addressesIn, resolveName } from "../../../cli/rehearse/resolve-name.ts"
 import { isInsecure } from "../../../cli/rehearse/trust.ts"
-import { createRoot } from "../../../nodes/transport/ca/create-root.ts"
-import { issue } from "../../../nodes/transport/ca/issue.ts"
-import { createRequest } from "../../../nodes/transport/ca/request.ts"
+import { createRoot, issue } from "../../../nodes/transport/ca/issue.ts"
+import { createRequest } from "../../../nodes/transport/ca/x509.ts"
 
 // Everything in this file happens on 127.0.0.1: names are those of servers behind a proxy of its own.
 

@@ -1,11 +1,10 @@
 import * as Effect from "effect/Effect"
 import { hours } from "../../../core/instant.ts"
 import type { Role } from "../../../core/model/node.ts"
-import { createRoot } from "../../../nodes/transport/ca/create-root.ts"
-import { issue } from "../../../nodes/transport/ca/issue.ts"
-import { createRequest } from "../../../nodes/transport/ca/request.ts"
+import { createRoot, issue } from "../../../nodes/transport/ca/issue.ts"
 import type { RootCA } from "../../../nodes/transport/ca/root-ca.ts"
 import { trustBundle } from "../../../nodes/transport/ca/rotation.ts"
+import { createRequest } from "../../../nodes/transport/ca/x509.ts"
 import type { Credentials } from "../../../nodes/transport/credentials.ts"
 
 export const clusterId = "cluster1"

@@ -1,9 +1,15 @@
 import { randomBytes } from "node:crypto"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { box_overhead_bytes, newDataKey, open, seal } from "../../../nodes/transport/autolock/sealed-box.ts"
-import { sealingWith } from "../../../nodes/transport/autolock/sealing.ts"
-import { newUnlockKey, parseUnlockKey } from "../../../nodes/transport/autolock/unlock-key.ts"
+import {
+  box_overhead_bytes,
+  newDataKey,
+  newUnlockKey,
+  open,
+  parseUnlockKey,
+  seal,
+  sealingWith,
+} from "../../../nodes/transport/autolock.ts"
 import swarm from "./fixtures/swarm.json" with { type: "json" }
 
 const key = new Uint8Array(randomBytes(32))

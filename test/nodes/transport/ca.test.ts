@@ -6,16 +6,19 @@ import * as Effect from "effect/Effect"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { hours } from "../../../core/instant.ts"
-import { createRoot } from "../../../nodes/transport/ca/create-root.ts"
 import { identityOf, renewAt } from "../../../nodes/transport/ca/identity.ts"
-import { issue } from "../../../nodes/transport/ca/issue.ts"
-import { splitCertificates } from "../../../nodes/transport/ca/pem.ts"
-import { createRequest } from "../../../nodes/transport/ca/request.ts"
-import type { RootCA } from "../../../nodes/transport/ca/root-ca.ts"
+import { createRoot, issue } from "../../../nodes/transport/ca/issue.ts"
+import {
+  issuerInfo,
+  nodeTlsInfo,
+  type RootCA,
+  sameSecret,
+  splitCertificates,
+  tlsInfo,
+} from "../../../nodes/transport/ca/root-ca.ts"
 import { beginRotation, finishRotation, trustBundle } from "../../../nodes/transport/ca/rotation.ts"
-import { sameSecret } from "../../../nodes/transport/ca/secret.ts"
-import { issuerInfo, nodeTlsInfo, tlsInfo } from "../../../nodes/transport/ca/tls-info.ts"
 import { makeToken, newSecret, parseToken, rootDigest } from "../../../nodes/transport/ca/tokens.ts"
+import { createRequest } from "../../../nodes/transport/ca/x509.ts"
 import swarm from "./fixtures/swarm.json" with { type: "json" }
 
 const now = Date.UTC(2026, 10, 25)

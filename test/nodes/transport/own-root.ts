@@ -1,9 +1,7 @@
 import { webcrypto } from "node:crypto"
-import { rootExtensions } from "../../../nodes/transport/ca/create-root.ts"
-import { exportKey } from "../../../nodes/transport/ca/keys.ts"
-import { toPem } from "../../../nodes/transport/ca/pem.ts"
-import type { RootKeys } from "../../../nodes/transport/ca/root-ca.ts"
-import { x509 } from "../../../nodes/transport/ca/x509.ts"
+import { rootExtensions } from "../../../nodes/transport/ca/issue.ts"
+import { type RootKeys, toPem } from "../../../nodes/transport/ca/root-ca.ts"
+import { exportKey, x509 } from "../../../nodes/transport/ca/x509.ts"
 
 const algorithms = {
   "P-256": { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" },

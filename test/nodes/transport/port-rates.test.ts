@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest"
-import { RateLimiter } from "../../../nodes/transport/link/rate-limiter.ts"
-import { TokenBucket } from "../../../nodes/transport/link/token-bucket.ts"
-import { networkOf } from "../../../nodes/transport/server/network-of.ts"
+import { RateLimiter, TokenBucket } from "../../../nodes/transport/link/rate-limiter.ts"
+import { networkOf } from "../../../nodes/transport/server/connection-limiter.ts"
 
 describe("Whom attempts are counted for", () => {
   it.each([

@@ -1,9 +1,8 @@
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { defaultStart } from "../../../sim/cluster/world.ts"
-import { LiveSession } from "../../../sim/session/live-session.ts"
+import { LiveSession, SessionLog } from "../../../sim/session/live-session.ts"
 import { readRecording } from "../../../sim/session/recording.ts"
-import { SessionLog } from "../../../sim/session/session-log.ts"
 
 const options = { seed: "a recording", managers: 3, workers: 1, start: defaultStart }
 

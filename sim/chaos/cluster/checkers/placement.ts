@@ -24,14 +24,14 @@ export class PlacedForGood implements Checker {
         continue
       }
       if (this.#gone.has(change.id)) return `the ID ${change.id} of a deleted task is used again`
-      const wrong = judge(change.before, change.after, after)
+      const wrong = placementError(change.before, change.after, after)
       if (wrong) return `task ${change.id} ${wrong}`
     }
     return undefined
   }
 }
 
-function judge(before: Task | undefined, task: Task, store: ClusterStore): string | undefined {
+function placementError(before: Task | undefined, task: Task, store: ClusterStore): string | undefined {
   const placed = stateRank(task.Status.State) >= stateRank("assigned")
   // What never ran may end without a node.
   if (placed && task.NodeID === undefined && stateRank(task.Status.State) <= stateRank("running"))
@@ -55,14 +55,14 @@ export class EligibleNode implements Checker {
     for (const change of changes) {
       if (!isAssignment(change)) continue
       const node = after.get("nodes", change.after.NodeID ?? "")
-      const wrong = node ? judge(node, specOf(after, change.after), change.after) : "that is not there"
+      const wrong = node ? ineligibility(node, specOf(after, change.after), change.after) : "that is not there"
       if (wrong) return `task ${change.id} was assigned to node ${change.after.NodeID} ${wrong}`
     }
     return undefined
   }
 }
 
-function judge(node: Node, spec: TaskSpec | undefined, _task: Task): string | undefined {
+function ineligibility(node: Node, spec: TaskSpec | undefined, _task: Task): string | undefined {
   if (node.Status.State !== "ready") return `which is ${node.Status.State}`
   if (node.Spec.Availability !== "active") return `which is set to ${node.Spec.Availability}`
   const broken = (spec?.Placement?.Constraints ?? []).find((constraint) => !meets(node, constraint))
@@ -117,14 +117,14 @@ export class WithinCapacity implements Checker {
     const nodes = new Set(changes.filter(isAssignment).map((change) => change.after.NodeID ?? ""))
     for (const id of nodes) {
       const node = after.get("nodes", id)
-      const wrong = node && judge(after, node, fresh)
+      const wrong = node && overbooking(after, node, fresh)
       if (wrong) return `node ${node.Description.Hostname} (${id}) ${wrong}`
     }
     return undefined
   }
 }
 
-function judge(store: ClusterStore, node: Node, fresh: ReadonlySet<string>): string | undefined {
+function overbooking(store: ClusterStore, node: Node, fresh: ReadonlySet<string>): string | undefined {
   let nanoCpus = 0
   let memory = 0
   const ports = new Map<string, string>()

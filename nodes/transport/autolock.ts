@@ -52,3 +52,35 @@ const isFor = (key: Uint8Array, box: Uint8Array): boolean =>
 
 const authenticated = (head: Uint8Array, context: string): Uint8Array =>
   Buffer.concat([head.subarray(0, 1 + keyId_bytes), Buffer.from(context)])
+
+/** An unlock key, as Swarm prints it: SWMKEY-1- and 32 bytes in base 64 without padding. */
+const prefix = "SWMKEY-1-"
+const form = /^SWMKEY-1-([A-Za-z0-9+/]{43})$/
+
+export const newUnlockKey = (): string => formatUnlockKey(randomBytes(32))
+
+const formatUnlockKey = (key: Uint8Array): string => prefix + Buffer.from(key).toString("base64").replace(/=+$/, "")
+
+/** Returns undefined for an invalid unlock key. */
+export function parseUnlockKey(text: string): Uint8Array | undefined {
+  const digits = form.exec(text)?.[1]
+  if (digits === undefined) return undefined
+  const key = Buffer.from(digits, "base64")
+  // The last digit has two unused bits, which must be 0.
+  return formatUnlockKey(key) === text ? new Uint8Array(key) : undefined
+}
+
+/** Encryption of a storage's content. Synchronous, as it runs within a transaction. */
+export interface Sealing {
+  readonly seal: (plain: Uint8Array) => Uint8Array
+  /** Returns undefined if the key is wrong or the box was changed. */
+  readonly open: (box: Uint8Array) => Uint8Array | undefined
+}
+
+/** Encryption with a data-encryption key (32 bytes). */
+export const sealingWith = (dataKey: Uint8Array): Sealing => ({
+  seal: (plain) => seal(dataKey, plain, context),
+  open: (box) => open(dataKey, box, context),
+})
+
+const context = "drydock storage"

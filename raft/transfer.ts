@@ -1,7 +1,7 @@
-import type { TransferResult } from "../io.ts"
-import type { State } from "../state.ts"
-import type { Progress } from "../tracker/progress.ts"
-import { type MemberId, none } from "../types.ts"
+import type { TransferResult } from "./io.ts"
+import type { Progress } from "./progress.ts"
+import type { State } from "./state.ts"
+import { type MemberId, none } from "./types.ts"
 
 type Refusal = Extract<TransferResult, { accepted: false }>["error"]
 

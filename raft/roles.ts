@@ -1,8 +1,8 @@
-import { InvariantViolation } from "../invariant.ts"
-import type { State } from "../state.ts"
-import { statusOf } from "../status.ts"
-import { Progress } from "../tracker/progress.ts"
-import { type MemberId, none, type Term } from "../types.ts"
+import { InvariantViolation } from "./invariant.ts"
+import { Progress } from "./progress.ts"
+import type { State } from "./state.ts"
+import { statusOf } from "./status.ts"
+import { type MemberId, none, type Term } from "./types.ts"
 
 /** Draws a new random election timeout, so that split votes do not repeat (§5.2). */
 export function resetElectionTimer(state: State): void {
@@ -83,4 +83,14 @@ export function trackMembers(state: State): void {
 export function stop(state: State): void {
   becomeFollower(state, state.term, none)
   state.role = "stopped"
+}
+
+/**
+ * Whether the member may become leader: a voter, or one whose removal is not committed, as it may be the only one with that entry (dissertation,
+ * §4.2.2).
+ */
+export function isPromotable({ configuration, log, id }: State): boolean {
+  if (configuration.isVoter(id)) return true
+  const { configurations, commit } = log
+  return configurations.latestIndex > commit && configurations.at(commit).isVoter(id)
 }

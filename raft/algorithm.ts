@@ -1,0 +1,416 @@
+// The Raft algorithm from top to bottom: the rules of the paper's figure 2, as functions on a member's `State`. They use roles.ts to change
+// roles and replication.ts to send entries. Snapshots, membership changes, reads and leadership transfer have files of their own.
+
+import { InvariantViolation } from "./invariant.ts"
+import type {
+  Append,
+  AppendReply,
+  Heartbeat,
+  HeartbeatReply,
+  Message,
+  PreVote,
+  PreVoteReply,
+  Propose,
+  ReadIndex,
+  Vote,
+  VoteReply,
+} from "./message.ts"
+import type { Progress } from "./progress.ts"
+import {
+  accept,
+  appendEntry,
+  broadcastAppends,
+  broadcastHeartbeat,
+  proposeData,
+  sendAppend,
+  sendAppends,
+} from "./replication.ts"
+import {
+  becomeCandidate,
+  becomeFollower,
+  becomeLeader,
+  becomePreCandidate,
+  isPromotable,
+  resetElectionTimer,
+  stop,
+} from "./roles.ts"
+import { handleSnapshotChunk } from "./snapshot/receive.ts"
+import { handleSnapshotRefused, handleSnapshotReply, resendChunks } from "./snapshot/send.ts"
+import { diskHangs, diskTimeout_ms, type State } from "./state.ts"
+import { statusOf } from "./status.ts"
+import { beginTransfer, sendTimeoutNow } from "./transfer.ts"
+import { type Index, type MemberId, none } from "./types.ts"
+
+// 1. Terms: the rules for every message (§5.1)
+
+/** Handles a message from another member, or a candidate's own vote. */
+export function receive(state: State, from: MemberId, message: Message): void {
+  if (message.type === "removed") {
+    stop(state)
+    return
+  }
+  // A leader that removed itself asks another one to take over.
+  if (message.type !== "timeout-now" && wasRemoved(state, from)) {
+    state.outbox.send(from, { type: "removed", term: state.term })
+    return
+  }
+  if (message.term < state.term) {
+    refuseStale(state, from, message)
+    return
+  }
+  if (message.term > state.term && !enterTerm(state, message)) return
+  if (message.type === "append" || message.type === "heartbeat" || message.type === "snapshot")
+    heardFromLeader(state, from)
+  // After a failed save, the member accepts nothing that it would have to save.
+  if (state.saveRetryAt !== undefined && message.type !== "heartbeat") return
+  handle(state, from, message)
+}
+
+function handle(state: State, from: MemberId, message: Message): void {
+  const { role } = state
+  switch (message.type) {
+    case "append":
+      handleAppend(state, from, message)
+      break
+    case "append-reply":
+      if (role === "leader") handleAppendReply(state, from, message)
+      break
+    case "heartbeat":
+      handleHeartbeat(state, from, message)
+      break
+    case "heartbeat-reply":
+      if (role === "leader") handleHeartbeatReply(state, from, message)
+      break
+    case "vote":
+      handleVote(state, from, message)
+      break
+    case "vote-reply":
+      if (role === "candidate") handleVoteReply(state, from, message)
+      break
+    case "pre-vote":
+      handlePreVote(state, from, message)
+      break
+    case "pre-vote-reply":
+      if (role === "pre-candidate") handlePreVoteReply(state, from, message)
+      break
+    case "snapshot":
+      handleSnapshotChunk(state, from, message)
+      break
+    case "snapshot-reply":
+      if (role === "leader") handleSnapshotReply(state, from, message)
+      break
+    case "snapshot-refused":
+      if (role === "leader") handleSnapshotRefused(state, from, message)
+      break
+    case "timeout-now":
+      if (role === "follower" && isPromotable(state) && !diskHangs(state)) campaign(state, true)
+      break
+    case "read-index":
+      if (role === "leader") handleReadIndex(state, from, message)
+      break
+    case "read-index-reply":
+      if (role === "follower") state.reads.handleReply(state, message.request, message.index)
+      break
+    case "propose":
+      if (role === "leader") handlePropose(state, from, message)
+      break
+    case "propose-reply":
+      if (role === "follower") state.forwarding.handleReply(state, message)
+      break
+  }
+}
+
+/** Adopts a newer term (§5.1). Returns false if the message must be ignored. */
+function enterTerm(state: State, message: Message): boolean {
+  const { type } = message
+  const protects = type === "pre-vote" || (type === "vote" && !message.transfer)
+  if (protects && inLease(state)) return false
+  // The term of a pre-vote has not begun.
+  const prospective = type === "pre-vote" || (type === "pre-vote-reply" && message.granted)
+  if (!prospective) becomeFollower(state, message.term, none)
+  return true
+}
+
+/** Answers requests of an old term, so that the sender learns of the new one (§5.1). Replies of an old term are dropped. */
+function refuseStale({ outbox, term }: State, from: MemberId, { type }: Message): void {
+  if (type === "vote") outbox.sendAfterSave(from, { type: "vote-reply", term, granted: false })
+  else if (type === "pre-vote") outbox.sendAfterSave(from, { type: "pre-vote-reply", term, granted: false })
+  else if (type === "append" || type === "heartbeat" || type === "snapshot")
+    outbox.sendAfterSave(from, { type: "heartbeat-reply", term, round: 0 })
+}
+
+function wasRemoved({ configuration, log }: State, id: MemberId): boolean {
+  if (configuration.removed.length === 0) return false
+  return log.configurations.at(log.commit).removed.includes(id)
+}
+
+function handleReadIndex(state: State, member: MemberId, { request }: ReadIndex): void {
+  if (state.reads.waiting >= state.limits.waiting_max) return
+  if (state.reads.addRead(state, { member, request })) broadcastHeartbeat(state)
+}
+
+function handlePropose(state: State, from: MemberId, message: Propose): void {
+  state.forwarding.receive(state, from, message, (data) => {
+    const index = data.length === 0 ? "a command has at least one byte" : proposeData(state, data)
+    return typeof index === "string" ? 0 : index
+  })
+}
+
+// 2. Timers: followers campaign, leaders send heartbeats (§5.2)
+
+/** Handles timers: heartbeats, election timeouts, and saves to be repeated. */
+export function wake(state: State): void {
+  const { now, role, saveRetryAt } = state
+  const canSave = saveRetryAt === undefined && !diskHangs(state)
+  if (saveRetryAt !== undefined && now >= saveRetryAt) state.saveRetryAt = undefined
+  if (role === "leader") {
+    if (now >= state.heartbeatAt) leaderWake(state)
+  } else if (now >= state.electionAt && isPromotable(state)) {
+    // Without a working disk a member cannot even vote for itself.
+    if (canSave) startElection(state)
+    else resetElectionTimer(state)
+  }
+}
+
+export function nextWake(state: State): number | undefined {
+  const { role, log, now, configuration, id, saveRetryAt } = state
+  if (role === "stopped") return undefined
+  if (log.deliverable) return now
+  let at = saveRetryAt ?? Number.POSITIVE_INFINITY
+  if (role === "leader") {
+    if (state.progress.size > 1 || !configuration.isSoleVoter(id)) at = Math.min(at, state.heartbeatAt)
+    else if (state.savePendingSince !== undefined) at = Math.min(at, state.savePendingSince + diskTimeout_ms(state))
+  } else if (isPromotable(state)) {
+    at = Math.min(at, state.electionAt)
+  }
+  return at === Number.POSITIVE_INFINITY ? undefined : at
+}
+
+function leaderWake(state: State): void {
+  const givenUp = state.transfer !== undefined && state.now >= state.transfer.until
+  if (givenUp) state.transfer = undefined
+  if (state.behaviour.checkQuorum && !isQuorumActive(state)) {
+    state.metrics.quorumsLost++
+    becomeFollower(state, state.term, none)
+  } else if (diskHangs(state) && (givenUp || !isHandingOver(state))) {
+    becomeFollower(state, state.term, none)
+  } else {
+    broadcastHeartbeat(state)
+  }
+}
+
+/** Whether a leadership transfer is in progress, or can be started now. */
+const isHandingOver = (state: State): boolean =>
+  state.transfer !== undefined || typeof beginTransfer(state, undefined) === "number"
+
+/** Whether a quorum was active within the longest election timeout. If not, there may be another leader. */
+function isQuorumActive({ configuration, progress, now, timing }: State): boolean {
+  return configuration.quorumValue(progress, heardAt) >= now - timing.election_ms_max
+}
+
+const heardAt = (progress: Progress): number => progress.heardAt
+
+// 3. Leader election (§5.2, §5.4.1)
+
+/** The election timeout ended: starts an election, after a pre-vote if that is on (dissertation, §9.6). */
+function startElection(state: State): void {
+  if (!state.behaviour.preVote) {
+    campaign(state, false)
+    return
+  }
+  becomePreCandidate(state)
+  state.metrics.preElections++
+  const { log, outbox, id } = state
+  const term = state.term + 1
+  const request: PreVote = { type: "pre-vote", term, lastIndex: log.lastIndex, lastTerm: log.lastTerm }
+  for (const voter of voters(state)) if (voter !== id) outbox.send(voter, request)
+  countPreVote(state, id, true)
+}
+
+/**
+ * Becomes candidate and requests votes (§5.2). The requests wait for the disk, as the member must still know its term, vote and log if it crashes
+ * and a reply arrives later.
+ */
+export function campaign(state: State, transfer: boolean): void {
+  becomeCandidate(state)
+  state.metrics.elections++
+  const { term, log, outbox } = state
+  const request: Vote = { type: "vote", term, lastIndex: log.lastIndex, lastTerm: log.lastTerm, transfer }
+  for (const id of voters(state)) {
+    if (id === state.id) outbox.sendAfterSave(id, { type: "vote-reply", term, granted: true })
+    else outbox.sendAfterSave(id, request)
+  }
+}
+
+/** Whether the member ignores vote requests because it leads or hears a leader (dissertation, §4.2.3). */
+function inLease(state: State): boolean {
+  const { behaviour, role, leader, now, leaderHeardAt, timing } = state
+  if (!behaviour.checkQuorum) return false
+  if (role === "leader") return true
+  return leader !== none && now < leaderHeardAt + timing.election_ms_min
+}
+
+/** Changes no state: no vote, timer or term. */
+function handlePreVote(state: State, from: MemberId, request: PreVote): void {
+  const granted = request.term > state.term && state.log.isUpToDate(request.lastIndex, request.lastTerm)
+  const term = granted ? request.term : state.term
+  // Its own term must be on disk before it is sent.
+  if (granted) state.outbox.send(from, { type: "pre-vote-reply", term, granted })
+  else state.outbox.sendAfterSave(from, { type: "pre-vote-reply", term, granted })
+}
+
+function handlePreVoteReply(state: State, from: MemberId, reply: PreVoteReply): void {
+  if (reply.granted && reply.term !== state.term + 1) return
+  countPreVote(state, from, reply.granted)
+}
+
+/** At most one vote per term, and only for a log that has everything this one has (§5.2, §5.4.1). */
+function handleVote(state: State, from: MemberId, request: Vote): void {
+  const canVote = state.vote === from || (state.vote === none && state.leader === none)
+  const granted = canVote && state.log.isUpToDate(request.lastIndex, request.lastTerm)
+  if (granted) {
+    state.vote = from
+    if (state.role === "pre-candidate") becomeFollower(state, state.term, none)
+    resetElectionTimer(state)
+  }
+  state.outbox.sendAfterSave(from, { type: "vote-reply", term: state.term, granted })
+}
+
+function handleVoteReply(state: State, from: MemberId, reply: VoteReply): void {
+  if (!state.configuration.isVoter(from) || state.votes.has(from)) return
+  state.votes.set(from, reply.granted)
+  const result = state.configuration.tallyVotes(state.votes)
+  if (result === "lost") becomeFollower(state, state.term, none)
+  if (result !== "won") return
+  becomeLeader(state)
+  state.metrics.electionsWon++
+  // Entries of earlier terms commit only along with one of this term (§5.4.2), so there must be one at once (§8).
+  appendEntry(state, noData)
+}
+
+function countPreVote(state: State, from: MemberId, granted: boolean): void {
+  if (!state.configuration.isVoter(from) || state.votes.has(from)) return
+  state.votes.set(from, granted)
+  const result = state.configuration.tallyVotes(state.votes)
+  if (result === "lost") becomeFollower(state, state.term, none)
+  if (result === "won") campaign(state, false)
+}
+
+/** Old and new voters, each once. */
+function* voters({ configuration }: State): Iterable<MemberId> {
+  for (const id of configuration.members) if (configuration.isVoter(id)) yield id
+}
+
+const noData = new Uint8Array(0)
+
+// 4. Followers take the leader's log (§5.3)
+
+/** A message came from the leader of the present term: follow it and reset the election timer. */
+function heardFromLeader(state: State, leader: MemberId): void {
+  if (state.leader !== none && state.leader !== leader) {
+    throw new InvariantViolation("two leaders in one term", { ...statusOf(state), other: leader })
+  }
+  becomeFollower(state, state.term, leader)
+  state.leaderHeardAt = state.now
+  resetElectionTimer(state)
+}
+
+function handleAppend(state: State, from: MemberId, append: Append): void {
+  const { log } = state
+  const { prevIndex, prevTerm, entries, commit } = append
+  if (prevIndex < log.commit) {
+    // Late or repeated. Committed entries equal those of every leader.
+    accept(state, from, log.commit)
+  } else if (log.matches(prevIndex, prevTerm)) {
+    log.merge(entries)
+    state.configuration = log.configurations.latest
+    const last = prevIndex + entries.length
+    // Beyond `last` the log may hold entries that this leader never had.
+    log.commitTo(Math.min(commit, last))
+    accept(state, from, last)
+  } else {
+    reject(state, from, append)
+  }
+}
+
+function handleHeartbeat(state: State, from: MemberId, heartbeat: Heartbeat): void {
+  state.log.commitTo(heartbeat.commit)
+  // Not after a save: a slow disk must not make the member look dead.
+  state.outbox.send(from, { type: "heartbeat-reply", term: state.term, round: heartbeat.round })
+  state.reads.retryForwarded(state)
+}
+
+/** The hint skips entries of later terms than the leader's at that index, which the leader cannot have there. */
+function reject(state: State, to: MemberId, append: Append): void {
+  const { term, log, outbox } = state
+  const hintIndex = log.findConflictByTerm(append.prevIndex, append.prevTerm)
+  const hintTerm = log.term(hintIndex) ?? 0
+  const index = append.prevIndex
+  outbox.sendAfterSave(to, { type: "append-reply", term, accepted: false, index, hintIndex, hintTerm })
+}
+
+// 5. The leader counts replies, and commits (§5.3, §5.4)
+
+/** The leader's own disk has written more entries, which may commit them. */
+export function advanceOwnMatch(state: State): void {
+  const own = state.progress.get(state.id)
+  if (own === undefined || state.log.durable <= own.match) return
+  own.match = state.log.durable
+  if (own.next <= own.match) own.next = own.match + 1
+  if (advanceCommit(state)) broadcastAppends(state)
+}
+
+function handleAppendReply(state: State, from: MemberId, reply: AppendReply): void {
+  const progress = state.progress.get(from)
+  if (progress === undefined) return
+  progress.hear(state.now)
+  if (reply.index > state.log.lastIndex) {
+    throw new InvariantViolation("a follower answers for entries it was never sent", {
+      ...statusOf(state),
+      from,
+      reply,
+    })
+  }
+  if (!reply.accepted) {
+    state.metrics.appendsRejected++
+    const hint = state.log.findConflictByTerm(reply.hintIndex, reply.hintTerm)
+    if (progress.maybeDecrement(reply.index, hint)) sendAppend(state, from, progress)
+    return
+  }
+  const advanced = progress.maybeUpdate(reply.index)
+  const { sending } = progress
+  // It has the snapshot or does not need it. If the log was compacted meanwhile, it needs the next one.
+  if (sending !== undefined && (progress.match >= sending.snapshot.index || isInLog(state, progress.match)))
+    progress.becomeReplicate()
+  if (advanced && advanceCommit(state)) broadcastAppends(state)
+  else sendAppends(state, from, progress)
+  if (state.transfer?.to === from) sendTimeoutNow(state, from, progress)
+}
+
+/** Sends entries again that the follower has not acknowledged, as they may be lost. */
+function handleHeartbeatReply(state: State, from: MemberId, reply: HeartbeatReply): void {
+  const progress = state.progress.get(from)
+  if (progress === undefined) return
+  progress.hear(state.now)
+  if (reply.round > progress.round) progress.round = reply.round
+  progress.probing = false
+  if (progress.sending !== undefined) resendChunks(state, from, progress, progress.sending)
+  else if (progress.match < state.log.lastIndex) sendAppend(state, from, progress)
+  if (state.transfer?.to === from) sendTimeoutNow(state, from, progress)
+  state.reads.confirm(state)
+  if (state.reads.needsRound(state)) broadcastHeartbeat(state)
+}
+
+/** Whether the entries after `index` can be sent as appends. */
+const isInLog = ({ log }: State, index: Index): boolean => index >= log.offset && log.term(index) !== undefined
+
+/**
+ * Commits entries that are durable on a quorum. Entries of earlier terms are only committed together with one of the present term (§5.4.2,
+ * figure 8). Returns whether the commit index moved.
+ */
+function advanceCommit(state: State): boolean {
+  const index = state.configuration.committedIndex(state.progress)
+  if (index <= state.log.commit || state.log.term(index) !== state.term) return false
+  state.log.commitTo(index)
+  return true
+}
