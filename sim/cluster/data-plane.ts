@@ -4,6 +4,7 @@ import type { NetworkView } from "../../nodes/network/view.ts"
 import { hostnameOf, type SimulatedContainer } from "../machine/engine/container.ts"
 import type { Connection, NetworkSandbox } from "../machine/engine/sandbox.ts"
 import type { SimulatedEngine } from "../machine/engine/simulated-engine.ts"
+import type { Socket } from "../machine/kernel/socket.ts"
 
 /** A host as the networks of containers see it. */
 export interface DataPlaneHost {
@@ -65,7 +66,8 @@ export class DataPlane {
 
   #connect(container: SimulatedContainer, address: string, port: number | undefined): Connection {
     // Nobody knows better than the container itself at which port it serves.
-    if (address.startsWith("127.")) return this.#answer(this.#host, container, port, port === undefined ? [] : [port])
+    if (address.startsWith("127."))
+      return this.#answer(this.#host, container, port, port === undefined ? [] : [port], "127.0.0.1")
     const endpoints = this.#host.view?.endpointsAt(networksOf(container), address)
     if (endpoints === undefined) return noEndpoint(container, address)
     const turn = this.#turns.get(address) ?? 0
@@ -79,7 +81,10 @@ export class DataPlane {
     const server = to.engine
       .containers()
       .find(({ Request, State }) => Request.labels[taskIdLabel] === endpoint.taskId && State.Status === "running")
-    return server ? this.#answer(to, server, port, this.#published(endpoint.serviceId)) : { state: "unreachable" }
+    const source = addressesOf(container).at(-1)?.replace(/\/.*/, "")
+    return server
+      ? this.#answer(to, server, port, this.#published(endpoint.serviceId), source)
+      : { state: "unreachable" }
   }
 
   #answer(
@@ -87,14 +92,26 @@ export class DataPlane {
     server: SimulatedContainer,
     port: number | undefined,
     published: ReadonlyArray<number>,
+    source: string | undefined,
   ): Connection {
-    if (port !== undefined && !host.engine.servers.listens(this.#options.now(), server.Id, port, published)) {
+    if (port !== undefined && !host.engine.servers.listens(this.#options.now(), server.Id, port, published, source)) {
       return { state: "refused" }
     }
-    return {
-      state: "open",
-      server: { hostname: hostnameOf(server), name: server.Name, ...host.engine.servers.answering(server) },
-    }
+    const { open, ...found } = host.engine.servers.at(server, port, source)
+    return { state: "open", server: { ...found, ...(open && { open: () => this.#across(open(), host) }) } }
+  }
+
+  /** A connection stalls in a partition, and is reset once one of its hosts is back from a crash. */
+  #across(socket: Socket, to: DataPlaneHost): Socket {
+    const from = this.#host
+    const engines = [from.engine, to.engine]
+    const { connected } = this.#options
+    return socket.through(() => {
+      const passes =
+        from.running && to.running && (from === to || (connected(from.name, to.name) && connected(to.name, from.name)))
+      if (passes && (from.engine !== engines[0] || to.engine !== engines[1])) socket.close()
+      return passes
+    })
   }
 
   /** The containers' ports that a service publishes through the routing mesh. */

@@ -57,6 +57,10 @@ export class EngineProcess {
     if (this.#away === undefined) this.#driver.input(input)
   }
 
+  wake(): void {
+    this.#driver.wake()
+  }
+
   /** `runs`: its containers do not end with it, as under live-restore, or when it only hangs. */
   stop(runs: boolean): void {
     if (this.#away !== undefined) return

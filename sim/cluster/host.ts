@@ -280,6 +280,10 @@ export class Host {
       now: this.#world.queue.now,
       images: this.#world.images,
       size: this.#options.size,
+      driver: {
+        now: () => this.#world.queue.now,
+        wakeAfter: (delay_ms) => this.#world.queue.after(delay_ms, () => this.#running?.engine.wake()),
+      },
       sandbox: (container) => this.#dataPlane.sandbox(container),
       machine: (name, port) => this.#machine(name, port),
       ...(restored && { restored, liveRestore }),

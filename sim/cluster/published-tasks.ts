@@ -12,6 +12,8 @@ export interface PublishedTask<Host> {
   readonly service: string
   readonly host: Host
   readonly container: SimulatedContainer
+  /** The container's own port. */
+  readonly target: number
 }
 
 /** The tasks that answer behind a port that a service publishes, as a manager's store has it. */
@@ -29,7 +31,7 @@ export function publishedTasks<Host extends TaskHost>(
         .filter(({ State, Request }) => isUp(State) && Request.labels[serviceIdLabel] === ID)
         .filter(({ Request }) => Request.labels[taskIdLabel] !== undefined)
         .filter(({ Id }) => host.engine.servers.listens(now, Id, target, [target]))
-        .map((container) => ({ service: Spec.Name, host, container })),
+        .map((container) => ({ service: Spec.Name, host, container, target })),
     )
   }
   return []

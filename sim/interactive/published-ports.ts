@@ -1,13 +1,16 @@
 import { createServer, type IncomingMessage, type Server } from "node:http"
+import { createServer as createTcpServer, type Socket } from "node:net"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type * as Scope from "effect/Scope"
 import { limits } from "../../core/limits.ts"
+import { randomBytes } from "../../core/platform/crypto.ts"
 import type { Host } from "../cluster/host.ts"
-import { publishedTasks } from "../cluster/published-tasks.ts"
+import { type PublishedTask, publishedTasks } from "../cluster/published-tasks.ts"
 import { isUp, type SimulatedContainer } from "../machine/engine/container.ts"
+import type { EngineRequest } from "../machine/engine/engine-request.ts"
 import { publisherOf } from "../machine/engine/local-sandbox.ts"
-import { pageOf } from "../machine/engine/network-tools.ts"
+import { respond } from "../machine/protocols/stream.ts"
 import { localEngineOf } from "./local-engine.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 
@@ -23,12 +26,10 @@ export const servePublishedPorts = (
   onUnavailable: (port: number, reason: string) => void,
 ): Effect.Effect<void, never, Scope.Scope> =>
   Effect.gen(function* () {
-    const open = new Map<number, Server>()
+    const open = new Map<number, () => void>()
     const close = (port: number): void => {
-      const server = open.get(port)
+      open.get(port)?.()
       open.delete(port)
-      server?.close()
-      server?.closeAllConnections()
     }
     yield* Effect.addFinalizer(() => Effect.sync(() => [...open.keys()].forEach(close)))
     const look = () => {
@@ -36,22 +37,21 @@ export const servePublishedPorts = (
       for (const port of open.keys()) if (!published.has(port)) close(port)
       for (const port of published) {
         if (open.has(port)) continue
-        const server = createServer((request, response) => {
-          const failed = () => request.socket.destroy()
-          Effect.runFork(
-            Effect.matchCauseEffect(answerTo(paced, port, request), {
-              onFailure: () => Effect.sync(failed),
-              onSuccess: (page) =>
-                Effect.sync(() => {
-                  if (page === undefined) failed()
-                  else response.writeHead(page.status, page.headers).end(page.body, "latin1")
-                }),
-            }),
-          )
+        const sockets = new Set<Socket>()
+        const pages = pageServer(paced, port)
+        const server = createTcpServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+          sockets.add(socket.on("close", () => sockets.delete(socket)))
+          const target = streamTarget(paced, port)
+          if (target) relay(paced, target, socket)
+          else pages.emit("connection", socket)
         })
         // A port that is taken is not tried again as long as it is published.
         server.on("error", (error) => onUnavailable(port, error.message))
-        open.set(port, server.listen(port, "127.0.0.1"))
+        server.listen(port, "127.0.0.1")
+        open.set(port, () => {
+          server.close()
+          for (const socket of sockets) socket.destroy()
+        })
       }
     }
     const deaf = paced.cluster.world.listen((_, { Type, Action }) => {
@@ -76,6 +76,64 @@ function publishedPorts({ cluster }: PacedCluster): ReadonlySet<number> {
 /** How many requests went to each service. */
 const turns = new Map<string, number>()
 
+function inTurn(tasks: ReadonlyArray<PublishedTask<Host>>): PublishedTask<Host> | undefined {
+  const service = tasks[0]?.service ?? ""
+  const turn = turns.get(service) ?? 0
+  turns.set(service, turn + 1)
+  return tasks[turn % tasks.length]
+}
+
+type Target = Omit<PublishedTask<Host>, "service">
+
+const hasSockets = ({ host, container, target }: Target): boolean =>
+  host.engine.servers.at(container, target).open !== undefined
+
+/** The container behind a port, if it takes the bytes of a connection as they are. */
+function streamTarget({ cluster }: PacedCluster, port: number): Target | undefined {
+  const { hosts } = cluster.world
+  for (const host of hosts) {
+    const found = host.running && publisherOf(host.engine.containers(), port)
+    if (!found) continue
+    const container = host.engine.servers.published(port)
+    return container && [{ host, container, target: found.target }].find(hasSockets)
+  }
+  return inTurn(publishedTasks(hosts, cluster.world.bestStore(), port, cluster.now).filter(hasSockets))
+}
+
+/** Joins a real connection with a simulated one. All that the client does is an input of the simulation, so a replay has it too. */
+function relay(paced: PacedCluster, { host, container, target }: Target, socket: Socket): void {
+  const id = randomBytes(8).toString("hex")
+  const tell = (request: EngineRequest) => Effect.runFork(paced.engineRequest(host, request))
+  const stop = host.engine.listen(id, ({ data }) => {
+    if (data === "") socket.end()
+    else if (socket.writableLength > limits.uploadBytes) socket.destroy()
+    else socket.write(data, "latin1")
+  })
+  tell({ op: "connect", id, containerId: container.Id, port: target })
+  socket.on("data", (data) => {
+    if (socket.bytesRead > limits.uploadBytes) socket.destroy()
+    else tell({ op: "send", id, data: data.toString("latin1") })
+  })
+  socket.on("end", () => tell({ op: "send", id, data: "" }))
+  socket.on("error", () => {})
+  socket.on("close", () => {
+    stop()
+    tell({ op: "disconnect", id })
+  })
+}
+
+/** HTTP for servers that have no process. */
+const pageServer = (paced: PacedCluster, port: number): Server =>
+  createServer((request, response) => {
+    Effect.runCallback(answerTo(paced, port, request), {
+      onExit: (exit) => {
+        const page = exit._tag === "Success" ? exit.value : undefined
+        if (page === undefined) request.socket.destroy()
+        else response.writeHead(page.status, page.headers).end(page.body, "latin1")
+      },
+    })
+  })
+
 const plain = { "Content-Type": "text/plain" }
 
 /** Undefined: nobody accepts the connection. */
@@ -87,19 +145,14 @@ const answerTo = Effect.fnUntraced(function* (paced: PacedCluster, port: number,
     const found = host.running && publisherOf(host.engine.containers(), port)
     if (!found) continue
     const connection = host.engine.servers.sandbox(found.container)?.connect("127.0.0.1", found.target)
-    if (connection?.state !== "open") return undefined
     const server = host.engine.servers.published(port)
-    if (server && connection.server?.answer) return yield* visit(paced, host, server, request)
-    const body = pageOf(connection, path)
-    if (body === undefined) return { status: 404, headers: plain, body: "404 Not Found\n" }
-    return { status: 200, headers: { "Content-Type": /^\s*</.test(body) ? "text/html" : "text/plain" }, body }
+    if (server === undefined || connection?.state !== "open" || connection.server?.open) return undefined
+    if (connection.server?.answer) return yield* visit(paced, host, server, request)
+    return respond(connection.server, { method: "GET", path })
   }
-  const servers = publishedTasks(hosts, cluster.world.bestStore(), port, cluster.now)
-  const turn = turns.get(servers[0]?.service ?? "") ?? 0
-  const server = servers[turn % servers.length]
-  if (server === undefined) return undefined
+  const server = inTurn(publishedTasks(hosts, cluster.world.bestStore(), port, cluster.now))
+  if (server === undefined || hasSockets(server)) return undefined
   const { service, host, container } = server
-  turns.set(service, turn + 1)
   if (host.engine.servers.answering(container).answer) return yield* visit(paced, host, container, request)
   return { status: 200, headers: plain, body: `Service: ${service}\nTask: ${container.Name}\nNode: ${host.name}\n` }
 })

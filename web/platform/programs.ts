@@ -7,4 +7,5 @@ export const server: Program = (process, args) => later().programs.server(proces
 export const unsimulated: typeof Programs.unsimulated = (...args) => later().programs.unsimulated(...args)
 export const init: Program = (process, args) => later().programs.init(process, args)
 export const knownProgram = (name: string): Program | undefined => later().programs.knownProgram(name)
-export const isAdmitted: typeof Programs.isAdmitted = (...args) => later().programs.isAdmitted(...args)
+export const applicationOf: typeof Programs.applicationOf = (image) => later().programs.applicationOf(image)
+export const streamServerOf: typeof Programs.streamServerOf = (image) => later().programs.streamServerOf(image)

@@ -1,10 +1,13 @@
+import type { Instant, Millis } from "../../../core/instant.ts"
 import type { NetworkSandbox } from "../engine/sandbox.ts"
 import { pathsTo } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
+import type { Socket } from "../kernel/socket.ts"
 import type { AppRequest, AppResponse } from "./request.ts"
 
 /** The container that an application runs in. All that it remembers is in its files. */
 export interface AppHost {
+  readonly now: Instant
   readonly hostname: string
   readonly env: ReadonlyMap<string, string>
   readonly files: FileSystem
@@ -13,6 +16,20 @@ export interface AppHost {
 
 /** A small program of ours behind the name of an image: it answers requests, and does nothing in between. */
 export type Application = (request: AppRequest, host: AppHost) => AppResponse
+
+/** The running container of a server that keeps connections. */
+export interface StreamHost {
+  readonly host: () => AppHost
+  /** The command lines of its processes, one after the other. */
+  readonly argv: () => ReadonlyArray<string>
+  readonly after: (delay_ms: Millis, act: () => void) => void
+}
+
+/** Takes a connection, and returns what takes its data; "" is the end. */
+export type Acceptor = (socket: Socket) => (data: string) => void
+
+/** An application's own protocol on sockets. It is called once for each run of a container. */
+export type StreamServer = (server: StreamHost) => Acceptor
 
 export const text = (body: string, status = 200): AppResponse => ({
   status,

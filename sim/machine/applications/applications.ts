@@ -1,7 +1,8 @@
 import { repositoryOf } from "../engine/image-name.ts"
-import type { Application } from "./application.ts"
+import type { Application, StreamServer } from "./application.ts"
+import { redis, redisServer } from "./redis/server.ts"
 import { registry } from "./registry.ts"
-import { postgres, redis } from "./stores.ts"
+import { postgres } from "./stores.ts"
 import { result, vote, worker } from "./voting-app.ts"
 
 const applications: ReadonlyMap<string, Application> = new Map([
@@ -12,6 +13,12 @@ const applications: ReadonlyMap<string, Application> = new Map([
   ["dockersamples/examplevotingapp_result", result],
   ["dockersamples/examplevotingapp_worker", worker],
 ])
+
+const streamServers: ReadonlyMap<string, StreamServer> = new Map([["redis", redisServer]])
+
+/** The protocol of an image's application, if that is not HTTP. */
+export const streamServerOf = (reference: string): StreamServer | undefined =>
+  streamServers.get(repositoryOf(reference))
 
 /** The application behind the image of a registry, if it is simulated. */
 export const applicationOf = (reference: string): Application | undefined => applications.get(repositoryOf(reference))

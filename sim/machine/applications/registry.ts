@@ -1,5 +1,5 @@
 import { sha256 } from "../engine/image.ts"
-import { isAdmitted } from "../tools/programs.ts"
+import { isAdmitted } from "../tools/htpasswd.ts"
 import { type AppHost, type Application, keep, recall, text } from "./application.ts"
 import type { AppRequest, AppResponse } from "./request.ts"
 

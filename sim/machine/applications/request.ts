@@ -5,6 +5,8 @@ export interface AppRequest {
   /** With its query; or the key of a command. */
   readonly path: string
   readonly body?: string
+  /** By their names as they are written. Repeated ones are joined with "\n". */
+  readonly headers?: Readonly<Record<string, string>>
   readonly cookie?: string
   /** "Basic ..." */
   readonly authorization?: string

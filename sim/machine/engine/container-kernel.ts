@@ -27,13 +27,15 @@ export interface KernelEnvironment {
   readonly disks: Disks
   /** Undefined: no network is simulated. */
   readonly sandbox?: ((container: SimulatedContainer) => NetworkSandbox | undefined) | undefined
+  /** As the kernel's option. */
+  readonly woken?: () => void
 }
 
 /** The kernel of a running container, without a process yet. `age_ms`: how long its program has run without one. */
 export function bootKernel(
   container: SimulatedContainer,
   now: Instant,
-  { disks, sandbox }: KernelEnvironment,
+  { disks, sandbox, woken }: KernelEnvironment,
   ended: (exitCode: number, outOfMemory: boolean) => void,
   age_ms = 0,
 ): Kernel {
@@ -70,6 +72,7 @@ export function bootKernel(
     },
     network: () => sandbox?.(container),
     ended,
+    ...(woken && { woken }),
   })
   return kernel
 }

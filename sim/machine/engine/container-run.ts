@@ -1,8 +1,10 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
+import type { Acceptor } from "../applications/application.ts"
 import { Console } from "../kernel/console.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import type { Process } from "../kernel/process.ts"
 import { signalNumber } from "../kernel/signals.ts"
+import type { Socket } from "../kernel/socket.ts"
 import { init, server } from "../tools/programs.ts"
 import type { ExitOutcome, SimulatedContainer } from "./container.ts"
 import { bootKernel, type KernelEnvironment, startProcess } from "./container-kernel.ts"
@@ -16,6 +18,7 @@ export type RunEvent =
   | ({ readonly kind: "exit" } & ExitOutcome)
   | { readonly kind: "print"; readonly print: Print }
   | { readonly kind: "signal"; readonly signal: number }
+  | { readonly kind: "call"; readonly act: () => void }
   /** `kernel`: a process wants to go on. `probe`: a health check is due, or has lasted too long. */
   | { readonly kind: "kernel" | "probe" | "probe-timeout" | "restart" }
 
@@ -33,6 +36,8 @@ export class ContainerRun {
   manuallyStopped = false
   kernel: Kernel | undefined
   console: Console | undefined
+  /** Its application's server, from the first connection on, and the connections that end with it. */
+  server: { readonly accept: Acceptor; readonly sockets: Set<Socket> } | undefined
   /** When its kernel is next looked at. */
   alarm: Instant = Number.POSITIVE_INFINITY
   /** Its first process has ended. */

@@ -26,6 +26,8 @@ export interface ContainerRuntimeOptions extends KernelEnvironment {
   readonly outbox: Outbox
   /** Of each item that is added here, the engine lets `handle` know when its time has come. */
   readonly timers: { add(at: Instant, item: RuntimeEvent): void }
+  /** As `timers.add`, also between the engine's steps: another host's container has written to a socket. */
+  readonly after: (delay_ms: Millis, item: RuntimeEvent) => void
   /** A container made by hand has ended for good. */
   readonly ended: (container: SimulatedContainer) => void
 }
@@ -43,6 +45,10 @@ export class ContainerRuntime {
 
   constructor(options: ContainerRuntimeOptions) {
     this.#options = options
+  }
+
+  run(id: string): ContainerRun | undefined {
+    return this.#runs.get(id)
   }
 
   has(id: string): boolean {
@@ -104,6 +110,7 @@ export class ContainerRuntime {
     else if (due.kind === "exit") this.end(now, id, due)
     else if (due.kind === "print") this.#print(now, id, due.print)
     else if (due.kind === "signal") this.#deliver(now, id, due.signal)
+    else if (due.kind === "call") due.act()
     else if (due.kind === "kernel") this.operate(now, id, () => {})
     else if (due.kind === "probe") this.#probe(now, id, run)
     else this.#probed(now, id, run, undefined)
@@ -166,6 +173,7 @@ export class ContainerRuntime {
     if (container === undefined || run === undefined) return
     this.#runs.delete(id)
     run.kernel?.halt()
+    for (const socket of run.server?.sockets ?? []) socket.close()
     outbox.emitAll(readers.append(id, logs.end(id, now)))
     const isStopped = run.stops.length > 0 || run.manuallyStopped
     const restarts = !isStopped && shouldRestart(container, how.exitCode)
@@ -285,7 +293,8 @@ export class ContainerRuntime {
 
   /** Why its program cannot be started. */
   #boot(now: Instant, container: SimulatedContainer, run: ContainerRun): string | undefined {
-    return run.boot(now, container, this.#options, (at, print) => this.#print(at, container.Id, print))
+    const woken = () => this.#options.after(packet_ms, { kind: "kernel", id: container.Id, run: run.number })
+    return run.boot(now, container, { ...this.#options, woken }, (at, print) => this.#print(at, container.Id, print))
   }
 
   /** Whether a program that needs no kernel finds its user. */
@@ -393,5 +402,7 @@ export class ContainerRuntime {
   }
 }
 
+/** From a write to a socket until its reader in another container runs. */
+const packet_ms = 1
 /** Times that a container's kernel is looked at when it is played again. */
 const replayed_max = 100_000

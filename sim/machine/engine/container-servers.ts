@@ -1,8 +1,11 @@
-import type { Instant } from "../../../core/instant.ts"
-import { applicationOf } from "../applications/applications.ts"
+import type { Instant, Millis } from "../../../core/instant.ts"
+import type { AppHost, StreamServer } from "../applications/application.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
+import { Socket } from "../kernel/socket.ts"
+import { applicationOf, streamServerOf } from "../tools/programs.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
+import type { ContainerRun, RuntimeEvent } from "./container-run.ts"
 import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import type { ImageStore } from "./image-store.ts"
@@ -14,14 +17,22 @@ interface EngineParts {
   readonly images: ImageStore
   readonly runtime: ContainerRuntime
   readonly now: () => Instant
+  /** The time, also between the engine's steps. */
+  readonly clock: () => Instant
+  readonly after: (delay_ms: Millis, item: RuntimeEvent) => void
   readonly files: (container: SimulatedContainer) => FileSystem
   /** The network of a task's container, if one is simulated. */
   readonly taskSandbox: ((container: SimulatedContainer) => NetworkSandbox) | undefined
 }
 
+/** Where a connection to a published port seems to come from. */
+const gateway = "172.17.0.1"
+
 /** The servers in an engine's containers: at which ports they accept connections, what they answer, and whom they reach. */
 export class ContainerServers {
   readonly #engine: EngineParts
+  /** The connections of clients outside the simulation. */
+  readonly #visitors = new Map<string, Socket>()
 
   constructor(engine: EngineParts) {
     this.#engine = engine
@@ -31,11 +42,11 @@ export class ContainerServers {
    * Whether a container accepts connections at a port by now: at its image's own and those that its service publishes. An image of which neither
    * is known listens at every port.
    */
-  listens(now: Instant, containerId: string, port: number, published: ReadonlyArray<number>): boolean {
+  listens(now: Instant, containerId: string, port: number, published: ReadonlyArray<number>, from = gateway): boolean {
     const { containers, images, runtime } = this.#engine
     const container = containers.get(containerId)
     if (container === undefined) return false
-    if (runtime.serves(now, containerId, port)) return true
+    if (runtime.serves(now, containerId, port) || runtime.kernel(containerId)?.ports.find(port, from)) return true
     if (!runtime.serves(now, containerId)) return false
     const image = images.get(container.ImageID)
     const { ports } = image ? images.behaviour(image) : {}
@@ -49,19 +60,86 @@ export class ContainerServers {
     if (container === undefined || application === undefined || !runtime.serves(now(), container.Id)) return {}
     return {
       answer: (request) => {
-        const files = this.#engine.files(container)
         try {
-          return application(request, {
-            hostname: hostnameOf(container),
-            env: envOf(container),
-            files,
-            network: this.sandbox(container),
-          })
+          return application(request, this.#hostOf(container))
         } catch (error) {
           if (error instanceof SystemError) return { status: 500, body: `${error.message}\n` }
           throw error
         }
       },
+    }
+  }
+
+  /** Who takes a connection at a port at which a container listens. */
+  at(container: SimulatedContainer, port: number | undefined, from = gateway): Server {
+    const { runtime, clock } = this.#engine
+    const names = { hostname: hostnameOf(container), name: container.Name }
+    const run = runtime.run(container.Id)
+    const listener = port === undefined ? undefined : run?.kernel?.ports.find(port, from)
+    if (listener) return { ...names, open: () => listener.connect(from) }
+    const protocol = run?.serves(clock()) && streamServerOf(baseOf(container))
+    return {
+      ...names,
+      ...this.answering(container),
+      ...(run && protocol && { open: () => this.#open(container, run, protocol) }),
+    }
+  }
+
+  /** A client from outside connects. What it receives is told to those who listen to `id`; "" is the end. */
+  connect(id: string, containerId: string, port: number): void {
+    const { containers, runtime } = this.#engine
+    const container = containers.get(containerId)
+    const socket = container && this.at(container, port).open?.()
+    const receive = (data: string) => runtime.tell(id, { stream: "stdout", data })
+    if (socket === undefined) receive("")
+    else {
+      this.#visitors.set(id, socket)
+      socket.receive(receive)
+    }
+  }
+
+  /** A client from outside writes; "" is its half-close. */
+  send(id: string, data: string): void {
+    if (data === "") this.#visitors.get(id)?.shutDown()
+    else this.#visitors.get(id)?.send(data)
+  }
+
+  disconnect(id: string): void {
+    this.#visitors.get(id)?.close()
+    this.#visitors.delete(id)
+  }
+
+  #open(container: SimulatedContainer, run: ContainerRun, protocol: StreamServer): Socket {
+    const { Command = [], Args = [] } = container.Request.spec.ContainerSpec ?? {}
+    run.server ??= {
+      sockets: new Set(),
+      accept: protocol({
+        host: () => this.#hostOf(container),
+        argv: () => [...(run.kernel?.processes.flatMap(({ argv }) => argv) ?? []), ...Command, ...Args],
+        after: (delay_ms, act) =>
+          this.#engine.after(delay_ms, { kind: "call", act, id: container.Id, run: run.number }),
+      }),
+    }
+    const { sockets, accept } = run.server
+    const [client, socket] = Socket.pair()
+    const take = accept(socket)
+    sockets.add(socket)
+    socket.receive((data) => {
+      if (data === "") sockets.delete(socket)
+      if (run.paused) run.paused.push({ kind: "call", act: () => take(data), id: container.Id, run: run.number })
+      else take(data)
+    })
+    return client
+  }
+
+  #hostOf(container: SimulatedContainer): AppHost {
+    const { clock, files } = this.#engine
+    return {
+      now: clock(),
+      hostname: hostnameOf(container),
+      env: envOf(container),
+      files: files(container),
+      network: this.sandbox(container),
     }
   }
 

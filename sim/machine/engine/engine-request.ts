@@ -49,6 +49,11 @@ export type EngineRequest =
   | { readonly op: "fault"; readonly fault: EngineFault }
   /** A client from outside asks an application in a container. */
   | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
+  /** A client from outside opens a TCP connection to a container. `engine.listen` of `id` hears what it receives, and "" at the end. */
+  | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
+  /** It writes (bytes as latin1); "" is its half-close. */
+  | { readonly op: "send"; readonly id: string; readonly data: string }
+  | { readonly op: "disconnect"; readonly id: string }
   /** Somebody types at a container or a command in it (bytes as latin1), or will not any more. */
   | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
   | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }

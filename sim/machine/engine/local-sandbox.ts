@@ -10,8 +10,8 @@ export interface LocalContainers {
   readonly containers: Containers
   readonly files: (container: SimulatedContainer) => FileSystem
   readonly servers: {
-    listens(now: Instant, containerId: string, port: number, published: ReadonlyArray<number>): boolean
-    answering(container: SimulatedContainer): Pick<Server, "answer">
+    listens(now: Instant, containerId: string, port: number, published: ReadonlyArray<number>, from?: string): boolean
+    at(container: SimulatedContainer, port: number | undefined, from?: string): Server
   }
 }
 
@@ -61,13 +61,13 @@ export function localSandbox(
       return !isCutOff() && /\.[a-z]/i.test(name) ? [outside] : undefined
     },
     connect(address, port) {
-      if (address.startsWith("127.")) return answer(engine, owner, port, now())
-      for (const { Network, Gateway } of own()) {
+      if (address.startsWith("127.")) return answer(engine, owner, port, now(), "127.0.0.1")
+      for (const { Network, Gateway, IPAddress: from } of own()) {
         if (address === Gateway) return port === undefined ? { state: "open" } : atHost(engine, port, now())
         const server = neighbours(Network).find(({ State }) =>
           State.Addresses?.some(({ IPAddress }) => IPAddress === address),
         )
-        if (server) return answer(engine, server, port, now())
+        if (server) return answer(engine, server, port, now(), from)
       }
       return isPrivate(address) || isCutOff() ? { state: "unreachable" } : { state: "open" }
     },
@@ -101,10 +101,11 @@ export function listenerAt(
   owner: SimulatedContainer,
   port: number | undefined,
   now: Instant,
+  from?: string,
 ): SimulatedContainer | undefined {
   const all = containers.list()
   const sharers = all.filter((one) => networkOwner(one.Settings?.HostConfig.NetworkMode, all)?.Id === owner.Id)
-  return [owner, ...sharers].find(({ Id }) => port === undefined || servers.listens(now, Id, port, []))
+  return [owner, ...sharers].find(({ Id }) => port === undefined || servers.listens(now, Id, port, [], from))
 }
 
 function answer(
@@ -112,13 +113,14 @@ function answer(
   owner: SimulatedContainer,
   port: number | undefined,
   now: Instant,
+  from?: string,
 ): Connection {
-  const server = listenerAt(engine, owner, port, now)
+  const server = listenerAt(engine, owner, port, now, from)
   if (server === undefined) return { state: "refused" }
   const page = (path: string): string | undefined => pageOf(engine.files(server), server, path)
   return {
     state: "open",
-    server: { hostname: hostnameOf(server), name: server.Name, page, ...engine.servers.answering(server) },
+    server: { page, ...engine.servers.at(server, port, from) },
   }
 }
 

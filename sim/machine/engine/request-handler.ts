@@ -129,6 +129,15 @@ export class RequestHandler {
         const { answer } = this.#engine.servers.answering(containers.get(request.containerId))
         return answer ? { op: "visit", response: answer(request.request) } : "connection refused"
       }
+      case "connect":
+        this.#engine.servers.connect(request.id, request.containerId, request.port)
+        break
+      case "send":
+        this.#engine.servers.send(request.id, request.data)
+        break
+      case "disconnect":
+        this.#engine.servers.disconnect(request.id)
+        break
       case "input":
       case "resize":
         this.#atConsole(now, request)

@@ -1,5 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import type { AppRequest, AppResponse } from "../applications/request.ts"
+import type { Socket } from "../kernel/socket.ts"
 
 /**
  * The network as a container sees it. All answers reflect the network's present state. Implemented by whoever simulates
@@ -22,6 +23,8 @@ export interface Server {
   readonly page?: (path: string) => string | undefined
   /** What an application says to a request. */
   readonly answer?: (request: AppRequest) => AppResponse
+  /** The client's socket, where a process listens or an application has a protocol of its own. */
+  readonly open?: () => Socket
 }
 
 /** Result of a connection attempt, and who answered. */

@@ -1,4 +1,4 @@
-import { type Instant, toRfc3339 } from "../../../core/instant.ts"
+import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { StateMachine, Wake } from "../../../core/state-machine.ts"
 import { TimerQueue } from "../../../core/timer-queue.ts"
@@ -77,6 +77,8 @@ export interface SimulatedEngineOptions {
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
   /** Who answers at a port of a host, also of this one, "localhost". Undefined: there is no such host. Default: there is this one alone. */
   readonly machine?: (name: string, port: number) => { readonly answer?: Server["answer"] } | undefined
+  /** For sockets to other hosts, which are written between its steps: the time, and how to ask for a step. */
+  readonly driver?: { readonly now: () => Instant; readonly wakeAfter: (delay_ms: Millis) => void }
   /** The restored engine was not looked at for a while, but there: what ran has gone on running. */
   readonly liveRestore?: boolean
 }
@@ -105,6 +107,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   readonly #disks: Disks
   readonly servers: ContainerServers
   #now: Instant
+  #isStepping = false
 
   constructor(options: SimulatedEngineOptions) {
     this.#now = options.now
@@ -125,6 +128,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     this.#latency = new LatencyModel(options.random, options.latencies)
     const at = toRfc3339(options.now)
     this.#logs = new ContainerLogs(restored?.outputs)
+    const clock = options.driver?.now ?? (() => this.#now)
     // One object that all parts share, and that grows with them: a large cluster has thousands of engines.
     const base = {
       random: options.random,
@@ -142,6 +146,11 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       size: options.size ?? {},
       taskSandbox: options.sandbox,
       now: () => this.#now,
+      clock,
+      after: (delay_ms: Millis, item: RuntimeEvent) => {
+        this.#timers.add(clock() + delay_ms, item)
+        if (!this.#isStepping) options.driver?.wakeAfter(delay_ms)
+      },
       fault: (fault: EngineFault) => this.#fault(fault),
       files: (container: SimulatedContainer) => this.files(container),
       sandbox: (container: SimulatedContainer) => this.servers.sandbox(container),
@@ -177,6 +186,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   }
 
   step(now: Instant, input: EngineInput | Wake): ReadonlyArray<EngineOutput> {
+    this.#isStepping = true
     for (let due = this.#timers.take(now); due !== undefined; due = this.#timers.take(now)) {
       this.#now = now
       if (due.item.kind === "finish") this.#agent.finish(now, due.item)
@@ -187,6 +197,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     else if (input.type === "fault") this.#fault(input.fault)
     else if (input.type === "request") this.#requests.handle(now, input.request, input.number)
     this.#requests.settle()
+    this.#isStepping = false
     return this.#outbox.take()
   }
 

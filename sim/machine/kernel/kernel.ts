@@ -9,6 +9,7 @@ import type { FileSystem } from "../files/file-system.ts"
 import { programHeader } from "../files/image-files.ts"
 import { Process, type Program } from "./process.ts"
 import { defaultAction, signalNumber, signals } from "./signals.ts"
+import { PortTable } from "./socket.ts"
 import type { LoadedProgram, ProcessOptions, System } from "./system.ts"
 
 export interface KernelOptions {
@@ -31,6 +32,8 @@ export interface KernelOptions {
   readonly missing?: (name: string) => Program | undefined
   /** How servers behave. */
   readonly server?: { readonly startup_ms: Millis; readonly stopSignal: string; readonly stopExitCode: number }
+  /** Something has arrived at a socket between two calls of `run`, which has to be called soon. */
+  readonly woken?: () => void
   /** The first process has ended, and with it all others. */
   readonly ended: (exitCode: number, outOfMemory: boolean) => void
 }
@@ -51,6 +54,8 @@ export class Kernel implements System<Process> {
   readonly #processes = new Map<number, Process>()
   readonly #timers = new TimerQueue<Process>()
   #ready = new Set<Process>()
+  #isRunning = false
+  readonly ports = new PortTable()
   #lastPid = 0
   #outOfMemory = false
   /** Since when. */
@@ -124,11 +129,13 @@ export class Kernel implements System<Process> {
     this.now = now
     this.clock = now
     for (let due = this.#timers.take(now); due !== undefined; due = this.#timers.take(now)) due.item.wake()
+    this.#isRunning = true
     while (this.#ready.size > 0) {
       const ready = this.#ready
       this.#ready = new Set()
       for (const process of ready) process.resume()
     }
+    this.#isRunning = false
   }
 
   /** When a process wants to go on. */
@@ -136,7 +143,8 @@ export class Kernel implements System<Process> {
     return this.#processes.size > 0 ? this.#timers.next() : undefined
   }
 
-  ready(process: Process): void {
+  ready(process: Process, isRemote = false): void {
+    if (isRemote && !this.#isRunning && this.#ready.size === 0) this.#options.woken?.()
     this.#ready.add(process)
   }
 
@@ -144,9 +152,13 @@ export class Kernel implements System<Process> {
     this.#timers.add(at, process)
   }
 
+  get canFork(): boolean {
+    return this.#processes.size < this.#options.pids
+  }
+
   /** Errors: EAGAIN's like, when there are too many. */
   create(parent: Process | undefined, options: ProcessOptions): Process {
-    if (this.#processes.size >= this.#options.pids) throw new SystemError("EAGAIN")
+    if (!this.canFork) throw new SystemError("EAGAIN")
     const process = new Process(this, ++this.#lastPid, parent, options)
     this.#processes.set(process.pid, process)
     return process

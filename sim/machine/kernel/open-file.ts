@@ -1,9 +1,11 @@
+import type { Millis } from "../../../core/instant.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 
 /** Whoever waits for a file, a child or a signal is woken, and looks again. */
 export interface Sleeper {
-  wake(): void
+  /** `isRemote`: by a socket, so that its own kernel may not be the one that is running. */
+  wake(isRemote?: boolean): void
 }
 
 /** Processes that wait for the same thing. */
@@ -14,10 +16,10 @@ export class WaitQueue {
     this.#sleepers.add(sleeper)
   }
 
-  wake(): void {
+  wake(isRemote = false): void {
     const sleepers = [...this.#sleepers]
     this.#sleepers.clear()
-    for (const sleeper of sleepers) sleeper.wake()
+    for (const sleeper of sleepers) sleeper.wake(isRemote)
   }
 }
 
@@ -33,6 +35,11 @@ export abstract class OpenFile {
   abstract write(data: string): number
   /** Nobody has it open any more. */
   protected closed(): void {}
+
+  /** After how long a sleeper has to look again although nobody woke it. */
+  get retry_ms(): Millis | undefined {
+    return undefined
+  }
 
   /** As `read`, but first what was put back. */
   take(max: number): string | undefined {

@@ -5,6 +5,7 @@ import type { FileSystem, User } from "../files/file-system.ts"
 import { DescriptorTable } from "./descriptors.ts"
 import { DeviceFile, FileHandle, type OpenFile, type OpenMode, type Sleeper, WaitQueue } from "./open-file.ts"
 import { signals } from "./signals.ts"
+import type { Listener } from "./socket.ts"
 import type { ProcessOptions, Run, System } from "./system.ts"
 import { Terminal } from "./terminal.ts"
 
@@ -33,6 +34,8 @@ export class Process implements Sleeper {
   /** Signals that it has caught and not looked at yet. */
   readonly pending: Array<number> = []
   readonly #childEnded = new WaitQueue()
+  /** Files that it holds without a descriptor, so that no child inherits them. */
+  readonly #adopted = new Set<OpenFile>()
   argv: ReadonlyArray<string>
   directory: string
   /** Who gets a terminal's signals together. */
@@ -88,8 +91,8 @@ export class Process implements Sleeper {
     this.wake()
   }
 
-  wake(): void {
-    if (this.exitCode === undefined && !this.stopped) this.kernel.ready(this)
+  wake(isRemote = false): void {
+    if (this.exitCode === undefined && !this.stopped) this.kernel.ready(this, isRemote)
   }
 
   /** Runs it until it waits or ends. */
@@ -152,6 +155,31 @@ export class Process implements Sleeper {
     else this.descriptors.set(fd, file)
   }
 
+  /** Holds a file, such as a socket, until `close` or its own end. */
+  adopt<F extends OpenFile>(file: F): F {
+    this.#adopted.add(file.retain())
+    return file
+  }
+
+  close(file: OpenFile): void {
+    if (this.#adopted.delete(file)) file.release()
+  }
+
+  /** Listens at a TCP port until `close` or its own end. Errors: EADDRINUSE. */
+  listen(port: number, address = "0.0.0.0"): Listener {
+    return this.adopt(this.kernel.ports.bind(port, address))
+  }
+
+  /** Waits until something happens to one of the files, a signal is caught, or the time has come. */
+  *poll(files: Iterable<OpenFile>, until: Instant = Number.POSITIVE_INFINITY): Run<void> {
+    let end = until
+    for (const file of files) {
+      file.queue.add(this)
+      end = Math.min(end, this.kernel.now + (file.retry_ms ?? Number.POSITIVE_INFINITY))
+    }
+    yield* this.#wait(Number.isFinite(end) ? end : undefined)
+  }
+
   /** At most so many bytes; "" at the end. */
   *read(fd = 0, max = 65_536): Run<string> {
     for (;;) {
@@ -168,8 +196,7 @@ export class Process implements Sleeper {
       const data = file.take(max)
       if (data !== undefined) return data
       if (this.pending.length > 0 || (until !== undefined && this.kernel.now >= until)) return undefined
-      file.queue.add(this)
-      yield* this.#wait(until)
+      yield* this.poll([file], until)
     }
   }
 
@@ -213,10 +240,7 @@ export class Process implements Sleeper {
       while (left !== "") {
         const taken = file.write(left)
         left = left.slice(taken)
-        if (left !== "") {
-          file.queue.add(this)
-          yield* this.#wait(undefined)
-        }
+        if (left !== "") yield* this.poll([file])
       }
     } catch (error) {
       if (!(error instanceof SystemError && error.code === "EPIPE") || this.handlers.has(signals.PIPE)) throw error
@@ -323,6 +347,7 @@ export class Process implements Sleeper {
     this.#run = undefined
     this.descriptors.forgetAll()
     this.descriptors.clear()
+    for (const file of this.#adopted) this.close(file)
     this.parent?.childEnded()
     this.onEnd?.(exitCode)
   }

@@ -4,6 +4,7 @@ import type { Random } from "../../../core/random.ts"
 import type { NetworkSandbox } from "../engine/sandbox.ts"
 import type { FileSystem, User } from "../files/file-system.ts"
 import type { OpenFile } from "./open-file.ts"
+import type { PortTable } from "./socket.ts"
 
 /**
  * What a process does, as a coroutine: it yields whenever it has to wait, the time at which it wants to go on or undefined for "when it is woken".
@@ -36,7 +37,10 @@ export interface System<P> {
   readonly memory: number
   readonly memoryLimit: number
   readonly processes: ReadonlyArray<P>
-  ready(process: P): void
+  readonly ports: PortTable
+  /** There is room for another process. */
+  readonly canFork: boolean
+  ready(process: P, isRemote?: boolean): void
   wakeAt(at: Instant, process: P): void
   create(parent: P | undefined, options: ProcessOptions): P
   load(process: P, argv: ReadonlyArray<string>): LoadedProgram<P>

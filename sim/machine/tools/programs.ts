@@ -22,7 +22,7 @@ import { textTools } from "./text.ts"
 import { complain, tool } from "./tool.ts"
 import { versionText } from "./versions.ts"
 
-export { isAdmitted } from "./htpasswd.ts"
+export { applicationOf, streamServerOf } from "../applications/applications.ts"
 export { init } from "./launch.ts"
 
 /** `sh -c text`, `sh script args`, or what standard input says. */

@@ -114,6 +114,10 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   },
   fault: { fault: "text" },
   visit: { ...onContainer, request: "text" },
+  connect: { ...onContainer, id: "text", port: "plain" },
+  // Any protocol may have a password in it.
+  send: { id: "text", data: "hidden" },
+  disconnect: { id: "text" },
   // Keys that somebody types come one by one: `cleaner.ts` puts the lines together.
   input: { id: "text", data: "text", ends: "plain" },
   resize: { id: "text", rows: "plain", columns: "plain" },
