@@ -99,3 +99,8 @@ export const mappingOf = (node: Node | undefined): ReadonlyMap<string, Field> =>
   node?.kind === "mapping" ? node.fields : new Map()
 
 export const isNull = (node: Node): boolean => node.kind === "scalar" && node.value === null
+
+/**
+ * Rules for reading a file: `swarm` for `docker stack`, `spec` for the Compose Specification as in `docker compose`.
+ */
+export type Dialect = "swarm" | "spec"

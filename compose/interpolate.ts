@@ -1,13 +1,18 @@
 import * as Result from "effect/Result"
 import { quote } from "../core/go/quote.ts"
-import type { Dialect } from "./dialect.ts"
-import type { Document, Field, MappingNode, Node, ScalarNode } from "./document.ts"
+import type { Dialect, Document, Field, MappingNode, Node, ScalarNode } from "./document.ts"
 import { locationAt } from "./document.ts"
 import type { ComposeError } from "./errors.ts"
-import { castFor } from "./interpolate/casts.ts"
 import type { Lookup } from "./interpolate/lookup.ts"
 import { expandNested } from "./interpolate/nested.ts"
 import { substitute } from "./interpolate/template.ts"
+import { file } from "./keys/file.ts"
+import { ruleAt, rulesOf } from "./keys/rules.ts"
+
+const casts = {
+  swarm: rulesOf(file, ({ stack }) => stack?.cast, "stack"),
+  spec: rulesOf(file, ({ spec }) => spec?.cast, "spec"),
+}
 
 interface State {
   readonly document: Document
@@ -81,7 +86,7 @@ const interpolateText = (state: State, node: ScalarNode, text: string, path: str
   if (Result.isFailure(result)) return fail(result.failure)
   const replaced = result.success
   if (replaced === text && state.dialect === "swarm") return node
-  const cast = castFor(path, state.dialect)
+  const cast = ruleAt(casts[state.dialect], path)
   if (cast === undefined) return replaced === text ? node : { ...node, value: replaced }
   const value = cast(replaced)
   if (Result.isFailure(value)) {

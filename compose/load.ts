@@ -1,14 +1,13 @@
 import * as Result from "effect/Result"
 import type { StackConfig } from "./config.ts"
+import type { LoadContext } from "./decoder.ts"
 import type { Document } from "./document.ts"
 import type { ComposeError } from "./errors.ts"
 import { type Environment, lookupIn } from "./interpolate/lookup.ts"
 import { interpolate } from "./interpolate.ts"
-import { merge } from "./merge.ts"
-import type { LoadContext } from "./normalise/decoder.ts"
-import { normalise } from "./normalise.ts"
 import { parse, type SourceFile } from "./parse.ts"
 import { forbiddenProperties, type Ignored, ignoredProperties } from "./properties.ts"
+import { decodeStack, mergeStacks } from "./stack/decode.ts"
 import { validate } from "./validate.ts"
 import { minorOf, versionMismatch } from "./version.ts"
 
@@ -99,7 +98,7 @@ const loadDocument = (
     errors,
     warnings,
   }
-  const config = normalise(interpolated.document, minor.success, load)
+  const config = decodeStack(interpolated.document, minor.success, load)
   return errors.length > 0 ? Result.fail(errors) : Result.succeed(config)
 }
 
@@ -123,9 +122,17 @@ export const loadStack = (input: LoadInput): Result.Result<LoadedStack, Errors> 
   for (const document of documents) {
     const loaded = loadDocument(document, first, input, warnings)
     if (Result.isFailure(loaded)) errors.push(...loaded.failure)
-    else config = config === undefined ? loaded.success : merge(config, loaded.success)
+    else config = config === undefined ? loaded.success : mergeStacks(config, loaded.success)
   }
   if (errors.length > 0) return Result.fail(errors)
   if (config === undefined) return Result.fail([noFiles])
-  return Result.succeed({ config, documents, warnings, ignored: ignoredProperties(documents) })
+  return Result.succeed({
+    config,
+    documents,
+    warnings,
+    ignored: ignoredProperties(
+      documents.map(({ root }) => root),
+      "stack",
+    ),
+  })
 }

@@ -1,6 +1,5 @@
 import * as Result from "effect/Result"
-import type { Dialect } from "./dialect.ts"
-import type { Document, Node } from "./document.ts"
+import type { Dialect, Document, Node } from "./document.ts"
 import { locationAt } from "./document.ts"
 import type { ComposeError, Position } from "./errors.ts"
 import { YamlFailure } from "./parse/failure.ts"

@@ -1,5 +1,6 @@
 import { yamlKeyOrder } from "../core/go/natural-order.ts"
-import type { Extensions, Plain, StackConfig } from "./config.ts"
+import type { StackConfig } from "./config.ts"
+import type { Extensions, Plain } from "./decoder.ts"
 import type { Scalar } from "./document.ts"
 import { json } from "./print/json.ts"
 import { isList, isScalar, type Printable } from "./print/printable.ts"

@@ -1,113 +1,68 @@
-import { type Document, locationAt, mappingOf } from "./document.ts"
-import type { ComposeError, SourceLocation } from "./errors.ts"
+import { type Document, locationAt, type MappingNode, mappingOf, type Node } from "./document.ts"
+import type { ComposeError } from "./errors.ts"
+import { network } from "./keys/file.ts"
+import { type Rules, rulesOf } from "./keys/rules.ts"
+import { service } from "./keys/service.ts"
+import { child, itemsOf } from "./spec/nodes.ts"
 
-const useDeployResources = "Set resource limits using deploy.resources"
+/* Docker's messages about keys that a stack refuses or ignores. */
 
-/** Service keys that stop a load. */
-const forbidden: ReadonlyMap<string, string> = new Map([
-  ["cpu_quota", useDeployResources],
-  ["cpu_shares", useDeployResources],
-  ["cpuset", useDeployResources],
-  ["extends", "Support for `extends` is not implemented yet."],
-  ["mem_limit", useDeployResources],
-  ["memswap_limit", useDeployResources],
-  [
-    "volume_driver",
-    "Instead of setting the volume driver on the service, define a volume using the top-level `volumes` option and specify the driver there.",
-  ],
-  [
-    "volumes_from",
-    "To share a volume between services, define it using the top-level `volumes` option and reference it from each service that shares it using the service-level `volumes` option.",
-  ],
-])
+const forbidden = rulesOf(service, (key) => key.forbidden)
+const deprecated = rulesOf(service, (key) => key.deprecated)
 
-/** Service keys that `docker stack deploy` names and does without. */
-const unsupported: ReadonlyArray<string> = [
-  "build",
-  "cgroup_parent",
-  "cgroupns_mode",
-  "devices",
-  "domainname",
-  "external_links",
-  "ipc",
-  "links",
-  "mac_address",
-  "network_mode",
-  "pid",
-  "privileged",
-  "restart",
-  "security_opt",
-  "shm_size",
-  "userns_mode",
-]
+const sorted = (keys: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(keys)].sort()
 
-const deprecated: ReadonlyMap<string, string> = new Map([
-  ["container_name", "Setting the container name is not supported."],
-  [
-    "expose",
-    "Exposing ports is unnecessary - services on the same network can access each other's containers on any port.",
-  ],
-])
+const described = (keys: ReadonlyArray<string>, advice: Rules<string> | undefined): string =>
+  keys.map((key) => `${key}: ${advice?.inner.get(key)?.value}`).join("\n\n")
 
-export const forbiddenKeys: ReadonlyArray<string> = [...forbidden.keys()]
-export const unsupportedStackKeys: ReadonlyArray<string> = unsupported
-export const deprecatedKeys: ReadonlyArray<string> = [...deprecated.keys()]
-
-export interface Use {
-  readonly key: string
-  readonly location: SourceLocation
-}
-
-const usesOf = (
-  documents: ReadonlyArray<Document>,
-  isRelevant: (key: string) => boolean,
-  services?: ReadonlySet<string>,
-): ReadonlyArray<Use> =>
-  documents.flatMap((document) =>
-    [...mappingOf(document.root.fields.get("services")?.node)].flatMap(([name, service]) =>
-      (services === undefined || services.has(name) ? [...mappingOf(service.node)] : []).flatMap(([key, field]) =>
-        isRelevant(key) ? [{ key, location: locationAt(document, field.keyAt) }] : [],
-      ),
-    ),
-  )
-
-const described = (keys: ReadonlyArray<string>, descriptions: ReadonlyMap<string, string>): string =>
-  keys.map((key) => `${key}: ${descriptions.get(key) ?? ""}`).join("\n\n")
-
-const sortedKeys = (uses: ReadonlyArray<Use>): ReadonlyArray<string> => [...new Set(uses.map((use) => use.key))].sort()
+const valuesOf = (node: Node | undefined): ReadonlyArray<Node> =>
+  [...mappingOf(node).values()].map((field) => field.node)
 
 /** Checks for forbidden properties. This comes before interpolation and schema validation, and hides their errors. */
-export const forbiddenProperties = (document: Document): ReadonlyArray<ComposeError> => {
-  const uses = usesOf([document], (key) => forbidden.has(key))
-  const all = described(sortedKeys(uses), forbidden)
-  return uses.map(({ location }) => ({
+export function forbiddenProperties(document: Document): ReadonlyArray<ComposeError> {
+  const uses = valuesOf(child(document.root, "services")).flatMap((one) =>
+    [...mappingOf(one)].filter(([key]) => forbidden?.inner.has(key)),
+  )
+  const all = described(sorted(uses.map(([key]) => key)), forbidden)
+  return uses.map(([, { keyAt }]) => ({
     kind: "forbidden",
     message: "Configuration contains forbidden properties",
     deployMessage: `Compose file contains unsupported options:\n\n${all}\n`,
-    location,
+    location: locationAt(document, keyAt),
   }))
 }
 
-/** Properties that `docker stack deploy` ignores, with their locations. */
-export interface Ignored {
-  /** sorted, each once: as in `Ignoring unsupported options: a, b` */
-  readonly unsupported: ReadonlyArray<string>
-  /** sorted, each once */
-  readonly deprecated: ReadonlyArray<string>
-  readonly uses: ReadonlyArray<Use>
+/** The keys within a value that have a rule, without the user's names and indexes: `ports.host_ip`. */
+function keysWith(
+  rules: Rules<unknown> | undefined,
+  node: Node | undefined,
+  path: ReadonlyArray<string>,
+): ReadonlyArray<string> {
+  if (rules === undefined || node === undefined) return []
+  if (rules.value !== undefined) return [path.join(".")]
+  return [...rules.inner].flatMap(([name, inner]) =>
+    name === "*" || name === "[]"
+      ? (name === "*" ? valuesOf(node) : itemsOf(node)).flatMap((one) => keysWith(inner, one, path))
+      : keysWith(inner, child(node, name), [...path, name]),
+  )
 }
 
-export const ignoredProperties = (documents: ReadonlyArray<Document>): Ignored => ignoredIn(documents, [])
+/** Properties that `docker stack deploy` ignores: sorted, each once. */
+export interface Ignored {
+  readonly unsupported: ReadonlyArray<string>
+  readonly deprecated: ReadonlyArray<string>
+}
 
-/** Finds ignored properties. `more` contains additional keys; `services` limits the search. */
-export const ignoredIn = (
-  documents: ReadonlyArray<Document>,
-  more: ReadonlyArray<string>,
-  services?: ReadonlySet<string>,
-): Ignored => {
-  const left = usesOf(documents, (key) => unsupported.includes(key) || more.includes(key), services)
-  const old = usesOf(documents, (key) => deprecated.has(key), services)
-  return { unsupported: sortedKeys(left), deprecated: sortedKeys(old), uses: [...left, ...old] }
+export function ignoredProperties(roots: ReadonlyArray<MappingNode>, syntax: "stack" | "spec"): Ignored {
+  const [ofServices, ofNetworks] = [service, network].map((key) =>
+    rulesOf(key, ({ ignored }) => ignored?.[syntax] === "warning" || undefined, syntax),
+  )
+  const found = (section: string, rules: Rules<unknown> | undefined, ...path: ReadonlyArray<string>) =>
+    roots.flatMap((root) => valuesOf(child(root, section))).flatMap((one) => keysWith(rules, one, path))
+  return {
+    unsupported: sorted([...found("services", ofServices), ...found("networks", ofNetworks, "networks")]),
+    deprecated: sorted(found("services", deprecated)),
+  }
 }
 
 /** Warnings of `docker stack deploy` about ignored properties; "" if there are none. */

@@ -1,15 +1,12 @@
-import { leftOutOfProjects } from "./engine/left-out.ts"
-import { deprecatedKeys, forbiddenKeys, unsupportedStackKeys } from "./properties.ts"
-import { fileSchema } from "./schema/file.ts"
-import { asSchema, resolve } from "./schema/navigate.ts"
+import { file } from "./keys/file.ts"
+import type { AnyKey, Attributes, Runner } from "./keys/key.ts"
+import { rulesOf } from "./keys/rules.ts"
+import { service } from "./keys/service.ts"
+import { asSchema } from "./schema/navigate.ts"
 import type { Schema } from "./schema/shapes.ts"
-import { specSchema } from "./schema/spec.ts"
-import { unsupportedKeys, unsupportedNetworkKeys, unsupportedParts } from "./spec/to-stack.ts"
+import { formats, schemaOf } from "./schema/validators.ts"
 
-/*
- * What becomes of every key: made of the schemas and of the lists that the commands themselves go by, so that the table in docs/compose.md
- * says what is so.
- */
+/* The table of keys in docs/compose.md, made of the attributes that the commands themselves go by. */
 
 export interface Support {
   /** `services.*.ports.[].target`: `*` is any name, `[]` any item */
@@ -22,90 +19,54 @@ export interface Support {
   readonly compose: string
 }
 
-const newest = 13
-const depthMax = 7
-
 /** Every key that a schema names, with those of objects within. */
-const keysOf = (root: Schema): ReadonlySet<string> => {
-  const found = new Set<string>()
-  const visit = (given: Schema, path: string, depth: number): void => {
-    const schema = resolve(root, given)
-    if (depth > depthMax) return
-    const next = (key: string) => (path === "" ? key : `${path}.${key}`)
-    for (const [key, value] of Object.entries(asSchema(schema.properties) ?? {})) {
-      found.add(next(key))
-      visit(asSchema(value) ?? {}, next(key), depth + 1)
-    }
-    const items = asSchema(schema.items)
-    if (items !== undefined && asSchema(resolve(root, items).properties) !== undefined)
-      visit(items, next("[]"), depth + 1)
-    for (const [pattern, value] of Object.entries(asSchema(schema.patternProperties) ?? {})) {
-      const named = asSchema(value) ?? {}
-      const inner = resolve(root, named)
-      const isObject = asSchema(inner.properties) !== undefined
-      if (pattern !== "^x-" && isObject) visit(named, next("*"), depth + 1)
-    }
+const keysOf = (schema: Schema | undefined, prefix = ""): ReadonlyArray<string> =>
+  schema === undefined
+    ? []
+    : [
+        ...Object.entries(schema.properties ?? {}).flatMap(([key, value]) => [
+          prefix + key,
+          ...keysOf(asSchema(value), `${prefix}${key}.`),
+        ]),
+        ...keysOf(asSchema(schema.items), `${prefix}[].`),
+        ...Object.values(schema.patternProperties ?? {}).flatMap((value) => keysOf(asSchema(value), `${prefix}*.`)),
+      ]
+
+/** The attributes of the key at a path and of those around it, the innermost first. */
+const along = (
+  key: AnyKey | undefined,
+  [name = "", ...rest]: ReadonlyArray<string>,
+): ReadonlyArray<Attributes<unknown, unknown>> =>
+  key === undefined ? [] : [...along(key.attributes.inner?.[name], rest), key.attributes]
+
+const verdicts = { warning: "ignored with a warning", silent: "ignored silently, as by Docker" }
+
+function supportOf(key: string, since: number, isInSpec: boolean): Support {
+  const keys = along(file, key.split("."))
+  const ignored = (runner: Runner) => keys.map((one) => one.ignored?.[runner]).find((how) => how !== undefined)
+  const inSwarm = (runner: Runner): string => {
+    const how = keys.some((one) => one.deprecated) ? "warning" : ignored(runner)
+    return how === undefined || key === "services.*.restart" ? "supported" : verdicts[how]
   }
-  visit(root, "", 0)
-  return found
-}
-
-/** Accepted by `docker stack` and lost without a word, by us too. */
-const silent: ReadonlyArray<string> = [
-  "services.*.depends_on",
-  "services.*.tmpfs",
-  "services.*.oom_score_adj",
-  "services.*.networks.*.ipv4_address",
-  "services.*.networks.*.ipv6_address",
-  "services.*.build.shm_size",
-]
-
-const isUnder = (key: string, patterns: ReadonlyArray<string>): boolean =>
-  patterns.some((pattern) => key === pattern || key.startsWith(`${pattern}.`))
-
-const inServices = (keys: ReadonlyArray<string>): ReadonlyArray<string> => keys.map((key) => `services.*.${key}`)
-
-const sinceOf = (key: string, versions: ReadonlyArray<ReadonlySet<string>>): number =>
-  versions.findIndex((keys) => keys.has(key))
-
-const stackSupport = (key: string, since: number): string => {
-  if (isUnder(key, inServices(forbiddenKeys))) return "refused: forbidden"
-  if (since < 0) return "refused"
-  const from = since === 0 ? "" : ` (since 3.${since})`
-  if (isUnder(key, silent)) return `ignored silently, as by Docker${from}`
-  return isUnder(key, inServices([...unsupportedStackKeys, ...deprecatedKeys])) && key !== "services.*.restart"
-    ? `ignored with a warning${from}`
-    : `supported${from}`
-}
-
-const leftOut: ReadonlyArray<string> = [
-  ...inServices([
-    ...unsupportedKeys,
-    ...unsupportedParts,
-    ...unsupportedStackKeys.filter((key) => key !== "restart"),
-    ...deprecatedKeys,
-  ]),
-  ...unsupportedNetworkKeys.map((key) => `networks.*.${key}`),
-  "models",
-]
-
-/** What only says how to read files, or what a person should know, has done its work by then. */
-const specSupport = (key: string, known: boolean): string => {
-  if (!known) return "refused"
-  return isUnder(key, leftOut) ? "ignored with a warning" : "supported"
-}
-
-export const supportTable = (): ReadonlyArray<Support> => {
-  const versions = Array.from({ length: newest + 1 }, (_, minor) => keysOf(fileSchema(minor)))
-  const spec = keysOf(specSchema)
-  const all = [...new Set([...spec, ...versions.flatMap((keys) => [...keys])])].sort()
-  const forbidden = inServices(forbiddenKeys).filter((key) => !all.includes(key))
-  return [...all, ...forbidden].sort().map((key) => ({
+  const refused = keys.some((one) => one.forbidden) ? "refused: forbidden" : "refused"
+  return {
     key,
-    stack: stackSupport(key, sinceOf(key, versions)),
-    spec: specSupport(key, spec.has(key)),
-    compose: !spec.has(key) ? "refused" : isUnder(key, leftOutOfProjects) ? "without effect" : "supported",
-  }))
+    stack: since < 0 ? refused : inSwarm("stack") + (since === 0 ? "" : ` (since 3.${since})`),
+    spec: isInSpec ? inSwarm("spec") : "refused",
+    compose: !isInSpec ? "refused" : ignored("compose") ? "without effect" : "supported",
+  }
+}
+
+export function supportTable(): ReadonlyArray<Support> {
+  const versions = formats.filter((format) => format !== "spec").map((minor) => keysOf(schemaOf(minor)))
+  const spec = keysOf(schemaOf("spec"))
+  const forbidden = [...(rulesOf(service, (key) => key.forbidden)?.inner.keys() ?? [])].map(
+    (key) => `services.*.${key}`,
+  )
+  const sinceOf = (key: string) => versions.findIndex((keys) => keys.includes(key))
+  return [...new Set([...spec, ...versions.flat(), ...forbidden])]
+    .sort()
+    .map((key) => supportOf(key, sinceOf(key), spec.includes(key)))
 }
 
 /** The table in docs/compose.md. */

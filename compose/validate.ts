@@ -1,7 +1,7 @@
 import type { ErrorObject } from "ajv"
+import { closestMatch } from "../core/edit-distance.ts"
 import { type Document, Float, locationAt, type Node, type Path, positionOf, Timestamp } from "./document.ts"
 import type { ComposeError, Position } from "./errors.ts"
-import { nearest } from "./nearest-key.ts"
 import { violations } from "./schema/assertions.ts"
 import { descend } from "./schema/navigate.ts"
 import type { Schema } from "./schema/shapes.ts"
@@ -75,7 +75,7 @@ const problemOf = (root: Schema, data: unknown, error: ErrorObject): Problem => 
     keyword: error.keyword,
     params: error.params,
     path,
-    ...descend(root, root, data, path),
+    ...descend(root, data, path),
   }
 }
 
@@ -169,4 +169,13 @@ export const validate = (document: Document, format: Format): ReadonlyArray<Comp
     .map((problem) => findingOf(document, problem, format))
     .sort(byWeight)
     .map((finding) => finding.error)
+}
+
+const squashed = (word: string): string => word.toLowerCase().replace(/[^a-z0-9]/g, "")
+
+/** The known word closest to a misspelt one: equal except for case and separators, or with one or two typos. */
+const nearest = (word: string, known: ReadonlyArray<string>): string | undefined => {
+  if (word.length > 60) return undefined
+  const same = known.find((candidate) => squashed(candidate) === squashed(word))
+  return same ?? closestMatch(word.toLowerCase(), known)
 }

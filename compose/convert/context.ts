@@ -3,6 +3,7 @@ import type { Document, Path } from "../document.ts"
 import { locationAt, nodeAt, positionOf } from "../document.ts"
 import type { ComposeError, SourceLocation } from "../errors.ts"
 import type { ReadFile } from "../load.ts"
+import { recordOf } from "./values.ts"
 
 export interface ConvertContext {
   readonly namespace: string
@@ -34,9 +35,6 @@ export const descope = (namespace: string, name: string): string =>
 export const namespaceLabel = "com.docker.stack.namespace"
 export const imageLabel = "com.docker.stack.image"
 
-export const recordOf = (map: ReadonlyMap<string, string> | undefined): Readonly<Record<string, string>> =>
-  Object.fromEntries([...(map ?? [])].sort(([a], [b]) => (a < b ? -1 : 1)))
-
 export const stackLabels = (
   namespace: string,
   labels: ReadonlyMap<string, string> | undefined,
@@ -48,6 +46,3 @@ export const given = <K extends string, V>(key: K, value: V | undefined): { read
   if (value !== undefined) entry[key] = value
   return entry
 }
-
-/** Passes a word on unchecked. The manager validates it. */
-export const word = <T extends string>(text: string | undefined): T | undefined => text as T | undefined

@@ -1,28 +1,22 @@
 import * as Result from "effect/Result"
-import { parseDuration } from "../../core/go/duration.ts"
-import type { EndpointSpec, PortConfig } from "../../core/model/endpoint.ts"
-import type { ServiceMode, UpdateConfig } from "../../core/model/service.ts"
-import type { Placement, RestartPolicy } from "../../core/model/task-spec.ts"
-import type {
-  Placement as PlacementConfig,
-  RestartPolicy as RestartPolicyConfig,
-  ServicePort,
-  UpdateConfig as UpdateSettings,
-  Whole,
-} from "../config.ts"
-import { given, word } from "./context.ts"
-
-/** Nanoseconds of a duration that has been validated before. */
-export const nanoseconds = (text: string | undefined): number | undefined =>
-  text === undefined ? undefined : Number(Result.getOrElse(parseDuration(text), () => 0n))
-
-const count = (value: Whole | undefined): number | undefined => (value === undefined ? undefined : Number(value))
+import { parseCpus } from "../../core/go/cpus.ts"
+import { EndpointSpec } from "../../core/model/endpoint.ts"
+import { Limits, Reservations, type ResourceRequirements } from "../../core/model/resources.ts"
+import { type ServiceMode, UpdateConfig } from "../../core/model/service.ts"
+import type { RestartPolicy } from "../../core/model/task-spec.ts"
+import type { ServiceConfig } from "../config.ts"
+import type { Whole } from "../decoder.ts"
+import * as keys from "../keys/deploy.ts"
+import type { InStack } from "../keys/key.ts"
+import { service as serviceKey } from "../keys/service.ts"
+import { given } from "./context.ts"
+import { convertKeys } from "./values.ts"
 
 export const convertMode = (
   mode: string | undefined,
   replicas: Whole | undefined,
 ): Result.Result<ServiceMode, string> => {
-  const number = count(replicas)
+  const number = replicas === undefined ? undefined : Number(replicas)
   const isGlobal = mode === "global" || mode === "global-job"
   if (isGlobal && number !== undefined) {
     return Result.fail("replicas can only be used with replicated or replicated-job mode")
@@ -45,20 +39,11 @@ export const convertMode = (
 }
 
 /** Converts update settings. The default parallelism is 1; 0 means all at once and must be explicit. */
-export const convertUpdate = (source: UpdateSettings | undefined): UpdateConfig | undefined =>
-  source && {
-    Parallelism: count(source.parallelism) ?? 1,
-    ...given("Delay", nanoseconds(source.delay)),
-    ...given("FailureAction", word<NonNullable<UpdateConfig["FailureAction"]>>(source.failure_action)),
-    ...given("Monitor", nanoseconds(source.monitor)),
-    ...given("MaxFailureRatio", source.max_failure_ratio),
-    ...given("Order", word<NonNullable<UpdateConfig["Order"]>>(source.order)),
-  }
-
-type Condition = NonNullable<RestartPolicy["Condition"]>
+export const convertUpdate = (source: InStack<typeof keys.update> | undefined): UpdateConfig | undefined =>
+  source && { Parallelism: 1, ...convertKeys(keys.update, source, UpdateConfig) }
 
 /** The `restart` of a single host, as far as it says something to Swarm. */
-const convertRestart = (restart: string): Result.Result<RestartPolicy | undefined, string> => {
+export const convertRestart = (restart: string): Result.Result<RestartPolicy | undefined, string> => {
   const cut = restart.indexOf(":")
   const name = cut < 0 ? restart : restart.slice(0, cut)
   const retries = cut < 0 ? "" : restart.slice(cut + 1)
@@ -83,42 +68,30 @@ const convertRestart = (restart: string): Result.Result<RestartPolicy | undefine
   }
 }
 
-export const convertRestartPolicy = (
-  restart: string | undefined,
-  policy: RestartPolicyConfig | undefined,
-): Result.Result<RestartPolicy | undefined, string> => {
-  if (policy === undefined) return convertRestart(restart ?? "")
-  return Result.succeed({
-    ...given("Condition", word<Condition>(policy.condition)),
-    ...given("Delay", nanoseconds(policy.delay)),
-    ...given("MaxAttempts", count(policy.max_attempts)),
-    ...given("Window", nanoseconds(policy.window)),
-  })
-}
-
-export const convertPlacement = (source: PlacementConfig | undefined): Placement => ({
-  ...given("Constraints", source?.constraints),
-  ...given(
-    "Preferences",
-    source?.preferences?.map(({ spread }) => ({ Spread: { SpreadDescriptor: spread ?? "" } })),
-  ),
-  ...given("MaxReplicas", count(source?.max_replicas_per_node)),
-})
-
-const convertPort = (port: ServicePort): PortConfig => ({
-  ...given("Protocol", word<NonNullable<PortConfig["Protocol"]>>(port.protocol)),
-  ...given("TargetPort", port.target),
-  ...given("PublishedPort", port.published),
-  ...given("PublishMode", word<NonNullable<PortConfig["PublishMode"]>>(port.mode)),
-})
-
-export const convertEndpoint = (
-  mode: string | undefined,
-  ports: ReadonlyArray<ServicePort> | undefined,
-): EndpointSpec => {
-  const sorted = ports?.map(convertPort).sort((a, b) => (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0))
+export const convertEndpoint = (service: ServiceConfig): EndpointSpec => {
+  const { Ports } = convertKeys(serviceKey, service, EndpointSpec)
   return {
-    ...given("Mode", word<NonNullable<EndpointSpec["Mode"]>>(mode?.toLowerCase())),
-    ...given("Ports", sorted),
+    // The manager validates the word.
+    ...given("Mode", service.deploy?.endpoint_mode?.toLowerCase() as EndpointSpec["Mode"]),
+    ...given(
+      "Ports",
+      Ports?.toSorted((a, b) => (a.PublishedPort ?? 0) - (b.PublishedPort ?? 0)),
+    ),
   }
 }
+
+const convertCpus = (cpus: string | undefined): Result.Result<Pick<Limits, "NanoCPUs">, string> =>
+  cpus === undefined ? Result.succeed({}) : Result.map(parseCpus(cpus), (NanoCPUs) => ({ NanoCPUs }))
+
+export const convertResources = (service: ServiceConfig): Result.Result<ResourceRequirements, string> =>
+  Result.gen(function* () {
+    const { limits, reservations } = service.deploy?.resources ?? {}
+    const limited = yield* convertCpus(limits?.cpus)
+    const reserved = yield* convertCpus(reservations?.cpus)
+    return {
+      ...(limits && { Limits: { ...limited, ...convertKeys(keys.limits, limits, Limits) } }),
+      ...(reservations && {
+        Reservations: { ...reserved, ...convertKeys(keys.reservations, reservations, Reservations) },
+      }),
+    }
+  })

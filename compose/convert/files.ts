@@ -2,7 +2,8 @@ import * as Result from "effect/Result"
 import type { ConfigSpec } from "../../core/model/config.ts"
 import type { SecretSpec } from "../../core/model/secret.ts"
 import type { FileObjectConfig } from "../config.ts"
-import { type ConvertContext, recordOf, refuse, scope, stackLabels } from "./context.ts"
+import { type ConvertContext, refuse, scope, stackLabels } from "./context.ts"
+import { recordOf } from "./values.ts"
 
 const base64 = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64")

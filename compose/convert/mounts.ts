@@ -2,7 +2,8 @@ import * as Result from "effect/Result"
 import { quote } from "../../core/go/quote.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { ServiceVolume, VolumeConfig } from "../config.ts"
-import { given, recordOf, scope, stackLabels } from "./context.ts"
+import { given, scope, stackLabels } from "./context.ts"
+import { recordOf } from "./values.ts"
 
 type Volumes = ReadonlyMap<string, VolumeConfig>
 type Converted = Result.Result<Mount, string>

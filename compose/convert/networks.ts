@@ -1,9 +1,11 @@
 import * as Result from "effect/Result"
 import { quote } from "../../core/go/quote.ts"
-import type { NetworkCreate } from "../../core/model/network.ts"
+import { NetworkCreate } from "../../core/model/network.ts"
 import type { NetworkAttachmentConfig } from "../../core/model/task-spec.ts"
 import type { NetworkConfig, ServiceConfig, StackConfig } from "../config.ts"
-import { given, recordOf, scope, stackLabels } from "./context.ts"
+import { network as networkKey } from "../keys/file.ts"
+import { given, scope, stackLabels } from "./context.ts"
+import { convertKeys, recordOf } from "./values.ts"
 
 const defaultNetwork = "default"
 
@@ -46,29 +48,15 @@ export interface StackNetworks {
   readonly externalNetworks: ReadonlyArray<string>
 }
 
-const convertIpam = (ipam: NonNullable<NetworkConfig["ipam"]>) => ({
-  ...given("Driver", ipam.driver),
-  ...given(
-    "Config",
-    ipam.config?.map(({ subnet, gateway, ip_range }) => ({
-      ...given("Subnet", subnet),
-      ...given("Gateway", gateway),
-      ...given("IPRange", ip_range),
-    })),
-  ),
-})
-
 const networkBody = (Name: string, network: NetworkConfig | undefined, namespace: string): NetworkCreate => ({
   Name,
-  Driver: network?.driver ?? "overlay",
+  Driver: "overlay",
   Scope: "",
-  ...(network?.ipam === undefined ? {} : { IPAM: convertIpam(network.ipam) }),
-  ...given("EnableIPv6", network?.enable_ipv6),
-  Internal: network?.internal ?? false,
-  Attachable: network?.attachable ?? false,
+  Internal: false,
+  Attachable: false,
   Ingress: false,
   ConfigOnly: false,
-  ...(network?.driver_opts === undefined ? {} : { Options: recordOf(network.driver_opts) }),
+  ...convertKeys(networkKey, network, NetworkCreate),
   Labels: stackLabels(namespace, network?.labels),
 })
 

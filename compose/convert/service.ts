@@ -1,15 +1,18 @@
 import * as Result from "effect/Result"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { TaskSpec } from "../../core/model/task-spec.ts"
 import type { ServiceConfig } from "../config.ts"
+import { deploy as deployKey } from "../keys/deploy.ts"
+import { service as serviceKey } from "../keys/service.ts"
 import { convertContainer, convertCredentials, convertHealthcheck } from "./container.ts"
-import { type ConvertContext, given, imageLabel, recordOf, refuse, scope, stackLabels } from "./context.ts"
-import { convertEndpoint, convertMode, convertPlacement, convertRestartPolicy, convertUpdate } from "./deploy.ts"
+import { type ConvertContext, given, imageLabel, refuse, scope, stackLabels } from "./context.ts"
+import { convertEndpoint, convertMode, convertResources, convertRestart, convertUpdate } from "./deploy.ts"
 import { parseImage } from "./image.ts"
 import { convertMount } from "./mounts.ts"
 import { convertAttachments } from "./networks.ts"
 import { convertConfigReferences, convertSecretReferences } from "./references.ts"
-import { convertResources } from "./resources.ts"
+import { convertKeys, recordOf } from "./values.ts"
 
 /** Unwraps one part, or reports under the part's place in the file. */
 type Take = <T>(part: string, converted: Result.Result<T, string>) => T | undefined
@@ -49,16 +52,11 @@ export const convertService = (context: ConvertContext, key: string, service: Se
   )
   const Mode = take("deploy.mode", convertMode(deploy?.mode, deploy?.replicas))
   const Mounts = mountsOf(take, service, context)
-  const Resources = take("deploy.resources", convertResources(deploy?.resources))
-  const RestartPolicy = take("restart", convertRestartPolicy(service.restart, deploy?.restart_policy))
+  const Resources = take("deploy.resources", convertResources(service))
+  const RestartPolicy = deploy?.restart_policy ? undefined : take("restart", convertRestart(service.restart ?? ""))
   const Healthcheck = take("healthcheck", convertHealthcheck(service.healthcheck))
   const Networks = take("networks", convertAttachments(key, service, config, namespace))
   const CredentialSpec = take("credential_spec", convertCredentials(service.credential_spec))
-  const { logging } = service
-  const LogDriver = logging && {
-    ...given("Name", logging.driver),
-    ...(logging.options === undefined || logging.options.size === 0 ? {} : { Options: recordOf(logging.options) }),
-  }
   return {
     Name: scope(namespace, key),
     Labels: labelsOf(service, namespace),
@@ -72,16 +70,17 @@ export const convertService = (context: ConvertContext, key: string, service: Se
         ...given("Secrets", Secrets),
         ...given("Configs", Configs?.length === 0 ? undefined : Configs),
       },
-      ...given("LogDriver", LogDriver),
+      ...convertKeys(serviceKey, service, TaskSpec),
       Resources: Resources ?? {},
       ...given("RestartPolicy", RestartPolicy),
-      Placement: convertPlacement(deploy?.placement),
+      Placement: {},
+      ...convertKeys(deployKey, deploy, TaskSpec),
       ...given("Networks", Networks),
       ForceUpdate: 0,
     },
     ...given("Mode", Mode),
     ...given("UpdateConfig", convertUpdate(deploy?.update_config)),
     ...given("RollbackConfig", convertUpdate(deploy?.rollback_config)),
-    EndpointSpec: convertEndpoint(deploy?.endpoint_mode, service.ports),
+    EndpointSpec: convertEndpoint(service),
   }
 }

@@ -1,9 +1,9 @@
 import * as Result from "effect/Result"
 import { capabilityName } from "../../core/go/capabilities.ts"
 import { parseSize } from "../../core/go/units.ts"
-import type { Whole } from "../config.ts"
-import { convertEnvironment, convertHealthcheck, convertUlimits } from "../convert/container.ts"
-import { nanoseconds } from "../convert/deploy.ts"
+import { convertHealthcheck } from "../convert/container.ts"
+import { convertEnvironment, convertUlimits, nanoseconds } from "../convert/values.ts"
+import type { Whole } from "../decoder.ts"
 import { Float } from "../document.ts"
 import type { Device, Mount, Port, Project, Resource, Service } from "../spec/types.ts"
 

@@ -1,7 +1,6 @@
 import * as Result from "effect/Result"
 import { quote } from "../../core/go/quote.ts"
-import type { Dialect } from "../dialect.ts"
-import type { Field, Node, Tag } from "../document.ts"
+import type { Dialect, Field, Node, Tag } from "../document.ts"
 import type { Position } from "../errors.ts"
 import { goText } from "../scalar-text.ts"
 import type { YamlAlias, YamlMapping, YamlNode, YamlScalar } from "./grammar.ts"

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { parseDuration } from "../../core/go/duration.ts"
 import { parsePorts } from "../../core/go/ports.ts"
-import { asSchema, children, resolve } from "./navigate.ts"
+import { asSchema, children } from "./navigate.ts"
 import type { Schema } from "./shapes.ts"
 
 /** A violation of a rule that Docker's schema library checks in its own way. */
@@ -56,8 +56,7 @@ const hasFormat = (name: unknown, value: unknown): boolean => {
 const relevant = new WeakMap<Schema, boolean>()
 
 /** Whether a schema, or one within it, has anything for us to check. */
-const isRelevant = (root: Schema, given: Schema): boolean => {
-  const schema = resolve(root, given)
+const isRelevant = (schema: Schema): boolean => {
   const known = relevant.get(schema)
   if (known !== undefined) return known
   const inner = [schema.properties, schema.patternProperties].flatMap((group) => Object.values(asSchema(group) ?? {}))
@@ -66,21 +65,14 @@ const isRelevant = (root: Schema, given: Schema): boolean => {
     schema.uniqueItems === true ||
     [...inner, schema.items].some((one) => {
       const child = asSchema(one)
-      return child !== undefined && isRelevant(root, child)
+      return child !== undefined && isRelevant(child)
     })
   relevant.set(schema, found)
   return found
 }
 
-const walk = (
-  root: Schema,
-  given: Schema,
-  data: unknown,
-  path: ReadonlyArray<string>,
-  violation: Array<Assertion>,
-): void => {
-  if (!isRelevant(root, given)) return
-  const schema = resolve(root, given)
+const walk = (schema: Schema, data: unknown, path: ReadonlyArray<string>, violation: Array<Assertion>): void => {
+  if (!isRelevant(schema)) return
   if (schema.format !== undefined && !hasFormat(schema.format, data)) {
     violation.push({ path, violation: { keyword: "format", format: String(schema.format) } })
   }
@@ -88,16 +80,16 @@ const walk = (
     if (schema.uniqueItems === true) for (const pair of repeats(data)) violation.push({ path, violation: pair })
     const items = asSchema(schema.items)
     if (items === undefined) return
-    for (const [index, item] of data.entries()) walk(root, items, item, [...path, String(index)], violation)
+    for (const [index, item] of data.entries()) walk(items, item, [...path, String(index)], violation)
   } else if (typeof data === "object" && data !== null) {
     for (const [key, value] of Object.entries(data)) {
-      for (const inner of children(schema, key)) walk(root, inner, value, [...path, key], violation)
+      for (const inner of children(schema, key)) walk(inner, value, [...path, key], violation)
     }
   }
 }
 
 export const violations = (root: Schema, data: unknown): ReadonlyArray<Assertion> => {
   const violation: Array<Assertion> = []
-  walk(root, root, data, [], violation)
+  walk(root, data, [], violation)
   return violation
 }

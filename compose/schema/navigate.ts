@@ -1,10 +1,9 @@
 import type { Schema } from "./shapes.ts"
 
 const isPlain = (value: unknown): value is Schema => typeof value === "object" && value !== null
-const asPlain = (value: unknown): Schema | undefined => (isPlain(value) ? value : undefined)
 
 /** Casts a value to a schema without copying it, because results are cached by object. */
-export const asSchema = asPlain
+export const asSchema = (value: unknown): Schema | undefined => (isPlain(value) ? value : undefined)
 
 interface Parts {
   readonly properties: ReadonlyMap<string, Schema>
@@ -14,8 +13,8 @@ interface Parts {
 const known = new WeakMap<Schema, Parts>()
 
 const entriesOf = (value: unknown): ReadonlyArray<readonly [string, Schema]> =>
-  Object.entries(asPlain(value) ?? {}).flatMap(([name, inner]) => {
-    const schema = asPlain(inner)
+  Object.entries(asSchema(value) ?? {}).flatMap(([name, inner]) => {
+    const schema = asSchema(inner)
     return schema === undefined ? [] : [[name, schema] as const]
   })
 
@@ -39,14 +38,8 @@ export const children = (schema: Schema, key: string): ReadonlyArray<Schema> => 
   return own === undefined ? found : [own, ...found]
 }
 
-/** Resolves a schema's references with the root's `definitions`. */
-export const resolve = (root: Schema, schema: Schema): Schema => {
-  const reference = typeof schema.$ref === "string" ? schema.$ref.replace("#/definitions/", "") : undefined
-  return reference === undefined ? schema : (asSchema(asSchema(root.definitions)?.[reference]) ?? schema)
-}
-
 /** A child value with its schema. */
-export const descend = (root: Schema, schema: Schema, data: unknown, path: ReadonlyArray<string>) => {
+export const descend = (schema: Schema, data: unknown, path: ReadonlyArray<string>) => {
   let at: Schema = schema
   let value = data
   for (const key of path) {
@@ -55,7 +48,7 @@ export const descend = (root: Schema, schema: Schema, data: unknown, path: Reado
       typeof value === "object" && value !== null
         ? Object.entries(value).find(([name]) => name === key)?.[1]
         : undefined
-    at = child === undefined ? {} : resolve(root, child)
+    at = child ?? {}
   }
   return { schema: at, value }
 }

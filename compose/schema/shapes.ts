@@ -1,6 +1,7 @@
 /** A JSON Schema, or one with the keywords of validate.ts. */
 export type Schema = { readonly [keyword: string]: unknown }
-export type Properties = { readonly [name: string]: Schema }
+
+export const type = (...types: ReadonlyArray<string>): Schema => ({ type: types.length === 1 ? types[0] : types })
 
 /**
  * Joins alternatives of different types into one schema, so that errors are those of the intended alternative.
@@ -8,60 +9,57 @@ export type Properties = { readonly [name: string]: Schema }
  */
 export const firstOf = (...types: ReadonlyArray<string>): Schema => ({ type: types, firstOf: 1 })
 
-export const text: Schema = { type: "string" }
-export const integer: Schema = { type: "integer" }
-export const number: Schema = { type: "number" }
-export const boolean: Schema = { type: "boolean" }
-export const duration: Schema = { type: "string", format: "duration" }
-
-export const texts: Schema = { type: "array", items: text }
-export const textOrTexts: Schema = { ...firstOf("string", "array"), items: text }
-
-const namesOf = (value: Schema, pattern: string): Schema => ({ patternProperties: { [pattern]: value } })
-
-/** Shared definitions, which are compiled only once. Compilation takes most of the start time. */
-export const definitions: Properties = {
-  uniqueTexts: { ...texts, uniqueItems: true },
-  textOrUniqueTexts: { ...textOrTexts, uniqueItems: true },
-  mappingOrList: {
-    ...firstOf("object", "array"),
-    ...namesOf({ type: ["string", "number", "null"] }, ".+"),
-    additionalProperties: false,
-    items: text,
-    uniqueItems: true,
-  },
-  options: { type: "object", ...namesOf({ type: ["string", "number"] }, "^.+$") },
-}
-
-const defined = (name: string): Schema => ({ $ref: `#/definitions/${name}` })
-
-export const uniqueTexts = defined("uniqueTexts")
-export const textOrUniqueTexts = defined("textOrUniqueTexts")
-/** Schema for `{k: v}` or `[k=v]`, without booleans. */
-export const mappingOrList = defined("mappingOrList")
-/** Schema for driver options with any names. */
-export const options = defined("options")
-export const optionsOrNull: Schema = { type: "object", ...namesOf({ type: ["string", "number", "null"] }, "^.+$") }
-
-export const open = (properties: Properties): Schema => ({ type: "object", properties })
-export const closed = (properties: Properties): Schema => ({ ...open(properties), additionalProperties: false })
+export const text = type("string")
+export const numberOrText = type("number", "string")
+export const duration: Schema = { ...text, format: "duration" }
 
 export const listOf = (items: Schema): Schema => ({ type: "array", items })
+export const unique = (list: Schema): Schema => ({ ...list, uniqueItems: true })
 
-const namePattern = "^[a-zA-Z0-9._-]+$"
-/** Schema for objects by name. Invalid names are refused. */
-export const named = (value: Schema): Schema => ({
+/** Refuses unknown keys. */
+export const closed = (schema: Schema): Schema => ({ ...schema, additionalProperties: false })
+export const open = ({ additionalProperties: _, ...schema }: Schema): Schema => schema
+/** For a key of an open object that the schema does not know, and the decoder does. */
+export const unchecked = (): undefined => undefined
+
+export const object = (properties: Readonly<Record<string, Schema>>): Schema => closed({ type: "object", properties })
+export const mappingOf = (value: Schema, names = "^.+$"): Schema => ({
   type: "object",
-  ...namesOf(value, namePattern),
-  additionalProperties: false,
+  patternProperties: { [names]: value },
 })
-/** Schema for objects by name. Invalid names are not checked. */
-export const loosely = (value: Schema): Schema => ({ type: "object", ...namesOf(value, namePattern) })
 
-/** Leaves out properties that a version of the format does not have, so that they are unknown. */
-export const since = (minor: number, from: number, properties: Properties): Properties =>
-  minor >= from ? properties : {}
+/** Allows `x-` keys. */
+export const extensible = (schema: Schema): Schema => ({ ...schema, patternProperties: { "^x-": {} } })
+export const inextensible = ({ patternProperties: _, ...schema }: Schema): Schema => schema
+export const extensibleSince =
+  (first: number) =>
+  (schema: Schema, minor: number): Schema =>
+    minor >= first ? extensible(schema) : schema
 
-/** Schema for a closed object that allows `x-` keys if the version supports them. */
-export const extensible = (minor: number, from: number, schema: Schema): Schema =>
-  minor >= from ? { ...schema, patternProperties: { "^x-": {} } } : schema
+export const required =
+  (...names: ReadonlyArray<string>) =>
+  (schema: Schema): Schema => ({ ...schema, required: names })
+
+export const without =
+  (...names: ReadonlyArray<string>) =>
+  (schema: Schema): Schema => ({
+    ...schema,
+    properties: Object.fromEntries(Object.entries(schema.properties ?? {}).filter(([name]) => !names.includes(name))),
+  })
+
+export const orNull = (schema: Schema): Schema => ({ ...schema, type: [schema.type, "null"] })
+export const orText = (schema: Schema): Schema => ({ ...schema, ...firstOf("string", String(schema.type)) })
+export const textOrTexts = orText(listOf(text))
+
+/** A mapping for which a list of its names may stand. */
+export const orNames = (mapping: Schema): Schema => ({
+  ...mapping,
+  ...unique(listOf(text)),
+  ...firstOf("array", "object"),
+})
+
+/** `{k: v}` or `[k=v]`. */
+export const mappingOrList = (value: Schema): Schema => ({
+  ...orNames(closed(mappingOf(value, ".+"))),
+  ...firstOf("object", "array"),
+})

@@ -1,7 +1,6 @@
+import { file } from "../keys/file.ts"
 import { compileSchema, type Validate } from "./compile.ts"
-import { fileSchema } from "./file.ts"
 import type { Schema } from "./shapes.ts"
-import { specSchema } from "./spec.ts"
 
 /** A file format: the minor version of 3.x, or the Compose Specification. */
 export type Format = number | "spec"
@@ -11,7 +10,8 @@ export const formats: ReadonlyArray<Format> = [...Array.from({ length: 14 }, (_,
 const schemas = new Map<Format, Schema>()
 
 export const schemaOf = (format: Format): Schema => {
-  const known = schemas.get(format) ?? (format === "spec" ? specSchema : fileSchema(format))
+  const { stack, spec } = file.attributes
+  const known = schemas.get(format) ?? (format === "spec" ? spec?.schema : stack?.schema(format)) ?? {}
   schemas.set(format, known)
   return known
 }

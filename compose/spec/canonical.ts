@@ -2,14 +2,13 @@ import * as Result from "effect/Result"
 import { cleanPath } from "../../core/go/path.ts"
 import { type PortMapping, parsePorts } from "../../core/go/ports.ts"
 import type { Field, MappingNode, Node } from "../document.ts"
-import { Float, isNull } from "../document.ts"
-import { parseVolume } from "../normalise/volumes.ts"
+import { Float } from "../document.ts"
 import { goText } from "../scalar-text.ts"
-import { startedOf } from "./merge.ts"
+import { parseVolume } from "../stack/volumes.ts"
+import { asMapping, nullOf, startedOf } from "./merge.ts"
 import {
   changeField,
   child,
-  fieldsOf,
   has,
   itemsOf,
   mapFields,
@@ -20,7 +19,6 @@ import {
   textOf,
   withField,
 } from "./nodes.ts"
-import { Rules } from "./rules.ts"
 
 /* Every short syntax written out, by the Compose Specification. Defaults come later (defaults.ts). */
 
@@ -37,29 +35,23 @@ export interface Notes {
   readonly warnings: Array<string>
 }
 
-type Transform = (node: Node, notes: Notes, path: string) => Node
+/** Writes out a short syntax. */
+export type Expand = (node: Node, notes: Notes, path: string) => Node
 
-const wrap: Transform = (node) => (textOf(node) === undefined ? node : sequenceNode(node.at, [node]))
+export const toList: Expand = (node) => (textOf(node) === undefined ? node : sequenceNode(node.at, [node]))
 
-const reference: Transform = (node) => {
-  const source = textOf(node)
-  return source === undefined ? node : mappingOf(node.at, { source })
-}
-
-const namesToMapping: Transform = (node) => {
-  if (node.kind !== "sequence") return node
-  const fields = node.items.map((item): [string, Field] => [
-    goText(item),
-    { keyAt: item.at, node: scalarNode(item.at, null) },
-  ])
-  return mappingNode(node.at, new Map(fields))
-}
-
-const dependsOn: Transform = (node) => {
-  if (node.kind === "sequence") {
-    const fields = node.items.map((item): [string, Field] => [goText(item), { keyAt: item.at, node: startedOf(item) }])
-    return mappingNode(node.at, new Map(fields))
+/** A text stands for the mapping with this one key. */
+export const shortFor =
+  (key: string) =>
+  (node: Node): Node => {
+    const text = textOf(node)
+    return text === undefined ? node : mappingOf(node.at, { [key]: text })
   }
+
+export const names: Expand = (node) => (node.kind === "sequence" ? asMapping(node, nullOf) : node)
+
+export const dependsOn: Expand = (node) => {
+  if (node.kind === "sequence") return asMapping(node, startedOf)
   if (node.kind !== "mapping") return node
   return mapFields(node, (one) => {
     if (one.kind !== "mapping") return one
@@ -76,18 +68,13 @@ const oneEnvFile = (node: Node): Node => {
     : node
 }
 
-const envFile: Transform = (node) =>
+export const envFile: Expand = (node) =>
   sequenceNode(node.at, (node.kind === "sequence" ? node.items : [node]).map(oneEnvFile))
 
-const build: Transform = (node) => {
-  const context = textOf(node)
-  return context === undefined ? node : mappingOf(node.at, { context })
-}
-
-const gpus: Transform = (node) =>
+export const gpus: Expand = (node) =>
   textOf(node) === undefined ? node : sequenceNode(node.at, [mappingOf(node.at, { count: "all" })])
 
-const device: Transform = (node, notes) => {
+export const device: Expand = (node, notes) => {
   const text = textOf(node)
   if (text === undefined) return node
   const [source = "", target = source, permissions = "rwm", ...more] = text.split(":")
@@ -98,7 +85,7 @@ const device: Transform = (node, notes) => {
 }
 
 /** `[k=v]` to a mapping; an entry without a value is an error. */
-const keyValues: Transform = (node, notes, path) => {
+export const keyValues: Expand = (node, notes, path) => {
   if (node.kind !== "sequence") return node
   const fields = node.items.map((item): [string, Field] => {
     const text = goText(item)
@@ -109,7 +96,7 @@ const keyValues: Transform = (node, notes, path) => {
   return mappingNode(node.at, new Map(fields))
 }
 
-const ssh: Transform = (node, notes) => {
+export const ssh: Expand = (node, notes) => {
   if (node.kind !== "sequence") return node
   const fields = node.items.map((item): [string, Field] => {
     const text = goText(item)
@@ -121,7 +108,7 @@ const ssh: Transform = (node, notes) => {
   return mappingNode(node.at, new Map(fields))
 }
 
-const asText: Transform = (node) => (textOf(node) === undefined ? scalarNode(node.at, goText(node)) : node)
+export const toText: Expand = (node) => (textOf(node) === undefined ? scalarNode(node.at, goText(node)) : node)
 
 /** The same mistakes have other words here, and an IPv6 address needs its brackets. */
 const portError = (text: string, error: string | undefined): string | undefined => {
@@ -171,7 +158,7 @@ const shortPorts = (node: Node, notes: Notes, path: string): ReadonlyArray<Node>
     })
 }
 
-const ports: Transform = (node, notes, path) =>
+export const ports: Expand = (node, notes, path) =>
   sequenceNode(
     node.at,
     itemsOf(node).flatMap((item) => (item.kind === "mapping" ? [item] : shortPorts(item, notes, path))),
@@ -210,7 +197,7 @@ const shortVolume = (node: Node, text: string, notes: Notes): Node => {
   return mount
 }
 
-const volume: Transform = (node, notes) => {
+export const volume: Expand = (node, notes) => {
   const text = textOf(node)
   if (text !== undefined) return shortVolume(node, text, notes)
   if (node.kind !== "mapping") return node
@@ -218,7 +205,7 @@ const volume: Transform = (node, notes) => {
 }
 
 /** `external: {name: x}`, the old way to say it. */
-const maybeExternal: Transform = (node, notes, path) => {
+export const externalName: Expand = (node, notes, path) => {
   const external = child(node, "external")
   if (node.kind !== "mapping" || external?.kind !== "mapping") return node
   const outside = withField(node, "external", scalarNode(external.at, true))
@@ -232,48 +219,9 @@ const maybeExternal: Transform = (node, notes, path) => {
   return withField(outside, "name", name)
 }
 
-const service = (key: string): string => `services.*.${key}`
-
-const rules = new Rules<Transform>([
-  ...["build.secrets.*", "secrets.*", "configs.*"].map((key) => [service(key), reference] as const),
-  ...["build.provenance", "build.sbom"].map((key) => [service(key), asText] as const),
-  ...["label_file", "dns", "develop.watch.*.ignore", "develop.watch.*.include"].map(
-    (key) => [service(key), wrap] as const,
-  ),
-  ...["networks", "models"].map((key) => [service(key), namesToMapping] as const),
-  ...["networks", "volumes", "secrets", "configs"].map((key) => [`${key}.*`, maybeExternal] as const),
-  [service("build.additional_contexts"), keyValues],
-  [service("build.ssh"), ssh],
-  [service("build"), build],
-  [service("depends_on"), dependsOn],
-  [service("env_file"), envFile],
-  [service("gpus"), gpus],
-  [service("devices.*"), device],
-  [service("ports"), ports],
-  [service("volumes.*"), volume],
-])
-
-const apply = (node: Node, at: Rules<Transform> | undefined, notes: Notes, path: string): Node => {
-  if (at === undefined || isNull(node)) return node
-  const known = notes.errors.length
-  let changed = at.value === undefined ? node : at.value(node, notes, path)
-  if (notes.lenient === true && notes.errors.length > known) {
-    notes.errors.length = known
-    changed = node
-  }
-  const next = (key: string) => (path === "" ? key : `${path}.${key}`)
-  if (changed.kind === "mapping") {
-    return mapFields(changed, (inner, key) => apply(inner, at.under(key), notes, next(key)))
-  }
-  if (changed.kind !== "sequence") return changed
-  return { ...changed, items: changed.items.map((item) => apply(item, at.under("*"), notes, next("[]"))) }
-}
-
-export const canonical = (root: MappingNode, notes: Notes): MappingNode => {
-  const changed = apply(root, rules, notes, "")
-  if (changed.kind !== "mapping") return root
-  // An empty name server is none.
-  return changeField(changed, "services", (services) =>
+/** An empty name server is none. */
+export function withoutEmptyDns(root: MappingNode): MappingNode {
+  return changeField(root, "services", (services) =>
     services.kind !== "mapping"
       ? services
       : mapFields(services, (one) =>
@@ -288,5 +236,3 @@ export const canonical = (root: MappingNode, notes: Notes): MappingNode => {
         ),
   )
 }
-
-export const servicesOf = (root: Node): ReadonlyMap<string, Field> => fieldsOf(child(root, "services"))

@@ -16,11 +16,11 @@ import {
   textOf,
   withField,
 } from "./nodes.ts"
-import { Rules } from "./rules.ts"
 
-type Fill = (node: Node) => Node
+/** Fills in the defaults of a key. */
+export type Fill = (node: Node) => Node
 
-const filling =
+export const filling =
   (defaults: Readonly<Record<string, Scalar>>): Fill =>
   (node) =>
     node.kind !== "mapping"
@@ -30,35 +30,11 @@ const filling =
           node,
         )
 
-const deviceRequest: Fill = (node) =>
+export const deviceRequest: Fill = (node) =>
   has(node, "count") || has(node, "device_ids") ? node : filling({ count: "all" })(node)
 
-const secretMount: Fill = (node) =>
+export const secretMount: Fill = (node) =>
   filling({ target: `/run/secrets/${goText(child(node, "source") ?? scalarNode(node.at, ""))}` })(node)
-
-const defaults = new Rules<Fill>([
-  ["services.*.build", filling({ context: "." })],
-  ["services.*.secrets.*", secretMount],
-  ["services.*.ports.*", filling({ protocol: "tcp", mode: "ingress" })],
-  ["services.*.deploy.resources.reservations.devices.*", deviceRequest],
-  ["services.*.gpus.*", deviceRequest],
-])
-
-const apply = (node: Node, at: Rules<Fill> | undefined): Node => {
-  if (at === undefined) return node
-  if (at.value !== undefined) return at.value(node)
-  if (node.kind === "mapping") return mapFields(node, (inner, key) => apply(inner, at.under(key)))
-  return node.kind === "sequence"
-    ? sequenceNode(
-        node.at,
-        node.items.map((item) => apply(item, at.under("*"))),
-      )
-    : node
-}
-
-const asMapping = (before: MappingNode, node: Node): MappingNode => (node.kind === "mapping" ? node : before)
-
-export const withDefaults = (root: MappingNode): MappingNode => asMapping(root, apply(root, defaults))
 
 /** Services that say nothing of networks are on `default`; it exists when one is. */
 const withDefaultNetwork = (root: MappingNode): MappingNode => {

@@ -1,8 +1,9 @@
 import type { MappingNode, Node } from "../document.ts"
 import { isNull } from "../document.ts"
+import type { Note } from "./canonical.ts"
 import { errorAt, failureAt, LoadFailure } from "./load-failure.ts"
-import { type MergeError, mergeNodes } from "./merge.ts"
 import { child, fieldsOf, mapFields, mappingNode, textOf, withField, withoutField } from "./nodes.ts"
+import { mergeNodes } from "./passes.ts"
 import { withoutReplaced } from "./reset.ts"
 
 /** Services of another file, canonical and with absolute paths, but without what they extend. */
@@ -76,7 +77,7 @@ const extend = (name: string, base: Node, service: MappingNode, replaced: Readon
       .filter((path) => path.startsWith(`services.${name}.`))
       .map((path) => path.slice(`services.${name}.`.length)),
   )
-  const errors: Array<MergeError> = []
+  const errors: Array<Note> = []
   const merged = mergeNodes(withoutReplaced(base, within), service, "services.x", errors)
   if (errors.length > 0) throw new LoadFailure(errors.map(({ message, node }) => errorAt("merge", message, node.at)))
   return merged.kind === "mapping" ? withoutField(merged, "extends") : merged

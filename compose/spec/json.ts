@@ -1,32 +1,16 @@
-import type { Whole } from "../config.ts"
+import type { Whole } from "../decoder.ts"
+import { defined } from "../decoder.ts"
+import { inOrder } from "../keys/collections.ts"
+import { deploy as deployKey } from "../keys/deploy.ts"
+import { network as networkKey } from "../keys/file.ts"
+import { service as serviceKey } from "../keys/service.ts"
 import { json } from "../print/json.ts"
 import type { Printable } from "../print/printable.ts"
 import { asPrintable, byName } from "../print.ts"
-import { defined } from "./model/objects.ts"
-import { serviceFields } from "./model/service.ts"
 import { escapeDollars, mapValues, withPaths } from "./print.ts"
-import type { Deploy, Network, Project, Service, Ulimit, Ulimits, Volume } from "./types.ts"
+import type { Network, Project, Service, Ulimits, Volume } from "./types.ts"
 
-const inOrder = <T extends object>(given: T, keys: ReadonlyArray<string>): T => {
-  const ranked = new Map(keys.map((key, index) => [key, index]))
-  return Object.fromEntries(
-    Object.entries(given).sort(([a], [b]) => (ranked.get(a) ?? 1000) - (ranked.get(b) ?? 1000)),
-  ) as T
-}
-
-const deployKeys: ReadonlyArray<keyof Deploy> = [
-  "mode",
-  "replicas",
-  "labels",
-  "update_config",
-  "rollback_config",
-  "resources",
-  "restart_policy",
-  "placement",
-  "endpoint_mode",
-]
-
-const withoutZeros = (limit: Ulimit | null): object | Whole | null =>
+const withoutZeros = (limit: object | Whole | null): object | Whole | null =>
   limit === null || typeof limit !== "object"
     ? limit
     : Object.fromEntries(Object.entries(limit).filter(([, value]) => Number(value) !== 0))
@@ -42,7 +26,7 @@ const withCapitals = (one: object): object =>
 const completeService = (service: Service): object => {
   const { deploy, develop, build, blkio_config: blkio, ulimits } = service
   const changed = {
-    deploy: deploy && inOrder({ resources: {}, placement: {}, ...deploy }, deployKeys),
+    deploy: deploy && inOrder(deployKey, { resources: {}, placement: {}, ...deploy }),
     develop:
       develop &&
       defined<object>({
@@ -59,14 +43,10 @@ const completeService = (service: Service): object => {
       ),
     ulimits: limitsOf(ulimits),
   }
-  return inOrder(
-    { command: null, entrypoint: null, ...withPaths(service), ...defined<object>(changed) },
-    Object.keys(serviceFields),
-  )
+  return inOrder(serviceKey, { command: null, entrypoint: null, ...withPaths(service), ...defined<object>(changed) })
 }
 
-const networkKeys: ReadonlyArray<keyof Network> = ["name", "driver", "driver_opts", "ipam", "external"]
-const completeNetwork = (network: Network): object => inOrder({ ipam: {}, ...network }, networkKeys)
+const completeNetwork = (network: Network): object => inOrder(networkKey, { ipam: {}, ...network })
 
 const printed = (object: object): string => {
   const [[, printable = null] = []] = asPrintable(new Map([["one", object]]))

@@ -1,21 +1,21 @@
 import * as Result from "effect/Result"
 import { absolutePath } from "../../core/go/path.ts"
-import type { Extensions } from "../config.ts"
+import type { Extensions, LoadContext } from "../decoder.ts"
+import { defined, extensionsOf } from "../decoder.ts"
 import { isNull, type MappingNode, positionOf } from "../document.ts"
 import type { ComposeError } from "../errors.ts"
 import { type Environment, lookupIn } from "../interpolate/lookup.ts"
 import { expandNested } from "../interpolate/nested.ts"
+import { inOrder, specDecoder } from "../keys/collections.ts"
+import * as keys from "../keys/file.ts"
+import type { Key } from "../keys/key.ts"
+import { service as serviceKey } from "../keys/service.ts"
 import type { ReadFile } from "../load.ts"
-import type { Decoder, LoadContext } from "../normalise/decoder.ts"
-import { extensionsOf } from "../normalise/extensions.ts"
 import { parseDocuments, type SourceFile } from "../parse.ts"
 import { checkProject } from "./check.ts"
 import { normaliseProject } from "./defaults.ts"
 import { resolveEnvironment, resolveLabels } from "./environment.ts"
 import { LoadFailure } from "./load-failure.ts"
-import { defined } from "./model/objects.ts"
-import { inOrder, service as serviceDecoder } from "./model/service.ts"
-import * as decode from "./model/top-level.ts"
 import { child, fieldsOf, mappingNode } from "./nodes.ts"
 import { nameIn, type ReadContext, readModel } from "./read.ts"
 import type { Project, Service } from "./types.ts"
@@ -108,12 +108,16 @@ const projectName = (input: ProjectInput): string => {
 const decodeSection = <T>(
   root: MappingNode,
   section: string,
-  decoder: Decoder<T>,
+  entry: Key<unknown, T>,
   load: LoadContext,
 ): ReadonlyMap<string, T> => {
   const found = new Map<string, T>()
   for (const [key, { node }] of fieldsOf(child(root, section))) {
-    const decoded = decoder({ node: isNull(node) ? mappingNode(node.at) : node, name: `${section}[${key}]`, load })
+    const decoded = specDecoder(entry)({
+      node: isNull(node) ? mappingNode(node.at) : node,
+      name: `${section}[${key}]`,
+      load,
+    })
     if (decoded !== undefined) found.set(key, decoded)
   }
   return found
@@ -162,15 +166,15 @@ const noExtensions: Extensions = new Map()
 type Decoded = Pick<LoadedProject, "project" | "disabled" | "profiles">
 
 const decodeProject = (root: MappingNode, name: string, input: ProjectInput, load: LoadContext): Decoded => {
-  const services = decodeSection(root, "services", serviceDecoder, load)
+  const services = decodeSection(root, "services", serviceKey, load)
   const project: Project = {
     name,
     services: new Map([...services].filter(([, service]) => isActive(service, input.profiles))),
-    networks: decodeSection(root, "networks", decode.network, load),
-    volumes: decodeSection(root, "volumes", decode.volume, load),
-    secrets: decodeSection(root, "secrets", decode.fileObject, load),
-    configs: decodeSection(root, "configs", decode.fileObject, load),
-    models: decodeSection(root, "models", decode.topLevelModel, load),
+    networks: decodeSection(root, "networks", keys.network, load),
+    volumes: decodeSection(root, "volumes", keys.volume, load),
+    secrets: decodeSection(root, "secrets", keys.fileObject, load),
+    configs: decodeSection(root, "configs", keys.fileObject, load),
+    models: decodeSection(root, "models", keys.model, load),
     extensions: extensionsOf(root) ?? noExtensions,
   }
   if (load.errors.length > 0) throw new LoadFailure(load.errors)
@@ -202,7 +206,13 @@ const withFilesRead = (
       input.resolveEnvironment === false
         ? { env_file, environment }
         : { environment: resolveEnvironment(service, node, files) }
-    return [name, inOrder({ ...rest, ...defined({ ...variables, labels: resolveLabels(service, node, files) }) })]
+    return [
+      name,
+      inOrder<Service>(serviceKey, {
+        ...rest,
+        ...defined({ ...variables, labels: resolveLabels(service, node, files) }),
+      }),
+    ]
   })
   return { ...project, services: new Map(services) }
 }
@@ -226,7 +236,7 @@ const withSelected = (decoded: Decoded, input: ProjectInput): Decoded => {
   const services = [...only(active, selected)].map(([name, service]): [string, Service] => {
     const needed = only(service.depends_on ?? new Map(), selected)
     const { depends_on: _all, ...rest } = service
-    return [name, needed.size === 0 ? rest : inOrder({ ...rest, depends_on: needed })]
+    return [name, needed.size === 0 ? rest : inOrder<Service>(serviceKey, { ...rest, depends_on: needed })]
   })
   return { ...decoded, project: { ...project, services: new Map(services) } }
 }

@@ -1,4 +1,4 @@
-import { plainFields } from "../normalise/extensions.ts"
+import { plainFields } from "../decoder.ts"
 import { json } from "../print/json.ts"
 import { asPrintable, byName, printEntry } from "../print.ts"
 import type { LoadedModel } from "./load.ts"

@@ -10,13 +10,11 @@ import type { ReadFile } from "../load.ts"
 import { parseDocuments, type SourceFile } from "../parse.ts"
 import { goText } from "../scalar-text.ts"
 import { validate } from "../validate.ts"
-import { canonical, type Notes } from "./canonical.ts"
+import type { Note, Notes } from "./canonical.ts"
 import { checkValues } from "./check.ts"
-import { withDefaults } from "./defaults.ts"
 import { parseDotEnv } from "./dotenv.ts"
 import { applyExtends, servicesIn } from "./extends.ts"
 import { errorAt, failureAt, LoadFailure } from "./load-failure.ts"
-import { type MergeError, mergeMappings } from "./merge.ts"
 import {
   child,
   fieldsOf,
@@ -30,9 +28,8 @@ import {
   withField,
   withoutField,
 } from "./nodes.ts"
-import { resolvePaths } from "./paths.ts"
+import { canonical, mergeMappings, resolvePaths, unique, withDefaults } from "./passes.ts"
 import { takeTags, withoutReplaced } from "./reset.ts"
-import { unique } from "./unique.ts"
 import { withVariables } from "./variables.ts"
 
 /** Context for reading files, with collected warnings and file names. */
@@ -86,7 +83,7 @@ const stopOnNotes = (notes: Notes): void => {
   }
 }
 
-const stopOnMerge = (errors: ReadonlyArray<MergeError>): void => {
+const stopOnMerge = (errors: ReadonlyArray<Note>): void => {
   if (errors.length > 0) throw new LoadFailure(errors.map(({ message, node }) => errorAt("merge", message, node.at)))
 }
 
@@ -97,7 +94,7 @@ const canonicalised = (root: MappingNode, context: ReadContext): MappingNode => 
   const changed = canonical(root, notes)
   stopOnNotes(notes)
   // Written out, entries may turn out to be the same: a range of ports and one of them.
-  return asMapping(unique(changed), changed)
+  return unique(changed)
 }
 
 /** The services of a file that is only extended: paths absolute, but neither checked nor completed. */
@@ -108,7 +105,7 @@ const openForeign = (path: string, name: string, at: Node, scope: Scope, context
   const file = readText(absolute, context, at)
   let root = emptyAt(absolute)
   let replaced: ReadonlySet<string> = new Set()
-  const errors: Array<MergeError> = []
+  const errors: Array<Note> = []
   for (const document of documentsOf(file, scope, context)) {
     const tagged = takeTags(document.root)
     replaced = tagged.replaced
@@ -251,7 +248,7 @@ export const readModel = (files: ReadonlyArray<SourceFile>, scope: Scope, contex
   for (const file of files) {
     for (const document of documentsOf(file, scope, context)) {
       const { root: own, replaced } = takeTags(document.root)
-      const errors: Array<MergeError> = []
+      const errors: Array<Note> = []
       const before = asMapping(withoutReplaced(root, replaced), root)
       const extended = applyExtends(own, {
         file: file.path,
@@ -260,7 +257,7 @@ export const readModel = (files: ReadonlyArray<SourceFile>, scope: Scope, contex
       })
       const merged = mergeMappings(before, applyIncludes(extended, scope, context), "", errors)
       stopOnMerge(errors)
-      root = canonicalised(validated(asMapping(unique(merged), merged), document, context), context)
+      root = canonicalised(validated(unique(merged), document, context), context)
     }
   }
   const complete = withDefaults(root)

@@ -1,58 +1,80 @@
-import { type Field, locationAt, mappingOf, type Node } from "../document.ts"
+import type { StackConfig } from "../config.ts"
+import { defined } from "../decoder.ts"
+import { fileObject, network, volume } from "../keys/file.ts"
+import type { Key } from "../keys/key.ts"
+import { service } from "../keys/service.ts"
 import type { LoadedStack } from "../load.ts"
-import { type Ignored, ignoredIn, type Use } from "../properties.ts"
+import { ignoredProperties } from "../properties.ts"
 import type { LoadedProject } from "./load.ts"
-import { toStack, unsupportedKeys, unsupportedNetworkKeys, unsupportedParts } from "./to-stack.ts"
+import { changeField, mapFields } from "./nodes.ts"
+import type { FileObject, Service } from "./types.ts"
 
-const fieldsUnder = (node: Node, key: string): ReadonlyArray<Field | Node> => {
-  if (key === "[]") return node.kind === "sequence" ? node.items : []
-  const fields = mappingOf(node)
-  if (key === "*") return [...fields.values()]
-  const field = fields.get(key)
-  return field === undefined ? [] : [field]
+/* A project as a stack. The tables convert key by key; here is what depends on several keys. */
+
+/** A stack has replicas and resources only under `deploy`, where they also win in a project. */
+function withDeploy(given: Service): Service {
+  const { deploy, scale, cpus, mem_limit, mem_reservation, pids_limit } = given
+  const limits = { ...defined<object>({ cpus, memory: mem_limit, pids: pids_limit }), ...deploy?.resources?.limits }
+  const reservations = { ...defined<object>({ memory: mem_reservation }), ...deploy?.resources?.reservations }
+  return { ...given, deploy: defined({ replicas: scale, ...deploy, resources: { limits, reservations } }) }
 }
 
-const nodeOf = (found: Field | Node): Node => ("keyAt" in found ? found.node : found)
-
-/** Where a part is given that a pattern means. */
-const placesOf = (node: Node, pattern: string): ReadonlyArray<Field | Node> =>
-  pattern
-    .split(".")
-    .reduce<ReadonlyArray<Field | Node>>((found, key) => found.flatMap((one) => fieldsUnder(nodeOf(one), key)), [node])
-
-const plainName = (pattern: string): string => pattern.replaceAll(".[]", "").replaceAll(".*", "")
+function toStack({ project, variables }: LoadedProject): StackConfig {
+  const section = <S, P>(
+    { attributes }: Key<S, P>,
+    entries: ReadonlyMap<string, P>,
+    prepare: (entry: P, key: string) => P,
+  ): ReadonlyMap<string, S> =>
+    new Map(
+      [...entries].flatMap(([key, entry]) => {
+        const converted = attributes.toStack?.(prepare(entry, key))
+        return converted === undefined ? [] : [[key, converted]]
+      }),
+    )
+  // Names that the project gave are the stack's to give: only what the file itself named keeps its name.
+  const unnamed = <T extends { readonly name?: string }>(entry: T, key: string): T =>
+    entry.name === `${project.name}_${key}` ? defined<T>({ ...entry, name: undefined }) : entry
+  const files = (kind: "secrets" | "configs") =>
+    section(fileObject, project[kind], (entry, key): FileObject => {
+      const content = variables.get(`${kind}.${key}`)
+      return unnamed(
+        content === undefined ? entry : defined<FileObject>({ ...entry, content, environment: undefined }),
+        key,
+      )
+    })
+  return {
+    version: "3.13",
+    services: section(service, project.services, withDeploy),
+    networks: section(network, project.networks, unnamed),
+    volumes: section(volume, project.volumes, unnamed),
+    secrets: files("secrets"),
+    configs: files("configs"),
+    extensions: project.extensions,
+  }
+}
 
 /** Converts a project to a stack, keeping the locations of its original files. */
-export const stackOf = (loaded: LoadedProject): LoadedStack => {
-  const first = { file: "-", lines: [], root: loaded.root }
-  const active = new Set(loaded.project.services.keys())
-  const whole = ignoredIn([first], unsupportedKeys, active)
-  const within = (
-    section: string,
-    patterns: ReadonlyArray<string>,
-    prefix: string,
-    isIncluded: (name: string) => boolean,
-  ) =>
-    [...mappingOf(loaded.root.fields.get(section)?.node)].flatMap(([name, { node }]) =>
-      isIncluded(name)
-        ? patterns.flatMap((pattern) =>
-            placesOf(node, pattern).map(
-              (found): Use => ({
-                key: prefix + plainName(pattern),
-                location: locationAt(first, "keyAt" in found ? found.keyAt : found.at),
-              }),
-            ),
-          )
-        : [],
-    )
-  const parts = [
-    ...within("services", unsupportedParts, "", (name) => active.has(name)),
-    ...within("networks", unsupportedNetworkKeys, "networks.", () => true),
-  ]
-  const ignored: Ignored = {
-    ...whole,
-    unsupported: [...new Set([...whole.unsupported, ...parts.map(({ key }) => key)])].sort(),
-    uses: [...whole.uses, ...parts],
+export function stackOf(loaded: LoadedProject): LoadedStack {
+  const { root, project, warnings } = loaded
+  const active = changeField(root, "services", (all) =>
+    all.kind === "mapping" ? mapFields(all, (one, name) => (project.services.has(name) ? one : undefined)) : all,
+  )
+  return {
+    config: toStack(loaded),
+    documents: [{ file: "-", lines: [], root }],
+    warnings,
+    ignored: ignoredProperties([active], "spec"),
   }
-  return { config: toStack(loaded), documents: [first], warnings: loaded.warnings, ignored }
+}
+
+/** Services in dependency order, or alphabetically where there is none. */
+export const startOrder = (config: Pick<StackConfig, "services">): ReadonlyArray<string> => {
+  const ordered: Array<string> = []
+  const visit = (name: string): void => {
+    if (ordered.includes(name) || !config.services.has(name)) return
+    for (const other of [...(config.services.get(name)?.depends_on ?? [])].sort()) visit(other)
+    ordered.push(name)
+  }
+  for (const name of [...config.services.keys()].sort()) visit(name)
+  return ordered
 }

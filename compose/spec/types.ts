@@ -1,19 +1,32 @@
-import type { Extensions } from "../config.ts"
-import type { Service } from "./model/service.ts"
-import type { FileObject, Model, Network, Volume } from "./model/top-level.ts"
+import type { Extensions } from "../decoder.ts"
+import type { dependency, mount, port, reference, serviceNetwork } from "../keys/attachments.ts"
+import type { build, hook } from "../keys/build.ts"
+import type { deploy, device, limits, reservations, ulimits } from "../keys/deploy.ts"
+import type { fileObject, model, network, volume } from "../keys/file.ts"
+import type { InProject } from "../keys/key.ts"
+import type { service } from "../keys/service.ts"
 
 /*
  * A project by the Compose Specification, loaded: every short syntax written out, every path absolute, every variable resolved. Keys are
- * the file's own; what they hold is what the tables in model/ make.
+ * the file's own; what they hold is what the tables in keys/ make.
  */
 
-export type { Dependency, Mount, Port, Reference, ServiceNetwork } from "./model/attachments.ts"
-export type { Build } from "./model/build.ts"
-export type { Deploy, Device, Resource, Update } from "./model/deploy.ts"
-export type { Hook } from "./model/hooks.ts"
-export type { Ulimit, Ulimits } from "./model/limits.ts"
-export type { Service } from "./model/service.ts"
-export type { FileObject, Model, Network, Volume } from "./model/top-level.ts"
+export interface Service extends InProject<typeof service> {}
+export interface Build extends InProject<typeof build> {}
+export interface Hook extends InProject<typeof hook> {}
+export interface Dependency extends InProject<typeof dependency> {}
+export interface Mount extends InProject<typeof mount> {}
+export interface Port extends InProject<typeof port> {}
+export interface Reference extends InProject<typeof reference> {}
+export interface ServiceNetwork extends InProject<typeof serviceNetwork> {}
+export interface Deploy extends InProject<typeof deploy> {}
+export interface Device extends InProject<typeof device> {}
+export interface Resource extends InProject<typeof limits>, InProject<typeof reservations> {}
+export interface Network extends InProject<typeof network> {}
+export interface Volume extends InProject<typeof volume> {}
+export interface FileObject extends InProject<typeof fileObject> {}
+export interface Model extends InProject<typeof model> {}
+export type Ulimits = InProject<typeof ulimits>
 
 export interface Project {
   readonly name: string

@@ -2,9 +2,9 @@ import * as Result from "effect/Result"
 import { formatDuration, parseDuration } from "../../core/go/duration.ts"
 import { parseFloat64, parseInteger } from "../../core/go/strconv.ts"
 import { parseSize } from "../../core/go/units.ts"
-import type { Lines, OptionalTexts, Texts } from "../config.ts"
+import type { Lines, OptionalTexts, Texts } from "../decoder.ts"
+import { type Cursor, type Decoder, failDecoding, orNone } from "../decoder.ts"
 import { Float, isNull, type Node } from "../document.ts"
-import { type Cursor, type Decoder, failDecoding } from "../normalise/decoder.ts"
 import { integerScalar } from "../parse/scalar.ts"
 import { goText } from "../scalar-text.ts"
 import { fieldsOf, itemsOf, textOf } from "./nodes.ts"
@@ -241,3 +241,17 @@ export const deviceCount: Decoder<number | bigint> = (cursor) => {
   if (/^[+-]?\d+$/.test(given)) return Number(given) || undefined
   return refuse(cursor, `invalid value ${JSON.stringify(given)}, the only value allowed is 'all' or a number`)
 }
+
+/** Decoder for a ulimit: both limits, or one number. */
+export const ulimit =
+  <T>(bothLimits: Decoder<T>): Decoder<number | bigint | T | { soft: 0; hard: 0 }> =>
+  (cursor) =>
+    cursor.node.kind === "mapping" || isNull(cursor.node)
+      ? bothLimits(cursor)
+      : (integer(cursor) ?? { soft: 0, hard: 0 })
+
+/** Decoder for SSH agents and keys by name, as lines: `default`, `id: path`. */
+export const ssh: Decoder<Lines> = (cursor) =>
+  orNone(
+    [...fieldsOf(cursor.node)].map(([id, { node }]) => (isNull(node) ? id : `${id}: ${text({ ...cursor, node })}`)),
+  )

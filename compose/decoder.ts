@@ -1,18 +1,27 @@
 import type * as Result from "effect/Result"
-import type { Dialect } from "../dialect.ts"
+import type { Scalar } from "./document.ts"
 import {
+  type Dialect,
   type Document,
-  type Field,
   Float,
   isNull,
   locationAt,
   type MappingNode,
   type Node,
   Timestamp,
-} from "../document.ts"
-import type { ComposeError, Position } from "../errors.ts"
-import type { Lookup } from "../interpolate/lookup.ts"
-import { goText } from "../scalar-text.ts"
+} from "./document.ts"
+import type { ComposeError, Position } from "./errors.ts"
+import type { Lookup } from "./interpolate/lookup.ts"
+import { goText } from "./scalar-text.ts"
+
+export type Texts = ReadonlyMap<string, string>
+export type OptionalTexts = ReadonlyMap<string, string | null>
+export type Lines = ReadonlyArray<string>
+/** A whole number of up to 64 bits. */
+export type Whole = number | bigint
+/** Value of an `x-` key. */
+export type Plain = Scalar | ReadonlyArray<Plain> | ReadonlyMap<string, Plain>
+export type Extensions = ReadonlyMap<string, Plain>
 
 export interface LoadContext {
   readonly dialect: Dialect
@@ -78,7 +87,7 @@ const goName = (key: string): string => {
   return /[_-]/.test(key) ? key : key.charAt(0).toUpperCase() + key.slice(1)
 }
 
-export const inside = (cursor: Cursor, key: string, node: Node): Cursor => {
+const inside = (cursor: Cursor, key: string, node: Node): Cursor => {
   const name = cursor.load.dialect === "spec" ? key : goName(key)
   return { ...cursor, node, name: cursor.name === "" ? name : `${cursor.name}.${name}` }
 }
@@ -90,22 +99,25 @@ export const item = (cursor: Cursor, index: number | string, node: Node): Cursor
 })
 
 /** Finds a field by exact key, or else regardless of case. The latter only matters for objects with an open schema. */
-export const fieldOf = (mapping: MappingNode, key: string): Field | undefined => {
+export const fieldOf = (mapping: Node | undefined, key: string): Node | undefined => {
+  if (mapping?.kind !== "mapping") return undefined
   const exact = mapping.fields.get(key)
-  if (exact !== undefined) return exact
-  for (const [name, field] of mapping.fields) if (name.toLowerCase() === key) return field
+  if (exact !== undefined) return exact.node
+  for (const [name, field] of mapping.fields) if (name.toLowerCase() === key) return field.node
   return undefined
 }
 
-export type DecodersOf<T> = { readonly [K in keyof T]-?: Decoder<Exclude<T[K], undefined>> }
+/** Removes undefined fields. */
+export const defined = <T extends object>(given: { readonly [K in keyof T]?: T[K] | undefined }): T =>
+  Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as T
 
-/**
- * Decoder for an object with the given fields, in this order. Empty objects are undefined, unless `keepEmpty` is set (a
- * pointer in Go).
- */
-export const struct = <T extends object>(fields: DecodersOf<T>, keepEmpty = false): Decoder<T> => {
-  // Built key by key from a table that has exactly the keys of T: the compiler cannot follow that.
-  const entries = Object.entries(fields) as ReadonlyArray<[string, Decoder<unknown>]>
+/** Undefined for an empty object or list. */
+export const orNone = <T extends object>(given: T | undefined): T | undefined =>
+  given && Object.keys(given).length > 0 ? given : undefined
+
+/** Decoder for an object with the given fields, in this order. */
+export const struct = (fields: Readonly<Record<string, Decoder<unknown>>>): Decoder<Record<string, unknown>> => {
+  const entries = Object.entries(fields)
   return (cursor) => {
     const { node } = cursor
     if (isNull(node)) return undefined
@@ -113,10 +125,10 @@ export const struct = <T extends object>(fields: DecodersOf<T>, keepEmpty = fals
     const decoded: Record<string, unknown> = {}
     for (const [key, decode] of entries) {
       const field = fieldOf(node, key)
-      const value = field === undefined ? undefined : decode(inside(cursor, key, field.node))
+      const value = field && decode(inside(cursor, key, field))
       if (value !== undefined) decoded[key] = value
     }
-    return keepEmpty || Object.keys(decoded).length > 0 ? (decoded as T) : undefined
+    return decoded
   }
 }
 
@@ -141,3 +153,28 @@ export const mapOf =
     for (const [key, field] of node.fields) decoded.set(key, decode(item(cursor, key, field.node)) ?? empty)
     return decoded
   }
+
+const plainOf = (node: Node): Plain => {
+  switch (node.kind) {
+    case "scalar":
+      return node.value
+    case "sequence":
+      return node.items.map(plainOf)
+    case "mapping":
+      return plainFields(node)
+    case "opaque":
+      return null
+  }
+}
+
+export const plainFields = (node: MappingNode): ReadonlyMap<string, Plain> =>
+  new Map([...node.fields].map(([key, field]) => [key, plainOf(field.node)]))
+
+/** The `x-` keys of a mapping; undefined if it has none. */
+export const extensionsOf = (node: Node): Extensions | undefined => {
+  if (node.kind !== "mapping") return undefined
+  const found = [...node.fields].flatMap(([key, field]) =>
+    key.startsWith("x-") ? [[key, plainOf(field.node)] as const] : [],
+  )
+  return found.length === 0 ? undefined : new Map(found)
+}

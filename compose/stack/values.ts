@@ -2,11 +2,11 @@ import * as Result from "effect/Result"
 import { formatDuration, parseDuration } from "../../core/go/duration.ts"
 import { parseSize } from "../../core/go/units.ts"
 import { splitWords } from "../../core/go/words.ts"
-import type { Lines, OptionalTexts, Texts, Whole } from "../config.ts"
+import type { Lines, OptionalTexts, Texts, Whole } from "../decoder.ts"
+import { type Decoder, failDecoding, fieldOf, orNone, unconvertible } from "../decoder.ts"
 import { Float, isNull, mappingOf, type Node } from "../document.ts"
 import { integerScalar } from "../parse/scalar.ts"
 import { scalarText } from "../scalar-text.ts"
-import { type Decoder, failDecoding, unconvertible } from "./decoder.ts"
 
 export const textOf = (node: Node): string =>
   node.kind === "scalar" && node.value !== null ? scalarText(node.value) : ""
@@ -90,11 +90,9 @@ export const bytes: Decoder<string> = (cursor) => {
   return size.success === 0n ? undefined : String(size.success)
 }
 
-const orAbsent = (lines: Lines): Lines | undefined => (lines.length === 0 ? undefined : lines)
-
 /** Decoder for a list of texts. Other scalars are converted. */
 export const lines: Decoder<Lines> = ({ node }) =>
-  node.kind === "sequence" ? orAbsent(node.items.map(textOf)) : undefined
+  node.kind === "sequence" ? orNone(node.items.map(textOf)) : undefined
 
 export const lineOrLines: Decoder<Lines> = (cursor) =>
   cursor.node.kind === "scalar" && !isNull(cursor.node) ? [textOf(cursor.node)] : lines(cursor)
@@ -104,7 +102,7 @@ export const command: Decoder<Lines> = (cursor) => {
   if (cursor.node.kind !== "scalar") return lines(cursor)
   const split = splitWords(textOf(cursor.node))
   if (Result.isFailure(split)) return failDecoding(cursor, `error decoding '${cursor.name}': ${split.failure}`)
-  return orAbsent(split.success)
+  return orNone(split.success)
 }
 
 /** Decoder for a health check. A text is run by a shell. */
@@ -146,11 +144,11 @@ const hostEntry = (entry: string): ReadonlyArray<string> => {
 
 /** Decoder for `host=ip`, `host:ip` or a mapping, which is sorted. */
 export const hosts: Decoder<Lines> = ({ node }) => {
-  if (node.kind === "sequence") return orAbsent(node.items.flatMap((child) => hostEntry(textOf(child))))
+  if (node.kind === "sequence") return orNone(node.items.flatMap((child) => hostEntry(textOf(child))))
   const given = [...mappingOf(node)].flatMap(([key, { node: value }]) =>
     isNull(value) ? [] : [`${key}:${formattedAsText(value)}`],
   )
-  return orAbsent(given.sort().flatMap(mappedHost))
+  return orNone(given.sort().flatMap(mappedHost))
 }
 
 /** Docker formats the values as texts, whatever they are: Go then says that a number is none. */
@@ -167,3 +165,24 @@ const mappedHost = (entry: string): ReadonlyArray<string> => {
   const ip = entry.slice(cut + 1)
   return [`${entry.slice(0, cut)}:${ip.length > 2 && ip.startsWith("[") && ip.endsWith("]") ? ip.slice(1, -1) : ip}`]
 }
+
+/** A single 0 is printed as `{}`, as Docker does. Names with capitals escape the schema and are checked here. */
+export const ulimit =
+  <T>(bothLimits: Decoder<T>): Decoder<Whole | T | Record<string, never>> =>
+  (cursor) => {
+    const { node } = cursor
+    if (node.kind === "mapping") {
+      if (fieldOf(node, "soft") !== undefined && fieldOf(node, "hard") !== undefined) return bothLimits(cursor)
+      return failDecoding(cursor, `error decoding '${cursor.name}': ulimits need both soft and hard`)
+    }
+    if (node.kind === "scalar" && typeof node.value === "string") {
+      return failDecoding(cursor, `error decoding '${cursor.name}': invalid type string for ulimits`)
+    }
+    return signed(cursor) ?? {}
+  }
+
+/** Decoder for a mapping, or a list of its names. */
+export const namesOr =
+  <T>(byName: Decoder<ReadonlyMap<string, T>>): Decoder<ReadonlyMap<string, T | null>> =>
+  (cursor) =>
+    cursor.node.kind === "sequence" ? orAbsentMap(new Map(lines(cursor)?.map((name) => [name, null]))) : byName(cursor)

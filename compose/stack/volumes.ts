@@ -1,21 +1,17 @@
 import * as Result from "effect/Result"
 import { absolutePath, isWindowsAbsolute } from "../../core/go/path.ts"
-import type { ServiceVolume } from "../config.ts"
-import { type Cursor, type Decoder, fail, failDecoding, item, struct } from "./decoder.ts"
-import { boolean, signed, text, textOf } from "./values.ts"
+import { type Cursor, type Decoder, fail, failDecoding, item } from "../decoder.ts"
+import { textOf } from "./values.ts"
 
-const longVolume = struct<ServiceVolume>({
-  type: text,
-  source: text,
-  target: text,
-  read_only: boolean,
-  consistency: text,
-  bind: struct({ propagation: text }, true),
-  volume: struct({ nocopy: boolean, subpath: text }, true),
-  image: struct({ subpath: text }, true),
-  tmpfs: struct({ size: signed }, true),
-  cluster: struct({}, true),
-})
+/** What the short syntax can say about a mount. */
+export interface ShortVolume {
+  readonly type?: string
+  readonly source?: string
+  readonly target?: string
+  readonly read_only?: boolean
+  readonly bind?: { readonly propagation?: string }
+  readonly volume?: { readonly nocopy?: boolean }
+}
 
 const isDrive = (buffer: string, next: string): boolean => next === ":" && /^\p{L}$/u.test(buffer)
 
@@ -41,9 +37,9 @@ const isFilePath = (source: string): boolean =>
 const propagations = ["shared", "slave", "private", "rshared", "rslave", "rprivate"]
 
 /** Unknown options (z, cached, RO) mean nothing; of contradicting ones the last counts. */
-const withOptions = (options: string): Pick<ServiceVolume, "read_only" | "bind" | "volume"> => {
+const withOptions = (options: string): Pick<ShortVolume, "read_only" | "bind" | "volume"> => {
   let readOnly = false
-  let rest: Pick<ServiceVolume, "bind" | "volume"> = {}
+  let rest: Pick<ShortVolume, "bind" | "volume"> = {}
   for (const option of options.split(",")) {
     if (option === "ro" || option === "rw") readOnly = option === "ro"
     else if (option === "nocopy") rest = { ...rest, volume: { nocopy: true } }
@@ -53,7 +49,7 @@ const withOptions = (options: string): Pick<ServiceVolume, "read_only" | "bind" 
 }
 
 /** Parses `[source:]target[:options]`. With `variables`, it may contain unexpanded ones. */
-export const parseVolume = (spec: string, variables = false): Result.Result<ServiceVolume, string> => {
+export const parseVolume = (spec: string, variables = false): Result.Result<ShortVolume, string> => {
   if (spec === "") return Result.fail("invalid empty volume spec")
   if ([...spec].length <= 2) return Result.succeed({ type: "volume", target: spec })
   const sections = sectionsOf(spec, variables)
@@ -77,7 +73,7 @@ const expandHome = (cursor: Cursor, source: string): string => {
 }
 
 /** A bind's source becomes absolute: `~` is the home directory, what is relative starts at the working directory. */
-const withAbsoluteSource = (cursor: Cursor, volume: ServiceVolume): ServiceVolume => {
+const withAbsoluteSource = (cursor: Cursor, volume: ShortVolume): ShortVolume => {
   if (volume.type !== "bind") return volume
   if (volume.source === undefined) {
     fail(cursor, "decode", 'invalid mount config for type "bind": field Source must not be empty')
@@ -86,21 +82,21 @@ const withAbsoluteSource = (cursor: Cursor, volume: ServiceVolume): ServiceVolum
   const source = expandHome(cursor, volume.source)
   const absolute = source.startsWith("/") || isWindowsAbsolute(source)
   const path = absolute ? source : absolutePath(cursor.load.workingDir, source)
-  const { type, source: _old, ...rest } = volume
-  return { type, source: path, ...rest }
+  return { ...volume, source: path }
 }
 
-const oneVolume = (cursor: Cursor): ServiceVolume | undefined => {
-  if (cursor.node.kind === "mapping") return longVolume(cursor)
+const shortVolume = (cursor: Cursor): ShortVolume | undefined => {
   const parsed = parseVolume(textOf(cursor.node))
   if (Result.isFailure(parsed)) return failDecoding(cursor, `error decoding '${cursor.name}': ${parsed.failure}`)
   return parsed.success
 }
 
-export const volumes: Decoder<ReadonlyArray<ServiceVolume>> = (cursor) => {
-  if (cursor.node.kind !== "sequence" || cursor.node.items.length === 0) return undefined
-  return cursor.node.items.map((node, index) => {
-    const at = item(cursor, index, node)
-    return withAbsoluteSource(at, oneVolume(at) ?? {})
-  })
-}
+export const shortOrLongVolumes =
+  (longVolume: Decoder<ShortVolume>): Decoder<ReadonlyArray<ShortVolume>> =>
+  (cursor) => {
+    if (cursor.node.kind !== "sequence" || cursor.node.items.length === 0) return undefined
+    return cursor.node.items.map((node, index) => {
+      const at = item(cursor, index, node)
+      return withAbsoluteSource(at, (node.kind === "mapping" ? longVolume : shortVolume)(at) ?? {})
+    })
+  }

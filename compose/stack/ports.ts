@@ -1,12 +1,15 @@
 import * as Result from "effect/Result"
 import { type PortMapping, parsePorts } from "../../core/go/ports.ts"
-import type { ServicePort } from "../config.ts"
+import { type Cursor, type Decoder, failDecoding, item } from "../decoder.ts"
 import { Float } from "../document.ts"
-import { type Cursor, type Decoder, failDecoding, item, struct } from "./decoder.ts"
-import { text, textOf, unsigned32 } from "./values.ts"
+import { textOf } from "./values.ts"
 
-/** Nothing is filled in and no value is checked: the manager does that. */
-const longPort = struct<ServicePort>({ mode: text, target: unsigned32, published: unsigned32, protocol: text })
+interface ShortPort {
+  readonly mode: string
+  readonly target?: number
+  readonly published?: number
+  readonly protocol: string
+}
 
 /** Swarm publishes on every address of a node, whatever the file says. */
 const warnOfAddress = (cursor: Cursor, port: PortMapping): void => {
@@ -20,7 +23,7 @@ const warnOfAddress = (cursor: Cursor, port: PortMapping): void => {
 
 const asText = (port: PortMapping): string => `${port.target}/${port.protocol}`
 
-const shortPorts = (cursor: Cursor): ReadonlyArray<ServicePort> => {
+const shortPorts = (cursor: Cursor): ReadonlyArray<ShortPort> => {
   if (cursor.node.kind === "scalar" && cursor.node.value instanceof Float) {
     failDecoding(cursor, "error decoding 'Ports': invalid type float64 for port")
     return []
@@ -41,13 +44,15 @@ const shortPorts = (cursor: Cursor): ReadonlyArray<ServicePort> => {
 }
 
 /** Decoder for ports. Short entries can expand to several ports, which changes the numbers of later ones in errors. */
-export const ports: Decoder<ReadonlyArray<ServicePort>> = (cursor) => {
-  if (cursor.node.kind !== "sequence") return undefined
-  const decoded: Array<ServicePort> = []
-  for (const node of cursor.node.items) {
-    const at = item(cursor, decoded.length, node)
-    if (node.kind === "mapping") decoded.push(longPort(at) ?? {})
-    else decoded.push(...shortPorts(at))
+export const shortOrLongPorts =
+  <T>(longPort: Decoder<T>): Decoder<ReadonlyArray<T | ShortPort>> =>
+  (cursor) => {
+    if (cursor.node.kind !== "sequence") return undefined
+    const decoded: Array<T | ShortPort> = []
+    for (const node of cursor.node.items) {
+      const at = item(cursor, decoded.length, node)
+      const long = node.kind === "mapping" ? longPort(at) : undefined
+      decoded.push(...(long ? [long] : shortPorts(at)))
+    }
+    return decoded.length === 0 ? undefined : decoded
   }
-  return decoded.length === 0 ? undefined : decoded
-}

@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
 import { absolutePath } from "../../core/go/path.ts"
-import type { OptionalTexts } from "../config.ts"
+import type { OptionalTexts } from "../decoder.ts"
+import { type Cursor, fail } from "../decoder.ts"
 import type { Lookup } from "../interpolate/lookup.ts"
-import { type Cursor, fail } from "./decoder.ts"
 
 type Variable = readonly [name: string, value: string]
 
