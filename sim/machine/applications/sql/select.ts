@@ -1,0 +1,148 @@
+import {
+  compare,
+  type Database,
+  databaseOf,
+  type Relation,
+  type Row,
+  SqlError,
+  type SqlSession,
+  spend,
+  type Table,
+} from "./catalog.ts"
+import { columnAt, type Expression, ExpressionParser, type ScopeColumn } from "./expression.ts"
+import type { Tokens } from "./tokens.ts"
+
+export const parserOf = (
+  tokens: Tokens,
+  session: SqlSession,
+  scope: ReadonlyArray<ScopeColumn> = [],
+): ExpressionParser => new ExpressionParser(tokens, session, scope, () => select(tokens, session))
+
+export const scopeOf = ({ name, columns }: Table, table = name): ReadonlyArray<ScopeColumn> =>
+  columns.map((column) => ({ ...column, table }))
+
+/** What stands before a dot is a database for MySQL; PostgreSQL's schemas are all one. */
+export function readTableName(
+  tokens: Tokens,
+  session: SqlSession,
+): { readonly database: Database; readonly name: string; readonly table: Table | undefined } {
+  const first = tokens.name()
+  const second = tokens.take(".") && tokens.name()
+  const database = databaseOf(session, second && session.dialect === "mysql" ? first : undefined)
+  const name = second || first
+  return { database, name, table: database.tables.find((one) => one.name === name) }
+}
+
+export function readTable(tokens: Tokens, session: SqlSession): Table {
+  const { database, name, table } = readTableName(tokens, session)
+  if (table) return table
+  throw new SqlError("noTable", session.dialect === "mysql" ? `${database.name}.${name}` : name)
+}
+
+/** A table of one column. */
+export const listing = (column: string, items: ReadonlyArray<{ readonly name: string }>): Table & Relation => ({
+  name: "",
+  tag: "SHOW",
+  keys: [],
+  columns: [{ name: column, type: "text" }],
+  rows: items.map(({ name }) => [name]).sort(),
+})
+
+function readSource(tokens: Tokens, session: SqlSession): Table {
+  if (tokens.take("pg_database")) return listing("datname", session.catalog.databases)
+  if (tokens.take("pg_roles")) return listing("rolname", session.catalog.users)
+  if (tokens.take("pg_tables")) return listing("tablename", databaseOf(session).tables)
+  const next = tokens.next?.value ?? ""
+  if (/^(pg_|information_schema$|generate_series$|\()/.test(next)) throw new SqlError("unsupported", `FROM ${next}`)
+  return readTable(tokens, session)
+}
+
+const joins = [",", "join", "inner join", "cross join", "left join", "left outer join"]
+
+function readFrom(tokens: Tokens, session: SqlSession) {
+  let scope: ReadonlyArray<ScopeColumn> = []
+  let rows: ReadonlyArray<Row> = [[]]
+  for (let join = tokens.take("from"); join; join = tokens.take(...joins)) {
+    const table = readSource(tokens, session)
+    scope = [...scope, ...scopeOf(table, tokens.take("as") || tokens.seesName ? tokens.name() : undefined)]
+    const matches = parserOf(tokens, session, scope).clause("on")
+    const keepsLeft = join.startsWith("left")
+    spend(session, rows.length * table.rows.length)
+    rows = rows.flatMap((left) => {
+      const found = table.rows.map((right) => [...left, ...right]).filter((row) => matches([row]))
+      return found.length === 0 && keepsLeft ? [[...left, ...table.columns.map(() => null)]] : found
+    })
+  }
+  return { scope, rows }
+}
+
+/** What follows SELECT or RETURNING. */
+export const readOutputs = (
+  tokens: Tokens,
+  session: SqlSession,
+  scope: ReadonlyArray<ScopeColumn>,
+  parser = parserOf(tokens, session, scope),
+): ReadonlyArray<Expression> =>
+  tokens
+    .list(() => {
+      const { at: start, next } = tokens
+      const star = tokens.take("*", `${next?.source.toLowerCase()} . *`)
+      if (star) return scope.flatMap((one, at) => (star === "*" || one.table === next?.value ? columnAt(one, at) : []))
+      const output = parser.read()
+      const isQuoted = session.dialect === "mysql" && !scope.some(({ name }) => name === output.name)
+      const name = isQuoted ? tokens.since(start, "").replace(/^'(.*)'$/, "$1") : output.name
+      return [{ ...output, name: tokens.take("as") || tokens.seesName ? tokens.name() : name }]
+    })
+    .flat()
+
+function groupsOf(rows: ReadonlyArray<Row>, keyOf: (row: Row) => Row): ReadonlyArray<ReadonlyArray<Row>> {
+  const groups = new Map<string, Array<Row>>()
+  for (const row of rows) {
+    const key = JSON.stringify(keyOf(row))
+    const group = groups.get(key) ?? []
+    groups.set(key, group)
+    group.push(row)
+  }
+  return [...groups.values()]
+}
+
+/** Reads and executes what follows the word SELECT. */
+export function select(tokens: Tokens, session: SqlSession): Relation {
+  const isDistinct = tokens.take("distinct")
+  // The tables first, which give names their meaning.
+  const start = tokens.at
+  tokens.skipTo("from", "where", "order", "limit", ")")
+  const from = tokens.at
+  const { scope, rows } = readFrom(tokens, session)
+  const end = tokens.at
+  const parser = parserOf(tokens, session, scope)
+  tokens.at = start
+  const columns = readOutputs(tokens, session, scope, parser)
+  if (tokens.at !== from) throw tokens.error()
+  tokens.at = end
+
+  const readKey = (): Expression => {
+    const word = tokens.next?.value
+    const isAlone = !["(", ".", "+", "-", "*", "/"].some((symbol) => tokens.sees(`${word} ${symbol}`))
+    const named = isAlone && (columns[Number(word) - 1] ?? columns.find(({ name }) => name === word))
+    if (named) tokens.skip()
+    return named || parser.read()
+  }
+  const isWanted = parser.clause("where")
+  const wanted = rows.filter((row) => isWanted([row]))
+  const keys = tokens.take("group by") ? tokens.list(readKey) : undefined
+  const isKept = parser.clause("having")
+  const ungrouped = parser.hasAggregate ? [wanted] : wanted.map((row) => [row])
+  const groups = (keys ? groupsOf(wanted, (row) => keys.map(({ of }) => of([row]))) : ungrouped).filter(isKept)
+  const order = tokens.take("order by")
+    ? tokens.list(() => ({ ...readKey(), sign: tokens.take("asc", "desc") === "desc" ? -1 : 1 }))
+    : []
+  for (const { of, type, sign } of order.reverse()) groups.sort((a, b) => sign * compare(of(a), of(b), type))
+  const all = groups.map((group) => columns.map(({ of }) => of(group)))
+  const shown = isDistinct ? groupsOf(all, (row) => row).map(([row = []]) => row) : all
+  const limit = tokens.take("limit") ? Number(parser.read().of([])) : shown.length
+  const offset = tokens.take("offset") ? Number(parser.read().of([])) : 0
+  tokens.take("for update")
+  const page = shown.slice(offset, offset + limit)
+  return { tag: `SELECT ${page.length}`, columns, rows: page }
+}

@@ -1,0 +1,137 @@
+import { type Dialect, SqlError } from "./catalog.ts"
+
+export interface Token {
+  /** `name`: in quotes. */
+  readonly kind: "word" | "name" | "text" | "symbol"
+  /** Without quotes; of a word in lower case. */
+  readonly value: string
+  readonly source: string
+}
+
+const common = String.raw`--.*|\/\*[^]*?(?:\*\/|$)|\d+\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
+const patterns: Readonly<Record<Dialect, RegExp>> = {
+  postgres: new RegExp(String.raw`(?:'[^']*')+|"[^"]*"|(\$[a-z_]*\$)[^]*?\1|${common}`, "g"),
+  mysql: new RegExp(String.raw`(?:'(?:[^'\\]|\\.)*')+|"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|#.*|${common}`, "g"),
+}
+
+function tokenOf(source: string, dialect: Dialect): Token {
+  if (/^[a-z_\x80-\xff]/i.test(source))
+    return { kind: "word", value: source.replace(/[A-Z]/g, (letter) => letter.toLowerCase()), source }
+  if (!/^['"`]./s.test(source)) return { kind: "symbol", value: source, source }
+  const value = source.slice(1, -1).replaceAll("''", "'")
+  if (source.startsWith(dialect === "mysql" ? "`" : '"')) return { kind: "name", value, source }
+  return {
+    kind: "text",
+    value: dialect === "mysql" ? value.replace(/\\(.)/g, (_, one) => (one === "n" ? "\n" : one)) : value,
+    source,
+  }
+}
+
+/** The statements of a text that end with a semicolon, and what is left of it. */
+export function splitStatements(
+  sql: string,
+  dialect: Dialect,
+): { readonly whole: ReadonlyArray<string>; readonly rest: string } {
+  const whole: Array<string> = []
+  let start = 0
+  for (const { 0: source, index } of sql.matchAll(patterns[dialect])) {
+    // A quote that is still open.
+    if (/^['"$]$/.test(source)) break
+    if (source !== ";") continue
+    whole.push(sql.slice(start, index))
+    start = index + 1
+  }
+  return { whole, rest: sql.slice(start) }
+}
+
+/** Words that go on with a statement, and so are no alias. */
+const reserved = /^(from|where|group|having|order|limit|offset|join|inner|left|cross|on|set|returning|for|select)$/
+/** SQL that is right, and more than is simulated. */
+const beyond =
+  /^(union|intersect|except|with|over|right|full|natural|using|filter|interval|array|nulls|at|select|[[>@~])$/
+
+/** Reads the tokens of one statement. */
+export class Tokens {
+  readonly #tokens: ReadonlyArray<Token>
+  readonly #dialect: Dialect
+  at = 0
+
+  constructor(sql: string, dialect: Dialect) {
+    const sources = (sql.match(patterns[dialect]) ?? []).filter((source) => !/^(--|\/\*|#)/.test(source))
+    this.#tokens = sources.map((source) => tokenOf(source, dialect))
+    this.#dialect = dialect
+  }
+
+  get next(): Token | undefined {
+    return this.#tokens[this.at]
+  }
+
+  /** Whether these words or symbols come next: "order by". */
+  sees(words: string): boolean {
+    return words.split(" ").every((word, at) => this.#tokens[this.at + at]?.source.toLowerCase() === word)
+  }
+
+  /** Takes the first of the choices that comes next. */
+  take(...choices: ReadonlyArray<string>): string | undefined {
+    const found = choices.find((words) => this.sees(words))
+    this.at += found?.split(" ").length ?? 0
+    return found
+  }
+
+  expect(words: string): void {
+    if (!this.take(words)) throw this.error()
+  }
+
+  error(): SqlError {
+    const { source = ";", value = "" } = this.next ?? {}
+    return new SqlError(beyond.test(value) ? "unsupported" : "syntax", source)
+  }
+
+  get seesName(): boolean {
+    const { kind, value = "" } = this.next ?? {}
+    return kind === "name" || (kind === "word" && !reserved.test(value) && !beyond.test(value))
+  }
+
+  /** MySQL keeps the case of names, and takes those of users as texts. */
+  name(): string {
+    const token = this.next
+    if (token === undefined || token.kind === "symbol") throw this.error()
+    this.at++
+    return token.kind === "word" && this.#dialect === "mysql" ? token.source : token.value
+  }
+
+  list<A>(read: () => A): Array<A> {
+    const items = [read()]
+    while (this.take(",")) items.push(read())
+    return items
+  }
+
+  /** A list in parentheses. */
+  group<A>(read: () => A): Array<A> {
+    this.expect("(")
+    const items = this.sees(")") ? [] : this.list(read)
+    this.expect(")")
+    return items
+  }
+
+  /** Passes over a token, or over all that is in parentheses. */
+  skip(): void {
+    let depth = 0
+    do {
+      depth += this.sees("(") ? 1 : this.sees(")") ? -1 : 0
+      this.at++
+    } while (depth > 0 && this.next)
+  }
+
+  skipTo(...ends: ReadonlyArray<string>): void {
+    while (this.next && !ends.some((end) => this.sees(end))) this.skip()
+  }
+
+  /** What was read since a position. */
+  since(start: number, separator = " "): string {
+    return this.#tokens
+      .slice(start, this.at)
+      .map(({ source }) => source)
+      .join(separator)
+  }
+}
