@@ -1,5 +1,7 @@
 // Whether rehearsals tell the truth: npm run bench:rehearsal [-- --only update]. The same things happen to a service on four real engines, with
 // Drydock and with Docker's own swarm, and in a rehearsal. Compared is how long requests failed, how long replicas were missing, and what was left.
+// With --startup MILLISECONDS, the time that an engine takes to start a container, only the rehearsals are played.
+import type { Task } from "../core/model/index.ts"
 import { spawnSync } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"
 import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
@@ -39,11 +41,15 @@ const exiting = "busybox:1.36"
 /** Runs, and answers nobody. */
 const hanging = "redis:alpine"
 
+/** A service other than the usual one: it is restarted on failure only, or takes a port of its host and is updated in this order. */
+type Variant = "on-failure" | "start-first" | "stop-first"
+
 interface Act {
   readonly name: string
   readonly steps: ReadonlyArray<Step>
   /** Whether it takes longer until nothing more comes of it. */
   readonly isLong?: true
+  readonly variant?: Variant
   readonly live: (subject: Subject, hosts: ReadonlyArray<Host>) => Promise<void>
   /** Puts back what it took away. */
   readonly undo?: (subject: Subject, hosts: ReadonlyArray<Host>) => Promise<void>
@@ -55,6 +61,23 @@ const network = "shop"
 const lost = new Set<number>()
 
 const acts: ReadonlyArray<Act> = [
+  ...([undefined, "on-failure"] as const).map(
+    (variant): Act => ({
+      name: `the worker is rebooted${variant ? `, ${variant}` : ""}`,
+      ...(variant && { variant }),
+      steps: [{ stop: "worker1" }, { wait: 4_000 }, { start: "worker1" }],
+      live: rebootWorker,
+      isLong: true,
+    }),
+  ),
+  ...(["stop-first", "start-first"] as const).map(
+    (variant): Act => ({
+      name: `a good release with a host port, ${variant}`,
+      variant,
+      steps: [{ update: { web: { release: "good" } } }],
+      live: (subject) => update(subject, good, replicas, variant),
+    }),
+  ),
   {
     name: "the worker is lost",
     steps: [{ crash: "worker1" }],
@@ -125,21 +148,34 @@ const acts: ReadonlyArray<Act> = [
 ]
 
 /** What is compared: how long requests failed, how long there were too few replicas that work, and how many were left at the end. */
-type Figures = Pick<ServiceOutcome, "failed_ms" | "short_ms" | "running">
+type Figures = Pick<ServiceOutcome, "failed_ms" | "short_ms" | "running"> & {
+  /** A task waits for a port of its host. */
+  readonly hangs: boolean
+}
 
 const watched_ms = { long: 45_000, short: 25_000 }
 
-const stack = `services: { web: { image: "nginx:alpine", deploy: { replicas: ${replicas} } } }`
+function stackOf(variant?: Variant): string {
+  const own =
+    variant === undefined || variant === "on-failure"
+      ? { deploy: { replicas, restart_policy: { condition: variant ?? "any" } } }
+      : { deploy: { replicas, update_config: { order: variant } }, ports: [{ target: 80, published: 8080, mode: "host" }] }
+  return JSON.stringify({ services: { web: { image: "nginx:alpine", ...own } } })
+}
 
-function predicted({ steps, isLong }: Act, as: Orchestrator, seed: number, startup_ms: number): Figures {
-  const specs = readStack({ text: stack }, "shop").specs
+const hangs = (tasks: ReadonlyArray<Task>): boolean =>
+  tasks.some(({ Status }) => Status.State === "pending" && /port already in use/.test(Status.Err ?? ""))
+
+function predicted({ steps, isLong, variant }: Act, as: Orchestrator, seed: number, startup_ms: number): Figures {
+  const specs = readStack({ text: stackOf(variant) }, "shop").specs
   const images = [{ repository: "nginx", startup_ms }]
   const rehearsal = new Rehearsal({ seed, nodes: rehearsed(managers, workers), stack: specs, images, as })
   rehearsal.settle()
   const from = rehearsal.now
   for (const step of steps) rehearsal.do(step)
   rehearsal.run(from + (isLong ? watched_ms.long : watched_ms.short) - rehearsal.now)
-  return measure(rehearsal.monitor.samples.get("shop_web") ?? [], from, rehearsal.now)
+  const measured = measure(rehearsal.monitor.samples.get("shop_web") ?? [], from, rehearsal.now)
+  return { ...measured, hangs: variant !== undefined && hangs(rehearsal.cluster.tasks("shop_web")) }
 }
 
 /** How long an engine of this machine takes to start a container, in milliseconds: a rehearsal cannot know that. */
@@ -159,7 +195,7 @@ async function played(subject: Subject, hosts: ReadonlyArray<Host>, act: Act): P
   // Of these two, one is there whatever is lost.
   const asked = subject.members.slice(0, 2).map(({ socketPath }) => cli(`unix://${socketPath}`))
   const clients = await containersOn(network, asked)
-  await create(first, "/services/create", specOf("nginx:alpine", replicas))
+  await create(first, "/services/create", specOf("nginx:alpine", replicas, act.variant))
   while ((await running(hosts)) < replicas) await pause(200)
   // What was just started is watched by nobody any more, and managers know each other.
   await pause(8_000)
@@ -176,6 +212,8 @@ async function played(subject: Subject, hosts: ReadonlyArray<Host>, act: Act): P
   const over = Date.now()
   const shares = await Promise.all(requests.map(({ failed }) => failed(began, over)))
   const failed_ms = (shares[lost.has(0) ? 1 : 0] ?? 0) * (over - began)
+  const tasks = act.variant ? ((await get(first, "/tasks")) as ReadonlyArray<Task>) : []
+  if (act.variant) console.error(tasks.map(({ Status }) => `  ${Status.State} ${Status.Err ?? ""}`).join("\n"))
   await act.undo?.(subject, hosts)
   await eventually("all is as it was", async () => {
     await asked[0]?.("service", "rm", "web").catch(() => "")
@@ -184,7 +222,7 @@ async function played(subject: Subject, hosts: ReadonlyArray<Host>, act: Act): P
       for (const id of (await dockerd.docker("ps", "-aq")).split("\n")) if (id) await dockerd.docker("rm", "-f", id)
     await asked[0]?.("network", "rm", network)
   })
-  return { ...measure(samples, began, over), failed_ms }
+  return { ...measure(samples, began, over), failed_ms, hangs: hangs(tasks) }
 }
 
 /** Containers of the service that run and do their work, on the hosts that are up. */
@@ -200,19 +238,31 @@ async function running(hosts: ReadonlyArray<Host>): Promise<number> {
   return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0)
 }
 
-const specOf = (Image: string, Replicas: number) => ({
-  Name: "web",
-  // Without an init process the images' server would not heed SIGTERM.
-  TaskTemplate: { ContainerSpec: { Image, Init: true, StopGracePeriod: 1e9 }, Networks: [{ Target: network }] },
-  Mode: { Replicated: { Replicas } },
-  // Virtual IPs of Docker's swarm need IPVS, which not every kernel has.
-  EndpointSpec: { Mode: "dnsrr" },
-})
+/** A server that ends with 0 when it is told to stop, as nginx does. */
+const graceful = ["sh", "-c", "trap 'exit 0' TERM; httpd -f -p 80 & wait"]
 
-async function update(subject: Subject, image = "nginx:alpine", count = replicas): Promise<void> {
+function specOf(Image: string, Replicas: number, variant?: Variant) {
+  const isOnFailure = variant === "on-failure"
+  const hasHostPort = variant !== undefined && !isOnFailure
+  return {
+    Name: "web",
+    TaskTemplate: {
+      // Without an init process the images' server would not heed SIGTERM.
+      ContainerSpec: { Image, Init: true, StopGracePeriod: 1e9, ...(isOnFailure && { Command: graceful }) },
+      Networks: [{ Target: network }],
+      ...(isOnFailure && { RestartPolicy: { Condition: variant } }),
+    },
+    Mode: { Replicated: { Replicas } },
+    ...(hasHostPort && { UpdateConfig: { Parallelism: 1, Order: variant } }),
+    // Virtual IPs of Docker's swarm need IPVS, which not every kernel has.
+    EndpointSpec: { Mode: "dnsrr", ...(hasHostPort && { Ports: [{ TargetPort: 80, PublishedPort: 8080, PublishMode: "host" }] }) },
+  }
+}
+
+async function update(subject: Subject, image = "nginx:alpine", count = replicas, variant?: Variant): Promise<void> {
   const [first] = subject.members
   const [service] = servicesOf(await get(first, "/services"))
-  await post(first, `/services/${service?.ID}/update?version=${service?.Version.Index}`, specOf(image, count))
+  await post(first, `/services/${service?.ID}/update?version=${service?.Version.Index}`, specOf(image, count, variant))
 }
 
 function setLink(host: Host | undefined, state: "up" | "down"): void {
@@ -224,6 +274,19 @@ async function loseHost(subject: Subject, hosts: ReadonlyArray<Host>, at: number
   setLink(hosts[at], "down")
   lost.add(at)
   await Promise.all([subject.members[at]?.kill(), hosts[at]?.dockerd.kill()])
+}
+
+/** In the order of a host's shutdown: the orchestrator ends, then the engine with its containers. */
+async function rebootWorker(subject: Subject, hosts: ReadonlyArray<Host>): Promise<void> {
+  const began = Date.now()
+  lost.add(managers)
+  for (const pidOf of [() => subject.members[managers]?.pid(), () => hosts[managers]?.dockerd.pid]) {
+    const pid = pidOf()
+    if (pid !== undefined) process.kill(pid, "SIGTERM")
+    while (pidOf() !== undefined) await pause(50)
+  }
+  await restoreHosts(subject, hosts)
+  console.error(`  the reboot took ${seconds(Date.now() - began)} s`)
 }
 
 async function restoreHosts(subject: Subject, hosts: ReadonlyArray<Host>): Promise<void> {
@@ -252,8 +315,8 @@ async function setAvailability({ members }: Subject, availability: string): Prom
 const seconds = (ms: number): string => (ms / 1_000).toFixed(1)
 
 /** "0.0 / 3.2 s, 2 left": requests failed, too few replicas, at the end. */
-const shown = ({ failed_ms, short_ms, running: left }: Figures): string =>
-  `${seconds(failed_ms)} / ${seconds(short_ms)} s, ${left} left`
+const shown = ({ failed_ms, short_ms, running: left, hangs }: Figures): string =>
+  `${seconds(failed_ms)} / ${seconds(short_ms)} s, ${left} left${hangs ? ", hangs" : ""}`
 
 /** The same over many seeds, from the least to the most. */
 function shownRange(figures: ReadonlyArray<Figures>): string {
@@ -262,7 +325,7 @@ function shownRange(figures: ReadonlyArray<Figures>): string {
     return least === most ? `${least}` : `${least}-${most}`
   }
   const left = [...new Set(figures.map(({ running: count }) => count))].sort()
-  return `${range(({ failed_ms }) => failed_ms)} / ${range(({ short_ms }) => short_ms)} s, ${left.join(" or ")} left`
+  return `${range(({ failed_ms }) => failed_ms)} / ${range(({ short_ms }) => short_ms)} s, ${left.join(" or ")} left${figures.some((one) => one.hangs) ? ", hangs" : ""}`
 }
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1)
@@ -303,8 +366,13 @@ async function run(only: string): Promise<void> {
   }
 }
 
-const { only } = readOptions(process.argv.slice(2), { only: "" })
-if (missingDockerd() === undefined) {
+const { only, startup } = readOptions(process.argv.slice(2), { only: "", startup: 0 })
+if (startup > 0) {
+  for (const act of acts.filter(({ name }) => name.includes(only))) {
+    const range = (as: Orchestrator): string => shownRange(seeds.map((seed) => predicted(act, as, seed, startup)))
+    console.log(`| ${act.name} | ${range("drydock")} | ${range("swarm")} |`)
+  }
+} else if (missingDockerd() === undefined) {
   await Promise.race([run(only), interrupted()])
   process.exit()
 }
