@@ -1,15 +1,16 @@
 // Whether rehearsals tell the truth: npm run bench:rehearsal [-- --only update]. The same things happen to a service on four real engines, with
 // Drydock and with Docker's own swarm, and in a rehearsal. Compared is how long requests failed, how long replicas were missing, and what was left.
 // With --startup MILLISECONDS, the time that an engine takes to start a container, only the rehearsals are played.
-import type { Task } from "../core/model/index.ts"
+
 import { spawnSync } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"
+import type { Task } from "../core/model/index.ts"
 import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import { readStack } from "../sim/cluster/stack.ts"
+import type { Action } from "../sim/rehearsal/action.ts"
 import { measure, type ServiceOutcome } from "../sim/rehearsal/outcome.ts"
 import { Rehearsal } from "../sim/rehearsal/rehearsal.ts"
 import { nodesOf as rehearsed } from "../sim/rehearsal/shape.ts"
-import type { Step } from "../sim/rehearsal/step.ts"
 import { call } from "./live/api.ts"
 import { askService } from "./live/compare/requests.ts"
 import {
@@ -46,7 +47,7 @@ type Variant = "on-failure" | "start-first" | "stop-first"
 
 interface Act {
   readonly name: string
-  readonly steps: ReadonlyArray<Step>
+  readonly steps: ReadonlyArray<Action>
   /** Whether it takes longer until nothing more comes of it. */
   readonly isLong?: true
   readonly variant?: Variant
@@ -159,7 +160,10 @@ function stackOf(variant?: Variant): string {
   const own =
     variant === undefined || variant === "on-failure"
       ? { deploy: { replicas, restart_policy: { condition: variant ?? "any" } } }
-      : { deploy: { replicas, update_config: { order: variant } }, ports: [{ target: 80, published: 8080, mode: "host" }] }
+      : {
+          deploy: { replicas, update_config: { order: variant } },
+          ports: [{ target: 80, published: 8080, mode: "host" }],
+        }
   return JSON.stringify({ services: { web: { image: "nginx:alpine", ...own } } })
 }
 
@@ -255,7 +259,10 @@ function specOf(Image: string, Replicas: number, variant?: Variant) {
     Mode: { Replicated: { Replicas } },
     ...(hasHostPort && { UpdateConfig: { Parallelism: 1, Order: variant } }),
     // Virtual IPs of Docker's swarm need IPVS, which not every kernel has.
-    EndpointSpec: { Mode: "dnsrr", ...(hasHostPort && { Ports: [{ TargetPort: 80, PublishedPort: 8080, PublishMode: "host" }] }) },
+    EndpointSpec: {
+      Mode: "dnsrr",
+      ...(hasHostPort && { Ports: [{ TargetPort: 80, PublishedPort: 8080, PublishMode: "host" }] }),
+    },
   }
 }
 

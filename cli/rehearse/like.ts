@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { existsSync, readFileSync } from "../../core/platform/files.ts"
-import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "../../sim/rehearsal/snapshot.ts"
+import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "../../sim/rehearsal/snapshot/snapshot.ts"
 import type { Cli } from "../cli.ts"
 import { contextHost } from "../client/context.ts"
 import type { Engine } from "../client/engine-client.ts"

@@ -6,8 +6,8 @@ import type { ImageBehaviour } from "../../sim/machine/engine/image-behaviour.ts
 import { repositoryOf } from "../../sim/machine/engine/image-name.ts"
 import { listed } from "../../sim/rehearsal/words.ts"
 import type { Engine } from "../client/engine-client.ts"
-import { type ImageConfig, Registry } from "./registry.ts"
-import { RegistryError } from "./registry-error.ts"
+import { RegistryError } from "./registry/error.ts"
+import { type ImageConfig, Registry } from "./registry/registry.ts"
 
 /** All look-ups together may take so long. */
 const patience_ms = 4_000

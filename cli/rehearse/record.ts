@@ -1,10 +1,10 @@
 import { drydockVersion } from "../../core/version.ts"
 import type { OpenedRehearsal } from "../../sim/rehearsal/open.ts"
-import { profilesOf } from "../../sim/rehearsal/profile.ts"
 import { runOptions } from "../../sim/rehearsal/rehearse.ts"
 import { runScenarios } from "../../sim/rehearsal/run-scenario.ts"
 import { runTest } from "../../sim/rehearsal/run-test.ts"
 import { allScenarios, type Scenario } from "../../sim/rehearsal/scenario.ts"
+import { profilesOf } from "../../sim/rehearsal/stack/profile.ts"
 import { CliError } from "../errors.ts"
 
 const optionsOf = (opened: OpenedRehearsal, seed: string | number) => ({

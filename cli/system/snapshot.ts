@@ -1,5 +1,5 @@
-import { leftOut } from "../../sim/rehearsal/left-out.ts"
-import { snapshotOf, snapshotText } from "../../sim/rehearsal/snapshot.ts"
+import { leftOut } from "../../sim/rehearsal/snapshot/left-out.ts"
+import { snapshotOf, snapshotText } from "../../sim/rehearsal/snapshot/snapshot.ts"
 import { command as declare, noArgs } from "../command.ts"
 import { listSwarm } from "../rehearse/like.ts"
 

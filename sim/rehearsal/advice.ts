@@ -1,5 +1,5 @@
-import type { ServiceProfile } from "./profile.ts"
-import type { StackEdit } from "./stack-edit.ts"
+import type { StackEdit } from "./stack/edit.ts"
+import type { ServiceProfile } from "./stack/profile.ts"
 
 /** Changes to a stack file that may help. */
 export interface Proposal {

@@ -1,9 +1,9 @@
 import { localVolumes } from "../../scheduler/explain/volumes.ts"
-import { boundData } from "./profile.ts"
+import { targetOf } from "./action.ts"
 import type { Rehearsal } from "./rehearsal.ts"
-import { releaseImage } from "./releases.ts"
 import type { Scenario } from "./scenario.ts"
-import { targetOf } from "./step.ts"
+import { boundData } from "./stack/profile.ts"
+import { releaseImage } from "./stack/stand-ins.ts"
 
 /** Where a service of the stack is. */
 interface Place {

@@ -5,7 +5,7 @@ import type { Endpoint } from "../../nodes/network/record.ts"
 import type { NetworkView } from "../../nodes/network/view.ts"
 import type { Cluster } from "../cluster/cluster.ts"
 import type { Host } from "../cluster/host.ts"
-import { isJob } from "./profile.ts"
+import { isJob } from "./stack/profile.ts"
 
 /** A service from an instant on, until its next sample. */
 export interface Sample {

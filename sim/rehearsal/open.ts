@@ -4,14 +4,14 @@ import { existsSync } from "../../core/platform/files.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
 import type { Orchestrator } from "../cluster/failure-detector.ts"
 import { externalsOf, readStack, readWhole, StackError } from "../cluster/stack.ts"
-import { unknownNames } from "./check-names.ts"
-import { namedByEnvironment } from "./environment.ts"
-import type { RehearsalPlan } from "./plan.ts"
-import { guessCalls } from "./profile.ts"
-import { readPlan } from "./read-plan.ts"
+import { unknownNames } from "./file/check-names.ts"
+import { readSettings } from "./file/read.ts"
+import type { RehearsalSettings } from "./file/settings.ts"
 import type { RehearseOptions } from "./rehearse.ts"
 import { nodesOf, satisfyConstraints } from "./shape.ts"
-import { othersIn, type Snapshot } from "./snapshot.ts"
+import { othersIn, type Snapshot } from "./snapshot/snapshot.ts"
+import { guessCalls } from "./stack/profile.ts"
+import { namedByEnvironment } from "./stack/variables.ts"
 import { listed } from "./words.ts"
 
 export interface OpenOptions {
@@ -29,7 +29,7 @@ export interface OpenOptions {
 export interface OpenedRehearsal extends Omit<RehearseOptions, "seed" | "player"> {
   /** The stack's file. */
   readonly file: string
-  readonly plan: Pick<RehearsalPlan, "tests" | "loads">
+  readonly plan: Pick<RehearsalSettings, "tests" | "loads">
   /** What no file says, in words. */
   readonly assumed: ReadonlyArray<string>
   /** Images in whose names the environment has a part, with the variables. */
@@ -48,7 +48,7 @@ export function openRehearsal(
 ): OpenedRehearsal {
   if (managers === 0) throw new StackError("a cluster needs at least 1 manager")
   const text = readText(path)
-  const read = readPlan(text, path)
+  const read = readSettings(text, path)
   if (Result.isFailure(read)) throw new StackError(renderErrors(read.failure))
   const plan = read.success
   const file = plan?.stack === undefined ? path : resolve(dirname(path), plan.stack)
@@ -113,7 +113,7 @@ function externalsAssumed(
  * stranger's file does not choose whom this machine talks to.
  */
 export function swarmNamedIn(path: string): string | undefined {
-  const read = readPlan(readText(path), path)
+  const read = readSettings(readText(path), path)
   const like = Result.isSuccess(read) ? read.success?.like : undefined
   if (like === undefined) return undefined
   const file = resolve(dirname(path), like)
@@ -126,7 +126,7 @@ export function swarmNamedIn(path: string): string | undefined {
 
 /** The files of a rehearsal: the one with this name, and the stack that it names. */
 export function filesOf(path: string): ReadonlyArray<string> {
-  const read = existsSync(path) ? readPlan(readText(path), path) : undefined
+  const read = existsSync(path) ? readSettings(readText(path), path) : undefined
   const stack = read && Result.isSuccess(read) ? read.success?.stack : undefined
   return stack === undefined ? [path] : [path, resolve(dirname(path), stack)]
 }
@@ -143,7 +143,7 @@ export function openSnapshot(like: Snapshot, as?: Orchestrator): OpenedRehearsal
 /** Whether a stack file says how it is to be rehearsed, rightly or not. */
 export function hasRehearsal(path: string): boolean {
   if (!existsSync(path)) return false
-  const read = readPlan(readText(path), path)
+  const read = readSettings(readText(path), path)
   return Result.isSuccess(read) ? read.success !== undefined : read.failure.some(({ kind }) => kind === "schema")
 }
 

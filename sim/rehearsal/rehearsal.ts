@@ -8,11 +8,11 @@ import { deploySpecs, makeExternals } from "../cluster/stack.ts"
 import { defaultStart } from "../cluster/world.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import { LiveSession } from "../session/live-session.ts"
+import { type Action, type ServiceChange, unknownAction } from "./action.ts"
 import { Monitor } from "./monitor.ts"
-import { isJob } from "./profile.ts"
-import { releaseImage, releasesOf } from "./releases.ts"
 import { prepareNodes, type RehearsedNode, worldOf } from "./shape.ts"
-import { type ServiceChange, type Step, unknownStep } from "./step.ts"
+import { isJob } from "./stack/profile.ts"
+import { releaseImage, releasesOf } from "./stack/stand-ins.ts"
 
 /** Docker's managers expect a node that a new leader has not heard of for 30 s, and a tie costs another election. */
 const swarmPatience: Millis = seconds(75)
@@ -40,7 +40,7 @@ const resolutionFor = (nodes: number): Millis => Math.max(10, nodes)
 const settling_max: Millis = seconds(300)
 
 /** The cluster cannot take a step as it is now. */
-export class StepError extends Error {}
+export class ActionError extends Error {}
 
 /** A stack on a simulated cluster of its own, to which things happen, and what users of its services get meanwhile. */
 export class Rehearsal {
@@ -113,7 +113,7 @@ export class Rehearsal {
     return descope(this.#stack.namespace, name)
   }
 
-  do(step: Step): void {
+  do(step: Action): void {
     const { cluster } = this
     if ("wait" in step) this.run(step.wait)
     else if ("crash" in step) cluster.crash(this.nodeOf(step.crash))
@@ -132,7 +132,7 @@ export class Rehearsal {
     } else if ("fail" in step) this.#fail(step.fail)
     else if ("update" in step) {
       for (const [name, change] of Object.entries(step.update)) this.#update(name, change)
-    } else throw unknownStep(step)
+    } else throw unknownAction(step)
     this.monitor.look(true)
   }
 
@@ -171,7 +171,7 @@ export class Rehearsal {
   }
 
   /** Takes the steps that undo others. Says whether every node is up, and every service runs as it should. */
-  restore(undo: ReadonlyArray<Step>): boolean {
+  restore(undo: ReadonlyArray<Action>): boolean {
     for (const step of undo) this.do(step)
     const end = this.now + this.#patience
     while (!this.#isKnown() && this.now < end) this.run(250, false)
@@ -202,12 +202,12 @@ export class Rehearsal {
       : this.#patience
   }
 
-  /** A node by its name, as `leader`, or as `node of SERVICE.SLOT`. Throws StepError when there is none now. */
+  /** A node by its name, as `leader`, or as `node of SERVICE.SLOT`. Throws ActionError when there is none now. */
   nodeOf(selector: string): string {
     const { cluster } = this
     if (selector === "leader") {
       const leader = cluster.leader()
-      if (leader === undefined) throw new StepError("there is no leader")
+      if (leader === undefined) throw new ActionError("there is no leader")
       return leader
     }
     const [, service, slot] = /^node of (.+?)(?:\.(\d+))?$/.exec(selector) ?? []
@@ -216,7 +216,7 @@ export class Rehearsal {
     // Tasks of global services have no numbers: they are counted.
     const task = running.find(({ Slot }, i) => slot === undefined || (Slot || i + 1) === Number(slot))
     const host = task && cluster.hostOf(task)
-    if (host === undefined) throw new StepError(`no task ${service}${slot === undefined ? "" : `.${slot}`} runs`)
+    if (host === undefined) throw new ActionError(`no task ${service}${slot === undefined ? "" : `.${slot}`} runs`)
     return host
   }
 

@@ -1,6 +1,6 @@
 import type { Instant, Millis } from "../../core/instant.ts"
+import type { ServiceLoad } from "./file/settings.ts"
 import type { Sample } from "./monitor.ts"
-import type { ServiceLoad } from "./plan.ts"
 
 /** What requests to a service met with over a time. */
 export interface RequestFigures {

@@ -5,9 +5,9 @@ import type { Explanation } from "../../scheduler/explain/explain.ts"
 import { localVolumes } from "../../scheduler/explain/volumes.ts"
 import { footprintOf, isUntouched } from "./footprint.ts"
 import { goneFor, isWhole, measure, type ServiceOutcome } from "./outcome.ts"
-import { boundData, isJob } from "./profile.ts"
 import { Rehearsal, type RehearsalOptions } from "./rehearsal.ts"
 import type { Scenario } from "./scenario.ts"
+import { boundData, isJob } from "./stack/profile.ts"
 
 /** All that scenarios need: plain data, which another thread can be given. */
 export interface ScenarioRun extends RehearsalOptions {

@@ -1,11 +1,11 @@
 import { descope } from "../../compose/index.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import { RequestError, TimeoutError } from "../cluster/cluster-view.ts"
+import type { Action } from "./action.ts"
+import type { Expectation, Position, RehearsalTest, ServiceLoad, TestStep } from "./file/settings.ts"
 import type { Sample } from "./monitor.ts"
-import type { Expectation, Position, RehearsalTest, ServiceLoad, TestStep } from "./plan.ts"
-import { Rehearsal, type RehearsalOptions, StepError } from "./rehearsal.ts"
+import { ActionError, Rehearsal, type RehearsalOptions } from "./rehearsal.ts"
 import { figuresOf, type Traffic } from "./requests.ts"
-import type { Step } from "./step.ts"
 import { duration } from "./words.ts"
 
 /** All that one test needs: plain data, which another thread can be given. */
@@ -103,12 +103,12 @@ interface Missed {
   readonly actual: string
 }
 
-function attempt(rehearsal: Rehearsal, step: Step): Missed | undefined {
+function attempt(rehearsal: Rehearsal, step: Action): Missed | undefined {
   try {
     rehearsal.do(step)
     return undefined
   } catch (error) {
-    if (!(error instanceof StepError || error instanceof TimeoutError || error instanceof RequestError)) throw error
+    if (!(error instanceof ActionError || error instanceof TimeoutError || error instanceof RequestError)) throw error
     const [reason = ""] = error.message.split("\n")
     return { expected: `${Object.keys(step)[0]} to be possible`, actual: `impossible: ${reason}` }
   }

@@ -1,7 +1,7 @@
 import { type Millis, seconds } from "../../core/instant.ts"
-import type { ServiceProfile } from "./profile.ts"
+import type { Action, Release } from "./action.ts"
 import type { RehearsedNode } from "./shape.ts"
-import type { Release, Step } from "./step.ts"
+import type { ServiceProfile } from "./stack/profile.ts"
 
 /** Something that sooner or later happens to a cluster. */
 export interface Scenario {
@@ -17,9 +17,9 @@ export interface Scenario {
     | "dependency lost"
   /** E.g. "worker1 is lost". */
   readonly title: string
-  readonly steps: ReadonlyArray<Step>
+  readonly steps: ReadonlyArray<Action>
   /** What undoes it, played when the stack does not recover without. */
-  readonly undo?: ReadonlyArray<Step>
+  readonly undo?: ReadonlyArray<Action>
   /** The one service that it is about; undefined: it concerns all. */
   readonly service?: string
   /** The one node that it is about. */
@@ -79,7 +79,7 @@ export function allScenarios(
   const scaled = services
     .filter(({ mode, replicas }) => mode === "replicated" && replicas > 1)
     .map(({ name, replicas }): Scenario => {
-      const steps: ReadonlyArray<Step> = [
+      const steps: ReadonlyArray<Action> = [
         { scale: { [name]: replicas + 1 } },
         { wait: seconds(20) },
         { scale: { [name]: replicas } },
@@ -111,7 +111,7 @@ function clusterScenarios(nodes: ReadonlyArray<RehearsedNode>): ReadonlyArray<Sc
     scenarios.push({ kind: "leader lost", title: "the leader is lost", steps: [{ crash: "leader" }] })
   if (minority.length > 0) {
     const names = minority.map(({ name }) => name)
-    const steps: ReadonlyArray<Step> = [{ isolate: names }, { wait: seconds(60) }, { heal: true }]
+    const steps: ReadonlyArray<Action> = [{ isolate: names }, { wait: seconds(60) }, { heal: true }]
     scenarios.push({ kind: "network cut", title: `${names.join(", ")} are cut off for a minute`, steps })
   }
   return scenarios

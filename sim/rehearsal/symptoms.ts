@@ -1,9 +1,9 @@
 import { type Millis, minutes } from "../../core/instant.ts"
 import * as advice from "./advice.ts"
 import { isWhole, type ServiceOutcome } from "./outcome.ts"
-import type { ServiceProfile } from "./profile.ts"
 import type { ScenarioOutcome } from "./run-scenario.ts"
 import type { Scenario } from "./scenario.ts"
+import type { ServiceProfile } from "./stack/profile.ts"
 
 /** What may be wrong with a service, worst first. */
 export const themes = [

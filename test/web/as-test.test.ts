@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { expect, it } from "vitest"
 import { parse } from "yaml"
 import { Cluster } from "../../sim/index.ts"
-import { readPlan } from "../../sim/rehearsal/read-plan.ts"
+import { readSettings } from "../../sim/rehearsal/file/read.ts"
 import { asRehearsal, asTest, type Played } from "../../web/page/as-test.ts"
 
 const services = [{ name: "shop_vote", running: 3, wanted: 3 }]
@@ -29,7 +29,7 @@ it("what was done in the page is a test that passes", () => {
 
 it("what was done in the page is a file for drydock rehearse", () => {
   const text = asRehearsal(played)
-  expect(readPlan(text, "rehearsal.yml")).toMatchObject({ _tag: "Success" })
+  expect(readSettings(text, "rehearsal.yml")).toMatchObject({ _tag: "Success" })
   expect(text).toContain("- crash: worker1")
   expect(text).toContain("- expect: { vote: 3/3 }")
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { healthcheckFor } from "../../../sim/rehearsal/healthcheck.ts"
+import { healthcheckFor } from "../../../sim/rehearsal/stack/healthcheck.ts"
 
 const proposed = (
   Image: string,

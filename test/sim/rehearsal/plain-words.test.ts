@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { plainWords } from "../../../sim/rehearsal/plain-words.ts"
+import { plainWords } from "../../../sim/rehearsal/snapshot/plain-words.ts"
 
 const hosts = new Set(["db", "web", "shop_db"])
 const shown = (words: ReadonlyArray<string>): string => plainWords(words, hosts).join(" ")

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { summary } from "../../../cli/rehearse/summary.ts"
+import { summary } from "../../../cli/rehearse/report/scenarios.ts"
 import { player } from "../../../sim/rehearsal/job.ts"
 import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { rehearse } from "../../../sim/rehearsal/rehearse.ts"

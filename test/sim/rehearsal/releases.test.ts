@@ -1,6 +1,6 @@
 import { expect, test } from "vitest"
 import { readStack } from "../../../sim/cluster/stack.ts"
-import { releasesOf } from "../../../sim/rehearsal/releases.ts"
+import { releasesOf } from "../../../sim/rehearsal/stack/stand-ins.ts"
 
 test("the next releases of an image take as long to start as it does", () => {
   const { specs } = readStack({ text: "services: {api: {image: acme/api}, web: {image: 'nginx:1.29'}}" }, "shop")

@@ -2,11 +2,11 @@ import * as Result from "effect/Result"
 import { expect, it } from "vitest"
 import { drydockVersion } from "../../../core/version.ts"
 import { readStack } from "../../../sim/cluster/stack.ts"
-import { leftOut } from "../../../sim/rehearsal/left-out.ts"
 import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { Rehearsal } from "../../../sim/rehearsal/rehearsal.ts"
 import { runOptions } from "../../../sim/rehearsal/rehearse.ts"
-import { othersIn, readSnapshot, snapshotOf, snapshotText } from "../../../sim/rehearsal/snapshot.ts"
+import { leftOut } from "../../../sim/rehearsal/snapshot/left-out.ts"
+import { othersIn, readSnapshot, snapshotOf, snapshotText } from "../../../sim/rehearsal/snapshot/snapshot.ts"
 
 const stack = `
 services:

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { parse, stringify } from "yaml"
-import { editStack, positionsIn, type StackEdit } from "../../../sim/rehearsal/stack-edit.ts"
+import { editStack, positionsIn, type StackEdit } from "../../../sim/rehearsal/stack/edit.ts"
 
 const edited = (text: string, ...edits: ReadonlyArray<StackEdit>): string => editStack(text, edits).text
 const replicas = (value: number): StackEdit => ({ path: ["services", "web", "deploy", "replicas"], value })

@@ -15,7 +15,7 @@ export interface ServiceChange {
  *
  * @example [{ crash: "node of db.1" }, { wait: 30_000 }, { start: "worker1" }]
  */
-export type Step =
+export type Action =
   | { readonly crash: string }
   | { readonly stop: string }
   | { readonly start: string }
@@ -38,10 +38,10 @@ export type Step =
   | { readonly wait: Millis }
 
 type KeyOf<One> = One extends unknown ? keyof One : never
-export type StepKind = KeyOf<Step>
+export type ActionKind = KeyOf<Action>
 
 /** What a step of each kind is done to: services or nodes that it names, or everything. */
-const reach: Readonly<Record<StepKind, "services" | "nodes" | "all" | "nothing">> = {
+const reach: Readonly<Record<ActionKind, "services" | "nodes" | "all" | "nothing">> = {
   crash: "nodes",
   stop: "nodes",
   start: "nodes",
@@ -61,18 +61,18 @@ const reach: Readonly<Record<StepKind, "services" | "nodes" | "all" | "nothing">
 
 /** What a step is done to, as it names it. */
 export interface Target {
-  readonly reach: (typeof reach)[StepKind]
+  readonly reach: (typeof reach)[ActionKind]
   /** Of the services or nodes; a node may also be `leader` or `node of vote.1`. */
   readonly names: ReadonlyArray<string>
 }
 
-export function targetOf(step: Step): Target {
+export function targetOf(step: Action): Target {
   const [kind = "", value] = Object.entries(step)[0] ?? []
-  if (!Object.hasOwn(reach, kind)) throw unknownStep(step as never)
-  const own = reach[kind as StepKind]
+  if (!Object.hasOwn(reach, kind)) throw unknownAction(step as never)
+  const own = reach[kind as ActionKind]
   if (own === "services") return { reach: own, names: Object.keys(value) }
   return { reach: own, names: own === "nodes" ? [value].flat() : [] }
 }
 
 /** For a step that has none of the kinds, although its type says that it has. */
-export const unknownStep = (step: never): Error => new Error(`unknown kind of step: ${JSON.stringify(step)}`)
+export const unknownAction = (step: never): Error => new Error(`unknown kind of step: ${JSON.stringify(step)}`)

@@ -1,6 +1,6 @@
 import { structuredPatch } from "diff"
-import { shellWord } from "../../core/shell-word.ts"
-import { listed } from "../../sim/rehearsal/words.ts"
+import { shellWord } from "../../../core/shell-word.ts"
+import { listed } from "../../../sim/rehearsal/words.ts"
 
 const hunksOf = (before: string, after: string) =>
   structuredPatch("", "", before, after, undefined, undefined, { context: 1 }).hunks.map(({ oldStart, lines }) => ({

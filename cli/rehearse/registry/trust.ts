@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls"
-import { contains, parseAddress, parseCidr } from "../../core/ip.ts"
+import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
 import type { ResolvedAddress } from "./resolve-name.ts"
 
 /** Where docker looks for the certificates of registries, and for its settings. */

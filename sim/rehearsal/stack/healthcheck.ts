@@ -1,5 +1,5 @@
-import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { repositoryOf } from "../machine/engine/image-name.ts"
+import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import { repositoryOf } from "../../machine/engine/image-name.ts"
 
 /** As a stack file has it. */
 export type HealthcheckEntry = Readonly<Record<"test" | "interval" | "timeout" | "start_period", string>>

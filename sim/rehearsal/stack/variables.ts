@@ -1,4 +1,4 @@
-import { descope, type LoadedStack, type StackSpecs, variablesOf } from "../../compose/index.ts"
+import { descope, type LoadedStack, type StackSpecs, variablesOf } from "../../../compose/index.ts"
 
 /**
  * The images in whose names variables of the environment have a part, by name. What a file gives a default for is its own as long as nobody sets the variable.

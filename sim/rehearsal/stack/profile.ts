@@ -1,10 +1,10 @@
-import { descope, type StackSpecs } from "../../compose/index.ts"
-import { minutes, nanosToMillis } from "../../core/instant.ts"
-import type { ContainerSpec } from "../../core/model/container-spec.ts"
-import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
-import { localVolumes } from "../../scheduler/explain/volumes.ts"
-import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
-import { repositoryOf } from "../machine/engine/image-name.ts"
+import { descope, type StackSpecs } from "../../../compose/index.ts"
+import { minutes, nanosToMillis } from "../../../core/instant.ts"
+import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../../core/model/index.ts"
+import { localVolumes } from "../../../scheduler/explain/volumes.ts"
+import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
+import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { type HealthcheckEntry, healthcheckFor, runsServer } from "./healthcheck.ts"
 
 /** What a service is, as far as its spec and its image's name tell. */

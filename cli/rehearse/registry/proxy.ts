@@ -1,8 +1,8 @@
 import { request as requestHttp } from "node:http"
 import { type RequestOptions, request as requestHttps } from "node:https"
 import type { Duplex } from "node:stream"
-import { contains, parseAddress, parseCidr } from "../../core/ip.ts"
-import { RegistryError } from "./registry-error.ts"
+import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
+import { RegistryError } from "./error.ts"
 
 /** Whether NO_PROXY names a server: "*", a domain (with a dot before it: only what lies below), an address or a network, each with a port or without. */
 export function isDirect(noProxy: string, { hostname, port }: Pick<URL, "hostname" | "port">): boolean {

@@ -1,22 +1,22 @@
 import { Ajv2020, type ErrorObject } from "ajv/dist/2020.js"
 import * as Result from "effect/Result"
 import { LineCounter, type Node, parseDocument } from "yaml"
-import type { ComposeError } from "../../compose/index.ts"
-import { closestMatch } from "../../core/edit-distance.ts"
-import { parseDuration } from "../../core/go/duration.ts"
-import { parseSize } from "../../core/go/units.ts"
-import { type Millis, seconds } from "../../core/instant.ts"
-import type { Orchestrator } from "../cluster/failure-detector.ts"
-import type { Expectation, Figure, Position, Reference, RehearsalPlan, ServiceLoad, TestStep } from "./plan.ts"
-import { planSchema } from "./plan-schema.ts"
-import { nodesOf, type RehearsedNode } from "./shape.ts"
-import type { Step } from "./step.ts"
-import { offsetOf } from "./yaml-offset.ts"
+import type { ComposeError } from "../../../compose/index.ts"
+import { closestMatch } from "../../../core/edit-distance.ts"
+import { parseDuration } from "../../../core/go/duration.ts"
+import { parseSize } from "../../../core/go/units.ts"
+import { type Millis, seconds } from "../../../core/instant.ts"
+import type { Orchestrator } from "../../cluster/failure-detector.ts"
+import type { Action } from "../action.ts"
+import { nodesOf, type RehearsedNode } from "../shape.ts"
+import { offsetOf } from "../stack/locate.ts"
+import { settingsSchema } from "./schema.ts"
+import type { Expectation, Figure, Position, Reference, RehearsalSettings, ServiceLoad, TestStep } from "./settings.ts"
 
 /** The key of a stack file under which a rehearsal may stand: Docker ignores it. */
 const extensionKey = "x-rehearsal"
 
-interface PlanFile {
+interface SettingsFile {
   readonly stack?: string
   readonly cluster?: {
     readonly managers?: number
@@ -50,7 +50,7 @@ const ajv = new Ajv2020({ allErrors: true, verbose: true, strict: false, validat
 ajv.addFormat("duration", (text: string) => Result.isSuccess(parseDuration(text)) && !text.startsWith("-"))
 ajv.addFormat("size", (text: string) => Result.isSuccess(parseSize(text)))
 ajv.addFormat("rate", /^\d+(\.\d+)?\/(s|m|h)$/)
-const isPlan = ajv.compile<PlanFile>(planSchema)
+const isSettings = ajv.compile<SettingsFile>(settingsSchema)
 
 /** Where things stand in a file, by the keys that lead to them. */
 class FileLocations {
@@ -87,23 +87,23 @@ class FileLocations {
 /**
  * Reads a rehearsal's file, or the part of a stack file under `x-rehearsal`. Undefined: a stack file without one.
  */
-export function readPlan(
+export function readSettings(
   text: string,
   file: string,
-): Result.Result<RehearsalPlan | undefined, ReadonlyArray<ComposeError>> {
+): Result.Result<RehearsalSettings | undefined, ReadonlyArray<ComposeError>> {
   const locations = new FileLocations(text, file)
   if (locations.syntaxError) return Result.fail([locations.syntaxError])
   const whole = locations.json as Readonly<Record<string, unknown>> | null
   const has = (key: string): boolean => whole !== null && typeof whole === "object" && key in whole
   const inStack = has("services")
   // What is neither is for those to refuse who read stacks.
-  if (!inStack && !Object.keys(planSchema.properties).some(has)) return Result.succeed(undefined)
+  if (!inStack && !Object.keys(settingsSchema.properties).some(has)) return Result.succeed(undefined)
   const root = inStack ? [extensionKey] : []
   const json: unknown = inStack ? whole?.[extensionKey] : whole
   if (json === undefined) return Result.succeed(undefined)
-  if (!isPlan(json))
-    return Result.fail(distinct(isPlan.errors ?? []).flatMap((error) => errorOf(error, locations, root)))
-  return planOf(json, (path) => locations.of([...root, ...path]))
+  if (!isSettings(json))
+    return Result.fail(distinct(isSettings.errors ?? []).flatMap((error) => errorOf(error, locations, root)))
+  return settingsOf(json, (path) => locations.of([...root, ...path]))
 }
 
 /** One error for each value that is wrong: of a value that may have several forms, the first says most. */
@@ -157,10 +157,10 @@ function perSecond(text: string): number {
   return Number(amount) / (unit === "h" ? 3_600 : unit === "m" ? 60 : 1)
 }
 
-function planOf(
-  { stack, cluster, images = {}, load = {}, calls, tests = {} }: PlanFile,
+function settingsOf(
+  { stack, cluster, images = {}, load = {}, calls, tests = {} }: SettingsFile,
   locationOf: (path: ReadonlyArray<string>) => ComposeError["location"],
-): Result.Result<RehearsalPlan, ReadonlyArray<ComposeError>> {
+): Result.Result<RehearsalSettings, ReadonlyArray<ComposeError>> {
   const errors: Array<ComposeError> = []
   const planned = Object.entries(tests).map(([title, steps]) => ({
     title,
@@ -216,7 +216,7 @@ function nodesFor({
   managers = 3,
   workers = 3,
   nodes = {},
-}: NonNullable<PlanFile["cluster"]>): ReadonlyArray<RehearsedNode> {
+}: NonNullable<SettingsFile["cluster"]>): ReadonlyArray<RehearsedNode> {
   return nodesOf(managers, workers).map((node) => {
     const { cpus, memory, labels } = nodes[node.name] ?? {}
     return {
@@ -254,7 +254,7 @@ function stepOf(
     }
   }
   // The schema has checked it.
-  if (entry.expect === undefined) return { kind: "step", step: entry as unknown as Step, position }
+  if (entry.expect === undefined) return { kind: "step", step: entry as unknown as Action, position }
   const { within, during, ...expected } = entry.expect as Readonly<Record<string, string | number>>
   const expectations = Object.entries(expected).flatMap(([key, value]) => {
     const expectation = expectationOf(key, String(value))

@@ -1,8 +1,8 @@
-import type { Millis } from "../../core/instant.ts"
-import type { Orchestrator } from "../cluster/failure-detector.ts"
-import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
-import type { RehearsedNode } from "./shape.ts"
-import type { Step } from "./step.ts"
+import type { Millis } from "../../../core/instant.ts"
+import type { Orchestrator } from "../../cluster/failure-detector.ts"
+import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
+import type { Action } from "../action.ts"
+import type { RehearsedNode } from "../shape.ts"
 
 /** What is asked of a service: a count of replicas, or a figure of its requests. */
 export type Figure = "replicas" | "errors" | "outage" | "p50" | "p95" | "p99"
@@ -20,7 +20,7 @@ export interface Expectation {
 
 /** A step of a test: something happens, or something is expected. */
 export type TestStep =
-  | { readonly kind: "step"; readonly step: Step; readonly position: Position }
+  | { readonly kind: "step"; readonly step: Action; readonly position: Position }
   | {
       readonly kind: "expect"
       readonly expectations: ReadonlyArray<Expectation>
@@ -60,7 +60,7 @@ export interface Reference {
 }
 
 /** A rehearsal as its file describes it. What is left out is as usual. */
-export interface RehearsalPlan {
+export interface RehearsalSettings {
   /** The stack's file, relative to this one; undefined inside a stack file. */
   readonly stack?: string
   readonly nodes?: ReadonlyArray<RehearsedNode>

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs"
 import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { renderErrors } from "../../../compose/index.ts"
-import { readPlan } from "../../../sim/rehearsal/read-plan.ts"
+import { readSettings } from "../../../sim/rehearsal/file/read.ts"
 
 const errorsOf = (text: string): string => {
-  const read = readPlan(text, "r.yml")
+  const read = readSettings(text, "r.yml")
   return Result.isFailure(read) ? renderErrors(read.failure) : "no error"
 }
 
@@ -22,7 +22,7 @@ tests:
     - wait: 1m30s
     - expect: { web: 2/2, web errors: < 1%, during: 10s }
 `
-    expect(Result.getOrThrow(readPlan(text, "r.yml"))).toEqual({
+    expect(Result.getOrThrow(readSettings(text, "r.yml"))).toEqual({
       stack: "shop.yml",
       nodes: [
         { name: "manager1", role: "manager" },
@@ -58,8 +58,8 @@ tests:
 
   it("may stand in a stack file under x-rehearsal, and need not", () => {
     const stack = "services: { web: { image: nginx } }\n"
-    expect(Result.getOrThrow(readPlan(stack, "s.yml"))).toBeUndefined()
-    const plan = Result.getOrThrow(readPlan(`${stack}x-rehearsal: { tests: { calm: [{ wait: 5s }] } }\n`, "s.yml"))
+    expect(Result.getOrThrow(readSettings(stack, "s.yml"))).toBeUndefined()
+    const plan = Result.getOrThrow(readSettings(`${stack}x-rehearsal: { tests: { calm: [{ wait: 5s }] } }\n`, "s.yml"))
     expect(plan?.tests.map(({ title }) => title)).toEqual(["calm"])
   })
 

@@ -1,8 +1,8 @@
-import { quotedShellWord, shellWord } from "../../core/shell-word.ts"
-import { shownLine } from "../../core/shown-text.ts"
-import type { TestFailure, TestOutcome } from "../../sim/rehearsal/run-test.ts"
-import { duration } from "../../sim/rehearsal/words.ts"
-import { codeSpan, plain } from "./markdown-text.ts"
+import { quotedShellWord, shellWord } from "../../../core/shell-word.ts"
+import { shownLine } from "../../../core/shown-text.ts"
+import type { TestFailure, TestOutcome } from "../../../sim/rehearsal/run-test.ts"
+import { duration } from "../../../sim/rehearsal/words.ts"
+import { codeSpan, plain } from "./markdown.ts"
 
 /** The outcomes of tests as a person reads them; a test that was played several times has one line. */
 export function testSummary(outcomes: ReadonlyArray<TestOutcome>, file: string): string {

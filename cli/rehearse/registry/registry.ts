@@ -1,9 +1,9 @@
-import type { ImageReference } from "../../compose/convert/image.ts"
-import type { Healthcheck } from "../../core/model/container-spec.ts"
-import type { AuthConfig } from "../../core/registry-auth.ts"
+import type { ImageReference } from "../../../compose/convert/image.ts"
+import type { Healthcheck } from "../../../core/model/container-spec.ts"
+import type { AuthConfig } from "../../../core/registry-auth.ts"
 import { type Challenge, challengesIn } from "./challenge.ts"
-import { type RegistryAnswer, RegistryConnection } from "./registry-connection.ts"
-import { RegistryError } from "./registry-error.ts"
+import { type RegistryAnswer, RegistryConnection } from "./connection.ts"
+import { RegistryError } from "./error.ts"
 
 /** What an image says of itself, as far as a rehearsal cares. */
 export interface ImageConfig {

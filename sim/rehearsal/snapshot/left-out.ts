@@ -1,6 +1,6 @@
-import type { ServiceSpec } from "../../core/model/service.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { listed } from "../words.ts"
 import { type Snapshot, type SwarmLists, withoutNulls } from "./snapshot.ts"
-import { listed } from "./words.ts"
 
 /** What a snapshot lacks of a swarm, in words for whoever is to send it to others. */
 export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Snapshot): ReadonlyArray<string> {

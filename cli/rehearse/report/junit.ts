@@ -1,7 +1,7 @@
-import { shownText } from "../../core/shown-text.ts"
-import type { Report } from "../../sim/rehearsal/rehearse.ts"
-import type { TestOutcome } from "../../sim/rehearsal/run-test.ts"
-import { statementsOf } from "../../sim/rehearsal/sentences.ts"
+import { shownText } from "../../../core/shown-text.ts"
+import type { Report } from "../../../sim/rehearsal/rehearse.ts"
+import type { TestOutcome } from "../../../sim/rehearsal/run-test.ts"
+import { statementsOf } from "../../../sim/rehearsal/sentences.ts"
 
 interface Case {
   readonly name: string

@@ -1,8 +1,8 @@
-import type { StackSpecs } from "../../compose/index.ts"
-import { type Millis, seconds } from "../../core/instant.ts"
-import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
-import { repositoryOf } from "../machine/engine/image-name.ts"
-import type { Release } from "./step.ts"
+import type { StackSpecs } from "../../../compose/index.ts"
+import { type Millis, seconds } from "../../../core/instant.ts"
+import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
+import { repositoryOf } from "../../machine/engine/image-name.ts"
+import type { Release } from "../action.ts"
 
 /** Until a server answers after its start, where nobody says more. */
 const startup: Millis = seconds(1)

@@ -1,10 +1,10 @@
-import type { Report } from "../../sim/rehearsal/rehearse.ts"
-import { statementsOf } from "../../sim/rehearsal/sentences.ts"
-import { outcomeOf } from "../../sim/rehearsal/symptoms.ts"
-import { duration } from "../../sim/rehearsal/words.ts"
+import type { Report } from "../../../sim/rehearsal/rehearse.ts"
+import { statementsOf } from "../../../sim/rehearsal/sentences.ts"
+import { outcomeOf } from "../../../sim/rehearsal/symptoms.ts"
+import { duration } from "../../../sim/rehearsal/words.ts"
 import { escaped } from "./junit.ts"
 import { labelCommand, patchLines } from "./patch.ts"
-import { headline, type Rehearsed } from "./summary.ts"
+import { headline, type Rehearsed } from "./scenarios.ts"
 
 const style = `
 :root { color-scheme: light dark; --bad: light-dark(#b3261e, #ff9b90); --line: light-dark(#ddd, #444) }

@@ -1,8 +1,8 @@
-import { shownLine } from "../../core/shown-text.ts"
-import type { Report } from "../../sim/rehearsal/rehearse.ts"
-import { statementsOf } from "../../sim/rehearsal/sentences.ts"
-import type { RehearsedNode } from "../../sim/rehearsal/shape.ts"
-import { duration } from "../../sim/rehearsal/words.ts"
+import { shownLine } from "../../../core/shown-text.ts"
+import type { Report } from "../../../sim/rehearsal/rehearse.ts"
+import { statementsOf } from "../../../sim/rehearsal/sentences.ts"
+import type { RehearsedNode } from "../../../sim/rehearsal/shape.ts"
+import { duration } from "../../../sim/rehearsal/words.ts"
 import { labelCommand, shortPatch } from "./patch.ts"
 
 /** What a report does not know of itself. */

@@ -10,7 +10,7 @@ import {
   stringify,
   type YAMLMap,
 } from "yaml"
-import { offsetOf } from "./yaml-offset.ts"
+import { offsetOf } from "./locate.ts"
 
 /** A value to be put into a stack file: under these keys, or when it is a list, added to the one that is there. */
 export interface StackEdit {

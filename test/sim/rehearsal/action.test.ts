@@ -1,27 +1,27 @@
 import { expect, it } from "vitest"
+import { type Action, targetOf } from "../../../sim/rehearsal/action.ts"
+import { settingsSchema } from "../../../sim/rehearsal/file/schema.ts"
 import { type Footprint, isUntouched } from "../../../sim/rehearsal/footprint.ts"
-import { planSchema } from "../../../sim/rehearsal/plan-schema.ts"
 import { Rehearsal } from "../../../sim/rehearsal/rehearsal.ts"
 import { nodesOf } from "../../../sim/rehearsal/shape.ts"
-import { type Step, targetOf } from "../../../sim/rehearsal/step.ts"
 
-interface PlanSchema {
+interface SettingsSchema {
   readonly properties: {
     readonly tests: { readonly additionalProperties: { readonly items: { readonly properties: object } } }
   }
 }
 
 it("for every step that a file may have, it is known what it is done to", () => {
-  const { tests } = (planSchema as unknown as PlanSchema).properties
+  const { tests } = (settingsSchema as unknown as SettingsSchema).properties
   const kinds = Object.keys(tests.additionalProperties.items.properties).filter((kind) => kind !== "expect")
   expect(kinds).toHaveLength(15)
-  for (const kind of kinds) expect(() => targetOf({ [kind]: "worker1" } as unknown as Step)).not.toThrow()
+  for (const kind of kinds) expect(() => targetOf({ [kind]: "worker1" } as unknown as Action)).not.toThrow()
   expect(targetOf({ isolate: ["worker1", "leader"] })).toEqual({ reach: "nodes", names: ["worker1", "leader"] })
   expect(targetOf({ scale: { web: 3 } })).toEqual({ reach: "services", names: ["web"] })
 })
 
 it("a step of an unknown kind is an error, for whoever plays it or asks what it touches", () => {
-  const step = { unplug: "worker1" } as unknown as Step
+  const step = { unplug: "worker1" } as unknown as Action
   const stack = { namespace: "a", networks: [], externalNetworks: [], secrets: [], configs: [], services: [] }
   const rehearsal = new Rehearsal({ seed: 1, nodes: nodesOf(1, 0), stack })
   expect(() => rehearsal.do(step)).toThrow('unknown kind of step: {"unplug":"worker1"}')
@@ -36,9 +36,9 @@ it("a scenario follows another one where the nodes that it touches are as they w
   })
   const first: Footprint = { leader: "manager1", places: new Map([["web", place({ worker1: 1, worker2: 1 })]]) }
   const now: Footprint = { leader: "manager1", places: new Map([["web", place({ worker1: 1, worker3: 1 })]]) }
-  const touched = (...steps: ReadonlyArray<Step>) => !isUntouched({ kind: "node lost", title: "", steps }, first, now)
+  const touched = (...steps: ReadonlyArray<Action>) => !isUntouched({ kind: "node lost", title: "", steps }, first, now)
   expect([touched({ crash: "worker1" }), touched({ crash: "worker2" })]).toEqual([false, true])
   expect([touched({ wait: 1 }), touched({ update: { web: {} } })]).toEqual([false, false])
   for (const step of [{ crash: "leader" }, { isolate: ["worker1"] }, { restart: "all" }, { drain: "node of web" }])
-    expect(touched(step as Step)).toBe(true)
+    expect(touched(step as Action)).toBe(true)
 })

@@ -64,7 +64,7 @@ const steps = {
 }
 
 /** JSON schema (draft 2020-12) of a rehearsal's file. */
-export const planSchema = object("A rehearsal of a stack", {
+export const settingsSchema = object("A rehearsal of a stack", {
   stack: { type: "string", minLength: 1, description: "The stack's file, relative to this one" },
   cluster: object("The cluster that the stack runs on", {
     managers: { type: "integer", minimum: 1, maximum: 7, description: "Default 3" },

@@ -2,8 +2,8 @@ import { type IncomingMessage, type RequestOptions, request as requestHttp } fro
 import { request as requestHttps } from "node:https"
 import { isIP } from "node:net"
 import { connect as connectTls, type SecureContext } from "node:tls"
+import { RegistryError } from "./error.ts"
 import { proxyTo, tunnelTo } from "./proxy.ts"
-import { RegistryError } from "./registry-error.ts"
 import { resolveName } from "./resolve-name.ts"
 import { authoritiesFor, isInsecure } from "./trust.ts"
 

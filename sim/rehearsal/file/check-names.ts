@@ -1,8 +1,8 @@
-import type { ComposeError } from "../../compose/index.ts"
-import { closestMatch } from "../../core/edit-distance.ts"
-import { familiarName, repositoryOf } from "../machine/engine/image-name.ts"
-import type { RehearsalPlan, TestStep } from "./plan.ts"
-import { targetOf } from "./step.ts"
+import type { ComposeError } from "../../../compose/index.ts"
+import { closestMatch } from "../../../core/edit-distance.ts"
+import { familiarName, repositoryOf } from "../../machine/engine/image-name.ts"
+import { targetOf } from "../action.ts"
+import type { RehearsalSettings, TestStep } from "./settings.ts"
 
 export interface KnownNames {
   readonly services: ReadonlyArray<string>
@@ -13,7 +13,7 @@ export interface KnownNames {
 
 /** The names in a rehearsal's file that neither the stack nor the cluster has, with their places in `text`. */
 export function unknownNames(
-  { tests, references }: Pick<RehearsalPlan, "tests" | "references">,
+  { tests, references }: Pick<RehearsalSettings, "tests" | "references">,
   known: KnownNames,
   { file, text }: { readonly file: string; readonly text: string },
 ): ReadonlyArray<ComposeError> {
