@@ -14,18 +14,11 @@ const played = (isSimulated: boolean): ReadonlySet<string> =>
       .map(([, command = ""]) => command),
   )
 
-/** Written by `DRYDOCK_GOLDEN=1`. */
-const table = (): string => {
+it("docs/compose.md names every command, and each is tested on real and on simulated engines", () => {
   const { compose } = root.commands
   if (compose === undefined || !isGroup(compose)) throw new Error("there is no compose")
-  const [real, simulated] = [played(false), played(true)]
   const names = Object.keys(compose.commands).sort()
-  const mark = (known: ReadonlySet<string>, name: string) => (known.has(name) ? "yes" : "no")
-  const rows = names.map((name) => `| \`${name}\` | ${mark(real, name)} | ${mark(simulated, name)} |\n`)
-  return `| command | real engines | simulated engines |\n|---|---|---|\n${rows.join("")}`
-}
-
-it("docs/compose.md says which commands work where, as they are tested", () => {
-  const text = readFileSync("docs/compose.md", "utf8")
-  expect(text.split(/<!-- commands(?: end)? -->\n/)[1]).toBe(table())
+  const sentence = /work on real and on simulated engines:([^.]*)/.exec(readFileSync("docs/compose.md", "utf8"))
+  expect(sentence?.[1]?.match(/\w+/g)).toEqual(names)
+  for (const known of [played(false), played(true)]) expect(names.filter((name) => !known.has(name))).toEqual([])
 })
