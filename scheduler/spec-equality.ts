@@ -1,9 +1,4 @@
-import { membersWithin } from "../core/go/json/walk.ts"
-import { ServiceSpec } from "../core/model/service.ts"
-
-const presenceCounts: ReadonlySet<string> = new Set(
-  membersWithin(ServiceSpec).flatMap(([name, type]) => (type.explicit ? [name] : [])),
-)
+import { explicitMembers } from "../core/model/service.ts"
 
 /**
  * Whether two parts of a spec are equal. Zero values (false, 0, "", empty lists and objects) equal missing ones, as in
@@ -24,7 +19,7 @@ export function isEqualSpec(a: unknown, b: unknown): boolean {
 }
 
 const sameField = (key: string, a: unknown, b: unknown): boolean =>
-  (!presenceCounts.has(key) || isPresent(a) === isPresent(b)) && isEqualSpec(a, b)
+  (!explicitMembers.has(key) || isPresent(a) === isPresent(b)) && isEqualSpec(a, b)
 
 const isPresent = (value: unknown): boolean => value !== undefined && value !== null
 

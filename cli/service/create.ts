@@ -3,7 +3,7 @@ import type { Cli } from "../cli.ts"
 import type { CreatedService } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { createFlags } from "./create-flags.ts"
-import { digestWarnings, prepareImage } from "./distribution.ts"
+import { digestWarnings, prepareImage, specWarnings } from "./distribution.ts"
 import { mergeEnv } from "./options/environment.ts"
 import { omitEmpty } from "./options/key-value.ts"
 import { resolveNetworks } from "./options/network.ts"
@@ -53,7 +53,7 @@ export async function createService(
 ): Promise<Created> {
   const prepared = await prepareImage(cli, spec, query, headers)
   const created = await cli.engine.post<CreatedService>("/services/create", { body: prepared.spec, headers })
-  return { id: created.ID, warnings: [...digestWarnings(prepared), ...(created.Warnings ?? [])] }
+  return { id: created.ID, warnings: [...digestWarnings(prepared), ...specWarnings(cli, spec, created)] }
 }
 
 async function withReferences(cli: Cli, spec: ServiceSpec, flags: CreateFlagValues): Promise<ServiceSpec> {

@@ -1,5 +1,8 @@
-import type { ServiceSpec } from "../../core/model/index.ts"
+import { membersBeyond } from "../../core/go/json/walk.ts"
+import type {} from "../../core/model/index.ts"
+import { ServiceSpec } from "../../core/model/service.ts"
 import type { Cli } from "../cli.ts"
+import type { UpdatedService } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import { taggedImage } from "../format/image.ts"
 
@@ -62,3 +65,12 @@ const digestWarning = (image: string): string =>
   `image ${image} could not be accessed on a registry to record\n` +
   `its digest. Each node will access ${image} independently,\n` +
   "possibly leading to different nodes running different\nversions of the image.\n"
+
+/** The engine's warnings about a spec that it has taken, and one for each field that it is too old for: it drops those silently. */
+export function specWarnings({ engine }: Cli, spec: ServiceSpec, { Warnings }: UpdatedService): ReadonlyArray<string> {
+  const level = engine.apiVersion
+  const dropped = (level === undefined ? [] : membersBeyond(level, spec, ServiceSpec)).map(
+    ([name, { since }]) => `${name} was ignored: it requires API version ${since}, but the engine has ${level}`,
+  )
+  return [...(Warnings ?? []), ...new Set(dropped)]
+}

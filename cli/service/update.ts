@@ -7,7 +7,7 @@ import { command as define, exactly } from "../command.ts"
 import { CliError } from "../errors.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
-import { digestWarnings, prepareImage } from "./distribution.ts"
+import { digestWarnings, prepareImage, specWarnings } from "./distribution.ts"
 import { withValue } from "./options/environment.ts"
 import { networkId, resolveNetworks } from "./options/network.ts"
 import { resolveConfigs, resolveSecrets } from "./options/reference.ts"
@@ -58,7 +58,7 @@ export const command = define({
       ...(headers && { headers }),
     })
     if (plan) return showPlanOf(real, plan)
-    for (const warning of [...digestWarnings(prepared), ...(updated.Warnings ?? [])]) cli.err(`${warning}\n`)
+    for (const warning of [...digestWarnings(prepared), ...specWarnings(cli, spec, updated)]) cli.err(`${warning}\n`)
     cli.out(`${name}\n`)
     if (!flags.detach) await waitOnService(cli, name, flags.quiet)
   },

@@ -5,7 +5,7 @@ import type { Cli } from "../cli.ts"
 import { at, isOlder } from "../client/engine-client.ts"
 import type { Config, CreatedService, NetworkSummary, Secret, Service, UpdatedService } from "../client/types.ts"
 import { CliError, isNotFound } from "../errors.ts"
-import { prepareImage } from "../service/distribution.ts"
+import { prepareImage, specWarnings } from "../service/distribution.ts"
 import { registryAuth } from "../service/registry-auth.ts"
 import { stackFilter } from "./namespace.ts"
 import { remove } from "./rm.ts"
@@ -181,7 +181,7 @@ async function create(cli: Cli, spec: ServiceSpec, options: ApplyOptions): Promi
     headers,
   })
   const created = await explaining(`failed to create service ${spec.Name}`, request)
-  for (const warning of created.Warnings ?? []) cli.err(`${warning}\n`)
+  for (const warning of specWarnings(cli, spec, created)) cli.err(`${warning}\n`)
   return { id: created.ID, unpinned: prepared.unpinned }
 }
 
@@ -199,7 +199,7 @@ async function update(cli: Cli, desired: ServiceSpec, present: Service, options:
     headers,
   })
   const updated = await explaining(`failed to update service ${desired.Name}`, request)
-  for (const warning of updated.Warnings ?? []) cli.err(`${warning}\n`)
+  for (const warning of specWarnings(cli, spec, updated)) cli.err(`${warning}\n`)
   return { id: present.ID, unpinned: prepared.unpinned }
 }
 

@@ -1,5 +1,5 @@
 import { imageLabel } from "../../compose/index.ts"
-import type { ServiceSpec } from "../../core/model/index.ts"
+import { explicitMembers, type ServiceSpec } from "../../core/model/service.ts"
 import { taggedImage } from "../format/image.ts"
 
 /** A value that a deploy would change; `undefined` if it does not exist. */
@@ -56,8 +56,8 @@ const normal = (value: unknown, path: string): unknown => {
   const fields = Object.entries(value).flatMap(([key, inner]) => {
     const at = under(path, key)
     const kept = normal(inner, at)
-    // 0 replicas and 0 at once are said on purpose; the mode says something though it is empty.
-    const meant = kept === 0 ? /Replicas$|Parallelism$/.test(at) : /^Mode\.\w+$/.test(at)
+    // Some zeros are not the default; the mode says something though it is empty.
+    const meant = kept === 0 ? explicitMembers.has(key) || key === "Parallelism" : /^Mode\.\w+$/.test(at)
     return isEmpty(kept) && !(meant && kept !== undefined) ? [] : [[key, kept] as const]
   })
   return Object.fromEntries(fields)

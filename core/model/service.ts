@@ -15,6 +15,7 @@ import {
   uint64,
   word,
 } from "../go/json/types.ts"
+import { membersWithin } from "../go/json/walk.ts"
 import { meta, Version } from "./common.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
@@ -56,6 +57,11 @@ export const ServiceSpec = struct("swarm.ServiceSpec", {
   EndpointSpec: pointer(EndpointSpec),
 })
 export interface ServiceSpec extends TypeOf<typeof ServiceSpec> {}
+
+/** The names of a spec's `explicit` members, at any depth. */
+export const explicitMembers: ReadonlySet<string> = new Set(
+  membersWithin(ServiceSpec).flatMap(([name, type]) => (type.explicit ? [name] : [])),
+)
 
 export const UpdateStatus = struct("swarm.UpdateStatus", {
   State: always(
