@@ -1,4 +1,4 @@
-import type { GoStruct, GoType, Members, TypeOf } from "../../core/go/json/types.ts"
+import type { GoType } from "../../core/go/json/types.ts"
 import type { Decoder } from "../decoder.ts"
 import type { Cast } from "../interpolate/casts.ts"
 import type { Schema } from "../schema/shapes.ts"
@@ -165,11 +165,7 @@ export class Key<out S, out P> {
   }
 
   /** The key sets this member when a stack is deployed. */
-  to<M extends Members, K extends keyof M & string>(
-    type: GoStruct<M>,
-    member: K,
-    convert?: (value: S) => TypeOf<M[K]> | undefined,
-  ): Key<S, P> {
+  to<A, K extends keyof A & string>(type: GoType<A>, member: K, convert?: (value: S) => A[K] | undefined): Key<S, P> {
     return this.with({ target: { type, member, ...(convert && { convert }) } })
   }
 }
