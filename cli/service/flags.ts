@@ -1,5 +1,13 @@
+import * as Result from "effect/Result"
 import { splitWords } from "../../core/go/words.ts"
-import type { ContainerSpec, Limits, Placement, Reservations, TaskSpec } from "../../core/model/index.ts"
+import type {
+  ContainerSpec,
+  Limits,
+  Placement,
+  Reservations,
+  ResourceRequirements,
+  TaskSpec,
+} from "../../core/model/index.ts"
 import {
   bool,
   bytes,
@@ -24,9 +32,15 @@ const fieldOf =
   ): Flag<A> & { readonly field: ReadonlyArray<string> } => ({ ...flag, field: [...path, name] })
 
 const container = fieldOf<ContainerSpec>("ContainerSpec")
+const resources = fieldOf<ResourceRequirements>("Resources")
 const limit = fieldOf<Limits>("Resources", "Limits")
 const reservation = fieldOf<Reservations>("Resources", "Reservations")
 const placement = fieldOf<Placement>("Placement")
+
+const orUnlimited = (size: Flag<number | undefined>): Flag<number | undefined> => ({
+  ...size,
+  set: (given, previous) => (given === "-1" ? Result.succeed(-1) : size.set(given, previous)),
+})
 
 const times = "(ns|us|ms|s|m|h)"
 
@@ -57,6 +71,8 @@ export const serviceFlags = {
   "log-driver": text("Logging driver for service"),
   "log-opt": list("Logging driver options"),
   "max-concurrent": uint("Number of job tasks to run concurrently (default equal to --replicas)"),
+  "memory-swap": resources("SwapBytes", orUnlimited(bytes("Swap Bytes (-1 for unlimited)"))),
+  "memory-swappiness": resources("MemorySwappiness", int("Tune memory swappiness (0-100), -1 to reset to default")),
   "no-healthcheck": bool("Disable any container-specified HEALTHCHECK"),
   "no-resolve-image": bool("Do not query the registry to resolve image digest and supported platforms"),
   "oom-score-adj": container("OomScoreAdj", int("Tune host's OOM preferences (-1000 to 1000)")),

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { parseCpus } from "../../core/go/cpus.ts"
 import { EndpointSpec } from "../../core/model/endpoint.ts"
-import { Limits, Reservations, type ResourceRequirements } from "../../core/model/resources.ts"
+import { Limits, Reservations, ResourceRequirements } from "../../core/model/resources.ts"
 import { type ServiceMode, UpdateConfig } from "../../core/model/service.ts"
 import type { RestartPolicy } from "../../core/model/task-spec.ts"
 import type { ServiceConfig } from "../config.ts"
@@ -83,6 +83,17 @@ export const convertEndpoint = (service: ServiceConfig): EndpointSpec => {
 const convertCpus = (cpus: string | undefined): Result.Result<Pick<Limits, "NanoCPUs">, string> =>
   cpus === undefined ? Result.succeed({}) : Result.map(parseCpus(cpus), (NanoCPUs) => ({ NanoCPUs }))
 
+/** `memswap_limit` counts memory and swap together, and has no meaning without a memory limit. */
+const convertSwap = (
+  total: string | undefined,
+  memory: string | undefined,
+): Result.Result<number | undefined, string> => {
+  if (total === undefined || memory === undefined) return Result.succeed(undefined)
+  if (total === "-1") return Result.succeed(-1)
+  const swap = Number(total) - Number(memory)
+  return swap < 0 ? Result.fail("memswap_limit must not be less than the memory limit") : Result.succeed(swap)
+}
+
 export const convertResources = (service: ServiceConfig): Result.Result<ResourceRequirements, string> =>
   Result.gen(function* () {
     const { limits, reservations } = service.deploy?.resources ?? {}
@@ -93,5 +104,7 @@ export const convertResources = (service: ServiceConfig): Result.Result<Resource
       ...(reservations && {
         Reservations: { ...reserved, ...convertKeys(keys.reservations, reservations, Reservations) },
       }),
+      ...given("SwapBytes", yield* convertSwap(service.memswap_limit, limits?.memory)),
+      ...convertKeys(serviceKey, service, ResourceRequirements),
     }
   })

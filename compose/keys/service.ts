@@ -1,6 +1,7 @@
 import { Driver } from "../../core/model/common.ts"
 import { ContainerSpec, DnsConfig, Healthcheck } from "../../core/model/container-spec.ts"
 import { EndpointSpec } from "../../core/model/endpoint.ts"
+import { ResourceRequirements } from "../../core/model/resources.ts"
 import { TaskSpec } from "../../core/model/task-spec.ts"
 import { convertEnvironment, convertUlimits, hostsLine } from "../convert/values.ts"
 import { mapOf } from "../decoder.ts"
@@ -186,8 +187,8 @@ const keys = {
   logging: logging.to(TaskSpec, "LogDriver"),
   mem_limit: size.specOnly().with(useResources),
   mem_reservation: wholeSize.specOnly(),
-  memswap_limit: size.composeOnly().with(useResources),
-  mem_swappiness: wholeSize.composeOnly(),
+  memswap_limit: size.since("spec").with(useResources),
+  mem_swappiness: wholeSize.since("spec").to(ResourceRequirements, "MemorySwappiness"),
   mac_address: text.unsupported(),
   models: models.composeOnly().ignored(upWarns),
   network_mode: text.unsupported(),

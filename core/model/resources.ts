@@ -1,4 +1,5 @@
-import { always, explicit, int64, listOf, pointer, since, struct, type TypeOf, text } from "../go/json/types.ts"
+import { apiError } from "../errors.ts"
+import { always, explicit, int64, listOf, made, pointer, since, struct, type TypeOf, text } from "../go/json/types.ts"
 
 /** A generic resource of a node, by name (NamedResourceSpec) or by number (DiscreteResourceSpec). */
 export const GenericResource = struct("swarm.GenericResource", {
@@ -18,8 +19,24 @@ export const Reservations = struct("swarm.Resources", {
 export interface Reservations extends TypeOf<typeof Reservations> {}
 
 /** Limits apply to the container; only Reservations count for scheduling. */
-export const ResourceRequirements = struct("swarm.ResourceRequirements", {
-  Limits: explicit(pointer(Limits)),
-  Reservations: explicit(pointer(Reservations)),
-})
+export const ResourceRequirements = made(
+  struct("swarm.ResourceRequirements", {
+    Limits: explicit(pointer(Limits)),
+    Reservations: explicit(pointer(Reservations)),
+    /** Swap on top of Limits.MemoryBytes; -1 is unlimited. Absent: as much as the memory. */
+    SwapBytes: since("1.52", explicit(pointer(int64))),
+    /** From 0 to 100. Absent: the host's. */
+    MemorySwappiness: since("1.52", explicit(pointer(int64))),
+  }),
+  (resources) =>
+    resources.SwapBytes === undefined || resources.Limits?.MemoryBytes
+      ? resources
+      : apiError(400, "memory swap provided, but no memory-limit was set"),
+)
 export interface ResourceRequirements extends TypeOf<typeof ResourceRequirements> {}
+
+/** A container's HostConfig.MemorySwap, which counts memory and swap together. Undefined: the engine's default. */
+export function memorySwapOf({ Limits, SwapBytes }: ResourceRequirements): number | undefined {
+  if (!Limits?.MemoryBytes || SwapBytes === undefined || SwapBytes < -1) return undefined
+  return SwapBytes === -1 ? -1 : Limits.MemoryBytes + SwapBytes
+}

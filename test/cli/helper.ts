@@ -37,6 +37,7 @@ export interface Outcome {
 
 export interface World {
   readonly env?: Readonly<Record<string, string>>
+  readonly apiVersion?: string
   readonly stdin?: string
   readonly cwd?: string
   readonly isTerminal?: boolean
@@ -60,6 +61,7 @@ export async function drydock(argv: ReadonlyArray<string>, routes: Routes = {}, 
     const route = routes[`${one.method} ${one.path}`]
     const answer = typeof route === "function" ? route(one) : route
     const { status = 200, body, raw }: Answer = answer ?? { status: 404, body: { message: "page not found" } }
+    if (world.apiVersion) response.setHeader("Api-Version", world.apiVersion)
     response.writeHead(status, { "Content-Type": "application/json" })
     response.end(raw ?? (body === undefined ? "" : JSON.stringify(body)))
   })

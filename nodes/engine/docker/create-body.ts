@@ -1,5 +1,6 @@
 import type { ContainerSpec, DnsConfig, Privileges } from "../../../core/model/container-spec.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
+import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import type { ContainerRequest } from "../engine.ts"
 import { type NetworkNames, resolverConfig } from "./resolver-config.ts"
@@ -90,10 +91,12 @@ function hostConfig(
 }
 
 /** Only limits bind the container; reservations were the scheduler's business. */
-function resources({ Resources }: TaskSpec): object {
-  const { MemoryBytes = 0, NanoCPUs = 0, Pids = 0 } = Resources?.Limits ?? {}
+function resources({ Resources = {} }: TaskSpec): object {
+  const { MemoryBytes = 0, NanoCPUs = 0, Pids = 0 } = Resources.Limits ?? {}
   return {
     ...(MemoryBytes > 0 && { Memory: MemoryBytes }),
+    MemorySwap: memorySwapOf(Resources),
+    MemorySwappiness: Resources.MemorySwappiness,
     ...(NanoCPUs > 0 && { NanoCpus: NanoCPUs }),
     ...(Pids > 0 && { PidsLimit: Pids }),
   }

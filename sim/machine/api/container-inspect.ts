@@ -1,3 +1,4 @@
+import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
 import { objectAt } from "../../../nodes/api/json.ts"
 import { hostnameOf, isUp, type SimulatedContainer, wordsOf } from "../engine/container.ts"
@@ -103,6 +104,8 @@ function hostConfig({ Request, Settings }: SimulatedContainer): object {
     ReadonlyRootfs: ContainerSpec.ReadOnly ?? false,
     Isolation: ContainerSpec.Isolation ?? "default",
     Memory: Limits.MemoryBytes ?? 0,
+    MemorySwap: memorySwapOf(Resources),
+    MemorySwappiness: Resources.MemorySwappiness,
     NanoCpus: Limits.NanoCPUs ?? 0,
     PidsLimit: Limits.Pids ?? null,
     Init: ContainerSpec.Init ?? null,
