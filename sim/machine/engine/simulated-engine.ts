@@ -22,7 +22,7 @@ import { Containers } from "./containers.ts"
 import type { HostSize } from "./description.ts"
 import type { EngineRequest } from "./engine-request.ts"
 import { type ExecResult, Execs } from "./exec.ts"
-import type { EngineFault } from "./fault.ts"
+import { type EngineFault, injectFault } from "./fault.ts"
 import type { HealthProbe } from "./health.ts"
 import type { SimulatedImage } from "./image.ts"
 import type { ImageBehaviour } from "./image-behaviour.ts"
@@ -339,24 +339,10 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   }
 
   #fault(fault: EngineFault): void {
-    switch (fault.kind) {
-      case "exit":
-        this.#runtime.end(this.#now, fault.containerId, fault)
-        break
-      case "out-of-memory":
-        this.#runtime.end(this.#now, fault.containerId, { exitCode: 137, outOfMemory: true })
-        break
-      case "health":
-        this.#runtime.setHealth(this.#now, fault.containerId, fault.health)
-        break
-      case "fail-next":
-        this.#agent.failNext(fault.op, fault.error)
-        break
-      case "slow":
-        this.#latency.factor = fault.factor
-        break
-      case "registry":
-        this.#registries.isOnline = fault.reachable
-    }
+    injectFault(
+      { runtime: this.#runtime, agent: this.#agent, latency: this.#latency, registries: this.#registries },
+      this.#now,
+      fault,
+    )
   }
 }
