@@ -1,6 +1,6 @@
 import { type CommandEntry, type Group, ls } from "./table.ts"
 
-// What docker has for one machine: its containers, images and volumes.
+// Docker's commands for one host: containers, images and volumes.
 
 const leaf = {
   ps: { summary: "List containers", load: () => import("./container/ls.ts") },

@@ -16,7 +16,7 @@ export async function interruptible(cli: Cli, act: (signal: AbortSignal) => Prom
   try {
     await act(controller.signal)
   } catch (error) {
-    // What was under way may be broken off anywhere.
+    // An interrupted operation may fail with any error.
     if (!controller.signal.aborted) throw error
   } finally {
     forget()

@@ -13,7 +13,7 @@ export interface Group {
   /** Options that may stand before the subcommand as well as after it. */
   readonly options?: () => Promise<FlagTable>
   readonly commands: Readonly<Record<string, CommandEntry | Group>>
-  /** What commands do that only docker has. */
+  /** Summaries of the commands that only docker has. */
   readonly onlyDocker?: Readonly<Record<string, string>>
 }
 

@@ -3,7 +3,7 @@ import type { Cli } from "./cli.ts"
 
 type Write = (text: string | Uint8Array) => void
 
-/** What a command draws itself, with its own control characters: the text of others in it went through `shownLine`. */
+/** Output with the command's own control characters. Foreign text in it must have gone through `shownLine`. */
 export const drawn = (text: string): Uint8Array => Buffer.from(text)
 
 /** Writes text so that nobody but the program itself controls the terminal. Bytes are written as they are. */
@@ -18,6 +18,6 @@ const writesText =
 export const guardedOutput = (cli: Cli): Cli =>
   withParts(cli, { out: cli.isTerminal ? writesText(cli.out) : cli.out, err: writesText(cli.err) })
 
-/** The same command with some parts of another. Those that are made when somebody asks for them, such as the way to an engine, are not made by this. */
+/** A Cli with some parts replaced. Lazy parts, such as the engine's client, stay lazy. */
 export const withParts = (cli: Cli, parts: Partial<Cli>): Cli =>
   new Proxy(cli, { get: (target, key) => Reflect.get(Object.hasOwn(parts, key) ? parts : target, key) })

@@ -41,9 +41,9 @@ export interface ComposeError {
   readonly location: SourceLocation
   /** The keys that lead to the value in question, where they are known. */
   readonly path?: ReadonlyArray<string | number>
-  /** What may be meant, or how to go on. */
+  /** A suggestion for the user. */
   readonly hint?: string
-  /** What `docker stack deploy` says where it differs from what `docker stack config` says. */
+  /** The message of `docker stack deploy`, if it differs from that of `docker stack config`. */
   readonly deployMessage?: string
 }
 

@@ -15,11 +15,11 @@ export interface SourceFile {
 /** Maximum size of a compose file, which bounds all later steps. */
 export const textLengthMax = 16 * 1024 * 1024
 
-/** What Docker's YAML library refuses to read at all, wherever it stands. */
+/** Characters that Docker's YAML library refuses anywhere. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the ones it is about
 const control = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])/
 
-/** What is missing at the end of the text is missing at the end of its last line. */
+/** Moves a position beyond the text to the end of its last line. */
 const withinText = (lines: ReadonlyArray<string>, at: Position): Position =>
   at.line <= lines.length ? at : { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 }
 

@@ -13,7 +13,7 @@ interface Unusable {
   readonly at: Position
 }
 
-/** Where a value is in a tree: only asked for when something is wrong with it. */
+/** The path of a node in a tree. It is a search, so only errors use it. */
 const pathTo = (root: Node, target: Node): ReadonlyArray<string> | undefined => {
   if (root === target) return []
   const inner: Iterable<readonly [string, Node]> =

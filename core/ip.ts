@@ -50,7 +50,7 @@ export const contains = ({ address, prefix }: Cidr, other: Address): boolean =>
 export const overlap = (a: Cidr, b: Cidr): boolean =>
   a.prefix < b.prefix ? contains(a, b.address) : contains(b, a.address)
 
-/** As the kernel writes it: "fd00:0:0::5/64" is "fd00::5/64". */
+/** An address as the kernel writes it: "fd00:0:0::5/64" is "fd00::5/64". */
 export const addressText = (cidr: string): string => {
   const parsed = parseCidr(cidr)
   return parsed ? `${parsed.address}/${parsed.prefix}` : cidr

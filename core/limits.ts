@@ -13,7 +13,7 @@ export const limits = {
   entryBytes: 8 * 1024 * 1024,
   /** Requests that wait for the leader's next cycle. Further ones are refused. */
   queuedRequests: 10_000,
-  /** The same in bytes: as much as the whole store may have. A single request may be larger. */
+  /** Bytes of queued requests: as many as the whole store may have. A single request may be larger. */
   queuedRequestBytes: 512 * 1024 * 1024,
   /** An answer to another manager's request, as sizeOf() counts it: a link takes 72 MiB. */
   forwardedAnswerBytes: 64 * 1024 * 1024,

@@ -1,4 +1,4 @@
-/** Who asks a registry, as the Engine API has it. Empty fields are left out. */
+/** Registry credentials in the form of the Engine API. Empty fields are left out. */
 export interface AuthConfig {
   readonly username?: string
   readonly password?: string
@@ -18,6 +18,6 @@ export function paddedAuth(header: string): string {
   return text.padEnd(Math.ceil(text.length / 4) * 4, "=")
 }
 
-/** What engines read of a header; undefined: nothing. */
+/** The credentials header if engines can read it; otherwise undefined. */
 export const readableAuth = (header = ""): string | undefined =>
   header !== "" && header.length % 4 === 0 && /^[\w-]*={0,2}$/.test(header) ? header : undefined

@@ -18,7 +18,7 @@ export function shellWord(text: string): string {
   return `"$(printf ${quoted(format.join("").replace(/^-/, "\\055"))})"${end === "" ? "" : quoted(end)}`
 }
 
-/** The same, in quotes where it needs none. */
+/** A shell word in quotes, even if it needs none. */
 export function quotedShellWord(text: string): string {
   const word = shellWord(text)
   return word === text ? quoted(text) : word

@@ -6,7 +6,7 @@
 /** Control characters, line and paragraph separators, and marks that change the writing direction. Joiners stay: languages need them. */
 const hidden = /[\p{Cc}\p{Zl}\p{Zp}\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]/gu
 
-/** As JSON writes it, too. */
+/** A control character as its JSON escape. */
 const visible = (character: string): string =>
   ({ "\n": "\\n", "\t": "\\t", "\r": "\\r" })[character] ??
   `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, "0")}`

@@ -15,7 +15,7 @@ import { Scheduler } from "./placement/scheduler.ts"
 interface Stage {
   readonly loop: ControlLoop
   first: boolean
-  /** What was written after the loop's last turn, in the cycle of that turn. */
+  /** The writes after the loop's last turn, in the cycle of that turn. */
   missed: ReadonlyArray<Applied>
 }
 

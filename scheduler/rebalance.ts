@@ -77,7 +77,7 @@ function movesOf(
 const mayMove = (task: Task): boolean =>
   task.Status.State === "running" && task.DesiredState === "running" && !task.Moving
 
-/** Where tasks of one kind go. */
+/** The places for tasks of one kind. */
 interface Places {
   readonly request: Request
   readonly ranking: Ranking

@@ -10,7 +10,7 @@ import { recordSpec } from "./spec-records.ts"
 /** Where a task belongs: a numbered slot, or a node for global services. */
 export type SlotOrNode = { readonly Slot: number } | { readonly NodeID: string }
 
-/** What is needed to create a task. */
+/** The context for creating a task. */
 export interface NewTaskContext {
   readonly tx: Transaction
   readonly now: Instant

@@ -65,7 +65,7 @@ const optionsOf = (flags: FlagTable): ReadonlyArray<Word> =>
 /** Prints a field, or nothing if it has several lines: a shell reads a name from each. `\n` is a line end before the template is read, so the quotes are Go's raw ones. */
 const oneLine = (field: string): string => `{{if eq (len (split ${field} \`\\n\`)) 1}}{{${field}}}{{end}}`
 
-/** Who prints the names that a usage calls by this word. They are anybody's text: the scripts must not let a shell read them. */
+/** The commands that list names, by their word in a usage. Names are untrusted: the scripts must not let a shell evaluate them. */
 const lists: ReadonlyArray<readonly [word: string, command: ReadonlyArray<string>]> = [
   ["SERVICE", ["service", "ls", "--format", "{{.Name}}"]],
   ["STACK", ["stack", "ls", "--format", "{{.Name}}"]],

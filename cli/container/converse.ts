@@ -7,7 +7,7 @@ export interface Conversation {
   readonly isTerminal: boolean
   /** Whether it hears what is typed. */
   readonly isInteractive: boolean
-  /** Where the engine is told the terminal's size. */
+  /** The API path that takes the terminal's size. */
   readonly resize: string
 }
 

@@ -14,9 +14,9 @@ export interface ExecRequest {
 }
 
 export interface ExecOptions {
-  /** It is not waited for. */
+  /** Does not wait for the command. */
   readonly detach?: boolean
-  /** What is typed or piped in goes to the command. */
+  /** Passes standard input to the command. */
   readonly isInteractive?: boolean
 }
 

@@ -19,7 +19,7 @@ import tar from "tar-stream"
 import { CliError } from "../errors.ts"
 
 export interface UnpackOptions {
-  /** What the file or folder is called where it is put into a folder. */
+  /** The name of the file or folder when it is put into a folder. */
   readonly name: string
   /** Without the folder itself: only what is in it. */
   readonly isContent: boolean
@@ -74,7 +74,7 @@ export async function unpackTo(
       finish(to, header)
       continue
     } else if (type === "symlink") {
-      // As docker: an absolute one may lead anywhere, nothing is ever written through it.
+      // An absolute link may lead anywhere, as in docker: nothing is ever written through it.
       if (!isBelow(target.folder, join(dirname(to), linkname)))
         throw new CliError(`invalid symlink ${JSON.stringify(to)} -> ${JSON.stringify(linkname)}`)
       rmSync(to, { force: true })
@@ -93,7 +93,7 @@ export async function unpackTo(
 }
 
 interface Target {
-  /** Where the archive's file or folder itself comes to lie. */
+  /** The destination of the archive's file or folder. */
   readonly path: string
   /** The folder that links may lead to: the one that was named, or the one in which a new file or folder is made. */
   readonly folder: string
@@ -121,7 +121,7 @@ function targetOf(path: string, { name, isContent }: UnpackOptions): Target {
 /** Links that one path may lead through, as in Linux. */
 const links_max = 40
 
-/** What a path leads to, even if there is nothing. */
+/** Resolves the links in a path, even if its target does not exist. */
 function followed(path: string): string {
   let at = path
   for (let links = 0; statOf(at)?.isSymbolicLink(); links++) {

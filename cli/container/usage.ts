@@ -4,7 +4,7 @@ import { at } from "../client/engine-client.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
 
-/** Of what GET /containers/ID/stats answers. What does not run has little of it. */
+/** Part of the response to GET /containers/ID/stats. A stopped container has few of the fields. */
 interface Stats {
   readonly id: string
   readonly name: string
@@ -28,7 +28,7 @@ interface Cpu {
   readonly online_cpus?: number
 }
 
-/** As `docker stats` lists them. */
+/** The columns of `docker stats`. */
 export const usageListing: Listing = {
   type: "*container.statsContext",
   headers: {
@@ -38,7 +38,7 @@ export const usageListing: Listing = {
   columns: ["ID", "Name", "CPUPerc", "MemUsage", "MemPerc", "NetIO", "BlockIO", "PIDs"],
 }
 
-/** What a container uses: the engine measures it for about a second. `container`: the name or ID that the user knows it by. */
+/** A container's resource usage, which the engine measures for about a second. `container`: the name or ID that the user gave. */
 export async function usageOf(cli: Cli, container: string, isFull: boolean): Promise<Row> {
   const stats = await cli.engine.get<Stats>(at("containers", container, "/stats"), { query: { stream: 0 } })
   const { memory_stats, pids_stats, networks = {}, blkio_stats } = stats

@@ -17,7 +17,7 @@ export interface Listing {
   readonly type: string
   readonly headers: Readonly<Record<string, string>>
   readonly columns: ReadonlyArray<Column>
-  /** What --quiet shows of a row; its ID where nothing is said. */
+  /** The field that --quiet shows; by default the ID. */
   readonly quiet?: string
   /** What `--format raw` shows: labels and fields, the ID first. */
   readonly raw?: ReadonlyArray<readonly [label: string, field: string]>
@@ -29,7 +29,7 @@ export type Column = string | { readonly header: string; readonly cell: (row: Ro
 export interface ListStyle {
   readonly format: string
   readonly quiet: boolean
-  /** What is said before the template's own error; docker looks at those of containers twice. */
+  /** Prefixes of template errors; docker parses and runs those of containers separately. */
   readonly errorPrefixes?: { readonly parse: string; readonly run: string }
 }
 

@@ -2,7 +2,7 @@ import { humanSize } from "../../core/go/units.ts"
 
 const width = 50
 
-/** As engines before Docker 29 drew it themselves: "[=====>       ]  1.2MB/12MB". Empty where nothing is counted. */
+/** A progress bar like those of engines before Docker 29: "[=====>       ]  1.2MB/12MB". Empty without counts. */
 export function progressBar({
   current = 0,
   total = 0,

@@ -9,7 +9,7 @@ export interface LogSource {
   readonly query: Query
   /** The log of a terminal: bytes without frames. */
   readonly tty: boolean
-  /** What is printed for a line; as it is without. */
+  /** Formats a line; by default it is printed unchanged. */
   readonly format?: (line: Buffer) => Promise<Uint8Array>
 }
 

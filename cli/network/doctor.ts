@@ -46,7 +46,7 @@ export const command = define({
   },
 })
 
-/** What a node believes: the path of its frames, and its peers; and from whom something arrived. */
+/** A node's row: the path of its frames, its peers, and the peers whose frames arrived. */
 function nodeRow(network: string, { name, report }: ExaminedNode, nodes: ReadonlyArray<ExaminedNode>): Row {
   const { device, peers = [] } = report ?? {}
   const names = new Map(nodes.map((node) => [node.nodeId, node.name]))

@@ -35,7 +35,7 @@ const listing: Listing = {
   ],
 }
 
-/** What is wanted of GET /info: which node answers, and the certificates that nodes should have. */
+/** Part of GET /info: which node answers, and the certificates that nodes should have. */
 interface Info {
   readonly Swarm?: { readonly NodeID?: string; readonly Cluster?: { readonly TLSInfo?: object } | null }
 }

@@ -4,7 +4,7 @@ import { type AuthConfig, encodeAuth } from "../../core/registry-auth.ts"
 import type { Cli } from "../cli.ts"
 import { allCredentials, credentialsOf } from "../client/credentials.ts"
 
-/** What `docker login` has kept for the registry of an image. */
+/** The credentials from `docker login` for the registry of an image. */
 export function credentialsFor(cli: Pick<Cli, "env" | "err">, image: string): AuthConfig | undefined {
   const domain = Result.getOrUndefined(parseImage(image))?.name?.split("/")[0]
   return domain === undefined ? undefined : credentialsOf(cli, domain)

@@ -162,7 +162,7 @@ function changeContainer(container: ContainerSpec, change: Change): ContainerSpe
   }
 }
 
-/** What runs, and as what. */
+/** The image, command line, environment and groups. */
 function changeProcess(container: ContainerSpec, change: Change): ContainerSpec {
   const { flags } = change
   return {
@@ -178,7 +178,7 @@ function changeProcess(container: ContainerSpec, change: Change): ContainerSpec 
   }
 }
 
-/** What is added is no longer dropped, and the other way round. */
+/** An added capability is no longer dropped, and the other way round. */
 function changeCapabilities(container: ContainerSpec, { flags }: Change): ContainerSpec {
   const present = { add: container.CapabilityAdd ?? [], drop: container.CapabilityDrop ?? [] }
   const { add, drop } = updateCapabilities(present, { add: flags["cap-add"], drop: flags["cap-drop"] })

@@ -70,7 +70,7 @@ export const command = declare({
       like,
       speed,
       port,
-      // Who names a port is to find this cluster there, not an older one.
+      // An explicit port must lead to this cluster, not to an older one.
       mayTakeNextPort: !changed.has("port"),
       seed: flags.seed === "" ? newSeed(cli.now()) : flags.seed,
       stack: flags.stack !== "" ? { file: flags.stack, name: flags.name } : flags.demo ? demoStack : undefined,

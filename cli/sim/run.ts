@@ -23,7 +23,7 @@ export interface SimulationOptions extends NodeSetup {
   readonly managers: number
   readonly workers: number
   readonly port: number
-  /** Where a port is taken, the next one will do. */
+  /** Takes the next port if this one is in use. */
   readonly mayTakeNextPort: boolean
   readonly speed: number
   readonly seed: string
@@ -37,7 +37,7 @@ export interface SimulationOptions extends NodeSetup {
   readonly screen: boolean
 }
 
-/** How long ago a cluster began that one sees for the first time: nobody waits for its leader and its nodes. */
+/** The head start of a new cluster, so that nobody waits for its leader and its nodes. */
 const head_ms = seconds(5)
 
 /** A recording whose session was killed is known up to the last mark or input. */

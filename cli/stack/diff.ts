@@ -68,7 +68,7 @@ async function fileLines(
   return specs.flatMap((spec) => {
     const old = byName.get(spec.Name)
     if (old === undefined) return [`+ ${kind} ${spec.Name} is created`]
-    // What a secret holds cannot be read back.
+    // A secret's data cannot be read back.
     if (kind === "secret" || old.Data === spec.Data) return []
     return [
       `! config ${spec.Name} holds something else than the file: a deploy is refused, or with --rotate makes a new version`,

@@ -15,7 +15,7 @@ const failedTasks = (tasks: ReadonlyArray<Task>): ReadonlyArray<Task> => {
   return latest.filter(({ Status }) => Status.State !== "running" && (Status.Err ?? "") !== "")
 }
 
-/** What `docker logs` sends: frames of a kind, three zeros, a length, and the text. */
+/** The header of a log frame: stream, three zeros and length. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what frames begin with
 const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s\S]{4}/g, "")
 

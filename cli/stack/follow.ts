@@ -35,7 +35,7 @@ type Outcome = Pick<Followed, "verdict" | "reason">
 const reasonOf = (text: string | undefined): { readonly reason?: string } =>
   text === undefined ? {} : { reason: text }
 
-/** What an ended wait means; the service itself says whether it was rolled back. */
+/** The outcome of a finished wait; the service itself says whether it was rolled back. */
 const outcomeOf = (service: Service, error: string | undefined): Outcome => {
   const message = service.UpdateStatus?.Message
   switch (service.UpdateStatus?.State) {

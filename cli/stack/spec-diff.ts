@@ -15,7 +15,7 @@ type Plain = { readonly [key: string]: unknown }
 
 const isPlain = (value: unknown): value is Plain => typeof value === "object" && value !== null && !Array.isArray(value)
 
-/** What the engine fills in, so that leaving it out and saying it mean the same. */
+/** The engine's defaults: a spec with one of them equals a spec without. */
 const defaults: Readonly<Record<string, unknown>> = {
   "Mode.Replicated.Replicas": 1,
   "EndpointSpec.Mode": "vip",

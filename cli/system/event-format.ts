@@ -83,7 +83,7 @@ function eventJson(event: EventMessage): string {
   return timeNano ? text.replace(/"timeNano":0}$/, `"timeNano":${timeNano}}`) : text
 }
 
-/** As docker prints it: when, what kind of thing, what happened to it, its ID, and what is known of it. */
+/** An event as docker prints it: time, type, action, ID and attributes. */
 function eventLine({ Type = "", Action = "", Actor = {}, time = 0, timeNano = 0n }: EventMessage): string {
   const attributes = Object.entries(sorted(Actor.Attributes ?? {})).map(([key, value]) => `${key}=${value}`)
   const rest = attributes.length === 0 ? "" : ` (${attributes.join(", ")})`

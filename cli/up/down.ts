@@ -115,7 +115,7 @@ function unmountUnder(path: string): void {
 const labelled = <A>(engine: Engine, path: string, label: string, value: string): Promise<ReadonlyArray<A>> =>
   engine.get(path, { query: { all: true }, filters: [["label", `${label}=${value}`]] })
 
-/** What is gone already is what was wanted. */
+/** Awaits a removal; an object that is gone already is no error. */
 async function removal(removing: Promise<void>): Promise<void> {
   try {
     await removing

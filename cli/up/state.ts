@@ -11,9 +11,9 @@ import { CliError, messageOf } from "../errors.ts"
 const Machine = Schema.Struct({
   name: Schema.String,
   role: Schema.Literals(["manager", "worker"]),
-  /** Of the process that was started last. */
+  /** The ID of the process that was started last. */
   pid: Schema.optionalKey(Schema.Number),
-  /** Of the swarm; absent before it joined. */
+  /** The node ID; absent before the host has joined. */
   nodeId: Schema.optionalKey(Schema.String),
 })
 export interface Machine extends Schema.Schema.Type<typeof Machine> {}
@@ -84,7 +84,7 @@ export class StateFolder {
     return join(this.path, machine)
   }
 
-  /** Where its API listens. */
+  /** The socket of a host's API. */
   socketPath(machine: string): string {
     return join(this.path, `${machine}.sock`)
   }

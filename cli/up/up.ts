@@ -12,7 +12,7 @@ export interface UpOptions {
   readonly engine: string
   /** Somebody said how large the cluster is to be. */
   readonly sized: boolean
-  /** What has to follow other commands that mean this cluster: " --state-dir X", or nothing. */
+  /** The option that other commands need for this cluster: " --state-dir X", or "". */
   readonly where: string
 }
 
@@ -76,7 +76,7 @@ interface Failure {
   readonly error: unknown
 }
 
-/** What began and did not become a cluster is ended again; one that was there before is left for its owner to look at. */
+/** Ends a cluster that failed to start; one that existed before is left for its owner to look at. */
 async function rollBack(cli: Cli, options: UpOptions, { before, cluster, made, error }: Failure): Promise<never> {
   cluster.abandon()
   if (before) {

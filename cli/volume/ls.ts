@@ -55,7 +55,7 @@ export async function showVolumes(
   cli.out(await renderList(listing, shown.map(volumeRow), style))
 }
 
-/** What only volumes of a cluster have is "N/A". */
+/** A volume's row. The fields of cluster volumes are "N/A". */
 const volumeRow = ({ Name, Driver, Scope, Mountpoint, Labels, UsageData }: Volume): Row => ({
   Name,
   Driver,

@@ -43,7 +43,7 @@ export async function fetchPast(engine: Engine, ask: HistoryPosition): Promise<H
 
 const lists = ["managers", "nodes", "services", "tasks", "events"] as const
 
-/** That the parts are there; what is in them is the manager's word. */
+/** Checks only that the parts are there; their content is trusted. */
 function isStatus(answer: unknown): answer is ClusterStatus {
   if (typeof answer !== "object" || answer === null) return false
   const parts: Readonly<Record<string, unknown>> = { ...answer }

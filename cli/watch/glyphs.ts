@@ -20,7 +20,7 @@ export interface Glyphs {
   /** Marks what is chosen in a list. */
   readonly chosen: string
   readonly committed: string
-  /** What is left, and what is gone. */
+  /** The full and the empty cell of a gauge. */
   readonly gauge: readonly [string, string]
   /** The corners of a box: top left, top right, bottom left, bottom right. */
   readonly corners: readonly [string, string, string, string]

@@ -1,6 +1,6 @@
 import { emitKeypressEvents, type Interface } from "node:readline"
 
-/** What readline tells of a key: its name, where it has one, and the characters that the terminal sent for it. */
+/** A key from readline: its name, if it has one, and the characters that the terminal sent. */
 interface Keypress {
   readonly name?: string | undefined
   readonly sequence?: string | undefined
@@ -28,7 +28,7 @@ export function readKeys(stdin: NodeJS.ReadStream, onKey: (key: string) => void)
   const pressed = (_: string | undefined, key: Keypress) => {
     for (const name of keysOf(key)) onKey(name)
   }
-  // Of an interface readline reads nothing else here.
+  // Readline reads no other field of the interface here.
   emitKeypressEvents(stdin, { escapeCodeTimeout: escape_ms } as unknown as Interface)
   stdin.on("keypress", pressed)
   stdin.setRawMode(true)

@@ -39,7 +39,7 @@ class LiveView {
   #frameTimer: NodeJS.Timeout | undefined
   #turned_ms = performance.now()
   #drawn_ms = Number.NEGATIVE_INFINITY
-  /** What the last frame took. */
+  /** The time that the last frame took. */
   #drawing_ms = 0
   #settle: () => void = () => {}
 

@@ -18,7 +18,7 @@ export interface ScreenIo {
 /** Output of `watch`: process.stdout and so on. `columns` overrides the width of stdout. */
 export interface WatchIo extends ScreenIo {
   readonly stderr: { write(text: string): unknown }
-  /** Of stdout. */
+  /** Whether stdout is a terminal. */
   readonly isTTY: boolean
   readonly columns?: number | undefined
 }
@@ -26,14 +26,14 @@ export interface WatchIo extends ScreenIo {
 export interface StartOptions {
   /** The cluster now. Asked anew for each redraw; a failure after the first is shown, and asked again. */
   readonly status: () => ClusterStatus | Promise<ClusterStatus>
-  /** Who does what is asked for on the screen; without, it only shows. `remote`: asking costs this process what its answer takes to read. */
+  /** The engine that executes the screen's actions; without one the screen is read-only. `remote`: it runs in another process. */
   readonly engine?: { readonly client: Engine; readonly remote: boolean }
   readonly view?: View
   /** Shows the cluster as it was, where one can go back. */
   readonly readHistory?: ReadHistory
   /** `status` is the end of a recording, and this is where the screen begins in it. */
   readonly replay?: { readonly snapshot: HistorySnapshot; readonly playing: boolean }
-  /** What to do next: shown at the bottom, the most important first. */
+  /** Hints for the bottom of the screen, the most important first. */
   readonly hint?: ReadonlyArray<string>
   /** Between two looks; a screen is redrawn ten times a second at most. */
   readonly interval_ms?: Millis

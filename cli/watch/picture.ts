@@ -52,7 +52,7 @@ function footLines({ hint = [], notice }: PictureOptions, columns: number, heigh
   return [[span(` ${printable(notice, glyphs.unicode)}`, { fg: "bad", bold: true })], ...lines.slice(1)]
 }
 
-/** As many hints on a line as it holds. */
+/** Packs hints into lines. */
 function hintLines(hint: ReadonlyArray<string>, columns: number, glyphs: Glyphs): Picture {
   const separator = `  ${glyphs.dot}  `
   const lines: string[] = []

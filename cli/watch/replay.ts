@@ -17,7 +17,7 @@ export interface Replayed {
   /** The last moment that is known. */
   readonly end: HistorySnapshot
   readonly readHistory: (ask: HistoryPosition) => Promise<HistorySnapshot>
-  /** What whoever looks at it should know of it. */
+  /** A warning for the viewer. */
   readonly warning: string | undefined
 }
 
@@ -69,7 +69,7 @@ const otherRelease = (program: string): string =>
 export interface Playable {
   readonly recording: Pick<Recording, "options" | "entries" | "end">
   readonly replay: Replay
-  /** How it differs from what was recorded. */
+  /** The difference from the recorded run. */
   readonly note?: string
 }
 

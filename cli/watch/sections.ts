@@ -5,7 +5,7 @@ import { type Column, table, titleStyle } from "./table.ts"
 import { clip, type Line, type Picture, type Style, span } from "./text.ts"
 import { clock } from "./title.ts"
 
-/** Of another host, what nobody told is 0. */
+/** Whether a value is known: in another host's partial row, 0 means unknown. */
 const isKnown = ({ running, partial }: ManagerRow, value: number): boolean => running && !(partial && value === 0)
 
 const faint: Style = { fg: "faint" }

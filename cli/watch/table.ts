@@ -93,7 +93,7 @@ export function groupedListing<Row>(
   )
 }
 
-/** Where the window stands; nothing when it shows all. */
+/** The scroll position; empty if all rows are shown. */
 const position = (count: number, shown: number, chosen: number): Line =>
   count > shown ? [span(` ${chosen + 1}/${count} `, { fg: "faint" })] : []
 

@@ -82,7 +82,7 @@ function countsOf(counts: Map<string, Counts>, { ServiceID }: Task): Counts {
 /** A replicated task's place is its slot, a global one's its node. */
 const placeOf = (task: Task): string => `${task.ServiceID}/${task.Slot ?? task.NodeID ?? ""}`
 
-/** Of each place that is wanted and where nothing runs, the task that failed last: what went wrong, until something runs there again. */
+/** The last failed task of each desired slot in which nothing runs. */
 function lastFailures(failed: ReadonlyArray<Task>, tasks: ReadonlyArray<Task>): ReadonlyArray<Task> {
   if (failed.length === 0) return []
   const last = new Map<string, Task>()

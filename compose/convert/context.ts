@@ -13,7 +13,7 @@ export interface ConvertContext {
   readonly errors: Array<ComposeError>
 }
 
-/** Where a path stands: in the last file that has all of it, or else as near as the first file comes. */
+/** The location of a path: in the last file that has all of it, or else that of its parent. */
 const placeOf = (documents: ReadonlyArray<Document>, path: Path): SourceLocation => {
   const holder = documents.findLast((document) => nodeAt(document.root, path) !== undefined)
   if (holder !== undefined) return locationAt(holder, positionOf(holder.root, path))

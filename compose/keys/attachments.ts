@@ -32,7 +32,7 @@ import {
   wholeSize,
 } from "./values.ts"
 
-/* What a service is attached to: secrets and configs, networks, ports, volumes, devices, files and other services. */
+/* A service's secrets and configs, networks, ports, volumes, devices, files and dependencies. */
 
 export const reference = textOr(
   "source",

@@ -24,7 +24,7 @@ const column = <A>(
 }
 
 interface ObjectOptions {
-  /** Where an empty object is the same as none. */
+  /** The dialects in which an empty object is the same as none. */
   readonly omitEmpty?: "stack" | "both"
   /** How far a project's `x-` keys are kept; by default in the project, but not in a stack that is made of it. */
   readonly extensions?: "nowhere" | "everywhere"

@@ -32,7 +32,7 @@ export interface SpecSyntax<P> {
   readonly decode: Decoder<P> | undefined
 }
 
-/** What runs a file: `stack deploy`, the same with `--compat spec`, or `compose up`. */
+/** The command that runs a file: `stack deploy`, the same with `--compat spec`, or `compose up`. */
 export type Runner = "stack" | "spec" | "compose"
 
 /** The member of an Engine API type that a key sets. */
@@ -112,7 +112,7 @@ export class Key<out S, out P> {
     return this.stackSchema(change).specSchema(change)
   }
 
-  /** What a text becomes after interpolation, in both dialects. */
+  /** Casts the text after interpolation, in both dialects. */
   cast(cast: Cast): Key<S, P> {
     return this.stack({ cast }).spec({ cast })
   }

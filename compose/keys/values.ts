@@ -68,7 +68,7 @@ export const fileMode = byDialect(
 
 /** Bytes in decimal, such as "67108864". */
 export const bytes = value(stack.bytes, spec.bytes, json.text)
-/** The same, also from a number. */
+/** Bytes that may also be written as a number. */
 export const size = bytes.schema(() => json.numberOrText)
 export const wholeSize = bytes.schema(() => json.type("integer", "string"))
 

@@ -171,7 +171,7 @@ const fillIndentlessSequence = (state: State, items: Array<YamlNode>): void => {
   }
 }
 
-/** What stands after a `key` or `value` token of a block mapping, if anything does. */
+/** Parses the node after a `key` or `value` token of a block mapping, if there is one. */
 const parseBlockPart = (state: State, mark: Mark): YamlNode => {
   const token = advance(state)
   return isOneOf(token, "key", "value", "block-end") ? emptyAt(mark) : parseNode(state, "block-or-indentless")

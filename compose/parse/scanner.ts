@@ -13,7 +13,7 @@ interface SimpleKey {
 
 const c = is.code
 const [dash, question, colon, comma] = [c("-"), c("?"), c(":"), c(",")]
-/** What no plain scalar begins with, apart from `-`, `?` and `:`, which may when something follows at once. */
+/** YAML's indicators. No plain scalar begins with one, except `-`, `?` and `:` before a non-blank. */
 const indicators = new Set([..."-?:,[]{}#&*!|>'\"%@`"].map(c))
 
 /** A key and its colon must be on one line and at most this far apart, in characters. */

@@ -10,7 +10,7 @@ export interface EncodingError {
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
 
-/** How many bytes the character has that begins with this one; 0: none begins so. */
+/** The length of the UTF-8 sequence that begins with this byte; 0 if none does. */
 const widthOf = (byte: number): number => {
   if (byte < 0x80) return 1
   if (byte >= 0xc2 && byte < 0xe0) return 2

@@ -40,7 +40,7 @@ const formats: ReadonlyMap<unknown, (text: string) => boolean> = new Map([
   ["ports", (text: string) => Result.isSuccess(parsePorts(text))],
 ])
 
-/** Of a number Docker's library looks at the numerator of the exact fraction: 80.5 is 161/2. */
+/** The numerator of a number's exact fraction, which Docker's library checks formats on: 80.5 is 161/2. */
 const numerator = (value: number): string => {
   let scaled = value
   while (!Number.isInteger(scaled) && Math.abs(scaled) < 2 ** 53) scaled *= 2

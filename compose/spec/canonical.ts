@@ -110,7 +110,7 @@ export const ssh: Expand = (node, notes) => {
 
 export const toText: Expand = (node) => (textOf(node) === undefined ? scalarNode(node.at, goText(node)) : node)
 
-/** The same mistakes have other words here, and an IPv6 address needs its brackets. */
+/** A port error in Compose's words. Here an IPv6 address needs its brackets. */
 const portError = (text: string, error: string | undefined): string | undefined => {
   const ip = /^(.*):[^:]*:[^:]*$/.exec(text)?.[1] ?? ""
   if (ip.includes(":") && !/^\[.*\]$/.test(ip))
@@ -164,7 +164,7 @@ export const ports: Expand = (node, notes, path) =>
     itemsOf(node).flatMap((item) => (item.kind === "mapping" ? [item] : shortPorts(item, notes, path))),
   )
 
-/** Of a path within a container. */
+/** Cleans a path within a container. */
 const clean = (path: string): string => (path === "" ? path : cleanPath(path))
 
 const shortVolume = (node: Node, text: string, notes: Notes): Node => {

@@ -7,7 +7,7 @@ import { errorAt } from "./load-failure.ts"
 import { child, fieldsOf, has, itemsOf, textOf } from "./nodes.ts"
 import type { Project, Service } from "./types.ts"
 
-/* What no schema can say: things that must fit together. */
+/* Consistency checks, which no schema can express. */
 
 const exclusive = (node: Node, path: string, keys: ReadonlyArray<string>): string | undefined => {
   const given = keys.filter((key) => has(node, key))
@@ -68,7 +68,7 @@ export const checkValues = (root: Node): ReadonlyArray<ComposeError> => {
 }
 
 interface CheckContext {
-  /** Where something stands. */
+  /** The position of a path in its file. */
   readonly placeOf: (...keys: ReadonlyArray<string>) => Position | undefined
   readonly forSwarm: boolean
 }

@@ -53,7 +53,7 @@ const printed = (object: object): string => {
   return json(printable)
 }
 
-/** What docker compose hashes of networks and volumes. */
+/** The texts that docker compose hashes for networks and volumes. */
 export const hashedNetwork = (network: Network): string => printed(completeNetwork(network))
 export const hashedVolume = ({ name, driver = "local", ...rest }: Volume): string =>
   printed(defined<object>({ name, driver, ...rest }))

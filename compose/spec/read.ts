@@ -264,7 +264,7 @@ export const readModel = (files: ReadonlyArray<SourceFile>, scope: Scope, contex
   const invalid = checkValues(complete)
   if (invalid.length > 0) throw new LoadFailure(invalid)
   const variables = withVariables(complete, lookupIn(scope.env))
-  // What is included has folders of its own, that nobody after it knows.
+  // Paths of included files are always resolved: their folder is not known later.
   if (!context.resolvePaths && scope.open.length < 2) return variables
   const notes: Notes = { errors: [], warnings: context.warnings }
   const resolved = resolvePaths(variables, { directory: scope.directory, home: context.home }, notes)

@@ -3,7 +3,7 @@ import { mapFields } from "./nodes.ts"
 
 export interface Untagged {
   readonly root: MappingNode
-  /** Where the file said `!reset` or `!override`: what earlier files have there goes. */
+  /** Paths with `!reset` or `!override`, where the values of earlier files are dropped. */
   readonly replaced: ReadonlySet<string>
 }
 

@@ -8,7 +8,7 @@ import { changeField, child, mapFields, scalarNode, sequenceNode, textOf, withFi
  * that nobody else has.
  */
 
-/** Where a secret or config keeps what its variable holds: a key that no file can have. */
+/** The key under which a secret or config keeps its variable's value. No file can have it. */
 const valueKey = "x-#value"
 
 const mapSection = (root: MappingNode, section: string, change: (one: MappingNode) => Node): MappingNode =>

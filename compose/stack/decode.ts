@@ -39,7 +39,7 @@ function externalName(at: Entry, own: string | undefined): string {
   return old
 }
 
-/** Of networks and volumes, only external ones keep their `x-` keys. */
+/** Networks and volumes keep their `x-` keys only if they are external. */
 function decodeNetwork(at: Entry): NetworkConfig {
   const decoded = stackDecoder(network)(at) ?? {}
   if (!decoded.external) return decoded

@@ -3,7 +3,7 @@ import { absolutePath, isWindowsAbsolute } from "../../core/go/path.ts"
 import { type Cursor, type Decoder, fail, failDecoding, item } from "../decoder.ts"
 import { textOf } from "./values.ts"
 
-/** What the short syntax can say about a mount. */
+/** The fields of a mount that the short syntax can set. */
 export interface ShortVolume {
   readonly type?: string
   readonly source?: string

@@ -65,7 +65,7 @@ const specType = (schema: Schema): string =>
   )
 
 const specDescription = ({ keyword, params, schema, value }: Problem): string => {
-  // What is wrong with a later alternative is as good a reason as that it is not the first, which is then named.
+  // If a later alternative fails, Compose reports that the value is not of the first one's type.
   if (schema.firstOf !== undefined && keyword !== "additionalProperties") return specType(schema)
   switch (keyword) {
     case "type":

@@ -81,11 +81,11 @@ export interface Cluster extends Meta {
   readonly LastRaftID?: number
 }
 
-/** What subnets of networks are made from where nobody gave pools. */
+/** The default address pool for the subnets of networks. */
 export const defaultPool: ReadonlyArray<string> = ["10.0.0.0/8"]
 export const defaultSubnetSize = 24
 
-/** What Swarm starts with. */
+/** The spec of a new swarm. */
 export const defaultClusterSpec: ClusterSpec = {
   Name: "default",
   Labels: {},

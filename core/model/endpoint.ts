@@ -16,7 +16,7 @@ export const EndpointSpec = struct("swarm.EndpointSpec", {
 })
 export interface EndpointSpec extends TypeOf<typeof EndpointSpec> {}
 
-/** What was allocated to a service: published ports, and a virtual IP (CIDR) per network. */
+/** A service's allocation: published ports, and a virtual IP (CIDR) per network. */
 export const Endpoint = struct("swarm.Endpoint", {
   Spec: pointer(EndpointSpec),
   Ports: listOf(PortConfig),

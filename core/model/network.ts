@@ -34,10 +34,10 @@ export interface NetworkCreate extends TypeOf<typeof NetworkCreate> {}
 /** Predefined networks of every engine, which services name directly. */
 export const predefinedNetworks: ReadonlyArray<string> = ["bridge", "host", "none"]
 
-/** Those of them that services may be put on. */
+/** The predefined networks that services may use. */
 export const serviceNetworks: ReadonlyArray<string> = ["bridge", "host"]
 
-/** What was allocated to a network: subnets and the VXLAN ID. */
+/** A network's allocation: subnets and the VXLAN ID. */
 export interface NetworkAllocation {
   readonly IPAM: Ipam
   readonly VNI: number

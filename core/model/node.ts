@@ -24,7 +24,7 @@ export type Role = TypeOf<typeof Role>
 const availabilities = ["active", "pause", "drain"] as const
 const availability = { anyCase: true, refusal: invalid("Availability") }
 
-/** Of a node that comes into a swarm: active where nothing is said. */
+/** The availability of a joining node; active by default. */
 export const Availability = word("swarm.NodeAvailability", availabilities, availability)
 export type Availability = TypeOf<typeof Availability>
 

@@ -40,7 +40,7 @@ const decoder = new TextDecoder("utf-8", { fatal: true })
 export const encodeChangeSet = (changes: ChangeSet): Uint8Array =>
   encoder.encode(JSON.stringify({ format: storeFormat, changes }))
 
-/** What every encoded change set begins with, up to its first change. */
+/** The prefix of every encoded change set, up to its first change. */
 export const changeSetHead = JSON.stringify({ format: storeFormat, changes: [] }).slice(0, -2)
 
 /**
@@ -49,7 +49,7 @@ export const changeSetHead = JSON.stringify({ format: storeFormat, changes: [] }
  */
 export const decodeChangeSet = (bytes: Uint8Array): ChangeSet => parseChangeSet(decoder.decode(bytes))
 
-/** The same for JSON that is text already. */
+/** Decodes a change set from its JSON text. */
 export function parseChangeSet(text: string): ChangeSet {
   const value: unknown = JSON.parse(text)
   if (!isPayload(value)) throw new Error("not a change set")

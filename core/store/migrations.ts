@@ -12,7 +12,7 @@ export interface StoredChange {
  */
 export const storeFormat = 1
 
-/** What brings a change of a format to the form of the next one; of the last, to that of today. */
+/** Migrations by format number. Each converts a change to the next format. */
 const migrations: Readonly<Record<number, (change: StoredChange) => StoredChange>> = {
   1: fromFirstRelease,
 }

@@ -21,7 +21,7 @@ export function sizeOf(value: unknown): number {
 export const growthOf = (before: object | undefined, after: object | undefined): number =>
   (after === undefined ? 0 : sizeOf(after) + change_bytes) - (before === undefined ? 0 : sizeOf(before) + change_bytes)
 
-/** What stands around an object in a change set. */
+/** The overhead of an object in a change set. */
 const change_bytes = 40
 
 /** Quotation marks or brackets, and the comma or colon that follows. */

@@ -76,10 +76,10 @@ export class SnapshotWriter {
 
 /** Reads a snapshot. */
 export class SnapshotReader {
-  /** Of the last entry in the snapshot. */
+  /** The index of the last entry in the snapshot. */
   readonly index: number
   readonly #bytes: Uint8Array
-  /** What every portion begins with: the format. */
+  /** The prefix of every portion, which names the format. */
   readonly #head: string
   readonly #first: number
   #next: number
@@ -129,5 +129,5 @@ export class SnapshotReader {
 const comma = 0x2c
 const bracket = 0x5b
 
-/** What stands between two changes. In a string, its quotation marks would be escaped. */
+/** The separator of two changes. It cannot occur in a string, where quotation marks are escaped. */
 const between = encoder.encode('},{"op":"').subarray(1)

@@ -98,7 +98,7 @@ export class ClusterStore implements Reader {
     return this.snapshot().write(Number.POSITIVE_INFINITY) ?? new Uint8Array()
   }
 
-  /** The same in portions. */
+  /** A snapshot that is written in portions. */
   snapshot(): SnapshotWriter {
     return new SnapshotWriter(this, this.#index, this.#bytes)
   }

@@ -14,7 +14,7 @@ export interface CycleEntry {
 /** How large entries may get. */
 export interface EntryLimits {
   readonly changes_max: number
-  /** As counted by sizeOf(). */
+  /** The most bytes, as counted by sizeOf(). */
   readonly bytes_max: number
 }
 
@@ -63,7 +63,7 @@ function packed(
   return entries
 }
 
-/** What is neither a task nor an unused spec: one group while it fits. Otherwise what requests wrote, then each other object, deleted ones first. */
+/** Groups the changes other than tasks and unused specs: one group if it fits; otherwise the requests' writes, then each other object, deleted ones first. */
 function restInOrder(
   rest: ReadonlyArray<Change>,
   requested: ReadonlyArray<Applied>,

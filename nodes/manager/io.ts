@@ -46,7 +46,7 @@ export type ManagerOutput =
   | { readonly type: "send"; readonly to: string; readonly envelope: Envelope }
   | { readonly type: "reply"; readonly number: number; readonly answer: Answer<unknown> }
   | { readonly type: "logs"; readonly number: number; readonly chunk: LogChunk }
-  /** Where another manager is reached: "ip:port". */
+  /** Another manager's address: "ip:port". */
   | { readonly type: "peer-address"; readonly nodeId: string; readonly addr: string }
   /** Its Raft member has become a voter of the consensus group. */
   | { readonly type: "voter" }

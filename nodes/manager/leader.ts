@@ -29,7 +29,7 @@ export interface RequestResult {
   readonly answer: Answer<unknown>
 }
 
-/** What an entry of a control cycle carries until it is applied. */
+/** The context of a control cycle's entry, kept until it is applied. */
 export interface CycleContext {
   readonly leader: Leader
   /** To be answered now: the first entry of a cycle has all of them. */
@@ -47,7 +47,7 @@ export interface LeaderOptions {
   readonly unlinked: ReadonlySet<string>
   /** No control cycle runs before this instant. */
   readonly notBefore: Instant
-  /** What the cluster begins with; used while it has no objects. */
+  /** The options of a new cluster; used while the store is empty. */
   readonly founding: BootstrapOptions | undefined
   /** Default: `limits.storeBytes`. */
   readonly storeBytes_max?: number | undefined
@@ -137,7 +137,7 @@ export class Leader {
     }
     this.#hasFailed = true
     if (proposed.failure !== "entry too large") {
-      // It is for the moment only. The next leader gets them, perhaps this manager again.
+      // The refusal is temporary. The next leader gets the requests, perhaps this manager again.
       this.#undone = results.map(({ pending }) => pending)
       return []
     }
@@ -164,7 +164,7 @@ export class Leader {
     else if (step) raft.changeConfiguration(now, step.change)
   }
 
-  /** What the agents are told when this manager stops leading. `leader`: the next leader's node ID, where it is known. */
+  /** The messages to agents when this manager stops leading. `leader`: the next leader's node ID, if it is known. */
   end(leader: string | undefined): ReadonlyArray<ManagerOutput> {
     return this.dispatcher.stepDown(leader).map(toAgent)
   }

@@ -138,7 +138,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     this.#executeReady()
     for (const [number, deadline] of this.#deadlines) {
       if (now < deadline) break
-      // What became of it may stay unknown for as long as there is no quorum.
+      // The request's outcome may stay unknown for as long as there is no quorum.
       this.#outputs.push({ type: "reply", number, answer: Result.fail(deadlineExceeded) })
     }
     const outputs = this.#outputs.filter((output) => output.type !== "reply" || this.#deadlines.delete(output.number))
@@ -153,7 +153,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return parts.reduce((next, part) => earliest(next, part.nextWake()), own)
   }
 
-  /** How much later than it had to be this step comes. */
+  /** The delay of this step after its deadline. */
   #lateness(now: Instant): Millis {
     return Math.max(0, now - Math.max(this.#now, this.nextWake() ?? now))
   }
@@ -299,7 +299,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "lost":
       case "unconfirmed":
-        // They had no effect: the next leader gets them.
+        // The requests had no effect: the next leader gets them.
         for (const { pending } of output.context.results) this.#submit(pending)
         break
       case "unknown":

@@ -2,7 +2,7 @@ import type { Instant } from "../../core/instant.ts"
 import type { FollowerView, LogEntryView, ManagerView } from "../protocol/status.ts"
 import type { Manager } from "./manager.ts"
 
-/** As many as fit on a screen. */
+/** The number of log entries in a status: as many as fit on a screen. */
 const shownEntries = 30
 
 /** The part of a manager's view that comes from its Raft member. */

@@ -16,7 +16,7 @@ const join_ms = 500
 
 type Outputs = ReadonlyArray<ManagerOutput>
 
-/** Who the managers are, where they are reached, and whether this one has a vote; it asks for one until it has. */
+/** The managers and their addresses. A manager without a vote asks for one until it has it. */
 export class Membership {
   readonly #nodeId: string
   readonly #raftId: MemberId
@@ -62,7 +62,7 @@ export class Membership {
     return [...founders, ...remotes.flatMap(({ nodeId, addr }) => this.addPeer(nodeId, addr)), ...this.readNodes(store)]
   }
 
-  /** What a follower answers an agent: where the leader is. */
+  /** A follower's answer to an agent: the leader's address. */
   redirect(store: Reader, agent: Peer, leader: string | undefined): Dispatch {
     const known = leader === undefined || leader === this.#nodeId ? {} : { leader }
     return { to: agent.id, message: { type: "redirect", managers: this.managers(store), ...known } }
@@ -133,7 +133,7 @@ export class Membership {
     this.#joinAt = undefined
   }
 
-  /** Where another manager is reached: "ip:port". */
+  /** Records another manager's address: "ip:port". */
   addPeer(nodeId: string, addr: string): Outputs {
     return this.#members.setAddress(nodeId, addr) ? this.#announce(nodeId, addr) : []
   }

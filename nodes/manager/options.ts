@@ -18,7 +18,7 @@ export interface ManagerOptions {
   readonly remotes?: ReadonlyArray<ManagerAddress>
   readonly random: Random
   readonly now: Instant
-  /** What its storage has. */
+  /** The state in its storage. */
   readonly stored: PersistentState
   readonly limits?: Partial<Limits> | undefined
   /** How large the store may get. Default: `limits.storeBytes`. */

@@ -45,7 +45,7 @@ export interface PrepareOutput {
   readonly data: Uint8Array
 }
 
-/** What RaftStore.ready() returns, in order. `context` is what came with the proposal or the read. */
+/** The outputs of RaftStore.ready(), in order. `context` came with the proposal or the read. */
 export type RaftStoreOutput<Context> =
   | SaveOutput
   | PrepareOutput
@@ -75,7 +75,7 @@ const portion_bytes = 1024 * 1024
 
 interface Proposal<Context> {
   readonly context: Context
-  /** What `data` encodes: the proposer applies it without decoding. */
+  /** The changes that `data` encodes: the proposer applies them without decoding. */
   readonly changes: ChangeSet
   readonly data: Uint8Array
 }
@@ -216,7 +216,7 @@ export class RaftStore<Context> {
     const index = this.#snapshotDue
     this.#snapshotDue = undefined
     if (index !== undefined && this.#encode) this.#snapshotMade(now, index, this.#encode(this.#store, this.#last))
-    // One that is due while another is under way can wait for the next time.
+    // A snapshot that is due while another is under way waits for the next time.
     else if (index !== undefined && !this.#making && !this.#preparing)
       this.#making = { index, writer: this.#store.snapshot() }
     this.#makeSnapshot(now)

@@ -19,7 +19,7 @@ const busy_ms = 100
 interface Waiting {
   readonly number: number
   readonly pending: PendingRequest
-  /** As counted by sizeOf(). */
+  /** The request's size, as counted by sizeOf(). */
   readonly bytes: number
 }
 
@@ -32,7 +32,7 @@ export class RequestForwarder {
   /** In the order in which they came, which is mostly that of their deadlines. */
   readonly #waiting = new Map<string, Waiting>()
   #waitingBytes = 0
-  /** Those that were not sent to the present leader. */
+  /** Requests that were not sent to the present leader. */
   readonly #unsent = new Map<string, Waiting>()
   #unsentBytes = 0
   /** When to send the others again. */

@@ -11,7 +11,7 @@ export class AddressSpace {
   /** The part of the subnet that addresses come from. */
   readonly #range: Subnet
   readonly #used = new Set<number>()
-  /** How many of the range are left. */
+  /** The number of free addresses in the range. */
   #free: number
   #next: number
   readonly #subnet6: Cidr | undefined

@@ -41,7 +41,7 @@ export class Allocation {
     for (const { NetworkID, Addr } of Endpoint.VirtualIPs ?? []) this.#claim(NetworkID, Addr)
   }
 
-  /** What a task or a node has. */
+  /** Claims the addresses that a task or a node already has. */
   claimAttachments(id: string, attachments: ReadonlyArray<NetworkAttachment> = []): void {
     if (attachments.length === 0) return
     this.#attachments.set(id, attachments)
@@ -67,7 +67,7 @@ export class Allocation {
     this.#attachments.delete(id)
   }
 
-  /** What the service's endpoint is to be. Undefined, with nothing changed, when it cannot be given all it needs yet. */
+  /** Allocates a service's endpoint. Undefined, with nothing changed, if part of it is not available yet. */
   endpoint(reader: Reader, service: Service): Endpoint | undefined {
     const current = this.#endpoints.get(service.ID) ?? {}
     const spec = service.Spec.EndpointSpec

@@ -64,7 +64,7 @@ export class NodeAllocator implements ControlLoop {
     const uses = this.#uses.get(NodeID) ?? new Map<string, number>()
     this.#uses.set(NodeID, uses)
     for (const { NetworkID, Addresses } of NetworksAttachments) {
-      // One that waits for its address is not on the network yet.
+      // A container that waits for its address is not on the network yet.
       if (Addresses.length === 0 && !("Status" in container)) continue
       const count = (uses.get(NetworkID) ?? 0) + change
       if (count === 0) uses.delete(NetworkID)

@@ -1,7 +1,7 @@
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import { isIngressPort, portKey, protocolOf } from "./ports.ts"
 
-/** Where ports are taken from that a service leaves to Swarm. */
+/** The range of published ports that Swarm chooses itself. */
 const dynamicPorts = { first: 30_000, last: 32_767 } as const
 
 /**

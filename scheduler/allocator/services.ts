@@ -13,7 +13,7 @@ import { isOverlay, vxlanIds } from "./networks.ts"
 export class ServiceAllocator implements ControlLoop {
   readonly name = "allocate services"
   readonly #allocation: Allocation
-  /** What has not been given all it needs. */
+  /** Objects whose allocation is incomplete. */
   readonly #networks = new Set<string>()
   readonly #services = new Set<string>()
   #lastGeneration = -1

@@ -14,7 +14,7 @@ export interface NodeExplanation {
   readonly Hostname: string
   readonly Fits: boolean
   readonly Filters: ReadonlyArray<{ readonly Name: string; readonly Passes: boolean; readonly Detail?: string }>
-  /** What nodes that fit are ranked by, the task itself not counted. */
+  /** The criteria that rank suitable nodes, the task itself not counted. */
   readonly RecentFailures: number
   readonly TasksOfService: number
   readonly Tasks: number

@@ -69,7 +69,7 @@ function changesFor(filter: string, request: Request, info: NodeInfo): ReadonlyA
   }
 }
 
-/** What would make the node meet its constraints: undefined when one is on something that cannot be changed. */
+/** The changes that would make the node meet the constraints; undefined if one cannot be met. */
 function constraintChanges(request: Request, info: NodeInfo, name: string): ReadonlyArray<Change> | undefined {
   const changes: Array<Change> = []
   for (const { key, equal, value } of unmet(request, info)) {

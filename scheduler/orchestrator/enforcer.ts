@@ -19,7 +19,7 @@ export class ConstraintEnforcer implements ControlLoop {
 
   turn({ tx, now, first, changes }: CycleInput): void {
     const nodes = new Set<string>()
-    // What an earlier leader's entries changed, those entries enforced: a new one rejects nothing by itself.
+    // An earlier leader enforced its changes in their own entries, so a new one looks only at its own.
     for (const change of first ? tx.steps : changes) {
       if (change.table === "nodes" && isOtherNode(change.before, change.after)) nodes.add(change.id)
     }

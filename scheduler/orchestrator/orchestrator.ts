@@ -11,7 +11,7 @@ import { reconcileGlobal, reconcileOnNode } from "./global.ts"
 import { reconcileReplicatedJob } from "./jobs.ts"
 import { reconcileReplicated } from "./replicated.ts"
 
-/** What a turn has to look at, each once. */
+/** The work of a turn, each object once. */
 interface Work {
   readonly services: Set<string>
   readonly removed: Set<string>

@@ -109,7 +109,7 @@ function remainingDelay(reader: Reader, now: Instant, task: Task, others: Readon
 const hasLostPlace = (task: Task, node: Node | undefined): boolean =>
   task.NodeID !== undefined && (isLost(node) || isStranded(task, node))
 
-/** What becomes of a wanted task: kept, given up, or given up and replaced. */
+/** Decides on a desired task: keep it, give it up, or replace it. */
 function decide(service: Service, task: Task, node: Node | undefined): "keep" | "stop" | "restart" {
   const ended = isTerminal(task.Status.State)
   switch (modeOf(service.Spec)) {

@@ -64,7 +64,7 @@ function makeTest({ key, equal, value }: Constraint): Test {
   }
 }
 
-/** How a node's value under the key is found; undefined when there is no such key, which nothing meets. A label it lacks is empty. */
+/** The getter of a node's attribute; undefined for an unknown key, which no node matches. A missing label is empty. */
 function attributeOf(key: string, lower: string): ((node: Node) => string) | undefined {
   switch (lower) {
     case "node.id":

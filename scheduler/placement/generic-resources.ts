@@ -1,6 +1,6 @@
 import type { GenericResource } from "../../core/model/resources.ts"
 
-/** How much of a kind is wanted: by number, or one by its name. */
+/** The kind of a generic resource, whether it is counted or named. */
 const kindOf = (resource: GenericResource): string =>
   resource.DiscreteResourceSpec?.Kind ?? resource.NamedResourceSpec?.Kind ?? ""
 
@@ -13,7 +13,7 @@ export class GenericClaims {
   readonly #names = new Map<string, Set<string>>()
   readonly #numbers = new Map<string, number>()
 
-  /** What a task gets of what the node offers; undefined when there is too little of a kind. */
+  /** Chooses a task's share of the node's resources; undefined if there is too little of a kind. */
   choose(
     offered: ReadonlyArray<GenericResource>,
     requested: ReadonlyArray<GenericResource>,

@@ -54,7 +54,7 @@ export class NodeIndex {
     return this.#nodes.get(id)
   }
 
-  /** It goes on to be right as tasks of the service are placed. */
+  /** A service's spread, which stays up to date as its tasks are placed. */
   spreadOf(serviceId: string): Spread {
     const there = this.#services.get(serviceId)
     if (there) return there
@@ -63,7 +63,7 @@ export class NodeIndex {
     return spread
   }
 
-  /** What the task asks of a node, shared by all tasks of its spec. */
+  /** A task's demands on a node, shared by all tasks of its spec. */
   requestOf(reader: Reader, task: Task): Request {
     const id = specId(task.ServiceID, task.SpecVersion)
     const known = this.#requests.get(id)

@@ -74,7 +74,7 @@ export class NodeInfo {
     return this.#hostPorts?.has(key) ?? false
   }
 
-  /** What a task that asks for these generic resources would be given here; undefined when there is too little. */
+  /** Chooses generic resources for a task; undefined if there are too few. */
   chooseGeneric(requested: ReadonlyArray<GenericResource>): ReadonlyArray<GenericResource> | undefined {
     this.#generic ??= new GenericClaims()
     return this.#generic.choose(this.node?.Description.Resources.GenericResources ?? [], requested)

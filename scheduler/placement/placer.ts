@@ -90,7 +90,7 @@ export class Placer {
     if (task.NodeID !== undefined) this.#changedNodes.add(task.NodeID)
   }
 
-  /** What becomes of the tasks that wait. Those that fit nowhere are named only when they were tried. */
+  /** Places the pending tasks. Those that fit nowhere are named only if they were tried. */
   decide(now: Instant): Decisions {
     const changedNodes = this.#changedNodes
     const fresh = this.#fresh
@@ -110,7 +110,7 @@ export class Placer {
     return { placed: this.#placed, unplaced: this.#unplaced }
   }
 
-  /** What ranks nodes for tasks of one kind. */
+  /** The context that ranks nodes for tasks of one kind. */
   context(now: Instant, pipeline: Pipeline): RankingContext {
     const { serviceId, specId } = pipeline.request
     return { pipeline, spread: this.nodes.spreadOf(serviceId), avoided: this.#failures.avoided(specId, now) }

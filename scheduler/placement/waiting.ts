@@ -6,7 +6,7 @@ import type { Verdicts } from "./verdicts.ts"
 export interface Group {
   readonly request: Request
   readonly ids: Set<string>
-  /** What the nodes said when it was tried last; undefined while it has members that were not tried. */
+  /** The nodes' verdicts at the group's last attempt; undefined while it has untried members. */
   verdicts: Verdicts | undefined
 }
 
@@ -15,7 +15,7 @@ export class Waiting {
   readonly #groups = new Map<string, Group>()
   /** Node -> task -> what it asks. */
   readonly #onNodes = new Map<string, Map<string, Request>>()
-  /** Where each task is, to take it out again: its group, or the ID of its node. */
+  /** Each task's group, or the ID of its node, for removing it again. */
   readonly #places = new Map<string, Group | string>()
 
   /** Takes a task in, unless it is there. The group it is new in. */
@@ -61,7 +61,7 @@ export class Waiting {
     return this.#groups.size === 0
   }
 
-  /** Those with the oldest first. */
+  /** The groups, oldest first. */
   groups(): Iterable<Group> {
     return this.#groups.values()
   }

@@ -77,7 +77,7 @@ class Rehearsal {
   #cycles = 0
   #steps: Array<PlanStep> = []
   #since: Instant
-  /** Of services, removed ones too. */
+  /** The names of services, including removed ones. */
   readonly #names = new Map<string, string>()
   /** Tasks of which a report is due. */
   #due = new Set<string>()
@@ -160,7 +160,7 @@ class Rehearsal {
     if (change.table !== "tasks") return
     const { before, after } = change
     if (!after) {
-      // It stopped and was cleared away in one cycle: nobody needs its slot any more.
+      // The task stopped and was reaped in one cycle, because its slot was removed.
       if (before && mayBeAlive(before)) this.#add("stop", before)
       return
     }
@@ -199,7 +199,7 @@ class Rehearsal {
     }
   }
 
-  /** Of the tasks that run in the end, those that were started where their data is not. */
+  /** The tasks that end up running on another node than their data. */
   *#leftBehind(): Iterable<LeftBehind> {
     if (this.#volumes.size === 0) return
     const started = new Set(this.#steps.filter(({ Action }) => Action === "start").map(({ TaskID }) => TaskID))

@@ -9,7 +9,7 @@ import type {
 import { CliError } from "../../errors.ts"
 import { cut, toMap } from "./key-value.ts"
 
-// How `--x-add` and `--x-rm` change what a service has. Each takes what there is, what is added, and what is removed.
+// Edits by `--x-add` and `--x-rm`. Each takes the present values, the added ones and the removed ones.
 
 type Strings = ReadonlyArray<string>
 

@@ -28,7 +28,7 @@ const onBool =
     return Result.isSuccess(on) ? set(mount, on.success) : undefined
   }
 
-/** What each key of --mount makes of the mount; undefined when the value is not one. */
+/** The setter for each key of --mount; it returns undefined for an invalid value. */
 const setters: ReadonlyMap<string, Setter> = new Map<string, Setter>([
   ["type", (mount, value) => ({ ...mount, Type: value.toLowerCase() })],
   ["source", (mount, value) => ({ ...mount, Source: value.startsWith(".") ? resolve(value) : value })],

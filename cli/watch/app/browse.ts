@@ -206,7 +206,7 @@ function openSelected(state: State): Transition {
   }
 }
 
-/** What is chosen, in full. */
+/** Opens the full text of the selected object. */
 function text(state: State, what: string, lines: (object: unknown) => ReadonlyArray<string>): Transition {
   const item = chosenItem(state)
   const model = modelOf(state.status, state.unicode)

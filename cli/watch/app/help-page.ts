@@ -31,7 +31,7 @@ const simulating: Keys = [
   ["+ -", "time: faster, slower"],
 ]
 
-/** The same, in half the width. */
+/** The simulation's keys, in half the width. */
 const simulatingShort: Keys = [
   ["c s", "machine: crash, start"],
   ["x h", "machine: disconnect; reconnect all"],

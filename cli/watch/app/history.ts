@@ -18,16 +18,16 @@ export interface HistorySnapshot extends Moment {
 
 /** State of the screen while it shows the past. */
 export interface Past {
-  /** What is now; of a recording, its end. */
+  /** The present, or the end of a recording. */
   readonly live: {
     readonly status: ClusterStatus
     readonly events: ReadonlyArray<StatusEvent>
     readonly leadership: ReadonlyArray<StatusEvent>
   }
-  /** What is shown; undefined while the first look is on its way. */
+  /** The moment on the screen; undefined until the first one has loaded. */
   readonly moment: Moment | undefined
   readonly end: Moment
-  /** What is on its way. */
+  /** The position that is being loaded. */
   readonly requested: HistoryPosition | undefined
   /** Time passes in the past, so many times as fast as on the wall. */
   readonly playing: boolean

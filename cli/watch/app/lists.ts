@@ -69,7 +69,7 @@ export function eventsView(state: State, items: ReadonlyArray<Item>, height: num
   const rows = items.flatMap((item) => (item.type === "event" ? [item.event] : []))
   if (rows.length === 0) return [[span(" nothing has happened", faint)]]
   const draw = ({ at, kind, text, index }: (typeof rows)[number]): Line => {
-    // Of a past that is shown, what is still to come.
+    // While the past is shown, later events are still to come.
     const isToCome = state.past !== undefined && at > state.status.now
     return [
       span(" "),

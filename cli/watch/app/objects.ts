@@ -12,7 +12,7 @@ export function yamlLines(object: unknown): ReadonlyArray<string> {
   return text.trimEnd().split("\n")
 }
 
-/** What JSON would make of it. */
+/** A value as JSON would have it. */
 function printable(value: unknown): Printable {
   if (value === null || value === undefined) return null
   if (typeof value === "number") return Number.isInteger(value) ? value : new Float(value)

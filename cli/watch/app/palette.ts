@@ -3,7 +3,7 @@ import { canGoBack } from "./past.ts"
 import type { State } from "./state.ts"
 import { type View, views } from "./views.ts"
 
-/** What a word typed after `:` takes. */
+/** The kind of argument that a command after `:` takes. */
 type Operand = "none" | "time" | "node" | "machine" | "service" | "service number" | "number" | "number?"
 
 export interface PaletteCommand {

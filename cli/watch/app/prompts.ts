@@ -113,7 +113,7 @@ function execute(state: State, { name, takes }: PaletteCommand, [first = "", sec
   }
 }
 
-/** What one may do while the past is shown. */
+/** Commands that are allowed while the past is shown. */
 const harmless = new Set(["node", "service", "goto", "now", "freeze", "go", "speed", "step", "help", "quit"])
 
 function onNode(state: State, command: string, takes: "node" | "machine", name: string): Transition {

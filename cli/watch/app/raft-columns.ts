@@ -14,7 +14,7 @@ export function raftColumns(state: State, model: Model): ReadonlyArray<Column<Ma
     .filter(({ title }) => title !== "API")
     .map((column): Column<ManagerRow> => {
       if (column.title === "APPLIED") return { ...column, rank: 5 }
-      // Who voted for whom is what one looks for here when things go wrong.
+      // Votes matter most when an election goes wrong.
       if (column.title === "VOTE") return { ...column, rank: 1 }
       if (column.title !== "ROLE") return column
       return { ...column, cell: (row) => [...column.cell(row), ...votesOf(row)] }
@@ -33,7 +33,7 @@ const votesOf = ({ votes }: ManagerRow): Line =>
 
 const gauge_cells = 6
 
-/** How long until a follower stands for election, and a leader says again that it is alive. */
+/** The timers: a follower's election timeout, and the leader's next heartbeat. */
 const timerColumn = ({ glyphs }: Model): Column<ManagerRow> => ({
   title: "TIMER",
   rank: 3,
@@ -64,7 +64,7 @@ const cutColumn = ({ status }: State): Column<ManagerRow> => ({
   },
 })
 
-/** What only the leader knows of the others: how far behind it last saw them, and when that was. */
+/** The leader's view of its followers: their lag, and when it last heard from them. */
 function leaderColumns(state: State, model: Model): ReadonlyArray<Column<ManagerRow>> {
   const leader = leaderOf(state)
   const followerOf = (row: ManagerRow) => {

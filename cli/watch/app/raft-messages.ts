@@ -22,7 +22,7 @@ export function messageLines(state: State, height: number): Picture {
   const width = Math.min(20, Math.max(...names.map(widthOf), 1))
   const shown = messages.slice(0, height - 1).map((message) => messageLine(message, state, glyphs, width))
   if (messages.length === 0) shown.push([span(` no messages in flight${hint(state)}`, faint)])
-  // Of the same height always: what stands below is not to jump.
+  // The height is constant, so that the lines below do not jump.
   const space = Array.from({ length: Math.max(0, height - 1 - shown.length) }, (): Line => [])
   const hidden = messages.length - shown.length
   return [hidden > 0 ? [...heading, span(`  ${hidden} more in flight`, faint)] : heading, ...shown, ...space]

@@ -4,7 +4,7 @@ import type { ClusterStatus, SentView } from "../../../nodes/protocol/status.ts"
 /** Messages per second sent by each manager. */
 export interface Rates {
   readonly perSecond: ReadonlyMap<string, SentView>
-  /** What was counted when that was last worked out. */
+  /** The time of the last count. */
   readonly at: Instant
   readonly counted: ReadonlyMap<string, SentView>
 }

@@ -22,7 +22,7 @@ export type ScreenEvent =
   /** An earlier moment that was asked for; `isLast`: nothing else was asked for since. */
   | { readonly type: "past"; readonly snapshot: HistorySnapshot; readonly isLast: boolean }
   | { readonly type: "no past"; readonly text: string }
-  /** So much time passed on the wall. */
+  /** Wall-clock time has passed. */
   | { readonly type: "passed"; readonly passed_ms: Millis }
   | { readonly type: "log end"; readonly stream: number; readonly reason: string }
 
@@ -65,7 +65,7 @@ export function reduce(state: State, happening: ScreenEvent): Transition {
 function onKey(state: State, key: string): Transition {
   if (key === "ctrl-c") return { state, effects: [{ type: "quit" }] }
   if (key === "ctrl-z") return { state, effects: [{ type: "suspend" }] }
-  // Whatever was said has been read by whoever goes on.
+  // A key press dismisses the message.
   const { message: _, ...rest } = state
   const fresh: State = { ...rest, message: undefined }
   if (state.prompt) return answerPrompt(fresh, state.prompt, key)

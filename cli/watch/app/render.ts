@@ -85,7 +85,7 @@ function tabs(state: State): Line {
   return room < 2 ? left : [...left, ...sized(right, room, glyphs.ellipsis, "right")]
 }
 
-/** What is asked, or what was said, or what is wrong, or which keys there are. */
+/** The bottom line: a prompt, a message, a notice, or the keys. */
 function lastLine(state: State): Line {
   const { prompt, message, notice, unicode } = state
   const clean = (text: string) => printable(text, unicode)

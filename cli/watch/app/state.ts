@@ -69,18 +69,18 @@ export interface State {
   readonly pages: ReadonlyArray<Page>
   readonly prompt: Prompt | undefined
   readonly help: boolean
-  /** All that were told since the beginning, newest last. */
+  /** All events since the beginning, newest last. */
   readonly events: ReadonlyArray<StatusEvent>
   readonly leadership: ReadonlyArray<StatusEvent>
   readonly message: Message | undefined
-  /** What is wrong with the picture itself: "no answer for 3s". */
+  /** A notice about the picture itself: "no answer for 3s". */
   readonly notice: string | undefined
   readonly hint: ReadonlyArray<string>
-  /** Of logs, the last that were opened. */
+  /** The number of the log stream that was opened last. */
   readonly streams: number
-  /** What is shown is not what is now: `status`, `events` and `leadership` are those of an earlier moment. */
+  /** Set while the past is shown: `status`, `events` and `leadership` are those of an earlier moment. */
   readonly past: Past | undefined
-  /** What the managers send, of what is now. */
+  /** The managers' present message rates. */
   readonly rates: Rates | undefined
 }
 
@@ -90,7 +90,7 @@ export interface Opening {
   readonly status: ClusterStatus
   readonly hint?: ReadonlyArray<string>
   readonly view?: View
-  /** Of a recording: what is shown first; `status` is its end. */
+  /** The first moment to show of a recording; `status` is its end. */
   readonly replay?: { readonly snapshot: HistorySnapshot; readonly playing: boolean }
 }
 

@@ -9,7 +9,7 @@ export class Numeral {
 }
 
 export interface ParseOptions {
-  /** What a number's text becomes. */
+  /** Converts the text of a number. */
   readonly number: (text: string) => unknown
   /** Whether more may follow the value, as in a stream. */
   readonly stream?: boolean

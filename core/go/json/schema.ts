@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema"
 import type { GoType, Shape } from "./types.ts"
 
 /** The schema of what is kept under a type: own members included, of any API level, and not only what Go would print. */
-// It follows the shape, which is that of A.
+// The cast holds because the shape is that of A.
 export const schemaOf = <A>(type: GoType<A>): Schema.Codec<A> => schemaFor(type.shape) as Schema.Codec<A>
 
 function schemaFor(shape: Shape): Schema.Codec<unknown> {

@@ -10,11 +10,11 @@ import { Numeral } from "./parse.ts"
  * is read has the members that Go would print again and no others. The tables of members follow moby's api/types.
  */
 export interface GoType<A> {
-  /** As errors name it: "uint64", "mount.Type". */
+  /** The type's name in errors: "uint64", "mount.Type". */
   readonly name: string
   /** Undefined: as if nothing had been said. Throws `Unlike` for a value of another type. */
   readonly read: (value: unknown, path: JsonPath) => A | undefined
-  /** What Go has where nothing was said. */
+  /** Go's zero value. */
   readonly zero: unknown
   readonly shape: Shape
   /** Whether an empty value is printed; those of other members are left out. */
@@ -29,7 +29,7 @@ export interface GoType<A> {
   readonly since?: string
 }
 
-/** What a type is made of, for whoever derives something else from it. */
+/** The structure of a type, from which schemas, print order and conversions are derived. */
 export type Shape =
   | { readonly of: "text" | "number" | "bool" | "texts" }
   | { readonly of: "words"; readonly words: ReadonlyArray<string> }
@@ -56,17 +56,17 @@ export interface GoStruct<M extends Members> extends GoType<StructOf<M>> {
   readonly members: M
 }
 
-/** What is found out on the way. */
+/** The state of reading one body. */
 interface Reading {
   /** The API level of the client. */
   readonly level: string
-  /** What is refused first of what has the right type. */
+  /** The first refusal of a well-typed value. */
   refusal?: ApiError
   /** Paths of members that no type knows. */
   readonly unknown: Array<string>
 }
 
-/** Where a value stands in a body. */
+/** The path of a value in a body. */
 class JsonPath {
   readonly reading: Reading
   readonly key: string | number
@@ -144,7 +144,7 @@ export const bool: GoType<boolean> = {
   read: (value, path) => (typeof value === "boolean" ? value : unlike(value, "bool", path)),
 }
 
-/** What is beyond 2^53 loses its last digits: no spec of anybody's counts that far. */
+/** An integer type. Values beyond 2^53 lose their last digits, which no spec needs. */
 const integer = (name: string, min: number, end: number): GoType<number> => ({
   name,
   zero: 0,
@@ -201,7 +201,7 @@ export const word = <const W extends string>(
     readonly refusal?: (given: string) => string
     /** Whether an empty word is refused, too. */
     readonly needed?: boolean
-    /** What an empty word stands for. */
+    /** The default for an empty word. */
     readonly usual?: W
   } = {},
 ): GoType<W> => ({
@@ -251,7 +251,7 @@ export const texts: GoType<Readonly<Record<string, string>>> = {
   },
 }
 
-/** How many unknown members are told of. */
+/** The most unknown members that are reported. */
 const unknown_max = 10
 
 export function struct<M extends Members>(name: string, members: M): GoStruct<M> {
@@ -281,7 +281,7 @@ export function struct<M extends Members>(name: string, members: M): GoStruct<M>
   }
 }
 
-/** What omitempty leaves out. */
+/** Whether omitempty leaves a value out. */
 export const isEmpty = (value: unknown): boolean =>
   !value || (typeof value === "object" && Object.keys(value).length === 0)
 
@@ -294,13 +294,13 @@ export const explicit = <A>(type: GoType<A>): GoType<A> => ({ ...type, explicit:
 /** A member without omitempty: once read it is there, whatever was said. Who makes an object here may leave it out. */
 export const printed = <A>(type: GoType<A>): GoType<A> => ({ ...type, kept: true, printed: true })
 
-/** The same, of every object. */
+/** A member without omitempty that the TypeScript type requires, too. */
 export const always = <A>(type: GoType<A>): Always<A> => ({ ...printed(type), always: true })
 
 /** A member that only the cluster itself writes, and that the API does not have. */
 export const own = <A>(type: GoType<A>): GoType<A> => ({ ...type, own: true })
 
-/** The same where the model takes any text, and leaves it to the engine to know the words. */
+/** A word that is stored as any text: only requests are checked against the known ones. */
 export const open = (type: GoType<string>): GoType<string> => ({ ...type, shape: text.shape })
 
 /** For a word that is refused. */
@@ -326,7 +326,7 @@ export const since = <A>(
   },
 })
 
-/** What the engine makes of a value on its way to Swarm: another one, nothing, or a refusal. */
+/** A type with the engine's conversion for Swarm, which returns another value, nothing, or a refusal. */
 export const made = <A>(type: GoType<A>, change: (value: A) => A | ApiError | undefined): GoType<A> => ({
   ...type,
   read: (value, path) => {

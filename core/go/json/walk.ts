@@ -1,7 +1,7 @@
 import { atLeast } from "../../api-version.ts"
 import { type GoType, isEmpty } from "./types.ts"
 
-/* What follows from the tables of Go types besides reading: print order, lists of members, API levels. */
+/* Print order, lists of members and API levels, derived from the tables of Go types. */
 
 /** A value with its members in the order in which Go prints them, and maps sorted. Unknown members come last. */
 export function ordered(value: unknown, { shape }: GoType<unknown>): unknown {
@@ -22,7 +22,7 @@ type Member = readonly [name: string, type: GoType<unknown>]
 export const membersOf = ({ shape }: GoType<unknown>): ReadonlyArray<Member> =>
   shape.of === "struct" ? Object.entries(shape.members).filter(([, type]) => !type.own) : []
 
-/** The same at every depth. */
+/** The members of a struct at every depth. */
 export const membersWithin = (type: GoType<unknown>): ReadonlyArray<Member> =>
   type.shape.of === "list"
     ? membersWithin(type.shape.item)

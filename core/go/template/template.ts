@@ -10,7 +10,7 @@ export interface RunOptions {
   readonly type: string
   /** Whether a field that the data does not have is an error; else it is no value. Only the data's own fields are held to it. */
   readonly strict?: boolean
-  /** How that error is worded: as of a Go struct ("type", what is usual), or as of a map. */
+  /** The wording of that error: for a Go struct ("type", the default) or for a map. */
   readonly missing?: "type" | "key"
   /** Objects inside the data that are held to it too, with Go's names of their types. */
   readonly types?: ReadonlyMap<unknown, string>
@@ -25,7 +25,7 @@ export interface Template {
 export interface CompileOptions {
   /** Shown in messages; docker's formats have none. */
   readonly name?: string
-  /** Those that the template may use: docker's formats may use all that are known here. */
+  /** The functions that the template may use; by default all. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
 }
 

@@ -8,7 +8,7 @@ import type { NetworkView } from "../../network/view.ts"
 import { renderNetwork } from "./render-network.ts"
 import { taskName } from "./render-task.ts"
 
-/** As Go writes maps. */
+/** A map with sorted keys, as Go writes it. */
 const sorted = (entries: ReadonlyArray<readonly [string, object]>): object =>
   Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 
@@ -91,7 +91,7 @@ function endpoint(
 
 const endpointId = (network: string, owner: string): string => newHexId(new Random(`endpoint ${network} ${owner}`))
 
-/** As Go writes an address that is none. */
+/** Go's text for a nil address. */
 const noAddress = "<nil>"
 
 /** Firewall marks of load balancers begin here. */

@@ -74,7 +74,7 @@ export function createNetwork(context: ControlContext, asked: NetworkCreate): An
   return Result.succeed({ Id: network.ID, Warning: "" })
 }
 
-/** What is kept of a request: CheckDuplicate and an empty scope are about the request, not the network. */
+/** The spec to store: CheckDuplicate and an empty scope are about the request, not the network. */
 function storedSpec({ CheckDuplicate: _, Scope: __, ...spec }: NetworkCreate): NetworkCreate {
   return { ...spec, Labels: spec.Labels ?? {} }
 }

@@ -78,7 +78,7 @@ function keepsQuorumWithout(context: ControlContext, id: string): boolean {
   for (const node of context.tx.all("nodes")) {
     if (node.ManagerStatus === undefined || node.ID === id) continue
     members += 1
-    // One that is being demoted already no longer counts for the majority that must remain.
+    // A manager that is being demoted no longer counts for the quorum that must remain.
     if (node.Spec.Role === "manager" && context.managers.reachable.has(node.ID)) reachable += 1
   }
   return reachable > members / 2
@@ -111,7 +111,7 @@ function blockNode(context: ControlContext, nodeId: string): void {
   }
 }
 
-/** Nobody will report on the tasks of a node that is gone, so they end here (swarmkit orphanNodeTasks). */
+/** Orphans the tasks of a removed node, on which nobody will report (swarmkit orphanNodeTasks). */
 function orphanTasks(context: ControlContext, nodeId: string): void {
   for (const task of context.tx.find("tasks", "node", nodeId)) {
     if (isTerminal(task.Status.State)) continue

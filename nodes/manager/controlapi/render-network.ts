@@ -26,7 +26,7 @@ export function renderNetwork(network: Network): object {
     Driver: driver?.Name ?? "",
     EnableIPv4: true,
     EnableIPv6: Spec.EnableIPv6 ?? false,
-    // Of a network that each host makes for itself the cluster knows no addresses.
+    // The cluster knows no addresses of a node-local network.
     IPAM: isOverlay(network) ? renderIpam(network.Allocation?.IPAM) : { Driver: "", Options: null, Config: [] },
     Internal: Spec.Internal ?? false,
     Attachable: Spec.Attachable ?? false,

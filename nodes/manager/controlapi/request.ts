@@ -40,7 +40,7 @@ export type ControlRequest =
       readonly version: number
       readonly spec: ServiceSpec
       readonly rollback: boolean
-      /** Where a spec without credentials for the registry takes them from: the service's present spec unless said otherwise. */
+      /** The source of registry credentials for a spec without any; by default the service's present spec. */
       readonly authFrom?: "spec" | "previous-spec"
     }
   | { readonly op: "service.remove"; readonly name: string }
@@ -66,10 +66,10 @@ export type ControlRequest =
   | ({ readonly op: "swarm.update"; readonly secrets: Secrets } & SwarmUpdate)
   /** Why a task, or the tasks of a service, are where they are. */
   | { readonly op: "explain"; readonly name: string }
-  /** What nodes have and have promised; `service`: how many more of it would fit. */
+  /** The nodes' resources and reservations; with `service`, how many more of its tasks would fit. */
   | { readonly op: "capacity"; readonly service: string | undefined }
   | { readonly op: "rebalance"; readonly moves: number; readonly dryRun: boolean }
-  /** What requests would lead to, without doing them. */
+  /** A dry run of requests. */
   | { readonly op: "plan"; readonly requests: ReadonlyArray<Planned> }
   /** The swarm part of GET /info: counts of nodes and managers, the cluster, the managers' addresses. */
   | { readonly op: "swarm.info" }

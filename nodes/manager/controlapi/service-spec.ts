@@ -78,7 +78,7 @@ function canonicalPort(port: PortConfig): PortConfig {
   }
 }
 
-/** The same object without members that are empty lists, at any depth. */
+/** Removes members that are empty lists, at any depth. */
 function withoutEmptyLists<T>(value: T): T {
   if (Array.isArray(value)) return value.map(withoutEmptyLists) as T
   if (typeof value !== "object" || value === null) return value

@@ -86,7 +86,7 @@ function checkedSpec(reader: Reader, asked: ServiceSpec, name: string): Answer<S
   return error ? Result.fail(error) : Result.succeed(spec)
 }
 
-/** What the cluster cannot give a spec: a port that another service has, a missing ingress network, secret or config. */
+/** The error for a port that another service has, or for a missing ingress network, secret or config. */
 function needsError(reader: Reader, spec: ServiceSpec, serviceId: string | undefined): ApiError | undefined {
   return portError(reader, spec, serviceId) ?? ingressError(reader, spec) ?? missingReferences(reader, spec)
 }

@@ -48,7 +48,7 @@ export function networkSpecError(reader: Reader, spec: NetworkCreate): ApiError 
   return driverError(reader, spec)
 }
 
-/** What is wrong with a subnet and what is to lie in it, one line each. */
+/** The errors of a subnet and of the addresses within it, one line each. */
 function addressErrors(config: IpamConfig): ReadonlyArray<string> {
   const { Subnet = "", IPRange = "", Gateway = "", AuxiliaryAddresses = {} } = config
   const subnet = parseCidr(Subnet)

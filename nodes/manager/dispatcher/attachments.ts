@@ -36,7 +36,7 @@ export const storesAttachments = (store: Reader): boolean =>
 function putAttachment(tx: Transaction, nodeId: string, request: AttachmentRequest): ApiError | undefined {
   const { id, names, address } = request
   const known = tx.get("attachments", id)
-  // Whatever has an address on a network is known by its ID.
+  // Addresses are allocated by their owner's ID, which must be unique.
   if ((known && known.NodeID !== nodeId) || tx.get("tasks", id) || tx.get("nodes", id))
     return rpcError("AlreadyExists", `${id} is somebody else's`)
   if (known !== undefined) {

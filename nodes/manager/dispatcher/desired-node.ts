@@ -7,7 +7,7 @@ import type { DesiredNode } from "../../protocol/dispatcher.ts"
 /** The root certificate that is to sign all others, and whether a rotation to it is under way. */
 type DesiredRoot = Pick<DesiredNode, "root" | "rotating">
 
-/** What a node is told with each heartbeat: its desired role, and which root is to sign its certificate. */
+/** The answer to a node's heartbeat: its desired role, and which root is to sign its certificate. */
 export function desiredNodeOf(store: Reader, nodeId: string): DesiredNode {
   const node = store.get("nodes", nodeId)
   return { role: node === undefined ? "worker" : roleOf(node), ...rootOf(store) }

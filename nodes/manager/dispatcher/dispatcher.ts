@@ -157,7 +157,7 @@ export class Dispatcher {
     return this.#take()
   }
 
-  /** What agents are told when this manager stops leading. `leader`: the next one, where it is known. */
+  /** The messages to agents when this manager stops leading. `leader`: the next one, if it is known. */
   stepDown(leader?: string): ReadonlyArray<Dispatch> {
     const managers = managersIn(this.#options.store)
     const message: DispatchMessage =
@@ -241,7 +241,7 @@ export class Dispatcher {
 
   #markDown(tx: Transaction, now: Instant, nodeId: string, message: string): void {
     this.#endSession(nodeId)
-    // It has just registered again.
+    // The node has just registered again.
     if (this.#incoming.registrations.has(nodeId)) return
     if (setNodeState(tx, nodeId, "down", message)) this.#liveness.down(now, nodeId)
   }
@@ -396,5 +396,5 @@ const nodesOf = ({ before, after }: AppliedTo<"tasks">): ReadonlyArray<string> =
   return nodeId === undefined ? [] : [nodeId]
 }
 
-/** Where a node's manager is reached, if it is one. */
+/** The manager address of a node; undefined for a worker. */
 const managerAddr = (node: Node | undefined): string | undefined => node?.ManagerStatus?.Addr

@@ -23,7 +23,7 @@ export class Liveness {
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
   readonly #orphaned = new Set<string>()
-  /** Of heartbeats. */
+  /** The heartbeat period. */
   period: Millis
 
   constructor(random: Random, period: Millis) {
@@ -65,7 +65,7 @@ export class Liveness {
     this.#orphans.set(nodeId, now + orphaned_ms)
   }
 
-  /** It is not down any more. */
+  /** Marks a node as no longer down. */
   up(nodeId: string): void {
     this.#orphans.clear(nodeId)
   }

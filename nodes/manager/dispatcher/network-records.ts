@@ -19,7 +19,7 @@ import {
 } from "../../network/record.ts"
 import { taskName } from "../controlapi/render-task.ts"
 
-/** What changes of the cluster's objects mean to those on each network, by network ID. */
+/** The changed records of each network, by network ID. */
 export function changedRecords(store: Reader, changes: ReadonlyArray<Applied>): ReadonlyMap<string, RecordChanges> {
   const changed = new Map<string, { leave: Array<string>; drop: Array<string>; put: Array<NetworkRecord> }>()
   const of = ({ networkId }: NetworkRecord) => {
@@ -63,7 +63,7 @@ export function ownRecords(store: Reader, networkId: string, nodeId: string): Re
   return records.filter((record) => record.networkId === networkId)
 }
 
-/** All that a node is told that comes to a network. */
+/** All records of a network, for a node that joins it. */
 export function networkRecords(store: Reader, networkId: string): ReadonlyArray<NetworkRecord> {
   const network = store.get("networks", networkId)
   const records = [

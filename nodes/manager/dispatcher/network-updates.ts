@@ -27,7 +27,7 @@ export class NetworkUpdates {
     return { put, unchanged }
   }
 
-  /** What changes of the cluster's objects mean to each node. `sessions`: of the nodes that are connected, by node ID. */
+  /** The record changes for each node. `sessions`: those of the connected nodes, by node ID. */
   changes(
     store: Reader,
     changes: ReadonlyArray<Applied>,
@@ -44,7 +44,7 @@ export class NetworkUpdates {
       if (wasIdle !== undefined && wasIdle !== isIdle)
         return everybody.map((nodeId) => [nodeId, { leave: [id], drop: [], put: this.#recordsFor(store, id, nodeId) }])
       if (!isIdle) return everybody.map((nodeId) => [nodeId, news])
-      // Of an idle one, each hears what becomes of the network itself and of its own place.
+      // On an idle network, a node is told only of the network itself and of its own attachment.
       return changes.flatMap((change) => {
         const receivers = change.table === "networks" ? everybody : change.table === "nodes" ? [change.id] : []
         const own = receivers.length > 0 ? changedRecords(store, [change]).get(id) : undefined

@@ -35,7 +35,7 @@ export class PendingUpdates {
     return this.registrations.size + this.batches.size + this.attachments.size + this.leaving.size > 0
   }
 
-  /** Of several reports on a task, the latest state counts. */
+  /** Adds a task's status. If there are several, the latest state counts. */
   addReport(taskId: string, nodeId: string, status: TaskStatus): void {
     const before = this.reports.get(taskId)
     if (before === undefined || before.nodeId !== nodeId || isProgress(before.status, status))

@@ -17,7 +17,7 @@ export class Session {
   engineError: string | undefined
   /** Changes to send, by task ID; undefined: remove the task. */
   #changes = new Map<string, Assignment | undefined>()
-  /** What changed in the node's networks since. */
+  /** The unsent changes of the node's networks. */
   #networks: Array<RecordChanges> = []
   #sequence = 0
   #unconfirmed: AssignmentMessage | undefined

@@ -1,7 +1,7 @@
 import type { LogMember } from "../../protocol/log-broker.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 
-/** What a reader of logs gets. Nothing follows an `end`. */
+/** A chunk of a log stream. Nothing follows an `end`. */
 export type LogChunk =
   /** The node sends its next lines when the ticket is returned (`logs-taken`). Lines without a ticket come from the manager itself. */
   | { readonly type: "lines"; readonly ticket?: string; readonly parts: ReadonlyArray<LogLines> }

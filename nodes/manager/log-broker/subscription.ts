@@ -13,7 +13,7 @@ import type { LogChunk, LogLines } from "./chunk.ts"
 
 /** How often a subscription is repeated; an agent forgets it after five times this. */
 const renew_ms: Millis = 2_000
-/** The same, while the leader has not answered. */
+/** How often a subscription is repeated until the leader answers. */
 const retry_ms: Millis = 500
 /** How long a node may be without a session before the reader is told that its log is missing. */
 const gap_ms: Millis = 3_000

@@ -94,7 +94,7 @@ function statementsOf(database: Database, table: TableName, open: boolean): Stat
 
 function nameCells<T extends TableName>(table: T, object: Tables[T]): ReadonlyArray<Cell> {
   if (table !== "tasks") return [nameOf(table, object) ?? null]
-  // Of a table whose name is known at runtime alone, the type of its objects is not.
+  // The table's name is known only at runtime, so the compiler does not know the object's type.
   const { ServiceID, SpecVersion, Slot, NodeID } = object as Task
   return [specId(ServiceID, SpecVersion), String(Slot ?? NodeID)]
 }

@@ -52,7 +52,7 @@ export class ManagerStorage {
     }
   }
 
-  /** What the manager starts with. */
+  /** The persistent state that the manager starts with. */
   load(): PersistentState {
     return this.#log.load()
   }

@@ -83,7 +83,7 @@ export function prepareTables(database: Database): boolean {
       database.exec("CREATE TABLE IF NOT EXISTS cluster_rows (id INTEGER PRIMARY KEY CHECK (id = 1), format INTEGER)")
       const format = database.prepare("SELECT format FROM cluster_rows").pluck().get()
       if (format === rowsFormat) return false
-      // What an earlier version showed must not stay readable in free pages.
+      // Columns that an earlier version showed must not stay readable in free pages.
       database.pragma("secure_delete = ON")
       for (const table of formerTables) database.exec(`DROP TABLE IF EXISTS ${table}`)
       for (const table of tableNames) database.exec(`DROP TABLE IF EXISTS ${table}; ${definitionOf(table)}`)

@@ -25,7 +25,7 @@ export function isTaskDirty(reader: Reader, service: Service, task: Task): boole
   return node === undefined || !nodeMatches(constraintsOf(template), node)
 }
 
-/** Who asks the registry changes nothing in a container that runs. */
+/** Removes registry credentials, whose change does not restart a task. */
 function withoutCredentials<Spec extends TaskSpec | undefined>(spec: Spec): Spec {
   if (spec?.ContainerSpec?.PullOptions === undefined) return spec
   const { PullOptions: _, ...container } = spec.ContainerSpec

@@ -14,7 +14,7 @@ export type FailureAction = { readonly action: "pause" | "rollback"; readonly me
 export interface Scope {
   /** Slots to begin with, in their order. */
   readonly dirty: ReadonlyArray<string>
-  /** What an earlier leader had begun. */
+  /** The part of the update that an earlier leader had begun. */
   readonly inProgress: InProgressUpdate
   readonly isOfSpec: boolean
 }
@@ -25,9 +25,9 @@ export interface Scope {
  */
 export class ServiceUpdate {
   readonly serviceId: string
-  /** What it works towards. */
+  /** The target spec. */
   readonly spec: ServiceSpec
-  /** Of its service while it is under way. */
+  /** The service's update status while the update runs. */
   readonly status: UpdateStatus | undefined
   readonly #rollout: UpdateSettings
   readonly #starts: DelayedStarts

@@ -14,13 +14,13 @@ import { isTaskDirty } from "./dirty.ts"
 export type SlotUpdate =
   /** Its new task has to come up; `startFirst`: then the others are told to stop. */
   | { readonly phase: "coming-up"; readonly slot: string; readonly taskId: string; readonly startFirst: boolean }
-  /** It had a right task already, which has to be told to run. */
+  /** The slot has an up-to-date task already, which has to be told to run. */
   | { readonly phase: "starting"; readonly slot: string; readonly taskId: string }
   /** Done; the next slot is not begun before `until`. */
   | { readonly phase: "delay"; readonly slot: string; readonly until: Instant }
   | { readonly phase: "done" }
 
-/** What a slot's update needs from the service's. */
+/** The part of a service's update that a slot's update needs. */
 export interface SlotContext {
   readonly turn: CycleInput
   readonly service: Service
@@ -72,7 +72,7 @@ function settleOn(context: SlotContext, slot: string, updatable: Slot, existing:
   }
   stopOthers(tx, updatable, existing.ID)
   if (existing.DesiredState === "running") return finish(context, slot)
-  // One that waits for the delay of its restart goes on to do so.
+  // A task in its restart delay goes on waiting.
   if (!context.starts.has(existing.ID)) context.starts.add(tx, now, existing, 0)
   return advanceSlot(context, { phase: "starting", slot, taskId: existing.ID })
 }
@@ -102,7 +102,7 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
     return finish(context, update.slot)
   }
   if (task && isDesiredRunning(task)) return update
-  // It was given up before it came up, because its node was lost or its slot removed: its replacement is waited for instead.
+  // The task was given up before it ran, because its node was lost or its slot removed: wait for its replacement instead.
   const successor = tx
     .find("tasks", "slot", update.slot)
     .find((other) => isDesiredRunning(other) && !isTaskDirty(tx, context.service, other))

@@ -33,7 +33,7 @@ export class UpdateSupervisor implements ControlLoop {
 
   turn(turn: CycleInput): void {
     const services = new Set<string>()
-    // What was to begin began in the entry that asked for it. A new leader goes on with what is under way; it begins what its first entry asks for.
+    // An update begins in the entry that asks for it. So a new leader resumes running ones, and begins only those of its first entry.
     if (turn.first) {
       for (const service of turn.tx.all("services")) if (isUnderWay(service)) services.add(service.ID)
       for (const step of turn.tx.steps) {
@@ -160,7 +160,7 @@ function outdatedServicesOn({ tx }: CycleInput, nodeId: string): ReadonlySet<str
   const services = new Set<string>()
   for (const task of tx.find("tasks", "node", nodeId)) {
     const service = tx.get("services", task.ServiceID)
-    // One that ended and that its policy leaves so stands for its place, too.
+    // A task that has ended and is not to be restarted still stands for its slot.
     if (!service || task.SpecVersion.Index === service.SpecVersion.Index) continue
     if (modeOf(service.Spec) === "global") services.add(service.ID)
   }
@@ -194,7 +194,7 @@ function dirtySlotsOf(
     [...occupied]
       .filter(([, slot]) => isSlotDirty(tx, service, slot))
       .filter(([, [task]]) => !global || mayGetTask(service, tx.get("nodes", task.NodeID ?? "")))
-      // Those that an update was at work on come first, whoever led it.
+      // Slots in the middle of an update come first, whichever leader began it.
       .sort(([, a], [, b]) => b.length - a.length || (a[0].Slot ?? 0) - (b[0].Slot ?? 0))
       .map(([key]) => key)
   )
