@@ -1,5 +1,5 @@
 import * as machineCommands from "./engine-commands.ts"
-import { type Group, ls, rm } from "./table.ts"
+import { type Group, ls, named, rm } from "./table.ts"
 
 const service: Group = {
   summary: "Manage services",
@@ -22,16 +22,29 @@ const service: Group = {
 const node: Group = {
   summary: "Manage nodes",
   commands: {
-    demote: { summary: "Demote one or more nodes from manager in the swarm", load: () => import("./node/demote.ts") },
-    inspect: { summary: "Display detailed information on one or more nodes", load: () => import("./node/inspect.ts") },
+    demote: {
+      summary: "Demote one or more nodes from manager in the swarm",
+      load: () => import("./node/update.ts").then(named("demote")),
+    },
+    inspect: {
+      summary: "Display detailed information on one or more nodes",
+      load: () => import("./node/commands.ts").then(named("inspect")),
+    },
     ls: { summary: "List nodes in the swarm", aliases: ls, load: () => import("./node/ls.ts") },
-    promote: { summary: "Promote one or more nodes to manager in the swarm", load: () => import("./node/promote.ts") },
+    promote: {
+      summary: "Promote one or more nodes to manager in the swarm",
+      load: () => import("./node/update.ts").then(named("promote")),
+    },
     ps: {
       summary: "List tasks running on one or more nodes, defaults to current node",
-      load: () => import("./node/ps.ts"),
+      load: () => import("./node/commands.ts").then(named("ps")),
     },
-    rm: { summary: "Remove one or more nodes from the swarm", aliases: rm, load: () => import("./node/rm.ts") },
-    update: { summary: "Update a node", load: () => import("./node/update.ts") },
+    rm: {
+      summary: "Remove one or more nodes from the swarm",
+      aliases: rm,
+      load: () => import("./node/commands.ts").then(named("rm")),
+    },
+    update: { summary: "Update a node", load: () => import("./node/update.ts").then(named("update")) },
   },
 }
 
@@ -40,21 +53,33 @@ const swarm: Group = {
   commands: {
     ca: { summary: "Display and rotate the root CA", load: () => import("./swarm/ca.ts") },
     init: { summary: "Initialize a swarm", load: () => import("./swarm/init.ts") },
-    join: { summary: "Join a swarm as a node and/or manager", load: () => import("./swarm/join.ts") },
-    "join-token": { summary: "Manage join tokens", load: () => import("./swarm/join-token.ts") },
-    leave: { summary: "Leave the swarm", load: () => import("./swarm/leave.ts") },
+    join: {
+      summary: "Join a swarm as a node and/or manager",
+      load: () => import("./swarm/membership.ts").then(named("join")),
+    },
+    "join-token": {
+      summary: "Manage join tokens",
+      load: () => import("./swarm/membership.ts").then(named("joinToken")),
+    },
+    leave: { summary: "Leave the swarm", load: () => import("./swarm/membership.ts").then(named("leave")) },
     unlock: { summary: "Unlock swarm", load: () => import("./swarm/unlock.ts") },
-    "unlock-key": { summary: "Manage the unlock key", load: () => import("./swarm/unlock-key.ts") },
-    update: { summary: "Update the swarm", load: () => import("./swarm/update.ts") },
+    "unlock-key": {
+      summary: "Manage the unlock key",
+      load: () => import("./swarm/update.ts").then(named("manageUnlockKey")),
+    },
+    update: { summary: "Update the swarm", load: () => import("./swarm/update.ts").then(named("update")) },
   },
 }
 
 const task: Group = {
   summary: "Manage tasks",
   commands: {
-    inspect: { summary: "Display detailed information on one or more tasks", load: () => import("./task/inspect.ts") },
-    logs: { summary: "Fetch the logs of a task", load: () => import("./task/logs.ts") },
-    ls: { summary: "List tasks", aliases: ls, load: () => import("./task/ls.ts") },
+    inspect: {
+      summary: "Display detailed information on one or more tasks",
+      load: () => import("./task.ts").then(named("inspect")),
+    },
+    logs: { summary: "Fetch the logs of a task", load: () => import("./task.ts").then(named("logs")) },
+    ls: { summary: "List tasks", aliases: ls, load: () => import("./task.ts").then(named("ls")) },
   },
 }
 
@@ -82,10 +107,13 @@ const stack: Group = {
       summary: "Show the changes of a deployment",
       load: () => import("./stack/diff.ts"),
     },
-    ls: { summary: "List stacks", aliases: ls, load: () => import("./stack/ls.ts") },
-    ps: { summary: "List the tasks in the stack", load: () => import("./stack/ps.ts") },
+    ls: { summary: "List stacks", aliases: ls, load: () => import("./stack/listings.ts").then(named("ls")) },
+    ps: { summary: "List the tasks in the stack", load: () => import("./stack/listings.ts").then(named("ps")) },
     rm: { summary: "Remove one or more stacks", aliases: ["remove", "down"], load: () => import("./stack/rm.ts") },
-    services: { summary: "List the services in the stack", load: () => import("./stack/services.ts") },
+    services: {
+      summary: "List the services in the stack",
+      load: () => import("./stack/listings.ts").then(named("services")),
+    },
   },
 }
 
@@ -174,37 +202,63 @@ const network: Group = {
     },
     inspect: {
       summary: "Display detailed information on one or more networks",
-      load: () => import("./network/inspect.ts"),
+      load: () => import("./network/commands.ts").then(named("inspect")),
     },
-    ls: { summary: "List networks", aliases: ls, load: () => import("./network/ls.ts") },
-    prune: { summary: "Remove all unused networks", load: () => import("./network/prune.ts") },
-    rm: { summary: "Remove one or more networks", aliases: rm, load: () => import("./network/rm.ts") },
+    ls: { summary: "List networks", aliases: ls, load: () => import("./network/commands.ts").then(named("ls")) },
+    prune: { summary: "Remove all unused networks", load: () => import("./network/commands.ts").then(named("prune")) },
+    rm: {
+      summary: "Remove one or more networks",
+      aliases: rm,
+      load: () => import("./network/commands.ts").then(named("rm")),
+    },
   },
 }
 
 const secret: Group = {
   summary: "Manage secrets",
   commands: {
-    create: { summary: "Create a secret from a file or STDIN as content", load: () => import("./secret/create.ts") },
+    create: {
+      summary: "Create a secret from a file or STDIN as content",
+      load: () => import("./secrets-and-configs.ts").then(named("createSecret")),
+    },
     inspect: {
       summary: "Display detailed information on one or more secrets",
-      load: () => import("./secret/inspect.ts"),
+      load: () => import("./secrets-and-configs.ts").then(named("inspectSecrets")),
     },
-    ls: { summary: "List secrets", aliases: ls, load: () => import("./secret/ls.ts") },
-    rm: { summary: "Remove one or more secrets", aliases: rm, load: () => import("./secret/rm.ts") },
+    ls: {
+      summary: "List secrets",
+      aliases: ls,
+      load: () => import("./secrets-and-configs.ts").then(named("listSecrets")),
+    },
+    rm: {
+      summary: "Remove one or more secrets",
+      aliases: rm,
+      load: () => import("./secrets-and-configs.ts").then(named("removeSecrets")),
+    },
   },
 }
 
 const config: Group = {
   summary: "Manage configs",
   commands: {
-    create: { summary: "Create a config from a file or STDIN", load: () => import("./config/create.ts") },
+    create: {
+      summary: "Create a config from a file or STDIN",
+      load: () => import("./secrets-and-configs.ts").then(named("createConfig")),
+    },
     inspect: {
       summary: "Display detailed information on one or more configs",
-      load: () => import("./config/inspect.ts"),
+      load: () => import("./secrets-and-configs.ts").then(named("inspectConfigs")),
     },
-    ls: { summary: "List configs", aliases: ls, load: () => import("./config/ls.ts") },
-    rm: { summary: "Remove one or more configs", aliases: rm, load: () => import("./config/rm.ts") },
+    ls: {
+      summary: "List configs",
+      aliases: ls,
+      load: () => import("./secrets-and-configs.ts").then(named("listConfigs")),
+    },
+    rm: {
+      summary: "Remove one or more configs",
+      aliases: rm,
+      load: () => import("./secrets-and-configs.ts").then(named("removeConfigs")),
+    },
   },
 }
 

@@ -1,4 +1,4 @@
-import { type CommandEntry, type Group, ls } from "./table.ts"
+import { type CommandEntry, type Group, ls, named } from "./table.ts"
 
 // Docker's commands for one host: containers, images and volumes.
 
@@ -8,19 +8,31 @@ const leaf = {
     summary: "Display detailed information on one or more containers",
     load: () => import("./container/inspect.ts"),
   },
-  kill: { summary: "Kill one or more running containers", load: () => import("./container/kill.ts") },
+  kill: {
+    summary: "Kill one or more running containers",
+    load: () => import("./container/lifecycle.ts").then(named("kill")),
+  },
   logs: { summary: "Fetch the logs of a container", load: () => import("./container/logs.ts") },
-  restart: { summary: "Restart one or more containers", load: () => import("./container/restart.ts") },
-  rm: { summary: "Remove one or more containers", load: () => import("./container/rm.ts") },
-  start: { summary: "Start one or more stopped containers", load: () => import("./container/start.ts") },
-  stop: { summary: "Stop one or more running containers", load: () => import("./container/stop.ts") },
+  restart: {
+    summary: "Restart one or more containers",
+    load: () => import("./container/lifecycle.ts").then(named("restart")),
+  },
+  rm: { summary: "Remove one or more containers", load: () => import("./container/lifecycle.ts").then(named("rm")) },
+  start: {
+    summary: "Start one or more stopped containers",
+    load: () => import("./container/lifecycle.ts").then(named("start")),
+  },
+  stop: {
+    summary: "Stop one or more running containers",
+    load: () => import("./container/lifecycle.ts").then(named("stop")),
+  },
   wait: {
     summary: "Block until one or more containers stop, then print their exit codes",
-    load: () => import("./container/wait.ts"),
+    load: () => import("./container/lifecycle.ts").then(named("wait")),
   },
-  images: { summary: "List images", load: () => import("./image/ls.ts") },
+  images: { summary: "List images", load: () => import("./image/commands.ts").then(named("ls")) },
   pull: { summary: "Download an image from a registry", load: () => import("./image/pull.ts") },
-  rmi: { summary: "Remove one or more images", load: () => import("./image/rm.ts") },
+  rmi: { summary: "Remove one or more images", load: () => import("./image/commands.ts").then(named("rm")) },
 } satisfies Record<string, CommandEntry>
 
 export const container: Group = {
@@ -44,10 +56,10 @@ export const image: Group = {
   commands: {
     inspect: {
       summary: "Display detailed information on one or more images",
-      load: () => import("./image/inspect.ts"),
+      load: () => import("./image/commands.ts").then(named("inspect")),
     },
     ls: { ...leaf.images, aliases: ls },
-    prune: { summary: "Remove unused images", load: () => import("./image/prune.ts") },
+    prune: { summary: "Remove unused images", load: () => import("./image/commands.ts").then(named("prune")) },
     pull: leaf.pull,
     rm: { ...leaf.rmi, aliases: ["rmi", "remove"] },
   },

@@ -21,3 +21,8 @@ export const isGroup = (entry: CommandEntry | Group): entry is Group => "command
 
 export const rm = ["remove"]
 export const ls = ["list"]
+
+/** For `load`: picks a command from a module that has several. */
+export const named =
+  <N extends string>(name: N) =>
+  (module: Readonly<Record<N, Command>>): { readonly command: Command } => ({ command: module[name] })

@@ -3,8 +3,7 @@ import type { StackConfig } from "./config.ts"
 import type { Extensions, Plain } from "./decoder.ts"
 import type { Scalar } from "./document.ts"
 import { json } from "./print/json.ts"
-import { isList, isScalar, type Printable } from "./print/printable.ts"
-import { printScalar, printText } from "./print/scalar.ts"
+import { isList, isScalar, type Printable, printScalar, printText } from "./print/scalar.ts"
 
 export const byName = (map: ReadonlyMap<string, Plain>): ReadonlyArray<[string, Printable]> =>
   [...map].sort(([a], [b]) => yamlKeyOrder(a, b))

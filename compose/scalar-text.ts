@@ -1,4 +1,4 @@
-import { formatFloat } from "../core/go/float.ts"
+import { formatFloat } from "../core/go/strconv.ts"
 import { Float, type Node, type Scalar, Timestamp } from "./document.ts"
 
 /** Text of a scalar like Go's fmt.Sprint, as in environment variables, labels and driver options. */

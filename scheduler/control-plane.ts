@@ -2,7 +2,10 @@ import { earliest, type Instant } from "../core/instant.ts"
 import type { Random } from "../core/random.ts"
 import type { Applied } from "../core/store/change.ts"
 import type { Transaction } from "../core/store/transaction.ts"
-import { Allocator } from "./allocator/allocator.ts"
+import { Allocation } from "./allocator/allocation.ts"
+import { NodeAllocator } from "./allocator/nodes.ts"
+import { ServiceAllocator } from "./allocator/services.ts"
+import { TaskAllocator } from "./allocator/tasks.ts"
 import type { ControlLoop } from "./loop.ts"
 import { ConstraintEnforcer } from "./orchestrator/enforcer.ts"
 import { Orchestrator } from "./orchestrator/orchestrator.ts"
@@ -75,4 +78,15 @@ export class ControlPlane {
   nextWake(): Instant | undefined {
     return this.#stages.map(({ loop }) => loop.nextWake()).reduce(earliest, undefined)
   }
+}
+
+/**
+ * Allocates subnets, addresses, virtual IPs and published ports. It has three loops, so that one cycle is enough:
+ * services before their tasks are created, tasks after, and nodes after placement. Source: swarmkit manager/allocator.
+ */
+export class Allocator {
+  readonly #allocation = new Allocation()
+  readonly services: ControlLoop = new ServiceAllocator(this.#allocation)
+  readonly tasks: ControlLoop = new TaskAllocator(this.#allocation)
+  readonly nodes: ControlLoop = new NodeAllocator(this.#allocation)
 }

@@ -1,11 +1,11 @@
 import { newId } from "../core/id.ts"
 import { fromRfc3339, type Instant, toRfc3339 } from "../core/instant.ts"
+import type { EndpointSpec } from "../core/model/endpoint.ts"
 import type { Service } from "../core/model/service.ts"
-import { isOnNode, isToRun, stateRank, type Task, type TaskState } from "../core/model/task.ts"
+import { isOnNode, isToRun, specId, stateRank, type Task, type TaskState } from "../core/model/task.ts"
 import type { Random } from "../core/random.ts"
-import type { Reader } from "../core/store/reader.ts"
+import { type Reader, specRecordOf } from "../core/store/reader.ts"
 import type { Transaction } from "../core/store/transaction.ts"
-import { recordSpec } from "./spec-records.ts"
 
 /** Where a task belongs: a numbered slot, or a node for global services. */
 export type SlotOrNode = { readonly Slot: number } | { readonly NodeID: string }
@@ -132,4 +132,25 @@ export function latestOf(tasks: ReadonlyArray<Task>): Task | undefined {
     at = writtenAt
   }
   return latest
+}
+
+/** Stores the spec of the service's current version if it is new. Every task refers to one. */
+function recordSpec(tx: Transaction, service: Service): void {
+  const id = specId(service.ID, service.SpecVersion)
+  if (tx.get("specs", id)) return
+  const { Name, Labels, TaskTemplate, EndpointSpec } = service.Spec
+  tx.create("specs", {
+    ID: id,
+    ServiceID: service.ID,
+    SpecVersion: service.SpecVersion,
+    ServiceName: Name,
+    Spec: TaskTemplate,
+    ...(Labels && { ServiceLabels: Labels }),
+    ...(EndpointSpec && { EndpointSpec }),
+  })
+}
+
+/** The endpoint spec of the task's spec version. */
+export function endpointOf(reader: Reader, task: Pick<Task, "ServiceID" | "SpecVersion">): EndpointSpec | undefined {
+  return specRecordOf(reader, task)?.EndpointSpec
 }

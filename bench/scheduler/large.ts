@@ -2,7 +2,7 @@ import { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
 import { withNewSpec } from "../../scheduler/orchestrator/spec-versions.ts"
-import { nextStatus, report } from "../../scheduler/plan/ideal-agent.ts"
+import { nextStatus, report } from "../../scheduler/plan/plan.ts"
 import { serviceNumber, show, now as start, storeOf } from "./setting.ts"
 
 const [nodes, services, replicas] = [10_000, 100, 1_000] as const

@@ -1,8 +1,7 @@
 import * as Result from "effect/Result"
-import { parseCpus } from "../../core/go/cpus.ts"
 import { parseDuration } from "../../core/go/duration.ts"
 import { parseBool, parseFloat64, parseInteger } from "../../core/go/strconv.ts"
-import { parseSize } from "../../core/go/units.ts"
+import { parseCpus, parseSize } from "../../core/go/units.ts"
 
 /**
  * An option of a command. `set` is called for each occurrence; `initial` is the value without any. `implied` is the

@@ -1,13 +1,33 @@
 import type { NodeSpec } from "../../core/model/index.ts"
+import { localVolumes } from "../../scheduler/explain/volumes.ts"
 import { bool, list, text } from "../args/flag.ts"
-import type { Node } from "../client/types.ts"
-import { command as define, exactly } from "../command.ts"
+import type { Cli } from "../cli.ts"
+import { at } from "../client/engine-client.ts"
+import type { Node, Service, Task } from "../client/types.ts"
+import { atLeast, command as define, exactly } from "../command.ts"
 import { CliError } from "../errors.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { toMap } from "../service/options/key-value.ts"
-import { changeNodes } from "./change.ts"
-import { volumesLeftOn } from "./left-volumes.ts"
+
+/**
+ * Updates the specs of several nodes in turn, stopping at the first error. Skips nodes for which `edit` returns no
+ * spec.
+ */
+async function changeNodes(
+  cli: Cli,
+  names: ReadonlyArray<string>,
+  edit: (node: Node) => NodeSpec | undefined,
+  done: (name: string) => string,
+): Promise<void> {
+  for (const name of names) {
+    const node = await cli.engine.get<Node>(at("nodes", name))
+    const spec = edit(node)
+    if (spec === undefined) continue
+    await cli.engine.post(at("nodes", node.ID, "/update"), { query: { version: node.Version.Index }, body: spec })
+    cli.out(`${done(name)}\n`)
+  }
+}
 
 const flags = {
   availability: text('Availability of the node ("active", "pause", "drain")'),
@@ -17,7 +37,7 @@ const flags = {
   role: text('Role of the node ("worker", "manager")'),
 }
 
-export const command = define({
+export const update = define({
   usage: "[OPTIONS] NODE",
   arity: exactly(1),
   flags,
@@ -55,3 +75,59 @@ export const command = define({
     return showPlanOf(cli, plan)
   },
 })
+
+export const promote = define({
+  usage: "NODE [NODE...]",
+  arity: atLeast(1),
+  flags: {},
+  examples: [["drydock node promote worker1", "Promote a worker to a manager"]],
+  run: (cli, { args }) =>
+    changeNodes(
+      cli,
+      args,
+      (node) => {
+        if (node.Spec.Role !== "manager") return { ...node.Spec, Role: "manager" }
+        cli.out(`Node ${node.ID} is already a manager.\n`)
+        return undefined
+      },
+      (name) => `Node ${name} promoted to a manager in the swarm.`,
+    ),
+})
+
+export const demote = define({
+  usage: "NODE [NODE...]",
+  arity: atLeast(1),
+  flags: {},
+  examples: [["drydock node demote manager3", "Demote a manager to a worker"]],
+  run: (cli, { args }) =>
+    changeNodes(
+      cli,
+      args,
+      (node) => {
+        if (node.Spec.Role !== "worker") return { ...node.Spec, Role: "worker" }
+        cli.out(`Node ${node.ID} is already a worker.\n`)
+        return undefined
+      },
+      (name) => `Manager ${name} demoted in the swarm.`,
+    ),
+})
+
+/** Volumes that stay behind when a node is drained, as one warning for each. */
+async function volumesLeftOn(cli: Cli, name: string): Promise<ReadonlyArray<string>> {
+  const node = await cli.engine.get<Node>(at("nodes", name))
+  const filters = [
+    ["node", node.ID],
+    ["desired-state", "running"],
+  ] as const
+  const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters })
+  const moving = tasks.filter(({ Slot, Spec }) => Slot !== undefined && localVolumes(Spec).length > 0)
+  if (moving.length === 0) return []
+  const services = await cli.engine.get<ReadonlyArray<Service>>("/services")
+  const names = new Map(services.map(({ ID, Spec }) => [ID, Spec.Name]))
+  return moving.flatMap(({ ServiceID, Slot, Spec }) =>
+    localVolumes(Spec).map(
+      (volume) =>
+        `volume ${volume} of ${names.get(ServiceID)}.${Slot} stays on ${name}; the task starts with an empty one on another node`,
+    ),
+  )
+}

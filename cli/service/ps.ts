@@ -3,8 +3,7 @@ import { withNodeIds } from "../client/node-reference.ts"
 import type { Service, Task } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { CliError } from "../errors.ts"
-import { psFlags } from "./ps-flags.ts"
-import { printTasks } from "./tasks.ts"
+import { printTasks, psFlags } from "./tasks.ts"
 
 export const command = define({
   usage: "[OPTIONS] SERVICE [SERVICE...]",

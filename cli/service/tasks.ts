@@ -1,4 +1,5 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
+import { bool, filters, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { at, engineNow } from "../client/engine-client.ts"
 import type { Node, Service, Task } from "../client/types.ts"
@@ -6,6 +7,15 @@ import { CliError } from "../errors.ts"
 import { ago, capitalize, ellipsis, shortId } from "../format/human.ts"
 import { familiarImage } from "../format/image.ts"
 import { isTable, type Listing, type ListStyle, type Row, renderList } from "../format/listing.ts"
+
+/** Options that `service ps`, `node ps` and `stack ps` share. */
+export const psFlags = {
+  filter: filters(),
+  format: text("Pretty-print tasks using a Go template"),
+  "no-resolve": bool("Do not map IDs to Names"),
+  "no-trunc": bool("Do not truncate output"),
+  quiet: bool("Only display task IDs", { short: "q" }),
+}
 
 const listing: Listing = {
   type: "*task.taskContext",

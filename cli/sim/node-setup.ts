@@ -1,6 +1,5 @@
 import * as Result from "effect/Result"
-import { parseCpus } from "../../core/go/cpus.ts"
-import { parseSize } from "../../core/go/units.ts"
+import { parseCpus, parseSize } from "../../core/go/units.ts"
 import type { HostSizes } from "../../sim/cluster/world.ts"
 import { many } from "../args/flag.ts"
 import { csvFields, cut } from "../service/options/key-value.ts"

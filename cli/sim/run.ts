@@ -2,10 +2,14 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type { ServeError } from "effect/http/HttpServerError"
+import type { StackSpecs } from "../../compose/index.ts"
 import { seconds } from "../../core/instant.ts"
+import type { Node } from "../../core/model/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
+import { RequestError, TimeoutError } from "../../sim/cluster/cluster-view.ts"
+import { type ClusterRequest, deploySpecs, makeExternals, readStack, StackError } from "../../sim/cluster/stack.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { servePublishedPorts } from "../../sim/interactive/published-ports.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
@@ -13,8 +17,8 @@ import { prepareNodes, worldOf } from "../../sim/rehearsal/shape.ts"
 import { othersIn, type Snapshot } from "../../sim/rehearsal/snapshot/snapshot.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import type { Cli } from "../cli.ts"
+import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
-import { deploy, labelNodes, readStackFile } from "./deploy.ts"
 import type { NodeSetup } from "./node-setup.ts"
 import { recordingFile } from "./recording-file.ts"
 import { show } from "./show.ts"
@@ -117,4 +121,37 @@ const cannotListen = ({ cause }: ServeError): CliError => {
       ? `port ${port} is already in use: choose another --port, or 0 for any free port`
       : `cannot listen: ${String(cause)}`,
   )
+}
+
+function labelNodes(labels: NodeSetup["labels"], ask: ClusterRequest): void {
+  if (Object.keys(labels).length === 0) return
+  for (const { ID, Version, Spec, Description } of ask({ op: "node.list", filters: {} }) as ReadonlyArray<Node>) {
+    const more = labels[Description.Hostname]
+    if (more) ask({ op: "node.update", name: ID, version: Version.Index, spec: { ...Spec, Labels: more } })
+  }
+}
+
+/** Deploys a stack. External objects that its file expects are created first. */
+export function deploy(specs: StackSpecs, cli: Cli, ask: ClusterRequest): void {
+  try {
+    const made = makeExternals(specs, ask)
+    if (made.length > 0) cli.err(`created external objects: ${made.join(", ")}\n`)
+    deploySpecs(specs, ask)
+  } catch (error) {
+    const isRefusal = error instanceof StackError || error instanceof RequestError || error instanceof TimeoutError
+    throw isRefusal ? new CliError(`cannot deploy ${specs.namespace}: ${error.message}`) : error
+  }
+}
+
+function readStackFile({ file, name }: { readonly file: string; readonly name: string }, cli: Cli) {
+  try {
+    return readStack({ path: file }, name, { env: processEnvironment(cli) })
+  } catch (error) {
+    if (error instanceof StackError) throw new CliError(error.message)
+    if (error instanceof Error && "code" in error) {
+      const why = error.code === "ENOENT" ? "no such file or directory" : error.message
+      throw new CliError(`open ${file}: ${why}`)
+    }
+    throw error
+  }
 }

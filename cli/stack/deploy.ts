@@ -9,10 +9,9 @@ import { showPlanOf } from "../planning/show.ts"
 import { applyStack, type ResolveImage, resolutions } from "./apply.ts"
 import { explain } from "./failure.ts"
 import { checkCompat, loadFiles, readFile } from "./files.ts"
-import { type Followed, follow } from "./follow.ts"
+import { exitStatus, type Followed, follow, type Verdict, worst } from "./follow.ts"
 import { checkStackName } from "./namespace.ts"
 import { removeReplaced, rotate } from "./rotate.ts"
-import { exitStatus, type Verdict, worst } from "./verdict.ts"
 
 const timeoutMs = 10 * 60 * 1000
 

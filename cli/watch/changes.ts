@@ -1,4 +1,4 @@
-import { nodeName } from "../../core/model/node-name.ts"
+import { nodeName } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, StatusEvent } from "../../nodes/protocol/status.ts"

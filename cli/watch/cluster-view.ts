@@ -1,10 +1,11 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Instant } from "../../core/instant.ts"
+import type { Service } from "../../core/model/service.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../nodes/protocol/status.ts"
+import { namespaceLabel } from "../stack/namespace.ts"
 import { type CellStyle, type NodeTasks, nodeTasks, type Waiting, waitingGroups } from "./cells.ts"
 import { coloursOf } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
-import { shortNames } from "./names.ts"
 import { type ServiceRow, serviceRows } from "./services.ts"
 import { countTasks } from "./task-counts.ts"
 import { printable } from "./width.ts"
@@ -105,4 +106,23 @@ function nodeRows(
       tasks: tasks.get(node.ID) ?? noTasks,
     }))
     .sort((a, b) => (a.role === b.role ? naturalCompare(a.name, b.name) : a.role === "manager" ? -1 : 1))
+}
+
+/** Service names by ID, without the stack's name where that is unambiguous. */
+function shortNames(services: ReadonlyArray<Service>): ReadonlyMap<string, string> {
+  const short = (service: Service): string => {
+    const { Name, Labels } = service.Spec
+    const prefix = `${Labels?.[namespaceLabel]}_`
+    return Name.startsWith(prefix) && Name.length > prefix.length ? Name.slice(prefix.length) : Name
+  }
+  const uses = new Map<string, number>()
+  for (const service of services) {
+    for (const name of new Set([short(service), service.Spec.Name])) uses.set(name, (uses.get(name) ?? 0) + 1)
+  }
+  return new Map(
+    services.map((service) => {
+      const name = short(service)
+      return [service.ID, (uses.get(name) ?? 0) > 1 ? service.Spec.Name : name]
+    }),
+  )
 }

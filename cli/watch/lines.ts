@@ -1,10 +1,10 @@
 import type { Millis } from "../../core/instant.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { ColourDepth } from "./ansi.ts"
 import { ansiLines } from "./ansi.ts"
 import { changesBetween } from "./changes.ts"
 import { picture, type Size } from "./picture.ts"
 import { isConverged } from "./services.ts"
-import type { ColourDepth } from "./terminal-support.ts"
 
 export interface PageOptions {
   readonly columns: number

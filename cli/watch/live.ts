@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/instant.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import { ansiLines } from "./ansi.ts"
+import { ansiLines, type ColourDepth, colourDepth, showsUnicode } from "./ansi.ts"
 import { HistoryReader } from "./app/history-reader.ts"
 import { Performer } from "./app/perform.ts"
 import { reduce, type ScreenEvent } from "./app/reduce.ts"
@@ -8,9 +8,7 @@ import { render } from "./app/render.ts"
 import { opening, type State } from "./app/state.ts"
 import { readKeys } from "./keys.ts"
 import type { ScreenIo, ScreenOptionsWithSource, StartOptions } from "./options.ts"
-import { suspendProcess } from "./suspend.ts"
 import { openScreen, type Terminal } from "./terminal.ts"
-import { type ColourDepth, colourDepth, showsUnicode } from "./terminal-support.ts"
 
 const interval_ms_min = 100
 /** Frames follow each other no faster than this: twenty a second. */
@@ -164,4 +162,18 @@ class LiveView {
     this.#stop()
     this.#options.onQuit?.()
   }
+}
+
+/** Long enough for the signal to have stopped us. A process that was stopped finds its timers due when it goes on. */
+const stopping_ms = 100
+
+/**
+ * Suspends the process group, as ctrl-Z does, until the shell continues it. Without job control, it continues by
+ * itself.
+ */
+async function suspendProcess(stdin: NodeJS.ReadStream): Promise<void> {
+  if (stdin.isTTY) stdin.setRawMode(false)
+  process.kill(0, "SIGTSTP")
+  await new Promise((resolve) => setTimeout(resolve, stopping_ms))
+  if (stdin.isTTY) stdin.setRawMode(true)
 }

@@ -2,7 +2,6 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { type ClusterView, clusterViewOf } from "./cluster-view.ts"
 import { asciiGlyphs, type Glyphs, unicodeGlyphs } from "./glyphs.ts"
 import { nodesHeight, nodesSection } from "./nodes.ts"
-import { shareRows } from "./rows.ts"
 import { eventsSection, managersSection, servicesSection } from "./sections.ts"
 import { beside, blank, clip, type Picture, span } from "./text.ts"
 import { titleLine } from "./title.ts"
@@ -124,4 +123,35 @@ function mainParts(cluster: ClusterView, width: number, glyphs: Glyphs): Readonl
 
 function joined(sections: ReadonlyArray<Picture>, spaced: boolean): Picture {
   return sections.filter(({ length }) => length > 0).flatMap((lines) => (spaced ? [blank, ...lines] : lines))
+}
+
+/** Minimum and preferred height of a part of the screen. */
+export interface RowDemand {
+  readonly min: number
+  readonly preferred: number
+}
+
+/**
+ * Distributes rows: first the minimum of each part in order, then one by one up to the preferred height. Parts that
+ * would get less than two rows (a heading and a line) get none.
+ */
+export function shareRows(total: number, demands: ReadonlyArray<RowDemand>): ReadonlyArray<number> {
+  let left = Math.max(0, total)
+  const shares = demands.map(({ min, preferred }) => {
+    const share = Math.min(min, preferred, left)
+    const given = share < 2 ? 0 : share
+    left -= given
+    return given
+  })
+  for (let grew = true; grew && left > 0; ) {
+    grew = false
+    for (const [i, { preferred }] of demands.entries()) {
+      const share = shares[i] ?? 0
+      if (share === 0 || share >= preferred || left === 0) continue
+      shares[i] = share + 1
+      left--
+      grew = true
+    }
+  }
+  return shares
 }

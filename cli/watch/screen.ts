@@ -1,6 +1,6 @@
+import { colourDepth, showsUnicode } from "./ansi.ts"
 import { followLines, type PageOptions } from "./lines.ts"
 import type { ScreenOptionsWithSource, StartOptions, WatchIo } from "./options.ts"
-import { colourDepth, showsUnicode } from "./terminal-support.ts"
 
 /**
  * Shows a cluster live: full-screen on a terminal, otherwise the overview followed by lines. Rejects if the first

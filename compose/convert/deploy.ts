@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { parseCpus } from "../../core/go/cpus.ts"
+import { parseCpus } from "../../core/go/units.ts"
 import { EndpointSpec } from "../../core/model/endpoint.ts"
 import { Limits, Reservations, ResourceRequirements } from "../../core/model/resources.ts"
 import { type ServiceMode, UpdateConfig } from "../../core/model/service.ts"

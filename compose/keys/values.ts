@@ -1,4 +1,4 @@
-import { formatFloat } from "../../core/go/float.ts"
+import { formatFloat } from "../../core/go/strconv.ts"
 import { type Decoder, type Lines, orNone, type Whole } from "../decoder.ts"
 import { toBoolean, toFloat } from "../interpolate/casts.ts"
 import * as json from "../schema/shapes.ts"

@@ -1,6 +1,6 @@
-import { formatFloat } from "../../core/go/float.ts"
+import { formatFloat } from "../../core/go/strconv.ts"
 import { Float, Timestamp } from "../document.ts"
-import { isList, isScalar, type Printable } from "./printable.ts"
+import { isList, isScalar, type Printable } from "./scalar.ts"
 
 const isMap = (value: Printable): value is ReadonlyMap<string, Printable> => value instanceof Map
 

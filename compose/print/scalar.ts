@@ -1,6 +1,17 @@
-import { formatFloat } from "../../core/go/float.ts"
+import { formatFloat } from "../../core/go/strconv.ts"
 import { Float, type Scalar, Timestamp } from "../document.ts"
 import { plainScalar } from "../parse/scalar.ts"
+
+export type Printable =
+  | Scalar
+  | ReadonlyArray<Printable>
+  | ReadonlyMap<string, Printable>
+  | { readonly [key: string]: Printable }
+
+export const isScalar = (value: Printable): value is Scalar =>
+  value === null || typeof value !== "object" || value instanceof Float || value instanceof Timestamp
+
+export const isList = (value: Printable): value is ReadonlyArray<Printable> => Array.isArray(value)
 
 /** Words that YAML 1.1 took for booleans: quoted, so that older readers see text. */
 const oldBooleans = /^(y|Y|yes|Yes|YES|n|N|no|No|NO|on|On|ON|off|Off|OFF)$/

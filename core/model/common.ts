@@ -36,3 +36,11 @@ export const templating = (kind: string) =>
     pointer(Driver),
     (level) => `${kind} templating is not supported on the specified API version: ${level}`,
   )
+
+/**
+ * The response to a forwarded request, kept for a while so that the request can be repeated at the next leader without
+ * taking effect twice. ID is the request's, Body that of the HTTP response.
+ */
+export interface RequestRecord extends Meta {
+  readonly Body: unknown
+}

@@ -131,3 +131,7 @@ export const builtInPlugins: ReadonlyArray<readonly [type: string, names: Readon
 
 export const pluginsOf = (type: string): ReadonlyArray<string> =>
   builtInPlugins.find(([each]) => each === type)?.[1] ?? []
+
+/** A node's name for users: its hostname, or a short ID before it has registered. */
+export const nodeName = ({ ID, Description }: Pick<Node, "ID" | "Description">): string =>
+  Description.Hostname || ID.slice(0, 12)

@@ -10,7 +10,6 @@ import type { ApiError } from "../../core/errors.ts"
 import { limits } from "../../core/limits.ts"
 import { accessError } from "./access.ts"
 import type { Gateway, Simulation } from "./backend.ts"
-import { configRoutes } from "./configs.ts"
 import { distributionRoutes } from "./distribution.ts"
 import { drydockRoutes, statusRoutes } from "./drydock.ts"
 import { eventRoutes } from "./events.ts"
@@ -24,7 +23,7 @@ import { planningRoutes } from "./planning.ts"
 import { ApiLevel, apiVersion, isTooOld, splitVersion, versionError } from "./protocol-version.ts"
 import { failure, json, pageNotFound, plain, withEngineHeaders } from "./reply.ts"
 import type { Route } from "./route.ts"
-import { secretRoutes } from "./secrets.ts"
+import { secretOrConfigRoutes } from "./secrets-and-configs.ts"
 import { serviceRoutes } from "./services.ts"
 import { swarmRoutes } from "./swarm.ts"
 import { taskRoutes } from "./tasks.ts"
@@ -85,8 +84,8 @@ export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Ro
   ...serviceRoutes(gateway),
   ...taskRoutes(gateway),
   ...networkRoutes(gateway),
-  ...secretRoutes(gateway),
-  ...configRoutes(gateway),
+  ...secretOrConfigRoutes(gateway, "secret"),
+  ...secretOrConfigRoutes(gateway, "config"),
   ...swarmRoutes(gateway),
   ...distributionRoutes(gateway),
   ...eventRoutes(gateway),

@@ -1,6 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Random } from "../../core/random.ts"
 import type { ChangeSet } from "../../core/store/change.ts"
+import type { Reader } from "../../core/store/reader.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { Limits, MemberId, PersistentState, Timing } from "../../raft/index.ts"
 import type { ManagerAddress } from "../protocol/dispatcher.ts"
@@ -31,4 +32,19 @@ export interface ManagerOptions {
   readonly encode?: ((store: ClusterStore, last: Uint8Array | undefined) => Uint8Array) | undefined
   /** The storage writes snapshots ahead of their saves: the manager's output `prepare`. */
   readonly prepares?: boolean | undefined
+}
+
+/** The swarm's settings for log compaction: entries between two snapshots, and older entries kept for slow followers. */
+export interface Compaction {
+  readonly interval_entries: number
+  readonly tail_entries: number
+}
+
+/** Undefined while the swarm has no such setting. */
+export function compactionOf(store: Reader): Compaction | undefined {
+  for (const { Spec } of store.all("clusters")) {
+    const { SnapshotInterval = 0, LogEntriesForSlowFollowers = 500 } = Spec.Raft
+    if (SnapshotInterval > 0) return { interval_entries: SnapshotInterval, tail_entries: LogEntriesForSlowFollowers }
+  }
+  return undefined
 }

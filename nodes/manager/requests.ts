@@ -1,9 +1,12 @@
 import * as Result from "effect/Result"
 import { type Answer, rpcError } from "../../core/errors.ts"
-import type { Instant } from "../../core/instant.ts"
+import { fromRfc3339, type Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { sizeOf } from "../../core/store/size.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
 import type { Outcome } from "../protocol/envelope.ts"
+import type { ControlContext } from "./controlapi/context.ts"
+import { handleRequest } from "./controlapi/handle-request.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
 import type { ManagerOutput } from "./io.ts"
 
@@ -71,3 +74,67 @@ export const forwardedOutcome = ({ id }: PendingRequest, manager: string, outcom
   to: manager,
   envelope: { kind: "forwarded", id, outcome },
 })
+
+/** Requests that wait, in their order: bounded in number and in bytes. */
+export class RequestQueue {
+  readonly #waiting = new Map<string, { readonly pending: PendingRequest; readonly bytes: number }>()
+  #bytes = 0
+
+  get length(): number {
+    return this.#waiting.size
+  }
+
+  /** Adds a request at the end. False when the queue is full; a single request of any size has room. */
+  add(pending: PendingRequest): boolean {
+    const bytes = sizeOf(pending.request)
+    const isFull = this.length >= limits.queuedRequests || this.#bytes + bytes > limits.queuedRequestBytes
+    if (isFull && this.length > 0) return false
+    this.#waiting.set(pending.id, { pending, bytes })
+    this.#bytes += bytes
+    return true
+  }
+
+  /** Takes the first request. */
+  take(): PendingRequest | undefined {
+    for (const [id, { pending, bytes }] of this.#waiting) {
+      this.#waiting.delete(id)
+      this.#bytes -= bytes
+      return pending
+    }
+    return undefined
+  }
+
+  takeAll(): ReadonlyArray<PendingRequest> {
+    const all = Array.from(this.#waiting.values(), ({ pending }) => pending)
+    this.#waiting.clear()
+    this.#bytes = 0
+    return all
+  }
+}
+
+/*
+ * Request deduplication: a manager that forwards a request sends it again until it is answered, perhaps to the next leader. So the answer to a
+ * forwarded request is committed with its changes, under the request's ID.
+ */
+
+/** Executes a request, unless an earlier leader committed it: then its recorded answer. A refused request leaves no change. */
+export function executeOnce(context: ControlContext, { id, origin, request }: PendingRequest): Answer<unknown> {
+  const { tx } = context
+  const record = tx.get("requests", id)
+  if (record) return Result.succeed(record.Body)
+  const savepoint = tx.savepoint()
+  const result = handleRequest(context, request)
+  if (Result.isFailure(result)) tx.rollback(savepoint)
+  else if (origin.type === "manager" && tx.steps.length > savepoint.steps) {
+    tx.create("requests", { ID: id, Body: result.success })
+  }
+  return result
+}
+
+/** Deletes records that no manager can ask for any more. They stand in the order of their creation. */
+export function deleteExpiredRecords(tx: Transaction, now: Instant): void {
+  for (const { ID, CreatedAt } of tx.all("requests")) {
+    if (now - fromRfc3339(CreatedAt) < limits.requestRecord_ms) return
+    tx.delete("requests", ID)
+  }
+}

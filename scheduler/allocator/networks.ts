@@ -3,8 +3,16 @@ import { defaultPool, defaultSubnetSize } from "../../core/model/cluster.ts"
 import type { IpamConfig, Network, NetworkAllocation } from "../../core/model/network.ts"
 import { Random } from "../../core/random.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { AddressSpace, firstAddressIn } from "./address-space.ts"
-import { formatIpv4, formatSubnet, overlap, parseIpv4, parseSubnet, type Subnet } from "./ipv4.ts"
+import {
+  AddressSpace,
+  firstAddressIn,
+  formatIpv4,
+  formatSubnet,
+  overlap,
+  parseIpv4,
+  parseSubnet,
+  type Subnet,
+} from "./address-space.ts"
 
 /** VXLAN network numbers that nobody asked for begin here. They have 24 bits. */
 const firstVni = 4096

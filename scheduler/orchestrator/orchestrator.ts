@@ -7,9 +7,8 @@ import type { Applied } from "../../core/store/change.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isEqualSpec } from "../spec-equality.ts"
 import { isDesiredRunning, type ReconcileContext, setDesiredState, TaskBudget } from "../tasks.ts"
-import { reconcileGlobal, reconcileOnNode } from "./global.ts"
 import { reconcileReplicatedJob } from "./jobs.ts"
-import { reconcileReplicated } from "./replicated.ts"
+import { reconcileGlobal, reconcileOnNode, reconcileReplicated } from "./modes.ts"
 
 /** The work of a turn, each object once. */
 interface Work {

@@ -3,15 +3,13 @@ import type { GenericResource } from "../../core/model/resources.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { Failures } from "./failures.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
 import { Pipeline } from "./pipeline.ts"
-import { AvoidingRanking, ClusterRanking, type Ranking, type RankingContext } from "./ranking.ts"
+import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
 import { SpreadRanking } from "./spreading.ts"
-import { Verdicts } from "./verdicts.ts"
-import { type Group, Waiting } from "./waiting.ts"
+import { type Group, Verdicts, Waiting } from "./waiting.ts"
 
 /** A pending task that got a node. */
 export interface Placed {

@@ -1,7 +1,7 @@
-import { hours, type Instant } from "../../core/instant.ts"
+import { hours, type Instant, toRfc3339 } from "../../core/instant.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
-import { isTerminal, type Task } from "../../core/model/task.ts"
+import { isTerminal, isToRun, stateRank, type Task, type TaskState } from "../../core/model/task.ts"
 import type { Random } from "../../core/random.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
@@ -11,7 +11,6 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { ControlPlane } from "../control-plane.ts"
 import { localVolumes, namesOf, type VolumeNodes, volumeNodes } from "../explain/volumes.ts"
 import { mayBeAlive } from "../tasks.ts"
-import { nextStatus, report } from "./ideal-agent.ts"
 
 /** A task that a planned change starts or stops. */
 export interface PlanStep {
@@ -238,4 +237,19 @@ function differenceOf(was: Service, is: Service): string | undefined {
   if (was.SpecVersion.Index !== is.SpecVersion.Index) changes.push("its tasks are made from a new spec")
   if (was.JobStatus?.JobIteration.Index !== is.JobStatus?.JobIteration.Index) changes.push("is run anew")
   return changes.length > 0 ? changes.join(", ") : undefined
+}
+
+/** The next state that a healthy agent would report; undefined if there is none, or no agent. */
+export function nextStatus(reader: Reader, task: Task): TaskState | undefined {
+  const { State } = task.Status
+  if (task.NodeID === undefined || stateRank(State) < stateRank("assigned") || isTerminal(State)) return undefined
+  const node = reader.get("nodes", task.NodeID)
+  if (node?.Status.State !== "ready") return undefined
+  if (!isToRun(task.DesiredState)) return "shutdown"
+  const goal = task.DesiredState
+  return stateRank(State) < stateRank(goal) ? goal : undefined
+}
+
+export function report(tx: Transaction, now: Instant, task: Task, State: TaskState): void {
+  tx.update("tasks", { ...task, Status: { Timestamp: toRfc3339(now), State } })
 }

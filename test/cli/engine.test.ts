@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { timestamp } from "../../cli/args/timestamp.ts"
-import { shownPorts } from "../../cli/container/ports.ts"
+import { shownPorts } from "../../cli/container/listing.ts"
 import { ordered } from "../../core/go/json/walk.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { Service } from "../../core/model/service.ts"

@@ -2,7 +2,14 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Heap } from "../../core/heap.ts"
 import { Timers } from "../../core/timers.ts"
-import { formatIpv4, formatSubnet, overlap, parseIpv4, parseSubnet, within } from "../../scheduler/allocator/ipv4.ts"
+import {
+  formatIpv4,
+  formatSubnet,
+  overlap,
+  parseIpv4,
+  parseSubnet,
+  within,
+} from "../../scheduler/allocator/address-space.ts"
 import { isEqualSpec } from "../../scheduler/spec-equality.ts"
 
 describe("the heap", () => {

@@ -1,9 +1,8 @@
 import type { Node, Service, Task } from "../../client/types.ts"
-import { GlobalUpdater } from "./global.ts"
 import { GlobalJobUpdater, ReplicatedJobUpdater } from "./jobs.ts"
 import type { Line } from "./line.ts"
-import { ReplicatedUpdater } from "./replicated.ts"
 import type { Updater } from "./updater.ts"
+import { GlobalUpdater, ReplicatedUpdater } from "./updater.ts"
 
 /** Result of one observation. With an outcome, waiting is over. */
 export interface ProgressUpdate {

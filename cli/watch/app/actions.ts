@@ -1,8 +1,7 @@
 import { localVolumes } from "../../../scheduler/explain/volumes.ts"
-import type { Availability, Effect } from "./effects.ts"
 import { chosenItem, pageOf } from "./items.ts"
 import { modelOf } from "./model.ts"
-import type { Message, State } from "./state.ts"
+import type { Availability, Effect, Message, State } from "./state.ts"
 
 /** A new state and the effects to execute. */
 export interface Transition {

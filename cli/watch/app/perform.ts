@@ -1,8 +1,8 @@
 import { at, type Engine } from "../../client/engine-client.ts"
 import { frames } from "../../client/stream.ts"
 import { messageOf, ResponseError } from "../../errors.ts"
-import type { Effect } from "./effects.ts"
 import type { ScreenEvent } from "./reduce.ts"
+import type { Effect } from "./state.ts"
 
 /** Executes the screen's effects on the engine and reports the results. */
 export class Performer {

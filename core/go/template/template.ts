@@ -1,7 +1,6 @@
 import * as Result from "effect/Result"
-import { functions, headerFunctions, TemplateError, type TemplateFunction } from "./functions.ts"
+import { functions, goPrint, headerFunctions, isTrue, TemplateError, type TemplateFunction } from "./functions.ts"
 import { type Call, type Expression, type Nodes, type Pipeline, parse } from "./parse.ts"
-import { goPrint, isTrue } from "./print.ts"
 
 export { functions, headerFunctions }
 

@@ -1,4 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
+import type { Version } from "../../../core/model/common.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 
@@ -17,3 +18,10 @@ export interface ControlContext {
   readonly random: Random
   readonly managers: Managers
 }
+
+/**
+ * The object with a version that clients can read. An object written earlier in the same transaction has none yet; it
+ * is shown with version 0, so that an update based on it fails as out of sequence.
+ */
+export const withShownVersion = <T extends { readonly Version: Version }>(object: T): T =>
+  object.Version.Index < 0 ? { ...object, Version: { Index: 0 } } : object

@@ -1,11 +1,11 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, outOfSequence, refuseRpc, rpcError } from "../../../core/errors.ts"
 import { toRfc3339 } from "../../../core/instant.ts"
-import type { Node, NodeSpec } from "../../../core/model/node.ts"
+import type { ManagerStatus, Node, NodeSpec } from "../../../core/model/node.ts"
 import { isTerminal } from "../../../core/model/task.ts"
 import { deleteAttachments } from "../dispatcher/attachments.ts"
 import { demoteLeavingManager } from "../dispatcher/node-records.ts"
-import type { ControlContext } from "./context.ts"
+import { type ControlContext, type Managers, withShownVersion } from "./context.ts"
 import {
   hasLabels,
   hasPrefix,
@@ -15,7 +15,6 @@ import {
   unknownFilter,
   valuesOf,
 } from "./filters.ts"
-import { renderNode } from "./render-node.ts"
 import type { Filters } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
@@ -123,5 +122,26 @@ function orphanTasks(context: ControlContext, nodeId: string): void {
         Message: "Task belonged to a node that has been deleted",
       },
     })
+  }
+}
+
+/** A node in the form of the Engine API. Leader and reachability are the leader's present view, not the stored one. */
+function renderNode(stored: Node, managers: Managers): Node {
+  const { Role: _, RaftID: __, JoinID: ___, Attachments: ____, ...node } = withShownVersion(withoutEmptyLabels(stored))
+  if (node.ManagerStatus === undefined) return node
+  return { ...node, ManagerStatus: renderManagerStatus(node.ID, node.ManagerStatus, managers) }
+}
+
+/** Go leaves an engine's labels out when it has none. */
+function withoutEmptyLabels(node: Node): Node {
+  const { Labels = {}, ...Engine } = node.Description.Engine
+  return Object.keys(Labels).length > 0 ? node : { ...node, Description: { ...node.Description, Engine } }
+}
+
+function renderManagerStatus(id: string, status: ManagerStatus, managers: Managers): ManagerStatus {
+  return {
+    ...(id === managers.leader ? { Leader: true } : {}),
+    Reachability: managers.reachable.has(id) ? "reachable" : "unreachable",
+    Addr: status.Addr,
   }
 }

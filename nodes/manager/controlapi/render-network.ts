@@ -1,7 +1,7 @@
 import type { Driver } from "../../../core/model/common.ts"
 import type { Ipam, Network } from "../../../core/model/network.ts"
 import { isOverlay, vxlanIds } from "../../../scheduler/allocator/networks.ts"
-import { withShownVersion } from "./shown-version.ts"
+import { withShownVersion } from "./context.ts"
 
 /** The driver as it came out of allocation: with the network's VXLAN number. Undefined before that. */
 function driverState(network: Network): Driver | undefined {

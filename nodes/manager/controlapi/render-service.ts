@@ -1,7 +1,9 @@
+import type { Privileges } from "../../../core/model/container-spec.ts"
+import { defaultRestartPolicy, defaultStopGracePeriod, defaultUpdateConfig } from "../../../core/model/defaults.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
-import { renderServiceSpec } from "./render-spec.ts"
-import type { ServiceStatus } from "./service-status.ts"
-import { withShownVersion } from "./shown-version.ts"
+import type { TaskSpec } from "../../../core/model/task-spec.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { withShownVersion } from "./context.ts"
 
 /** A service in the form of the Engine API, without internal version numbers. */
 export function renderService(
@@ -27,3 +29,76 @@ const renderIteration = (service: Service): object => {
   const { Index = 0 } = service.JobStatus?.JobIteration ?? {}
   return Index === 0 ? {} : { Index }
 }
+
+/**
+ * A service spec in the form of the Engine API: privileges always have their first two members, and credentials are
+ * hidden.
+ */
+const renderServiceSpec = (spec: ServiceSpec): object => ({
+  ...spec,
+  TaskTemplate: renderTaskSpec(spec.TaskTemplate),
+})
+
+export function renderTaskSpec(spec: TaskSpec): object {
+  if (spec.ContainerSpec === undefined) return spec
+  const { PullOptions, ...container } = spec.ContainerSpec
+  const { Privileges } = container
+  if (PullOptions === undefined && Privileges === undefined) return spec
+  const privileges = Privileges && { Privileges: renderPrivileges(Privileges) }
+  return { ...spec, ContainerSpec: { ...container, ...privileges } }
+}
+
+function renderPrivileges({ CredentialSpec, SELinuxContext, NoNewPrivileges, ...rest }: Privileges): object {
+  return {
+    CredentialSpec: CredentialSpec ?? null,
+    SELinuxContext: SELinuxContext ?? null,
+    ...rest,
+    NoNewPrivileges: NoNewPrivileges ?? false,
+  }
+}
+
+/** Task counts of a service, shown by `service ls` as 2/3. */
+export interface ServiceStatus {
+  readonly RunningTasks: number
+  readonly DesiredTasks: number
+  readonly CompletedTasks: number
+}
+
+/**
+ * Counts tasks as Swarm does (swarmkit ListServiceStatuses). The desired number is the replicas, or for a global
+ * service its tasks.
+ */
+export function serviceStatus(reader: Reader, service: Service): ServiceStatus {
+  const mode = service.Spec.Mode
+  const iteration = service.JobStatus?.JobIteration.Index
+  const isGlobal = mode?.Global !== undefined || mode?.GlobalJob !== undefined
+  let RunningTasks = 0
+  let CompletedTasks = 0
+  let made = 0
+  for (const task of reader.find("tasks", "service", service.ID)) {
+    if (iteration !== undefined && task.JobIteration?.Index !== iteration) continue
+    const state = task.Status.State
+    if (state === "running") RunningTasks += 1
+    if (iteration !== undefined && state === "complete") CompletedTasks += 1
+    if (task.DesiredState === "running" || (task.DesiredState === "complete" && state !== "complete")) made += 1
+  }
+  const wanted = mode?.ReplicatedJob?.MaxConcurrent ?? mode?.Replicated?.Replicas ?? 1
+  return { RunningTasks, DesiredTasks: isGlobal ? made : wanted, CompletedTasks }
+}
+
+/** The spec with all of Swarm's defaults: GET /services/{id}?insertDefaults=true. */
+export const withDefaults = (spec: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  TaskTemplate: taskWithDefaults(spec.TaskTemplate),
+  UpdateConfig: { ...defaultUpdateConfig, ...spec.UpdateConfig },
+  RollbackConfig: { ...defaultUpdateConfig, ...spec.RollbackConfig },
+  ...(spec.EndpointSpec && { EndpointSpec: { Mode: "vip", ...spec.EndpointSpec } }),
+})
+
+const taskWithDefaults = (task: TaskSpec): TaskSpec => ({
+  ...task,
+  ContainerSpec: { StopGracePeriod: defaultStopGracePeriod, DNSConfig: {}, ...task.ContainerSpec },
+  Resources: task.Resources ?? {},
+  RestartPolicy: { ...defaultRestartPolicy, ...task.RestartPolicy },
+  Placement: task.Placement ?? {},
+})

@@ -2,9 +2,9 @@ import type { NetworkAttachment } from "../../../core/model/network.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
+import { withShownVersion } from "./context.ts"
 import { renderAttachedNetwork } from "./render-network.ts"
-import { renderTaskSpec } from "./render-spec.ts"
-import { withShownVersion } from "./shown-version.ts"
+import { renderTaskSpec } from "./render-service.ts"
 
 /** A task in the form of the Engine API, with its spec and networks included. */
 export function renderTask(reader: Reader, task: Task): object {

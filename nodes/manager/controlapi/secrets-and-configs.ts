@@ -7,10 +7,10 @@ import type { Config, ConfigSpec } from "../../../core/model/config.ts"
 import type { Secret, SecretSpec } from "../../../core/model/secret.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { ControlContext } from "./context.ts"
+import { withShownVersion } from "./context.ts"
 import { hasLabels, sortedById, unknownFilter, valuesOf } from "./filters.ts"
 import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
-import { withShownVersion } from "./shown-version.ts"
 
 /*
  * Secrets and configs: a name, labels, and data in base 64 that never changes. Two things are special about secrets: their data is never shown, only

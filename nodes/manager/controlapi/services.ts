@@ -14,15 +14,13 @@ import { firstSpecVersion, rolledBack, withNewSpec } from "../../../scheduler/or
 import type { ControlContext } from "./context.ts"
 import { hasLabels, hasPrefix, isOneOf, sortedById, unknownFilter, valuesOf } from "./filters.ts"
 import { generatedName } from "./generated-name.ts"
-import { withDefaults } from "./insert-defaults.ts"
-import { renderService } from "./render-service.ts"
+import { renderService, serviceStatus, withDefaults } from "./render-service.ts"
 import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 import { networkMoveError, withNetworkIds } from "./service-networks.ts"
 import { normalizeSpec } from "./service-spec.ts"
-import { serviceStatus } from "./service-status.ts"
-import { missingReferences } from "./validate-references.ts"
 import { conversionError, serviceSpecError } from "./validate-service.ts"
+import { missingReferences } from "./validate-task.ts"
 
 export function listServices(
   context: ControlContext,

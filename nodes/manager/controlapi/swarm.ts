@@ -4,8 +4,8 @@ import type { Cluster } from "../../../core/model/cluster.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { ControlContext } from "./context.ts"
+import { withShownVersion } from "./context.ts"
 import { sortedById } from "./filters.ts"
-import { withShownVersion } from "./shown-version.ts"
 
 /** GET /swarm. */
 export function inspectSwarm(context: ControlContext): Answer<object> {

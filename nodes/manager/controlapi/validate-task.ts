@@ -1,12 +1,14 @@
+import * as Result from "effect/Result"
 import { type ApiError, rpcError } from "../../../core/errors.ts"
 import { millisToNanos } from "../../../core/instant.ts"
 import type { ContainerSpec, Healthcheck, Mount } from "../../../core/model/container-spec.ts"
 import type { Limits, Reservations } from "../../../core/model/resources.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { RestartPolicy, TaskSpec } from "../../../core/model/task-spec.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { parseConstraints } from "../../../scheduler/placement/constraint.ts"
+import { expandContainerSpec } from "../../agent/template/container-spec.ts"
 import { imageReferenceError } from "./image-reference.ts"
-import { constraintError } from "./validate-constraints.ts"
-import { referencesError } from "./validate-references.ts"
-import { templateError } from "./validate-template.ts"
 
 const invalid = (message: string): ApiError => rpcError("InvalidArgument", message)
 
@@ -91,4 +93,68 @@ function healthError(check: Healthcheck | undefined): ApiError | undefined {
     if (span !== 0 && span < healthMin) return invalid(`ContainerSpec: ${key} in HealthConfig cannot be less than 1ms`)
   }
   return (check.Retries ?? 0) < 0 ? invalid("ContainerSpec: Retries in HealthConfig cannot be negative") : undefined
+}
+
+/**
+ * The error for the first constraint that cannot be parsed. Constraints that no node meets are accepted. Swarm returns
+ * these errors without a gRPC code, hence Unknown and 500.
+ */
+function constraintError(constraints: ReadonlyArray<string>): ApiError | undefined {
+  const parsed = parseConstraints(constraints)
+  return Result.isFailure(parsed) ? rpcError("Unknown", parsed.failure) : undefined
+}
+
+/** A task that never was, to try templates on (swarmkit manager/controlapi/service.go validateContainerSpec). */
+const sampleTask = {
+  Service: { ID: "serviceID", Name: "serviceName", Labels: {} },
+  Node: { ID: "nodeID", Hostname: "nodeHostname", Platform: { Architecture: "", OS: "" } },
+  Task: { ID: "taskID", Name: "taskName", Slot: "1" },
+}
+
+/** The error for templates that cannot be expanded. */
+function templateError(container: ContainerSpec): ApiError | undefined {
+  const expanded = expandContainerSpec(container, sampleTask)
+  return Result.isSuccess(expanded) ? undefined : rpcError("InvalidArgument", expanded.failure)
+}
+
+/** A reference to a secret or config. `plain`: the task gets it without a file. */
+export interface Reference {
+  readonly id: string
+  readonly name: string
+  readonly file: string | undefined
+  readonly plain: boolean
+}
+
+/** The error for invalid references, or two with the same target file. */
+function referencesError(kind: "secret" | "config", references: ReadonlyArray<Reference>): ApiError | undefined {
+  const files = new Map<string, string>()
+  for (const { id, name, file, plain } of references) {
+    if (id === "" || name === "") return invalid(`malformed ${kind} reference`)
+    if (plain) continue
+    if (file === undefined) return invalid(`malformed ${kind} reference, no target provided`)
+    if (file === "") return invalid(`malformed file ${kind} reference, invalid target file name provided`)
+    const other = files.get(file)
+    if (other !== undefined) {
+      return invalid(`${kind} references '${other}' and '${name}' have a conflicting target: '${file}'`)
+    }
+    files.set(file, name)
+  }
+  return undefined
+}
+
+/** The error for secrets and configs that do not exist with that ID and name. */
+export function missingReferences(reader: Reader, spec: ServiceSpec): ApiError | undefined {
+  const container = spec.TaskTemplate.ContainerSpec ?? {}
+  const secrets = (container.Secrets ?? [])
+    .filter((one) => reader.get("secrets", one.SecretID)?.Spec.Name !== one.SecretName)
+    .map((one) => one.SecretName)
+  const configs = (container.Configs ?? [])
+    .filter((one) => reader.get("configs", one.ConfigID)?.Spec.Name !== one.ConfigName)
+    .map((one) => one.ConfigName)
+  return notFoundError("secret", secrets) ?? notFoundError("config", configs)
+}
+
+function notFoundError(kind: string, names: ReadonlyArray<string>): ApiError | undefined {
+  if (names.length === 0) return undefined
+  return invalid(`${kind}${names.length === 1 ? "" : "s"} not found: ${names.join(", ")}`)
 }

@@ -1,6 +1,19 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 import { joined, type NetworkRecord, type RecordChanges } from "../../network/record.ts"
-import type { Assignment, AssignmentMessage } from "../../protocol/dispatcher.ts"
+import type { Assignment, AssignmentMessage, DispatchMessage } from "../../protocol/dispatcher.ts"
+import type { ManagerOutput } from "../io.ts"
+
+/** A message for a node's agent. */
+export interface Dispatch {
+  readonly to: string
+  readonly message: DispatchMessage
+}
+
+export const toAgent = ({ to, message }: Dispatch): ManagerOutput => ({
+  type: "send",
+  to,
+  envelope: { kind: "dispatch", message },
+})
 
 const resend_ms = 1_000
 const resendMax_ms = 8_000

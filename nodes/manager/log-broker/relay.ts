@@ -1,8 +1,11 @@
 import type { Reader } from "../../../core/store/reader.ts"
-import type { LogMember, LogMessage, LogSelector } from "../../protocol/log-broker.ts"
+import type { ManagerAddress } from "../../protocol/dispatcher.ts"
+import type { LogBatchMessage, LogMember, LogMessage, LogSelector } from "../../protocol/log-broker.ts"
+import type { Peer } from "../../protocol/peer.ts"
 import { taskName } from "../controlapi/render-task.ts"
-import type { Dispatch } from "../dispatcher/dispatch.ts"
 import type { Dispatcher } from "../dispatcher/dispatcher.ts"
+import { type Dispatch, toAgent } from "../dispatcher/session.ts"
+import type { ManagerOutput } from "../io.ts"
 
 /** The leader's reaction to a reader's manager. The leader itself keeps no state. */
 export interface RelayedOrders {
@@ -73,3 +76,29 @@ function membersOf(store: Reader, selector: LogSelector): ReadonlyArray<Omit<Log
     }
   })
 }
+
+/** The leader's reaction to a reader's manager: orders for agents, and an answer. */
+export function replyToReader(
+  context: RelayContext,
+  reader: string,
+  message: LogMessage,
+): ReadonlyArray<ManagerOutput> {
+  const { orders, answer } = relay(context, reader, message)
+  return [...orders.map(toAgent), ...(answer ? [toManager(reader, answer)] : [])]
+}
+
+/** Passes an agent's log lines on to the reader's manager. */
+export function relayBatch(
+  managers: ReadonlyArray<ManagerAddress>,
+  from: Peer,
+  { id, reader, batch }: LogBatchMessage,
+): ReadonlyArray<ManagerOutput> {
+  if (!managers.some(({ nodeId }) => nodeId === reader)) return []
+  return [toManager(reader, { type: "batch", id, nodeId: from.id, batch })]
+}
+
+const toManager = (to: string, message: LogMessage): ManagerOutput => ({
+  type: "send",
+  to,
+  envelope: { kind: "logs", message },
+})

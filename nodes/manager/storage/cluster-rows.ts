@@ -3,7 +3,6 @@ import { specId } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { type TableName, type Tables, tableNames } from "../../../core/store/tables.ts"
 import type { Database } from "../../../raft/storage/sqlite.ts"
-import { nameOf } from "./name.ts"
 import { type Cell, columnsOf } from "./schema.ts"
 
 /** An object as it is after the changes; undefined: deleted. */
@@ -101,3 +100,21 @@ function nameCells<T extends TableName>(table: T, object: Tables[T]): ReadonlyAr
 
 const places = new Map(tableNames.map((table, place) => [table, place]))
 const order = (table: TableName): number => places.get(table) ?? 0
+
+/** The name column of an object. ClusterRows adds that of tasks. */
+export function nameOf<T extends TableName>(table: T, object: Tables[T]): string | undefined {
+  return names[table](object)
+}
+
+const names: { readonly [T in TableName]: (object: Tables[T]) => string | undefined } = {
+  clusters: (cluster) => cluster.Spec.Name,
+  nodes: (node) => node.Spec.Name ?? node.Description.Hostname,
+  services: (service) => service.Spec.Name,
+  specs: (spec) => spec.ServiceName,
+  tasks: () => undefined,
+  attachments: ({ Names }) => Names[0],
+  networks: (network) => network.Spec.Name,
+  secrets: (secret) => secret.Spec.Name,
+  configs: (config) => config.Spec.Name,
+  requests: () => undefined,
+}

@@ -1,6 +1,6 @@
 import type { Instant } from "../../../core/instant.ts"
 import type { Node, Service, Task } from "../../../core/model/index.ts"
-import { nodeName } from "../../../core/model/node-name.ts"
+import { nodeName } from "../../../core/model/node.ts"
 import { isTerminal, type TaskState } from "../../../core/model/task.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { StatusEvent } from "../../protocol/status.ts"

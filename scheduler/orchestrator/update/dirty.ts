@@ -4,7 +4,7 @@ import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specOf } from "../../../core/store/reader.ts"
 import { constraintsOf, nodeMatches } from "../../placement/constraint.ts"
 import { isEqualSpec } from "../../spec-equality.ts"
-import { endpointOf } from "../../spec-records.ts"
+import { endpointOf } from "../../tasks.ts"
 import type { Slot } from "../slots.ts"
 
 /**

@@ -1,6 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { enterScreen, leaveScreen, repaint } from "../../../cli/watch/painter.ts"
+import { enterScreen, leaveScreen, repaint } from "../../../cli/watch/terminal.ts"
 import { ScreenModel } from "./screen-model.ts"
 
 const lines = fc.array(fc.stringMatching(/^[ -~]{0,20}$/), { maxLength: 12 })

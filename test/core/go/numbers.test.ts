@@ -1,10 +1,9 @@
 import * as Result from "effect/Result"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { parseCpus } from "../../../core/go/cpus.ts"
 import { formatDuration, parseDuration } from "../../../core/go/duration.ts"
 import { parseFloat64, parseInteger } from "../../../core/go/strconv.ts"
-import { bytesSize, parseSize } from "../../../core/go/units.ts"
+import { bytesSize, parseCpus, parseSize } from "../../../core/go/units.ts"
 
 const value = (parsed: Result.Result<number | bigint, string>) => Number(Result.getOrUndefined(parsed))
 const error = <A>(parsed: Result.Result<A, string>) => Result.getOrUndefined(Result.flip(parsed))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
-import type { Effect } from "../../../../cli/watch/app/effects.ts"
 import { chosenItem, itemsOf, pageOf, positionOf } from "../../../../cli/watch/app/items.ts"
 import { reduce, type ScreenEvent } from "../../../../cli/watch/app/reduce.ts"
+import type { Effect } from "../../../../cli/watch/app/state.ts"
 import { opening, type State } from "../../../../cli/watch/app/state.ts"
 import { manager, votingApp } from "../fixture.ts"
 import { press, troubled } from "./screen.ts"

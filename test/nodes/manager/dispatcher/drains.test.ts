@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest"
-import type { Dispatch } from "../../../../nodes/manager/dispatcher/dispatch.ts"
+import type { Dispatch } from "../../../../nodes/manager/dispatcher/session.ts"
 import type { Peer } from "../../../../nodes/protocol/peer.ts"
 import { admitted } from "../../admitted.ts"
 import { addTask, Bench, desire, of, register as registration, worker } from "./bench.ts"

@@ -1,0 +1,64 @@
+import { Node } from "../../core/model/node.ts"
+import { bool, inspectFormat } from "../args/flag.ts"
+import { at } from "../client/engine-client.ts"
+import { nodeReference } from "../client/node-reference.ts"
+import type { Task } from "../client/types.ts"
+import { atLeast, command as define } from "../command.ts"
+import { CliError, forEach } from "../errors.ts"
+import { inspectAll, styleOf } from "../format/inspect.ts"
+import { printTasks, psFlags } from "../service/tasks.ts"
+
+export const inspect = define({
+  usage: "[OPTIONS] self|NODE [NODE...]",
+  arity: atLeast(1),
+  flags: { format: inspectFormat(), pretty: bool("Print the information in a human friendly format") },
+  examples: [
+    ["drydock node inspect --pretty worker1", "Show a readable summary"],
+    ["drydock node inspect --format '{{.Spec.Availability}}' self", "Show the availability of the current node"],
+  ],
+  async run(cli, { flags, args }) {
+    const get = async (ref: string) => cli.engine.get<Node>(at("nodes", await nodeReference(cli.engine, ref)))
+    const format = flags.pretty ? "pretty" : flags.format
+    if (format.startsWith("pretty") && format !== "pretty") {
+      throw new CliError("cannot supply extra formatting options to the pretty template")
+    }
+    if (format !== "pretty") return inspectAll(cli, args, styleOf(Node, format), get)
+    const { prettyNode } = await import("./pretty.ts")
+    for (const ref of args) cli.out(`${prettyNode(await get(ref))}\n`)
+  },
+})
+
+export const ps = define({
+  usage: "[OPTIONS] [NODE...]",
+  arity: atLeast(0),
+  flags: psFlags,
+  examples: [["drydock node ps worker1 worker2", "List the tasks of two nodes"]],
+  async run(cli, { flags, args }) {
+    const errors: string[] = []
+    const tasks: Task[] = []
+    for (const ref of args.length === 0 ? ["self"] : args) {
+      try {
+        const node = await cli.engine.get<Node>(at("nodes", await nodeReference(cli.engine, ref)))
+        const filters = [...flags.filter, ["node", node.ID] as const]
+        tasks.push(...(await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters })))
+      } catch (error) {
+        if (!(error instanceof CliError)) throw error
+        errors.push(error.message)
+      }
+    }
+    if (errors.length === 0 || tasks.length > 0) await printTasks(cli, tasks, flags)
+    if (errors.length > 0) throw new CliError(errors.join("\n"))
+  },
+})
+
+export const rm = define({
+  usage: "[OPTIONS] NODE [NODE...]",
+  arity: atLeast(1),
+  flags: { force: bool("Force remove a node from the swarm", { short: "f" }) },
+  examples: [["drydock node rm worker2", "Remove a node that is down"]],
+  run: (cli, { flags, args }) =>
+    forEach(args, async (name) => {
+      await cli.engine.delete(at("nodes", name), { query: { force: flags.force ? "1" : undefined } })
+      cli.out(`${name}\n`)
+    }),
+})
