@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers/promises"
 import type { Change } from "../core/store/change.ts"
 import { ClusterStore } from "../core/store/store.ts"
 import { ManagerStorage } from "../nodes/manager/storage/manager-storage.ts"
-import { sealingWith } from "../nodes/transport/autolock.ts"
+import { sealingWith } from "../nodes/transport/autolock/sealing.ts"
 import { checksum, type Snapshot } from "../raft/index.ts"
 
 /*

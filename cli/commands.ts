@@ -265,22 +265,35 @@ const config: Group = {
 const machine: Group = {
   summary: "Manage simulated machines and their network",
   commands: {
-    create: { summary: "Create a machine", load: () => import("./machine/create.ts") },
+    create: { summary: "Create a machine", load: () => import("./machine/commands.ts").then(named("create")) },
     env: {
       summary: "Display the commands to set up the environment for the Docker client",
-      load: () => import("./machine/env.ts"),
+      load: () => import("./machine/commands.ts").then(named("env")),
     },
-    crash: { summary: "Crash one or more machines", load: () => import("./machine/crash.ts") },
+    crash: { summary: "Crash one or more machines", load: () => import("./machine/commands.ts").then(named("crash")) },
     cut: {
       summary: "Disconnect a machine from another one or from all",
-      load: () => import("./machine/cut.ts"),
+      load: () => import("./machine/commands.ts").then(named("cut")),
     },
-    fail: { summary: "Break something in a machine or its containers", load: () => import("./machine/fail.ts") },
-    heal: { summary: "Reconnect all machines", load: () => import("./machine/heal.ts") },
-    ls: { summary: "List machines", aliases: ls, load: () => import("./machine/ls.ts") },
-    rm: { summary: "Remove one or more machines", aliases: rm, load: () => import("./machine/rm.ts") },
-    start: { summary: "Start one or more stopped or crashed machines", load: () => import("./machine/start.ts") },
-    stop: { summary: "Shut down one or more machines", load: () => import("./machine/stop.ts") },
+    fail: {
+      summary: "Break something in a machine or its containers",
+      load: () => import("./machine/commands.ts").then(named("fail")),
+    },
+    heal: { summary: "Reconnect all machines", load: () => import("./machine/commands.ts").then(named("heal")) },
+    ls: { summary: "List machines", aliases: ls, load: () => import("./machine/commands.ts").then(named("ls")) },
+    rm: {
+      summary: "Remove one or more machines",
+      aliases: rm,
+      load: () => import("./machine/commands.ts").then(named("rm")),
+    },
+    start: {
+      summary: "Start one or more stopped or crashed machines",
+      load: () => import("./machine/commands.ts").then(named("start")),
+    },
+    stop: {
+      summary: "Shut down one or more machines",
+      load: () => import("./machine/commands.ts").then(named("stop")),
+    },
   },
 }
 

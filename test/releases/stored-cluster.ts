@@ -13,7 +13,7 @@ import type { ManagerInput } from "../../nodes/manager/io.ts"
 import { Manager } from "../../nodes/manager/manager.ts"
 import { ManagerStorage } from "../../nodes/manager/storage/manager-storage.ts"
 import type { Identity } from "../../nodes/node/identity.ts"
-import { sealingWith } from "../../nodes/transport/autolock.ts"
+import { sealingWith } from "../../nodes/transport/autolock/sealing.ts"
 
 /** Unpacks the data folders that nodes of a release have left. */
 export async function unpack(release: string, folder: string): Promise<void> {

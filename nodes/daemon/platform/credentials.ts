@@ -1,7 +1,7 @@
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type { Identity } from "../../node/identity.ts"
-import { newDataKey } from "../../transport/autolock.ts"
+import { newDataKey } from "../../transport/autolock/sealing.ts"
 import type { Credentials } from "../../transport/credentials.ts"
 
 /** The `material` of a real node's certificate: keys, certificates, and the key that encrypts its manager's storage. */

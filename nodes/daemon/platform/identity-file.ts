@@ -2,7 +2,7 @@ import * as Schema from "effect/Schema"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Identity } from "../../node/identity.ts"
 import type { IdentityStorage, StoredIdentity } from "../../node/platform.ts"
-import { open, parseUnlockKey, seal } from "../../transport/autolock.ts"
+import { open, parseUnlockKey, seal } from "../../transport/autolock/sealing.ts"
 import { PrivateFileError, readPrivateFile, removePrivateFile, writePrivateFile } from "../private-file.ts"
 import { IdentityRecord } from "./identity-record.ts"
 

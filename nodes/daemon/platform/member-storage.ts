@@ -3,7 +3,7 @@ import type { PersistentState, Save } from "../../../raft/index.ts"
 import { StorageError } from "../../../raft/storage/sqlite.ts"
 import { ManagerStorage, removeManagerStorage } from "../../manager/storage/manager-storage.ts"
 import type { MemberStorage } from "../../node/platform.ts"
-import { sealingWith } from "../../transport/autolock.ts"
+import { sealingWith } from "../../transport/autolock/sealing.ts"
 import { GroupedSaves } from "../driver/grouped-saves.ts"
 
 export interface LiveMemberOptions {

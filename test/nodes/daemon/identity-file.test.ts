@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
 import { IdentityFile } from "../../../nodes/daemon/platform/identity-file.ts"
 import type { Identity } from "../../../nodes/node/identity.ts"
-import { newUnlockKey } from "../../../nodes/transport/autolock.ts"
+import { newUnlockKey } from "../../../nodes/transport/autolock/sealing.ts"
 
 const identity: Identity = {
   nodeId: "n1",

@@ -9,7 +9,7 @@ import {
   parseUnlockKey,
   seal,
   sealingWith,
-} from "../../../nodes/transport/autolock.ts"
+} from "../../../nodes/transport/autolock/sealing.ts"
 import swarm from "./fixtures/swarm.json" with { type: "json" }
 
 const key = new Uint8Array(randomBytes(32))
