@@ -6,7 +6,7 @@ import type { Availability, Role, ServiceSpec, Task } from "../../core/model/ind
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import type { HostSize } from "../machine/engine/description.ts"
-import type { CommandOutput } from "../machine/engine/network-tools.ts"
+import type { CommandOutput } from "../machine/engine/exec.ts"
 import { BaseCluster } from "./base-cluster.ts"
 import { type ClusterOptions, RequestError, TimeoutError } from "./cluster-view.ts"
 import { faultInputs } from "./faults.ts"

@@ -278,6 +278,7 @@ export class Host {
     return new SimulatedEngine({
       random,
       now: this.#world.queue.now,
+      hostname: this.name,
       images: this.#world.images,
       size: this.#options.size,
       driver: {

@@ -148,6 +148,6 @@ export const hostConfigWarnings = (host: Json): ReadonlyArray<string> => [
     ? ["Published ports are discarded when using host network mode"]
     : []),
   ...Object.entries(withoutEffect).flatMap(([key, option]) =>
-    isGiven(host[key]) ? [`${option} has no effect in a simulation`] : [],
+    isGiven(host[key]) && host[key] !== "host" ? [`${option} has no effect in a simulation`] : [],
   ),
 ]

@@ -6,7 +6,7 @@ import { fromRfc3339, type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { Gateway } from "../../../nodes/api/backend.ts"
 import { json, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"
-import { isUp, type SimulatedContainer } from "../engine/container.ts"
+import { isUp, type SimulatedContainer, shownCommand } from "../engine/container.ts"
 import { textOf } from "../files/bytes.ts"
 import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
@@ -49,7 +49,7 @@ function processesOf(engine: LocalEngine, container: SimulatedContainer): object
       textOf(argv.join(" ")),
     ),
   )
-  const only = row("root", Pid, Pid - 1, fromRfc3339(StartedAt), 0, container.Argv.join(" ") || container.Image)
+  const only = row("root", Pid, Pid - 1, fromRfc3339(StartedAt), 0, shownCommand(container).join(" "))
   return { Titles: columns, Processes: rows.length > 0 ? rows : [only] }
 }
 

@@ -1,13 +1,21 @@
 import { repositoryOf } from "../engine/image-name.ts"
 import type { Application, StreamServer } from "./application.ts"
+import { mongo } from "./mongo.ts"
 import { redis, redisServer } from "./redis/server.ts"
 import { registry } from "./registry.ts"
+import { sqlServer } from "./sql/server.ts"
 import { postgres } from "./stores.ts"
 import { result, vote, worker } from "./voting-app.ts"
 
-const applications: ReadonlyMap<string, Application> = new Map([
+const applications: ReadonlyMap<string, Application> = new Map<string, Application>([
   ["redis", redis],
-  ["postgres", postgres],
+  [
+    "postgres",
+    (request, host) => (request.method.startsWith("SQL ") ? sqlServer("postgres") : postgres)(request, host),
+  ],
+  ["mysql", sqlServer("mysql")],
+  ["mariadb", sqlServer("mysql")],
+  ["mongo", mongo],
   ["registry", registry],
   ["dockersamples/examplevotingapp_vote", vote],
   ["dockersamples/examplevotingapp_result", result],

@@ -11,12 +11,14 @@ import { contentsOf } from "../images/contents.ts"
 import type { Console } from "../kernel/console.ts"
 import { Kernel } from "../kernel/kernel.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
+import type { HostAccess } from "../kernel/system.ts"
 import { systemMounts } from "../kernel/system-files.ts"
 import { knownProgram, unsimulated } from "../tools/programs.ts"
 import { userError, userOf } from "../tools/users.ts"
 import { capabilitiesOf } from "./capabilities.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
 import { pairOf } from "./options.ts"
+import { isStandIn } from "./program.ts"
 import type { NetworkSandbox } from "./sandbox.ts"
 
 /** Memory and CPUs of a host, for containers without limits. */
@@ -29,18 +31,20 @@ export interface KernelEnvironment {
   readonly sandbox?: ((container: SimulatedContainer) => NetworkSandbox | undefined) | undefined
   /** As the kernel's option. */
   readonly woken?: () => void
+  readonly host?: (container: SimulatedContainer) => HostAccess
 }
 
 /** The kernel of a running container, without a process yet. `age_ms`: how long its program has run without one. */
 export function bootKernel(
   container: SimulatedContainer,
   now: Instant,
-  { disks, sandbox, woken }: KernelEnvironment,
+  { disks, sandbox, host, woken }: KernelEnvironment,
   ended: (exitCode: number, outOfMemory: boolean) => void,
   age_ms = 0,
 ): Kernel {
   const limits = container.Request.spec.Resources?.Limits ?? {}
   const other: Program = (process, args) => unsimulated(process, args, container.Settings?.IsBuildStep)
+  const exposed = Object.keys(container.Defaults?.ExposedPorts ?? {}).map((port) => Number.parseInt(port, 10))
   const kernel: Kernel = new Kernel({
     now,
     // A sequence of its own: whoever looks into a container changes nothing else.
@@ -56,10 +60,13 @@ export function bootKernel(
     memory: limits.MemoryBytes || machine.memory,
     cpus: limits.NanoCPUs ? limits.NanoCPUs / 1e9 : machine.cpus,
     pids: Math.min(limits.Pids || processes_max, processes_max),
-    program: (name) => knownProgram(name) ?? other,
+    program: (name) =>
+      name === container.Defaults?.Cmd?.[0] && /^(nginx|httpd-)/.test(name) && isStandIn(container)
+        ? other
+        : (knownProgram(name) ?? other),
     // In an image that nobody knows, whatever is called is there.
     missing: (name) =>
-      contentsOf(baseOf(container)).mayHave(name, kernel.files)
+      contentsOf(baseOf(container)).mayHave(name, kernel.files, isLoose(container))
         ? (knownProgram(name.replace(/^.*\//, "")) ?? other)
         : undefined,
     server: {
@@ -69,7 +76,11 @@ export function bootKernel(
           : Number.POSITIVE_INFINITY,
       stopSignal: container.StopSignal,
       stopExitCode: container.StopExitCode,
+      ports:
+        exposed.length > 0 ? exposed : (container.Request.ports ?? []).flatMap(({ TargetPort }) => TargetPort ?? []),
     },
+    isTask: container.Settings === undefined,
+    host: () => host?.(container),
     network: () => sandbox?.(container),
     ended,
     ...(woken && { woken }),
@@ -209,11 +220,14 @@ function filesGiven({ Request, ...container }: SimulatedContainer, spec: Contain
   return files
 }
 
+/** Tests of stacks name an image of a registry, such as node:22, in the place of their own. */
+const isLoose = ({ Settings, Base }: SimulatedContainer): boolean => Settings === undefined && Base === undefined
+
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-/** Why nothing can run as a user there, in the engine's words. An image that is not in the table may have any user. */
+/** Why nothing can run as a user there, in the engine's words.  */
 export const userRefusal = (container: SimulatedContainer, files: FileSystem, user: string): string | undefined =>
-  user === "" || !contentsOf(baseOf(container)).hasAllUsers ? undefined : userError(files, user)
+  user === "" || contentsOf(baseOf(container)).mayHaveUsers(isLoose(container)) ? undefined : userError(files, user)
 
 export interface ProcessRequest {
   readonly argv: ReadonlyArray<string>

@@ -7,9 +7,10 @@ import { signalNumber } from "../kernel/signals.ts"
 import type { Socket } from "../kernel/socket.ts"
 import { init, server } from "../tools/programs.ts"
 import type { ExitOutcome, SimulatedContainer } from "./container.ts"
+import { shownCommand } from "./container.ts"
 import { bootKernel, type KernelEnvironment, startProcess } from "./container-kernel.ts"
 import { type HealthProbe, probeOf } from "./health.ts"
-import { type PlainProgram, type Print, plainProgram } from "./program.ts"
+import { type PlainProgram, type Print, plainProgram, serverCommand } from "./program.ts"
 
 /** A scheduled event of a running container. It is dropped if the container ends before. */
 export type RuntimeEvent = RunEvent & { readonly id: string; readonly run: number }
@@ -76,7 +77,7 @@ export class ContainerRun {
     environment: KernelEnvironment,
     print: (at: Instant, print: Print) => void,
   ): string | undefined {
-    const { Argv, Image, Request } = container
+    const { Argv, Banner, Request } = container
     const { TTY: tty = false, OpenStdin: stdin = false, Init } = Request.spec.ContainerSpec ?? {}
     const ended = (exitCode: number, outOfMemory: boolean): void => {
       this.outcome = { exitCode, ...(outOfMemory && { outOfMemory }) }
@@ -88,9 +89,10 @@ export class ContainerRun {
       write: (stream, data) => print(kernel.now, { stream, data }),
       signal: (group, signal) => kernel.deliverTo(group, signal),
     })
-    const isServer = Argv.length === 0
-    const name = Image.replace(/^.*\//, "").replace(/[:@].*$/, "")
-    const argv = isServer ? [name] : Argv
+    const command = Argv.length > 0 ? Argv : this.plain ? undefined : serverCommand(container)
+    const isServer = command === undefined
+    const argv = command ?? shownCommand(container)
+    if (isServer && Banner && !this.plain) console.descriptors.get(1)?.write(`${Banner}\n`)
     const program = isServer ? server : this.plain && restOf(this.plain, now - this.since)
     const first = startProcess(kernel, container, {
       argv: Init && program === undefined ? ["/sbin/docker-init", "--", ...argv] : argv,

@@ -152,9 +152,7 @@ export class ContainerServers {
 
   /** The network of a container: the engine's own for one that was made by hand. Undefined: none is simulated. */
   sandbox(container: SimulatedContainer): NetworkSandbox | undefined {
-    const { containers, files, now, taskSandbox } = this.#engine
-    return container.Settings
-      ? localSandbox(container, { containers, files, servers: this }, now)
-      : taskSandbox?.(container)
+    const { containers, now, taskSandbox } = this.#engine
+    return container.Settings ? localSandbox(container, { containers, servers: this }, now) : taskSandbox?.(container)
   }
 }

@@ -194,3 +194,12 @@ export function afterCrash(container: SimulatedContainer, at: string): Simulated
   if (!isUp(container.State)) return container
   return { ...container, State: { ...container.State, Status: "exited", Pid: 0, ExitCode: 137, FinishedAt: at } }
 }
+
+/** What `ps` shows of its first process. The entrypoint of an image's own server has made way for that. */
+export function shownCommand(container: SimulatedContainer): ReadonlyArray<string> {
+  const { Argv, Image, Defaults } = container
+  if (Argv.length > 0) return Argv
+  const words = wordsOf(container).filter((word) => !word.endsWith("entrypoint.sh"))
+  const name = /^\w.*/.exec(Defaults?.Cmd?.[0] ?? "")?.[0] ?? Image.replace(/^.*\//, "").replace(/[:@].*$/, "")
+  return words[0] === name ? words : [name, ...words]
+}

@@ -80,3 +80,10 @@ export class Execs {
     })
   }
 }
+
+/** What a command says, and how it ends. Bytes as latin1. */
+export interface CommandOutput {
+  readonly stdout: string
+  readonly stderr: string
+  readonly exitCode: number
+}

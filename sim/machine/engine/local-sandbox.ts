@@ -1,14 +1,12 @@
 import type { Instant } from "../../../core/instant.ts"
-import type { FileSystem } from "../files/file-system.ts"
-import { baseOf, hostnameOf, isUp, type SimulatedContainer } from "./container.ts"
+import { hostnameOf, isUp, type SimulatedContainer } from "./container.ts"
 import type { Containers } from "./containers.ts"
-import { repositoryOf } from "./image-name.ts"
 import type { Connection, NetworkSandbox, Server } from "./sandbox.ts"
 
 /** An engine as its local networks see it. */
 export interface LocalContainers {
   readonly containers: Containers
-  readonly files: (container: SimulatedContainer) => FileSystem
+
   readonly servers: {
     listens(now: Instant, containerId: string, port: number, published: ReadonlyArray<number>, from?: string): boolean
     at(container: SimulatedContainer, port: number | undefined, from?: string): Server
@@ -117,24 +115,5 @@ function answer(
 ): Connection {
   const server = listenerAt(engine, owner, port, now, from)
   if (server === undefined) return { state: "refused" }
-  const page = (path: string): string | undefined => pageOf(engine.files(server), server, path)
-  return {
-    state: "open",
-    server: { page, ...engine.servers.at(server, port, from) },
-  }
-}
-
-/** Where well-known web servers have their pages. */
-const webRoots: ReadonlyMap<string, string> = new Map([
-  ["nginx", "/usr/share/nginx/html"],
-  ["httpd", "/usr/local/apache2/htdocs"],
-])
-
-/** The page of a web server's own files. Undefined: there is none. An image of which no folder is known tells who it is. */
-function pageOf(files: FileSystem, container: SimulatedContainer, path: string): string | undefined {
-  const root = webRoots.get(repositoryOf(baseOf(container)))
-  if (root === undefined) return `Hostname: ${hostnameOf(container)}\nName: ${container.Name}\n`
-  const name = `${root}/${path.replace(/[?#].*$/, "")}`
-  const entry = files.find(name)?.type === "folder" ? files.find(`${name}/index.html`) : files.find(name)
-  return entry?.type === "file" ? entry.data : undefined
+  return { state: "open", server: engine.servers.at(server, port, from) }
 }

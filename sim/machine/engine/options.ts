@@ -3,6 +3,8 @@ export interface CommandLine {
   /** By letter, or by its long name; "" for one without a value. */
   readonly options: ReadonlyMap<string, string>
   readonly operands: ReadonlyArray<string>
+  /** The options in their order, also those that are repeated. */
+  readonly given?: ReadonlyArray<readonly [name: string, value: string]>
 }
 
 /** The name and the value of "NAME=VALUE". */
@@ -18,23 +20,28 @@ export const isQuestion = (word: string): boolean => /^(-[tvVh]|--?(version|help
 export function parseOptions(args: ReadonlyArray<string>, valued: ReadonlyArray<string>, runs = false): CommandLine {
   const options = new Map<string, string>()
   const operands: Array<string> = []
+  const given: Array<readonly [string, string]> = []
+  const set = (name: string, value: string): void => {
+    options.set(name, value)
+    given.push([name, value])
+  }
   const left = [...args]
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
-    if (word === "--") return { options, operands: [...operands, ...left] }
+    if (word === "--") return { options, given, operands: [...operands, ...left] }
     if (word.startsWith("--")) {
       const [name = "", value] = word.slice(2).split(/=(.*)/s)
-      options.set(name, value ?? (valued.includes(name) ? (left.shift() ?? "") : ""))
+      set(name, value ?? (valued.includes(name) ? (left.shift() ?? "") : ""))
     } else if (word.startsWith("-") && word !== "-") {
       for (let at = 1; at < word.length; at++) {
         const letter = word.charAt(at)
         if (valued.includes(letter)) {
-          options.set(letter, word.slice(at + 1) || (left.shift() ?? ""))
+          set(letter, word.slice(at + 1) || (left.shift() ?? ""))
           break
         }
         options.set(letter, options.has(letter) ? `${options.get(letter)}${letter}` : "")
       }
-    } else if (runs) return { options, operands: [word, ...left] }
+    } else if (runs) return { options, given, operands: [word, ...left] }
     else operands.push(word)
   }
-  return { options, operands }
+  return { options, given, operands }
 }

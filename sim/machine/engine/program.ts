@@ -1,6 +1,8 @@
 import type { Millis } from "../../../core/instant.ts"
+import { contentsOf } from "../images/contents.ts"
 import { durationOf } from "../tools/duration.ts"
 import type { SimulatedContainer } from "./container.ts"
+import { baseOf, wordsOf } from "./container.ts"
 import { misconfiguration } from "./misconfiguration.ts"
 
 /** Something that a container writes. Bytes as latin1. */
@@ -36,6 +38,7 @@ export function plainProgram(container: SimulatedContainer): PlainProgram | unde
         ignoresSignals: false,
         banner: refusal.text,
       }
+    if (serverCommand(container) || (container.Settings && container.Request.spec.ContainerSpec?.TTY)) return undefined
     return {
       ignoresSignals: false,
       ...(Defect === undefined && { serves: { after_ms } }),
@@ -51,3 +54,22 @@ export function plainProgram(container: SimulatedContainer): PlainProgram | unde
 /** It is the first process itself, and has no terminal. */
 const isPlain = ({ Request: { spec } }: SimulatedContainer): boolean =>
   spec.ContainerSpec?.TTY !== true && spec.ContainerSpec?.Init !== true
+
+/**
+ * Whether its image's server is not run, and something stands in that only accepts connections. So it is for tasks, of which there may be thousands,
+ * but for web servers that were given pages or a configuration.
+ */
+export function isStandIn(container: SimulatedContainer): boolean {
+  const { Settings, Base, Defect, StartupMillis, Request } = container
+  const { Configs = [], Mounts = [] } = Request.spec.ContainerSpec ?? {}
+  if (Defect !== undefined || StartupMillis) return true
+  if (Settings) return false
+  const isGiven = (Base !== undefined || Configs.length > 0) && !Mounts.some(({ Type }) => Type === "bind")
+  return !isGiven || !/^(nginx|httpd)(:|$)/.test(baseOf(container))
+}
+
+/** The command line of its image's own server. Undefined: that is not run. */
+export function serverCommand(container: SimulatedContainer): ReadonlyArray<string> | undefined {
+  const command = isStandIn(container) ? undefined : contentsOf(baseOf(container)).command
+  return command && wordsOf(container).length > 0 ? wordsOf(container) : command
+}

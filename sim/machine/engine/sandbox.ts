@@ -19,8 +19,7 @@ export interface NetworkSandbox {
 export interface Server {
   readonly hostname: string
   readonly name: string
-  /** The page at a path, by HTTP; undefined if there is none. By default every page has its names. */
-  readonly page?: (path: string) => string | undefined
+
   /** What an application says to a request. */
   readonly answer?: (request: AppRequest) => AppResponse
   /** The client's socket, where a process listens or an application has a protocol of its own. */

@@ -9,6 +9,7 @@ import type { Folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { type Layer, layerBetween } from "../files/layer.ts"
 import type { Kernel } from "../kernel/kernel.ts"
+import type { HostAccess } from "../kernel/system.ts"
 import { AgentConnection, type CommandDue } from "./agent-connection.ts"
 import { ImageCatalogue } from "./catalogue.ts"
 import { afterCrash, type SimulatedContainer } from "./container.ts"
@@ -24,6 +25,7 @@ import type { EngineRequest } from "./engine-request.ts"
 import { type ExecResult, Execs } from "./exec.ts"
 import { type EngineFault, injectFault } from "./fault.ts"
 import type { HealthProbe } from "./health.ts"
+import { hostAccess } from "./host-access.ts"
 import type { SimulatedImage } from "./image.ts"
 import type { ImageBehaviour } from "./image-behaviour.ts"
 import { ImageRequestHandler } from "./image-request-handler.ts"
@@ -62,6 +64,8 @@ export interface DurableEngine {
 export interface SimulatedEngineOptions {
   readonly random: Random
   readonly now: Instant
+  /** Of its host. */
+  readonly hostname?: string
   /** Images whose behaviour is to differ from what the catalogue knows. */
   readonly images?: ReadonlyArray<ImageBehaviour>
   /** References of images that are there from the start. */
@@ -145,6 +149,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       hostPath: options.hostPath ?? defaultHostPath,
       size: options.size ?? {},
       taskSandbox: options.sandbox,
+      hostname: options.hostname ?? "localhost",
+      host: (container: SimulatedContainer): HostAccess => hostAccess(parts, container),
       now: () => this.#now,
       clock,
       after: (delay_ms: Millis, item: RuntimeEvent) => {
@@ -176,6 +182,8 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     this.#requests = new RequestHandler(parts)
     this.#agent = new AgentConnection(Object.assign(parts, { requests: this.#requests }))
     for (const image of options.cached ?? []) this.#images.addKnown(image)
+    // A program that is played again may look for any of them.
+    if (options.liveRestore) for (const container of restored?.containers ?? []) this.#containers.add(container)
     for (const container of restored?.containers ?? []) {
       const isRunning = container.State.Status === "running" || container.State.Status === "restarting"
       const now = options.liveRestore ? container : afterCrash(container, at)

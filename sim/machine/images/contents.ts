@@ -8,14 +8,14 @@ import { type Distribution, distributionOfTag, distributions } from "./distribut
 import { type ImageRow, imageTable } from "./table.ts"
 
 /** What a container finds in the image of a registry. */
-export interface ImageContents extends Pick<ImageRow, "command" | "log"> {
+export interface ImageContents extends Pick<ImageRow, "command"> {
   readonly files: Folder
   /** "NAME=value", beneath those of its settings. */
   readonly env: ReadonlyArray<string>
-  /** False: it may have users that its /etc/passwd lacks. */
-  readonly hasAllUsers: boolean
-  /** Whether a program that is not among a container's files may be in the real one. */
-  readonly mayHave: (name: string, files: FileSystem) => boolean
+  /** Whether it may have users that its /etc/passwd lacks. `isLoose`: it may stand for an image that is built on it. */
+readonly mayHaveUsers: (isLoose: boolean) => boolean
+/** The same for a program that is not among a container's files. */
+readonly mayHave: (name: string, files: FileSystem, isLoose: boolean) => boolean
 }
 
 const known = new Map<string, ImageContents>()
@@ -40,7 +40,7 @@ function makeContents(reference: string): ImageContents {
   const repository = repositoryOf(reference)
   if (reference === "" || repository === "hello-world") {
     const files = reference === "" ? folder() : knownFiles(reference).files
-    return { files, env: [], hasAllUsers: true, mayHave: () => false }
+    return { files, env: [], mayHaveUsers: () => false, mayHave: () => false }
   }
   const tag = reference.slice(repository.length + 1)
   const listed: ImageRow = imageTable.get(repository) ?? { distribution: "unknown", isOpen: true }
@@ -58,11 +58,11 @@ function makeContents(reference: string): ImageContents {
   ])
   return {
     ...(row.command && { command: row.command }),
-    ...(row.log && { log: row.log }),
+
     files,
     env: [...wordsOf(row.env), ...(row.version ? [`${row.version[1]}=${versionOf(tag, row.version[0])}`] : [])],
-    hasAllUsers: imageTable.has(repository),
-    mayHave: (name, now) => hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && oftenMissing.test(name))),
+    mayHaveUsers: (isLoose) => (isLoose ? repository !== row.distribution : !imageTable.has(repository)),
+    mayHave: (name, now, isLoose) => hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && !isLoose && oftenMissing.test(name))),
   }
 }
 

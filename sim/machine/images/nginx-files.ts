@@ -8,7 +8,7 @@ case "$1" in nginx | nginx-debug)
     [ -f "$template" ] || continue
     to=\${NGINX_ENVSUBST_OUTPUT_DIR:-/etc/nginx/conf.d}/$(basename "$template" "$suffix")
     echo "$0: Running envsubst on $template to $to"
-    envsubst "$(env | sed 's/=.*//; s/^/$/')" < "$template" > "$to"
+    envsubst "$(env | sed 's/=.*//; s/^/$/')" < "$template" > "$to" || continue
   done
   for script in /docker-entrypoint.d/*.sh; do
     [ -x "$script" ] || continue

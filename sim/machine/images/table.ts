@@ -20,10 +20,8 @@ export interface ImageRow {
   /** By path. What begins with "#!" is executable. */
   readonly files?: Readonly<Record<string, string>>
   readonly env?: string
-  /** What it runs, where its settings do not say so. */
+  /** What it runs unless its settings say it. Without it, something stands in that only accepts connections. */
   readonly command?: ReadonlyArray<string>
-  /** What its server writes when it starts: test libraries wait for these words. */
-  readonly log?: string
   /** What differs in its Alpine variants. */
   readonly alpine?: ImageRow
 }
@@ -66,7 +64,7 @@ const mysql: ImageRow = {
   users: "mysql:999:999:/var/lib/mysql:/bin/bash",
   folders: "/var/lib/mysql /var/run/mysqld /etc/mysql/conf.d /docker-entrypoint-initdb.d",
   files: entrypoint("mysqld"),
-  log: "/usr/sbin/mysqld: ready for connections. socket: '/var/run/mysqld/mysqld.sock'  port: 3306  MySQL Community Server - GPL.",
+  command: ["mysqld"],
 }
 
 /** By repository. An image that is not here has every tool and every user. No image's ID depends on this table. */
@@ -110,11 +108,13 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       users: "nginx:101",
       folders: "/var/cache/nginx",
       files: nginxFiles,
+      command: ["nginx"],
     },
     httpd: {
       version: ["2.4.65", "HTTPD_VERSION"],
       programs: "httpd httpd-foreground apachectl htpasswd",
       files: { "/usr/local/apache2/conf/httpd.conf": 'Listen 80\nDocumentRoot "/usr/local/apache2/htdocs"\n' },
+      command: ["httpd-foreground"],
       env: "HTTPD_PREFIX=/usr/local/apache2",
       alpine: { users: "www-data:82" },
     },
@@ -132,6 +132,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       users: "postgres:999:999:/var/lib/postgresql:/bin/bash",
       folders: "/var/lib/postgresql /var/lib/postgresql/data /var/run/postgresql",
       files: entrypoint("postgres"),
+      command: ["postgres"],
       env: "PGDATA=/var/lib/postgresql/data LANG=en_US.utf8",
       alpine: { users: "postgres:70:70:/var/lib/postgresql:/bin/sh" },
     },
@@ -145,7 +146,6 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
         ...entrypoint("mariadbd"),
         "/usr/local/bin/healthcheck.sh": "#!/bin/sh\nexec mariadb-admin ping > /dev/null 2>&1\n",
       },
-      log: "mariadbd: ready for connections.\nsocket: '/run/mysqld/mysqld.sock'  port: 3306  mariadb.org binary distribution",
     },
     mongo: {
       distribution: "ubuntu",
@@ -154,11 +154,11 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       users: "mongodb:999:999:/data/db",
       folders: "/data/db /data/configdb /docker-entrypoint-initdb.d",
       files: entrypoint("mongod"),
-      log: '{"s":"I","c":"NETWORK","ctx":"listener","msg":"Waiting for connections","attr":{"port":27017}}',
+      command: ["mongod"],
     },
     rabbitmq: service("rabbitmq:999:999:/var/lib/rabbitmq", "rabbitmq-server rabbitmqctl rabbitmq-diagnostics", {
       folders: "/var/lib/rabbitmq /etc/rabbitmq",
-      log: "Server startup complete; 3 plugins started.",
+      command: ["rabbitmq-server"],
     }),
     memcached: service("memcache:11211", "memcached"),
     haproxy: service("haproxy:99", "haproxy", { folders: "/usr/local/etc/haproxy" }),

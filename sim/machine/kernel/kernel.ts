@@ -10,7 +10,7 @@ import { programHeader } from "../files/image-files.ts"
 import { Process, type Program } from "./process.ts"
 import { defaultAction, signalNumber, signals } from "./signals.ts"
 import { PortTable } from "./socket.ts"
-import type { LoadedProgram, ProcessOptions, System } from "./system.ts"
+import type { HostAccess, LoadedProgram, ProcessOptions, System } from "./system.ts"
 
 export interface KernelOptions {
   readonly now: Instant
@@ -31,7 +31,14 @@ export interface KernelOptions {
   /** What stands for a program that is not there; by default nothing does. */
   readonly missing?: (name: string) => Program | undefined
   /** How servers behave. */
-  readonly server?: { readonly startup_ms: Millis; readonly stopSignal: string; readonly stopExitCode: number }
+  readonly server?: {
+    readonly startup_ms: Millis
+    readonly stopSignal: string
+    readonly stopExitCode: number
+    readonly ports?: ReadonlyArray<number>
+  }
+  readonly isTask?: boolean
+  readonly host?: () => HostAccess | undefined
   /** Something has arrived at a socket between two calls of `run`, which has to be called soon. */
   readonly woken?: () => void
   /** The first process has ended, and with it all others. */
@@ -85,6 +92,19 @@ export class Kernel implements System<Process> {
 
   get ulimits(): ReadonlyArray<Ulimit> {
     return this.#options.ulimits ?? []
+  }
+
+  get isTask(): boolean {
+    return this.#options.isTask === true
+  }
+
+  get host(): HostAccess | undefined {
+    return this.#options.host?.()
+  }
+
+  get listeningPorts(): System<Process>["listeningPorts"] {
+    const ports = new Set(this.listens(this.now, true) ? this.#options.server?.ports : [])
+    return [...this.ports.list(), ...[...ports].map((port) => ({ address: "0.0.0.0", port }))]
   }
 
   get hostname(): string {

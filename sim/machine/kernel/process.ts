@@ -41,6 +41,8 @@ export class Process implements Sleeper {
   /** Who gets a terminal's signals together. */
   group: number
   umask = 0o022
+  /** Of its UTS namespace. */
+  hostname: string
   files: FileSystem
   user: User
   exitCode: number | undefined
@@ -69,7 +71,8 @@ export class Process implements Sleeper {
     this.env = new Map(options.env)
     this.directory = options.directory
     this.user = options.user
-    this.files = kernel.files.as(options.user)
+    this.files = (parent?.files ?? kernel.files).as(options.user)
+    this.hostname = parent?.hostname ?? kernel.hostname
     this.group = parent?.group ?? pid
     this.descriptors = new DescriptorTable(options.descriptors)
   }
@@ -77,7 +80,8 @@ export class Process implements Sleeper {
   /** Its name in `ps` and in messages. */
   get name(): string {
     const [path = ""] = this.argv
-    return path.slice(path.lastIndexOf("/") + 1)
+    // Some servers write their role after their name.
+    return path.slice(path.lastIndexOf("/") + 1).replace(/: .*/, "")
   }
 
   /** The terminal that it has open. */
@@ -278,7 +282,8 @@ export class Process implements Sleeper {
     const { now, cpus } = this.kernel
     const used = Math.max(this.#commands / commandsPerMs, Math.ceil((now - this.#busySince) * patience))
     this.#commands = 0
-    const end = now + Math.ceil(used / Math.min(1, cpus))
+    const sharers = 1 + this.kernel.processes.filter((one) => one.#busy).length
+    const end = now + Math.ceil(used / Math.min(1, cpus / sharers))
     this.#busy = { from: now, end, used }
     while (this.kernel.now < end) yield end
     this.#busy = undefined

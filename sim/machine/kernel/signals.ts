@@ -15,7 +15,18 @@ export function signalNumber(signal: string): number | undefined {
   return index < 0 ? undefined : index + 1
 }
 
-export const signals = { INT: 2, QUIT: 3, KILL: 9, PIPE: 13, TERM: 15, CHLD: 17, CONT: 18, STOP: 19, TSTP: 20 } as const
+export const signals = {
+  HUP: 1,
+  INT: 2,
+  QUIT: 3,
+  KILL: 9,
+  PIPE: 13,
+  TERM: 15,
+  CHLD: 17,
+  CONT: 18,
+  STOP: 19,
+  TSTP: 20,
+} as const
 
 /** What a signal does to a process that has said nothing about it. */
 export function defaultAction(signal: number): "end" | "ignore" | "stop" | "continue" {

@@ -31,6 +31,7 @@ export function systemMounts(kernel: () => Kernel): ReadonlyArray<Mount> {
       get tree() {
         const processes = kernel()
           .processes.map(({ pid, argv }) => `${pid} ${argv.join(" ")}`)
+          .concat(tcpTable(kernel().listeningPorts))
           .join("\n")
         if (shown?.processes !== processes) shown = { processes, tree: new FileTree(processFiles(kernel())) }
         return shown.tree
@@ -45,7 +46,17 @@ function mountLine({ path, readOnly, tmpfs }: Mount): string {
   return `${type === "ext4" ? "/dev/sda1" : type} ${path} ${type} ${options} 0 0\n`
 }
 
-function processFiles({ processes, memoryLimit, cpus, memory, files }: Kernel): Folder {
+/** Addresses are little-endian; the state 0A is LISTEN. */
+function tcpTable(ports: Kernel["listeningPorts"]): string {
+  const hex = (value: number | string, digits: number) => Number(value).toString(16).toUpperCase().padStart(digits, "0")
+  const rows = ports.map(({ address, port }, at) => {
+    const local = address.split(".").reduce((text, part) => hex(part, 2) + text, "")
+    return `${String(at).padStart(4)}: ${local}:${hex(port, 4)} 00000000:0000 0A 00000000:00000000\n`
+  })
+  return `  sl  local_address rem_address   st tx_queue rx_queue\n${rows.join("")}`
+}
+
+function processFiles({ listeningPorts, processes, memoryLimit, cpus, memory, files }: Kernel): Folder {
   const kilobytes = (bytes: number): string => `${String(Math.floor(bytes / 1_024)).padStart(8)} kB`
   const processors = Array.from(
     { length: Math.max(1, Math.ceil(cpus)) },
@@ -64,6 +75,16 @@ function processFiles({ processes, memoryLimit, cpus, memory, files }: Kernel): 
     ["loadavg", file("0.00 0.00 0.00 1/100 1\n")],
     ["mounts", file(files.mounts().map(mountLine).join(""))],
     ["sys", folder()],
+    [
+      "net",
+      folder(
+        {},
+        new Map([
+          ["tcp", file(tcpTable(listeningPorts))],
+          ["tcp6", file(tcpTable([]))],
+        ]),
+      ),
+    ],
   ])
   for (const { pid, argv, name, parent, stopped, user } of processes) {
     entries.set(

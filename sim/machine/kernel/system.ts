@@ -38,6 +38,11 @@ export interface System<P> {
   readonly memoryLimit: number
   readonly processes: ReadonlyArray<P>
   readonly ports: PortTable
+  /** Those of its processes, and those at which a server listens that has no socket. */
+  readonly listeningPorts: ReadonlyArray<{ readonly address: string; readonly port: number }>
+  /** It is a task's, whose real counterpart may have files and neighbours that the simulation lacks. */
+  readonly isTask: boolean
+  readonly host: HostAccess | undefined
   /** There is room for another process. */
   readonly canFork: boolean
   ready(process: P, isRemote?: boolean): void
@@ -58,4 +63,16 @@ export interface System<P> {
 export interface LoadedProgram<P> {
   readonly program: (process: P, args: ReadonlyArray<string>) => Run<number>
   readonly argv: ReadonlyArray<string>
+}
+
+/** What a container reaches of its simulated host. */
+export interface HostAccess {
+  /** With `--pid host`. */
+  readonly namespaces?: {
+    readonly hostname: string
+    readonly files: () => FileSystem
+    readonly processes: () => ReadonlyArray<readonly [pid: number, command: string]>
+  }
+  /** With the engine's socket mounted. Labels are "key=value", and all have to match. */
+  readonly engine?: { readonly removeLabelled: (labels: ReadonlyArray<string>) => void }
 }

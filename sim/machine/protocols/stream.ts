@@ -10,9 +10,11 @@ export const serverOf = (connection: Connection): Server | undefined =>
 export function respond(server: Server | undefined, request: AppRequest): AppResponse {
   if (server === undefined) return { status: 200, body: "" }
   if (server.answer) return server.answer(request)
-  const body = server.page ? server.page(request.path) : `Hostname: ${server.hostname}\nName: ${server.name}\n`
-  const headers = { "Content-Type": /^\s*</.test(body ?? "") ? "text/html" : "text/plain" }
-  return body === undefined ? { status: 404, headers, body: "Not Found\n" } : { status: 200, headers, body }
+  return {
+    status: 200,
+    headers: { "Content-Type": "text/plain" },
+    body: `Hostname: ${server.hostname}\nName: ${server.name}\n`,
+  }
 }
 
 /** The client's socket of an open connection, to any server. Whoever opens it closes it: see `Process.adopt`. */

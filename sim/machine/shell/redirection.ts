@@ -1,7 +1,9 @@
 import type { Redirection, WordPart } from "unbash"
 import { SystemError } from "../files/error.ts"
+import { connectTo } from "../kernel/connect.ts"
 import { TextFile } from "../kernel/open-file.ts"
 import type { Process, Run } from "../kernel/process.ts"
+import { openStream } from "../protocols/stream.ts"
 import { type ExpansionScope, expandParts, expandText } from "./expansion.ts"
 
 /** A file could not be opened; the message is a shell's. */
@@ -37,10 +39,12 @@ export function* redirect(redirect: Redirection, shell: RedirectionScope): Run<v
       return process.setDescriptor(fd, target === "-" ? undefined : process.descriptor(Number(target)))
     }
     opening = { path: target, writes: !reads }
-    const file = process.open(
-      target,
-      operator.includes(">>") ? "append" : reads && operator !== "<>" ? "read" : "write",
-    )
+    const [, host, port] = (shell.bash && /^\/dev\/tcp\/([^/]+)\/(\d+)$/.exec(target)) || []
+    const connection = host === undefined ? undefined : yield* connectTo(process, host, Number(port))
+    if (connection?.error) throw new RedirectionError(`${target}: ${connection.error}`)
+    const file = connection
+      ? openStream(connection)
+      : process.open(target, operator.includes(">>") ? "append" : reads && operator !== "<>" ? "read" : "write")
     process.setDescriptor(fd, file)
     if (operator.startsWith("&") || operator === ">&") process.setDescriptor(2, file)
   } catch (error) {

@@ -52,7 +52,7 @@ export function* hostname(process: Process, { options, operands: [given] }: Comm
     return 1
   }
   const addresses = process.kernel.network?.interfaces().map(({ address }) => withoutPrefix(address)) ?? []
-  yield* process.write(`${options.has("i") || options.has("I") ? addresses.join(" ") : process.kernel.hostname}\n`)
+  yield* process.write(`${options.has("i") || options.has("I") ? addresses.join(" ") : process.hostname}\n`)
   return 0
 }
 
@@ -68,4 +68,20 @@ export function* mount(process: Process, { operands }: CommandLine): Run<number>
   const isAllowed = isCapable(process.user, "CAP_SYS_ADMIN")
   yield* complain(process, isAllowed ? "not simulated" : "permission denied (are you root?)")
   return 1
+}
+
+export function* ifconfig(process: Process, { operands: [wanted] }: CommandLine): Run<number> {
+  const own = (process.kernel.network?.interfaces() ?? []).map(({ address }, at) => [
+    `eth${at}`,
+    `Ethernet  HWaddr ${macOf(withoutPrefix(address))}`,
+    address,
+  ])
+  for (const [name = "", link, address = ""] of [...own, ["lo", "Local Loopback", "127.0.0.1/8"]]) {
+    const mask = ipaddr.IPv4.subnetMaskFromPrefixLength(Number(address.split("/")[1]))
+    if (name === (wanted ?? name))
+      yield* process.write(
+        `${name.padEnd(10)}Link encap:${link}\n          inet addr:${withoutPrefix(address)}  Mask:${mask}\n\n`,
+      )
+  }
+  return 0
 }

@@ -1,9 +1,10 @@
 import { isCapable } from "../engine/capabilities.ts"
 import type { CommandLine } from "../engine/options.ts"
+import { FileSystem } from "../files/file-system.ts"
 import type { Process, Run } from "../kernel/process.ts"
 import { signalNames, signalNumber } from "../kernel/signals.ts"
 import { durationOf } from "./duration.ts"
-import { complain, readInputs } from "./tool.ts"
+import { complain, fail, hasOption, optionOf, readInputs } from "./tool.ts"
 import { userOf } from "./users.ts"
 
 /** `env`, and what runs another program in its place. */
@@ -141,4 +142,19 @@ export function* xargs(process: Process, { options, operands }: CommandLine): Ru
     if ((yield* process.wait(child)) !== 0) status = 123
   }
   return status
+}
+
+/** `nsenter -t 1 -m -u sh`: with `--pid host` the first process is the simulated host's, otherwise the container's own. */
+export function* nsenter(process: Process, line: CommandLine): Run<number> {
+  if (!isCapable(process.user, "CAP_SYS_ADMIN"))
+    return yield* fail(process, "nsenter: reassociate to namespace failed: Operation not permitted")
+  if (optionOf(line, "t", "target") !== "1") return yield* fail(process, "nsenter: only the target 1 is simulated")
+  const host = process.kernel.host?.namespaces
+  if (host && hasOption(line, "u", "uts", "a", "all")) process.hostname = host.hostname
+  if (host && hasOption(line, "m", "mount", "a", "all")) {
+    const own = process.files.mounts().filter(({ path }) => path === "/dev" || path === "/proc")
+    process.files = new FileSystem([...host.files().mounts(), ...own], () => process.kernel.now, process.user)
+    process.directory = "/"
+  }
+  return yield* replaced(process, line.operands.length > 0 ? line.operands : ["sh"])
 }

@@ -45,6 +45,8 @@ export function* ps(process: Process, { options }: CommandLine): Run<number> {
     const { pid = "", user = "", time = "", args = "" } = values(one)
     return `${pid.padStart(5)} ${user.slice(0, 8).padEnd(8)} ${time.padStart(5)} ${args}\n`
   })
+  for (const [pid, command] of process.kernel.host?.namespaces?.processes() ?? [])
+    rows.push(`${String(pid).padStart(5)} root      0:00 ${command}\n`)
   yield* process.write(`PID   USER     TIME  COMMAND\n${rows.join("")}`)
   return 0
 }

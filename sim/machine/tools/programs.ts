@@ -1,12 +1,12 @@
 import { parse } from "unbash"
-import { isCapable } from "../engine/capabilities.ts"
+import { clients } from "../clients/clients.ts"
 import { wellKnownImages } from "../engine/image-behaviour.ts"
-import { isNetworkTool, runNetworkTool } from "../engine/network-tools.ts"
-import { isQuestion, parseOptions } from "../engine/options.ts"
-import type { NetworkSandbox } from "../engine/sandbox.ts"
+import { isQuestion } from "../engine/options.ts"
 import { applets } from "../files/image-files.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
 import { packageManagers } from "../packages/managers.ts"
+import { serverPrograms } from "../servers/servers.ts"
+import { server } from "../servers/stand-in.ts"
 import { builtins } from "../shell/builtins.ts"
 import { interactive } from "../shell/interactive.ts"
 import { Shell } from "../shell/shell.ts"
@@ -24,6 +24,7 @@ import { versionText } from "./versions.ts"
 
 export { applicationOf, streamServerOf } from "../applications/applications.ts"
 export { init } from "./launch.ts"
+export { server }
 
 /** `sh -c text`, `sh script args`, or what standard input says. */
 function* shell(process: Process, args: ReadonlyArray<string>): Run<number> {
@@ -57,14 +58,6 @@ function* shell(process: Process, args: ReadonlyArray<string>): Run<number> {
   return yield* interactive(running, has("i") || process.terminal !== undefined)
 }
 
-/** A program that is known by its name alone: a server, which runs until it is stopped. */
-export const server: Program = function* (process) {
-  process.kernel.listen(true)
-  for (const signal of [1, 2, 3, 15, 28]) process.handlers.set(signal, "catch")
-  while (process.pending.length === 0) yield* process.pause()
-  return process.kernel.stopExitCode(process.pending[0] ?? 15)
-}
-
 /** The servers of well-known images, which their applications stand for. */
 const servers = new Set(wellKnownImages.flatMap(({ settings }) => settings?.Cmd?.[0] ?? []))
 
@@ -82,41 +75,6 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   if (isOwn && servers.has(name)) return yield* server(process, args)
   yield* complain(process, `not simulated: ${isOwn ? "it runs until it is stopped" : "its work counts as done"}`)
   return isOwn ? yield* server(process, args) : 0
-}
-
-/** The network, with the names of /etc/hosts. */
-function networkOf({ files, kernel: { network } }: Process): NetworkSandbox | undefined {
-  const entry = files.find("/etc/hosts")
-  const lines = entry?.type === "file" ? entry.data.split("\n").map((line) => line.split(/\s+/)) : []
-  const named = (name: string) => lines.find(([address = "", ...names]) => isIPv4(address) && names.includes(name))?.[0]
-  return network && { ...network, resolve: (name) => (named(name) ? [named(name) ?? ""] : network.resolve(name)) }
-}
-
-const isIPv4 = (address: string): boolean => /^\d+(\.\d+){3}$/.test(address)
-
-const network = (name: string): Program =>
-  function* (process, args) {
-    const { stdout, stderr, exitCode, lasts_ms, saved } = runNetworkTool(name, args, networkOf(process))
-    if (name === "ping" && stdout && !isCapable(process.user, "CAP_NET_RAW")) {
-      yield* process.write(stdout.replace(/\n.*/s, "\n"))
-      yield* complain(process, "permission denied (are you root?)")
-      return 1
-    }
-    yield* process.sleep(lasts_ms)
-    if (saved) process.open(saved.name, "write").write(saved.data)
-    yield* process.write(stdout)
-    yield* process.write(stderr, 2)
-    return exitCode
-  }
-
-/** `nc -l -p 80`: it takes connections, and says nothing. */
-const netcat: Program = function* (process, args) {
-  const at = args.findIndex((arg) => /^-\w*l/.test(arg))
-  if (at < 0) return yield* network("nc")(process, args)
-  const port = args.findLast((arg) => /^\d+$/.test(arg))
-  if (port) process.kernel.listen(Number(port))
-  yield* process.sleep(Number.POSITIVE_INFINITY)
-  return 0
 }
 
 /** The only program of the image hello-world. */
@@ -151,20 +109,11 @@ const busybox: Program = function* (process, args) {
   return 0
 }
 
-/** busybox's web server, `httpd -f -p 80`: without -f it goes on in the background. Apache's takes other options. */
-const httpd: Program = function* (process, args) {
-  const { options } = parseOptions(args, [..."pucrhm"])
-  const port = Number(options.get("p")?.replace(/^.*:/, "") ?? 80)
-  process.kernel.listen(port)
-  if (options.has("f") || !options.has("p")) return yield* server(process, args)
-  process.fork((child) => server(child, args))
-  return 0
-}
-
 const programs: ReadonlyMap<string, Program> = new Map([
   ["busybox", busybox],
   ["htpasswd", tool(htpasswd, "C")],
-  ["httpd", httpd],
+  ...serverPrograms,
+  ...clients,
   ["hello", hello],
   ...textTools,
   ...fileTools,
@@ -175,12 +124,11 @@ const programs: ReadonlyMap<string, Program> = new Map([
   ...loadTools,
   ["awk", awk],
   ["sed", sed],
-  ["nc", netcat],
 ])
 
 /** The program of this name, when it is simulated. */
 export function knownProgram(name: string): Program | undefined {
-  const program = programs.get(name) ?? (isNetworkTool(name) ? network(name) : undefined)
+  const program = programs.get(name)
   return program && ((process, args) => version(process, args) ?? program(process, args))
 }
 

@@ -7,8 +7,8 @@ import { accountTools } from "./accounts.ts"
 import { date, formatTime } from "./date.ts"
 import { durationOf } from "./duration.ts"
 import { expr } from "./expression.ts"
-import { hostname, ip, mount } from "./interfaces.ts"
-import { asUser, env, init, replaced, su, timeout, xargs } from "./launch.ts"
+import { hostname, ifconfig, ip, mount } from "./interfaces.ts"
+import { asUser, env, init, nsenter, replaced, su, timeout, xargs } from "./launch.ts"
 import { humanSize } from "./list.ts"
 import { echo, printf } from "./print.ts"
 import { finder, ps, top } from "./processes.ts"
@@ -65,8 +65,8 @@ const told = (text: (process: Process, line: CommandLine) => string, valued = ""
     return 0
   }, valued)
 
-function uname({ kernel }: Process, { options }: CommandLine): string {
-  const parts = { s: "Linux", n: kernel.hostname, r: "6.1.0", v: "#1 SMP", m: "x86_64", o: "GNU/Linux" }
+function uname({ hostname: n }: Process, { options }: CommandLine): string {
+  const parts = { s: "Linux", n, r: "6.1.0", v: "#1 SMP", m: "x86_64", o: "GNU/Linux" }
   const shown = Object.entries(parts).filter(([letter]) => options.has("a") || options.has(letter))
   return `${shown.length > 0 ? shown.map(([, text]) => text).join(" ") : parts.s}\n`
 }
@@ -170,6 +170,8 @@ export const systemTools: ReadonlyMap<string, Program> = new Map([
   ["who", told(() => "")],
   ["hostname", tool(hostname)],
   ["ip", tool(ip)],
+  ["ifconfig", tool(ifconfig)],
+  ["nsenter", tool(nsenter, ["t", "target"], true)],
   ["mount", tool(mount, "to")],
   ["umount", tool(mount)],
   ...accountTools,

@@ -1,3 +1,4 @@
+import type { Millis } from "../../../core/instant.ts"
 import { type CommandLine, parseOptions } from "../engine/options.ts"
 import { SystemError } from "../files/error.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
@@ -136,3 +137,18 @@ export const optionOf = ({ options }: CommandLine, ...names: ReadonlyArray<strin
 
 export const hasOption = ({ options }: CommandLine, ...names: ReadonlyArray<string>): boolean =>
   names.some((name) => options.has(name))
+
+/** All values of options that may be repeated. */
+export const valuesOf = ({ given = [] }: CommandLine, ...names: ReadonlyArray<string>): ReadonlyArray<string> =>
+  given.flatMap(([name, value]) => (names.includes(name) ? value : []))
+
+/** The least of the options that give seconds; for ever without one. */
+export const secondsOf = (line: CommandLine, ...names: ReadonlyArray<string>): Millis =>
+  Math.ceil(
+    1_000 *
+      Math.min(
+        ...valuesOf(line, ...names)
+          .map(Number)
+          .filter((value) => value > 0),
+      ),
+  )

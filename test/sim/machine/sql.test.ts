@@ -44,7 +44,7 @@ test("variables and scripts count only for a data folder that is empty", () => {
   const script =
     "\xef\xbb\xbfCREATE TABLE `t` (id INT AUTO_INCREMENT, a TEXT, KEY (a)) ENGINE=InnoDB;\r\nCREATE VIEW v;\r\nINSERT INTO t VALUES (5, 'a;b'), (NULL, \"c\");"
   host.files.write("/docker-entrypoint-initdb.d/1.sql", script)
-  expect(initialise(host, "mysql").at(-1)).toBe("1.sql: ERROR:  not simulated: CREATE VIEW")
+  expect(initialise(host, "mysql")?.at(-1)).toBe("1.sql: ERROR:  not simulated: CREATE VIEW")
   const again = { ...host, env: new Map([["MYSQL_ROOT_PASSWORD", "second"]]) }
   expect(runSql(again, "mysql", "", "SELECT * FROM shop.t").results[0]?.rows).toEqual([
     ["5", "a;b"],

@@ -56,10 +56,10 @@ const scripts = "/docker-entrypoint-initdb.d"
 
 /**
  * Fills an empty data folder as the image's entrypoint does: the user and the database of the variables, then the SQL scripts. Returns lines for
- * the log. A statement that fails is passed over, as it may only be beyond the simulation.
+ * the log; undefined if it was filled before. A statement that fails is passed over, as it may only be beyond the simulation.
  */
-export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<string> {
-  if (host.files.find(catalogPath(host, dialect))) return []
+export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<string> | undefined {
+  if (host.files.find(catalogPath(host, dialect))) return undefined
   const setting = (name: string) => settingOf(host, dialect, name)
   const isMysql = dialect === "mysql"
   const user = { name: setting("USER") ?? (isMysql ? "" : "postgres"), password: setting("PASSWORD") ?? "" }

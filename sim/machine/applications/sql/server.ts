@@ -1,0 +1,30 @@
+import type { Server } from "../../engine/sandbox.ts"
+import { type Application, text } from "../application.ts"
+import type { Dialect } from "./catalog.ts"
+import { loginError, runSql, type SqlLogin, type SqlOutcome } from "./database.ts"
+
+/** It has a blank, so that no HTTP request has it. */
+const methodOf = (dialect: Dialect): string => `SQL ${dialect}`
+
+/** Answers the simulated command line clients, which need no wire protocol. */
+export const sqlServer =
+  (dialect: Dialect): Application =>
+  ({ method, path: database, headers = {}, body = "" }, host) => {
+    if (method !== methodOf(dialect)) return text("", 400)
+    const { user = "", password } = headers
+    const error = loginError(host, dialect, { user, password, database })
+    const outcome: SqlOutcome = error ? { results: [], database, error } : runSql(host, dialect, database, body)
+    return { status: 200, headers: { dialect }, body: JSON.stringify(outcome) }
+  }
+
+/** Undefined: it is no simulated database of this kind. */
+export function askSql(
+  server: Server | undefined,
+  dialect: Dialect,
+  { user, password, database }: SqlLogin,
+  sql: string,
+): SqlOutcome | undefined {
+  const headers = { user, ...(password !== undefined && { password }) }
+  const response = server?.answer?.({ method: methodOf(dialect), path: database, headers, body: sql })
+  return response?.headers?.dialect === dialect ? JSON.parse(response.body) : undefined
+}

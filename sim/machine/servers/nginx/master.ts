@@ -1,0 +1,133 @@
+import type { CommandLine } from "../../engine/options.ts"
+import type { Process, Run } from "../../kernel/process.ts"
+import { signals } from "../../kernel/signals.ts"
+import { type HttpHandler, serveHttp } from "../../protocols/http.ts"
+import { fail, hasOption, optionOf } from "../../tools/tool.ts"
+import { server } from "../stand-in.ts"
+import { accessLine } from "../web.ts"
+import { ConfigError, ConfigReader, type Directive, descendants, named } from "./config.ts"
+import { Phases } from "./phases.ts"
+import { listensOf, RequestState } from "./request.ts"
+import { Upstreams } from "./upstreams.ts"
+
+interface Configuration {
+  readonly http: Directive
+  readonly upstreams: Upstreams
+  readonly isDaemon: boolean
+  readonly texts: ConfigReader["texts"]
+}
+
+const master = "nginx: master process"
+/** A real container takes a moment to start, in which those that are started with it get their names. */
+const lookups = { count: 20, every_ms: 100 }
+
+const versionOf = ({ env }: Process): string => env.get("NGINX_VERSION") ?? "1.22.1"
+const pathOf = (process: Process, line: CommandLine): string =>
+  process.path(optionOf(line, "c") ?? "/etc/nginx/nginx.conf")
+
+/** Undefined: it is wrong, and that is said. */
+function* configure(process: Process, line: CommandLine): Run<Configuration | undefined> {
+  const reader = new ConfigReader(process.files, pathOf(process, line))
+  try {
+    const main = reader.read(optionOf(line, "g") ?? "")
+    const [http = { ...main, block: [] }] = named(main, "http")
+    for (const {
+      name,
+      args: [path = ""],
+    } of descendants(http))
+      if (name === "ssl_certificate" && /^\/[^$]*$/.test(path) && !process.files.find(path))
+        throw new ConfigError(`cannot load certificate "${path}": No such file or directory`)
+    const upstreams = new Upstreams(process, http)
+    for (let round = 0; !process.kernel.isTask; round++) {
+      const missing = upstreams.resolve()
+      if (missing === undefined) break
+      if (round === lookups.count) throw missing
+      yield* process.sleep(lookups.every_ms)
+    }
+    return { http, upstreams, isDaemon: named(main, "daemon")[0]?.args[0] !== "off", texts: reader.texts }
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error
+    yield* process.write(`nginx: [emerg] ${error.message}\n`, 2)
+    return undefined
+  }
+}
+
+const handlerOf = ({ http, upstreams }: Configuration, port: number): HttpHandler =>
+  function* (request, worker, remote_addr) {
+    const { hostname, network } = worker.kernel
+    const server_addr = network?.interfaces()[0]?.address.replace(/\/.*/, "") ?? "127.0.0.1"
+    const state = new RequestState(http, port, request, {
+      remote_addr,
+      server_addr,
+      hostname,
+      nginx_version: versionOf(worker),
+    })
+    const response = yield* new Phases(worker, state, upstreams).respond()
+    const more = state.expand('"$http_referer" "$http_user_agent" "$http_x_forwarded_for"').replaceAll('""', '"-"')
+    if (state.setting("access_log") !== "off")
+      yield* worker.write(`${accessLine(worker, remote_addr, request, response)} ${more}\n`)
+    return response.status === 444 ? undefined : response
+  }
+
+/** One for each port. */
+function startWorkers(process: Process, configuration: Configuration): ReadonlyArray<Process> {
+  const listens = named(configuration.http, "server").flatMap(listensOf)
+  return [...new Set(listens.map(({ port }) => port))].map((port) => {
+    const listener = process.listen(
+      port,
+      listens.every((one) => one.port !== port || one.isLocal) ? "127.0.0.1" : undefined,
+    )
+    const worker = process.fork(function* (child) {
+      yield* serveHttp(child, listener, handlerOf(configuration, port))
+      return 0
+    })
+    worker.argv = ["nginx: worker process"]
+    process.close(worker.adopt(listener))
+    return worker
+  })
+}
+
+/** HUP makes it read its configuration again; a wrong one changes nothing. */
+function* supervise(process: Process, line: CommandLine, first: Configuration): Run<number> {
+  let workers = startWorkers(process, first)
+  process.argv = [master, ...process.argv]
+  for (const signal of [signals.HUP, signals.INT, signals.QUIT, signals.TERM]) process.handlers.set(signal, "catch")
+  for (;;) {
+    while (process.pending.length === 0) yield* process.pause()
+    const reloads = process.pending.shift() === signals.HUP
+    const next = reloads ? yield* configure(process, line) : undefined
+    if (next || !reloads) for (const worker of workers) process.kernel.exit(worker, 0)
+    if (!reloads) return 0
+    if (next) workers = startWorkers(process, next)
+  }
+}
+
+export function* nginx(process: Process, line: CommandLine): Run<number> {
+  const { kernel } = process
+  if (hasOption(line, "v", "V", "h")) return yield* fail(process, `nginx version: nginx/${versionOf(process)}`, 0)
+  if (line.operands.length > 0) return yield* fail(process, `nginx: invalid option: "${line.operands[0]}"`)
+  const configuration = yield* configure(process, line)
+  if (hasOption(line, "t", "T")) {
+    const file = `configuration file ${pathOf(process, line)}`
+    if (configuration === undefined) return yield* fail(process, `nginx: ${file} test failed`)
+    for (const [path, text] of hasOption(line, "T") ? configuration.texts : [])
+      yield* process.write(`# configuration file ${path}:\n${text}\n`)
+    return hasOption(line, "q")
+      ? 0
+      : yield* fail(process, `nginx: the ${file} syntax is ok\nnginx: ${file} test is successful`, 0)
+  }
+  const order = optionOf(line, "s")
+  // A task may lack files that its real host has.
+  if (configuration === undefined) return kernel.isTask && !order ? yield* server(process, []) : 1
+  if (order) {
+    const running = kernel.processes.find(({ argv }) => argv[0] === master)
+    if (!running)
+      return yield* fail(process, 'nginx: [error] open() "/run/nginx.pid" failed (2: No such file or directory)')
+    if (order !== "reopen") kernel.kill(process, running.pid, order === "reload" ? signals.HUP : signals.QUIT)
+    return 0
+  }
+  if (kernel.isTask) kernel.listen(true)
+  if (!configuration.isDaemon) return yield* supervise(process, line, configuration)
+  process.fork((child) => supervise(child, line, configuration))
+  return 0
+}

@@ -1,0 +1,50 @@
+import { expect, test } from "vitest"
+import { ByHand } from "./by-hand.ts"
+
+test("ping goes on until ctrl-C, and then sums up", () => {
+  const host = new ByHand().up("it", "alpine", { Cmd: ["ping", "localhost"], Tty: true, OpenStdin: true })
+  host.pass(7_000)
+  host.send({ op: "input", id: "it", data: "\x03" })
+  expect(host.log("it")).toContain("10 packets transmitted, 10 packets received, 0% packet loss")
+})
+
+test("the memory eater is killed at its limit, and ends by itself without one", () => {
+  const host = new ByHand()
+    .up("limited", "estesp/hogit", { HostConfig: { Memory: 32 * 2 ** 20 } })
+    .up("free", "estesp/hogit")
+  host.pass(60_000)
+  expect(host.state("limited")).toMatchObject({ ExitCode: 137, OOMKilled: true })
+  expect(host.state("free")).toMatchObject({ Status: "exited", ExitCode: 0 })
+})
+
+test.each([
+  [{}, 4],
+  [{ NanoCpus: 0.5e9 }, 0.5],
+  [{ NanoCpus: 2e9 }, 2],
+])("four workers of stress with %j use %d CPUs", (HostConfig, cpus) => {
+  const host = new ByHand().up("it", "progrium/stress", { Cmd: ["--cpu", "4"], HostConfig })
+  const used = () => host.engine.kernel("it")?.cpuTime(host.now()) ?? 0
+  const before = used()
+  host.pass(10_000)
+  expect((used() - before) / 10_000).toBeCloseTo(cpus, 1)
+})
+
+test.each([
+  ["64M", 0],
+  ["256M", 1],
+])("stress with %s of 128 MB ends with %i", (bytes, ExitCode) => {
+  const body = { Cmd: ["--vm", "1", "--vm-bytes", bytes, "-t", "2s"], HostConfig: { Memory: 2 ** 27 } }
+  expect(new ByHand().up("it", "progrium/stress", body).state("it")).toMatchObject({ Status: "exited", ExitCode })
+})
+
+test("nsenter leads a privileged container to its simulated host, with the volumes and processes there", () => {
+  const Cmd = ["sleep", "1d"]
+  const host = new ByHand({ hostname: "worker1" }).up("plain", "alpine", {
+    Cmd,
+    HostConfig: { Binds: ["notes:/data"] },
+  })
+  host.up("admin", "debian", { Cmd, HostConfig: { Privileged: true, PidMode: "host" } })
+  const script = "hostname; ps | grep -c 'bin/[d]ockerd'; echo hi > /var/lib/docker/volumes/notes/_data/a"
+  expect(host.sh("admin", `nsenter -t 1 -m -u -n -i sh -c "${script}"`)).toBe("worker1\n1\n")
+  expect(host.sh("plain", "cat /data/a; nsenter -t 1 -m true")).toMatch(/^hi\n.*Operation not permitted/)
+})
