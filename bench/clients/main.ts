@@ -18,7 +18,10 @@ Reports that are in the folder of --reports already are used, not made again. Ne
 
 const suite_ms_max = 30 * 60_000
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { reports: { type: "string" }, only: { type: "string" } } })
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { reports: { type: "string" }, only: { type: "string" } },
+})
 
 async function run(suite: Suite, cwd: string, report: string, isReal: boolean): Promise<void> {
   const target = await (isReal ? startReal() : startSimulated())
@@ -26,10 +29,25 @@ async function run(suite: Suite, cwd: string, report: string, isReal: boolean): 
   try {
     addImages(target, home, isReal)
     // Clients prefer /var/run/docker.sock, and the suites prune: this host's own engine must be out of their reach.
-    const isolated = ["--mount", "sh", "-c", 'mount -t tmpfs none /run && exec "$@"', "sh", ...suite.command(report, values.only)]
+    const isolated = [
+      "--mount",
+      "sh",
+      "-c",
+      'mount -t tmpfs none /run && exec "$@"',
+      "sh",
+      ...suite.command(report, values.only),
+    ]
     const log = openSync(report.replace(/xml$/, "log"), "w")
     const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home, ...target.env }
-    await once(spawn(...within(target.namespace, "unshare", isolated), { cwd, env, stdio: ["ignore", log, log], timeout: suite_ms_max }), "exit")
+    await once(
+      spawn(...within(target.namespace, "unshare", isolated), {
+        cwd,
+        env,
+        stdio: ["ignore", log, log],
+        timeout: suite_ms_max,
+      }),
+      "exit",
+    )
   } finally {
     await target.stop()
     rmSync(home, { recursive: true, force: true })
@@ -44,12 +62,18 @@ async function compare(name: string, suite: Suite, folder: string, reports: stri
     return readReport(existsSync(report) ? readFileSync(report, "utf8") : "")
   }
   const [real, simulated] = await Promise.all([resultsOf("real"), resultsOf("simulated")])
-  const passed = (results: typeof real) => [...results].flatMap(([test, failure]) => (failure === undefined ? test : []))
+  const passed = (results: typeof real) =>
+    [...results].flatMap(([test, failure]) => (failure === undefined ? test : []))
   const [wanted, got] = [passed(real), passed(simulated)]
   const lost = wanted.filter((test) => !got.includes(test))
-  console.log(`${name}: ${real.size} tests; real ${wanted.length}, simulated ${got.length}, both ${wanted.length - lost.length}`)
+  console.log(
+    `${name}: ${real.size} tests; real ${wanted.length}, simulated ${got.length}, both ${wanted.length - lost.length}`,
+  )
   const reasonOf = (test: string) => differences.find(([tests]) => tests.test(test))?.[1]
-  for (const test of lost) console.log(`  ${test}\n    ${reasonOf(test) ?? `NEW: ${(simulated.get(test) ?? "did not run").replace(/\s+/g, " ").slice(0, 200)}`}`)
+  for (const test of lost)
+    console.log(
+      `  ${test}\n    ${reasonOf(test) ?? `NEW: ${(simulated.get(test) ?? "did not run").replace(/\s+/g, " ").slice(0, 200)}`}`,
+    )
   return wanted.length > 0 && lost.every(reasonOf)
 }
 

@@ -11,20 +11,33 @@ export const suites: Readonly<Record<string, Suite>> = {
   "docker-py": {
     command: (report, only) => [
       ...["python3", "-m", "pytest", "tests/integration", "-q", "--timeout=60", `--junitxml=${report}`],
-      ...["swarm", "service", "nodes", "secret", "config", "credentials"].map((word) => `--ignore-glob=*integration/*${word}*`),
+      ...["swarm", "service", "nodes", "secret", "config", "credentials"].map(
+        (word) => `--ignore-glob=*integration/*${word}*`,
+      ),
       ...option("-k", only),
     ],
   },
   dockerode: {
     command: (report, only) => [
-      ...["node_modules/.bin/mocha", "--exit", "--timeout=30000", "--ignore=test/swarm.js", "-R", "xunit", "-O", `output=${report}`],
+      ...[
+        "node_modules/.bin/mocha",
+        "--exit",
+        "--timeout=30000",
+        "--ignore=test/swarm.js",
+        "-R",
+        "xunit",
+        "-O",
+        `output=${report}`,
+      ],
       ...option("--grep", only),
     ],
   },
   testcontainers: {
     command: (report, only) => [
       ...["node_modules/.bin/vitest", "run", "--maxWorkers=1", "--reporter=junit", `--outputFile=${report}`],
-      ...["generic-container", "network", "wait-strategies", "reaper"].map((name) => `packages/testcontainers/src/${name}/`),
+      ...["generic-container", "network", "wait-strategies", "reaper"].map(
+        (name) => `packages/testcontainers/src/${name}/`,
+      ),
       ...option("-t", only),
     ],
   },
@@ -33,7 +46,9 @@ export const suites: Readonly<Record<string, Suite>> = {
 /** The tests that ran, by name, each with the words of its failure; undefined: it passed. */
 export function readReport(xml: string): ReadonlyMap<string, string | undefined> {
   const results = new Map<string, string | undefined>()
-  for (const [, attributes = "", content = ""] of xml.matchAll(/<testcase((?:\s+\w+="[^"]*")*)\s*(?:\/>|>(.*?)<\/testcase>)/gs)) {
+  for (const [, attributes = "", content = ""] of xml.matchAll(
+    /<testcase((?:\s+\w+="[^"]*")*)\s*(?:\/>|>(.*?)<\/testcase>)/gs,
+  )) {
     const name = [...attributes.matchAll(/ (?:class)?name="([^"]*)"/g)].map(([, text]) => text).join(" ")
     const [, failure] = /<(?:failure|error)(?: message="|[^>]*>)([^"<]*)/.exec(content) ?? []
     if (!content.includes("<skipped")) results.set(decoded(name), failure && decoded(failure))
@@ -44,4 +59,6 @@ export function readReport(xml: string): ReadonlyMap<string, string | undefined>
 const entities: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" }
 
 const decoded = (text: string): string =>
-  text.replace(/&(#?)(\w+);/g, (whole, isNumber, name) => (isNumber ? String.fromCodePoint(Number(`0${name}`)) : (entities[name] ?? whole)))
+  text.replace(/&(#?)(\w+);/g, (whole, isNumber, name) =>
+    isNumber ? String.fromCodePoint(Number(`0${name}`)) : (entities[name] ?? whole),
+  )

@@ -15,7 +15,10 @@ export interface Target {
 }
 
 function docker({ namespace, env }: Target, ...args: ReadonlyArray<string>): void {
-  execFileSync(...within(namespace, "docker", args), { env: { PATH: process.env.PATH, ...env, DOCKER_BUILDKIT: "0" }, stdio: "pipe" })
+  execFileSync(...within(namespace, "docker", args), {
+    env: { PATH: process.env.PATH, ...env, DOCKER_BUILDKIT: "0" },
+    stdio: "pipe",
+  })
 }
 
 function build(target: Target, folder: string, tags: ReadonlyArray<string>, steps: string, script = ""): void {
@@ -45,7 +48,8 @@ CMD ["/serve"]`
 export function addImages(target: Target, folder: string, isReal: boolean): void {
   build(target, folder, ["cristianrgreco/testcontainer:1.1.14"], testSteps, testServer)
   const names = ["ubuntu", "alpine:3.10", "alpine", "hello-world"]
-  const steps = "COPY script /bin/bash\nRUN mkdir -p /tmp /var /mnt /opt && printf 'root:x:0:0::/:/bin/sh\\nnobody:x:65534:65534::/:\\n' > /etc/passwd"
+  const steps =
+    "COPY script /bin/bash\nRUN mkdir -p /tmp /var /mnt /opt && printf 'root:x:0:0::/:/bin/sh\\nnobody:x:65534:65534::/:\\n' > /etc/passwd"
   if (isReal) build(target, folder, names, steps, 'exec sh "$@"')
   else for (const name of names) docker(target, "pull", name)
 }

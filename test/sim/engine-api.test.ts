@@ -208,7 +208,11 @@ test("a container that is made by hand can be paused, renamed, limited and looke
   expect((await ask("POST", "/containers/first/pause")).status).toBe(409)
   expect((await ask("POST", "/containers/first/unpause")).status).toBe(204)
   expect((await ask("POST", "/containers/first/rename?name=second")).status).toBe(204)
-  expect((await ask("GET", "/containers/second/top")).body).toMatchObject({ Processes: ["nginx: master process nginx -g daemon off;", "nginx: worker process"].map((command) => expect.arrayContaining([command])) })
+  expect((await ask("GET", "/containers/second/top")).body).toMatchObject({
+    Processes: ["nginx: master process nginx -g daemon off;", "nginx: worker process"].map((command) =>
+      expect.arrayContaining([command]),
+    ),
+  })
   expect((await ask("GET", "/containers/second/changes")).text.trim()).toBe("null")
   expect((await ask("GET", "/containers/second/archive?path=/etc/nginx")).headers).toHaveProperty(
     "x-docker-container-path-stat",

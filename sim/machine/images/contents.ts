@@ -13,9 +13,9 @@ export interface ImageContents extends Pick<ImageRow, "command"> {
   /** "NAME=value", beneath those of its settings. */
   readonly env: ReadonlyArray<string>
   /** Whether it may have users that its /etc/passwd lacks. `isLoose`: it may stand for an image that is built on it. */
-readonly mayHaveUsers: (isLoose: boolean) => boolean
-/** The same for a program that is not among a container's files. */
-readonly mayHave: (name: string, files: FileSystem, isLoose: boolean) => boolean
+  readonly mayHaveUsers: (isLoose: boolean) => boolean
+  /** The same for a program that is not among a container's files. */
+  readonly mayHave: (name: string, files: FileSystem, isLoose: boolean) => boolean
 }
 
 const known = new Map<string, ImageContents>()
@@ -62,7 +62,8 @@ function makeContents(reference: string): ImageContents {
     files,
     env: [...wordsOf(row.env), ...(row.version ? [`${row.version[1]}=${versionOf(tag, row.version[0])}`] : [])],
     mayHaveUsers: (isLoose) => (isLoose ? repository !== row.distribution : !imageTable.has(repository)),
-    mayHave: (name, now, isLoose) => hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && !isLoose && oftenMissing.test(name))),
+    mayHave: (name, now, isLoose) =>
+      hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && !isLoose && oftenMissing.test(name))),
   }
 }
 
