@@ -7,11 +7,11 @@ import type { Lookup } from "./interpolate/lookup.ts"
 import { expandNested } from "./interpolate/nested.ts"
 import { substitute } from "./interpolate/template.ts"
 import { file } from "./keys/file.ts"
-import { ruleAt, rulesOf } from "./keys/rules.ts"
+import { lazyRulesOf, ruleAt } from "./keys/rules.ts"
 
 const casts = {
-  swarm: rulesOf(file, ({ stack }) => stack?.cast, "stack"),
-  spec: rulesOf(file, ({ spec }) => spec?.cast, "spec"),
+  swarm: lazyRulesOf(file, ({ stack }) => stack?.cast, "stack"),
+  spec: lazyRulesOf(file, ({ spec }) => spec?.cast, "spec"),
 }
 
 interface State {
@@ -86,7 +86,7 @@ const interpolateText = (state: State, node: ScalarNode, text: string, path: str
   if (Result.isFailure(result)) return fail(result.failure)
   const replaced = result.success
   if (replaced === text && state.dialect === "swarm") return node
-  const cast = ruleAt(casts[state.dialect], path)
+  const cast = ruleAt(casts[state.dialect](), path)
   if (cast === undefined) return replaced === text ? node : { ...node, value: replaced }
   const value = cast(replaced)
   if (Result.isFailure(value)) {

@@ -1,19 +1,21 @@
 import { type Document, locationAt, type MappingNode, mappingOf, type Node } from "./document.ts"
 import type { ComposeError } from "./errors.ts"
 import { network } from "./keys/file.ts"
-import { type Rules, rulesOf } from "./keys/rules.ts"
+import type { AnyKey } from "./keys/key.ts"
 import { service } from "./keys/service.ts"
 import { child, itemsOf } from "./spec/nodes.ts"
 
 /* Docker's messages about keys that a stack refuses or ignores. */
 
-const forbidden = rulesOf(service, (key) => key.forbidden)
-const deprecated = rulesOf(service, (key) => key.deprecated)
+const serviceKeys = new Map(Object.entries(service.attributes.inner ?? {}))
+
+const adviceFor = (key: string, kind: "forbidden" | "deprecated"): string | undefined =>
+  serviceKeys.get(key)?.attributes[kind]
 
 const sorted = (keys: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(keys)].sort()
 
-const described = (keys: ReadonlyArray<string>, advice: Rules<string> | undefined): string =>
-  keys.map((key) => `${key}: ${advice?.inner.get(key)?.value}`).join("\n\n")
+const described = (keys: ReadonlyArray<string>, kind: "forbidden" | "deprecated"): string =>
+  keys.map((key) => `${key}: ${adviceFor(key, kind)}`).join("\n\n")
 
 const valuesOf = (node: Node | undefined): ReadonlyArray<Node> =>
   [...mappingOf(node).values()].map((field) => field.node)
@@ -21,9 +23,9 @@ const valuesOf = (node: Node | undefined): ReadonlyArray<Node> =>
 /** Checks for forbidden properties. This comes before interpolation and schema validation, and hides their errors. */
 export function forbiddenProperties(document: Document): ReadonlyArray<ComposeError> {
   const uses = valuesOf(child(document.root, "services")).flatMap((one) =>
-    [...mappingOf(one)].filter(([key]) => forbidden?.inner.has(key)),
+    [...mappingOf(one)].filter(([key]) => adviceFor(key, "forbidden")),
   )
-  const all = described(sorted(uses.map(([key]) => key)), forbidden)
+  const all = described(sorted(uses.map(([key]) => key)), "forbidden")
   return uses.map(([, { keyAt }]) => ({
     kind: "forbidden",
     message: "Configuration contains forbidden properties",
@@ -32,19 +34,20 @@ export function forbiddenProperties(document: Document): ReadonlyArray<ComposeEr
   }))
 }
 
-/** The keys within a value that have a rule, without the user's names and indexes: `ports.host_ip`. */
+/** The keys within a value that pass a test, without the user's names and indexes: `ports.host_ip`. */
 function keysWith(
-  rules: Rules<unknown> | undefined,
-  node: Node | undefined,
+  test: (key: AnyKey["attributes"]) => unknown,
+  key: AnyKey,
+  node: Node,
   path: ReadonlyArray<string>,
 ): ReadonlyArray<string> {
-  if (rules === undefined || node === undefined) return []
-  if (rules.value !== undefined) return [path.join(".")]
-  return [...rules.inner].flatMap(([name, inner]) =>
-    name === "*" || name === "[]"
-      ? (name === "*" ? valuesOf(node) : itemsOf(node)).flatMap((one) => keysWith(inner, one, path))
-      : keysWith(inner, child(node, name), [...path, name]),
-  )
+  if (test(key.attributes)) return [path.join(".")]
+  return Object.entries(key.attributes.inner ?? {}).flatMap(([name, inner]) => {
+    if (name === "*" || name === "[]")
+      return (name === "*" ? valuesOf(node) : itemsOf(node)).flatMap((one) => keysWith(test, inner, one, path))
+    const value = child(node, name)
+    return value === undefined ? [] : keysWith(test, inner, value, [...path, name])
+  })
 }
 
 /** Properties that `docker stack deploy` ignores: sorted, each once. */
@@ -54,14 +57,15 @@ export interface Ignored {
 }
 
 export function ignoredProperties(roots: ReadonlyArray<MappingNode>, syntax: "stack" | "spec"): Ignored {
-  const [ofServices, ofNetworks] = [service, network].map((key) =>
-    rulesOf(key, ({ ignored }) => ignored?.[syntax] === "warning" || undefined, syntax),
-  )
-  const found = (section: string, rules: Rules<unknown> | undefined, ...path: ReadonlyArray<string>) =>
-    roots.flatMap((root) => valuesOf(child(root, section))).flatMap((one) => keysWith(rules, one, path))
+  const entries = (section: string) => roots.flatMap((root) => valuesOf(child(root, section)))
+  const found = (test: (key: AnyKey["attributes"]) => unknown) =>
+    sorted([
+      ...entries("services").flatMap((one) => keysWith(test, service, one, [])),
+      ...entries("networks").flatMap((one) => keysWith(test, network, one, ["networks"])),
+    ])
   return {
-    unsupported: sorted([...found("services", ofServices), ...found("networks", ofNetworks, "networks")]),
-    deprecated: sorted(found("services", deprecated)),
+    unsupported: found((key) => key[syntax] && key.ignored?.[syntax] === "warning"),
+    deprecated: found((key) => key.deprecated),
   }
 }
 
@@ -72,6 +76,6 @@ export const ignoredText = (ignored: Ignored): string => {
   const second =
     ignored.deprecated.length === 0
       ? ""
-      : `Ignoring deprecated options:\n\n${described(ignored.deprecated, deprecated)}\n\n`
+      : `Ignoring deprecated options:\n\n${described(ignored.deprecated, "deprecated")}\n\n`
   return first + second
 }

@@ -19,14 +19,28 @@ const places = (folder) => ({
 /** The bundled packages' folders. */
 const packages = new Set()
 
-async function bundle(folder, entries) {
+/** Small modules that most commands share. A chunk for each takes longer to open than all of them take to run. */
+const shared = [
+  {
+    name: "cli",
+    test: /dist\/cli\/(format\/[\w-]+|args\/flag|client\/engine-client|command|confirm|errors|interruptible|prune)\.js$/,
+  },
+  { name: "model", test: /dist\/core\/model\/service\.js$/ },
+]
+
+async function bundle(folder, entries, groups = []) {
   const build = await rolldown({
     input: Object.fromEntries(Object.entries(entries).map(([name, path]) => [name, `${dist}/${path}`])),
     platform: "node",
     plugins: [places(folder)],
     logLevel: "warn",
   })
-  const { output } = await build.write({ dir: folder, entryFileNames: "[name].js", chunkFileNames: "[name]-[hash].js" })
+  const { output } = await build.write({
+    dir: folder,
+    entryFileNames: "[name].js",
+    chunkFileNames: "[name]-[hash].js",
+    codeSplitting: { groups },
+  })
   for (const id of output.flatMap(({ moduleIds = [] }) => moduleIds)) {
     const [, found] = /^(.*\/node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(id) ?? []
     if (found !== undefined) packages.add(found)
@@ -42,7 +56,7 @@ function licenceOf(folder) {
 }
 
 const commands = { main: "cli/main.js", worker: "sim/rehearsal/worker.js" }
-await bundle(`${dist}/bundle`, commands)
+await bundle(`${dist}/bundle`, commands, shared)
 await bundle(`${dist}/library`, {
   sim: "sim/index.js",
   raft: "raft/index.js",

@@ -1,6 +1,5 @@
 import * as Result from "effect/Result"
-import type { GoType } from "../../core/go/json/types.ts"
-import { membersOf, ordered } from "../../core/go/json/walk.ts"
+import type { GoType, Members } from "../../core/go/json/types.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
 import type { Cli } from "../cli.ts"
 import { CliError } from "../errors.ts"
@@ -21,10 +20,10 @@ interface InspectStyle {
 }
 
 /** The style of a swarm's object, which docker prints from its own Go type. */
-export const styleOf = (type: GoType<unknown>, format: string): InspectStyle => ({
+export const styleOf = (type: GoType<unknown> & { readonly members: Members }, format: string): InspectStyle => ({
   format,
   type: type.name,
-  fields: membersOf(type).flatMap(([name, member]) => (member.printed ? [] : [name])),
+  fields: Object.entries(type.members).flatMap(([name, member]) => (member.printed || member.own ? [] : [name])),
   order: type,
   templateStatus: 1,
 })
@@ -59,8 +58,10 @@ interface Shown {
 }
 
 async function presenter(style: InspectStyle): Promise<(objects: ReadonlyArray<unknown>) => Shown> {
-  if (style.format === "") return (objects) => ({ text: `${jsonOf(objects, style, 4)}\n`, errors: [] })
-  if (style.format === "json") return (objects) => ({ text: `${jsonOf(objects, style, 0)}\n`, errors: [] })
+  if (style.format === "" || style.format === "json") {
+    const print = await jsonPrinter(style, style.format === "" ? 4 : 0)
+    return (objects) => ({ text: `${print(objects)}\n`, errors: [] })
+  }
   const { compile } = await import("../../core/go/template/template.ts")
   const template = compile(style.format)
   if (Result.isFailure(template))
@@ -81,9 +82,13 @@ async function presenter(style: InspectStyle): Promise<(objects: ReadonlyArray<u
   }
 }
 
-function jsonOf(objects: ReadonlyArray<unknown>, { raw, order }: InspectStyle, indent: number): string {
-  if (raw) return JSON.stringify(objects, null, indent)
-  return goJson(order === undefined ? objects : objects.map((object) => ordered(object, order)), indent)
+async function jsonPrinter(
+  { raw, order }: InspectStyle,
+  indent: number,
+): Promise<(objects: ReadonlyArray<unknown>) => string> {
+  if (raw) return (objects) => JSON.stringify(objects, null, indent)
+  const { ordered } = await import("../../core/go/json/walk.ts")
+  return (objects) => goJson(order ? objects.map((object) => ordered(object, order)) : objects, indent)
 }
 
 /** The object with nil for the fields it could have. */

@@ -1,4 +1,4 @@
-import { Node } from "../../core/model/node.ts"
+import type { Node } from "../../core/model/node.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import { at } from "../client/engine-client.ts"
 import { nodeReference } from "../client/node-reference.ts"
@@ -22,7 +22,10 @@ export const inspect = define({
     if (format.startsWith("pretty") && format !== "pretty") {
       throw new CliError("cannot supply extra formatting options to the pretty template")
     }
-    if (format !== "pretty") return inspectAll(cli, args, styleOf(Node, format), get)
+    if (format !== "pretty") {
+      const model = await import("../../core/model/node.ts")
+      return inspectAll(cli, args, styleOf(model.Node, format), get)
+    }
     const { prettyNode } = await import("./pretty.ts")
     for (const ref of args) cli.out(`${prettyNode(await get(ref))}\n`)
   },

@@ -45,3 +45,9 @@ export function rewrite<T>(
   if (changed.kind === "mapping") return mapFields(changed, within)
   return changed.kind === "sequence" ? { ...changed, items: changed.items.map((item) => within(item, "[]")) } : changed
 }
+
+/** Collects an attribute on first use: a command needs few of them, and should start fast. */
+export function lazyRulesOf<T>(...given: Parameters<typeof rulesOf<T>>): () => Rules<T> | undefined {
+  let rules: Rules<T> | undefined
+  return () => (rules ??= rulesOf(...given))
+}

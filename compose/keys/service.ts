@@ -113,10 +113,13 @@ const int64 = truncated(integer).spec({ cast: toInt64 })
 const within = (range: json.Schema) => ({ schema: { ...json.firstOf("string", "integer"), ...range } })
 
 const useResources = { forbidden: "Set resource limits using deploy.resources" }
-/** One engine alone cannot do it either, or is not asked to. */
+/** For keys that `compose up` ignores with a warning. */
 const upWarns = { compose: "warning" } as const
 
-/** The keys of a service. Those without `to` that a swarm supports need others or can fail: see convert/service.ts. */
+/**
+ * The keys of a service, in print order. Each is a kind of value (values.ts) with attributes (key.ts). Supported keys without `to` depend
+ * on others or can fail: convert/service.ts converts them.
+ */
 const keys = {
   profiles: nameSet.specOnly(),
   annotations: labels.composeOnly(),

@@ -1,17 +1,17 @@
 import { isNull, type MappingNode, type Node } from "../document.ts"
 import { file } from "../keys/file.ts"
-import { type Rules, rewrite, ruleAt, rulesOf } from "../keys/rules.ts"
+import { lazyRulesOf, type Rules, rewrite, ruleAt } from "../keys/rules.ts"
 import { type Note, type Notes, withoutEmptyDns } from "./canonical.ts"
 import { sequenceNode } from "./nodes.ts"
 import type { Base } from "./paths.ts"
 
 /* The passes of the Compose Specification over a file's tree. Each applies one attribute of the keys. */
 
-const merges = rulesOf(file, ({ spec }) => spec?.merge)
-const identities = rulesOf(file, ({ spec }) => spec?.unique)
-const expansions = rulesOf(file, ({ spec }) => spec?.expand)
-const defaults = rulesOf(file, ({ spec }) => spec?.fill)
-const paths = rulesOf(file, ({ spec }) => spec?.path)
+const merges = lazyRulesOf(file, ({ spec }) => spec?.merge)
+const identities = lazyRulesOf(file, ({ spec }) => spec?.unique)
+const expansions = lazyRulesOf(file, ({ spec }) => spec?.expand)
+const defaults = lazyRulesOf(file, ({ spec }) => spec?.fill)
+const paths = lazyRulesOf(file, ({ spec }) => spec?.path)
 
 function pass<T>(
   root: MappingNode,
@@ -24,7 +24,7 @@ function pass<T>(
 
 /** Merges the values that two files have at a path. A conflict is reported at the second one. */
 export function mergeNodes(base: Node, over: Node, path: string, errors: Array<Note>): Node {
-  const rule = ruleAt(merges, path)
+  const rule = ruleAt(merges(), path)
   if (rule !== undefined) return rule(base, over, (first, second) => mergeMappings(first, second, path, errors))
   if (isNull(over)) return base
   if (base.kind === "mapping" && over.kind === "mapping") return mergeMappings(base, over, path, errors)
@@ -47,7 +47,7 @@ export function mergeMappings(base: MappingNode, over: MappingNode, path: string
 
 /** Removes duplicates from lists that are sets. What stands in a list by mistake is left to the schema. */
 export const unique = (root: MappingNode): MappingNode =>
-  pass(root, identities, (identify, node, path) => {
+  pass(root, identities(), (identify, node, path) => {
     if (node.kind !== "sequence" || path.includes(".[].")) return node
     const kept = new Map(node.items.map((item, index) => [identify(item, `${path}.[${index}]`), item]))
     return sequenceNode(node.at, [...kept.values()])
@@ -56,7 +56,7 @@ export const unique = (root: MappingNode): MappingNode =>
 /** Writes out every short syntax. */
 export const canonical = (root: MappingNode, notes: Notes): MappingNode =>
   withoutEmptyDns(
-    pass(root, expansions, (expand, node, path) => {
+    pass(root, expansions(), (expand, node, path) => {
       if (isNull(node)) return node
       const errors = notes.lenient ? [] : notes.errors
       const expanded = expand(node, { ...notes, errors }, path)
@@ -64,8 +64,8 @@ export const canonical = (root: MappingNode, notes: Notes): MappingNode =>
     }),
   )
 
-export const withDefaults = (root: MappingNode): MappingNode => pass(root, defaults, (fill, node) => fill(node))
+export const withDefaults = (root: MappingNode): MappingNode => pass(root, defaults(), (fill, node) => fill(node))
 
 /** Makes all paths of a canonical tree absolute, except those inside containers. */
 export const resolvePaths = (root: MappingNode, base: Base, notes: Notes): MappingNode =>
-  pass(root, paths, (resolve, node) => resolve(node, base, notes))
+  pass(root, paths(), (resolve, node) => resolve(node, base, notes))

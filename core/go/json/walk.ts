@@ -19,7 +19,7 @@ export function ordered(value: unknown, { shape }: GoType<unknown>): unknown {
 type Member = readonly [name: string, type: GoType<unknown>]
 
 /** The members of a struct that the API has. */
-export const membersOf = ({ shape }: GoType<unknown>): ReadonlyArray<Member> =>
+const membersOf = ({ shape }: GoType<unknown>): ReadonlyArray<Member> =>
   shape.of === "struct" ? Object.entries(shape.members).filter(([, type]) => !type.own) : []
 
 /** The members of a struct at every depth. */
