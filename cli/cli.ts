@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream"
+import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import type { Engine } from "./client/engine-client.ts"
 
 /** The terminal or pipe on standard input, for a process elsewhere that reads from it. */
@@ -28,6 +29,7 @@ export interface Cli {
   readonly engine: Engine
   /** The address of the engine, as given. */
   readonly host: string
+  readonly tls?: TlsOptions | undefined
   /** Bytes are written as they are: what a container prints need be no text. */
   out(text: string | Uint8Array): void
   err(text: string | Uint8Array): void

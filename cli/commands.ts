@@ -355,6 +355,10 @@ export const root: Group = {
       summary: "Generate the autocompletion script for the specified shell",
       load: async () => ({ command: (await import("./system/completion.ts")).completionOf(root) }),
     },
+    "install-plugins": {
+      summary: "Add 'rehearse' and 'drydock' to the docker command",
+      load: () => import("./docker-plugin/install.ts"),
+    },
     events,
     images: machineCommands.images,
     info,

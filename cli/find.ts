@@ -10,9 +10,9 @@ export interface Found {
 }
 
 /** Finds the command for a command line. Stops at the first option. */
-export function find(root: Group, words: ReadonlyArray<string>): Found {
+export function find(root: Group, words: ReadonlyArray<string>, program = "drydock"): Found {
   let entry: CommandEntry | Group = root
-  const path = ["drydock"]
+  const path = [program]
   let rest = words
   while (isGroup(entry)) {
     const word: string | undefined = rest[0]

@@ -1,10 +1,7 @@
 import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
+import { rootFlags } from "./global-options.ts"
 import { type CommandEntry, type Group, isGroup } from "./table.ts"
-
-const globalOptions = `  -H, --host string   Address of the cluster (default $DOCKER_HOST, the docker context, tcp://127.0.0.1:2375)
-      --help          Print usage
-  -v, --version       Print version information and quit`
 
 /** Output of `drydock GROUP --help`. */
 export function groupHelp(group: Group, path: ReadonlyArray<string>): string {
@@ -22,9 +19,9 @@ export function groupHelp(group: Group, path: ReadonlyArray<string>): string {
       "Commands",
       entries.filter(([, entry]) => !isGroup(entry)),
     ),
-    ...(isRoot ? [`Global Options:\n${globalOptions}`] : []),
+    ...(isRoot ? [`Global Options:\n${flagUsages(rootFlags)}`] : []),
     `Run '${command} COMMAND --help' for more information on a command.`,
-    ...(isRoot ? [rootExamples] : []),
+    ...(isRoot ? [asCalled(rootExamples, path)] : []),
   ]
   return `${sections.join("\n\n")}\n`
 }
@@ -38,6 +35,10 @@ const rootExamples = `Examples:
   drydock machine crash worker1
   # Use another cluster or a Docker engine
   drydock --host tcp://10.0.0.5:2375 node ls`
+
+/** Examples with the program's name as the user types it. */
+const asCalled = (text: string, [program]: ReadonlyArray<string>): string =>
+  text.replace(program === "docker" ? /^ {2}drydock(?= rehearse)/gm : /^ {2}drydock/gm, `  ${program}`)
 
 function commandList(
   title: string,
@@ -57,7 +58,7 @@ export function commandHelp(leaf: CommandEntry, command: Command, path: Readonly
     `Usage:  ${usageLine(command, path)}`,
     leaf.summary,
     ...(aliases.length > 0 ? [`Aliases:\n  ${[own, ...aliases.map((alias) => `${parent} ${alias}`)].join(", ")}`] : []),
-    ...(command.examples === undefined ? [] : [`Examples:\n${examples(command.examples)}`]),
+    ...(command.examples === undefined ? [] : [`Examples:\n${asCalled(examples(command.examples), path)}`]),
     ...(Object.keys(command.flags).length > 0 ? [`Options:\n${flagUsages(command.flags)}`] : []),
   ]
   return `${sections.join("\n\n")}\n`

@@ -7,7 +7,11 @@ if (args.length === 1 && (args[0] === "--version" || args[0] === "-v")) {
 } else {
   const { main } = await import("./run.ts")
   const { endWithNpm, endWithOutput, processContext } = await import("./process.ts")
+  const { calledAs, pluginAt } = await import("./docker-plugin/names.ts")
+  const plugin = pluginAt(calledAs())
   endWithNpm()
   endWithOutput()
-  process.exitCode = await main(args, processContext)
+  process.exitCode = plugin
+    ? await (await import("./docker-plugin/protocol.ts")).runPlugin(plugin, args, processContext)
+    : await main(args, processContext)
 }

@@ -2,16 +2,22 @@ import { writeSync } from "node:fs"
 import { setTimeout as delay } from "node:timers/promises"
 import { drydockVersion } from "../core/version.ts"
 import type { Cli, Console } from "./cli.ts"
+import type { Endpoint } from "./client/context.ts"
 import type { Engine } from "./client/engine-client.ts"
-import { chooseHost, tlsFiles } from "./client/host.ts"
+import { chooseEndpoint, withOptions } from "./client/host.ts"
 import { httpEngine } from "./client/http.ts"
+import type { ConnectionOptions } from "./global-options.ts"
 
 /** Process environment of a command line. Tests provide their own. */
 export interface ProcessContext {
   out(text: string | Uint8Array): void
   err(text: string | Uint8Array): void
   /** `host` is what --host said, or "". */
-  connect(host: string): Cli
+  connect(host: string, options?: ConnectionOptions): Cli
+  /** What the user types to call it, if not `drydock`. */
+  readonly program?: string
+  /** The cluster where nothing names one, if not the simulated one. */
+  readonly defaultHost?: string
 }
 
 /** The real process: its streams, environment, signals and clock. */
@@ -22,27 +28,31 @@ export const processContext: ProcessContext = {
   err: (text) => {
     process.stderr.write(text)
   },
-  connect(flag) {
+  connect(flag, options = {}) {
+    const env = withOptions(process.env, flag, options)
     // Asked for only by commands that talk to a cluster: others do not care whether there is a docker context.
-    let host: string | undefined
+    let endpoint: Endpoint | undefined
     let engine: Engine | undefined
     const chosen = () => {
-      host ??= chooseHost(flag, process.env)
-      return host
+      endpoint ??= chooseEndpoint(flag, env, options, this.defaultHost)
+      return endpoint
     }
     return {
       get engine() {
-        engine ??= httpEngine(chosen(), `Drydock-Client/${drydockVersion} (${process.platform})`, tlsFiles(process.env))
+        engine ??= httpEngine(chosen().host, `Drydock-Client/${drydockVersion} (${process.platform})`, chosen().tls)
         return engine
       },
       get host() {
-        return chosen()
+        return chosen().host
+      },
+      get tls() {
+        return chosen().tls
       },
       out: this.out,
       err: this.err,
       isTerminal: process.stdout.isTTY === true,
       columns: process.stdout.columns ?? 80,
-      env: process.env,
+      env,
       cwd: process.cwd(),
       stdin: readStdin,
       console: ownConsole,

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import { shownText } from "../core/shown-text.ts"
-import { bool, type FlagTable, text } from "./args/flag.ts"
+import type { FlagTable } from "./args/flag.ts"
 import { type ParsedArgs, parseArgs } from "./args/parse.ts"
 import { suggestion } from "./args/suggest.ts"
 import type { Cli } from "./cli.ts"
@@ -8,15 +8,10 @@ import type { Command } from "./command.ts"
 import { root } from "./commands.ts"
 import { CliError, UsageError } from "./errors.ts"
 import { find } from "./find.ts"
+import { globals, rootFlags } from "./global-options.ts"
 import type { ProcessContext } from "./process.ts"
 import { type CommandEntry, type Group, isGroup } from "./table.ts"
 import { guardedOutput } from "./written.ts"
-
-/** Options that may stand anywhere; a command's own option of the same name comes first. */
-const globals = {
-  host: text("Address of the cluster", { short: "H" }),
-  help: bool("Print usage", { short: "h" }),
-}
 
 /** Runs a command line and returns its exit code. All input and output goes through `context`. */
 export async function main(argv: ReadonlyArray<string>, context: ProcessContext): Promise<number> {
@@ -35,7 +30,7 @@ async function run(argv: ReadonlyArray<string>, context: ProcessContext): Promis
   const wantsHelp = before.flags.help === true || before.args[0] === "help"
   const words = await withGroupOptions(before.args[0] === "help" ? before.args.slice(1) : before.args)
   if (before.flags.version === true) return showVersion(context)
-  const { entry, path, rest } = find(root, words)
+  const { entry, path, rest } = find(root, words, context.program)
   if (isGroup(entry)) return runGroup(entry, path, rest, context)
   const { command } = await entry.load()
   if (wantsHelp) return showHelp(entry, command, path, context)
@@ -43,7 +38,8 @@ async function run(argv: ReadonlyArray<string>, context: ProcessContext): Promis
   if (parsed.flags.help === true && command.flags.help === undefined) return showHelp(entry, command, path, context)
   checkArity(command, path, parsed.args.length)
   const hostAfter = command.flags.host === undefined ? String(parsed.flags.host) : ""
-  const cli = guardedOutput(context.connect(hostAfter !== "" ? hostAfter : String(before.flags.host)))
+  const given = Object.fromEntries([...before.changed].map((name) => [name, before.flags[name]]))
+  const cli = guardedOutput(context.connect(hostAfter || String(before.flags.host), given))
   try {
     await command.run(cli, parsed)
   } catch (error) {
@@ -68,8 +64,7 @@ async function withGroupOptions(words: ReadonlyArray<string>): Promise<ReadonlyA
 
 /** The options before the first word. */
 function parseGlobals(argv: ReadonlyArray<string>): ParsedArgs {
-  const table: FlagTable = { ...globals, version: bool("Print version information and quit", { short: "v" }) }
-  const parsed = parseArgs(argv, table, false)
+  const parsed = parseArgs(argv, rootFlags, false)
   if (Result.isSuccess(parsed)) return parsed.success
   throw new CliError(
     `${parsed.failure}\n\nUsage:  drydock [OPTIONS] COMMAND\n\nRun 'drydock --help' for more information`,

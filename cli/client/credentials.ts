@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
-import { homedir } from "node:os"
 import { join } from "node:path"
 import type { AuthConfig } from "../../core/registry-auth.ts"
 import type { Cli } from "../cli.ts"
+import { dockerConfig } from "./context.ts"
 
 /** What `docker login` has kept: in docker's config.json, or with the helpers that are named there. */
 interface DockerConfig {
@@ -65,7 +65,7 @@ export function allCredentials(cli: User): Readonly<Record<string, AuthConfig>> 
 }
 
 function readConfig(cli: User): DockerConfig {
-  const file = join(cli.env.DOCKER_CONFIG || join(cli.env.HOME || homedir(), ".docker"), "config.json")
+  const file = join(dockerConfig(cli.env), "config.json")
   try {
     return objectIn(readFileSync(file, "utf8"))
   } catch (error) {

@@ -1,9 +1,16 @@
 import type { IncomingHttpHeaders } from "node:http"
-import type { SecureContextOptions } from "node:tls"
-import { type Address, type ApiRequest, hijack, open, StatusError, send } from "../../nodes/engine/client/client.ts"
+import {
+  type Address,
+  type ApiRequest,
+  hijack,
+  open,
+  StatusError,
+  send,
+  type TlsOptions,
+} from "../../nodes/engine/client/client.ts"
 import { CliError, ResponseError } from "../errors.ts"
 import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
-import { parseHost } from "./host.ts"
+import { addressOf } from "./host.ts"
 
 /**
  * An engine client over HTTP.
@@ -11,18 +18,18 @@ import { parseHost } from "./host.ts"
  * @example
  * const nodes = await httpEngine("unix:///var/run/docker.sock", "my-tool").get<ReadonlyArray<Node>>("/nodes")
  */
-export function httpEngine(host: string, userAgent: string, tls?: SecureContextOptions): Engine {
-  let address: Address | undefined
+export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): Engine {
+  let address: Promise<Address> | undefined
   let headers: IncomingHttpHeaders = {}
   let clockOffset_ms = 0
   const run = async <A>(
     act: (address: Address, request: ApiRequest) => Promise<A>,
     { filters = [], ...request }: RequestOptions & ApiRequest,
   ): Promise<A> => {
-    address ??= parseHost(host, tls)
+    address ??= addressOf(host, tls)
     const query = { ...request.query, filters: encodeFilters(filters) ?? request.query?.filters }
     try {
-      return await act(address, { ...request, query, headers: { "User-Agent": userAgent, ...request.headers } })
+      return await act(await address, { ...request, query, headers: { "User-Agent": userAgent, ...request.headers } })
     } catch (error) {
       if (!(error instanceof StatusError)) throw error instanceof CliError ? error : unreachable(host, error)
       throw isPage(error.headers) ? notAnEngine(host) : new ResponseError(error.status, error.message)

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process"
 import { imageOf } from "../../compose/engine/plan.ts"
 import type { Build, Project } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"
+import { contextEndpoint } from "../client/context.ts"
 import { CliError } from "../errors.ts"
 import { interruptible } from "../interruptible.ts"
 
@@ -134,7 +135,8 @@ export const runBuildx = (cli: Cli, args: ReadonlyArray<string>, dockerfile?: st
   interruptible(cli, (signal) => {
     const child = spawn("docker", args, {
       cwd: cli.cwd,
-      env: { ...cli.env, DOCKER_HOST: cli.host },
+      // DOCKER_HOST would hide the certificates of a context.
+      env: cli.tls && contextEndpoint(cli.env)?.host === cli.host ? cli.env : { ...cli.env, DOCKER_HOST: cli.host },
       stdio: ["pipe", "ignore", "pipe"],
     })
     signal.addEventListener("abort", () => child.kill("SIGINT"))

@@ -1,3 +1,4 @@
+import { execFile } from "node:child_process"
 import { inspect } from "node:util"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -49,6 +50,7 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   const program = Effect.scoped(
     Effect.gen(function* () {
       const daemon = yield* startDaemon({ config, log, failed, openSimulated })
+      notifySystemd(log)
       const signal = yield* terminationSignal
       const isLeader = daemon.node.isLeader
       log.info("ending", { signal, ...(isLeader && { leads: "handing over" }) })
@@ -64,6 +66,14 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   }
   const error = Cause.squash(exit.cause)
   throw new CliError(`drydock daemon: ${error instanceof Error ? error.message : String(error)}`)
+}
+
+/** Lets `systemctl start` return, now that the API answers. Node has no datagram sockets in the file system to say it itself. */
+function notifySystemd(log: Log): void {
+  if (!process.env.NOTIFY_SOCKET) return
+  execFile("systemd-notify", ["--ready"], (error) => {
+    if (error) log.warn("cannot notify systemd", { reason: error.message })
+  })
 }
 
 /** The first signal ends in good order, a second one at once. */

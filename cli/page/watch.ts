@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url"
 import { digestOf } from "../../sim/session/digest.ts"
 import { linkLength_max, runToLink } from "../../sim/session/run-link.ts"
 import type { Cli } from "../cli.ts"
-import { parseHost, tlsFiles } from "../client/host.ts"
+import { addressOf } from "../client/host.ts"
 import { CliError } from "../errors.ts"
 import { playable, recordingIn } from "../watch/replay.ts"
 import { serveCluster } from "./server.ts"
@@ -14,7 +14,7 @@ export async function watchInPage(cli: Cli, replay: string): Promise<void> {
   const folder = fileURLToPath(new URL("../../web", import.meta.url))
   if (!existsSync(join(folder, "index.html"))) throw new CliError("the page is not built yet: npm run web:build")
   const link = replay === "" ? undefined : await linkOf(replay)
-  const page = await serveCluster(folder, parseHost(cli.host, tlsFiles(cli.env)), 0)
+  const page = await serveCluster(folder, await addressOf(cli.host, cli.tls), 0)
   cli.out(`${link === undefined ? page.url : `${new URL(page.url).origin}/#${link}`}\n`)
   await new Promise<void>((resolve) => cli.onInterrupt(resolve))
   page.close()

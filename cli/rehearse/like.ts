@@ -2,9 +2,8 @@ import * as Result from "effect/Result"
 import { existsSync, readFileSync } from "../../core/platform/files.ts"
 import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "../../sim/rehearsal/snapshot/snapshot.ts"
 import type { Cli } from "../cli.ts"
-import { contextHost } from "../client/context.ts"
 import type { Engine } from "../client/engine-client.ts"
-import { tlsFiles } from "../client/host.ts"
+import { namedEndpoint } from "../client/host.ts"
 import { httpEngine } from "../client/http.ts"
 import { CliError } from "../errors.ts"
 
@@ -32,8 +31,7 @@ export async function snapshotFrom(
     if (Result.isFailure(read)) throw new CliError(`${name} is no snapshot: ${read.failure}`)
     return { like: read.success }
   }
-  const isAddress = name.includes("://") || name.includes(":")
-  const host = isAddress ? name : (contextHost({ ...cli.env, DOCKER_CONTEXT: name }) ?? "unix:///var/run/docker.sock")
-  const engine = httpEngine(host, "drydock", tlsFiles(cli.env))
+  const { host, tls } = namedEndpoint(name, cli.env)
+  const engine = httpEngine(host, "drydock", tls)
   return { like: snapshotOf(await listSwarm(engine)), engine }
 }

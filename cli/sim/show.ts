@@ -24,7 +24,7 @@ export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
       cli.out(`drydock: a simulated cluster of ${managers} managers and ${workers} workers, seed ${seed}\n`)
       cli.out(`\n  export DOCKER_HOST=${host}\n  docker node ls\n\n`)
     }
-    const hint = screen ? [`export DOCKER_HOST=${host}`] : []
+    const hint = screen ? [`export DOCKER_HOST=${host}`, "? help  : command  q quit"] : []
     const { stdout, stderr, stdin } = process
     const io = { stdout, stderr, stdin, isTTY: screen, env: cli.env, ...(!screen && { columns: 100 }) }
     const engine = { client: httpEngine(host, "drydock-sim"), remote: false }

@@ -46,6 +46,7 @@ export const command = define({
     const exitCode = await run(
       {
         host: cli.host,
+        tls: cli.tls,
         once: flags.once,
         view: flags.view,
         format: flags.format ?? "text",

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/instant.ts"
+import type { TlsOptions } from "../../nodes/engine/client/client.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Engine } from "../client/engine-client.ts"
-import { tlsFiles } from "../client/host.ts"
 import { httpEngine } from "../client/http.ts"
 import { CliError } from "../errors.ts"
 import { ansiLines } from "./ansi.ts"
@@ -20,6 +20,7 @@ import { offset } from "./title.ts"
 /** Options of `watch`. `interval_ms` is the polling interval. SVG pictures are drawn once. */
 export interface WatchArgs {
   readonly host: string
+  readonly tls?: TlsOptions | undefined
   readonly once: boolean
   readonly format: "text" | "svg"
   /** Of the screen: the one to begin with, or, drawn once, the one to draw in place of the page. */
@@ -47,7 +48,7 @@ export async function run(args: WatchArgs, io: WatchIo): Promise<number> {
 }
 
 async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
-  const engine = httpEngine(args.host, "drydock-watch", tlsFiles(io.env))
+  const engine = httpEngine(args.host, "drydock-watch", args.tls)
   const status = () => fetchStatus(engine, args.host)
   if (args.once || args.format === "svg") {
     io.stdout.write(still(await loadPicture(engine, args), args, io))

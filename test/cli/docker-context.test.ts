@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { chooseHost } from "../../cli/client/host.ts"
+import { chooseEndpoint } from "../../cli/client/host.ts"
 import { drydock } from "./helper.ts"
 
 describe("the docker context", () => {
@@ -18,20 +18,20 @@ describe("the docker context", () => {
 
   it("is asked for where neither --host nor DOCKER_HOST says anything", () => {
     writeFileSync(join(folder, "config.json"), JSON.stringify({ currentContext: "lab" }))
-    expect(chooseHost("", env)).toBe("tcp://lab:2375")
-    expect(chooseHost("", { ...env, DOCKER_HOST: "tcp://b" })).toBe("tcp://b")
-    expect(chooseHost("tcp://a", env)).toBe("tcp://a")
+    expect(chooseEndpoint("", env).host).toBe("tcp://lab:2375")
+    expect(chooseEndpoint("", { ...env, DOCKER_HOST: "tcp://b" }).host).toBe("tcp://b")
+    expect(chooseEndpoint("tcp://a", env).host).toBe("tcp://a")
   })
 
   it("is the one that DOCKER_CONTEXT names, or the default one", () => {
-    expect(chooseHost("", { ...env, DOCKER_CONTEXT: "default" })).toBe("tcp://127.0.0.1:2375")
+    expect(chooseEndpoint("", { ...env, DOCKER_CONTEXT: "default" }).host).toBe("tcp://127.0.0.1:2375")
     writeFileSync(join(folder, "config.json"), "no json")
-    expect(chooseHost("", env)).toBe("tcp://127.0.0.1:2375")
-    expect(chooseHost("", { ...env, DOCKER_CONTEXT: "lab" })).toBe("tcp://lab:2375")
+    expect(chooseEndpoint("", env).host).toBe("tcp://127.0.0.1:2375")
+    expect(chooseEndpoint("", { ...env, DOCKER_CONTEXT: "lab" }).host).toBe("tcp://lab:2375")
   })
 
   it("says what to do when there is none of that name", () => {
-    expect(() => chooseHost("", { ...env, DOCKER_CONTEXT: "moon" })).toThrow(
+    expect(() => chooseEndpoint("", { ...env, DOCKER_CONTEXT: "moon" })).toThrow(
       'context "moon": context not found. try: docker context ls',
     )
   })
@@ -41,7 +41,7 @@ describe("the docker context", () => {
     const docker = (...args: string[]) => spawnSync("docker", args, { env: { ...process.env, DOCKER_CONFIG: own } })
     docker("context", "create", "far", "--docker", "host=tcp://10.9.8.7:2375")
     docker("context", "use", "far")
-    expect(chooseHost("", { DOCKER_CONFIG: own })).toBe("tcp://10.9.8.7:2375")
+    expect(chooseEndpoint("", { DOCKER_CONFIG: own }).host).toBe("tcp://10.9.8.7:2375")
     rmSync(own, { recursive: true, force: true })
   })
 })

@@ -3,7 +3,7 @@ import { createServer } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { chooseHost, parseHost } from "../../cli/client/host.ts"
+import { chooseEndpoint, parseHost } from "../../cli/client/host.ts"
 import { httpEngine } from "../../cli/client/http.ts"
 import { root } from "../../cli/commands.ts"
 import { type Group, isGroup } from "../../cli/table.ts"
@@ -83,10 +83,10 @@ describe("help", () => {
 
 describe("the address of the cluster", () => {
   it("is what --host says, else DOCKER_HOST, else the local cluster's", () => {
-    expect(chooseHost("tcp://a", { DOCKER_HOST: "tcp://b" })).toBe("tcp://a")
-    expect(chooseHost("", { DOCKER_HOST: "tcp://b" })).toBe("tcp://b")
+    expect(chooseEndpoint("tcp://a", { DOCKER_HOST: "tcp://b" }).host).toBe("tcp://a")
+    expect(chooseEndpoint("", { DOCKER_HOST: "tcp://b" }).host).toBe("tcp://b")
     const nowhere = { DOCKER_CONFIG: "/nowhere" }
-    expect(chooseHost("", { DOCKER_HOST: "", ...nowhere })).toBe("tcp://127.0.0.1:2375")
+    expect(chooseEndpoint("", { DOCKER_HOST: "", ...nowhere }).host).toBe("tcp://127.0.0.1:2375")
   })
 
   it.each([

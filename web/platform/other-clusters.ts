@@ -5,5 +5,4 @@ export function httpEngine(host: string): never {
   throw new CliError(`a page cannot reach ${host}`)
 }
 
-export const contextHost = (): undefined => undefined
-export const tlsFiles = (): undefined => undefined
+export const namedEndpoint = httpEngine

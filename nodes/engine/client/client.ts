@@ -1,4 +1,5 @@
 import {
+  type Agent,
   type ClientRequest,
   type IncomingHttpHeaders,
   type IncomingMessage,
@@ -14,13 +15,17 @@ export interface UnixAddress {
   readonly socketPath: string
 }
 
+export type TlsOptions = SecureContextOptions & { readonly rejectUnauthorized?: boolean }
+
 export interface TcpAddress {
   readonly hostname: string
   readonly port: number
   /** Comes before every path. */
   readonly prefix?: string
   /** Certificates of the client and of the authority, as PEM. Without it the connection is plain HTTP. */
-  readonly tls?: SecureContextOptions
+  readonly tls?: TlsOptions
+  /** Makes the connections, where they go through a tunnel. */
+  readonly agent?: Agent
 }
 
 /** Where an Engine API listens. */
@@ -167,7 +172,7 @@ function queryString(query: NonNullable<ApiRequest["query"]>): string {
 export const connection = (address: Address): RequestOptions =>
   "socketPath" in address
     ? { createConnection: () => connect(address) }
-    : { hostname: address.hostname, port: address.port, ...address.tls }
+    : { hostname: address.hostname, port: address.port, agent: address.agent, ...address.tls }
 
 /** A bare connection to a local engine. Either side may end its half first. */
 export const connect = ({ socketPath }: UnixAddress): ListeningSocket => {
