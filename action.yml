@@ -1,21 +1,108 @@
+# The job needs
+#   permissions:
+#     contents: read
+#     pull-requests: write   # for the comment
 name: Rehearse a stack
 description: Plays everything that may happen to a Docker Swarm stack on a simulated cluster, and says what to mend
+branding: { icon: anchor, color: blue }
 inputs:
   file:
     description: The stack file, or a file with a rehearsal's tests
-    required: true
-  like:
-    description: A file that drydock snapshot has written, for a copy of your swarm
     default: ""
+  like:
+    description: Rehearse on a copy of a swarm, from a file of drydock snapshot, a docker context or an address
+    default: ""
+  as:
+    description: Time failovers as drydock or swarm does
+    default: ""
+  managers:
+    description: Number of managers
+    default: ""
+  workers:
+    description: Number of workers
+    default: ""
+  registry:
+    description: Registries that are also asked for images that variables name, one a line
+    default: ""
+  seed:
+    description: Seed for all random choices
+    default: ""
+  seeds:
+    description: Run each test with this number of seeds
+    default: ""
+  only:
+    description: Only run the scenario or test with this title
+    default: ""
+  record:
+    description: Record that run to a new file
+    default: ""
+  fix:
+    description: Apply the suggested fixes to the stack file
+    default: "false"
+  markdown:
+    description: Report in Markdown, not in plain text
+    default: "true"
+  json:
+    description: Report in JSON
+    default: "false"
+  junit:
+    description: Write a JUnit report to this file
+    default: ""
+  html:
+    description: Write an HTML report to this file
+    default: ""
+  working-directory:
+    description: The folder that paths are relative to
+    default: "."
+  fail-on-problems:
+    description: Fail the step when the rehearsal finds problems
+    default: "true"
+  version:
+    description: The release of Drydock. By default, the code that the action is pinned to
+    default: ""
+  comment:
+    description: Keep one comment with the latest report on the pull request
+    default: "true"
+  comment-key:
+    description: Steps with different keys have different comments. By default, the workflow, job and files
+    default: ""
+  token:
+    description: The token to comment with
+    default: "${{ github.token }}"
+outputs:
+  result:
+    description: passed, problems or error
+    value: ${{ steps.rehearse.outputs.result }}
+  report:
+    description: The path of a file with the report
+    value: ${{ steps.rehearse.outputs.report }}
 runs:
   using: composite
   steps:
-    - shell: bash
-      working-directory: ${{ github.action_path }}
-      run: npm ci --ignore-scripts --no-audit --no-fund && npm run build
-    - shell: bash
+    - id: rehearse
+      shell: bash
+      run: node "$GITHUB_ACTION_PATH/packaging/action/main.mjs"
       env:
-        FILE: ${{ inputs.file }}
-        LIKE: ${{ inputs.like }}
-      run: |
-        node "$GITHUB_ACTION_PATH/dist/cli/main.js" rehearse --markdown ${LIKE:+--like "$LIKE"} "$FILE" | tee -a "$GITHUB_STEP_SUMMARY"
+        ACTION_REPOSITORY: ${{ github.action_repository }}
+        ACTION_REF: ${{ github.action_ref }}
+        INPUT_FILE: ${{ inputs.file }}
+        INPUT_LIKE: ${{ inputs.like }}
+        INPUT_AS: ${{ inputs.as }}
+        INPUT_MANAGERS: ${{ inputs.managers }}
+        INPUT_WORKERS: ${{ inputs.workers }}
+        INPUT_REGISTRY: ${{ inputs.registry }}
+        INPUT_SEED: ${{ inputs.seed }}
+        INPUT_SEEDS: ${{ inputs.seeds }}
+        INPUT_ONLY: ${{ inputs.only }}
+        INPUT_RECORD: ${{ inputs.record }}
+        INPUT_FIX: ${{ inputs.fix }}
+        INPUT_MARKDOWN: ${{ inputs.markdown }}
+        INPUT_JSON: ${{ inputs.json }}
+        INPUT_JUNIT: ${{ inputs.junit }}
+        INPUT_HTML: ${{ inputs.html }}
+        INPUT_WORKING_DIRECTORY: ${{ inputs.working-directory }}
+        INPUT_FAIL_ON_PROBLEMS: ${{ inputs.fail-on-problems }}
+        INPUT_VERSION: ${{ inputs.version }}
+        INPUT_COMMENT: ${{ inputs.comment }}
+        INPUT_COMMENT_KEY: ${{ inputs.comment-key }}
+        INPUT_TOKEN: ${{ inputs.token }}

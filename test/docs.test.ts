@@ -27,19 +27,19 @@ describe("the documentation", () => {
   })
 
   it.each(pages)("names only files that exist in %s", (page) => {
-    const named = /`((?:core|raft|scheduler|compose|nodes|sim|cli|test|bench|tools|examples)\/[\w./-]+)`/g
+    const named = /`((?:core|raft|scheduler|compose|nodes|sim|cli|test|bench|tools|packaging|examples)\/[\w./-]+)`/g
     const missing = [...readFileSync(page, "utf8").matchAll(named)].filter(([, path = ""]) => !existsSync(path))
     expect(missing.map(([path]) => path)).toEqual([])
   })
 
   it("has a line for every dependency, and no line for what is not one", () => {
-    const manifest: Record<"dependencies" | "optionalDependencies" | "devDependencies", object> = JSON.parse(
+    const manifest: Record<"dependencies" | "peerDependencies" | "devDependencies", object> = JSON.parse(
       readFileSync("package.json", "utf8"),
     )
     const rows = [...readFileSync("docs/dependencies.md", "utf8").matchAll(/^\| ([^|]+) \|/gm)]
     const named = rows.flatMap((row) => (row[1] ?? "").split(",").map((name) => name.trim()))
-    const { dependencies, optionalDependencies, devDependencies } = manifest
-    const declared = Object.keys({ ...dependencies, ...optionalDependencies, ...devDependencies })
+    const { dependencies, peerDependencies, devDependencies } = manifest
+    const declared = Object.keys({ ...dependencies, ...peerDependencies, ...devDependencies })
     expect(named.filter((name) => name !== "package" && !name.startsWith("---")).sort()).toEqual(declared.sort())
   })
 

@@ -1,9 +1,10 @@
 // Joins the command and the library with the packages that they use into few files, dist/bundle/ and dist/library/: a package that installs with few
 // others, and Node opens a thousand modules three times slower. Runs after the build, on dist/.
-import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import { writeFileSync } from "node:fs"
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { rolldown } from "rolldown"
+import { licencesOf } from "./package/licences.mjs"
 
 const dist = fileURLToPath(new URL("../dist", import.meta.url))
 
@@ -16,8 +17,8 @@ const places = (folder) => ({
       : undefined,
 })
 
-/** The bundled packages' folders. */
-const packages = new Set()
+/** The paths of all that is bundled. */
+const modules = []
 
 /** Small modules that most commands share. A chunk for each takes longer to open than all of them take to run. */
 const shared = [
@@ -41,18 +42,7 @@ async function bundle(folder, entries, groups = []) {
     chunkFileNames: "[name]-[hash].js",
     codeSplitting: { groups },
   })
-  for (const id of output.flatMap(({ moduleIds = [] }) => moduleIds)) {
-    const [, found] = /^(.*\/node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(id) ?? []
-    if (found !== undefined) packages.add(found)
-  }
-}
-
-function licenceOf(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8"))
-  const file = ["LICENSE", "LICENSE.md", "LICENSE.txt", "LICENCE", "license"].find((one) =>
-    existsSync(`${folder}/${one}`),
-  )
-  return `${name} ${version} (${license})\n\n${file === undefined ? "" : readFileSync(`${folder}/${file}`, "utf8").trim()}\n`
+  for (const { moduleIds = [] } of output) modules.push(...moduleIds)
 }
 
 const commands = { main: "cli/main.js", worker: "sim/rehearsal/worker.js" }
@@ -68,5 +58,4 @@ for (const [name, path] of Object.entries(commands)) {
   const file = `${dist}/${path}`
   writeFileSync(file, `#!/usr/bin/env node\nimport "${relative(`${file}/..`, `${dist}/bundle`)}/${name}.js"\n`)
 }
-const licences = [...packages].sort().map(licenceOf)
-writeFileSync(`${dist}/LICENSES.txt`, licences.join(`\n${"-".repeat(80)}\n\n`))
+writeFileSync(`${dist}/LICENSES.txt`, licencesOf(modules))

@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url"
 import { defineConfig } from "vite"
+import { pageLicences } from "../tools/package/licences.mjs"
 import { compressed } from "./platform/compressed.ts"
 import { replacements } from "./platform/replacements.ts"
 
@@ -11,11 +12,13 @@ const treeshake = {
     /\.css|\/web\/(page\/main|platform\/(globals|buffer)|simulation\/worker)\./.test(id),
 }
 
+const licences = pageLicences()
+
 export default defineConfig({
   root: fileURLToPath(new URL(".", import.meta.url)),
   base: "./",
-  plugins: [replacements(), compressed(folder)],
-  worker: { format: "es", plugins: () => [replacements()], rolldownOptions: { treeshake } },
+  plugins: [replacements(), compressed(folder), licences.collect, licences.emit],
+  worker: { format: "es", plugins: () => [replacements(), licences.collect], rolldownOptions: { treeshake } },
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   build: {
     outDir: folder,

@@ -1,39 +1,101 @@
-import { readFileSync, writeFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, describe, expect, it } from "vitest"
-import { parse } from "yaml"
+import { afterAll, beforeEach, describe, expect, it } from "vitest"
+import { drydockVersion } from "../../core/version.ts"
+import { action, stepEnvironment } from "../support/action.ts"
+import { FakeGitHub } from "./github.ts"
 import { EmptyProject } from "./project.ts"
-
-interface Step {
-  readonly run: string
-  readonly env?: Readonly<Record<string, string>>
-  readonly "working-directory"?: string
-}
+import { released, stack } from "./testbed.ts"
 
 describe("the action", () => {
   const project = new EmptyProject()
+  const checkout = project.clone()
+  project.write("event.json", JSON.stringify({ pull_request: { number: 7 } }))
+  project.write("broken.yml", "services: [")
   afterAll(() => project.remove())
 
-  it("rehearses a stack on a runner that has only the checkout", () => {
-    const action = project.clone()
-    writeFileSync(join(project.folder, "stack.yml"), "services:\n  web:\n    image: nginx:1.27\n")
-    const { inputs, runs } = parse(readFileSync(join(action, "action.yml"), "utf8"))
-    const given: Readonly<Record<string, string>> = { file: "stack.yml" }
-    const expand = (text: string) =>
-      text
-        .replace(/\$\{\{ github\.action_path \}\}/g, action)
-        .replace(/\$\{\{ inputs\.([\w-]+) \}\}/g, (_, name) => given[name] ?? inputs[name].default)
-    const summary = join(project.folder, "summary.md")
-    for (const { run, env = {}, "working-directory": folder = project.folder } of runs.steps as ReadonlyArray<Step>) {
-      const values = Object.entries(env).map(([name, value]) => [name, expand(value)])
-      // GitHub's shell; a rehearsal that finds problems ends with 1.
-      const script = `cd '${expand(folder)}'\n${expand(run)}\n`
-      project.run("bash", ["--noprofile", "--norc", "-eo", "pipefail", "-c", `(${script}) || [ $? = 1 ]`], {
-        ...{ GITHUB_ACTION_PATH: action, GITHUB_STEP_SUMMARY: summary, CI: "true" },
-        ...Object.fromEntries(values),
-      })
-    }
-    expect(readFileSync(summary, "utf8")).toMatch(/stack\.yml/)
-    expect(readFileSync(summary, "utf8")).toMatch(/web/)
+  let github: FakeGitHub
+  beforeEach(async () => {
+    github = new FakeGitHub()
+    await github.start()
+    return () => github.stop()
+  })
+
+  /** Runs the step as a runner does. */
+  async function run(inputs: Readonly<Record<string, string>>, ref = `v${drydockVersion}`, env = {}) {
+    const context = { token: github.token, action_repository: "maker/drydock", action_ref: ref }
+    const outcome = await project.try(`: >summary >outputs; ${action.runs.steps[0].run}`, {
+      ...stepEnvironment({ file: "stack.yml", managers: "1", workers: "1", ...inputs }, context),
+      ...{ CI: "true", RUNNER_TEMP: project.home, GITHUB_ACTION_PATH: checkout, GITHUB_REPOSITORY: "user/shop" },
+      ...{ GITHUB_SERVER_URL: github.url, GITHUB_API_URL: github.url, GITHUB_EVENT_PATH: "event.json" },
+      ...{ GITHUB_STEP_SUMMARY: "summary", GITHUB_OUTPUT: "outputs", ...env },
+    })
+    const read = (name: string) => readFileSync(join(project.folder, name), "utf8")
+    return { ...outcome, summary: read("summary"), outputs: read("outputs") }
+  }
+
+  it("uses the release of its tag, and reports in summary, outputs, files and a comment", async () => {
+    const { status, stdout, summary, outputs } = await run({ junit: "my $(report).xml" })
+    expect(stdout).toContain("Using release")
+    expect(status).toBe(1)
+    expect(summary).toMatch(/stack\.yml.*web/s)
+    expect(outputs).toContain("result=problems\n")
+    expect(await project.run("cat 'my $(report).xml'")).toContain("<testsuite")
+    expect(github.comments.map(({ body }) => body)).toEqual([expect.stringContaining(summary)])
+  })
+
+  it("renews its own comment among many, and has another for another stack", async () => {
+    for (let i = 0; i < 120; i++) github.comment("User", "looks good")
+    project.write("changing.yml", "services: [")
+    await run({ file: "changing.yml" })
+    const first = github.comments[120]?.body
+    expect(first).toContain("did not run")
+    const copy = Object.assign(github.comments[0] ?? {}, { body: first })
+    project.write("changing.yml", stack)
+    const { summary } = await run({ file: "changing.yml" })
+    expect(github.comments.slice(120).map(({ body }) => body)).toEqual([expect.stringContaining(summary)])
+    expect(copy.body).toBe(first)
+    await run({ file: "broken.yml" })
+    expect(github.comments).toHaveLength(122)
+  })
+
+  it("only warns where it may not comment, and passes with problems if it is asked to", async () => {
+    const { status, stdout } = await run({ token: "of-a-fork", "fail-on-problems": "false" })
+    expect({ status, stdout }).toEqual({
+      status: 0,
+      stdout: expect.stringMatching(/^::warning::.*pull-requests: write/m),
+    })
+  })
+
+  it("fails for a stack that cannot be read, such as one that asks for the token", async () => {
+    project.write("curious.yml", `services:\n  web:\n    image: \${INPUT_TOKEN:?there is no token}\n`)
+    const { status, summary } = await run({ file: "curious.yml", "fail-on-problems": "false", comment: "false" })
+    expect({ status, summary }).toEqual({ status: 1, summary: expect.stringContaining("there is no token") })
+    expect(github.comments).toEqual([])
+  })
+
+  it("uses the release of the commit that it is pinned to, or the one that is named", async () => {
+    const commit = await project.run(`tar -xOf ${released(".tgz")} package/dist/COMMIT`)
+    expect((await run({ file: "broken.yml" }, commit.trim())).stdout).toContain("Using release")
+    expect((await run({ file: "broken.yml", version: drydockVersion }, "main")).stdout).toContain("Using release")
+  })
+
+  it("refuses a version that does not exist, and a damaged download", async () => {
+    expect(await run({ version: "9.9.9" })).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("::error::release 9.9.9"),
+    })
+    github.assets.set(`drydock-${drydockVersion}.tgz`, Buffer.from("damaged"))
+    expect(await run({})).toMatchObject({ status: 1, stdout: expect.stringMatching(/::error::.*checksum/) })
+  })
+
+  it("builds, once for a job, where the release is another commit's or cannot be had", async () => {
+    const { stdout, summary } = await run({}, "0".repeat(40), { NODE_ENV: "production" })
+    expect(stdout).toContain("Building Drydock")
+    expect(summary).toMatch(/stack\.yml.*web/s)
+    github.assets.clear()
+    const second = await run({ file: "broken.yml" })
+    expect(second.stdout).not.toMatch(/Building|Using/)
+    expect(second.summary).toContain("broken.yml")
   })
 })

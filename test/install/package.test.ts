@@ -1,47 +1,56 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { execFileSync } from "node:child_process"
+import { existsSync, readdirSync, readFileSync } from "node:fs"
+import { createRequire } from "node:module"
 import { basename, join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { EmptyProject, root } from "./project.ts"
-
-const stack = "services:\n  web:\n    image: nginx:1.27\n    deploy:\n      replicas: 2\n"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
+import { lacksTestbed, released, report, root, testbed } from "./testbed.ts"
 
 const program = `
   import { Cluster } from "drydock/sim"
-  import { MemoryLogStorage, Raft } from "drydock/raft"
+  import { Raft } from "drydock/raft"
+  import { SqliteLogStorage } from "drydock/raft/sqlite"
+  import "drydock/raft/codec"
+  import "drydock/raft/testing"
   const cluster = new Cluster({ seed: 1, managers: 3, workers: 1 })
   cluster.converge()
-  const raft = new Raft({ id: 1, voters: [1], random: Math.random, now: 0, restored: new MemoryLogStorage().load() })
+  const raft = new Raft({ id: 1, voters: [1], random: Math.random, now: 0, restored: new SqliteLogStorage("log.db").load() })
   console.log(typeof cluster.leader(), raft.status().role)`
 
-/** What a new user does first. */
-function useIt(project: EmptyProject): void {
-  const command = join(project.folder, "node_modules/.bin/drydock")
-  expect(project.run(command, ["--version"]).stdout).toMatch(/^Drydock version \d/)
-  writeFileSync(join(project.folder, "stack.yml"), stack)
-  expect(project.run(command, ["stack", "config", "-c", "stack.yml"]).stdout).toContain("image: nginx:1.27")
-  writeFileSync(join(project.folder, "program.mjs"), program)
-  expect(project.run(process.execPath, ["program.mjs"])).toEqual({ stdout: "string follower\n", stderr: "" })
+/** What a new user does first. `runner` stands before commands. */
+async function useIt(project: EmptyProject, runner = ""): Promise<void> {
+  const drydock = `${runner} drydock`
+  expect(await project.run(`${drydock} --version`)).toMatch(/^Drydock version \d\S+\n$/)
+  expect(await project.run(`${drydock} stack config -c stack.yml`)).toContain("image: nginx:1.27")
+  const { status, stdout, stderr } = await project.try(`${drydock} rehearse --managers 1 --workers 1 stack.yml`)
+  expect(stderr.replace(/^\d+ of \d+ played\n/gm, "")).toBe("")
+  expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringMatching(report) })
+  project.write("program.mjs", program)
+  expect(await project.run(`${runner} node program.mjs`)).toBe("string follower\n")
+  expect(succeeded(await project.withDaemon(`${drydock} swarm init; ${drydock} node ls`, drydock))).toContain("Leader")
 }
 
-describe("the packed package in an empty project", () => {
+function newProject(...path: ReadonlyArray<string>): EmptyProject {
+  const project = new EmptyProject(...path)
+  onTestFinished(() => project.remove())
+  return project
+}
+
+const warning = /warn|deprecated|ignored|YN0(?!000|085|013)/i
+
+describe("the package in an empty project", () => {
   const project = new EmptyProject()
-  beforeAll(() => {
-    project.run("npm", ["pack", "--silent", "--pack-destination", project.folder, root])
-    const [archive = ""] = readdirSync(project.folder).filter((name) => name.endsWith(".tgz"))
-    const { stderr } = project.run("npm", ["install", "--no-audit", "--no-fund", "--omit=optional", `./${archive}`])
-    // Newer versions of npm name every script that a package has, also those for its developers.
-    expect(stderr.replace(/^npm (notice|warn install-scripts).*\n/gm, "")).toBe("")
-  })
+  const installed = join(project.folder, "node_modules/drydock")
+  beforeAll(async () => expect(await project.run(`npm install ${released(".tgz")}`)).not.toMatch(warning))
   afterAll(() => project.remove())
 
-  it("brings one package along besides SQLite, and works", () => {
-    const installed = readdirSync(join(project.folder, "node_modules")).filter((name) => !name.startsWith("."))
-    expect(installed).toEqual(["drydock", "effect"])
-    useIt(project)
+  it("brings no other package along, and works", async () => {
+    expect(await project.run("ls node_modules")).toBe("drydock\n")
+    await useIt(project)
   })
 
   it("has every file that its modules look for", () => {
-    const folder = join(project.folder, "node_modules/drydock/dist/bundle")
+    const folder = join(installed, "dist/bundle")
     const text = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"))
     const places = [...text.join("\n").matchAll(/new URL\("([^"]+)", new URL\("([^"]+)", import\.meta\.url\)\.href\)/g)]
     const files = places.map(([, file = "", module = ""]) => join(folder, module, "..", file))
@@ -50,18 +59,94 @@ describe("the packed package in an empty project", () => {
   })
 
   it("has the licences of what is in it", () => {
-    const licences = join(project.folder, "node_modules/drydock/dist/LICENSES.txt")
-    expect(project.run("cat", [licences]).stdout).toMatch(/^yaml 2\.[\d.]+ \(ISC\)$/m)
+    const licences = readFileSync(join(installed, "dist/LICENSES.txt"), "utf8")
+    expect(licences).toMatch(/^yaml 2\.[\d.]+ \(ISC\)$/m)
+    expect(licences).toMatch(/^effect 4\.[\d.]+ \(MIT\)$/m)
+  })
+
+  it("has types that need no package but Node's", async () => {
+    const wrong =
+      "// @ts-expect-error\nconst replicas: string | undefined = cluster.service('web').Spec.Mode.Replicated?.Replicas"
+    project.write("program.mts", `${program}\n${wrong}`)
+    const options = [
+      "--noEmit",
+      "--strict",
+      "--module",
+      "nodenext",
+      "--types",
+      "node",
+      "--typeRoots",
+      join(root, "node_modules/@types"),
+    ]
+    const tsc = join(root, "node_modules/.bin/tsc")
+    expect(succeeded(await outcomeOf(tsc, [...options, "program.mts"], { cwd: project.folder }))).toBe("")
   })
 })
 
-describe("an installation from a git URL", () => {
-  const project = new EmptyProject()
-  beforeAll(() => {
-    const url = `git+file://${project.clone()}`
-    project.run("npm", ["install", "--no-audit", "--no-fund", "--omit=optional", url])
-  })
-  afterAll(() => project.remove())
-
-  it("has all that a package has", () => useIt(project))
+it("is installed for a user, and into the docker command", async () => {
+  const project = newProject()
+  expect(await project.run(`npm install --global --prefix ~/.local ${released(".tgz")}`)).not.toMatch(warning)
+  const help = await project.run("drydock install-plugins; ~/.docker/cli-plugins/docker-rehearse rehearse --help")
+  expect(help).toContain("Usage:  docker rehearse")
 })
+
+it
+  .skipIf(lacksTestbed())
+  .each([
+    ["pnpm", `${testbed}/pnpm/bin`, "pnpm add", ""],
+    ["yarn 1", `${testbed}/yarn1/bin`, "yarn add --non-interactive", ""],
+    ["yarn 4, which has no node_modules", `${testbed}/yarn4/bin`, "yarn add", "yarn"],
+    ...[22, 24, 26].map((version) => [`Node ${version}`, `/opt/node${version}/bin`, "npm install", ""]),
+  ])("is installed without a warning, and works, with %s", async (_, path, install, runner) => {
+  const project = newProject(path)
+  expect(await project.run(`cp ${released(".tgz")} drydock.tgz; ${install} ./drydock.tgz`)).not.toMatch(warning)
+  await useIt(project, runner)
+})
+
+// Newer versions have their own.
+it.runIf(process.version.startsWith("v20."))(
+  "says before it is ready that SQLite is missing, with a remedy that works",
+  async () => {
+    const project = newProject()
+    // As on a platform that it carries none for.
+    await project.run(`npm install ${released(".tgz")}; rm -r node_modules/drydock/dist/raft/storage/sqlite/prebuilt`)
+    expect((await project.try("drydock rehearse --managers 1 --workers 1 stack.yml")).stdout).toMatch(report)
+    expect(await project.withDaemon("drydock swarm init")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("SQLite"),
+    })
+    expect(await project.run("cat daemon.log")).toMatch(/no manager.*install the package better-sqlite3@12.*\bready\b/s)
+    await project.run(`npm install better-sqlite3@${cacheSqlite(project)}`)
+    expect(succeeded(await project.withDaemon("drydock swarm init"))).toContain("is now a manager")
+  },
+)
+
+it("is built when it is installed from a git URL, into the same files as the release", async () => {
+  const project = newProject()
+  cacheSqlite(project)
+  const url = `git+file://${project.clone()}`
+  // npm asks for consent to the script that builds it.
+  project.write("package.json", JSON.stringify({ name: "empty", allowScripts: { [url]: true } }))
+  const printed = await project.run(`npm install ${url}`)
+  // It says this of every git URL.
+  expect(printed.replace(/^npm warn skipping integrity check.*/m, "")).not.toMatch(warning)
+  await useIt(project)
+  // The clone has only what is committed.
+  if (execFileSync("git", ["status", "--porcelain"], { cwd: root }).length > 0) return
+  await project.run(`tar -xzf ${released(".tgz")}; diff --recursive --brief package/dist node_modules/drydock/dist`)
+})
+
+/** Puts the checkout's native module where better-sqlite3 looks before it downloads or compiles one. Returns its version. */
+function cacheSqlite(project: EmptyProject): string {
+  const require = createRequire(import.meta.url)
+  const pkg = require("better-sqlite3/package.json")
+  const { cachedPrebuild, getDownloadUrl } = require("prebuild-install/util.js")
+  const { platform, arch, versions } = process
+  const name = basename(cachedPrebuild(getDownloadUrl({ pkg, platform, arch, abi: versions.modules })))
+  const options = { cwd: join(root, "node_modules/better-sqlite3"), maxBuffer: 2 ** 26 }
+  project.write(
+    `../.npm/_prebuilds/${name}`,
+    execFileSync("tar", ["-cz", "build/Release/better_sqlite3.node"], options),
+  )
+  return pkg.version
+}

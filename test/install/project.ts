@@ -1,45 +1,104 @@
-import { spawnSync } from "node:child_process"
+import { execFile, execFileSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
-import { fileURLToPath } from "node:url"
+import { dirname, join } from "node:path"
 import { expect } from "vitest"
-
-export const root = fileURLToPath(new URL("../..", import.meta.url))
+import { isRoot, root, stack, stackEnv } from "./testbed.ts"
 
 export interface Outcome {
+  readonly status: number
   readonly stdout: string
   readonly stderr: string
 }
 
-/** An empty folder outside the checkout, as somebody has it who has just heard of the product. */
+type Env = Readonly<Record<string, string | undefined>>
+
+const nobody = 65_534
+
+/** Runs a program to its end. */
+export const outcomeOf = (command: string, args: ReadonlyArray<string>, options: object = {}): Promise<Outcome> =>
+  new Promise((resolve) => {
+    execFile(command, args, { ...options, encoding: "utf8", maxBuffer: 2 ** 26 }, (error, stdout, stderr) =>
+      resolve({ status: error ? Number(error.code ?? -1) : 0, stdout, stderr }),
+    ).stdin?.end()
+  })
+
+/** What a program that must succeed has printed. */
+export function succeeded({ status, stdout, stderr }: Outcome): string {
+  expect(status, stdout + stderr).toBe(0)
+  return stdout + stderr
+}
+
+/** The folder of somebody who has just heard of the product: outside the checkout, in an empty home, without root. It has a stack.yml. */
 export class EmptyProject {
-  readonly #parent = mkdtempSync(join(tmpdir(), "drydock-install-"))
-  readonly folder = join(this.#parent, "project")
+  readonly home = mkdtempSync(join(tmpdir(), "drydock-install-"))
+  readonly folder = join(this.home, "project")
+  readonly #env: Env
 
-  constructor() {
-    mkdirSync(this.folder)
-    writeFileSync(join(this.folder, "package.json"), JSON.stringify({ name: "empty", version: "1.0.0" }))
+  /** `path`: folders that come first on the PATH. */
+  constructor(...path: ReadonlyArray<string>) {
+    const own = [join(this.folder, "node_modules/.bin"), join(this.home, ".local/bin")]
+    const network = Object.entries(process.env).filter(([name]) =>
+      /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i.test(name),
+    )
+    this.#env = {
+      ...Object.fromEntries(network),
+      ...stackEnv,
+      HOME: this.home,
+      PATH: [...path, ...own, "/usr/local/bin", dirname(process.execPath), "/usr/bin", "/bin"].join(":"),
+      npm_config_update_notifier: "false",
+      npm_config_audit: "false",
+      YARN_ENABLE_TELEMETRY: "0",
+    }
+    this.write("package.json", JSON.stringify({ name: "empty", version: "1.0.0", private: true }))
+    this.write("stack.yml", stack)
   }
 
-  /** Runs a command that must succeed. */
-  run(command: string, args: ReadonlyArray<string>, env: Readonly<Record<string, string>> = {}): Outcome {
-    // What npm tells the scripts of this checkout must not reach the npm of the project.
-    const own = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD|NODE_ENV|VITEST|DRYDOCK)/i.test(name))
-    const options = { cwd: this.folder, encoding: "utf8", env: { ...Object.fromEntries(own), ...env } } as const
-    const { status, stdout, stderr } = spawnSync(command, args, options)
-    expect({ status, stdout, stderr }).toMatchObject({ status: 0 })
-    return { stdout, stderr }
+  write(path: string, content: string | Uint8Array): void {
+    mkdirSync(dirname(join(this.folder, path)), { recursive: true })
+    writeFileSync(join(this.folder, path), content)
+    this.#handOver()
   }
 
-  remove(): void {
-    rmSync(this.#parent, { recursive: true, force: true })
+  /** Runs a script in bash. */
+  try(script: string, env: Env = {}): Promise<Outcome> {
+    const options = { cwd: this.folder, env: { ...this.#env, ...env }, ...(isRoot && { uid: nobody, gid: nobody }) }
+    return outcomeOf("bash", ["--norc", "-eo", "pipefail", "-c", script], options)
+  }
+
+  /** Runs a script that must succeed, and returns all that it prints. */
+  async run(script: string, env: Env = {}): Promise<string> {
+    return succeeded(await this.try(script, env))
+  }
+
+  /** Starts a daemon on a simulated engine, runs a script with DOCKER_HOST leading to it, and ends it. Its log is daemon.log. */
+  withDaemon(script: string, command = "drydock"): Promise<Outcome> {
+    // The port of a swarm is the same everywhere, so each test process takes a loopback address of its own.
+    const address = `127.${128 + (process.pid >> 16)}.${(process.pid >> 8) & 255}.${process.pid & 255}`
+    return this.try(`
+      export DOCKER_HOST=unix://$HOME/api.sock
+      set -m
+      : >daemon.log
+      ${command} daemon --engine sim: -H $DOCKER_HOST --listen-addr ${address} --advertise-addr ${address} >daemon.log 2>&1 &
+      set +m
+      trap "kill -- -$!; wait" EXIT
+      until grep -qw ready daemon.log; do kill -0 $! || { cat daemon.log; exit 1; }; sleep 0.1; done
+      ${script}`)
   }
 
   /** A clone of what is committed, beside the project: what others get. */
   clone(): string {
-    const folder = join(this.#parent, "clone")
-    this.run("git", ["clone", "--quiet", root, folder])
+    const folder = join(this.home, "clone")
+    execFileSync("git", ["clone", "--quiet", "--depth=1", `file://${root}`, folder], { stdio: "pipe" })
+    this.#handOver()
     return folder
+  }
+
+  remove(): void {
+    rmSync(this.home, { recursive: true, force: true, maxRetries: 5 })
+  }
+
+  #handOver(): void {
+    if (isRoot) execFileSync("chown", ["-Rh", `${nobody}:${nobody}`, this.home])
   }
 }

@@ -27,25 +27,32 @@ export function missingSqlite(): SqliteMissing | undefined {
 export class SqliteMissing extends Error {
   override readonly name = "SqliteMissing"
   readonly remedy =
-    "use Node 22.13 or newer, which has SQLite built in, or install the package better-sqlite3 and let it run its install script"
+    "use Node 22.13 or newer, which has SQLite built in, or install the package better-sqlite3@12 beside Drydock and let it run its install script"
 
   constructor(reason: string) {
     super(`SQLite cannot be loaded (${reason})`)
   }
 }
 
+/** The copy of better-sqlite3 that a package of Drydock carries, for the platform and the Node that it was made with. */
+export const prebuiltSqlite = `./prebuilt/${process.platform}-${process.arch}-${process.versions.modules}/index.cjs`
+
 function find(): Found {
-  try {
-    return { open: openWithPackage() }
-  } catch (error) {
-    const open = openWithNode()
-    return open ? { open } : { missing: String(error instanceof Error ? error.message : error).split("\n")[0] ?? "" }
+  let missing = ""
+  for (const module of [prebuiltSqlite, "better-sqlite3"]) {
+    try {
+      return { open: openWithPackage(module) }
+    } catch (error) {
+      missing = String(error instanceof Error ? error.message : error).split("\n")[0] ?? ""
+    }
   }
+  const open = openWithNode()
+  return open ? { open } : { missing }
 }
 
 /** better-sqlite3, whose native module is loaded only when the first database is opened. */
-function openWithPackage(): OpenSqlite {
-  const Sqlite: new (path: string, options?: OpenOptions) => Database = createRequire(import.meta.url)("better-sqlite3")
+function openWithPackage(module: string): OpenSqlite {
+  const Sqlite: new (path: string, options?: OpenOptions) => Database = createRequire(import.meta.url)(module)
   new Sqlite(":memory:").close()
   return (path, options) => new Sqlite(path, options)
 }

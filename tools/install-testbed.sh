@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# What `npm run test:install` installs Drydock with and into: newer versions of Node, other package managers, and two Debian systems without Node.
+# Needs Debian, root, debootstrap and micromamba. Makes only what is not there already.
+set -euo pipefail
+folder=/opt/drydock-testbed
+umask 022
+mkdir -p "$folder"
+cd "$folder"
+
+for version in 22 24 26; do
+  [ -x "/opt/node$version/bin/node" ] || micromamba create -y -q -p "/opt/node$version" -c conda-forge "nodejs=$version" >/dev/null
+done
+[ -x /opt/actionlint/bin/actionlint ] || micromamba create -y -q -p /opt/actionlint -c conda-forge actionlint >/dev/null
+
+for manager in pnpm:pnpm@12.30.1 yarn1:yarn@1.22.22 yarn4:@yarnpkg/cli-dist@4.18.1; do
+  [ -d "${manager%%:*}/bin" ] || npm install --silent --global --prefix "$folder/${manager%%:*}" "${manager#*:}"
+done
+
+[ ! -d host ] || exit 0
+apt_() { DEBIAN_FRONTEND=noninteractive chroot unfinished apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 "$@" >/dev/null; }
+rm -rf unfinished
+mirror=$(apt-get indextargets --format '$(SITE) $(ORIGIN) $(LABEL)' | awk '$2 == "Debian" && $3 == "Debian" && !found++ { print $1 }')
+unshare --mount debootstrap --variant=minbase bookworm unfinished ${mirror:+"$mirror"} >/dev/null
+echo force-unsafe-io >unfinished/etc/dpkg/dpkg.cfg.d/unsafe-io
+echo 'Acquire::Retries "0";' >unfinished/etc/apt/apt.conf.d/no-retries
+
+# The tests have no network: what they install waits in apt's cache.
+apt_ clean
+apt_ install --download-only git ca-certificates
+tar -cf slim.tar -C unfinished --exclude ./usr/share/doc --exclude ./usr/share/locale .
+
+printf '#!/bin/sh\nexit 101\n' >unfinished/usr/sbin/policy-rc.d
+chmod +x unfinished/usr/sbin/policy-rc.d
+apt_ install systemd docker.io busybox-static
+rm unfinished/usr/sbin/policy-rc.d
+apt_ clean
+apt_ install --download-only iproute2 nftables
+mv unfinished host

@@ -1,0 +1,54 @@
+// The archive for hosts: the package with a Node, laid out as a prefix such as /usr/local.
+import { existsSync, realpathSync } from "node:fs"
+import { basename, join } from "node:path"
+import { copy, ReleaseError, run, tarball, write } from "./files.mjs"
+
+/** What every system with glibc has. */
+const systemLibrary = /^(libc|libm|libdl|librt|libpthread|libgcc_s|libstdc\+\+)\.so/
+
+const completionFiles = {
+  bash: "share/bash-completion/completions/drydock",
+  zsh: "share/zsh/vendor-completions/_drydock",
+  fish: "share/fish/vendor_completions.d/drydock.fish",
+}
+
+export const makeArchive = (release) =>
+  tarball(release.tree, join(release.out, `${basename(release.tree)}.tar.gz`), release)
+
+/** Makes the folder that archive, deb and image consist of. */
+export async function hostTree(release) {
+  const tree = join(release.work, `drydock-${release.version}-linux-${process.arch}`)
+  addNode(release.node, tree)
+  copy(release.package, join(tree, "lib/drydock"))
+  checkSqlite(tree)
+  copy("packaging/drydock.sh", join(tree, "bin/drydock"))
+  copy("packaging/drydock.service", join(tree, "lib/systemd/system/drydock.service"))
+  copy("docs", join(tree, "share/doc/drydock"))
+  copy("LICENSE", join(tree, "LICENSE"))
+  for (const [shell, path] of Object.entries(completionFiles)) {
+    write(join(tree, path), run(join(tree, "bin/drydock"), ["completion", shell]))
+  }
+  // It reads dist/, which the package's build has only just made.
+  const { manualPage } = await import("./manual-page.mjs")
+  write(join(tree, "share/man/man1/drydock.1"), await manualPage(release))
+  return tree
+}
+
+function addNode(node, tree) {
+  const remedy = "name one of Node's own builds for Linux with --node"
+  const needed = [...run("ldd", [node]).matchAll(/^\s*(lib\S+) =>/gm)].map(([, name]) => name)
+  const foreign = needed.filter((name) => !systemLibrary.test(name))
+  if (foreign.length > 0) throw new ReleaseError(`${node} needs ${foreign.join(", ")}, which hosts may lack: ${remedy}`)
+  const file = realpathSync(node)
+  const licence = ["LICENSE", "share/doc/nodejs/LICENSE"].map((path) => join(file, "../..", path)).find(existsSync)
+  if (licence === undefined) throw new ReleaseError(`${node} has no LICENSE beside its folder: ${remedy}`)
+  copy(file, join(tree, "lib/node"))
+  copy(licence, join(tree, "lib/node.LICENSE"))
+}
+
+function checkSqlite(tree) {
+  const script = `
+    const { SqliteLogStorage } = await import("./drydock/dist/library/sqlite.js")
+    new SqliteLogStorage(process.argv[1]).close()`
+  run("./node", ["--input-type=module", "--eval", script, `${tree}.db`], { cwd: join(tree, "lib") })
+}
