@@ -3,7 +3,7 @@ import { once } from "node:events"
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
-import { expect } from "vitest"
+import { setTimeout as pause } from "node:timers/promises"
 import { type Outcome, outcomeOf, succeeded } from "./project.ts"
 import { root, stackEnv, testbed } from "./testbed.ts"
 
@@ -29,10 +29,11 @@ export class DebianHost {
     const unshare = spawn("sh", ["-ec", script, ...args], { stdio: ["ignore", "ignore", "inherit"] })
     this.#unshare = unshare
     // Only when the first process is systemd has it left this machine's file system.
-    const init = async () =>
-      (await outcomeOf("pgrep", ["--parent", `${unshare.pid}`, "--exact", "systemd"])).stdout.trim()
-    await expect.poll(async () => unshare.exitCode !== null || (await init()) !== "", { timeout: 300_000 }).toBe(true)
-    this.#init = (await init()) || undefined
+    while (this.#init === undefined && unshare.exitCode === null && unshare.signalCode === null) {
+      await pause(100)
+      const { stdout } = await outcomeOf("pgrep", ["--parent", `${unshare.pid}`, "--exact", "systemd"])
+      this.#init = stdout.trim() || undefined
+    }
     await this.until("systemctl is-active docker.service")
   }
 
@@ -61,7 +62,7 @@ export class DebianHost {
   }
 
   async remove(): Promise<void> {
-    if (this.#unshare?.exitCode === null) {
+    if (this.#unshare?.exitCode === null && this.#unshare.signalCode === null) {
       // All processes of a PID namespace end with its first.
       process.kill(Number(this.#init ?? this.#unshare.pid), "SIGKILL")
       await once(this.#unshare, "exit")

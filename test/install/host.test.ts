@@ -1,6 +1,8 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { DebianHost } from "./debian-host.ts"
-import { lacksTestbed, released, report, stack } from "./testbed.ts"
+import { lacksTestbed, released, report, root, stack } from "./testbed.ts"
 
 const swarm = "docker -H unix:///run/drydock.sock"
 const rehearse = "rehearse --managers 1 --workers 1 /tmp/stack.yml"
@@ -35,6 +37,11 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
       expect(await host.run(asUser(script))).toContain("manager.db")
     })
 
+    it("keeps the environment file of a project from Node", async () => {
+      const script = "echo NODE_OPTIONS=--require=tracer >env; drydock compose --env-file env -f /tmp/stack.yml config"
+      expect(await host.run(asUser(script))).toContain("image: nginx")
+    })
+
     it("serves the page", async () => {
       const script = `
         drydock watch --web >url &
@@ -51,11 +58,16 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
 
   describe("the Debian package", () => {
     const containers = () =>
-      host.run("docker inspect --format '{{.Id}} {{.State.StartedAt}}' $(docker ps --all --quiet)")
-    const secret = () => host.run("docker exec $(docker ps --quiet) /bin/busybox cat /run/secrets/word")
-    const converged = () => host.until(`${swarm} service ls | grep 1/1`)
+      host.run("docker inspect --format '{{.Id}} {{.State.StartedAt}} {{.State.Status}}' $(docker ps --all --quiet)")
+    const secret = () => host.run("docker exec $(docker ps --quiet | tail -1) /bin/busybox cat /run/secrets/word")
+    /** When a new task runs, the agent has also decided about the containers that it found. */
+    const scale = async (count: number) => {
+      await host.until(`${swarm} service scale --detach web=${count}`)
+      await host.until(`${swarm} service ls | grep ${count}/${count}`)
+      return (await containers()).split("\n")
+    }
     const daemon = () => host.run("systemctl show --value --property MainPID drydock")
-    let first = ""
+    let kept: ReadonlyArray<string> = []
 
     it("is installed by apt, with completion, a manual page and docker's plugins", async () => {
       expect(await host.run(`${install} ./drydock.deb`)).not.toMatch(/^(W:|dpkg: warning)/m)
@@ -76,9 +88,8 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
         echo swordfish | ${swarm} secret create word -
         ${swarm} network create --driver overlay back
         ${swarm} service create --detach --no-resolve-image --name web --network back --secret word busybox:local /bin/busybox sleep 9999`)
-      await converged()
+      kept = await scale(1)
       expect(await secret()).toBe("swordfish")
-      first = await containers()
     })
 
     it("restarts the daemon in an upgrade, and keeps options, swarm and containers", async () => {
@@ -90,8 +101,7 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
         ${install} ./next.deb`)
       expect([before, "0"]).not.toContain(await daemon())
       await host.until(`${swarm} node ls | grep 'first *Ready'`)
-      await converged()
-      expect(await containers()).toBe(first)
+      expect((await scale(2)).slice(1)).toEqual(kept)
     })
 
     it("leaves data and containers when it is purged, and finds them when it is installed again", async () => {
@@ -100,8 +110,16 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
       expect(await host.run("find /usr /etc -name '*drydock*'")).toBe("")
       expect(await secret()).toBe("swordfish")
       await host.run(`${install} ./next.deb; systemctl start drydock`)
-      await converged()
-      expect(await containers()).toBe(first)
+      expect((await scale(3)).slice(2)).toEqual(kept)
+    })
+
+    it("gives way to the archive as a service, set up as the manual says", async () => {
+      const manual = readFileSync(join(root, "docs/install.md"), "utf8")
+      const steps = /As a service:\n\n(.*?)\n\n/s.exec(manual)?.[1] ?? ""
+      await host.run(
+        `apt purge --yes drydock\n${steps.replaceAll("sudo ", "").replace(/\S+\.tar\.gz/, "drydock.tar.gz")}`,
+      )
+      expect((await scale(4)).slice(3)).toEqual(kept)
     })
   })
 })

@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process"
+import { once } from "node:events"
 import { existsSync, readdirSync, readFileSync } from "node:fs"
-import { createRequire } from "node:module"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
@@ -36,7 +38,8 @@ function newProject(...path: ReadonlyArray<string>): EmptyProject {
   return project
 }
 
-const warning = /warn|deprecated|ignored|YN0(?!000|085|013)/i
+/** Yarn numbers its messages: these tell of its progress, and YN0092 of its own loader for all ES modules. */
+const warning = /^(?!.*YN00(00|13|85|92)).*(warn|deprecated|ignored|YN0)/im
 
 describe("the package in an empty project", () => {
   const project = new EmptyProject()
@@ -116,37 +119,33 @@ it.runIf(process.version.startsWith("v20."))(
       stderr: expect.stringContaining("SQLite"),
     })
     expect(await project.run("cat daemon.log")).toMatch(/no manager.*install the package better-sqlite3@12.*\bready\b/s)
-    await project.run(`npm install better-sqlite3@${cacheSqlite(project)}`)
+    const { version } = JSON.parse(readFileSync(join(root, "node_modules/better-sqlite3/package.json"), "utf8"))
+    await project.run(`npm install better-sqlite3@${version}`, await sqliteMirror())
     expect(succeeded(await project.withDaemon("drydock swarm init"))).toContain("is now a manager")
   },
 )
 
 it("is built when it is installed from a git URL, into the same files as the release", async () => {
   const project = newProject()
-  cacheSqlite(project)
   const url = `git+file://${project.clone()}`
   // npm asks for consent to the script that builds it.
   project.write("package.json", JSON.stringify({ name: "empty", allowScripts: { [url]: true } }))
-  const printed = await project.run(`npm install ${url}`)
-  // It says this of every git URL.
-  expect(printed.replace(/^npm warn skipping integrity check.*/m, "")).not.toMatch(warning)
+  const printed = await project.run(`npm install ${url}`, await sqliteMirror())
+  // It says the first of every git URL, and the second of the mirror.
+  expect(printed.replace(/^npm warn (skipping integrity check|Unknown env config).*/gm, "")).not.toMatch(warning)
   await useIt(project)
   // The clone has only what is committed.
   if (execFileSync("git", ["status", "--porcelain"], { cwd: root }).length > 0) return
   await project.run(`tar -xzf ${released(".tgz")}; diff --recursive --brief package/dist node_modules/drydock/dist`)
 })
 
-/** Puts the checkout's native module where better-sqlite3 looks before it downloads or compiles one. Returns its version. */
-function cacheSqlite(project: EmptyProject): string {
-  const require = createRequire(import.meta.url)
-  const pkg = require("better-sqlite3/package.json")
-  const { cachedPrebuild, getDownloadUrl } = require("prebuild-install/util.js")
-  const { platform, arch, versions } = process
-  const name = basename(cachedPrebuild(getDownloadUrl({ pkg, platform, arch, abi: versions.modules })))
+/** Serves the checkout's native module, so that better-sqlite3 compiles nothing and asks nobody else. Returns the variables that lead there. */
+async function sqliteMirror(): Promise<Record<string, string>> {
   const options = { cwd: join(root, "node_modules/better-sqlite3"), maxBuffer: 2 ** 26 }
-  project.write(
-    `../.npm/_prebuilds/${name}`,
-    execFileSync("tar", ["-cz", "build/Release/better_sqlite3.node"], options),
-  )
-  return pkg.version
+  const archive = execFileSync("tar", ["-cz", "build/Release/better_sqlite3.node"], options)
+  const server = createServer((_, response) => response.end(archive))
+  await once(server.listen(0, "127.0.0.1"), "listening")
+  onTestFinished(() => void server.close())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  return { npm_config_better_sqlite3_binary_host: url, NODEJS_ORG_MIRROR: url }
 }
