@@ -7,7 +7,7 @@ description: Plays everything that may happen to a Docker Swarm stack on a simul
 branding: { icon: anchor, color: blue }
 inputs:
   file:
-    description: The stack file, or a file with a rehearsal's tests
+    description: The stack file, or a file with a rehearsal's tests. Files on further lines override it
     default: ""
   like:
     description: Rehearse on a copy of a swarm, from a file of drydock snapshot, a docker context or an address
@@ -37,8 +37,20 @@ inputs:
     description: Record that run to a new file
     default: ""
   fix:
-    description: Apply the suggested fixes to the stack file
+    description: Write the changes that are safe into the stack file
     default: "false"
+  offline:
+    description: Ask no registry and no swarm
+    default: "false"
+  baseline:
+    description: Fail only on what is worse than in this JSON report or git revision
+    default: ""
+  no-tests:
+    description: Play all scenarios, also if the file has tests
+    default: "false"
+  explain:
+    description: Explain the finding with this ID
+    default: ""
   markdown:
     description: Report in Markdown, not in plain text
     default: "true"
@@ -50,6 +62,9 @@ inputs:
     default: ""
   html:
     description: Write an HTML report to this file
+    default: ""
+  sarif:
+    description: Write a SARIF report to this file
     default: ""
   working-directory:
     description: The folder that paths are relative to
@@ -96,10 +111,15 @@ runs:
         INPUT_ONLY: ${{ inputs.only }}
         INPUT_RECORD: ${{ inputs.record }}
         INPUT_FIX: ${{ inputs.fix }}
+        INPUT_OFFLINE: ${{ inputs.offline }}
+        INPUT_BASELINE: ${{ inputs.baseline }}
+        INPUT_NO_TESTS: ${{ inputs.no-tests }}
+        INPUT_EXPLAIN: ${{ inputs.explain }}
         INPUT_MARKDOWN: ${{ inputs.markdown }}
         INPUT_JSON: ${{ inputs.json }}
         INPUT_JUNIT: ${{ inputs.junit }}
         INPUT_HTML: ${{ inputs.html }}
+        INPUT_SARIF: ${{ inputs.sarif }}
         INPUT_WORKING_DIRECTORY: ${{ inputs.working-directory }}
         INPUT_FAIL_ON_PROBLEMS: ${{ inputs.fail-on-problems }}
         INPUT_VERSION: ${{ inputs.version }}
