@@ -2,9 +2,14 @@
 import { root } from "../../dist/cli/commands.js"
 import { rootFlags } from "../../dist/cli/global-options.js"
 
-/** Text that roff prints as it is. */
+/** Text that roff prints as it is. Long words may be broken after their punctuation. */
 const literal = (text) =>
-  text.replaceAll("\\", "\\e").replaceAll("-", "\\-").replaceAll("'", "\\(aq").replace(/^\./gm, "\\&.")
+  text
+    .replaceAll("\\", "\\e")
+    .replace(/\S{40,}/g, (word) => word.replace(/[,|/=]/g, "$&\\:"))
+    .replaceAll("-", "\\-")
+    .replaceAll("'", "\\(aq")
+    .replace(/^\./gm, "\\&.")
 
 const item = ([term, meaning]) => `.TP\n\\fB${literal(term)}\\fR\n${literal(meaning)}`
 
