@@ -1,60 +1,63 @@
 import * as Result from "effect/Result"
-import { parseImage } from "../../compose/convert/image.ts"
-import { relative } from "../../core/platform/path.ts"
+import { type ReadFile, textLengthMax } from "../../compose/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import type { Orchestrator } from "../../sim/cluster/failure-detector.ts"
-import type { ImageBehaviour } from "../../sim/machine/engine/image-behaviour.ts"
-import { fullName, repositoryOf } from "../../sim/machine/engine/image-name.ts"
-import {
-  filesOf,
-  hasRehearsal,
-  type OpenedRehearsal,
-  openRehearsal,
-  openSnapshot,
-  swarmNamedIn,
-} from "../../sim/rehearsal/open.ts"
-import { type Report, rehearse, runOptions } from "../../sim/rehearsal/rehearse.ts"
+import { statementsOf } from "../../sim/rehearsal/finding.ts"
+import type { Player } from "../../sim/rehearsal/job.ts"
+import { type OpenedRehearsal, readSources, type Sources } from "../../sim/rehearsal/open.ts"
+import { runOptions } from "../../sim/rehearsal/play.ts"
+import { diagnose, type Report, rehearse } from "../../sim/rehearsal/rehearse.ts"
 import type { TestOutcome } from "../../sim/rehearsal/run-test.ts"
 import { start } from "../../sim/rehearsal/scenario.ts"
-import { statementsOf } from "../../sim/rehearsal/sentences.ts"
 import { ThreadPool } from "../../sim/rehearsal/thread-pool.ts"
+import { duration } from "../../sim/rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
 import type { Cli, Playable } from "../cli.ts"
 import { command as declare } from "../command.ts"
 import { readFile } from "../compose/read.ts"
-import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
-import { credentialsFor } from "../service/registry-auth.ts"
 import { drawn } from "../written.ts"
+import { type BaselineOptions, baselineOf, EarlierScenarios, EarlierTests } from "./baseline.ts"
 import { withHiddenValues } from "./hidden-values.ts"
-import { snapshotFrom } from "./like.ts"
-import { lookUpImages } from "./look-up.ts"
-import { html } from "./report/html.ts"
-import { scenariosAsJunit, testsAsJunit } from "./report/junit.ts"
-import { markdown } from "./report/markdown.ts"
-import { summary } from "./report/scenarios.ts"
-import { testMarkdown, testSummary } from "./report/tests.ts"
+import { prepare } from "./prepare.ts"
+import { asText, hasFailed, type Played } from "./report/document.ts"
+import { asHtml } from "./report/html.ts"
+import { asJunit } from "./report/junit.ts"
+import { asMarkdown } from "./report/markdown.ts"
+import { explanation } from "./report/pages.ts"
+import { asSarif } from "./report/sarif.ts"
+import { scenariosDocument } from "./report/scenarios.ts"
+import { testSummary, testsDocument } from "./report/tests.ts"
 import { write, writeNew } from "./write.ts"
 
 /** Whether a file is a project for one host: docker compose finds it by itself. */
 const isProjectFile = (path: string): boolean => /(^|\/)(docker-)?compose\.ya?ml$/.test(path)
 
 const rehearseFlags = {
+  file: list('A stack file or a rehearsal file, or "-" for standard input; later ones override earlier ones', {
+    short: "f",
+  }),
   like: text("Use a copy of a swarm: a docker context, an address, or a file of 'drydock snapshot'"),
   as: text("Time failovers as 'drydock' or 'swarm' does (default \"drydock\")"),
   managers: uint("Number of managers (default 3)"),
   workers: uint("Number of workers (default 3)"),
   registry: list("Also ask this registry for images that variables of the environment name"),
+  offline: bool("Ask no registry and no swarm"),
+  baseline: text("Fail only on what is worse than in this JSON report or git revision"),
+  "no-tests": bool("Play all scenarios, also if the file has tests"),
+  explain: text("Explain the finding with this ID"),
   seed: text("Seed for all random choices (default 1)"),
   seeds: uint("Run each test with this number of seeds (default 1)"),
   only: text("Only run the scenario or test with this title"),
   record: text("Record the run of --only to a new file, for 'drydock watch --replay'"),
-  fix: bool("Apply the suggested fixes to the stack file"),
+  fix: bool("Write the changes that are safe into the stack file"),
   json: bool("Print the report as JSON"),
   markdown: bool("Print the report as Markdown, for pull requests"),
   junit: text("Write a JUnit report to a file"),
   html: text("Write an HTML report to a file"),
+  sarif: text("Write a SARIF report to a file"),
 } as const
+
+type Flags = FlagValues<typeof rehearseFlags>
 
 export const command = declare({
   usage: "[OPTIONS] [FILE]",
@@ -63,153 +66,139 @@ export const command = declare({
   examples: [
     ["drydock rehearse docker-stack.yml", "Test a stack with failing nodes, updates and networks"],
     ["drydock rehearse compose.yaml", "Test a project of docker compose on one host"],
-    ["drydock rehearse --fix docker-stack.yml", "Also apply the suggested fixes to the file"],
+    ["drydock rehearse --fix docker-stack.yml", "Also write the safe changes into the file"],
+    ["drydock rehearse --baseline origin/main -f stack.yml -f production.yml", "Fail on what this branch made worse"],
     ["drydock rehearse --seeds 20 rehearsal.yml", "Run the tests in a file with 20 seeds each"],
   ],
-  async run(cli, { flags, args: [path = ""] }) {
-    const files = path === "" ? [] : attempt(() => filesOf(path))
-    await withHiddenValues(cli, files, (shown, hide) => play(shown, path, flags, hide))
+  async run(cli, { flags, args }) {
+    if (flags.explain !== "") return cli.out(explanation(flags.explain))
+    const paths = [...flags.file, ...args]
+    if (paths.length === 0 && flags.like === "")
+      throw new CliError("drydock rehearse needs a stack file, or --like and a swarm")
+    if (flags.fix && paths.includes("-")) throw new CliError("--fix cannot write to standard input")
+    if (flags.seeds === 0) throw new CliError("--seeds must be at least 1")
+    const piped = paths.includes("-") ? await cli.stdin(textLengthMax) : undefined
+    const read: ReadFile = (path) => (path === "-" && piped ? Result.succeed(piped) : readFile(path))
+    const sources = await withHiddenValues(
+      cli,
+      paths.map((path) => ({ path, text: "" })),
+      async () => (paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read)),
+    )
+    const files = [...paths.map((path) => ({ path, text: "" })), ...sources.said, ...sources.stack]
+    await withHiddenValues(cli, files, async (shown, hide) => {
+      const played = await play({ cli: shown, flags, paths }, sources)
+      if (played === undefined) return
+      const { document, json, text: words } = played
+      for (const [file, format] of [
+        [flags.junit, asJunit],
+        [flags.html, asHtml],
+        [flags.sarif, asSarif],
+      ] as const)
+        if (file !== "") write(file, hide(format(document, cli.cwd)))
+      shown.out(flags.json ? `${JSON.stringify(json, null, 2)}\n` : flags.markdown ? asMarkdown(document) : words)
+      if (hasFailed(document)) throw new CliError("")
+    })
   },
 })
 
-async function play(
-  cli: Cli,
-  path: string,
-  flags: FlagValues<typeof rehearseFlags>,
-  hide: (text: string) => string,
-): Promise<void> {
-  const started = performance.now()
-  const publish = (file: string, text: string): void => write(file, hide(text))
+interface Invocation {
+  readonly cli: Cli
+  readonly flags: Flags
+  readonly paths: ReadonlyArray<string>
+}
+
+/** Undefined: there is a recording, and no report. */
+async function play(invocation: Invocation, sources: Sources): Promise<Played | undefined> {
+  const { cli, flags, paths } = invocation
   const isForSwarm = flags.like !== "" || flags.managers !== undefined || flags.workers !== undefined
-  if (isProjectFile(path) && !isForSwarm && !hasRehearsal(path)) {
-    const { playProject } = await import("./project-summary.ts")
-    return playProject(cli, path, flags)
+  if (isProjectFile(paths[0] ?? "") && !isForSwarm && sources.said.length === 0) {
+    if (flags.baseline !== "") throw new CliError("--baseline is for stacks: --managers plays this file on a swarm")
+    return (await import("./project-summary.ts")).playProject(cli, paths, flags.seed)
   }
-  if (path === "" && flags.like === "") throw new CliError("drydock rehearse needs a stack file, or --like and a swarm")
-  const as = orchestratorOf(flags.as)
-  const swarm = flags.like || (path === "" ? undefined : attempt(() => swarmNamedIn(path)))
-  const { like, engine } = swarm === undefined ? {} : await snapshotFrom(cli, swarm)
-  const read =
-    path === "" && like
-      ? openSnapshot(like, as)
-      : attempt(() =>
-          openRehearsal(path, { ...flags, like, as, env: processEnvironment(cli), readFile: (file) => readFile(file) }),
-        )
-  const images = read.stack.specs.services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? [])
-  const found = await lookUpImages(images, {
-    engine,
-    credentials: (image) => credentialsFor(cli, image),
-    withheld: withheldFrom(read.named, flags.registry),
-  })
-  // What the file says of images counts more.
-  const opened = {
-    ...read,
-    images: [...heldElsewhere(images), ...found.images, ...(read.images ?? [])],
-    assumed: [...read.assumed, ...found.assumed],
-  }
-  const seed = flags.seed || 1
+  const opened = await prepare(cli, flags, sources, (path) => readFile(path))
   if (flags.record !== "") {
     // Everything else is played by threads: this one does without the simulation.
     const { recordingOf } = await import("./record.ts")
-    writeNew(flags.record, recordingOf(opened, flags.only, seed))
+    writeNew(flags.record, recordingOf(opened, flags.only, flags.seed || 1))
     cli.err(`Warning: ${flags.record} has all that the stack has, including secrets, passwords and files\n`)
     cli.out(`See it with: drydock watch --replay ${shellWord(flags.record)}\n`)
-    return
+    return undefined
   }
-  if (flags.only !== "" && opened.plan.tests.length === 0)
-    throw new CliError("--only goes with --record, or with a file that has tests")
+  const hasTests = opened.tests.length > 0 && !flags["no-tests"]
+  if (flags.only !== "" && !hasTests) throw new CliError("--only goes with --record, or with a file that has tests")
   const pool = new ThreadPool(progressOn(cli))
   try {
-    if (opened.plan.tests.length > 0) {
-      const outcomes = await runTests(opened, pool, { ...flags, seed, seeds: flags.seeds ?? 1 })
-      if (flags.junit !== "") publish(flags.junit, testsAsJunit(outcomes, path))
-      const show = flags.markdown ? testMarkdown : testSummary
-      cli.out(flags.json ? `${JSON.stringify(outcomes, null, 2)}\n` : show(outcomes, path))
-      if (outcomes.some(({ failure }) => failure)) throw new CliError("")
-      return
-    }
-    const report = await rehearse({ ...opened, seed, player: pool }).catch(refused)
-    const { text: source } = opened.stack
-    // As the user named it, unless another file did.
-    const file = path === "" ? flags.like : opened.file === path ? path : relative(cli.cwd, opened.file)
-    const rehearsed = { ...opened, file, source, took_ms: performance.now() - started, isFixed: flags.fix }
-    if (flags.fix && report.mended.text !== source) write(opened.file, report.mended.text)
-    if (flags.junit !== "") publish(flags.junit, scenariosAsJunit(report, file))
-    if (flags.html !== "") publish(flags.html, html(report, rehearsed))
-    if (flags.json) cli.out(`${JSON.stringify(report, null, 2)}\n`)
-    else cli.out(flags.markdown ? markdown(report, rehearsed) : summary(report, rehearsed))
-    cli.offer?.(foundIn(report, opened, seed))
-    if (report.findings.some(({ level }) => level === "problem")) throw new CliError("")
+    return await (hasTests ? playTests : playScenarios)(invocation, opened, pool)
   } finally {
     await pool.close()
   }
 }
 
-/** Images of registries other than Docker's are there: "localhost:5000/app" is not asked of a simulated machine, on which nobody pushed it. */
-const heldElsewhere = (images: ReadonlyArray<string>): ReadonlyArray<ImageBehaviour> =>
-  [...new Set(images.map(repositoryOf))].flatMap((repository) =>
-    fullName(repository) === repository ? [{ repository, exists: true }] : [],
-  )
+const earlier = async <Earlier>(
+  { cli, flags, paths }: Invocation,
+  how: Pick<BaselineOptions<Earlier>, "schema" | "play">,
+): Promise<Earlier | undefined> =>
+  flags.baseline === ""
+    ? undefined
+    : baselineOf(cli, flags.baseline, { ...how, paths, open: (sources, read) => prepare(cli, flags, sources, read) })
 
-/** Why registries do not hear of images in whose names the environment has a part: a stranger's file would send it wherever it likes. */
-function withheldFrom(named: OpenedRehearsal["named"], allowed: ReadonlyArray<string>): ReadonlyMap<string, string> {
-  return new Map(
-    [...named].flatMap(([image, variables]) => {
-      const [registry = ""] = Result.getOrUndefined(parseImage(image))?.name?.split("/") ?? []
-      const names = variables.map((name) => `$${name}`).join(", ")
-      return allowed.includes(registry)
-        ? []
-        : [[image, `${names} stands in the name: --registry ${registry} asks for it all the same`]]
-    }),
-  )
+async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, player: Player): Promise<Played> {
+  const started = performance.now()
+  const { cli, flags, paths } = invocation
+  const seed = flags.seed || 1
+  const before = await earlier(invocation, {
+    schema: EarlierScenarios,
+    play: (then) => diagnose({ ...then, seed, player }),
+  })
+  const options = { ...opened, seed, player, baseline: before?.findings }
+  const report = await rehearse(options)
+  for (const [i, file] of report.mended.files.entries())
+    if (flags.fix && file.text !== opened.stack.files[i]?.text) write(file.path, file.text)
+  cli.offer?.(foundIn(report, opened, seed))
+  const document = scenariosDocument(report, {
+    ...options,
+    name: paths.length === 0 ? flags.like : undefined,
+    isFixed: flags.fix,
+  })
+  return { document, json: report, text: asText(document, duration(performance.now() - started)) }
+}
+
+async function playTests(invocation: Invocation, opened: OpenedRehearsal, player: Player): Promise<Played> {
+  const { only, seeds = 1 } = invocation.flags
+  const seed = invocation.flags.seed || 1
+  const titles = opened.tests.map(({ title }) => title)
+  if (only !== "" && !titles.includes(only))
+    throw new CliError(`there is no test '${only}'; there are\n${titles.map((title) => `  ${title}`).join("\n")}`)
+  const chances = Array.from({ length: seeds }, (_, i) => (i === 0 ? seed : `${seed}/${i}`))
+  const run = (one: OpenedRehearsal): Promise<ReadonlyArray<TestOutcome>> =>
+    player.tests(
+      one.tests
+        .filter(({ title }) => only === "" || title === only)
+        .flatMap((test) =>
+          chances.map((chance) => ({ ...runOptions(one, chance), loads: one.loads, calls: one.stack.calls, test })),
+        ),
+    )
+  const before = (await earlier(invocation, { schema: EarlierTests, play: run })) ?? []
+  const known = new Set(before.flatMap(({ title, failure }) => (failure ? title : [])))
+  const outcomes = await run(opened)
+  const { testFile } = opened
+  return {
+    document: testsDocument(outcomes, testFile, known),
+    json: outcomes,
+    text: testSummary(outcomes, testFile, known, invocation.paths),
+  }
 }
 
 /** Each finding with the scenario that shows it best. */
 const foundIn = ({ findings }: Report, opened: OpenedRehearsal, seed: string | number): ReadonlyArray<Playable> =>
   statementsOf(findings).map(({ text, detail, findings: [finding] }) => {
-    const scenario = finding?.outcomes[0]?.scenario ?? start
+    const scenario = finding.outcomes[0]?.scenario ?? start
     const record = async () => (await import("./record.ts")).recordScenario(opened, scenario, seed)
     return { text, ...(detail && { detail }), record }
   })
 
 /** So long nothing is said where nobody may be watching. */
 const quiet_ms = 10_000
-
-function orchestratorOf(name: string): Orchestrator | undefined {
-  if (name === "" || name === "drydock" || name === "swarm") return name || undefined
-  throw new CliError(`--as takes drydock or swarm, not ${name}`)
-}
-
-function attempt<A>(read: () => A): A {
-  try {
-    return read()
-  } catch (error) {
-    return refused(error)
-  }
-}
-
-/** What is wrong with a stack, also when a thread has found it, is no fault of this program. */
-function refused(error: unknown): never {
-  throw error instanceof Error && error.name === "StackError" ? new CliError(error.message) : error
-}
-
-function runTests(
-  opened: OpenedRehearsal,
-  pool: ThreadPool,
-  { only, seed, seeds }: { readonly only: string; readonly seed: string | number; readonly seeds: number },
-): Promise<ReadonlyArray<TestOutcome>> {
-  const { stack, plan } = opened
-  const chosen = plan.tests.filter(({ title }) => only === "" || title === only)
-  if (chosen.length === 0)
-    throw new CliError(
-      `there is no test '${only}'; there are\n${plan.tests.map(({ title }) => `  ${title}`).join("\n")}`,
-    )
-  const chances = Array.from({ length: seeds }, (_, i) => (i === 0 ? seed : `${seed}/${i}`))
-  const more = { loads: plan.loads, calls: stack.calls }
-  return pool.tests(
-    chosen.flatMap((test) => chances.map((chance) => ({ ...runOptions(opened, chance), ...more, test }))),
-  )
-}
 
 /** How far it is: on a terminal in one line that goes away, elsewhere in a line now and then, if it lasts. */
 function progressOn(cli: Cli): (done: number, all: number) => void {

@@ -1,9 +1,11 @@
-import { existsSync, readFileSync, realpathSync } from "../../core/platform/files.ts"
+import type { SourceFile } from "../../compose/index.ts"
+import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { dirname, join, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
 import { CliError } from "../errors.ts"
 import { withParts } from "../written.ts"
 import { escaped } from "./report/junit.ts"
+import { plain } from "./report/markdown.ts"
 
 /** Shorter values say little, and stand in every report by chance. */
 const length_min = 8
@@ -15,40 +17,35 @@ const folders = new Set(["PWD", "OLDPWD"])
  * Does something whose output others may read: reports become comments and pages. Values of the environment that the files name, or that sound like
  * secrets, are shown as their variables: "${NAME}".
  */
-export async function withHiddenValues(
+export async function withHiddenValues<A>(
   cli: Cli,
-  files: ReadonlyArray<string>,
-  act: (cli: Cli, hide: (text: string) => string) => Promise<void>,
-): Promise<void> {
-  const hide = hidingValues([...files, ...files.map(textOf)], cli.env)
+  files: ReadonlyArray<SourceFile>,
+  act: (cli: Cli, hide: (text: string) => string) => Promise<A>,
+): Promise<A> {
+  const hide = hidingValues(
+    files.flatMap(({ path, text }) => [path, text]),
+    cli.env,
+  )
   const hidden = (write: Cli["out"]) => (text: string | Uint8Array) =>
     write(typeof text === "string" ? hide(text) : text)
   try {
-    await act(withParts(cli, { out: hidden(cli.out), err: hidden(cli.err) }), hide)
+    return await act(withParts(cli, { out: hidden(cli.out), err: hidden(cli.err) }), hide)
   } catch (error) {
-    if (!(error instanceof CliError)) throw error
-    const [own = "-"] = files
-    throw new CliError(hide(unquoted(error.message, cli.cwd, own)), error.exitCode)
+    // What is wrong with a stack, also when a thread has found it, is no fault of this program.
+    const refusal = error instanceof Error && error.name === "StackError" ? new CliError(error.message) : error
+    if (!(refusal instanceof CliError)) throw error
+    throw new CliError(hide(unquoted(refusal.message, cli.cwd, files[0]?.path ?? "-")), refusal.exitCode)
   }
 }
 
-/** Who reads the file says what is wrong with it. */
-function textOf(path: string): string {
-  try {
-    return String(readFileSync(path, "utf8"))
-  } catch {
-    return ""
-  }
-}
-
-/** Also where a value is written as JSON or HTML has it. */
+/** Also where a value is written as JSON, HTML or Markdown has it. */
 export function hidingValues(texts: ReadonlyArray<string>, env: Cli["env"]): (text: string) => string {
   const named = new Set(texts.flatMap((text) => [...text.matchAll(/\$\{?(\w+)/g)].map(([, name]) => name)))
   const forms = Object.entries(env).flatMap(([name, value = ""]): ReadonlyArray<readonly [string, string]> => {
     const isHidden = named.has(name) || (confidential.test(name) && !folders.has(name))
     // What the file says itself, or its name, is known to whoever sees it: "production" is no secret.
     if (value.length < length_min || !isHidden || texts.some((text) => text.includes(value))) return []
-    const written = new Set([value, JSON.stringify(value).slice(1, -1), escaped(value)])
+    const written = new Set([value, JSON.stringify(value).slice(1, -1), escaped(value), plain(value)])
     return [...written].map((form) => [form, `\${${name}}`])
   })
   // A value may be a part of another.
@@ -63,7 +60,7 @@ const aboutFile = /^(no such|permission|is a|not a|too many|file name|nobody|not
  * An error message without what it quotes of files that are none of a stack's: one may name any file of the machine that it is rehearsed on, and the message may
  * become a comment that everybody reads. `own`: the file that is rehearsed. Of what lies in its repository, or its folder, only environment files are not quoted.
  */
-export function unquoted(message: string, cwd: string, own: string): string {
+function unquoted(message: string, cwd: string, own: string): string {
   const folder = `${real(repositoryOf(dirname(resolve(cwd, own))))}/`
   const isForeign = (path: string): boolean => {
     const file = resolve(cwd, path)

@@ -9,14 +9,15 @@ import { CliError } from "../errors.ts"
 
 /** Asks a swarm for all that a copy of it needs. Nothing is changed. */
 export async function listSwarm(engine: Engine): Promise<SwarmLists> {
-  const [nodes, networks, secrets, configs, services] = await Promise.all([
+  const [nodes, networks, secrets, configs, services, tasks] = await Promise.all([
     engine.get<SwarmLists["nodes"]>("/nodes"),
     engine.get<SwarmLists["networks"]>("/networks"),
     engine.get<SwarmLists["secrets"]>("/secrets"),
     engine.get<SwarmLists["configs"]>("/configs"),
     engine.get<SwarmLists["services"]>("/services"),
+    engine.get<NonNullable<SwarmLists["tasks"]>>("/tasks"),
   ])
-  return { nodes, networks, secrets, configs, services }
+  return { nodes, networks, secrets, configs, services, tasks }
 }
 
 /**

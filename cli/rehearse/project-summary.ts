@@ -1,38 +1,35 @@
 import { shownLine, shownText } from "../../core/shown-text.ts"
+import { counted } from "../../sim/rehearsal/words.ts"
 import type { Cli } from "../cli.ts"
 import { projectFlags } from "../compose/project.ts"
-import { CliError } from "../errors.ts"
 import { type Moment, type ProjectReport, rehearseProject } from "./project.ts"
+import type { Item, Played } from "./report/document.ts"
 
-interface Options {
-  readonly seed: string
-  readonly json: boolean
-}
-
-/** `drydock rehearse compose.yaml`. Fails if there is a problem. */
-export async function playProject(cli: Cli, path: string, { seed, json }: Options): Promise<void> {
+/** `drydock rehearse compose.yaml`. */
+export async function playProject(cli: Cli, paths: ReadonlyArray<string>, seed: string): Promise<Played> {
   const started = performance.now()
   const defaults = Object.fromEntries(Object.entries(projectFlags).map(([name, { initial }]) => [name, initial]))
   // Every option as it is when it is not given, but the file.
-  const flags = { ...defaults, file: [path] } as unknown as Parameters<typeof rehearseProject>[1]
+  const flags = { ...defaults, file: paths } as unknown as Parameters<typeof rehearseProject>[1]
   const report = await rehearseProject(cli, flags, seed || "1")
-  cli.out(
-    json
-      ? `${JSON.stringify(report, null, 2)}\n`
-      : projectSummary(report, path, cli.isTerminal ? performance.now() - started : undefined),
+  const name = paths.join(", ")
+  const failed =
+    report.failure === undefined
+      ? []
+      : [{ level: "problem", title: "it does not come up", advice: report.failure } as const]
+  const location = { file: paths[0] ?? "", position: { line: 1, column: 1 } }
+  const items = [...failed, ...report.findings].map(
+    ({ level, title, advice }): Item => ({ verdict: level, subject: title, text: title, details: [advice], location }),
   )
-  if (report.failure !== undefined || report.findings.some(({ level }) => level === "problem")) throw new CliError("")
+  const problems = items.flatMap(({ verdict, text }) => (verdict === "problem" ? text : []))
+  const headline = `${name}: ${counted(problems.length, "problem")} in ${counted(report.scenarios, "scenario")} on one host`
+  const cases = [{ name: "the project runs on one host", seconds: 0, failure: problems.join("\n") || undefined }]
+  const text = projectSummary(report, headline, cli.isTerminal ? performance.now() - started : undefined)
+  return { document: { name, headline, items, cases, sections: [] }, json: report, text }
 }
 
-const counted = (count: number, word: string): string => `${count} ${word}${count === 1 ? "" : "s"}`
-
 /** The report as text. `took_ms` is only shown to people. */
-function projectSummary(
-  { start, failure, findings, scenarios }: ProjectReport,
-  path: string,
-  took_ms?: number,
-): string {
-  const problems = findings.filter(({ level }) => level === "problem").length + (failure === undefined ? 0 : 1)
+function projectSummary({ start, failure, findings }: ProjectReport, headline: string, took_ms?: number): string {
   const time = took_ms === undefined ? "" : ` (${(took_ms / 1000).toFixed(1)} s)`
   const width = Math.max(0, ...start.map(({ service }) => service.length))
   const line = ({ at, service, what, after }: Moment): string => {
@@ -40,7 +37,7 @@ function projectSummary(
     return `${shownLine(`${when}  ${service.padEnd(width)}  ${what}${after === undefined ? "" : `, after ${after}`}`)}\n`
   }
   return [
-    `${shownLine(path)}: ${counted(problems, "problem")} in ${counted(scenarios, "scenario")} on one host${time}\n\n`,
+    `${shownLine(headline)}${time}\n\n`,
     ...start.map(line),
     ...(failure === undefined ? [] : [`\n✗ it does not come up: ${shownText(failure)}\n`]),
     ...findings.map(

@@ -1,9 +1,9 @@
 import { drydockVersion } from "../../core/version.ts"
 import type { OpenedRehearsal } from "../../sim/rehearsal/open.ts"
-import { runOptions } from "../../sim/rehearsal/rehearse.ts"
+import { runOptions } from "../../sim/rehearsal/play.ts"
 import { runScenarios } from "../../sim/rehearsal/run-scenario.ts"
 import { runTest } from "../../sim/rehearsal/run-test.ts"
-import { allScenarios, type Scenario } from "../../sim/rehearsal/scenario.ts"
+import { allScenarios, type Scenario, start, tightUpdates } from "../../sim/rehearsal/scenario.ts"
 import { profilesOf } from "../../sim/rehearsal/stack/profile.ts"
 import { CliError } from "../errors.ts"
 
@@ -18,13 +18,15 @@ export const recordScenario = (opened: OpenedRehearsal, scenario: Scenario, seed
 
 /** Plays the test or the scenario with this title, and gives back all that happened. */
 export function recordingOf(opened: OpenedRehearsal, title: string, seed: string | number): string {
-  const { nodes, stack, plan } = opened
-  const test = plan.tests.find((one) => one.title === title)
-  if (test) return runTest({ ...optionsOf(opened, seed), test, loads: plan.loads, calls: stack.calls }).recording ?? ""
-  const names = new Set(nodes.map(({ name }) => name))
-  const scenarios = allScenarios(nodes, names, profilesOf(stack.specs, stack.calls, opened.images))
+  const { nodes, stack, tests, loads } = opened
+  const test = tests.find((one) => one.title === title)
+  if (test) return runTest({ ...optionsOf(opened, seed), test, loads, calls: stack.calls }).recording ?? ""
+  const profiles = profilesOf(stack, opened.images)
+  const [started] = runScenarios({ ...runOptions(opened, seed), scenarios: [start] })
+  const placed = { ...Object.fromEntries(nodes.map(({ name }) => [name, []])), ...started?.placed }
+  const scenarios = [...allScenarios(nodes, placed, profiles), ...tightUpdates(stack.specs, profiles)]
   const scenario = scenarios.find((one) => one.title === title)
   if (scenario) return recordScenario(opened, scenario, seed)
-  const titles = [...plan.tests, ...scenarios].map((one) => `  ${one.title}`)
+  const titles = [...tests, ...scenarios].map((one) => `  ${one.title}`)
   throw new CliError(`--only must name what is to be recorded, one of\n${titles.join("\n")}`)
 }

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as HttpEffect from "effect/http/HttpEffect"
 import { makeApp } from "../../nodes/api/app.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
+import { faultInputs } from "../../sim/cluster/faults.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
@@ -73,7 +74,7 @@ export class SimulatedHost {
   /** A container's program ends by itself, with 1. */
   fail(containerId: string): void {
     const [host] = this.#session.cluster.world.hosts
-    host?.injectEngineFault({ kind: "exit", containerId, exitCode: 1 })
+    for (const input of faultInputs("exit", host?.name ?? "", [containerId])) this.#session.apply(input)
   }
 
   /** The power fails, and comes back. */

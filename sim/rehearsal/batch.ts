@@ -1,11 +1,11 @@
 import { descope, type StackSpecs } from "../../compose/index.ts"
 import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
 import { describeHost } from "../machine/engine/description.ts"
+import type { ScenarioOutcome } from "./outcome.ts"
 import { type ServiceOutcome, unharmed } from "./outcome.ts"
-import type { ScenarioOutcome } from "./run-scenario.ts"
 import type { Scenario } from "./scenario.ts"
 import type { RehearsedNode } from "./shape.ts"
-import { programCalls } from "./stack/profile.ts"
+import { programCalls } from "./stack/calls.ts"
 
 /** Scenarios that are played on one cluster at the same time, as if they were one. */
 export interface Batch {
@@ -57,7 +57,8 @@ export function chainsOf(batches: ReadonlyArray<Batch>, nodes: number): Readonly
 function fits(scenario: Scenario, batch: ReadonlyArray<Scenario>, surroundings: Surroundings): boolean {
   const { asks, placed, nodes_max, managers, isRoomy } = surroundings
   const { kind, release, service, node = "" } = scenario
-  if (batch.some((one) => one.kind !== kind || one.release !== release)) return false
+  if (batch.some((one) => one.kind !== kind || one.release !== release || one.cluster?.name !== scenario.cluster?.name))
+    return false
   if (service !== undefined) {
     const areRelated = (a: string, b = ""): boolean => asks.get(a)?.includes(b) || asks.get(b)?.includes(a) || false
     return isRoomy && !batch.some((one) => areRelated(service, one.service))

@@ -1,9 +1,9 @@
 import { localVolumes } from "../../scheduler/explain/volumes.ts"
-import { targetOf } from "./action.ts"
+import { selectorOf, targetOf } from "./action.ts"
 import type { Rehearsal } from "./rehearsal.ts"
 import type { Scenario } from "./scenario.ts"
-import { boundData } from "./stack/profile.ts"
 import { releaseImage } from "./stack/stand-ins.ts"
+import { boundData } from "./stack/storage.ts"
 
 /** Where a service of the stack is. */
 interface Place {
@@ -66,7 +66,7 @@ export function isUntouched({ steps }: Scenario, first: Footprint, now: Footprin
     if (reach === "services")
       return targets.every((name) => isSame(name, (place) => (place.data === undefined ? place.spec : whole(place))))
     // A cut concerns both of its sides, and which node `leader` or `node of vote.1` is depends on everything.
-    if (reach === "all" || "isolate" in step || /^(leader$|node of )/.test(node)) return isAllSame()
+    if (reach === "all" || "isolate" in step || selectorOf(node).by !== "name") return isAllSame()
     const onNode = ({ spec, tasks, data }: Place): string =>
       tasks.has(node) ? JSON.stringify([spec, tasks.get(node), data]) : ""
     return names.every((name) => isSame(name, onNode))

@@ -1,4 +1,5 @@
-import { runScenarios, type ScenarioOutcome, type ScenarioRun } from "./run-scenario.ts"
+import type { ScenarioOutcome } from "./outcome.ts"
+import { runScenarios, type ScenarioRun } from "./run-scenario.ts"
 import { runTest, type TestOutcome, type TestRun } from "./run-test.ts"
 
 /** Something to be played, on clusters of its own. Plain data. */

@@ -189,7 +189,7 @@ export class Monitor {
     if (answered === nodes && nodes > 0) return { answered: 1 }
     return {
       answered: nodes === 0 ? 0 : answered / nodes,
-      cause: silent ? this.#whySilent(silent, hosts) : "it has no task that runs",
+      cause: silent ? this.#whySilent(silent, hosts) : `${service.Spec.Name} has no task that runs`,
     }
   }
 

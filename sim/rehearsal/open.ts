@@ -1,16 +1,28 @@
 import * as Result from "effect/Result"
-import { descope, type ReadFile, renderErrors, type StackConfig, type StackSpecs } from "../../compose/index.ts"
+import {
+  decodeText,
+  descope,
+  type ReadFile,
+  renderErrors,
+  type SourceFile,
+  type StackConfig,
+  type StackSpecs,
+  scope,
+} from "../../compose/index.ts"
 import { existsSync } from "../../core/platform/files.ts"
-import { dirname, resolve } from "../../core/platform/path.ts"
+import { dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
 import type { Orchestrator } from "../cluster/failure-detector.ts"
-import { externalsOf, readStack, readWhole, StackError } from "../cluster/stack.ts"
+import { externalsOf, readWhole, StackError } from "../cluster/stack.ts"
+import { rootCertificate } from "./action.ts"
 import { unknownNames } from "./file/check-names.ts"
-import { readSettings } from "./file/read.ts"
-import type { RehearsalSettings } from "./file/settings.ts"
-import type { RehearseOptions } from "./rehearse.ts"
-import { nodesOf, satisfyConstraints } from "./shape.ts"
-import { othersIn, type Snapshot } from "./snapshot/snapshot.ts"
-import { guessCalls } from "./stack/profile.ts"
+import { isStackFile, readSettings } from "./file/read.ts"
+import type { RehearsalSettings, RehearsalTest } from "./file/settings.ts"
+import { rules } from "./findings/all.ts"
+import type { RehearseOptions } from "./play.ts"
+import { labelsOf, nodesOf, satisfyConstraints, withKnowableConstraints } from "./shape.ts"
+import { othersIn, placesIn, type Snapshot } from "./snapshot/snapshot.ts"
+import { guessCalls } from "./stack/calls.ts"
+import { loadCheckout } from "./stack/load.ts"
 import { namedByEnvironment } from "./stack/variables.ts"
 import { listed } from "./words.ts"
 
@@ -21,70 +33,126 @@ export interface OpenOptions {
   /** The swarm on whose copy the stack is rehearsed. */
   readonly like?: Snapshot | undefined
   readonly as?: Orchestrator | undefined
-  /** For what the stack names. */
   readonly readFile?: ReadFile
 }
 
 /** A stack and how it is to be rehearsed, as files say it. */
-export interface OpenedRehearsal extends Omit<RehearseOptions, "seed" | "player"> {
-  /** The stack's file. */
-  readonly file: string
-  readonly plan: Pick<RehearsalSettings, "tests" | "loads">
+export interface OpenedRehearsal
+  extends Omit<RehearseOptions, "seed" | "player">,
+    Pick<RehearsalSettings, "tests" | "loads"> {
+  /** The file that has the tests. */
+  readonly testFile: string
   /** What no file says, in words. */
   readonly assumed: ReadonlyArray<string>
   /** Images in whose names the environment has a part, with the variables. */
   readonly named: ReadonlyMap<string, ReadonlyArray<string>>
+  /** Images whose names are made up, since variables are not set. */
+  readonly madeUpImages: ReadonlySet<string>
 }
 
-/** The namespace of rehearsed stacks. */
-const namespace = "stack"
+export interface Sources {
+  readonly stack: ReadonlyArray<SourceFile>
+  /** The files that say how it is rehearsed. Of each setting the last counts; acceptances count in all. */
+  readonly said: ReadonlyArray<SourceFile & { readonly settings: RehearsalSettings }>
+}
 
-/**
- * Reads a stack file, or a rehearsal's file and the stack that it names. Throws StackError, with all errors and their places.
- */
+/** Reads stack files, and rehearsal files with the stacks that they name. Throws StackError, with all errors and their places. */
+export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = readWhole): Sources {
+  const read = (path: string) => {
+    const decoded = Result.flatMap(readFile(path), (bytes) =>
+      Result.mapError(decodeText(bytes), ({ message }) => `${path}: ${message}`),
+    )
+    const text = Result.getOrThrowWith(decoded, (why) => new StackError(why))
+    const settings = Result.getOrThrowWith(readSettings(text, path), (errors) => new StackError(renderErrors(errors)))
+    return { path, text, settings }
+  }
+  const files = paths.map(read).flatMap((file) => {
+    const named = [file.settings?.stack ?? []]
+      .flat()
+      .map((name) => read(isAbsolute(name) ? name : join(dirname(file.path), name)))
+    // A rehearsal file says itself which tests there are.
+    return [...named.map((one) => ({ ...one, settings: one.settings && { ...one.settings, tests: [] } })), file]
+  })
+  const stack = files.filter(({ text, settings }) => settings === undefined || isStackFile(text))
+  if (stack.length === 0) throw new StackError(`${paths.join(", ")} names no stack: write stack: FILE`)
+  return {
+    stack: [...new Map(stack.map(({ path, text }) => [resolve(path), { path, text }])).values()],
+    said: files.flatMap(({ settings, ...file }) => (settings ? [{ ...file, settings }] : [])),
+  }
+}
+
+/** Throws StackError, with all errors and their places. */
 export function openRehearsal(
-  path: string,
+  from: string | Sources,
   { env = {}, managers, workers, like, as, readFile = readWhole }: OpenOptions = {},
 ): OpenedRehearsal {
   if (managers === 0) throw new StackError("a cluster needs at least 1 manager")
-  const text = readText(path)
-  const read = readSettings(text, path)
-  if (Result.isFailure(read)) throw new StackError(renderErrors(read.failure))
-  const plan = read.success
-  const file = plan?.stack === undefined ? path : resolve(dirname(path), plan.stack)
-  const source = file === path ? text : readText(file)
-  const options = { env, readFile }
-  const specsOf = (changed: string): StackSpecs =>
-    readStack({ text: changed, dir: dirname(file) }, namespace, options).specs
-  const { specs, config, documents } = readStack({ path: file }, namespace, options)
-  if (specs.services.length === 0) throw new StackError(`${file}: no service selected`)
-  const isAsked = managers !== undefined || workers !== undefined || plan?.nodes === undefined
-  const made = isAsked ? nodesOf(managers ?? 3, workers ?? 3) : plan.nodes
+  const { stack: files, said } = typeof from === "string" ? readSources([from], readFile) : from
+  const all = said.map(({ settings }) => settings)
+  const last: Partial<RehearsalSettings> = Object.assign({}, ...all)
+  const fitted = (specs: StackSpecs): StackSpecs => withKnowableConstraints(specs).specs
+  const { config, documents, madeUp, ...checkout } = loadCheckout(files, env, readFile)
+  const specs = fitted(checkout.specs)
+  if (specs.services.length === 0) throw new StackError(`${files[0]?.path}: no service selected`)
+  const isAsked = managers !== undefined || workers !== undefined
+  const made = isAsked || last.nodes === undefined ? nodesOf(managers ?? 3, workers ?? 3) : last.nodes
   const { nodes, assumed } = like ? { nodes: like.nodes, assumed: [] } : satisfyConstraints(made, specs)
+  const rotated = new Map(
+    [...config.secrets, ...config.configs].map(([key, { name, external }]) => [
+      key,
+      name || (external ? key : scope(specs.namespace, key)),
+    ]),
+  )
+  const service = specs.services.map(({ Name }) => descope(specs.namespace, Name))
   const names = {
-    services: specs.services.map(({ Name }) => descope(namespace, Name)),
+    service,
+    dependency: [...service, ...(last.outside ?? [])],
     // A constraint may have given a node another name.
-    nodes: [...new Set([...nodes, ...made].map(({ name }) => name))],
-    images: [...specs.services, ...(like?.services ?? [])].flatMap(
+    node: [...new Set([...nodes, ...made].map(({ name }) => name))],
+    label: [...new Set(nodes.flatMap(labelsOf))],
+    image: [...specs.services, ...(like?.services ?? [])].flatMap(
       ({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? [],
     ),
+    secret: [...rotated.keys(), rootCertificate],
+    finding: rules.map(({ id }) => id),
   }
-  const unknown = plan ? unknownNames(plan, names, { file: path, text }) : []
+  const unknown = said.flatMap(({ settings, path, text }) => unknownNames(settings, names, { file: path, text }))
   if (unknown.length > 0) throw new StackError(renderErrors(unknown))
   const dependsOn = new Map([...config.services].map(([name, { depends_on = [] }]) => [name, depends_on]))
+  const { stateless = [], stateful = [], calls = guessCalls(specs, dependsOn) } = last
+  const tested = said.findLast(({ settings }) => settings.tests.length > 0)
   return {
-    file,
-    stack: { text: source, specs, calls: plan?.calls ?? guessCalls(specs, dependsOn) },
+    stack: { files, specs, calls, stateless, stateful, madeUp: madeUp.paths },
     nodes,
-    ...(like && { others: othersIn(like, specs) }),
-    images: plan?.images ?? [],
-    as: as ?? plan?.as,
-    read: specsOf,
-    plan: { tests: plan?.tests ?? [], loads: plan?.loads ?? new Map() },
-    assumed: [...assumed, ...externalsAssumed(specs, config, like)],
+    isClusterGuessed: !isAsked && last.nodes === undefined && like === undefined,
+    ...(like && { others: fitted(othersIn(like, specs)), runsOn: placesIn(like, specs) }),
+    images: all.flatMap(({ images }) => images),
+    as: as ?? last.as,
+    accept: all.flatMap(({ accept = [] }) => accept),
+    read: (changed) => fitted(loadCheckout(changed, env, readFile).specs),
+    tests: tested?.settings.tests.map((test) => withFullNames(test, rotated)) ?? [],
+    testFile: tested?.path ?? "",
+    loads: new Map(all.flatMap(({ loads }) => [...loads])),
+    assumed: [
+      ...assumed,
+      ...withKnowableConstraints(checkout.specs).assumed,
+      ...externalsAssumed(specs, config, like),
+      ...checkout.assumed,
+    ],
     named: namedByEnvironment(specs, documents, env),
+    madeUpImages: new Set(namedByEnvironment(specs, documents, madeUp.env).keys()),
   }
 }
+
+/** Secrets and configs as the cluster names them. */
+const withFullNames = (test: RehearsalTest, names: ReadonlyMap<string, string>): RehearsalTest => ({
+  ...test,
+  steps: test.steps.map((one) =>
+    one.kind === "step" && "rotate" in one.step
+      ? { ...one, step: { rotate: names.get(one.step.rotate) ?? one.step.rotate } }
+      : one,
+  ),
+})
 
 /** What the stack expects to be there, and nobody has described. */
 function externalsAssumed(
@@ -109,12 +177,11 @@ function externalsAssumed(
 }
 
 /**
- * The swarm that a rehearsal's file wants a copy of: a docker context or a file. Undefined: none, or the file has errors. Throws StackError for an address: a
- * stranger's file does not choose whom this machine talks to.
+ * The swarm that a rehearsal's file wants a copy of: a docker context or a file. Throws StackError for an address: a stranger's file does not choose whom
+ * this host talks to.
  */
-export function swarmNamedIn(path: string): string | undefined {
-  const read = readSettings(readText(path), path)
-  const like = Result.isSuccess(read) ? read.success?.like : undefined
+export function swarmNamedIn({ said }: Sources): string | undefined {
+  const { path = "", settings: { like } = {} } = said.findLast(({ settings }) => settings.like) ?? {}
   if (like === undefined) return undefined
   const file = resolve(dirname(path), like)
   if (existsSync(file)) return file
@@ -124,31 +191,11 @@ export function swarmNamedIn(path: string): string | undefined {
   )
 }
 
-/** The files of a rehearsal: the one with this name, and the stack that it names. */
-export function filesOf(path: string): ReadonlyArray<string> {
-  const read = existsSync(path) ? readSettings(readText(path), path) : undefined
-  const stack = read && Result.isSuccess(read) ? read.success?.stack : undefined
-  return stack === undefined ? [path] : [path, resolve(dirname(path), stack)]
-}
-
 /** What runs on a swarm, without a file that could be changed. */
 export function openSnapshot(like: Snapshot, as?: Orchestrator): OpenedRehearsal {
-  const specs = othersIn(like, undefined)
+  const { specs, assumed } = withKnowableConstraints(othersIn(like, undefined))
   return {
-    ...{ file: "", stack: { text: "", specs, calls: guessCalls(specs, new Map()) }, nodes: like.nodes, images: [], as },
-    ...{ read: () => specs, plan: { tests: [], loads: new Map() }, assumed: [], named: new Map() },
+    ...{ stack: { files: [], specs, calls: guessCalls(specs, new Map()) }, nodes: like.nodes, as, read: () => specs },
+    ...{ tests: [], testFile: "", loads: new Map(), assumed, named: new Map(), madeUpImages: new Set() },
   }
-}
-
-/** Whether a stack file says how it is to be rehearsed, rightly or not. */
-export function hasRehearsal(path: string): boolean {
-  if (!existsSync(path)) return false
-  const read = readSettings(readText(path), path)
-  return Result.isSuccess(read) ? read.success !== undefined : read.failure.some(({ kind }) => kind === "schema")
-}
-
-function readText(path: string): string {
-  const read = readWhole(path)
-  if (Result.isFailure(read)) throw new StackError(read.failure)
-  return Buffer.from(read.success).toString()
 }

@@ -1,5 +1,6 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Sample } from "./monitor.ts"
+import type { Scenario } from "./scenario.ts"
 
 /** What became of a service from the first step of a scenario on. */
 export interface ServiceOutcome {
@@ -23,9 +24,23 @@ export interface ServiceOutcome {
   readonly data?: { readonly volume: string; readonly from: string; readonly to: string }
   /** What became of an update: "paused", "rollback_completed", ... */
   readonly update?: string
+  /** Why a task of that update has no node in the end. */
+  readonly waiting?: string
   /** It does run as it should once the scenario is undone, e.g. when the lost node is back. */
   readonly returned?: boolean
 }
+
+export interface ScenarioOutcome {
+  readonly scenario: Scenario
+  readonly lasted_ms: Millis
+  readonly services: ReadonlyArray<ServiceOutcome>
+  /** The nodes that ran tasks of the stack before, with their services. */
+  readonly placed: Readonly<Record<string, ReadonlyArray<string>>>
+  readonly recording?: string
+}
+
+export const outcomeOf = (outcome: ScenarioOutcome, service: string): ServiceOutcome | undefined =>
+  outcome.services.find((one) => one.service === service)
 
 /** All replicas that it asks for work in the end. */
 export const isWhole = ({ running, desired }: Pick<ServiceOutcome, "running" | "desired">): boolean =>

@@ -1,18 +1,21 @@
 import { descope, type StackSpecs } from "../../compose/index.ts"
 import { type Instant, type Millis, nanosToMillis, seconds } from "../../core/instant.ts"
 import type { Healthcheck } from "../../core/model/container-spec.ts"
-import { isToRun, type Service } from "../../core/model/index.ts"
+import { isToRun, type Service, type ServiceSpec } from "../../core/model/index.ts"
 import { Cluster } from "../cluster/cluster.ts"
+import { RequestError } from "../cluster/cluster-view.ts"
 import type { Orchestrator } from "../cluster/failure-detector.ts"
-import { deploySpecs, makeExternals } from "../cluster/stack.ts"
+import { deploySpecs, makeExternals, StackError } from "../cluster/stack.ts"
 import { defaultStart } from "../cluster/world.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
 import { LiveSession } from "../session/live-session.ts"
-import { type Action, type ServiceChange, unknownAction } from "./action.ts"
+import type { Action } from "./action.ts"
 import { Monitor } from "./monitor.ts"
+import { perform, type Stage } from "./perform.ts"
+import type { TrafficChange } from "./requests.ts"
 import { prepareNodes, type RehearsedNode, worldOf } from "./shape.ts"
 import { isJob } from "./stack/profile.ts"
-import { releaseImage, releasesOf } from "./stack/stand-ins.ts"
+import { releasesOf, withPassingCheck, withStandIns } from "./stack/stand-ins.ts"
 
 /** Docker's managers expect a node that a new leader has not heard of for 30 s, and a tie costs another election. */
 const swarmPatience: Millis = seconds(75)
@@ -39,15 +42,16 @@ const resolutionFor = (nodes: number): Millis => Math.max(10, nodes)
 /** What goes on for so long does not come to rest. */
 const settling_max: Millis = seconds(300)
 
-/** The cluster cannot take a step as it is now. */
-export class ActionError extends Error {}
-
 /** A stack on a simulated cluster of its own, to which things happen, and what users of its services get meanwhile. */
-export class Rehearsal {
+export class Rehearsal implements Stage {
   readonly cluster: Cluster
   readonly monitor: Monitor
+  readonly nodes: ReadonlyArray<RehearsedNode>
+  readonly images: ReadonlyArray<ImageBehaviour>
+  readonly specs: ReadonlyMap<string, ServiceSpec>
+  /** What was done to it, and when: some of it changes what requests meet with. */
+  readonly changes: Array<TrafficChange> = []
   readonly #stack: StackSpecs
-  readonly #names: ReadonlySet<string>
   /** What records it, if anything does. */
   readonly #session: LiveSession | undefined
   readonly #recorded: Array<string> = []
@@ -59,15 +63,22 @@ export class Rehearsal {
 
   constructor({ seed, nodes, stack, others, images = [], as, record }: RehearsalOptions) {
     this.#stack = stack
-    this.#names = new Set(stack.services.map(({ Name }) => Name))
+    this.nodes = nodes
+    this.images = images
+    this.specs = new Map(stack.services.map((spec) => [spec.Name, spec]))
     const checks = stack.services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Healthcheck)
     this.#undecided = Math.max(0, ...checks.map((check) => (check ? undecided(check) : 0)))
     this.#patience = (as === "swarm" ? swarmPatience : patience) + this.#undecided
     const lasting = stack.services.filter((spec) => !isJob(spec))
     const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
+    const all = { ...stack, services: [...stack.services, ...(others?.services ?? [])] }
     const world = {
-      ...{ seed: String(seed), start: defaultStart, images: [...releasesOf(stack, images), ...images] },
+      ...{
+        seed: String(seed),
+        start: defaultStart,
+        images: [...releasesOf(all, images), ...images.map(withPassingCheck)],
+      },
       ...worldOf(nodes),
       ...(as && { orchestrator: as }),
     }
@@ -78,9 +89,15 @@ export class Rehearsal {
     this.monitor = new Monitor(this.cluster)
     const ask = this.cluster.request.bind(this.cluster)
     prepareNodes(nodes, ask)
-    if (others) deploySpecs(others, ask)
-    makeExternals(stack, ask)
-    deploySpecs(stack, ask)
+    try {
+      if (others) deploySpecs(withStandIns(others, images), ask)
+      makeExternals(stack, ask)
+      deploySpecs(withStandIns(stack, images), ask)
+    } catch (error) {
+      throw error instanceof RequestError
+        ? new StackError(`Docker's managers refuse the stack: ${error.message}`)
+        : error
+    }
   }
 
   get now(): Instant {
@@ -113,26 +130,9 @@ export class Rehearsal {
     return descope(this.#stack.namespace, name)
   }
 
-  do(step: Action): void {
-    const { cluster } = this
-    if ("wait" in step) this.run(step.wait)
-    else if ("crash" in step) cluster.crash(this.nodeOf(step.crash))
-    else if ("stop" in step) cluster.stop(this.nodeOf(step.stop))
-    else if ("start" in step) cluster.start(this.nodeOf(step.start))
-    else if ("stop engine" in step) cluster.stopEngine(this.nodeOf(step["stop engine"]))
-    else if ("start engine" in step) cluster.startEngine(this.nodeOf(step["start engine"]))
-    else if ("drain" in step) cluster.drain(this.nodeOf(step.drain))
-    else if ("pause" in step) cluster.pause(this.nodeOf(step.pause))
-    else if ("activate" in step) cluster.activate(this.nodeOf(step.activate))
-    else if ("isolate" in step) this.#isolate(step.isolate.map((node) => this.nodeOf(node)))
-    else if ("heal" in step) cluster.heal()
-    else if ("restart" in step) this.#restartAll()
-    else if ("scale" in step) {
-      for (const [name, replicas] of Object.entries(step.scale)) cluster.scale(this.serviceName(name), replicas)
-    } else if ("fail" in step) this.#fail(step.fail)
-    else if ("update" in step) {
-      for (const [name, change] of Object.entries(step.update)) this.#update(name, change)
-    } else throw unknownAction(step)
+  do(action: Action): void {
+    this.changes.push({ at: this.now, action })
+    if (!("slow" in action || "load" in action || "clock" in action)) perform(this, action)
     this.monitor.look(true)
   }
 
@@ -173,9 +173,19 @@ export class Rehearsal {
   /** Takes the steps that undo others. Says whether every node is up, and every service runs as it should. */
   restore(undo: ReadonlyArray<Action>): boolean {
     for (const step of undo) this.do(step)
+    return this.#recovers(false) && this.#isKnown() && this.cluster.world.hosts.every(({ running }) => running)
+  }
+
+  recover(): void {
+    // What has just happened to a node takes a moment to show.
+    this.run(seconds(2))
+    this.#recovers(true)
+  }
+
+  #recovers(isObserved: boolean): boolean {
     const end = this.now + this.#patience
-    while (!this.#isKnown() && this.now < end) this.run(250, false)
-    return this.settle(false) && this.#isKnown() && this.cluster.world.hosts.every(({ running }) => running)
+    while (!this.#isKnown() && this.now < end) this.run(250, isObserved)
+    return this.settle(isObserved)
   }
 
   /** The managers know which nodes are up. */
@@ -202,28 +212,10 @@ export class Rehearsal {
       : this.#patience
   }
 
-  /** A node by its name, as `leader`, or as `node of SERVICE.SLOT`. Throws ActionError when there is none now. */
-  nodeOf(selector: string): string {
-    const { cluster } = this
-    if (selector === "leader") {
-      const leader = cluster.leader()
-      if (leader === undefined) throw new ActionError("there is no leader")
-      return leader
-    }
-    const [, service, slot] = /^node of (.+?)(?:\.(\d+))?$/.exec(selector) ?? []
-    if (service === undefined) return selector
-    const running = cluster.running(this.serviceName(service))
-    // Tasks of global services have no numbers: they are counted.
-    const task = running.find(({ Slot }, i) => slot === undefined || (Slot || i + 1) === Number(slot))
-    const host = task && cluster.hostOf(task)
-    if (host === undefined) throw new ActionError(`no task ${service}${slot === undefined ? "" : `.${slot}`} runs`)
-    return host
-  }
-
   /** The services of the stack, as the managers have them. */
   services(): ReadonlyArray<Service> {
     const store = this.cluster.world.bestStore()
-    return [...(store?.all("services") ?? [])].filter(({ Spec }) => this.#names.has(Spec.Name))
+    return [...(store?.all("services") ?? [])].filter(({ Spec }) => this.specs.has(Spec.Name))
   }
 
   #isCalm(): boolean {
@@ -252,40 +244,6 @@ export class Rehearsal {
     })
     const nodes = [...(store?.all("nodes") ?? [])].map(({ Status }) => Status.State)
     return [...lines, ...nodes, this.cluster.leader()].join("\n")
-  }
-
-  #isolate(nodes: ReadonlyArray<string>): void {
-    const { hosts } = this.cluster.world
-    for (const { name } of hosts) {
-      if (!nodes.includes(name)) for (const node of nodes) this.cluster.cut(node, name)
-    }
-  }
-
-  #fail(spans: Readonly<Record<string, Millis>>): void {
-    const from = this.now
-    const failing = (): ReadonlyArray<string> =>
-      Object.keys(spans).filter((name) => this.now < from + (spans[name] ?? 0))
-    for (let names = failing(); names.length > 0; names = failing()) {
-      const tasks = names.flatMap((name) => this.cluster.tasks(this.serviceName(name)))
-      for (const task of tasks)
-        if (task.Status.State === "starting" || task.Status.State === "running") this.cluster.failTask(task)
-      this.run(seconds(1))
-    }
-  }
-
-  #restartAll(): void {
-    const { hosts } = this.cluster.world
-    for (const { name } of hosts) this.cluster.crash(name)
-    this.run(seconds(20))
-    for (const { name } of hosts) this.cluster.start(name)
-  }
-
-  #update(name: string, { image, release }: ServiceChange): void {
-    this.cluster.updateService(this.serviceName(name), (spec) => {
-      const { ContainerSpec = {} } = spec.TaskTemplate
-      const Image = image ?? releaseImage(ContainerSpec.Image ?? "", release ?? "good")
-      return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Image } } }
-    })
   }
 }
 

@@ -1,26 +1,18 @@
-import { descope } from "../../compose/index.ts"
-import type { Instant, Millis } from "../../core/instant.ts"
-import type { Service } from "../../core/model/index.ts"
+import { descope, type StackSpecs } from "../../compose/index.ts"
+import type { Instant } from "../../core/instant.ts"
+import { isToRun, type Service } from "../../core/model/index.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
-import { localVolumes } from "../../scheduler/explain/volumes.ts"
 import { footprintOf, isUntouched } from "./footprint.ts"
+import type { ScenarioOutcome } from "./outcome.ts"
 import { goneFor, isWhole, measure, type ServiceOutcome } from "./outcome.ts"
 import { Rehearsal, type RehearsalOptions } from "./rehearsal.ts"
 import type { Scenario } from "./scenario.ts"
-import { boundData, isJob } from "./stack/profile.ts"
+import { isJob } from "./stack/profile.ts"
+import { boundData, writableMounts } from "./stack/storage.ts"
 
 /** All that scenarios need: plain data, which another thread can be given. */
 export interface ScenarioRun extends RehearsalOptions {
   readonly scenarios: ReadonlyArray<Scenario>
-}
-
-export interface ScenarioOutcome {
-  readonly scenario: Scenario
-  readonly lasted_ms: Millis
-  readonly services: ReadonlyArray<ServiceOutcome>
-  /** The nodes that ran tasks of the stack before, with their services. */
-  readonly placed: Readonly<Record<string, ReadonlyArray<string>>>
-  readonly recording?: string
 }
 
 /**
@@ -31,9 +23,10 @@ export function runScenarios({ scenarios, ...options }: ScenarioRun): ReadonlyAr
   const outcomes = new Map<Scenario, ScenarioOutcome>()
   const left = new Set(scenarios)
   while (left.size > 0) {
-    const rehearsal = new Rehearsal(options)
-    const deployed = rehearsal.now
     let [next] = left
+    const { name, nodes = options.nodes } = next?.cluster ?? {}
+    const rehearsal = new Rehearsal({ ...options, nodes, stack: withShortStartPeriods(options) })
+    const deployed = rehearsal.now
     const isStart = next?.steps.length === 0
     if (isStart) rehearsal.mark()
     rehearsal.settle(isStart)
@@ -48,10 +41,22 @@ export function runScenarios({ scenarios, ...options }: ScenarioRun): ReadonlyAr
       )
       outcomes.set(next, outcome)
       const now = isRestored ? footprintOf(rehearsal) : undefined
-      next = now && [...left].find((scenario) => isUntouched(scenario, first, now))
+      next = now && [...left].find((scenario) => scenario.cluster?.name === name && isUntouched(scenario, first, now))
     }
   }
   return scenarios.flatMap((scenario) => outcomes.get(scenario) ?? [])
+}
+
+/** A start period that is longer than any server needs only delays the end of a release that hangs, and costs that much time to play. */
+function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackSpecs {
+  const period_max = 1e6 * Math.max(30_000, ...images.map(({ startup_ms = 0 }) => startup_ms))
+  const services = stack.services.map((spec) => {
+    const { Healthcheck, ...container } = spec.TaskTemplate.ContainerSpec ?? {}
+    if ((Healthcheck?.StartPeriod ?? 0) <= period_max) return spec
+    const ContainerSpec = { ...container, Healthcheck: { ...Healthcheck, StartPeriod: period_max } }
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
+  })
+  return { ...stack, services }
 }
 
 /** Plays a scenario and undoes it if it left damage, or if others are to follow. */
@@ -82,7 +87,19 @@ function play(
     const reason = isWhole(measured) ? undefined : reasonOf(rehearsal, service)
     const data = dataLeftBehind(rehearsal, service, volumes, placed)
     const update = scenario.release && service.UpdateStatus?.State
-    return [{ service: name, ...measured, ...(reason && { reason }), ...(data && { data }), ...(update && { update }) }]
+    const tasks = update === "updating" ? cluster.tasks(service.Spec.Name) : []
+    const waiting = tasks.find(({ Status, DesiredState }) => Status.State === "pending" && isToRun(DesiredState))
+      ?.Status.Err
+    return [
+      {
+        service: name,
+        ...measured,
+        ...(reason && { reason }),
+        ...(data && { data }),
+        ...(update && { update }),
+        ...(waiting && { waiting }),
+      },
+    ]
   })
   const outcome = { scenario, lasted_ms: to - from, services, placed }
   const isHarmless = services.every(isWhole)
@@ -134,7 +151,13 @@ function dataLeftBehind(
     const to = cluster.hostOf(task)
     if (folder !== undefined && home !== undefined && to !== undefined && !placed[to]?.includes(name))
       return { volume: folder, from: home, to }
-    for (const volume of localVolumes(Spec.TaskTemplate)) {
+    for (const { source: volume, kind, isData, isPerReplica } of writableMounts(
+      Spec.TaskTemplate.ContainerSpec ?? {},
+      "",
+    )) {
+      if (kind !== "local" || !isData) continue
+      if (isPerReplica && home !== undefined && to !== undefined && !placed[to]?.includes(name))
+        return { volume: descope(namespace, volume), from: home, to }
       const [from] = before.get(volume) ?? []
       if (to !== undefined && from !== undefined && !before.get(volume)?.has(to))
         return { volume: descope(namespace, volume), from, to }

@@ -1,7 +1,8 @@
+import type { StackSpecs } from "../../compose/index.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
 import type { Action, Release } from "./action.ts"
-import type { RehearsedNode } from "./shape.ts"
-import type { ServiceProfile } from "./stack/profile.ts"
+import { clusterName, nodesOf, type RehearsedNode, satisfyConstraints } from "./shape.ts"
+import { needsRoom, type ServiceProfile, startsFirst } from "./stack/profile.ts"
 
 /** Something that sooner or later happens to a cluster. */
 export interface Scenario {
@@ -9,10 +10,12 @@ export interface Scenario {
     | "start"
     | "node lost"
     | "node drained"
+    | "node rebooted"
     | "leader lost"
     | "network cut"
     | "power cut"
     | "update"
+    | "tight update"
     | "scale"
     | "dependency lost"
   /** E.g. "worker1 is lost". */
@@ -25,6 +28,8 @@ export interface Scenario {
   /** The one node that it is about. */
   readonly node?: string
   readonly release?: Release
+  /** Where it is played, if not on the rehearsal's own cluster. */
+  readonly cluster?: { readonly name: string; readonly nodes: ReadonlyArray<RehearsedNode> }
   /** A service that is gone for as long as the scenario says: others notice, it is not made to fail itself. */
   readonly gone?: { readonly service: string; readonly for_ms: Millis }
 }
@@ -32,20 +37,48 @@ export interface Scenario {
 /** The stack is deployed, and nothing else happens. */
 export const start: Scenario = { kind: "start", title: "the stack starts", steps: [] }
 
-const releases: ReadonlyArray<readonly [Release, string]> = [
+const releases: ReadonlyMap<Release, string> = new Map([
   ["good", "is updated"],
   ["exits", "is updated to a release that exits"],
   ["hangs", "is updated to a release that answers nobody"],
   ["missing", "is updated to an image that does not exist"],
-]
+])
 
-/** Every scenario that applies to a stack on these nodes. `used`: the nodes that run tasks of it. */
+export const updateOf = (service: string, release: Release): Scenario => ({
+  kind: "update",
+  title: `${service} ${releases.get(release)}`,
+  steps: [{ update: { [service]: { release } } }],
+  service,
+  release,
+})
+
+/** Good releases of the services that need a free place for them, on small clusters and on one that their replicas just fill. */
+export const tightUpdates = (stack: StackSpecs, services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> =>
+  services
+    .filter(
+      (service) => service.mode === "replicated" && service.replicas > 0 && needsRoom(service) && startsFirst(service),
+    )
+    .flatMap(({ name, replicas, spec }) => {
+      const filled = Math.min(6, Math.ceil(replicas / (spec.TaskTemplate.Placement?.MaxReplicas || 1)))
+      return [...new Set([filled, filled - 1, 0])].map((workers): Scenario => {
+        const { nodes } = satisfyConstraints(nodesOf(1, workers), stack)
+        const cluster = { name: workers === 0 ? "a single node" : clusterName(nodes), nodes }
+        return {
+          ...updateOf(name, "good"),
+          kind: "tight update",
+          title: `${name} is updated on ${cluster.name}`,
+          cluster,
+        }
+      })
+    })
+
+/** Every scenario that applies to a stack on these nodes. `placed`: by node, the services that run there. */
 export function allScenarios(
   nodes: ReadonlyArray<RehearsedNode>,
-  used: ReadonlySet<string>,
+  placed: Readonly<Record<string, ReadonlyArray<string>>>,
   services: ReadonlyArray<ServiceProfile>,
 ): ReadonlyArray<Scenario> {
-  const busy = nodes.filter(({ name }) => used.has(name)).map(({ name }) => name)
+  const busy = nodes.filter(({ name }) => Object.hasOwn(placed, name)).map(({ name }) => name)
   const lost = busy.map((name): Scenario => {
     return {
       kind: "node lost",
@@ -61,20 +94,24 @@ export function allScenarios(
       ...{ steps: [{ drain: name }], undo: [{ activate: name }] },
     }
   })
+  // To all other services a reboot is a short loss of the node.
+  const rebooted = services
+    .filter(({ mode, spec }) => mode !== "job" && spec.TaskTemplate.RestartPolicy?.Condition === "on-failure")
+    .flatMap(({ name }) => busy.findLast((node) => placed[node]?.includes(name)) ?? [])
+  const reboots = [...new Set(rebooted)].map((node): Scenario => {
+    return {
+      kind: "node rebooted",
+      node,
+      title: `${node} is rebooted`,
+      steps: [{ stop: node }, { wait: seconds(4) }, { start: node }],
+    }
+  })
   const updates = services
-    .filter(({ mode }) => mode === "replicated" || mode === "global")
+    .filter(({ mode }) => mode !== "job")
     .flatMap(({ name, isCalled, hasHealthcheck }) =>
-      releases
-        .filter(([release]) => release !== "hangs" || isCalled || hasHealthcheck)
-        .map(
-          ([release, words]): Scenario => ({
-            kind: "update",
-            title: `${name} ${words}`,
-            steps: [{ update: { [name]: { release } } }],
-            service: name,
-            release,
-          }),
-        ),
+      [...releases.keys()]
+        .filter((release) => release !== "hangs" || isCalled || hasHealthcheck)
+        .map((release) => updateOf(name, release)),
     )
   const scaled = services
     .filter(({ mode, replicas }) => mode === "replicated" && replicas > 1)
@@ -86,12 +123,20 @@ export function allScenarios(
       ]
       return { kind: "scale", title: `${name} is scaled up and down`, steps, service: name }
     })
-  return [...lost, ...drained, ...clusterScenarios(nodes), ...updates, ...scaled, ...dependenciesLost(services)]
+  return [
+    ...lost,
+    ...drained,
+    ...reboots,
+    ...clusterScenarios(nodes),
+    ...updates,
+    ...scaled,
+    ...dependenciesLost(services),
+  ]
 }
 
 /** While something that they need is gone, programs end with an error: that matters to those that are not started again for ever. */
 function dependenciesLost(services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> {
-  const limited = services.filter(({ attempts_max }) => attempts_max > 0)
+  const limited = services.filter(({ mode, spec }) => mode !== "job" && spec.TaskTemplate.RestartPolicy?.MaxAttempts)
   return [...new Set(limited.flatMap(({ calls }) => calls))].map((name) => {
     const callers = limited.filter(({ calls }) => calls.includes(name))
     const gone = { service: name, for_ms: seconds(60) }

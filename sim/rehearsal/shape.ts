@@ -4,7 +4,7 @@ import type { Availability, Node, Role } from "../../core/model/node.ts"
 import { pluginsOf } from "../../core/model/node.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
 import type { HostSize, Plugin } from "../machine/engine/description.ts"
-import { listed } from "./words.ts"
+import { counted, listed } from "./words.ts"
 
 /** A node of the cluster that a stack is rehearsed on. */
 export interface RehearsedNode extends HostSize {
@@ -131,4 +131,39 @@ function withValue(node: RehearsedNode, key: string, value: string): RehearsedNo
   return key.startsWith("engine.")
     ? { ...node, labels: { ...node.labels, ...label } }
     : { ...node, nodeLabels: { ...node.nodeLabels, ...label } }
+}
+
+/** Its own and its engine's: "zone=a". */
+export const labelsOf = ({ labels, nodeLabels }: RehearsedNode): ReadonlyArray<string> =>
+  Object.entries({ ...labels, ...nodeLabels }).map(([key, value]) => `${key}=${value}`)
+
+/** "3 managers and 1 worker". */
+export function clusterName(nodes: ReadonlyArray<RehearsedNode>): string {
+  const { managers, workers } = worldOf(nodes)
+  return `${counted(managers, "manager")} and ${counted(workers, "worker")}`
+}
+
+/** Simulated nodes have IDs and a platform of their own, and no devices. A node's ID becomes a label; the rest is taken to be there. */
+export function withKnowableConstraints(stack: StackSpecs): {
+  readonly specs: StackSpecs
+  readonly assumed: ReadonlyArray<string>
+} {
+  const assumed = new Set<string>()
+  const services = stack.services.map((spec) => {
+    const { Placement, Resources } = spec.TaskTemplate
+    const { GenericResources = [], ...Reservations } = Resources?.Reservations ?? {}
+    if (GenericResources.length > 0) assumed.add("nodes have the generic resources that are reserved")
+    const Constraints = Placement?.Constraints?.flatMap((text) => {
+      if (!/^\s*node\.platform\.(arch|os\s*==\s*windows)/i.test(text))
+        return text.replace(/^\s*node\.id\b/i, "node.labels.node-id")
+      assumed.add(`nodes fit ${text}`)
+      return []
+    })
+    const changed = {
+      ...(Constraints && { Placement: { ...Placement, Constraints } }),
+      ...(GenericResources.length > 0 && { Resources: { ...Resources, Reservations } }),
+    }
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...changed } }
+  })
+  return { specs: { ...stack, services }, assumed: [...assumed] }
 }

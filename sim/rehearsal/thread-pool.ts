@@ -1,6 +1,7 @@
 import { threadCost } from "./batch.ts"
 import type { Job, Player } from "./job.ts"
-import type { ScenarioOutcome, ScenarioRun } from "./run-scenario.ts"
+import type { ScenarioOutcome } from "./outcome.ts"
+import type { ScenarioRun } from "./run-scenario.ts"
 import type { TestOutcome, TestRun } from "./run-test.ts"
 import { startThread, type Thread, threads_max } from "./thread.ts"
 

@@ -17,3 +17,5 @@ export function listed(words: ReadonlyArray<string>, last: "and" | "or"): string
   const rest = words.length > listed_max ? `${words.length - shown.length} more` : words.at(-1)
   return shown.length === 0 ? (rest ?? "") : `${shown.join(", ")} ${last} ${rest}`
 }
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`

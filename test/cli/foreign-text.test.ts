@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { asMarkdown } from "../../cli/rehearse/report/markdown.ts"
 import { labelCommand } from "../../cli/rehearse/report/patch.ts"
-import { replayCommand, testMarkdown, testSummary } from "../../cli/rehearse/report/tests.ts"
+import { replayCommand, testSummary, testsDocument } from "../../cli/rehearse/report/tests.ts"
 import { terminalDisplay } from "../../cli/service/progress/display.ts"
 import { printable } from "../../cli/watch/width.ts"
 import { shellWord } from "../../core/shell-word.ts"
@@ -101,7 +102,7 @@ describe("text of others", () => {
             .split("\n")
             .filter((line) => !begins.test(line)),
         ).toEqual([])
-      const comment = testMarkdown([outcome(name)], name)
+      const comment = asMarkdown(testsDocument([outcome(name)], name))
       expect(comment).not.toMatch(escapes)
       expect(comment.split("\n")[0]).toMatch(/^### .*: 0 of 1 tests passed$/)
       expect(comment.replace(/`+.*?`+/g, "").replaceAll("<br>", "")).not.toMatch(/[<>`]/)

@@ -22,6 +22,7 @@ const replaced: Readonly<Record<string, string>> = {
   "cli/container/unpack.ts": "archive.ts",
   "cli/compose/watch-files.ts": "archive.ts",
   "cli/compose/buildx.ts": "buildx.ts",
+  "cli/rehearse/git.ts": "git.ts",
   "cli/rehearse/look-up.ts": "look-up.ts",
   "cli/client/http.ts": "other-clusters.ts",
   "cli/client/host.ts": "other-clusters.ts",

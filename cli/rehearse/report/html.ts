@@ -1,55 +1,47 @@
-import type { Report } from "../../../sim/rehearsal/rehearse.ts"
-import { statementsOf } from "../../../sim/rehearsal/sentences.ts"
-import { outcomeOf } from "../../../sim/rehearsal/symptoms.ts"
-import { duration } from "../../../sim/rehearsal/words.ts"
+import { ruleOf } from "../../../sim/rehearsal/findings/all.ts"
+import { type Item, marks, type ReportDocument, type Section } from "./document.ts"
 import { escaped } from "./junit.ts"
-import { labelCommand, patchLines } from "./patch.ts"
-import { headline, type Rehearsed } from "./scenarios.ts"
+import { pageOf } from "./pages.ts"
 
 const style = `
 :root { color-scheme: light dark; --bad: light-dark(#b3261e, #ff9b90); --line: light-dark(#ddd, #444) }
 body { font: 15px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
-li.problem::marker { content: "✗  "; color: var(--bad) } li.note::marker { content: "·  " }
+li::marker { content: attr(data-mark) "  " } li.problem::marker { color: var(--bad) } summary { cursor: pointer }
 small { opacity: .75 } pre { overflow: auto; padding: .8rem; border: 1px solid var(--line); border-radius: 6px }
 ins { color: light-dark(#136c2e, #7ee29a); text-decoration: none }
 table { border-collapse: collapse; width: 100% } th, td { text-align: left; padding: .25rem .6rem; border-bottom: 1px solid var(--line) }
 td.bad { color: var(--bad); font-weight: 600 }`
 
-/** The report as a page of its own: what was found, and every scenario with what it did to every service. */
-export function html(report: Report, rehearsed: Rehearsed): string {
-  const { findings, outcomes, mended } = report
-  const { source } = rehearsed
-  const { assumed } = rehearsed
-  const items = statementsOf(findings).map(
-    ({ level, text, detail }) =>
-      `<li class="${level}">${escaped(text)}${detail ? `<br><small>${escaped(detail)}</small>` : ""}</li>`,
-  )
-  const services = outcomes[0]?.services.map(({ service }) => service) ?? []
-  const rows = outcomes.map((outcome) => {
-    const cells = services.map((service) => cell(outcomeOf(outcome, service)))
-    return `<tr><td>${escaped(outcome.scenario.title)}</td>${cells.join("")}</tr>`
-  })
-  const changes = patchLines(source, mended.text).map((line) =>
-    line.startsWith("+") ? `<ins>${escaped(line)}</ins>` : escaped(line),
-  )
+/** A page of its own: what was found, each with its explanation, and every scenario with what it did to every service. */
+export function asHtml({ headline, items, sections, table }: ReportDocument): string {
+  const rows = table && [
+    table.head.map((text) => `<th>${escaped(text)}</th>`),
+    ...table.rows.map((cells) =>
+      cells.map(({ text, isBad }) => `<td${isBad ? ' class="bad"' : ""}>${escaped(text)}</td>`),
+    ),
+  ]
   return `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>${escaped(headline(report, rehearsed))}</title><style>${style}</style>
-<h1>${escaped(headline(report, rehearsed))}</h1>
-<ul>${items.join("\n")}</ul>
-${changes.length > 0 ? `<h2>With these changes it went well</h2><pre>${[...changes, ...mended.labels.map(labelCommand).map(escaped)].join("\n")}</pre>` : ""}
-<h2>Every scenario</h2>
-<table><tr><th>What happened</th>${services.map((service) => `<th>${escaped(service)}</th>`).join("")}</tr>
-${rows.join("\n")}</table>
-${assumed.length > 0 ? `<p><small>Assumed: ${escaped(assumed.join("; "))}</small></p>` : ""}
+<title>${escaped(headline)}</title><style>${style}</style>
+<h1>${escaped(headline)}</h1>
+<ul>${items.map(itemHtml).join("\n")}</ul>
+${sections.map(sectionHtml).join("\n")}
+${rows ? `<h2>Every scenario</h2>\n<table>${rows.map((cells) => `<tr>${cells.join("")}</tr>`).join("\n")}</table>` : ""}
 </html>
 `
 }
 
-/** How long requests to the service failed, and what is left of it. */
-function cell(own: ReturnType<typeof outcomeOf>): string {
-  if (own === undefined) return "<td></td>"
-  const { running, desired, failed_ms, data } = own
-  if (running < desired) return `<td class="bad">${running}/${desired}</td>`
-  if (data) return '<td class="bad">without its data</td>'
-  return failed_ms < 500 ? "<td>ok</td>" : `<td>${duration(failed_ms)}</td>`
+function itemHtml({ verdict, id, text, details, location }: Item): string {
+  const where = location ? ` <small>${escaped(location.file)}:${location.position.line}</small>` : ""
+  const more = details.map((detail) => `<br><small>${escaped(detail)}</small>`).join("")
+  const page = id
+    ? `<details><summary><small>${id}</small></summary><pre>${escaped(pageOf(ruleOf(id)))}</pre></details>`
+    : ""
+  return `<li class="${verdict}" data-mark="${marks[verdict]}">${escaped(text)}${where}${more}${page}</li>`
+}
+
+function sectionHtml({ text, code }: Section): string {
+  const lines = code?.lines.map((line) =>
+    code.language === "diff" && line.startsWith("+") ? `<ins>${escaped(line)}</ins>` : escaped(line),
+  )
+  return `<p>${escaped(text)}</p>${lines ? `<pre>${lines.join("\n")}</pre>` : ""}`
 }

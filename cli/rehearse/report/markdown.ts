@@ -1,30 +1,29 @@
 import { shownLine } from "../../../core/shown-text.ts"
-import type { Report } from "../../../sim/rehearsal/rehearse.ts"
-import { statementsOf } from "../../../sim/rehearsal/sentences.ts"
-import { labelCommand, patchLines } from "./patch.ts"
-import { headline, type Rehearsed } from "./scenarios.ts"
+import type { Item, ReportDocument } from "./document.ts"
 
-/** The report as a comment of a pull request. */
-export function markdown(report: Report, rehearsed: Rehearsed): string {
-  const { findings, mended } = report
-  const { file, source } = rehearsed
-  const { assumed } = rehearsed
-  const lines = [`### ${plain(headline(report, rehearsed))}`, ""]
-  for (const { level, text, detail, findings: shown } of statementsOf(findings)) {
-    const position = level === "problem" ? ` (${codeSpan(`${file}:${shown[0]?.position.line}`)})` : ""
-    lines.push(`- ${level === "problem" ? "❌" : "ℹ️"} ${plain(text)}${position}${detail ? `<br>${plain(detail)}` : ""}`)
-  }
-  if (mended.text !== source) {
-    lines.push(
-      "",
-      "With these changes it went well:",
-      "",
-      ...codeBlock("diff", patchLines(source, mended.text).map(shownLine)),
+const marks: Readonly<Record<Item["verdict"], string>> = {
+  problem: "❌",
+  known: "➖",
+  accepted: "➖",
+  note: "ℹ️",
+  passed: "✅",
+}
+
+/** For a comment of a pull request. */
+export function asMarkdown({ headline, items, sections }: ReportDocument): string {
+  const found = items.map(({ verdict, id, text, details, location }) => {
+    const where =
+      location && verdict === "problem" ? ` (${codeSpan(`${location.file}:${location.position.line}`)})` : ""
+    return [`- ${marks[verdict]} ${plain(text)}${where}${id ? ` ${codeSpan(id)}` : ""}`, ...details.map(plain)].join(
+      "<br>",
     )
-    if (mended.labels.length > 0) lines.push("", ...codeBlock("sh", mended.labels.map(labelCommand)))
-  }
-  if (assumed.length > 0) lines.push("", `Assumed: ${assumed.map(plain).join("; ")}`)
-  return `${lines.join("\n")}\n`
+  })
+  const rest = sections.flatMap(({ text, code }) => [
+    "",
+    plain(text),
+    ...(code ? ["", ...codeBlock(code.language, code.lines.map(shownLine))] : []),
+  ])
+  return `${[`### ${plain(headline)}`, "", ...found, ...rest].join("\n")}\n`
 }
 
 /** A text in one line, without what Markdown or HTML would read. */

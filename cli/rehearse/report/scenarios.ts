@@ -1,56 +1,150 @@
-import { shownLine } from "../../../core/shown-text.ts"
+import { stringify } from "yaml"
+import { shellWord } from "../../../core/shell-word.ts"
+import { type Finding, type Statement, statementsOf } from "../../../sim/rehearsal/finding.ts"
+import { noticed } from "../../../sim/rehearsal/findings/rule.ts"
+import type { OpenedRehearsal } from "../../../sim/rehearsal/open.ts"
+import { outcomeOf, type ServiceOutcome } from "../../../sim/rehearsal/outcome.ts"
 import type { Report } from "../../../sim/rehearsal/rehearse.ts"
-import { statementsOf } from "../../../sim/rehearsal/sentences.ts"
-import type { RehearsedNode } from "../../../sim/rehearsal/shape.ts"
-import { duration } from "../../../sim/rehearsal/words.ts"
-import { labelCommand, shortPatch } from "./patch.ts"
+import { clusterName } from "../../../sim/rehearsal/shape.ts"
+import { counted, duration } from "../../../sim/rehearsal/words.ts"
+import type { Case, Cell, Item, ReportDocument, Section } from "./document.ts"
+import { labelCommand, patchLines, shortPatch } from "./patch.ts"
 
 /** What a report does not know of itself. */
-export interface Rehearsed {
-  /** As the user named it. */
-  readonly file: string
-  /** What is in it. */
-  readonly source: string
-  readonly nodes: ReadonlyArray<RehearsedNode>
-  /** What nobody said, in words. */
-  readonly assumed: ReadonlyArray<string>
-  readonly took_ms: number
-  /** The changes that help are in the file by now (`--fix`). */
+export interface Rehearsed extends Pick<OpenedRehearsal, "stack" | "nodes" | "assumed" | "baseline"> {
+  /** Default: the names of the stack's files. */
+  readonly name?: string | undefined
+  /** The safe changes are in the files by now (`--fix`). */
   readonly isFixed?: boolean
 }
 
-/** "shop.yml: 5 problems in 36 scenarios on 3 managers and 3 workers". */
-export function headline({ findings, outcomes }: Report, { file, nodes }: Rehearsed): string {
-  const managers = nodes.filter(({ role }) => role === "manager").length
-  const problems = statementsOf(findings).filter(({ level }) => level === "problem").length
-  const cluster = [count(managers, "manager"), count(nodes.length - managers, "worker")].join(" and ")
-  return `${file}: ${problems === 0 ? "no problems" : count(problems, "problem")} in ${outcomes.length} scenarios on ${cluster}`
+/** Worst first, then the changes that help, then the limits of it all. */
+export function scenariosDocument(report: Report, rehearsed: Rehearsed): ReportDocument {
+  const { findings, outcomes, unexamined } = report
+  const { stack, nodes, assumed, baseline, name = stack.files.map(({ path }) => path).join(", ") } = rehearsed
+  const statements = statementsOf(findings)
+  const count = (verdict: Statement["level"]): number => statements.filter(({ level }) => level === verdict).length
+  const noun = baseline ? "new problem" : "problem"
+  const passed = (["known", "accepted"] as const).flatMap((verdict) =>
+    count(verdict) > 0 ? `, ${count(verdict)} ${verdict}` : [],
+  )
+  const problems = `${count("problem") === 0 ? `no ${noun}s` : counted(count("problem"), noun)}${passed.join("")}`
+  const services = outcomes[0]?.services.map(({ service }) => service) ?? []
+  return {
+    name,
+    headline: `${name}: ${problems} in ${outcomes.length} scenarios on ${clusterName(nodes)}`,
+    items: statements.map(itemOf),
+    results: findings.flatMap((finding) => statementsOf([finding]).map(itemOf)),
+    sections: [
+      ...remedies(report, statements, rehearsed),
+      ...(assumed.length > 0 ? [{ text: `Assumed: ${assumed.join("; ")}` }] : []),
+      { text: `Not looked at: ${unexamined.join("; ")}` },
+    ],
+    cases: casesOf(report, statements),
+    table: {
+      head: ["What happened", ...services],
+      rows: outcomes.map((outcome) => [
+        { text: outcome.scenario.title },
+        ...services.map((service) => cellOf(outcomeOf(outcome, service))),
+      ]),
+    },
+  }
 }
 
-const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
+function itemOf({ level, text, detail, findings: [{ id, service, file, position, accepted }] }: Statement): Item {
+  const said = level === "accepted" ? `accepted: ${accepted}` : level === "known" ? "the baseline has it, too" : detail
+  return {
+    verdict: level,
+    id,
+    subject: service,
+    text,
+    details: said ? [said] : [],
+    location: file ? { file, position } : undefined,
+  }
+}
 
-/** The report as a person reads it: worst first, then the changes that help. */
-export function summary(report: Report, rehearsed: Rehearsed): string {
-  const { findings, mended } = report
-  const { file, source, took_ms, isFixed } = rehearsed
-  const { assumed } = rehearsed
-  const found: Array<string> = []
-  for (const { level, text, detail, findings: shown } of statementsOf(findings)) {
-    const where = level === "problem" && source !== "" ? ` (line ${shown[0]?.position.line})` : ""
-    found.push(`${level === "problem" ? "✗" : "·"} ${text}${where}`)
-    if (detail) found.push(`    ${detail}`)
+const isSafe = ({ proposal }: Finding): boolean => proposal !== undefined && proposal.caveat === undefined
+
+function remedies(
+  { findings, mended }: Report,
+  statements: ReadonlyArray<Statement>,
+  { stack, isFixed }: Rehearsed,
+): ReadonlyArray<Section> {
+  const problems = statements.filter(({ level }) => level === "problem" || level === "known")
+  if (problems.length === 0) return []
+  const whole = problems.filter((one) => one.findings.every(isSafe)).length
+  const partly = problems.filter((one) => one.findings.some(isSafe)).length - whole
+  const patch = (linesOf: typeof patchLines): ReadonlyArray<string> =>
+    stack.files.flatMap(({ path, text }, i) => {
+      const lines = linesOf(text, mended.files[i]?.text ?? text)
+      return lines.length > 0 && stack.files.length > 1 ? [`--- ${path}`, ...lines] : lines
+    })
+  const share = `${whole} of ${counted(problems.length, "problem")}${partly > 0 ? `, and ${partly} in part` : ""}`
+  const safe: Section = {
+    text: `These changes mend ${share}; ${isFixed ? "they are written" : "--fix writes them"}:`,
+    code: { language: "diff", lines: patch(patchLines), short: patch(shortPatch) },
   }
-  const blocks = [[`${shownLine(headline(report, rehearsed))} (${duration(took_ms)})`], found.map(shownLine)]
-  if (mended.text !== source) {
-    const changes = [
-      ...shortPatch(source, mended.text).map(shownLine),
-      ...mended.labels.map((label) => `$ ${labelCommand(label)}`),
-    ]
-    blocks.push(
-      [`With these changes to ${shownLine(file)} it went well; ${isFixed ? "they are written" : "--fix writes them"}:`],
-      changes.map((line) => `  ${line}`.trimEnd()),
-    )
+  const written = new Set(
+    findings.filter(isSafe).flatMap(({ proposal }) => proposal?.edits.map((edit) => JSON.stringify(edit)) ?? []),
+  )
+  const lines = findings.flatMap((finding) => decisionOf(finding, written))
+  const left = problems.flatMap(({ findings: own }) => {
+    const names = own.flatMap(({ service, proposal }) => (proposal ? [] : service))
+    return names.length === 0 ? [] : `${own[0].id} (${names.join(", ")})`
+  })
+  return [
+    ...(whole + partly > 0 ? [safe] : []),
+    ...(lines.length > 0 ? [{ text: "For you to decide:", code: { language: "text" as const, lines } }] : []),
+    ...(left.length > 0 ? [{ text: `Nothing here mends ${left.join(", ")}: see drydock rehearse --explain ID` }] : []),
+  ]
+}
+
+/** In the order in which it has to be done. `written`: the edits that are among the safe ones anyway. */
+function decisionOf({ id, service, proposal }: Finding, written: ReadonlySet<string>): ReadonlyArray<string> {
+  if (proposal?.caveat === undefined) return []
+  const { caveat, nodeLabel, edits } = proposal
+  const commands = nodeLabel && [
+    ...(nodeLabel.node
+      ? []
+      : [`docker service ps --filter desired-state=running --format '{{.Node}}' ${shellWord(`STACK_${service}`)}`]),
+    labelCommand({ node: "NODE", ...nodeLabel }),
+  ]
+  const changes = edits
+    .filter((edit) => !written.has(JSON.stringify(edit)))
+    .map(({ path, value }) => {
+      const [key, text] = [path.slice(2).join("."), stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim()]
+      return Array.isArray(value) ? `add to ${key}: ${value.join(", ")}` : `${key}: ${text}`
+    })
+  return [
+    `${service} [${id}]: ${caveat}`,
+    ...(commands ?? []).map((line) => `    $ ${line}`),
+    ...changes.map((line) => `    ${line}`),
+  ]
+}
+
+/** A scenario fails when it shows a problem. What the file alone shows is a case of its own. */
+function casesOf({ outcomes }: Report, statements: ReadonlyArray<Statement>): ReadonlyArray<Case> {
+  const caseOf = (name: string, seconds: number, shows: (finding: Finding) => boolean): Case => {
+    const told = (...levels: ReadonlyArray<Statement["level"]>): string | undefined =>
+      statements
+        .flatMap(({ level, text, findings }) =>
+          levels.includes(level) && findings.some(shows) ? `${text} [${findings[0].id}]` : [],
+        )
+        .join("\n") || undefined
+    return { name, seconds, failure: told("problem"), skipped: told("known", "accepted") }
   }
-  if (assumed.length > 0) blocks.push([shownLine(`Assumed: ${assumed.join("; ")}`)])
-  return `${blocks.flatMap((lines) => (lines.length > 0 ? [lines.join("\n")] : [])).join("\n\n")}\n`
+  return [
+    caseOf("the stack's file is read", 0, (finding) => finding.outcomes.length === 0),
+    ...outcomes.map((outcome) =>
+      caseOf(outcome.scenario.title, outcome.lasted_ms / 1_000, (finding) => finding.outcomes.includes(outcome)),
+    ),
+  ]
+}
+
+/** How long requests to the service failed, and what is left of it. */
+function cellOf(own: ServiceOutcome | undefined): Cell {
+  if (own === undefined) return { text: "" }
+  const { running, desired, failed_ms, data, waiting } = own
+  const damage = running < desired ? `${running}/${desired}` : data ? "without its data" : waiting && "waits"
+  return damage ? { text: damage, isBad: true } : { text: failed_ms < noticed ? "ok" : duration(failed_ms) }
 }

@@ -2,21 +2,37 @@ import { quotedShellWord, shellWord } from "../../../core/shell-word.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import type { TestFailure, TestOutcome } from "../../../sim/rehearsal/run-test.ts"
 import { duration } from "../../../sim/rehearsal/words.ts"
-import { codeSpan, plain } from "./markdown.ts"
+import { type Item, marks, type ReportDocument } from "./document.ts"
 
-/** The outcomes of tests as a person reads them; a test that was played several times has one line. */
-export function testSummary(outcomes: ReadonlyArray<TestOutcome>, file: string): string {
-  const byTitle = new Map<string, Array<TestOutcome>>()
-  for (const outcome of outcomes) byTitle.set(outcome.title, [...(byTitle.get(outcome.title) ?? []), outcome])
-  const lines: Array<string> = []
-  for (const [title, runs] of byTitle) {
+/** Each test once, however often it was played, with its first run that failed. `known`: titles of those that fail in the baseline. */
+function resultsOf(outcomes: ReadonlyArray<TestOutcome>, known: ReadonlySet<string>) {
+  return [...new Set(outcomes.map(({ title }) => title))].map((title) => {
+    const runs = outcomes.filter((one) => one.title === title)
     const failed = runs.filter(({ failure }) => failure)
+    const verdict: Item["verdict"] = failed.length === 0 ? "passed" : known.has(title) ? "known" : "problem"
     const times = runs.length > 1 ? ` (${runs.length - failed.length} of ${runs.length} times)` : ""
-    lines.push(`${failed.length === 0 ? "✓" : "✗"} ${shownLine(title)}${times}`)
-    const [first] = failed
-    if (first?.failure)
-      lines.push(...render(first.failure, file).map(shownLine), `    see it: ${replayCommand(first, file)}`)
-  }
+    return {
+      title,
+      verdict,
+      first: failed[0],
+      text: `${title}${times}${verdict === "known" ? " (fails in the baseline, too)" : ""}`,
+    }
+  })
+}
+
+/** For a terminal. `file` has the tests; `paths` are all that the command line named. */
+export function testSummary(
+  outcomes: ReadonlyArray<TestOutcome>,
+  file: string,
+  known: ReadonlySet<string> = new Set(),
+  paths: ReadonlyArray<string> = [file],
+): string {
+  const lines = resultsOf(outcomes, known).flatMap(({ verdict, text, first }) => [
+    `${marks[verdict]} ${shownLine(text)}`,
+    ...(first?.failure
+      ? [...render(first.failure, file).map(shownLine), `    see it: ${replayCommand(first, ...paths)}`]
+      : []),
+  ])
   return `${lines.join("\n")}\n`
 }
 
@@ -31,27 +47,37 @@ const render = (
 ]
 
 /** To copy into a shell. */
-export function replayCommand({ seed, title }: TestOutcome, file: string): string {
+export function replayCommand({ seed, title }: TestOutcome, ...paths: ReadonlyArray<string>): string {
+  const files = paths.map((path) => `${paths.length > 1 ? "-f " : ""}${shellWord(path)}`).join(" ")
   const chance = seed === 1 ? "" : ` --seed ${quotedShellWord(String(seed))}`
-  return `drydock rehearse --only ${quotedShellWord(title)}${chance} --record run.jsonl ${shellWord(file)} && drydock watch --replay run.jsonl`
+  return `drydock rehearse --only ${quotedShellWord(title)}${chance} --record run.jsonl ${files} && drydock watch --replay run.jsonl`
 }
 
-/** The same as a comment of a pull request. */
-export function testMarkdown(outcomes: ReadonlyArray<TestOutcome>, file: string): string {
-  const titles = [...new Set(outcomes.map(({ title }) => title))]
-  const failedOf = (title: string) => outcomes.filter((one) => one.title === title && one.failure)
-  const count = titles.filter((title) => failedOf(title).length > 0).length
-  const lines = [
-    `### ${plain(file)}: ${count === 0 ? "all" : titles.length - count} of ${titles.length} tests passed`,
-    "",
-  ]
-  for (const title of titles) {
-    const [first] = failedOf(title)
-    lines.push(`- ${first ? "❌" : "✅"} ${plain(title)}`)
-    if (!first?.failure) continue
-    const { expected, actual, position } = first.failure
-    const where = codeSpan(`${file}:${position.line}`)
-    lines.push(`  <br>${where}: expected ${plain(expected)}, but was ${plain(actual)}`)
+export function testsDocument(
+  outcomes: ReadonlyArray<TestOutcome>,
+  file: string,
+  known: ReadonlySet<string> = new Set(),
+): ReportDocument {
+  const missed = ({ expected, actual }: TestFailure): string => `expected ${expected}, but was ${actual}`
+  const items = resultsOf(outcomes, known).map(
+    ({ title, verdict, text, first: { failure } = {} }): Item => ({
+      ...{ verdict, subject: title, text },
+      details: failure ? [missed(failure), failure.cause ?? []].flat() : [],
+      location: failure && { file, position: failure.position },
+    }),
+  )
+  const cases = outcomes.map(({ title, seed, lasted_ms, failure }) => ({
+    name: title,
+    seconds: lasted_ms / 1_000,
+    [known.has(title) ? "skipped" : "failure"]:
+      failure && `${missed(failure)} (line ${failure.position.line}, seed ${seed})`,
+  }))
+  const passed = items.filter(({ verdict }) => verdict === "passed").length
+  return {
+    name: file,
+    headline: `${file}: ${passed === items.length ? "all" : passed} of ${items.length} tests passed`,
+    items,
+    cases,
+    sections: [],
   }
-  return `${lines.join("\n")}\n`
 }

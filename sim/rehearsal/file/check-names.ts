@@ -1,15 +1,11 @@
 import type { ComposeError } from "../../../compose/index.ts"
 import { closestMatch } from "../../../core/edit-distance.ts"
 import { familiarName, repositoryOf } from "../../machine/engine/image-name.ts"
-import { targetOf } from "../action.ts"
-import type { RehearsalSettings, TestStep } from "./settings.ts"
+import { selectorOf, targetOf } from "../action.ts"
+import type { Reference, RehearsalSettings, TestStep } from "./settings.ts"
 
-export interface KnownNames {
-  readonly services: ReadonlyArray<string>
-  readonly nodes: ReadonlyArray<string>
-  /** References of the images that services have. */
-  readonly images: ReadonlyArray<string>
-}
+/** Of images, the references that services have. */
+export type KnownNames = Readonly<Record<Reference["kind"], ReadonlyArray<string>>>
 
 /** The names in a rehearsal's file that neither the stack nor the cluster has, with their places in `text`. */
 export function unknownNames(
@@ -22,11 +18,11 @@ export function unknownNames(
   const updates = steps.flatMap((one) =>
     one.kind === "step" && "update" in one.step ? Object.values(one.step.update) : [],
   )
-  const images = [...known.images, ...updates.flatMap(({ image }) => image ?? [])].flatMap((image) => [
+  const images = [...known.image, ...updates.flatMap(({ image }) => image ?? [])].flatMap((image) => [
     repositoryOf(image),
     familiarName(image),
   ])
-  const names = { service: known.services, node: known.nodes, image: [...new Set(images)] }
+  const names = { ...known, image: [...new Set(images)] }
   const named = steps.flatMap((step) => namesIn(step).map(([kind, name]) => ({ kind, name, position: step.position })))
   return [...references, ...named].flatMap(({ kind, name, position: { line, column } }) => {
     const isKnown =
@@ -34,21 +30,31 @@ export function unknownNames(
     if (isKnown) return []
     const meant = closestMatch(name, names[kind])
     const location = { file, line, column, source: lines[line - 1] ?? "" }
-    const hint = meant ? `did you mean ${meant}?` : `there are ${names[kind].join(", ")}`
-    const message = kind === "image" ? `no service has the image ${name}` : `there is no ${kind} ${name}`
+    const hint = meant ? `did you mean ${meant}?` : `there are ${names[kind].join(", ") || "none"}`
+    const message = kind === "image" ? `no service has the image ${name}` : `there is no ${nouns[kind] ?? kind} ${name}`
     return [{ kind: "consistency", message, location, hint } as const]
   })
 }
 
-type Name = readonly [kind: "service" | "node", name: string]
+const nouns: Partial<Record<Reference["kind"], string>> = {
+  dependency: "service",
+  label: "node with the label",
+  secret: "secret or config",
+}
+
+type Name = readonly [kind: Reference["kind"], name: string]
 
 function namesIn(test: TestStep): ReadonlyArray<Name> {
   if (test.kind === "expect") return test.expectations.map(({ service }) => ["service", service])
-  const { reach, names } = targetOf(test.step)
-  if (reach === "services") return names.map((name) => ["service", name])
-  return names.flatMap((selector): ReadonlyArray<Name> => {
-    const [, service] = /^node of (.+?)(?:\.\d+)?$/.exec(selector) ?? []
-    if (service !== undefined) return [["service", service]]
-    return selector === "leader" ? [] : [["node", selector]]
+  const { step } = test
+  if ("rotate" in step) return [["secret", step.rotate]]
+  const { reach, names } = targetOf(step)
+  if (reach === "services")
+    return names.map((name) => ["slow" in step || "fail" in step ? "dependency" : "service", name])
+  return names.flatMap((text): ReadonlyArray<Name> => {
+    const selector = selectorOf(text)
+    if (selector.by === "task") return [["service", selector.service]]
+    if (selector.by === "label") return [["label", `${selector.key}=${selector.value}`]]
+    return selector.by === "name" ? [["node", text]] : []
   })
 }

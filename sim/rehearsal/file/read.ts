@@ -1,23 +1,24 @@
-import { Ajv2020, type ErrorObject } from "ajv/dist/2020.js"
+import { Ajv2020, type ErrorObject, type ValidateFunction } from "ajv/dist/2020.js"
 import * as Result from "effect/Result"
-import { LineCounter, type Node, parseDocument } from "yaml"
+import { type Document, LineCounter, parseDocument } from "yaml"
 import type { ComposeError } from "../../../compose/index.ts"
 import { closestMatch } from "../../../core/edit-distance.ts"
 import { parseDuration } from "../../../core/go/duration.ts"
 import { parseSize } from "../../../core/go/units.ts"
-import { type Millis, seconds } from "../../../core/instant.ts"
 import type { Orchestrator } from "../../cluster/failure-detector.ts"
-import type { Action } from "../action.ts"
 import { nodesOf, type RehearsedNode } from "../shape.ts"
-import { offsetOf } from "../stack/locate.ts"
+import { offsetOf, parseYaml } from "../stack/locate.ts"
+import { millis, perSecond, stepOf } from "./read-step.ts"
 import { settingsSchema } from "./schema.ts"
-import type { Expectation, Figure, Position, Reference, RehearsalSettings, ServiceLoad, TestStep } from "./settings.ts"
+import type { Acceptance, Position, Reference, RehearsalSettings, ServiceLoad, TestStep } from "./settings.ts"
 
 /** The key of a stack file under which a rehearsal may stand: Docker ignores it. */
 const extensionKey = "x-rehearsal"
 
-interface SettingsFile {
-  readonly stack?: string
+interface SettingsFile extends Pick<RehearsalSettings, "stack" | "outside" | "stateless" | "stateful"> {
+  readonly accept?: ReadonlyArray<
+    Pick<Acceptance, "finding" | "reason" | "until"> & { readonly service: string | ReadonlyArray<string> }
+  >
   readonly cluster?: {
     readonly managers?: number
     readonly workers?: number
@@ -44,19 +45,32 @@ interface LoadEntry {
   readonly rate: string
   readonly latency?: string
   readonly capacity?: string
+  readonly timeout?: string
+  readonly hours?: Readonly<Record<string, string>>
 }
 
-const ajv = new Ajv2020({ allErrors: true, verbose: true, strict: false, validateSchema: false })
-ajv.addFormat("duration", (text: string) => Result.isSuccess(parseDuration(text)) && !text.startsWith("-"))
-ajv.addFormat("size", (text: string) => Result.isSuccess(parseSize(text)))
-ajv.addFormat("rate", /^\d+(\.\d+)?\/(s|m|h)$/)
-const isSettings = ajv.compile<SettingsFile>(settingsSchema)
+const formats = {
+  duration: (text: string) => Result.isSuccess(parseDuration(text)) && !text.startsWith("-"),
+  size: (text: string) => Result.isSuccess(parseSize(text)),
+  rate: /^\d+(\.\d+)?\/(s|m|h)$/,
+  date: /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/,
+  "whole hour": /^([01]?\d|2[0-3])$/,
+  "time of day": /^([01]?\d|2[0-3]):[0-5]\d$/,
+}
+
+/** Compiled when a file first has settings: most have none. */
+let isSettings: ValidateFunction<SettingsFile> | undefined
+
+/** As against a rehearsal's file, which has its settings at the top. */
+export const isStackFile = (text: string): boolean =>
+  /(^|[\s{,])["']?(services|x-rehearsal)["']?\s*:/.test(text) &&
+  ["services", extensionKey].some((key) => parseYaml(text).has(key))
 
 /** Where things stand in a file, by the keys that lead to them. */
 class FileLocations {
   readonly #counter = new LineCounter()
   readonly #lines: ReadonlyArray<string>
-  readonly #root: Node | null
+  readonly #document: Document
   readonly #file: string
   readonly json: unknown
   readonly syntaxError: ComposeError | undefined
@@ -64,18 +78,24 @@ class FileLocations {
   constructor(text: string, file: string) {
     this.#file = file
     this.#lines = text.split("\n")
-    const document = parseDocument(text, { lineCounter: this.#counter })
-    this.#root = document.contents
+    const document = parseDocument(text, { lineCounter: this.#counter, merge: true, logLevel: "error" })
+    this.#document = document
     const [error] = document.errors
     if (error) {
       const message = error.message.replace(/ at line \d+[\s\S]*$/, "")
       this.syntaxError = { kind: "yaml", message, location: this.#locationAt(error.pos[0]) }
-    } else this.json = document.toJS()
+      return
+    }
+    try {
+      this.json = document.toJS({ maxAliasCount: 10_000 })
+    } catch (thrown) {
+      this.syntaxError = { kind: "yaml", message: (thrown as Error).message, location: this.#locationAt(0) }
+    }
   }
 
   /** Of the key, for a value in a mapping. */
   of(path: ReadonlyArray<string>): ComposeError["location"] {
-    return this.#locationAt(offsetOf(this.#root, path))
+    return this.#locationAt(offsetOf(this.#document, path).offset)
   }
 
   #locationAt(offset: number): ComposeError["location"] {
@@ -91,16 +111,24 @@ export function readSettings(
   text: string,
   file: string,
 ): Result.Result<RehearsalSettings | undefined, ReadonlyArray<ComposeError>> {
+  if (/^services:/m.test(text) && !text.includes(extensionKey)) return Result.succeed(undefined)
   const locations = new FileLocations(text, file)
   if (locations.syntaxError) return Result.fail([locations.syntaxError])
   const whole = locations.json as Readonly<Record<string, unknown>> | null
   const has = (key: string): boolean => whole !== null && typeof whole === "object" && key in whole
-  const inStack = has("services")
+  const inStack = has("services") || has(extensionKey)
   // What is neither is for those to refuse who read stacks.
   if (!inStack && !Object.keys(settingsSchema.properties).some(has)) return Result.succeed(undefined)
   const root = inStack ? [extensionKey] : []
   const json: unknown = inStack ? whole?.[extensionKey] : whole
   if (json === undefined) return Result.succeed(undefined)
+  isSettings ??= new Ajv2020({
+    allErrors: true,
+    verbose: true,
+    strict: false,
+    validateSchema: false,
+    formats,
+  }).compile<SettingsFile>(settingsSchema)
   if (!isSettings(json))
     return Result.fail(distinct(isSettings.errors ?? []).flatMap((error) => errorOf(error, locations, root)))
   return settingsOf(json, (path) => locations.of([...root, ...path]))
@@ -111,7 +139,7 @@ function distinct(errors: ReadonlyArray<ErrorObject>): ReadonlyArray<ErrorObject
   const seen = new Set<string>()
   return errors.filter(({ instancePath, keyword, params }) => {
     const key = keyword === "additionalProperties" ? `${instancePath}/${params.additionalProperty}` : instancePath
-    return !seen.has(key) && seen.add(key)
+    return keyword !== "if" && !seen.has(key) && seen.add(key)
   })
 }
 
@@ -138,9 +166,12 @@ function errorOf(
     return at([...keys, key], `unknown key ${key}`, meant ? `did you mean ${meant}?` : `known are ${known.join(", ")}`)
   }
   const format = String(parentSchema?.format ?? "")
-  if (format in units) {
+  if (format in formats) {
     const number = /^\s*(\d+(?:\.\d+)?)\s*$/.exec(String(error.data))?.[1]
-    const hint = number === undefined ? String(parentSchema?.description ?? "") : `write ${number}${units[format]}`
+    const hint =
+      number === undefined || !(format in units)
+        ? String(parentSchema?.description ?? "")
+        : `write ${number}${units[format]}`
     return at(keys, `not a ${format}`, hint)
   }
   if (keyword === "enum")
@@ -149,16 +180,8 @@ function errorOf(
   return at(keys, message)
 }
 
-const millis = (text: string): Millis => Number(Result.getOrElse(parseDuration(text), () => 0n) / 1_000_000n)
-
-/** "100/s" in requests a second. */
-function perSecond(text: string): number {
-  const [amount = "0", unit = "s"] = text.split("/")
-  return Number(amount) / (unit === "h" ? 3_600 : unit === "m" ? 60 : 1)
-}
-
 function settingsOf(
-  { stack, cluster, images = {}, load = {}, calls, tests = {} }: SettingsFile,
+  { cluster, images = {}, load = {}, calls, tests = {}, accept, ...lists }: SettingsFile,
   locationOf: (path: ReadonlyArray<string>) => ComposeError["location"],
 ): Result.Result<RehearsalSettings, ReadonlyArray<ComposeError>> {
   const errors: Array<ComposeError> = []
@@ -178,26 +201,46 @@ function settingsOf(
     }),
   }))
   if (errors.length > 0) return Result.fail(errors)
+  const positionOf = (...path: ReadonlyArray<string | number>): Position => {
+    const { line, column } = locationOf(path.map(String))
+    return { line, column }
+  }
+  /** To the keys of a mapping, or the items of a list. */
   const referTo = (kind: Reference["kind"], names: object = {}, ...path: ReadonlyArray<string>) =>
-    Object.keys(names).map((name): Reference => {
-      const { line, column } = locationOf([...path, name])
-      return { kind, name, position: { line, column } }
-    })
+    Object.entries(names).map(
+      ([key, item]): Reference => ({
+        kind,
+        name: Array.isArray(names) ? item : key,
+        position: positionOf(...path, key),
+      }),
+    )
+  const accepted = accept?.flatMap((entry, i) =>
+    [entry.service]
+      .flat()
+      .map(
+        (service): Acceptance => ({ ...entry, service, file: locationOf([]).file, position: positionOf("accept", i) }),
+      ),
+  )
   const references = [
     ...referTo("node", cluster?.nodes, "cluster", "nodes"),
     ...referTo("image", images, "images"),
     ...referTo("service", load, "load"),
     ...referTo("service", calls, "calls"),
-    ...Object.entries(calls ?? {}).flatMap(([caller, called]) =>
-      called.map((name, i): Reference => {
-        const { line, column } = locationOf(["calls", caller, String(i)])
-        return { kind: "service", name, position: { line, column } }
-      }),
+    ...Object.entries(calls ?? {}).flatMap(([caller, called]) => referTo("dependency", called, "calls", caller)),
+    ...referTo("service", lists.stateless, "stateless"),
+    ...referTo("service", lists.stateful, "stateful"),
+    ...(accepted ?? []).flatMap(
+      ({ finding, service, position }): ReadonlyArray<Reference> => [
+        { kind: "finding", name: finding, position },
+        { kind: "service", name: service, position },
+      ],
     ),
   ]
   return Result.succeed({
-    ...(stack !== undefined && { stack }),
-    ...(cluster && { nodes: nodesFor(cluster) }),
+    ...lists,
+    ...(accepted && { accept: accepted }),
+    ...(cluster &&
+      (cluster.managers ?? cluster.workers ?? cluster.nodes) !== undefined && { nodes: nodesFor(cluster) }),
     ...(cluster?.like && { like: cluster.like }),
     ...(cluster?.as && { as: cluster.as }),
     images: Object.entries(images).map(([repository, { startup, ...rest }]) => ({
@@ -231,74 +274,16 @@ function nodesFor({
 }
 
 function loadOf(entry: string | LoadEntry): ServiceLoad {
-  const { rate, latency, capacity } = typeof entry === "string" ? ({ rate: entry } as LoadEntry) : entry
+  const { rate, latency, capacity, timeout, hours } = typeof entry === "string" ? ({ rate: entry } as LoadEntry) : entry
   return {
     rate: perSecond(rate),
     latency_ms: latency === undefined ? 20 : millis(latency),
     ...(capacity !== undefined && { capacity: perSecond(capacity) }),
+    ...(timeout !== undefined && { timeout_ms: millis(timeout) }),
+    ...(hours && {
+      hours: Object.entries(hours)
+        .map(([hour, text]) => [Number(hour), perSecond(text)] as const)
+        .sort(([a], [b]) => a - b),
+    }),
   }
 }
-
-function stepOf(
-  entry: Readonly<Record<string, unknown>>,
-  position: Position,
-  fail: (key: string, message: string) => void,
-): TestStep {
-  if (entry.wait !== undefined) return { kind: "step", step: { wait: millis(String(entry.wait)) }, position }
-  if (entry.fail !== undefined) {
-    const spans = Object.entries(entry.fail as Readonly<Record<string, string>>)
-    return {
-      kind: "step",
-      step: { fail: Object.fromEntries(spans.map(([name, span]) => [name, millis(span)])) },
-      position,
-    }
-  }
-  // The schema has checked it.
-  if (entry.expect === undefined) return { kind: "step", step: entry as unknown as Action, position }
-  const { within, during, ...expected } = entry.expect as Readonly<Record<string, string | number>>
-  const expectations = Object.entries(expected).flatMap(([key, value]) => {
-    const expectation = expectationOf(key, String(value))
-    if (Result.isSuccess(expectation)) return [expectation.success]
-    fail(key, expectation.failure)
-    return []
-  })
-  if (Object.keys(expected).length === 0) fail(within === undefined ? "during" : "within", "nothing is expected")
-  const isCount = expectations.some(({ figure }) => figure === "replicas")
-  const patience =
-    within === undefined ? (isCount && during === undefined ? seconds(30) : undefined) : millis(String(within))
-  return {
-    kind: "expect",
-    expectations,
-    ...(patience !== undefined && { within: patience }),
-    ...(during !== undefined && { during: millis(String(during)) }),
-    position,
-  }
-}
-
-const figures = /^(.+) (errors|outage|p50|p95|p99)$/
-
-function expectationOf(key: string, value: string): Result.Result<Expectation, string> {
-  const [, named, figure] = figures.exec(key) ?? []
-  const text = `${key}: ${value}`
-  const [, sign = "=", amount = ""] = /^\s*(<=|>=|<|>|=)?\s*(.*?)\s*$/.exec(value) ?? []
-  const comparison = sign as Expectation["comparison"]
-  if (named === undefined || figure === undefined) {
-    const [, count] = /^(\d+)(?:\/\d+)?$/.exec(amount) ?? []
-    if (count === undefined) return Result.fail(`not a number of replicas: ${value} (write 2/2, or > 0)`)
-    return Result.succeed({ service: key, figure: "replicas", comparison, value: Number(count), text })
-  }
-  const parsed = figure === "errors" ? shareOf(amount) : durationOf(amount)
-  if (parsed === undefined)
-    return Result.fail(
-      figure === "errors" ? `not a share: ${value} (write < 1%)` : `not a time: ${value} (write < 200ms)`,
-    )
-  return Result.succeed({ service: named, figure: figure as Figure, comparison, value: parsed, text })
-}
-
-function shareOf(text: string): number | undefined {
-  const [, percent] = /^(\d+(?:\.\d+)?)%$/.exec(text) ?? []
-  return percent === undefined ? undefined : Number(percent) / 100
-}
-
-const durationOf = (text: string): Millis | undefined =>
-  text === "0" ? 0 : Result.isSuccess(parseDuration(text)) ? millis(text) : undefined

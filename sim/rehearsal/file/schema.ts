@@ -1,6 +1,21 @@
 const duration = { type: "string", format: "duration", description: "As Go writes it: 30s, 1m30s, 500ms" }
 const service = { type: "string", minLength: 1, description: "A service, as the stack file names it" }
-const node = { type: "string", minLength: 1, description: "A node's name, leader, or node of SERVICE.SLOT" }
+const node = {
+  type: "string",
+  minLength: 1,
+  description: "A node's name, leader, node of SERVICE.SLOT, LABEL=VALUE, workers, managers or all",
+}
+const rate = { type: "string", format: "rate", description: "100/s" }
+const text = { type: "string", minLength: 1 }
+
+/** A short form and a long one. Errors are those of the form that was written. */
+const either = (short: object, long: { readonly type: string }) => ({
+  if: { type: long.type },
+  // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
+  then: long,
+  else: short,
+})
+const listOf = (items: object, description: string) => ({ type: "array", items, description })
 
 const object = (description: string, properties: object, more: object = {}) => ({
   type: "object",
@@ -29,17 +44,25 @@ const steps = {
   drain: step("Tasks leave a node and none come", node),
   pause: step("No new tasks come to a node", node),
   activate: step("A node takes tasks again", node),
-  isolate: {
-    type: "array",
-    minItems: 1,
-    items: node,
-    description: "These nodes are cut off from all others, together",
-  },
+  isolate: either(node, { ...listOf(node, "These nodes are cut off from all others, together"), ...{ minItems: 1 } }),
   heal: { const: true, description: "Every cut of the network is mended" },
   restart: { const: "all", description: "All nodes lose power, and come back 20 seconds later" },
+  reboot: either(
+    node,
+    object(
+      "Nodes are rebooted one by one, each when the services have recovered from the last",
+      {
+        nodes: node,
+        down: { ...duration, description: "How long each is away (default 1m)" },
+        drain: { type: "boolean", description: "Each is drained before, and activated after" },
+      },
+      { required: ["nodes"] },
+    ),
+  ),
   update: byService("Services get a new release", {
     ...object("What changes", {
       image: { type: "string", minLength: 1, description: "The new image" },
+      canary: { type: "integer", minimum: 1, description: "Only so many replicas get it" },
       release: {
         enum: ["good", "exits", "hangs", "missing"],
         description:
@@ -48,12 +71,21 @@ const steps = {
     }),
     minProperties: 1,
   }),
+  rollback: step("A service goes back to its previous spec", service),
+  rotate: step("A secret or config is replaced in all services that have it; or swarm CA", text),
+  run: step("A job is started", service),
+  slow: byService("Answers of services take so much longer from now on", duration),
+  load: byService(
+    "Services get another rate of requests",
+    either(rate, object("It changes evenly", { rate, over: duration }, { required: ["rate"] })),
+  ),
+  clock: { type: "string", format: "time of day", description: "From now on it is this time: 19:55" },
   scale: byService("Services get another number of replicas", { type: "integer", minimum: 0, maximum: 10_000 }),
   fail: byService("Services' programs end with an error again and again for so long", duration),
   wait: step("Time passes", duration),
   expect: {
     type: "object",
-    description: "SERVICE: 2/2, or SERVICE errors|outage|p50|p95|p99: < VALUE",
+    description: "SERVICE: 2/2, or SERVICE updated|completed|errors|outage|p50|p95|p99: < VALUE",
     minProperties: 1,
     properties: {
       within: { ...duration, description: "It may take so long until all of it is true (default 30s for replicas)" },
@@ -65,7 +97,7 @@ const steps = {
 
 /** JSON schema (draft 2020-12) of a rehearsal's file. */
 export const settingsSchema = object("A rehearsal of a stack", {
-  stack: { type: "string", minLength: 1, description: "The stack's file, relative to this one" },
+  stack: either(text, listOf(text, "The stack's files, relative to this one")),
   cluster: object("The cluster that the stack runs on", {
     managers: { type: "integer", minimum: 1, maximum: 7, description: "Default 3" },
     like: {
@@ -97,24 +129,44 @@ export const settingsSchema = object("A rehearsal of a stack", {
       defect: { enum: ["exits", "hangs"], description: "It exits at its start, or answers nobody" },
     }),
   },
-  load: byService("Requests that come in, by service", {
-    oneOf: [
-      { type: "string", format: "rate", description: "100/s" },
+  load: byService(
+    "Requests that come in, by service",
+    either(
+      rate,
       object(
         "Requests to a service",
         {
-          rate: { type: "string", format: "rate", description: "100/s" },
-          latency: { ...duration, description: "Time until an answer, half of them take longer (default 20ms)" },
-          capacity: {
-            type: "string",
-            format: "rate",
-            description: "What one task can answer: 50/s (default: any number)",
+          rate,
+          hours: {
+            type: "object",
+            description: "From these hours of the day on, other rates",
+            propertyNames: { format: "whole hour", description: "0 to 23" },
+            additionalProperties: rate,
           },
+          latency: { ...duration, description: "Time until an answer, half of them take longer (default 20ms)" },
+          timeout: { ...duration, description: "Clients give up after so long (default 10s)" },
+          capacity: { ...rate, description: "What one task can answer: 50/s (default: any number)" },
         },
         { required: ["rate"] },
       ),
-    ],
-  }),
+    ),
+  ),
+  outside: listOf(text, "Names for what services call outside the stack"),
+  stateless: listOf(service, "Any number of their tasks may run at once, whatever they mount"),
+  stateful: listOf(service, "Two of their tasks must not run at once"),
+  accept: listOf(
+    object(
+      "A finding that you live with",
+      {
+        finding: { ...text, description: "Its ID" },
+        service: either(service, listOf(service, "Several services")),
+        reason: text,
+        until: { type: "string", format: "date", description: "The last day on which it counts: 2027-01-31" },
+      },
+      { required: ["finding", "service", "reason"] },
+    ),
+    "Findings that do not fail the rehearsal",
+  ),
   calls: byService("Which services call which (default: as depends_on and the environment tell)", {
     type: "array",
     items: service,

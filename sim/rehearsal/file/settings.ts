@@ -4,8 +4,8 @@ import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
 import type { Action } from "../action.ts"
 import type { RehearsedNode } from "../shape.ts"
 
-/** What is asked of a service: a count of replicas, or a figure of its requests. */
-export type Figure = "replicas" | "errors" | "outage" | "p50" | "p95" | "p99"
+/** What is asked of a service: a count of its tasks, or a figure of its requests. */
+export type Figure = "replicas" | "updated" | "completed" | "errors" | "outage" | "p50" | "p95" | "p99"
 
 export interface Expectation {
   /** As the stack file names it. */
@@ -50,19 +50,35 @@ export interface ServiceLoad {
   readonly latency_ms: Millis
   /** Requests a second that one task can answer; undefined: any number. */
   readonly capacity?: number
+  /** From these hours of the day on, other rates; in their order. */
+  readonly hours?: ReadonlyArray<readonly [hour: number, rate: number]>
+  /** Clients give up after so long. Default: 10 s. */
+  readonly timeout_ms?: Millis
 }
 
-/** A name that must mean something: of a service, a node, or an image. */
+/** A finding that its owner lives with. */
+export interface Acceptance {
+  /** Its rule's ID. */
+  readonly finding: string
+  readonly service: string
+  readonly reason: string
+  /** The last day on which it counts: 2027-01-31. */
+  readonly until?: string
+  readonly file: string
+  readonly position: Position
+}
+
+/** A name that must mean something. A dependency is a service, or something outside the stack. */
 export interface Reference {
-  readonly kind: "service" | "node" | "image"
+  readonly kind: "service" | "dependency" | "node" | "label" | "image" | "secret" | "finding"
   readonly name: string
   readonly position: Position
 }
 
 /** A rehearsal as its file describes it. What is left out is as usual. */
 export interface RehearsalSettings {
-  /** The stack's file, relative to this one; undefined inside a stack file. */
-  readonly stack?: string
+  /** The stack's files, relative to this one; undefined inside a stack file. */
+  readonly stack?: string | ReadonlyArray<string>
   readonly nodes?: ReadonlyArray<RehearsedNode>
   /** The swarm whose copy is used. */
   readonly like?: string
@@ -71,6 +87,10 @@ export interface RehearsalSettings {
   readonly loads: ReadonlyMap<string, ServiceLoad>
   /** Which services call which; undefined: it is guessed. */
   readonly calls?: ReadonlyMap<string, ReadonlyArray<string>>
+  readonly outside?: ReadonlyArray<string>
+  readonly stateless?: ReadonlyArray<string>
+  readonly stateful?: ReadonlyArray<string>
+  readonly accept?: ReadonlyArray<Acceptance>
   readonly tests: ReadonlyArray<RehearsalTest>
   /** What is named beside the tests. */
   readonly references: ReadonlyArray<Reference>

@@ -7,6 +7,7 @@ import { texts } from "../../../core/go/json/types.ts"
 import { NetworkCreate } from "../../../core/model/network.ts"
 import { Availability, type Node, Role } from "../../../core/model/node.ts"
 import { type Service, ServiceSpec } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { harmlessLabels, ownLabels, withoutSecrets } from "./without-secrets.ts"
 
@@ -32,6 +33,8 @@ export const Snapshot = Schema.Struct({
   configs: Schema.Array(Schema.String),
   /** Networks are named, not identified. */
   services: Schema.Array(schemaOf(ServiceSpec)),
+  /** By service, the nodes on which it runs: they have its volumes. */
+  places: Schema.optionalKey(Schema.Record(Schema.String, Schema.Array(Schema.String))),
 })
 export interface Snapshot extends Schema.Schema.Type<typeof Snapshot> {}
 
@@ -46,6 +49,7 @@ export interface SwarmLists {
   readonly secrets: ReadonlyArray<Named>
   readonly configs: ReadonlyArray<Named>
   readonly services: ReadonlyArray<Service>
+  readonly tasks?: ReadonlyArray<Pick<Task, "ServiceID" | "NodeID" | "Status">>
 }
 
 /** Throws if the lists are not what Docker's API answers. */
@@ -53,7 +57,7 @@ export function snapshotOf(lists: SwarmLists): Snapshot {
   return Schema.decodeUnknownSync(Snapshot)(withoutNulls(described(lists)))
 }
 
-function described({ nodes, networks, secrets, configs, services }: SwarmLists): Snapshot {
+function described({ nodes, networks, secrets, configs, services, tasks = [] }: SwarmLists): Snapshot {
   const own = networks.filter(({ Scope, Ingress }) => Scope === "swarm" && !Ingress)
   const names = new Map(networks.map(({ Id, Name }) => [Id, Name]))
   const hosts = new Set(
@@ -62,6 +66,15 @@ function described({ nodes, networks, secrets, configs, services }: SwarmLists):
       ...(Spec.TaskTemplate.Networks ?? []).flatMap(({ Aliases = [] }) => Aliases ?? []),
     ]),
   )
+  const running = new Set(
+    tasks.flatMap(({ ServiceID, NodeID, Status }) => (Status.State === "running" ? `${ServiceID} ${NodeID}` : [])),
+  )
+  const places = services
+    .filter(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Mounts?.length)
+    .map(({ ID, Spec }) => [
+      Spec.Name,
+      nodes.flatMap((node) => (running.has(`${ID} ${node.ID}`) ? node.Description.Hostname : [])),
+    ])
   return {
     nodes: nodes.map(({ Spec, Description: { Hostname, Resources, Engine } }) => ({
       name: Hostname,
@@ -82,6 +95,7 @@ function described({ nodes, networks, secrets, configs, services }: SwarmLists):
     secrets: secrets.map(({ Spec }) => Spec.Name),
     configs: configs.map(({ Spec }) => Spec.Name),
     services: services.map(({ Spec }) => withoutSecrets(Spec, names, hosts)),
+    ...(places.length > 0 && { places: Object.fromEntries(places) }),
   }
 }
 
@@ -136,4 +150,14 @@ export function othersIn(snapshot: Snapshot, stack: StackSpecs | undefined): Sta
     configs: snapshot.configs.map(placeholder),
     services: snapshot.services.filter((spec) => !replaced.has(namespaceOf(spec))),
   }
+}
+
+/** By service of a stack, the nodes on which it runs in the swarm. None if the stack runs there twice: a guess could name the node of the other. */
+export function placesIn(snapshot: Snapshot, stack: StackSpecs): ReadonlyMap<string, ReadonlyArray<string>> {
+  const others = new Set(othersIn(snapshot, stack).services)
+  const own = snapshot.services.filter((spec) => !others.has(spec))
+  const [namespace = "", ...more] = new Set(own.map(({ Labels }) => Labels?.[namespaceLabel]))
+  return new Map(
+    more.length > 0 ? [] : own.map(({ Name }) => [descope(namespace, Name), snapshot.places?.[Name] ?? []]),
+  )
 }

@@ -1,16 +1,5 @@
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  parseDocument,
-  stringify,
-  type YAMLMap,
-} from "yaml"
-import { offsetOf } from "./locate.ts"
+import { type Document, isAlias, isMap, isScalar, isSeq, type Node, stringify, type YAMLMap } from "yaml"
+import { entryOf, parseYaml, resolved } from "./locate.ts"
 
 /** A value to be put into a stack file: under these keys, or when it is a list, added to the one that is there. */
 export interface StackEdit {
@@ -22,32 +11,26 @@ export interface StackEdit {
     | Readonly<Record<string, string | number | ReadonlyArray<string>>>
 }
 
-/** Tells where a value stands in a file, from 1; as much of the path as there is. */
-export function positionsIn(
-  text: string,
-): (path: ReadonlyArray<string>) => { readonly line: number; readonly column: number } {
-  const lineCounter = new LineCounter()
-  const { contents } = parseDocument(text, { lineCounter, uniqueKeys: false })
-  return (path) => {
-    const { line, col } = lineCounter.linePos(offsetOf(contents, path))
-    return { line, column: col }
-  }
-}
-
 /** A part of a text, and what takes its place. */
 type Change = readonly [from: number, to: number, text: string]
 
+interface Edited {
+  readonly text: string
+  /** Edits that would replace a variable, or change services that they are not meant for. */
+  readonly refused: ReadonlyArray<StackEdit>
+}
+
 /**
- * Makes the edits in the text of a stack file and leaves every other character as it is, comments and layout too. `refused`: why some cannot be made,
- * e.g. when a value comes from an anchor elsewhere, which others share.
+ * Makes the edits in the text of a stack file and leaves every other character as it is, comments and layout too. What comes from an anchor is changed
+ * there if all services that share it get the same edit, and is overridden for the one service otherwise.
  *
  * @example editStack(text, [{ path: ["services", "web", "deploy", "replicas"], value: 2 }])
  */
-export function editStack(
-  text: string,
-  edits: ReadonlyArray<StackEdit>,
-): { readonly text: string; readonly refused: ReadonlyArray<string> } {
-  const refused: Array<string> = []
+export const editStack = (text: string, edits: ReadonlyArray<StackEdit>): Edited =>
+  /[\s[,]\*[\w.-]/.test(text) ? editWithAliases(text, edits) : editPlain(text, edits)
+
+function editPlain(text: string, edits: ReadonlyArray<StackEdit>): Edited {
+  const refused: Array<StackEdit> = []
   let edited = text
   for (let left = edits; left.length > 0; ) {
     // Reading a file takes long: one edit of each service is made at a time.
@@ -55,46 +38,96 @@ export function editStack(
     for (const edit of left) if (!first.has(edit.path[1])) first.set(edit.path[1], edit)
     const now = new Set(first.values())
     left = left.filter((edit) => !now.has(edit))
-    const document = parseDocument(edited, { uniqueKeys: false })
+    const document = parseYaml(edited)
     const changes = [...now].flatMap((edit) => {
-      const change = changeFor(edited, document, edit)
-      if (typeof change === "string") refused.push(change)
-      return typeof change === "string" ? [] : [change]
+      const change = changeFor(edited, document, edit, "anchor")
+      if (change === undefined) refused.push(edit)
+      return change ? [change] : []
     })
-    for (const [from, to, put] of changes.sort(([a], [b]) => b - a))
-      edited = edited.slice(0, from) + put + edited.slice(to)
+    edited = changes.sort(([a], [b]) => b - a).reduce(applied, edited)
   }
   return { text: edited, refused }
 }
 
-/** Or why it cannot be made. */
-function changeFor(text: string, document: Document, { path, value }: StackEdit): Change | string {
-  const { contents } = document
-  if (!isMap(contents)) return "not a mapping"
-  let map: YAMLMap = contents
-  for (const [depth, key] of path.entries()) {
-    const pair = map.items.find((item) => isScalar(item.key) && item.key.value === key)
-    const rest = path.slice(depth + 1)
-    const there = pair?.value as Node | null
-    // Beside a merged map a new one would hide all that is in it.
-    const isHidden =
-      (rest.length > 0 || typeof value === "object") && pair === undefined && isMerged(document, map, key)
-    if (isAlias(there) || isHidden) return `${path.slice(0, depth + 1).join(".")} comes from an anchor`
-    if (pair === undefined) return insert(text, map, key, nested(rest, value))
-    if (isMap(there) && there.items.length > 0 && rest.length > 0) map = there
-    else if (isSeq(there) && rest.length === 0 && Array.isArray(value)) return append(text, there, value)
-    else return replace(text, map, pair.key as Node, there, nested(rest, value))
+function editWithAliases(text: string, edits: ReadonlyArray<StackEdit>): Edited {
+  const read = (own: string) => {
+    const document = parseYaml(own)
+    return { text: own, document, json: document.errors.length > 0 ? {} : jsonOf(document) }
   }
-  return "no path"
+  const refused: Array<StackEdit> = []
+  let now = read(text)
+  for (const edit of edits) {
+    const before = now
+    if (isEqual(before.json, withValue(before.json, edit))) continue
+    const alike = edits.filter(({ path, value }) => isEqual([path.slice(2), value], [edit.path.slice(2), edit.value]))
+    const allowed = [withValue(before.json, edit), alike.reduce(withValue, before.json)]
+    const services = Object.keys(at(before.json, ["services"]) ?? {}).map((name) => ["services", name])
+    for (const where of ["anchor", "service"] as const) {
+      const change = now === before ? changeFor(before.text, before.document, edit, where) : undefined
+      const after = change && read(applied(before.text, change))
+      if (after && services.every((path) => allowed.some((one) => isEqual(at(one, path), at(after.json, path)))))
+        now = after
+    }
+    if (now === before) refused.push(edit)
+  }
+  return { text: now.text, refused }
 }
 
-/** Whether `<<` brings the key into a map. */
-const isMerged = (document: Document, map: YAMLMap, key: string): boolean =>
-  map.items
-    .filter((item) => isScalar(item.key) && item.key.value === "<<")
-    .flatMap(({ value }) => (isSeq(value) ? value.items : [value]))
-    .map((source) => (isAlias(source) ? source.resolve(document) : source))
-    .some((source) => isMap(source) && (source.has(key) || isMerged(document, source, key)))
+const applied = (text: string, [from, to, put]: Change): string =>
+  text.slice(0, from) + (text.includes("\r\n") ? put.replaceAll("\n", "\r\n") : put) + text.slice(to)
+
+const isRecord = (json: unknown): json is Readonly<Record<string, unknown>> =>
+  typeof json === "object" && json !== null && !Array.isArray(json)
+
+const jsonOf = (document: Document): unknown => document.toJS({ maxAliasCount: -1 })
+
+const at = (json: unknown, path: ReadonlyArray<string>): unknown =>
+  path.reduce((inner, key) => (isRecord(inner) ? inner[key] : undefined), json)
+
+const isEqual = (a: unknown, b: unknown): boolean =>
+  isRecord(a) && isRecord(b)
+    ? Object.keys({ ...a, ...b }).every((key) => isEqual(a[key], b[key]))
+    : JSON.stringify(a) === JSON.stringify(b)
+
+function withValue(json: unknown, { path: [key, ...path], value }: StackEdit): unknown {
+  if (key === undefined) return Array.isArray(json) && Array.isArray(value) ? [...new Set([...json, ...value])] : value
+  return { ...(isRecord(json) && json), [key]: withValue(at(json, [key]), { path, value }) }
+}
+
+/** `where`: what becomes of a value that comes from elsewhere. Undefined: it cannot be made. */
+function changeFor(text: string, document: Document, edit: StackEdit, where: "anchor" | "service"): Change | undefined {
+  const { path, value } = edit
+  if (!isMap(document.contents)) return undefined
+  const copy = (depth: number): unknown => at(withValue(jsonOf(document), edit), path.slice(0, depth + 1))
+  if (where === "service" && String(at(jsonOf(document), path)).includes("$")) return undefined
+  let map: YAMLMap = document.contents
+  for (const [depth, key] of path.entries()) {
+    const entry = entryOf(document, map, key)
+    const rest = path.slice(depth + 1)
+    if (entry === undefined) return insert(text, map, key, nested(rest, value))
+    const written = entry.pair.value as Node | null
+    const there = resolved(document, written)
+    // `<<` merges one level only: what overrides a key has to repeat all that is under it.
+    if (entry.map !== map && (where === "service" || entry.map.anchor === undefined))
+      return insert(text, map, key, copy(depth))
+    if (where === "service" && isAlias(written)) {
+      const [from, to] = rangeOf(written)
+      const [next] = rest
+      return [
+        from,
+        to,
+        next === undefined
+          ? flow(copy(depth))
+          : `{ <<: *${written.source},${flow({ [next]: copy(depth + 1) }).slice(1)}`,
+      ]
+    }
+    if (isMap(there) && there.items.length > 0 && rest.length > 0) map = there
+    else if (isSeq(there) && rest.length === 0 && Array.isArray(value)) return append(text, there, value)
+    else if (isScalar(there) && /\$[{\w]/.test(String(there.value))) return undefined
+    else return replace(text, entry.map, entry.pair.key as Node, written, nested(rest, value))
+  }
+  return undefined
+}
 
 const nested = (path: ReadonlyArray<string>, value: unknown): unknown =>
   path.reduceRight<unknown>((inner, key) => ({ [key]: inner }), value)
@@ -105,7 +138,7 @@ const columnOf = (text: string, offset: number): number => offset - (text.lastIn
 function endOfNode(text: string, [start, end]: readonly [number, number, number]): number {
   const last = start + text.slice(start, end).trimEnd().length
   const line = text.indexOf("\n", last)
-  return line < 0 ? text.length : line
+  return line < 0 ? text.length : line - Number(text[line - 1] === "\r")
 }
 
 const rangeOf = (node: Node): readonly [number, number, number] => node.range ?? [0, 0, 0]

@@ -14,7 +14,7 @@ interface SettingsSchema {
 it("for every step that a file may have, it is known what it is done to", () => {
   const { tests } = (settingsSchema as unknown as SettingsSchema).properties
   const kinds = Object.keys(tests.additionalProperties.items.properties).filter((kind) => kind !== "expect")
-  expect(kinds).toHaveLength(15)
+  expect(kinds).toHaveLength(22)
   for (const kind of kinds) expect(() => targetOf({ [kind]: "worker1" } as unknown as Action)).not.toThrow()
   expect(targetOf({ isolate: ["worker1", "leader"] })).toEqual({ reach: "nodes", names: ["worker1", "leader"] })
   expect(targetOf({ scale: { web: 3 } })).toEqual({ reach: "services", names: ["web"] })

@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { summary } from "../../../cli/rehearse/report/scenarios.ts"
+import { asText } from "../../../cli/rehearse/report/document.ts"
+import { scenariosDocument } from "../../../cli/rehearse/report/scenarios.ts"
 import { player } from "../../../sim/rehearsal/job.ts"
 import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { rehearse } from "../../../sim/rehearsal/rehearse.ts"
@@ -15,7 +16,7 @@ describe("a rehearsal finds what is wrong, and no more, with", () => {
     const report = await rehearse({ ...opened, seed: 1, player })
     for (const { scenario, services } of report.outcomes.filter(({ scenario }) => scenario.gone))
       expect(services.find(({ service }) => service === scenario.gone?.service)).toMatchObject({ outage_ms: 60_000 })
-    const text = summary(report, { ...opened, file: `${name}.yml`, source: opened.stack.text, took_ms: 0 })
+    const text = asText(scenariosDocument(report, opened), "0 s").replace(`${folder}/`, "")
     // How long things take is drawn, and changes when anything is drawn before.
     await expect(text.replace(/\b[\d.]+ s\b/g, "N s")).toMatchFileSnapshot(`stacks/${name}.txt`)
   })

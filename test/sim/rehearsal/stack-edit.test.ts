@@ -1,7 +1,8 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { parse, stringify } from "yaml"
-import { editStack, positionsIn, type StackEdit } from "../../../sim/rehearsal/stack/edit.ts"
+import { editStack, type StackEdit } from "../../../sim/rehearsal/stack/edit.ts"
+import { locatorOf } from "../../../sim/rehearsal/stack/locate.ts"
 
 const edited = (text: string, ...edits: ReadonlyArray<StackEdit>): string => editStack(text, edits).text
 const replicas = (value: number): StackEdit => ({ path: ["services", "web", "deploy", "replicas"], value })
@@ -59,16 +60,38 @@ services:
     expect(constraints).toEqual(["a == b", "c == d"])
   })
 
-  it("is refused where others share the value", () => {
-    const text = "x-deploy: &deploy\n  replicas: 1\nservices:\n  web:\n    deploy: *deploy\n"
-    expect(editStack(text, [replicas(2)])).toEqual({ text, refused: ["services.web.deploy comes from an anchor"] })
+  const sharing =
+    "x-deploy: &deploy\n  replicas: 1\nservices:\n  web:\n    deploy: *deploy\n  db:\n    deploy: *deploy\n"
+
+  it("changes an anchor if all that share it get the same edit", () => {
+    const db = { path: ["services", "db", "deploy", "replicas"], value: 2 }
+    expect(edited(sharing, replicas(2), db)).toBe(sharing.replace("1", "2"))
   })
 
-  it("is refused where it would hide what is merged from elsewhere", () => {
-    const text = "x-two: &two\n  deploy: {replicas: 2}\nservices:\n  web:\n    image: nginx\n    <<: *two\n"
-    expect(editStack(text, [constraint("a == b")])).toEqual({
-      text,
-      refused: ["services.web.deploy comes from an anchor"],
+  it("overrides an anchor for one service if others share it", () => {
+    expect(edited(sharing, replicas(2))).toBe(sharing.replace("*deploy", "{ <<: *deploy, replicas: 2 }"))
+  })
+
+  it.each([
+    ["others inherit from the service", "services:\n  web: &web\n    image: a\n  db:\n    <<: *web\n"],
+    ["a variable has the value", "services:\n  web:\n    deploy:\n      replicas: $COUNT\n"],
+  ])("is refused where %s", (_, text) => {
+    expect(editStack(text, [replicas(2)])).toEqual({ text, refused: [replicas(2)] })
+  })
+
+  it("keeps a byte order mark and the line ends of Windows", () => {
+    const text = "services:\n  web:\n    image: a # pinned\n  db:\n    image: b\n"
+    const saved = (plain: string): string => `\ufeff${plain.replaceAll("\n", "\r\n")}`
+    expect(edited(saved(text), replicas(2), constraint("a == b"))).toBe(
+      saved(edited(text, replicas(2), constraint("a == b"))),
+    )
+  })
+
+  it("hides nothing that is merged from elsewhere", () => {
+    const text = "x-two: &two\n  deploy: {replicas: 2}\nservices:\n  web:\n    image: nginx\n    <<: *two\n  db: *two\n"
+    expect(parse(edited(text, constraint("a == b")), { merge: true }).services).toEqual({
+      web: { image: "nginx", deploy: { replicas: 2, placement: { constraints: ["a == b"] } } },
+      db: { deploy: { replicas: 2 } },
     })
     const inner = text.replace("<<: *two", "deploy: {<<: {replicas: 2}}")
     expect(edited(inner, replicas(3))).toContain("deploy: {<<: {replicas: 2}, replicas: 3 }")
@@ -102,6 +125,7 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 
 it("a position is that of the key, or of the nearest one that is there", () => {
   const text = "services:\n  web:\n    image: nginx\n"
-  expect(positionsIn(text)(["services", "web", "image"])).toEqual({ line: 3, column: 5 })
-  expect(positionsIn(text)(["services", "web", "deploy", "replicas"])).toEqual({ line: 2, column: 3 })
+  const positionOf = (path: ReadonlyArray<string>) => locatorOf([{ path: "a.yml", text }])(path).position
+  expect(positionOf(["services", "web", "image"])).toEqual({ line: 3, column: 5 })
+  expect(positionOf(["services", "web", "deploy", "replicas"])).toEqual({ line: 2, column: 3 })
 })

@@ -1,0 +1,49 @@
+import { badReleaseStays } from "./bad-release-stays.ts"
+import { boundToNode } from "./bound-to-node.ts"
+import { doesNotReturn } from "./does-not-return.ts"
+import { doesNotStart } from "./does-not-start.ts"
+import { endsWithReboot } from "./ends-with-reboot.ts"
+import { failsInUpdates } from "./fails-in-updates.ts"
+import { hasNoVolume } from "./has-no-volume.ts"
+import { losesVolume } from "./loses-volume.ts"
+import { misplacedLabels } from "./misplaced-labels.ts"
+import { noHealthCheck } from "./no-health-check.ts"
+import { noRoute } from "./no-route.ts"
+import { oneNode } from "./one-node.ts"
+import { overlappingWriters } from "./overlapping-writers.ts"
+import type { Rule } from "./rule.ts"
+import { sharedData } from "./shared-data.ts"
+import { spreadData } from "./spread-data.ts"
+import { staleAcceptance } from "./stale-acceptance.ts"
+import { tooLittleMemory } from "./too-little-memory.ts"
+import { updateHangs } from "./update-hangs.ts"
+import { wrongPort } from "./wrong-port.ts"
+
+/** Worst first, as reports have them. */
+export const rules: ReadonlyArray<Rule> = [
+  doesNotStart,
+  tooLittleMemory,
+  overlappingWriters,
+  sharedData,
+  spreadData,
+  losesVolume,
+  hasNoVolume,
+  misplacedLabels,
+  wrongPort,
+  noRoute,
+  updateHangs,
+  doesNotReturn,
+  endsWithReboot,
+  badReleaseStays,
+  noHealthCheck,
+  failsInUpdates,
+  oneNode,
+  boundToNode,
+  staleAcceptance,
+]
+
+export function ruleOf(id: string): Rule {
+  const rule = rules.find((one) => one.id === id)
+  if (rule === undefined) throw new Error(`there is no rule ${id}`)
+  return rule
+}

@@ -1,0 +1,50 @@
+import { isWhole } from "../outcome.ts"
+import { listed } from "../words.ts"
+import { loss, namesOf, type Rule, seenIn } from "./rule.ts"
+import { rollback } from "./updates.ts"
+
+export const badReleaseStays: Rule<{ readonly running: number; readonly desired: number }> = {
+  id: "bad-release-stays",
+  page: {
+    title: "Nothing rolls a bad release back",
+    scenario:
+      "The service is updated to a release that exits, or to an image that does not exist. The update pauses, and the tasks that it has stopped stay away until somebody acts.",
+    remedy: "`failure_action: rollback`.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]`,
+    atHome: ["docker service update --detach --entrypoint false try_app", "docker service ps --no-trunc try_app"],
+  },
+  find(subject) {
+    const seen = seenIn(
+      subject,
+      ["update"],
+      (own, { release }) =>
+        (release === "exits" || release === "missing") && !isWhole(own) && own.update !== "rollback_started",
+    )
+    if (seen === undefined) return undefined
+    const { running, desired } = seen.worst
+    return {
+      level: "problem",
+      key: "deploy.update_config",
+      outcomes: seen.outcomes,
+      facts: { running, desired },
+      proposal: rollback(subject.service),
+    }
+  },
+  harm: loss,
+  groupBy: () => "",
+  words(_, group) {
+    const down = group.filter(({ facts }) => facts.running === 0)
+    const short = group.flatMap(({ service, facts: { running, desired } }) =>
+      running > 0 ? [`${service} with ${running} of ${desired} replicas`] : [],
+    )
+    const harms = [
+      ...(down.length > 0 ? [`takes ${namesOf(down)} down for good`] : []),
+      ...(short.length > 0 ? [`leaves ${listed(short, "and")}`] : []),
+    ]
+    return { text: `a bad release ${harms.join(", and ")}: nothing rolls it back` }
+  },
+}

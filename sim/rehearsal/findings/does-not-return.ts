@@ -1,0 +1,51 @@
+import { isWhole } from "../outcome.ts"
+import { edit, loss, type Rule, seenIn } from "./rule.ts"
+
+export const doesNotReturn: Rule<{ readonly when: string; readonly reason: string | undefined }> = {
+  id: "does-not-return",
+  page: {
+    title: "Tasks end, and nothing starts them again",
+    scenario:
+      "A node or the power is lost, or a database, in the stack or outside, is away for a minute and the program ends with an error meanwhile. `condition: none` never starts it again; `max_attempts` is used up in seconds.",
+    remedy: "`condition: any` and no `max_attempts`. A `delay` keeps restarts from being a load.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]
+    environment: { DATABASE_URL: "postgres://db.example.com/shop" }
+    deploy: { restart_policy: { max_attempts: 2 } }`,
+    atHome: [
+      "docker kill $(docker ps -qf name=try_app)   # three times, on the node of the task",
+      "docker service ps --no-trunc try_app",
+    ],
+  },
+  find(subject) {
+    const { service } = subject
+    const kinds = ["node lost", "node drained", "network cut", "power cut", "dependency lost"] as const
+    const seen = seenIn(subject, kinds, (own) => !isWhole(own) && own.returned !== true)
+    if (seen === undefined) return undefined
+    const { Condition, MaxAttempts } = service.spec.TaskTemplate.RestartPolicy ?? {}
+    const edits = [
+      ...(Condition === "none" ? [edit(service, "deploy.restart_policy.condition", "any")] : []),
+      ...(MaxAttempts ? [edit(service, "deploy.restart_policy.max_attempts", 0)] : []),
+    ]
+    const caveat =
+      service.isServer || (Condition ?? "any") === "any" ? undefined : "only if it is meant to run all the time"
+    const { title, node, kind } = seen.scenario
+    const when =
+      kind === "network cut" ? "its node is cut off for a minute" : node ? title.replace(node, "its node") : title
+    return {
+      level: "problem",
+      key: "deploy.restart_policy",
+      outcomes: seen.outcomes,
+      facts: { when, reason: seen.worst.reason },
+      proposal: { edits, caveat },
+    }
+  },
+  harm: loss,
+  words: ({ service, facts: { when, reason } }) => ({
+    text: `${service} does not come back when ${when}`,
+    detail: reason,
+  }),
+}

@@ -1,0 +1,39 @@
+import { isWhole } from "../outcome.ts"
+import { edit, loss, namesOf, type Rule, seenIn } from "./rule.ts"
+
+export const endsWithReboot: Rule<null> = {
+  id: "ends-with-reboot",
+  page: {
+    title: "A planned reboot ends a service for good",
+    scenario:
+      "A host is rebooted, or its Docker is restarted, and is back before the managers miss it. The container was asked to stop and ended with 0, so its task is complete, and `condition: on-failure` does not replace it.",
+    remedy: "`condition: any`, which is the default.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]
+    deploy: { restart_policy: { condition: on-failure } }`,
+    atHome: ["sudo systemctl restart docker   # on the node of the task", "docker service ps --no-trunc try_app"],
+  },
+  find(subject) {
+    const { service } = subject
+    const seen = seenIn(subject, ["node rebooted"], (own) => !isWhole(own))
+    if (seen === undefined || service.spec.TaskTemplate.RestartPolicy?.Condition !== "on-failure") return undefined
+    const key = "deploy.restart_policy.condition"
+    const caveat = service.isServer ? undefined : "only if it is meant to run all the time"
+    return {
+      level: "problem",
+      key,
+      outcomes: seen.outcomes,
+      facts: null,
+      proposal: { edits: [edit(service, key, "any")], caveat },
+    }
+  },
+  harm: loss,
+  groupBy: () => "",
+  words: (_, group) => ({
+    text: `tasks of ${namesOf(group)} do not come back after a quick, planned reboot`,
+    detail: "a program that ends with 0 when it is told to stop is complete, and on-failure does not start it again",
+  }),
+}

@@ -1,0 +1,56 @@
+import type { Millis } from "../../../core/instant.ts"
+import type { ServiceProfile } from "../stack/profile.ts"
+import { downtime, edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
+import { mayOverlap, startFirst } from "./updates.ts"
+
+export const failsInUpdates: Rule<{ readonly time_ms: Millis }> = {
+  id: "fails-in-updates",
+  page: {
+    title: "Requests fail in every update",
+    scenario:
+      "The service is updated to a good release. The old task stops before the new one starts, or the new one gets requests before it answers.",
+    remedy:
+      "A health check and `order: start-first`. Where two tasks must not run side by side, the gap is the price of that, and this is a note.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]`,
+    atHome: [
+      "docker service update --detach --force try_app",
+      "while sleep 0.1; do curl -so /dev/null http://127.0.0.1:8080/ || echo failed; done",
+    ],
+  },
+  find(subject) {
+    const { service } = subject
+    const seen = seenIn(subject, ["update"], (own, { release }) => release === "good" && own.failed_ms >= noticed)
+    if (seen === undefined || !service.isCalled) return undefined
+    // What it lacks is a health check, which may be only for its owner to write.
+    const level = mayOverlap(service) && !service.hasHealthcheck ? "problem" : "note"
+    return {
+      level,
+      key: "deploy.update_config",
+      outcomes: seen.outcomes,
+      facts: { time_ms: seen.worst.failed_ms },
+      proposal: startFirst(service) ?? oneByOne(service),
+    }
+  },
+  harm: downtime,
+  groupBy: () => "",
+  words: ({ level }, group) => ({
+    text: `requests to ${namesWithTimes(group)} fail in every update`,
+    ...(level === "problem" &&
+      group.some(({ proposal }) => proposal === undefined) && {
+        detail: "with a health check and order: start-first, old tasks stay until new ones answer",
+      }),
+  }),
+}
+
+function oneByOne(service: ServiceProfile): Proposal | undefined {
+  const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
+  if (service.replicas < 2 || Parallelism === 1) return undefined
+  return {
+    edits: [edit(service, "deploy.update_config.parallelism", 1)],
+    caveat: "only if two releases may run side by side",
+  }
+}

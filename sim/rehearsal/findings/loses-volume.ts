@@ -1,0 +1,59 @@
+import { edit, forGood, type Proposal, type Rule, type Subject, seenIn } from "./rule.ts"
+import { spreadData } from "./spread-data.ts"
+
+export const losesVolume: Rule<string> = {
+  id: "loses-volume",
+  page: {
+    title: "A service leaves its data behind",
+    scenario:
+      "Its node is lost or drained. The task starts on another node with a new, empty volume of the same name, and looks healthy.",
+    remedy:
+      "First label the node that has the data, then deploy with a constraint on that label. Without the label the service waits; with the label on another node it starts empty.",
+    example: `
+services:
+  app:
+    image: postgres:16
+    environment: { POSTGRES_PASSWORD: example }
+    volumes: ["data:/var/lib/postgresql/data"]
+volumes: { data: {} }`,
+    atHome: [
+      "docker node update --availability drain NODE   # the one that runs the task",
+      "docker service logs try_app   # a second database is initialized",
+    ],
+  },
+  find(subject) {
+    const { data } = subject.service
+    const seen = seenIn(subject, ["node lost", "node drained"], (own) =>
+      data.some(({ source }) => source === own.data?.volume),
+    )
+    const volume = seen?.worst.data?.volume
+    if (seen === undefined || volume === undefined || spreadData.find(subject)) return undefined
+    return {
+      level: "problem",
+      key: "volumes",
+      outcomes: seen.outcomes,
+      facts: volume,
+      proposal: stayWithData(subject, volume),
+    }
+  },
+  harm: ({ data }) => (data === undefined ? 0 : forGood),
+  words: ({ service, facts: volume }) => ({
+    text: `${service} loses its data when its node is lost or drained`,
+    detail: volume.startsWith("/")
+      ? `folder ${volume} stays there, unless all nodes share it`
+      : `volume ${volume} stays there, and ${service} starts with an empty one on another node`,
+  }),
+}
+
+function stayWithData({ service, stack, runsOn: [node] }: Subject, volume: string): Proposal | undefined {
+  if (service.replicas !== 1 || service.mode !== "replicated") return undefined
+  // Services that share a volume have to stay together.
+  const { name } = stack.find(({ data }) => data.some(({ source }) => source === volume)) ?? service
+  const label = `${name}-data`
+  return {
+    edits: [edit(service, "deploy.placement.constraints", [`node.labels.${label} == true`])],
+    caveat:
+      "before you deploy, label the node that has the data now, and no other: without the label it stays pending, on another node it starts empty",
+    nodeLabel: { label, ...(node !== undefined && { node }) },
+  }
+}

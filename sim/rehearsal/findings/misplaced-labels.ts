@@ -1,0 +1,38 @@
+import { commandOf } from "../stack/known-images.ts"
+import type { ServiceProfile } from "../stack/profile.ts"
+import { namesOf, type Rule } from "./rule.ts"
+
+export const misplacedLabels: Rule<string> = {
+  id: "misplaced-labels",
+  page: {
+    title: "Labels are where nobody reads them",
+    scenario:
+      "`labels` go to containers, `deploy.labels` to the service. In a swarm, Traefik and swarm-cronjob read those of services; Caddy's Docker proxy sees containers on its own node only.",
+    remedy: "Move them to `deploy.labels`. That opens the route or starts the job, so it is left to you.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    labels: ["traefik.http.routers.app.rule=Host(\`app.example.com\`)"]`,
+    atHome: ["docker service inspect --format '{{json .Spec.Labels}}' try_app"],
+  },
+  find({ service: { container, spec }, stack }) {
+    const [inner, outer] = [container.Labels ?? {}, spec.Labels ?? {}]
+    const misplaced = Object.keys(inner).filter((key) => !Object.hasOwn(outer, key) && inner[key] !== "false")
+    const [reader] = Object.entries(readers).find(([, label]) => misplaced.some((key) => label.test(key))) ?? []
+    const isMeant = reader === "Traefik" && (inner["traefik.enable"] === "false" || stack.some(readsContainers))
+    return reader === undefined || isMeant ? undefined : { level: "problem", key: "labels", facts: reader }
+  },
+  groupBy: (reader) => reader,
+  words: ({ facts: reader }, group) => ({
+    text: `${reader === "swarm-cronjob" ? "nothing starts" : "nobody can reach"} ${namesOf(group)}: ${reader} reads deploy.labels in a swarm, not labels`,
+  }),
+}
+
+const readers = { Traefik: /^traefik\./i, Caddy: /^caddy(_\d+)?(\.|$)/, "swarm-cronjob": /^swarm\.cronjob\./ }
+
+/** A Traefik that is told to watch the containers of its own node. */
+function readsContainers({ container }: ServiceProfile): boolean {
+  const options = [commandOf(container), ...(container.Env ?? [])].join(" ")
+  return /(--|TRAEFIK_)providers[._]docker(?!=false)/i.test(options) && !/swarmmode(?!=false)/i.test(options)
+}

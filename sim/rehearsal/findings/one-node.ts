@@ -1,0 +1,50 @@
+import { type Millis, minutes } from "../../../core/instant.ts"
+import { isWhole } from "../outcome.ts"
+import type { ServiceProfile } from "../stack/profile.ts"
+import { boundToNode } from "./bound-to-node.ts"
+import { edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
+import { doubtsOfDoubling, mayDouble } from "./updates.ts"
+
+export const oneNode: Rule<{ readonly time_ms: Millis }> = {
+  id: "one-node",
+  page: {
+    title: "A service is down until another node takes over",
+    scenario:
+      "The node of its only task is lost. The managers wait for its heartbeats before they start the task elsewhere.",
+    remedy: "A second replica, if the service has no state. With state this is a note.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]`,
+    atHome: [
+      "sudo poweroff --force   # on the node of the task",
+      "while sleep 0.1; do curl -so /dev/null http://127.0.0.1:8080/ || echo failed; done",
+    ],
+  },
+  find(subject) {
+    const { service } = subject
+    const seen = seenIn(subject, ["node lost", "node drained"], (own) => own.outage_ms >= noticed && isWhole(own))
+    if (seen === undefined || !service.isCalled || boundToNode.find(subject)) return undefined
+    return {
+      level: "note",
+      key: "deploy.replicas",
+      outcomes: seen.outcomes,
+      facts: { time_ms: seen.worst.outage_ms },
+      proposal: secondReplica(service),
+    }
+  },
+  harm: ({ outage_ms }) => outage_ms,
+  // It takes much longer if the node happens to be the leader.
+  noise_ms: minutes(1),
+  groupBy: () => "",
+  words: (_, group) => ({
+    text: `${namesWithTimes(group)} ${group.length > 1 ? "are down when their" : "is down when its"} node is lost, until another takes over`,
+  }),
+}
+
+function secondReplica(service: ServiceProfile): Proposal | undefined {
+  if (service.mode !== "replicated" || service.replicas !== 1 || !mayDouble(service)) return undefined
+  const files = service.container.Mounts?.length ? "only if every node has the files that it mounts" : undefined
+  return { edits: [edit(service, "deploy.replicas", 2)], caveat: doubtsOfDoubling(service) ?? files }
+}

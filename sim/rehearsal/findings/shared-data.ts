@@ -1,0 +1,34 @@
+import { mountName } from "../stack/storage.ts"
+import type { Rule } from "./rule.ts"
+
+export const sharedData: Rule<string> = {
+  id: "shared-data",
+  page: {
+    title: "Replicas write to the same data",
+    scenario:
+      "Several replicas mount one shared volume or one folder. Databases, also embedded ones such as SQLite, expect to be alone with their files.",
+    remedy:
+      "Run one replica, or mount it read-only. If the program is made to share its files, as for uploads, name the service under `stateless`.",
+    example: `
+services:
+  app:
+    image: postgres:16
+    environment: { POSTGRES_PASSWORD: example }
+    volumes: ["/mnt/nfs/try:/var/lib/postgresql/data"]
+    deploy: { replicas: 2 }`,
+    atHome: ["docker service logs try_app"],
+  },
+  find({ service }) {
+    const { mode, replicas, known, spec, data } = service
+    const hasOwnHost = known.state === "replicated" && spec.TaskTemplate.Placement?.MaxReplicas === 1
+    const mount = data.find(
+      ({ kind, isPerReplica }) => !isPerReplica && (kind === "shared" || (kind === "folder" && !hasOwnHost)),
+    )
+    if (mount === undefined || mode !== "replicated" || replicas < 2) return undefined
+    return { level: "problem", key: "deploy.replicas", facts: mount.source }
+  },
+  words: ({ service, facts }) => ({
+    text: `all replicas of ${service} can write to ${mountName(facts)}`,
+    detail: `a database in it breaks: run one replica, or say stateless: [${service}] if they can share it`,
+  }),
+}

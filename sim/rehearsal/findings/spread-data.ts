@@ -1,0 +1,39 @@
+import type { Rule } from "./rule.ts"
+
+export const spreadData: Rule<string> = {
+  id: "spread-data",
+  page: {
+    title: "Data is spread over the nodes",
+    scenario:
+      "A local volume is another one on each node. What one replica stores, such as an upload, the others do not have, and it stays behind when the replica moves.",
+    remedy:
+      "Use storage that all nodes share, or one replica that is bound to its node. Either way the data has to be moved, so no change is proposed. For a cache, name the service under `stateless`.",
+    example: `
+services:
+  app:
+    image: wordpress:6
+    ports: ["8080:80"]
+    volumes: ["data:/var/www/html"]
+    deploy: { replicas: 2 }
+volumes: { data: {} }`,
+    atHome: [
+      "docker run --rm -v try_data:/data busybox touch /data/upload   # on one node",
+      "docker run --rm -v try_data:/data busybox ls /data/upload      # on the other",
+    ],
+  },
+  find({ service: { name, mode, known, data, spec }, outcomes: [started] }) {
+    const mount = data.find(({ kind, isPerReplica }) => kind === "local" && !isPerReplica)
+    const nodes = Object.values(started?.placed ?? {}).filter((services) => services.includes(name))
+    // An agent on every node is meant to keep what concerns its node.
+    const isBalanced =
+      mode === "replicated" ||
+      known.data !== undefined ||
+      spec.EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== "host")
+    if (mount === undefined || nodes.length < 2 || !isBalanced || known.state === "replicated") return undefined
+    return { level: "problem", key: "volumes", facts: mount.source }
+  },
+  words: ({ service, facts }) => ({
+    text: `the data of ${service} is spread over its nodes, and lost with them: each has its own volume ${facts}`,
+    detail: "no change of this file alone mends it: the data has to move to storage that all nodes share",
+  }),
+}

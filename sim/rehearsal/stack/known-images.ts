@@ -1,0 +1,119 @@
+import { type Millis, seconds } from "../../../core/instant.ts"
+import type { ContainerSpec } from "../../../core/model/container-spec.ts"
+import { familiarName, repositoryOf } from "../../machine/engine/image-name.ts"
+
+/** What is known of an image's server. What is left out is unknown, not absent. */
+export interface KnownImage {
+  /** "none": any number of it are one service. "own": each has data of its own. "replicated": each has, and several may form a cluster. */
+  readonly state?: "none" | "own" | "replicated"
+  /** Where it keeps data that must outlive a container. */
+  readonly data?: string
+  /** Where it listens unless it is told otherwise. */
+  readonly ports?: ReadonlyArray<number>
+  /** MiB. With less and its default settings, it is killed at its start or under light load. Far below what its makers recommend. */
+  readonly memory_min?: number
+  /** From its start until it answers. */
+  readonly startup_ms?: Millis
+}
+
+const postgres: KnownImage = {
+  state: "own",
+  data: "/var/lib/postgresql/data",
+  ports: [5432],
+  memory_min: 32,
+  startup_ms: seconds(2),
+}
+const web: KnownImage = { state: "none", ports: [80] }
+
+/** By repository, without a registry. */
+const images: ReadonlyMap<string, KnownImage> = new Map(
+  Object.entries<KnownImage>({
+    postgres,
+    "postgis/postgis": postgres,
+    "pgvector/pgvector": postgres,
+    "timescale/timescaledb": postgres,
+    mysql: { state: "own", data: "/var/lib/mysql", ports: [3306], memory_min: 300, startup_ms: seconds(8) },
+    mariadb: { state: "own", data: "/var/lib/mysql", ports: [3306], memory_min: 80, startup_ms: seconds(5) },
+    mongo: { state: "own", data: "/data/db", ports: [27017], memory_min: 100 },
+    influxdb: { state: "own", data: "/var/lib/influxdb" },
+    "mssql/server": { state: "own", data: "/var/opt/mssql", memory_min: 1_900 },
+    elasticsearch: {
+      state: "replicated",
+      data: "/usr/share/elasticsearch/data",
+      memory_min: 512,
+      startup_ms: seconds(20),
+    },
+    "opensearchproject/opensearch": { state: "replicated", data: "/usr/share/opensearch/data", memory_min: 512 },
+    cassandra: { state: "replicated", data: "/var/lib/cassandra", memory_min: 512 },
+    kibana: { ports: [5601], memory_min: 300 },
+    logstash: { memory_min: 400 },
+    redis: { state: "own", ports: [6379], startup_ms: 200 },
+    memcached: { state: "own", ports: [11211] },
+    rabbitmq: { state: "replicated", memory_min: 100, startup_ms: seconds(8) },
+    "apache/kafka": { state: "replicated", memory_min: 300 },
+    "confluentinc/cp-kafka": { state: "replicated", memory_min: 300 },
+    wordpress: { data: "/var/www/html", ports: [80] },
+    nextcloud: { data: "/var/www/html", ports: [80] },
+    ghost: { state: "own", data: "/var/lib/ghost/content", ports: [2368], memory_min: 100 },
+    "grafana/grafana": { state: "own", data: "/var/lib/grafana", ports: [3000] },
+    "prom/prometheus": { state: "own", data: "/prometheus", ports: [9090] },
+    "louislam/uptime-kuma": { state: "own", data: "/app/data", ports: [3001] },
+    "vaultwarden/server": { state: "own", data: "/data", ports: [80, 3012] },
+    "portainer/portainer-ce": { state: "own", data: "/data", ports: [8000, 9000, 9443] },
+    "gitlab/gitlab-ce": { state: "own", data: "/var/opt/gitlab", memory_min: 2_000 },
+    "gitlab/gitlab-ee": { state: "own", data: "/var/opt/gitlab", memory_min: 2_000 },
+    "jenkins/jenkins": { state: "own", data: "/var/jenkins_home", ports: [8080, 50000], memory_min: 256 },
+    "sonatype/nexus3": { state: "own", data: "/nexus-data", memory_min: 1_000 },
+    sonarqube: { state: "own", ports: [9000], memory_min: 1_500 },
+    keycloak: { ports: [8080, 8443, 9000], memory_min: 300 },
+    adminer: { ports: [8080] },
+    nginx: { ...web, startup_ms: 200 },
+    httpd: web,
+    haproxy: { state: "none" },
+    "nginxinc/nginx-unprivileged": { state: "none", ports: [8080] },
+    "traefik/whoami": web,
+    "containous/whoami": web,
+    "dockersamples/examplevotingapp_vote": web,
+    "dockersamples/examplevotingapp_result": web,
+  }),
+)
+
+/** Programs with state, whoever made the image. */
+const single =
+  /(^|[/_-])(postgres|postgresql|pgvector|mysql|mariadb|percona|mongo|mongodb|neo4j|influxdb|redis|valkey|dragonfly|mosquitto|activemq|prometheus|loki|registry|jenkins|gitea|portainer)$/
+const clustered =
+  /(^|[/_-])(couchdb|cassandra|scylla|cockroach|clickhouse(-server)?|elasticsearch|opensearch|solr|rabbitmq|nats|kafka|redpanda|zookeeper|etcd|consul|vault|minio|alertmanager|galera|patroni|cluster)$/
+
+/** Programs that are the server of a well-known image. */
+const servers =
+  /(^|[\s/])(postgres|mysqld|mariadbd|mongod|redis-server|valkey-server|rabbitmq-server|prometheus|influxd|nginx|traefik|apache2-foreground|start(-dev)?|(docker-)?entrypoint\.sh)(\s|$)/
+/** Their arguments name servers, too: `pg_dump -U postgres`. */
+const clients = /\b(pg_dump(all)?|pg_restore|psql|mysqldump|mariadb-dump|mongodump|mongosh|redis-cli)\b/
+
+export const commandOf = ({ Command = [], Args = [] }: ContainerSpec): string => [...Command, ...Args].join(" ")
+
+/** Whether a container runs its image's server, and not another program that comes with it, such as pg_dump. */
+export function runsServer(spec: ContainerSpec): boolean {
+  const command = commandOf(spec)
+  return /^(-|$)/.test(command) || (servers.test(command) && !clients.test(command))
+}
+
+export function knownOf(spec: ContainerSpec): KnownImage {
+  // In a company's own registry, "nginx" may be anything.
+  const repository = repositoryOf(spec.Image ?? "")
+    .replace(/^(quay\.io|ghcr\.io|docker\.elastic\.co|mcr\.microsoft\.com)\//, "")
+    .replace(/^(\w+)\/\1$/, (both, name: string) => (images.has(name) ? name : both))
+  const known = images.get(repository)
+  if (known) return runsServer(spec) ? known : {}
+  return clustered.test(repository) ? { state: "replicated" } : single.test(repository) ? { state: "own" } : {}
+}
+
+/** Whether an image is of this version or a later one; "10.4" is the last of its line. Undefined: its tag does not tell. */
+export function isAtLeast(image: string, ...version: ReadonlyArray<number>): boolean | undefined {
+  const tag = familiarName(image).slice(repositoryOf(image).length)
+  if (/^:(latest|stable|mainline|lts|alpine|apache)(-[a-z]+)*$/.test(tag)) return image.includes("@") ? undefined : true
+  const parts = /^:v?(\d+(?:\.\d+)*)(-|$)/.exec(tag)?.[1]?.split(".").map(Number)
+  if (parts === undefined) return undefined
+  const differences = version.map((wanted, i) => (parts[i] ?? Number.POSITIVE_INFINITY) - wanted)
+  return (differences.find((difference) => difference !== 0) ?? 0) >= 0
+}

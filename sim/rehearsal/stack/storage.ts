@@ -1,0 +1,71 @@
+import { descope } from "../../../compose/index.ts"
+import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts"
+import { localVolumes } from "../../../scheduler/explain/volumes.ts"
+import { commandOf, knownOf } from "./known-images.ts"
+
+/** A mount that a service can write to. */
+export interface WritableMount {
+  /** A volume as the stack file names it, or a path of the host. */
+  readonly source: string
+  readonly target: string
+  /** A volume on each node; one for all nodes; a folder of the host, which may be either; one for each container. */
+  readonly kind: "local" | "shared" | "folder" | "anonymous"
+  /** Each replica has its own: the name is a template. */
+  readonly isPerReplica: boolean
+  /** False: its path says that it has settings, logs or a cache. That is enough to raise no alarm, and too little to propose a second writer. */
+  readonly isData: boolean
+}
+
+const system = /\.sock(et)?$|^\/(proc|sys|dev|(var\/)?run)(\/|$)|^\/etc\/(localtime|timezone|hostname|machine-id)$/
+const settings = /\.(conf|cnf|cfg|ini|ya?ml|toml|xml|properties|template)$|^(\/usr\/local)?\/etc\/|\/conf(\.d)?\/?$/
+const expendable = /(^|[/_.-])(logs?|cache|te?mp)([/_.-]|$)|\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb/
+
+export const writableMounts = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<WritableMount> =>
+  Mounts.flatMap((mount) => {
+    const { Type, Source = "", Target = "", ReadOnly } = mount
+    if (ReadOnly || Type === "tmpfs" || Type === "npipe" || system.test(Source)) return []
+    const kind = kindOf(mount)
+    const isData = kind !== "anonymous" && !expendable.test(Target) && !(Type === "bind" && settings.test(Target))
+    return [{ source: descope(namespace, Source), target: Target, kind, isPerReplica: Source.includes("{{"), isData }]
+  })
+
+function kindOf(mount: Mount): WritableMount["kind"] {
+  const { type = "", o = "" } = mount.VolumeOptions?.DriverConfig?.Options ?? {}
+  if (!mount.Source || type === "tmpfs") return "anonymous"
+  if (mount.Type === "bind" || /\br?bind\b/.test(o)) return "folder"
+  return localVolumes({ ContainerSpec: { Mounts: [mount] } }).length > 0 && !o.includes("addr=") ? "local" : "shared"
+}
+
+/** "volume uploads", "folder /srv/db". */
+export const mountName = (source: string): string => `${source.startsWith("/") ? "folder" : "volume"} ${source}`
+
+/** Whether files from outside the image may change what its server does. */
+export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: ContainerSpec): boolean =>
+  Configs.length > 0 ||
+  Secrets.some(({ File }) => settings.test(File?.Name ?? "")) ||
+  Mounts.some(
+    ({ Source = "", Target = "" }) => !system.test(Source) && (settings.test(Target) || /config/.test(Target)),
+  )
+
+/** Where a database keeps its data on its host, when that is a folder which other hosts hardly share. */
+export function boundData(spec: ContainerSpec): string | undefined {
+  const { data } = knownOf(spec)
+  const mount = spec.Mounts?.find(({ Type, Target = "" }) => Type === "bind" && Target.replace(/\/$/, "") === data)
+  const mayBeShared = /^\/(mnt|media|net|unset)\/|nfs|nas|gluster|gfs|ceph|efs|share|cluster/i
+  return mayBeShared.test(mount?.Source ?? "") ? undefined : mount?.Source
+}
+
+/** The first of an image's data folders, if nothing is mounted at, above or in any of them, nor where the server is told to write. */
+export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {
+  const told = [commandOf(spec), ...(spec.Env ?? [])].join("\n")
+  const mounts = writableMounts(spec, "").filter(({ isData }) => isData)
+  const isMounted = mounts.some(({ target }) => {
+    const path = target.replace(/\/$/, "")
+    return (
+      told.includes(path) || hasOwnSettings(spec) || folders.some((one) => one.startsWith(path) || path.startsWith(one))
+    )
+  })
+  return isMounted || spec.Mounts?.some(({ Type, Target = "" }) => Type === "tmpfs" && folders.includes(Target))
+    ? undefined
+    : folders[0]
+}

@@ -1,0 +1,4 @@
+import type { filesAt as onNode } from "../../cli/rehearse/git.ts"
+
+/** A page has no repository. */
+export const filesAt: typeof onNode = () => undefined
