@@ -150,7 +150,7 @@ const acts: ReadonlyArray<Act> = [
 
 /** What is compared: how long requests failed, how long there were too few replicas that work, and how many were left at the end. */
 type Figures = Pick<ServiceOutcome, "failed_ms" | "short_ms" | "running"> & {
-  /** A task waits for a port of its host. */
+  /** The first task of an update waits for a port of its host, and no old one is to end. */
   readonly hangs: boolean
 }
 
@@ -168,6 +168,7 @@ function stackOf(variant?: Variant): string {
 }
 
 const hangs = (tasks: ReadonlyArray<Task>): boolean =>
+  tasks.every(({ DesiredState }) => DesiredState !== "shutdown") &&
   tasks.some(({ Status }) => Status.State === "pending" && /port already in use/.test(Status.Err ?? ""))
 
 function predicted({ steps, isLong, variant }: Act, as: Orchestrator, seed: number, startup_ms: number): Figures {
@@ -361,6 +362,8 @@ async function run(only: string): Promise<void> {
         }
       } finally {
         await subject.end()
+        // A node may have ended before it removed its part of the last network, whose name the next cluster needs.
+        for (const { dockerd } of hosts) await dockerd.docker("network", "prune", "--force")
       }
     }
   } finally {

@@ -25,8 +25,11 @@ export class Expectations {
   readonly #rehearsal: Rehearsal
   readonly #settings: Pick<Traffic, "loads" | "calls">
   readonly #started: Instant
-  /** Those that have held, with the time that counted. */
-  readonly #met = new Map<Expected, { readonly from: Instant; readonly to: Instant }>()
+  /** Those that have held, with the time that counted, and the services that answered nobody at its end. */
+  readonly #met = new Map<
+    Expected,
+    { readonly from: Instant; readonly to: Instant; readonly down: ReadonlyArray<string> }
+  >()
 
   constructor(rehearsal: Rehearsal, settings: Pick<Traffic, "loads" | "calls">) {
     this.#rehearsal = rehearsal
@@ -42,7 +45,12 @@ export class Expectations {
     if (during !== undefined) rehearsal.run(during)
     for (const end = rehearsal.now + within; ; rehearsal.run(interval)) {
       const [missed] = expectations.flatMap((one) => this.#missed(step, one, from, rehearsal.now) ?? [])
-      if (missed === undefined) this.#met.set(step, { from, to: rehearsal.now })
+      if (missed === undefined)
+        this.#met.set(step, {
+          from,
+          to: rehearsal.now,
+          down: expectations.map(({ service }) => service).filter((name) => this.#isDown(name)),
+        })
       if (missed === undefined || rehearsal.now >= end) return missed
     }
   }
@@ -58,12 +66,16 @@ export class Expectations {
     const backAt = (service: string, from: Instant): Instant | undefined =>
       spansOf(service, traffic, from, rehearsal.now).find(({ answered }) => answered > 0)?.at
     const lastAction = steps.findLastIndex((one) => one.kind === "step" && !("wait" in one.step))
-    for (const [step, { from, to }] of this.#met) {
+    for (const [step, { from, to, down }] of this.#met) {
       const isOpen = steps.indexOf(step) > lastAction && step.during === undefined
       for (const one of step.expectations.filter(isLimit)) {
-        const missed = this.#missed(step, one, from, (isOpen ? undefined : backAt(one.service, to)) ?? rehearsal.now)
-        const isDown = backAt(one.service, to) === undefined
-        if (missed) return isDown ? { ...missed, actual: `${missed.actual} and does not end` } : missed
+        const { service, figure, text } = one
+        if (!isOpen && !down.includes(service)) continue
+        const end = backAt(service, to)
+        if (end === undefined && figure === "outage")
+          return { service, expected: text, actual: "down for good", position: step.position }
+        const missed = this.#missed(step, one, from, isOpen ? rehearsal.now : (end ?? rehearsal.now))
+        if (missed) return missed
       }
     }
     const said = [...this.#met.keys()].flatMap(({ expectations }) => expectations)
@@ -72,13 +84,18 @@ export class Expectations {
     const service = services.find(
       (name) =>
         (traffic.samples.get(name)?.at(-1)?.desired ?? 0) > 0 &&
-        backAt(name, rehearsal.now) === undefined &&
+        this.#isDown(name) &&
         ![...calledBy(name, traffic.calls)].some(isMeantDown),
     )
     const position = steps.at(-1)?.position
     return service === undefined
       ? undefined
       : position && { service, expected: `${service} to answer in the end`, actual: "down for good", position }
+  }
+
+  #isDown(service: string): boolean {
+    const { now } = this.#rehearsal
+    return spansOf(service, this.#traffic(), now, now)[0]?.answered === 0
   }
 
   #traffic(): Traffic {
@@ -180,6 +197,7 @@ function holds({ comparison, value }: Expectation, actual: number): boolean {
     case ">=":
       return actual >= value
     case "=":
-      return actual === value
+      // Shares are sums of fractions.
+      return Math.abs(actual - value) < 1e-6
   }
 }

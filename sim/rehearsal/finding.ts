@@ -2,7 +2,7 @@ import type { Millis } from "../../core/instant.ts"
 import { ruleOf, rules } from "./findings/all.ts"
 import { doesNotStart } from "./findings/does-not-start.ts"
 import { hasNoVolume } from "./findings/has-no-volume.ts"
-import { forGood, type Rule, type Subject, type Told } from "./findings/rule.ts"
+import { forGood, type Rule, type Subject, type Symptom, type Told } from "./findings/rule.ts"
 import { outcomeOf, type ScenarioOutcome } from "./outcome.ts"
 import type { Location } from "./stack/locate.ts"
 
@@ -40,10 +40,11 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   const service = subject.service.name
   // Every scenario goes badly for a service that never ran: only what the file shows counts then.
   const seen = doesNotStart.find(subject) ? { ...subject, outcomes: subject.outcomes.slice(0, 1) } : subject
+  const danger = rules.find((rule) => rule.endangersData && rule.find(seen))
   return rules.flatMap((rule) => {
     const symptom = rule.find(seen)
     if (symptom === undefined) return []
-    const { key, outcomes = [], ...rest } = symptom
+    const { key, outcomes = [], ...rest } = danger && danger !== rule ? deferred(symptom, danger) : symptom
     const harm_ms = harmIn(outcomes[0], rule, service) ?? forGood
     const path = ["services", service, ...key.split(".")]
     return [
@@ -58,6 +59,14 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
       },
     ]
   })
+}
+
+/** Deploying anything but the settings of updates replaces a service's tasks, which must wait until its data is safe. */
+function deferred(symptom: Symptom, { id }: Rule): Symptom {
+  const { proposal } = symptom
+  if (!proposal?.edits.some(({ path }) => !/^(update|rollback)_config$/.test(path[3] ?? ""))) return symptom
+  const caveat = [`mend ${id} first, since this replaces its tasks`, proposal.caveat ?? []].flat().join("; ")
+  return { ...symptom, proposal: { ...proposal, caveat } }
 }
 
 const verdicts = ["problem", "known", "accepted", "note"] as const

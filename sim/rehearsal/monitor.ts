@@ -202,7 +202,7 @@ export class Monitor {
       : !reached.includes(host)
         ? "the node is cut off"
         : container?.State.Status !== "running"
-          ? "it has ended, and not every node knows it yet"
+          ? "it has ended, and requests still go to it"
           : container.Defect
             ? "it runs and does not answer"
             : "it is still starting"

@@ -28,6 +28,8 @@ const drydock = (...argv: ReadonlyArray<string>) => {
 /** On a slow host it says how far it is. */
 const progress = expect.stringMatching(/^(\d+ of \d+ played\n)*$/)
 
+const small = ["--offline", "--managers", "1", "--workers", "1"]
+
 const stack = "services:\n  web:\n    image: nginx\n    ports: ['80:80']\n"
 
 describe("drydock rehearse", () => {
@@ -36,7 +38,7 @@ describe("drydock rehearse", () => {
     const before = drydock("rehearse", "--fix", "--junit", "report.xml", "--html", "report.html", "shop.yml")
     expect(before).toMatchObject({ status: 1, stderr: progress })
     expect(before.stdout).toContain("✗ a bad release takes web down for good: nothing rolls it back (line 2)")
-    expect(before.stdout).toContain("With these changes to shop.yml it went well; they are written:")
+    expect(before.stdout).toContain("These changes mend 4 of 4 problems; they are written:")
     expect(readFileSync(join(folder, "report.xml"), "utf8")).toContain("<failure>a bad release takes web down for good")
     expect(readFileSync(join(folder, "report.html"), "utf8")).toContain("<td>web is updated</td>")
     expect(parse(readFileSync(join(folder, "shop.yml"), "utf8")).services.web.deploy.replicas).toBe(2)
@@ -49,7 +51,18 @@ describe("drydock rehearse", () => {
       "calm: [{ wait: 10s }, { expect: { web errors: 0% } }]\n  lost: [{ crash: node of web.1 }, { expect: { web: 1/1, within: 1s } }]"
     const impossible = "impossible: [{ crash: node of web.9 }]"
     writeFileSync(join(folder, "tests.yml"), `stack: web.yml\ntests:\n  ${tests}\n  ${impossible}\n`)
-    const { status, stdout } = drydock("rehearse", "tests.yml")
+    const { status, stdout } = drydock(
+      "rehearse",
+      "--html",
+      "t.html",
+      "--sarif",
+      "t.sarif",
+      "--junit",
+      "t.xml",
+      "tests.yml",
+    )
+    for (const report of ["t.html", "t.sarif", "t.xml"])
+      expect(readFileSync(join(folder, report), "utf8")).toContain("within 1 s, but was 0/1")
     expect(status).toBe(1)
     expect(stdout).toMatch(/^✓ calm\n✗ lost\n {4}tests\.yml:4:36: expected web: 1\/1 within 1 s\n {4} +but was 0\/1/)
     expect(stdout).toContain("but was impossible: no task web.9 runs")
@@ -57,7 +70,53 @@ describe("drydock rehearse", () => {
     expect(drydock("watch", "--replay", "lost.jsonl", "--once").stdout).toContain("stack_web")
   })
 
+  it("reads standard input with an override, in a checkout without secrets, and writes SARIF", () => {
+    const input =
+      "services:\n  web: { image: 'shop/web:$TAG', env_file: .env, secrets: [key] }\nsecrets: { key: { file: ./key } }\n"
+    writeFileSync(join(folder, "over.yml"), "services:\n  web:\n    deploy:\n      update_config: { delay: 1s }\n")
+    const argv = [main, "rehearse", ...small, "--sarif", "out.sarif", "-f", "-", "-f", "over.yml"]
+    const { stdout } = spawnSync(process.execPath, argv, { cwd: folder, encoding: "utf8", input, env: {} })
+    expect(stdout).toContain("nothing rolls it back (over.yml:4) [bad-release-stays]")
+    expect(stdout).toContain("you have environment file ./.env, secret file ./key and $TAG when you deploy")
+    expect(JSON.parse(readFileSync(join(folder, "out.sarif"), "utf8")).runs[0].results[0]).toMatchObject({
+      ...{ ruleId: "bad-release-stays", level: "error" },
+      locations: [{ physicalLocation: { artifactLocation: { uri: "over.yml" }, region: { startLine: 4 } } }],
+    })
+  })
+
+  it("fails only on what is worse than at a git revision, or in a report", () => {
+    writeFileSync(join(folder, "gate.yml"), "services:\n  old: { image: shop/old }\n")
+    const identity = ["-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+    for (const words of [["init"], ["add", "gate.yml"], ["commit", "-m", "first"]])
+      expect(spawnSync("git", [...identity, ...words], { cwd: folder }).status).toBe(0)
+    writeFileSync(join(folder, "gate.yml"), "services:\n  new: { image: shop/new }\n  old: { image: shop/old }\n")
+    const { status, stdout } = drydock("rehearse", ...small, "--json", "--baseline", "HEAD", "gate.yml")
+    expect(status).toBe(1)
+    expect(JSON.parse(stdout).findings.slice(0, 2)).toMatchObject([
+      { service: "new" },
+      { service: "old", isKnown: true },
+    ])
+    writeFileSync(join(folder, "main.json"), stdout)
+    expect(drydock("rehearse", ...small, "--baseline", "main.json", "gate.yml")).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining("no new problems, 1 known"),
+    })
+  })
+
   it.each([
+    [
+      "a baseline that is none",
+      ["rehearse", "--offline", "--baseline", "nix", "web.yml"],
+      "neither a file nor a git revision",
+    ],
+    [
+      "a baseline that is no report",
+      ["rehearse", "--offline", "--baseline", "bad.yml", "web.yml"],
+      "is not what --json prints",
+    ],
+    ["a live swarm offline", ["rehearse", "--offline", "--like", "nix", "web.yml"], "--offline asks no swarm"],
+    ["to mend standard input", ["rehearse", "--fix", "-"], "--fix cannot write to standard input"],
+    ["to explain what no rule finds", ["rehearse", "--explain", "nix"], "update-hangs"],
     ["no file", ["rehearse"], "needs a stack file"],
     ["a file that is not there", ["rehearse", "nix.yml"], "nix.yml: no such file or directory"],
     ["a stack with an error", ["rehearse", "bad.yml"], "bad.yml:3:5: "],

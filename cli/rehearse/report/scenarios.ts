@@ -112,7 +112,10 @@ function decisionOf({ id, service, proposal }: Finding, written: ReadonlySet<str
   const changes = edits
     .filter((edit) => !written.has(JSON.stringify(edit)))
     .map(({ path, value }) => {
-      const [key, text] = [path.slice(2).join("."), stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim()]
+      const [key, text] = [
+        path.slice(path[1] === service ? 2 : 0).join("."),
+        stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim(),
+      ]
       return Array.isArray(value) ? `add to ${key}: ${value.join(", ")}` : `${key}: ${text}`
     })
   return [

@@ -25,6 +25,7 @@ services:
     if (seen === undefined || unmountedData === undefined || isKeptElsewhere) return undefined
     return { level: "problem", key: "image", outcomes: seen.outcomes, facts: unmountedData }
   },
+  endangersData: true,
   words: ({ service, facts }) => ({
     text: `${service} loses its data with every update`,
     detail: `no volume is mounted at ${facts}, where its image keeps them`,

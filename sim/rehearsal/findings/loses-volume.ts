@@ -1,3 +1,4 @@
+import { descope, namespaceLabel } from "../../../compose/index.ts"
 import { edit, forGood, type Proposal, type Rule, type Subject, seenIn } from "./rule.ts"
 import { spreadData } from "./spread-data.ts"
 
@@ -37,6 +38,7 @@ volumes: { data: {} }`,
     }
   },
   harm: ({ data }) => (data === undefined ? 0 : forGood),
+  endangersData: true,
   words: ({ service, facts: volume }) => ({
     text: `${service} loses its data when its node is lost or drained`,
     detail: volume.startsWith("/")
@@ -47,11 +49,16 @@ volumes: { data: {} }`,
 
 function stayWithData({ service, stack, runsOn: [node] }: Subject, volume: string): Proposal | undefined {
   if (service.replicas !== 1 || service.mode !== "replicated") return undefined
+  const namespace = service.spec.Labels?.[namespaceLabel] ?? ""
   // Services that share a volume have to stay together.
-  const { name } = stack.find(({ data }) => data.some(({ source }) => source === volume)) ?? service
-  const label = `${name}-data`
+  const sharing = stack.filter(({ container }) =>
+    container.Mounts?.some(({ Source = "" }) => descope(namespace, Source) === volume),
+  )
+  const label = `${(sharing.find(({ mode, data }) => mode !== "job" && data.length > 0) ?? service).name}-data`
   return {
-    edits: [edit(service, "deploy.placement.constraints", [`node.labels.${label} == true`])],
+    edits: sharing
+      .filter(({ mode }) => mode !== "global")
+      .map((one) => edit(one, "deploy.placement.constraints", [`node.labels.${label} == true`])),
     caveat:
       "before you deploy, label the node that has the data now, and no other: without the label it stays pending, on another node it starts empty",
     nodeLabel: { label, ...(node !== undefined && { node }) },

@@ -26,6 +26,9 @@ services:
   groupBy: (reader) => reader,
   words: ({ facts: reader }, group) => ({
     text: `${reader === "swarm-cronjob" ? "nothing starts" : "nobody can reach"} ${namesOf(group)}: ${reader} reads deploy.labels in a swarm, not labels`,
+    ...(reader !== "swarm-cronjob" && {
+      detail: "a proxy that is set to read labels of containers sees only those on its own node",
+    }),
   }),
 }
 

@@ -15,6 +15,8 @@ export interface Rule<Facts = unknown> {
   harm?(outcome: ServiceOutcome): Millis
   /** By how much chance alone changes the harm. Default: 5 s. */
   readonly noise_ms?: Millis
+  /** While a service has it, a new task may start without its data: no change that replaces tasks is safe. */
+  readonly endangersData?: true
   /** Findings with the same key are told in one sentence. Left out: each has its own. */
   groupBy?(facts: Facts): string
   words(

@@ -32,6 +32,7 @@ volumes: { data: {} }`,
     if (mount === undefined || nodes.length < 2 || !isBalanced || known.state === "replicated") return undefined
     return { level: "problem", key: "volumes", facts: mount.source }
   },
+  endangersData: true,
   words: ({ service, facts }) => ({
     text: `the data of ${service} is spread over its nodes, and lost with them: each has its own volume ${facts}`,
     detail: "no change of this file alone mends it: the data has to move to storage that all nodes share",

@@ -36,6 +36,7 @@ const images: ReadonlyMap<string, KnownImage> = new Map(
     mariadb: { state: "own", data: "/var/lib/mysql", ports: [3306], memory_min: 80, startup_ms: seconds(5) },
     mongo: { state: "own", data: "/data/db", ports: [27017], memory_min: 100 },
     influxdb: { state: "own", data: "/var/lib/influxdb" },
+    neo4j: { state: "own", data: "/data" },
     "mssql/server": { state: "own", data: "/var/opt/mssql", memory_min: 1_900 },
     elasticsearch: {
       state: "replicated",
@@ -90,6 +91,16 @@ const servers =
 /** Their arguments name servers, too: `pg_dump -U postgres`. */
 const clients = /\b(pg_dump(all)?|pg_restore|psql|mysqldump|mariadb-dump|mongodump|mongosh|redis-cli)\b/
 
+/** Whether an image is known to come with a health check, for when no registry tells. */
+export const hasOwnHealthcheck = (repository: string): boolean =>
+  /(^|\/)(gitlab-[ce]e|pihole|cadvisor|uptime-kuma|vaultwarden\/server|authelia|paperless-ngx|open-webui|localstack|filebrowser|etherpad|graylog|jellyfin\/jellyfin|mattermost-\w+-edition|netdata|kong|swarmpit)$/.test(
+    repository,
+  )
+
+/** Proxies try again while something that they call is gone; other programs may end. */
+export const isProxy = ({ Image = "" }: ContainerSpec): boolean =>
+  /(^|\/)(traefik|caddy|haproxy)$/.test(repositoryOf(Image))
+
 export const commandOf = ({ Command = [], Args = [] }: ContainerSpec): string => [...Command, ...Args].join(" ")
 
 /** Whether a container runs its image's server, and not another program that comes with it, such as pg_dump. */
@@ -104,6 +115,7 @@ export function knownOf(spec: ContainerSpec): KnownImage {
     .replace(/^(quay\.io|ghcr\.io|docker\.elastic\.co|mcr\.microsoft\.com)\//, "")
     .replace(/^(\w+)\/\1$/, (both, name: string) => (images.has(name) ? name : both))
   const known = images.get(repository)
+  if (repository === "influxdb" && isAtLeast(spec.Image ?? "", 2)) return { ...known, data: "/var/lib/influxdb2" }
   if (known) return runsServer(spec) ? known : {}
   return clustered.test(repository) ? { state: "replicated" } : single.test(repository) ? { state: "own" } : {}
 }

@@ -5,7 +5,7 @@ import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../../core/m
 import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
 import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
-import { commandOf, type KnownImage, knownOf, runsServer } from "./known-images.ts"
+import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, runsServer } from "./known-images.ts"
 import { unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is said or guessed of its programs. */
@@ -105,8 +105,11 @@ export function profilesOf(
       calls: [...(calls.get(name) ?? []), ...outsideCalls(container, specs)],
       data: isStateless || known.state === "none" ? [] : mounts.filter(({ isData }) => isData),
       state: hasState && !isStateless ? "stateful" : isStateless || known.state === "none" ? "stateless" : "unknown",
-      unmountedData: isStateless ? undefined : unmountedFolder(container, folders),
-      hasHealthcheck: probe !== undefined || told.some(({ healthcheck }) => healthcheck?.Test?.length),
+      unmountedData: isStateless || oneShot.test(name) ? undefined : unmountedFolder(container, folders),
+      hasHealthcheck:
+        probe !== undefined ||
+        hasOwnHealthcheck(repositoryOf(container.Image ?? "")) ||
+        told.some(({ healthcheck }) => healthcheck?.Test?.length),
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),
       hasHostNetwork: Networks.some(({ Target }) => Target === "host"),
       hasReservations: Object.values(Resources?.Reservations ?? {}).some(Boolean),

@@ -2,10 +2,10 @@
 import { descope, type StackSpecs } from "../../../compose/index.ts"
 import { type Millis, seconds } from "../../../core/instant.ts"
 import type { ContainerSpec } from "../../../core/model/container-spec.ts"
-import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
-import { repositoryOf } from "../../machine/engine/image-name.ts"
+import { type ImageBehaviour, wellKnownImages } from "../../machine/engine/image-behaviour.ts"
+import { familiarName, repositoryOf } from "../../machine/engine/image-name.ts"
 import type { Release } from "../action.ts"
-import { commandOf, knownOf } from "./known-images.ts"
+import { commandOf, hasOwnHealthcheck, knownOf } from "./known-images.ts"
 import { isJob } from "./profile.ts"
 
 /** Until a server answers after its start, and until a job is done, where nobody says more. */
@@ -22,14 +22,16 @@ const saidStartup = (image: string, said: ReadonlyArray<ImageBehaviour>): Millis
 
 /** The behaviour of every image in a stack, and of its next releases. `said`: what somebody says of some. */
 export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour> = []): ReadonlyArray<ImageBehaviour> {
-  const containers = stack.services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec ?? {})
-  return [...new Set(containers.map(({ Image = "" }) => repositoryOf(Image)))].flatMap((repository) => {
+  const tags = stack.services.map(({ TaskTemplate }) => familiarName(TaskTemplate.ContainerSpec?.Image ?? ""))
+  return [...new Set(tags.map(repositoryOf))].flatMap((repository) => {
     const startup_ms = saidStartup(repository, said) ?? knownOf({ Image: repository }).startup_ms ?? startup
-    // Without its command, a container of a base image would run a shell that ends at once.
-    const isCommanded = containers.some((one) => repositoryOf(one.Image ?? "") === repository && commandOf(one) !== "")
     const exists = !repository.startsWith("nosuch/")
     return [
-      { repository, startup_ms, exists, ...(isCommanded && { entrypoint: [], cmd: [] }) },
+      { repository, startup_ms, exists, ...(hasOwnHealthcheck(repository) && { healthcheck: { Test: passing } }) },
+      // Which tags there are, only a registry knows.
+      ...tags
+        .filter((tag) => repositoryOf(tag) === repository && !/:no-?such/.test(tag))
+        .map((tag) => ({ repository: tag })),
       { repository: releaseImage(repository, "good"), startup_ms },
       { repository: releaseImage(repository, "exits"), startup_ms, defect: "exits" as const },
       { repository: releaseImage(repository, "hangs"), startup_ms, defect: "hangs" as const },
@@ -42,7 +44,7 @@ const closed = /^(|true|false|:|done|fi|exit( \d+)?|sleep ([\d.]+[smhd]?|infinit
 /** Commands that ask a host, which is the first group. */
 const asking = /^(?:nc|wget|curl)(?: -[\w-]+(?: [\d-]+| \/dev\/null)?)* (?:http:\/\/)?([\w-]+)(?:[: ]\d+)?\/?$/
 
-/** Whether a command needs nothing but a shell and these services, until it becomes a server. */
+/** Whether a command needs nothing but a shell and these services. */
 function isKnowable(command: string, services: ReadonlySet<string>): boolean {
   if (/[$`<>]/.test(command)) return false
   const commands = command
@@ -52,9 +54,17 @@ function isKnowable(command: string, services: ReadonlySet<string>): boolean {
   return commands.every((one) => closed.test(one) || services.has(asking.exec(one)?.[1] ?? ""))
 }
 
+const lasting = ["sleep", "infinity"]
+
+/** Without a command an image is a server, unless it is a base image, whose shell would end at once. */
+const asServer = (container: ContainerSpec): ContainerSpec =>
+  wellKnownImages.some(({ repository, entrypoint }) => entrypoint && repository === repositoryOf(container.Image ?? ""))
+    ? { ...container, Command: lasting }
+    : container
+
 /** A job whose program is unknown works for as long as its image takes to start, and succeeds. */
 export const asJob = (container: ContainerSpec, said: ReadonlyArray<ImageBehaviour>): ContainerSpec =>
-  commandOf(container) === ""
+  ["", lasting.join(" ")].includes(commandOf(container))
     ? { ...container, Command: ["sleep", String((saidStartup(container.Image ?? "", said) ?? jobTime) / 1_000)] }
     : container
 
@@ -68,14 +78,18 @@ export function withStandIns(stack: StackSpecs, said: ReadonlyArray<ImageBehavio
     const { Command, Args, Healthcheck, User: _user, Groups: _groups, Dir: _dir, ...rest } = ContainerSpec
     const [kind = "NONE", ...check] = Healthcheck?.Test ?? []
     const isChecked = kind === "NONE" || isKnowable(check.join(" "), others)
+    const isKept = isKnowable(commandOf(ContainerSpec), others)
     const container = {
       ...rest,
-      ...(isKnowable(commandOf(ContainerSpec), others) && { ...(Command && { Command }), ...(Args && { Args }) }),
+      ...(isKept && { ...(Command && { Command }), ...(Args && { Args }) }),
       ...(Healthcheck && { Healthcheck: isChecked ? Healthcheck : { ...Healthcheck, Test: passing } }),
     }
     return {
       ...spec,
-      TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: isJob(spec) ? asJob(container, said) : container },
+      TaskTemplate: {
+        ...spec.TaskTemplate,
+        ContainerSpec: isJob(spec) ? asJob(container, said) : isKept ? container : asServer(container),
+      },
     }
   })
   return { ...stack, services }

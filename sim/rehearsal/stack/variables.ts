@@ -14,7 +14,9 @@ function templatesIn(node: Node, path: string): ReadonlyArray<Template> {
   if (node.kind === "sequence") return node.items.flatMap((item) => templatesIn(item, path))
   if (node.kind === "mapping")
     return [...node.fields].flatMap(([key, field]) => templatesIn(field.node, path ? `${path}.${key}` : key))
-  return node.kind === "scalar" && typeof node.value === "string" && node.value.includes("$") ? [{ path, text: node.value, node }] : []
+  return node.kind === "scalar" && typeof node.value === "string" && node.value.includes("$")
+    ? [{ path, text: node.value, node }]
+    : []
 }
 
 /**

@@ -131,7 +131,7 @@ it("errors in files of one's own are shown with what is wrong", async () => {
   expect(said).not.toContain("this is not what is expected")
   put("services: { a: { imagee: a } }", "it.yml")
   expect(await rehearse(`include: [it.yml]\n${web}`, "compose.yaml")).toContain("'imagee' not allowed")
-  expect(await rehearse(`${web}    env_file: ../nothing\n`)).toContain("no such file or directory")
+  expect(await rehearse("stack: ../nothing\n")).toContain("no such file or directory")
   expect(await rehearse("stack: ..\ntests: { a: [{ wait: 1s }] }\n")).toContain("is a directory")
 })
 
@@ -153,9 +153,9 @@ it("words of the file are no secrets, whatever variable has them too", () => {
 
 it("files are called what they are called, wherever the shell stands", async () => {
   const cwd = join(folder, "stack")
-  const argv = ["rehearse", "--only", "nothing", put(`${web}    env_file: ./gone.env\n`)]
+  const argv = ["rehearse", "--only", "nothing", put("stack: ./gone.yml\n")]
   const { stderr } = await drydock(argv, {}, { env: { ...env, PWD: cwd, OLDPWD: folder }, cwd })
-  expect(stderr).toContain(join(cwd, "gone.env"))
+  expect(stderr).toContain(join(cwd, "gone.yml"))
 })
 
 it("images of a registry on this machine are there: no simulated machine is asked for them", () => {

@@ -23,6 +23,15 @@ describe("a health check is proposed only where it is sure to pass:", () => {
     ["postgres:16", { Args: ["sh", "-c", "pg_dump -h db shop > /backups/shop.sql"] }, undefined],
     ["postgres:16", { Args: ["-c", "port=5433"] }, undefined],
     ["redis:7", { Args: ["redis-server", "--requirepass", "secret"] }, "redis-cli ping"],
+    ["nginx:1.16-alpine", {}, undefined],
+    ["nginx:1.17.9", {}, undefined],
+    ["nginx:ours", {}, undefined],
+    ["mariadb:10.3", {}, "mysqladmin ping"],
+    ["mariadb:10.11", {}, "mariadb-admin ping"],
+    ["mariadb:focal", {}, undefined],
+    ["grafana/grafana:8.5.14", { port: 3000 }, undefined],
+    ["mongo:7", { Args: ["--replSet", "rs0"] }, undefined],
+    ["redis:7", { Args: ["redis-server", "/etc/redis.conf"] }, undefined],
     ["mongo:4.4", {}, undefined],
   ] as const)("%s %o", (image, spec, test) => {
     expect(proposed(image, spec as Parameters<typeof proposed>[1])).toBe(test)

@@ -28,20 +28,23 @@ function stackFile(text: string): string {
 }
 
 describe("a rehearsed stack", () => {
-  it("hears what goes wrong with the voting app, and after the proposed changes only its own images lack health checks", async () => {
-    const { problems, mended } = await rehearsed("examples/voting-app.yml")
+  it("hears what goes wrong with the voting app, and after the safe changes only what its owner has to decide or write", async () => {
+    const { problems, mended, findings } = await rehearsed("examples/voting-app.yml")
     expect(problems).toMatchInlineSnapshot(`
       [
-        "db loses its data when manager1 is lost or drained",
+        "db loses its data when its node is lost or drained",
+        "tasks of vote and worker do not come back after a quick, planned reboot",
         "a bad release takes vote, redis, worker and db down for good: nothing rolls it back",
         "a release of vote, redis, db and result that answers nobody is taken for a good one: they have no health check",
         "requests to vote (N s) and result (N s) fail in every update",
         "result (N s) is down when its node is lost, until another takes over",
       ]
     `)
-    expect(mended.labels).toEqual([{ node: "manager1", label: "db-data" }])
+    expect(findings[0]?.proposal?.nodeLabel).toEqual({ label: "db-data" })
     expect((await rehearsed(stackFile(mended.text))).problems).toEqual([
-      "a release of vote and result that answers nobody is taken for a good one: they have no health check",
+      "db loses its data when its node is lost or drained",
+      "tasks of worker do not come back after a quick, planned reboot",
+      "a release of vote, db and result that answers nobody is taken for a good one: they have no health check",
       "requests to vote (N s) and result (N s) fail in every update",
     ])
   })

@@ -1,0 +1,177 @@
+import { describe, expect, it } from "vitest"
+import { pageOf } from "../../../cli/rehearse/report/pages.ts"
+import { examine, statementsOf, verdictOf } from "../../../sim/rehearsal/finding.ts"
+import { rules } from "../../../sim/rehearsal/findings/all.ts"
+import { withAcceptances, withBaseline } from "../../../sim/rehearsal/gate.ts"
+import { player } from "../../../sim/rehearsal/job.ts"
+import type { OpenOptions } from "../../../sim/rehearsal/open.ts"
+import { subjectsOf } from "../../../sim/rehearsal/play.ts"
+import { diagnose, rehearse } from "../../../sim/rehearsal/rehearse.ts"
+import { opened } from "./opened.ts"
+
+const small = { managers: 1, workers: 2 }
+const optionsOf = (text: string, options: OpenOptions = small) => ({ ...opened(text, options), seed: 1, player })
+const app = (keys: string, rest = ""): string => `services: { app: { ${keys} } }\nvolumes: { data: {} }\n${rest}`
+
+describe("every rule", () => {
+  it.each(rules)("finds $id in the example of its page", async ({ id, page }) => {
+    const { findings } = await diagnose(optionsOf(page.example, { managers: 3, workers: 0 }))
+    const [statement] = statementsOf(findings.filter((finding) => finding.id === id))
+    expect(statement?.text).toContain("app")
+    expect(`${statement?.text} ${statement?.detail}`).not.toMatch(/(manager|worker)\d/)
+  })
+
+  it("has its page in the manual", async () => {
+    const head =
+      "# Findings\n\nWhat [a rehearsal](rehearsal.md) can find, worst first. `drydock rehearse --explain ID` prints one of these.\n"
+    await expect([head, ...rules.map(pageOf)].join("\n")).toMatchFileSnapshot("../../../docs/findings.md")
+  })
+})
+
+const routed = (port: number): string =>
+  `deploy: { labels: [traefik.http.services.a.loadbalancer.server.port=${port}] }`
+
+it.each([
+  [`image: nginx, ${routed(8080)}`, ["wrong-port"]],
+  [`image: nginx, volumes: ["./a.conf:/etc/nginx/nginx.conf"], ${routed(8080)}`, []],
+  [`image: a/b, ${routed(8080)}`, []],
+  [`image: a/b, ports: ["8080:3000"], ${routed(8080)}`, ["wrong-port"]],
+  [`image: a/b, healthcheck: { test: "curl localhost:3000" }, ${routed(80)}`, ["wrong-port"]],
+  [`image: a/b, healthcheck: { test: "curl localhost:9000/actuator/health" }, ${routed(80)}`, []],
+  ['image: nginx, deploy: { labels: { caddy.reverse_proxy: "{{upstreams 81}}" } }', ["wrong-port"]],
+  ["image: a/b, labels: { caddy: a.example.com }", ["misplaced-labels"]],
+  ['image: a/b, labels: { swarm.cronjob.schedule: "0 3 * * *" }, deploy: { replicas: 0 }', ["misplaced-labels"]],
+  ["image: a/b, labels: [traefik.enable=false]", []],
+  [
+    "image: a/b, environment: [JAVA_OPTS=-Xmx1g], deploy: { resources: { limits: { memory: 512M } } }",
+    ["too-little-memory"],
+  ],
+  ["image: mysql, command: mysqldump, deploy: { resources: { limits: { memory: 64M } } }", []],
+  ['image: a/b, volumes: ["/srv/a:/a"], deploy: { update_config: { order: start-first } }', ["overlapping-writers"]],
+  ['image: a/b, volumes: ["/srv/a:/a:ro", "/l:/var/log"], deploy: { update_config: { order: start-first } }', []],
+])("the file alone shows of { %s }: %j", (keys, ids) => {
+  expect(
+    subjectsOf(optionsOf(app(keys)), [])
+      .flatMap(examine)
+      .map(({ id }) => id),
+  ).toEqual(ids)
+})
+
+describe("advice", () => {
+  const web = 'image: nginx, ports: ["80:80"]'
+
+  it.each([
+    ["a folder that it can write to", app(`${web}, volumes: ["/srv/a:/a"]`)],
+    ["one place on each node", app(`${web}, deploy: { placement: { max_replicas_per_node: 1 } }`)],
+    ["a port of its host", app("image: nginx, ports: [{ target: 80, published: 80, mode: host }]")],
+    ["its owner's word", app(web, "x-rehearsal: { stateful: [app] }")],
+  ])("has no second task for a service with %s", async (_, text) => {
+    const { findings } = await diagnose(optionsOf(text))
+    const proposed = JSON.stringify(findings.map(({ proposal }) => proposal))
+    expect(proposed).toContain("rollback")
+    expect(proposed).not.toMatch(/start-first|replicas/)
+  })
+
+  it("writes a second replica of an unknown image only once its owner calls it stateless", async () => {
+    const mended = async (rest: string) =>
+      (await rehearse(optionsOf(app('image: a/b, ports: ["80:80"]', rest), { managers: 3, workers: 0 }))).mended.text
+    expect(await mended("")).not.toMatch(/start-first|replicas/)
+    expect(await mended("x-rehearsal: { stateless: [app] }")).toContain("replicas: 2")
+  })
+
+  it("names the node of the real swarm that has the data, and replaces no task before it is labelled", async () => {
+    const text = app('image: "postgres:16", ports: ["5432:5432"], volumes: ["data:/var/lib/postgresql/data"]')
+    const nodes = ["ash", "elm", "oak"].map((name) => ({ name, role: "manager" as const }))
+    const like = { nodes, networks: [], secrets: [], configs: [], services: opened(text).stack.specs.services }
+    for (const node of ["ash", "oak"]) {
+      const { mended } = await rehearse(optionsOf(text, { like: { ...like, places: { stack_app: [node] } } }))
+      expect(mended.labels).toEqual([{ node, label: "app-data" }])
+      expect(mended.text).not.toMatch(/constraints|healthcheck/)
+    }
+  })
+
+  it("tells of an update that hangs on a smaller cluster, unless the cluster is known", async () => {
+    const text = app(
+      "image: a/b, deploy: { replicas: 2, placement: { max_replicas_per_node: 1 }, update_config: { order: start-first } }",
+    )
+    const told = async (options: OpenOptions) =>
+      statementsOf((await diagnose(optionsOf(text, options))).findings)
+        .map((one) => one.text)
+        .join()
+    expect(await told({})).toContain("waits forever on 1 manager and 1 worker")
+    expect(await told(small)).not.toContain("waits forever")
+  })
+})
+
+it("what is in an image or on a host is unknown, not absent", async () => {
+  const { findings } = await diagnose(
+    optionsOf(`services:
+  a: { image: ours, user: app, command: 'bash -c "source /venv/bin/activate && exec celery"' }
+  b: { image: alpine, command: [sh, -ec, "cat /etc/nodename; exec /run.sh"] }
+  c: { image: "postgres:19rc1", healthcheck: { test: test -f /ready, interval: 2s } }
+  d: { image: traefik/whoami, healthcheck: { test: [CMD, /probe], interval: 2s } }
+  e: { image: alpine, command: sh -c "exit 1" }
+`),
+  )
+  expect(findings.flatMap(({ id, service }) => (id === "does-not-start" ? service : []))).toEqual(["e"])
+})
+
+it("variables that are not set get values that fit where they stand", () => {
+  const { assumed, madeUpImages } = opened(
+    app(
+      `image: "$HUB/a:\${TAG:?}", ports: ["$PORT:80"], volumes: ["$DIR/a:/a"], environment: [A=$FREE], deploy: { replicas: $COUNT, resources: { limits: { memory: $RAM } } }`,
+    ),
+  )
+  expect(assumed).toEqual(["you have $HUB, $TAG, $PORT, $DIR, $COUNT and $RAM when you deploy"])
+  expect(madeUpImages.size).toBe(1)
+})
+
+it.each(["update_config: { failure_action: Rollback }", "restart_policy: { condition: always }", "endpoint_mode: dns"])(
+  "a word that Docker's managers refuse is an error: %s",
+  (keys) => {
+    expect(() => opened(app(`image: a, deploy: { ${keys} }`))).toThrow(
+      "stack.yml:1:13: Docker's managers refuse service app",
+    )
+  },
+)
+
+describe("a gate", () => {
+  const options = optionsOf(
+    app(
+      'image: nginx, ports: ["80:81"]',
+      "x-rehearsal: { accept: [{ finding: wrong-port, service: [app], reason: soon, until: 2027-01-31 }] }",
+    ),
+  )
+  const found = subjectsOf(options, [])
+    .flatMap(examine)
+    .map((one) => ({ ...one, file: "", position: { line: 1, column: 1 } }))
+
+  it("lets an accepted finding pass until its date, and as long as it is there", () => {
+    const judged = (findings: typeof found, today: string) =>
+      withAcceptances(findings, options.accept ?? [], today).map((one) => `${one.id} ${verdictOf(one)}`)
+    expect(judged(found, "2027-01-31")).toEqual(["wrong-port accepted"])
+    expect(judged(found, "2027-02-01")).toEqual(["wrong-port problem", "stale-acceptance problem"])
+    expect(judged([], "2027-01-01")).toEqual(["stale-acceptance problem"])
+  })
+
+  it("refuses an acceptance without a reason, or of a finding that there is not", () => {
+    const accepting = (keys: string) => () =>
+      opened(app("image: a", `x-rehearsal: { accept: [{ service: app, ${keys} }] }`))
+    expect(accepting("finding: one-node")).toThrow("reason")
+    expect(accepting("finding: one-nod, reason: a")).toThrow("did you mean one-node?")
+  })
+
+  it("lets pass what the baseline has, unless it has become much worse", () => {
+    const against = (change: object) =>
+      withBaseline(
+        found,
+        found.map((one) => ({ ...one, ...change })),
+      ).map(verdictOf)
+    expect([{}, { harm_ms: 1_000 }, { service: "other" }, { accepted: "then" }].flatMap(against)).toEqual([
+      "known",
+      "problem",
+      "problem",
+      "problem",
+    ])
+  })
+})
