@@ -123,12 +123,14 @@ export class Monitor {
     const store = world.bestStore()
     for (const service of store?.all("services") ?? []) {
       if (isJob(service.Spec)) continue
-      let [running, wanted] = [0, 0]
+      let running = 0
+      // With start-first, a node of a global service has two tasks for a while.
+      const wanted = new Set<string | undefined>()
       for (const task of store?.find("tasks", "service", service.ID) ?? []) {
         if (working.has(task.ID)) running++
-        if (isToRun(task.DesiredState)) wanted++
+        if (isToRun(task.DesiredState)) wanted.add(task.NodeID)
       }
-      const desired = modeOf(service.Spec) === "replicated" ? replicasOf(service.Spec) : wanted
+      const desired = modeOf(service.Spec) === "replicated" ? replicasOf(service.Spec) : wanted.size
       const answers = this.#answers.get(service.ID) ?? this.#requests(service, entries)
       this.#answers.set(service.ID, answers)
       this.#add(service.Spec.Name, { at: world.now, desired, running, ...answers })

@@ -54,7 +54,8 @@ const formats = {
   size: (text: string) => Result.isSuccess(parseSize(text)),
   rate: /^\d+(\.\d+)?\/(s|m|h)$/,
   date: /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/,
-  "whole hour": /^([01]?\d|2[0-3])$/,
+  // Docker refuses numbers as keys, even under x-rehearsal.
+  "whole hour": /^([01]?\d|2[0-3])h$/,
   "time of day": /^([01]?\d|2[0-3]):[0-5]\d$/,
 }
 
@@ -144,7 +145,7 @@ function distinct(errors: ReadonlyArray<ErrorObject>): ReadonlyArray<ErrorObject
 }
 
 /** Of values that are no plain numbers, the unit that is likely meant, by format. */
-const units: Readonly<Record<string, string>> = { duration: "s", rate: "/s", size: "M" }
+const units: Readonly<Record<string, string>> = { duration: "s", rate: "/s", size: "M", "whole hour": "h" }
 
 function errorOf(
   error: ErrorObject,
@@ -282,7 +283,7 @@ function loadOf(entry: string | LoadEntry): ServiceLoad {
     ...(timeout !== undefined && { timeout_ms: millis(timeout) }),
     ...(hours && {
       hours: Object.entries(hours)
-        .map(([hour, text]) => [Number(hour), perSecond(text)] as const)
+        .map(([hour, text]) => [Number.parseInt(hour, 10), perSecond(text)] as const)
         .sort(([a], [b]) => a - b),
     }),
   }

@@ -140,7 +140,7 @@ export const settingsSchema = object("A rehearsal of a stack", {
           hours: {
             type: "object",
             description: "From these hours of the day on, other rates",
-            propertyNames: { format: "whole hour", description: "0 to 23" },
+            propertyNames: { format: "whole hour", description: "0h to 23h" },
             additionalProperties: rate,
           },
           latency: { ...duration, description: "Time until an answer, half of them take longer (default 20ms)" },

@@ -1,5 +1,5 @@
 import { startsFirst } from "../stack/profile.ts"
-import { mountName } from "../stack/storage.ts"
+import { mostFragile, mountName } from "../stack/storage.ts"
 import type { Rule } from "./rule.ts"
 import { stopFirst } from "./updates.ts"
 
@@ -24,12 +24,13 @@ volumes: { data: {} }`,
     ],
   },
   find({ service }) {
-    const [mount] = service.data
+    const mount = mostFragile(service.data)
     const isInRollback = service.spec.RollbackConfig?.Order === "start-first"
     if (mount === undefined || service.mode === "job" || !(startsFirst(service) || isInRollback)) return undefined
     // Replicas that share their data all the time have a finding of their own, and the order changes nothing of it.
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
+    if (mount.isUploads) return { level: "note", key, facts: mount.source }
     const caveat = service.known.state
       ? undefined
       : "requests then fail in every update; if two may share these files, name the service under stateless instead"
@@ -37,6 +38,6 @@ volumes: { data: {} }`,
   },
   words: ({ service, facts }) => ({
     text: `two tasks of ${service} write to ${mountName(facts)} at once when one replaces the other`,
-    detail: "with order: start-first the new one refuses to start there, or damages the data",
+    detail: "with order: start-first a database in it refuses to start, or is damaged",
   }),
 }

@@ -1,4 +1,4 @@
-import { mountName } from "../stack/storage.ts"
+import { mostFragile, mountName } from "../stack/storage.ts"
 import type { Rule } from "./rule.ts"
 
 export const sharedData: Rule<string> = {
@@ -21,11 +21,12 @@ services:
   find({ service }) {
     const { mode, replicas, known, spec, data } = service
     const hasOwnHost = known.state === "replicated" && spec.TaskTemplate.Placement?.MaxReplicas === 1
-    const mount = data.find(
+    const shared = data.filter(
       ({ kind, isPerReplica }) => !isPerReplica && (kind === "shared" || (kind === "folder" && !hasOwnHost)),
     )
+    const mount = mostFragile(shared)
     if (mount === undefined || mode !== "replicated" || replicas < 2) return undefined
-    return { level: "problem", key: "deploy.replicas", facts: mount.source }
+    return { level: mount.isUploads ? "note" : "problem", key: "deploy.replicas", facts: mount.source }
   },
   words: ({ service, facts }) => ({
     text: `all replicas of ${service} can write to ${mountName(facts)}`,

@@ -116,6 +116,8 @@ export function knownOf(spec: ContainerSpec): KnownImage {
     .replace(/^(\w+)\/\1$/, (both, name: string) => (images.has(name) ? name : both))
   const known = images.get(repository)
   if (repository === "influxdb" && isAtLeast(spec.Image ?? "", 2)) return { ...known, data: "/var/lib/influxdb2" }
+  // Each would ask for certificates of its own.
+  if (isProxy(spec) && /acme/i.test(commandOf(spec))) return { state: "own" }
   if (known) return runsServer(spec) ? known : {}
   return clustered.test(repository) ? { state: "replicated" } : single.test(repository) ? { state: "own" } : {}
 }

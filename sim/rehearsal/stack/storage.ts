@@ -36,6 +36,17 @@ function kindOf(mount: Mount): WritableMount["kind"] {
   return localVolumes({ ContainerSpec: { Mounts: [mount] } }).length > 0 && !o.includes("addr=") ? "local" : "shared"
 }
 
+/** Of these mounts, the one that two writers most likely damage. Uploads are written once, each under its own name: sharing them is worth a note. */
+export function mostFragile(
+  mounts: ReadonlyArray<WritableMount>,
+): (WritableMount & { readonly isUploads: boolean }) | undefined {
+  const judged = mounts.map((mount) => ({
+    ...mount,
+    isUploads: /\/(uploads?|media|static|assets|files|public|html|wp-content)\/?$/.test(mount.target),
+  }))
+  return judged.find(({ isUploads }) => !isUploads) ?? judged[0]
+}
+
 /** "volume uploads", "folder /srv/db". */
 export const mountName = (source: string): string => `${source.startsWith("/") ? "folder" : "volume"} ${source}`
 

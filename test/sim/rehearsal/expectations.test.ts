@@ -18,7 +18,7 @@ x-rehearsal:
   cluster: { managers: 1, workers: 3, nodes: { worker1: { labels: { zone: a } }, worker2: { labels: { zone: a } } } }
   outside: [payments]
   calls: { web: [db, payments] }
-  load: { web: { rate: 1/s, hours: { 8: 800/s, 20: 1/s }, capacity: 100/s, timeout: 3s } }
+  load: { web: { rate: 1/s, hours: { 8h: 800/s, 20h: 1/s }, capacity: 100/s, timeout: 3s } }
 `
 
 /** How a test of these steps fails. */

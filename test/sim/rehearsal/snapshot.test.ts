@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
 import { drydockVersion } from "../../../core/version.ts"
-import { readStack } from "../../../sim/cluster/stack.ts"
+import { deploySpecs, readStack } from "../../../sim/cluster/stack.ts"
 import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { runOptions } from "../../../sim/rehearsal/play.ts"
 import { Rehearsal } from "../../../sim/rehearsal/rehearsal.ts"
@@ -65,7 +65,9 @@ networks: { inside: { driver: overlay, driver_opts: { key: hunter2 }, labels: { 
   const nodes = [
     { name: "alpha", role: "manager" as const, nodeLabels: { disk: "ssd", "api-key": "hunter2" }, plugins },
   ]
-  const { cluster } = new Rehearsal({ seed: 1, nodes, stack: specs })
+  const { cluster } = new Rehearsal({ seed: 1, nodes, stack: { ...specs, services: [] } })
+  // With its own commands, which a rehearsal would replace.
+  deploySpecs(specs, (request) => cluster.request(request))
   const swarm = {
     nodes: cluster.nodes(),
     networks: cluster.request({ op: "network.list", filters: {} }) as never,
