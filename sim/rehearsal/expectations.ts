@@ -64,7 +64,8 @@ export class Expectations {
     rehearsal.recover()
     const traffic = this.#traffic()
     const backAt = (service: string, from: Instant): Instant | undefined =>
-      spansOf(service, traffic, from, rehearsal.now).find(({ answered }) => answered > 0)?.at
+      spansOf(service, traffic, from, rehearsal.now).find(({ answered }) => answered > 0)?.at ??
+      (this.#isDown(service) ? undefined : rehearsal.now)
     const lastAction = steps.findLastIndex((one) => one.kind === "step" && !("wait" in one.step))
     for (const [step, { from, to, down }] of this.#met) {
       const isOpen = steps.indexOf(step) > lastAction && step.during === undefined
