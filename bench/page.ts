@@ -1,5 +1,5 @@
 import { once } from "node:events"
-import { statSync } from "node:fs"
+import { readdirSync, statSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { fileURLToPath } from "node:url"
@@ -7,6 +7,7 @@ import { type Browser, chromium, type Page } from "playwright-core"
 import { serveFile } from "../cli/page/files.ts"
 import { LiveSession } from "../sim/session/live-session.ts"
 import { runToLink } from "../sim/session/run-link.ts"
+import { loadUntilExampleRuns } from "./page-first-load.ts"
 
 // The web page in Chromium: bytes on the wire, time to a running cluster, frames per second. Build the page first (npm run web:build).
 
@@ -18,10 +19,10 @@ const runs = 3
 /** In order. Workers load on their own, and the browser would not tell of them. */
 const sent: string[] = []
 const kB = (files: ReadonlyArray<string>): string =>
-  `${Math.round(files.reduce((sum, name) => sum + statSync(`${folder}${name}.br`).size, 0) / 1_000)} kB`
+  `${Math.round(files.reduce((sum, name) => sum + (statSync(`${folder}${name}.br`, { throwIfNoEntry: false }) ?? statSync(`${folder}${name}`)).size, 0) / 1_000)} kB`
 
 async function open(browser: Browser, address: string): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } })
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, serviceWorkers: "block" })
   page.setDefaultTimeout(300_000)
   await page.goto(address)
   return page
@@ -39,6 +40,17 @@ const browser = await chromium.launch({
   args: ["--no-sandbox"],
 })
 
+const story = await open(browser, `${address}#story=why`)
+await story.locator(".host").waitFor()
+console.log(`sent until a story is shown: ${kB(sent.splice(0))}`)
+await story.close()
+const example = await open(browser, "about:blank")
+await loadUntilExampleRuns(example, address)
+console.log(`sent until the voting app runs: ${kB(sent)}`)
+await example.close()
+const assets = readdirSync(`${folder}/assets`).flatMap((name) => (name.endsWith(".br") ? [] : `/assets/${name}`))
+console.log(`the whole page: ${kB(assets)}`)
+
 const times: number[] = []
 for (let i = 0; i < runs; i++) {
   const page = await open(browser, address)
@@ -47,17 +59,6 @@ for (let i = 0; i < runs; i++) {
     return performance.now()
   })()`)
   times.push(took)
-  const first = kB(sent)
-  await page.getByText("shop_vote 2/2").waitFor()
-  if (i === 0) {
-    await page.getByRole("button", { name: "Rehearse" }).click()
-    await page.getByText("problems in").first().waitFor()
-    // What containers run is loaded when the stack is deployed.
-    const more = sent.findIndex((name) => name.includes("/programs-"))
-    console.log(
-      `sent: ${first} to a running cluster, ${kB(sent.slice(0, more))} to a deployed stack, ${kB(sent)} after a rehearsal`,
-    )
-  }
   await page.close()
 }
 console.log(`opening to a running cluster: ${times.map((time) => `${Math.round(time)} ms`).join(", ")}`)
@@ -73,6 +74,10 @@ session.apply({ type: "request", host: "manager1", request: { op: "service.creat
 const link = await runToLink({ options: session.options, entries: session.log.entries })
 const page = await open(browser, `${address}#${link}`)
 await page.getByText(`web ${tasks}/${tasks}`).waitFor()
+// A calm cluster draws nothing. These ten seconds have an election in slow motion.
+await page.locator(".host.leader").click()
+await page.getByRole("button", { name: "Crash" }).click()
+await page.locator(".host.down").waitFor()
 const gaps = await page.evaluate<ReadonlyArray<number>>(`(async () => {
   const gaps = []
   const begun = performance.now()

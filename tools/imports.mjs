@@ -59,9 +59,8 @@ function packageError(target, file, folder) {
   if (isBuiltin(target)) {
     if (
       folder === "web" &&
-      !file.endsWith("platform/replacements.ts") &&
       !/config\.ts$/.test(file) &&
-      !file.endsWith("platform/compressed.ts") &&
+      !/platform\/(replacements|compressed|service-worker)\.ts$/.test(file) &&
       target !== "buffer"
     )
       return "a page has no Node"

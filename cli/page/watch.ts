@@ -10,11 +10,13 @@ import { playable, recordingIn } from "../watch/replay.ts"
 import { serveCluster } from "./server.ts"
 
 /** Serves the page for the cluster, or for a recording, until the user interrupts. */
-export async function watchInPage(cli: Cli, replay: string): Promise<void> {
+export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<void> {
   const folder = fileURLToPath(new URL("../../web", import.meta.url))
   if (!existsSync(join(folder, "index.html"))) throw new CliError("the page is not built yet: npm run web:build")
   const link = replay === "" ? undefined : await linkOf(replay)
-  const page = await serveCluster(folder, await addressOf(cli.host, cli.tls), 0)
+  const page = await serveCluster(folder, await addressOf(cli.host, cli.tls), port).catch((error: Error) => {
+    throw new CliError(`cannot serve the page: ${error.message}`)
+  })
   cli.out(`${link === undefined ? page.url : `${new URL(page.url).origin}/#${link}`}\n`)
   await new Promise<void>((resolve) => cli.onInterrupt(resolve))
   page.close()

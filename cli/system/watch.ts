@@ -12,6 +12,11 @@ const parseView = (text: string) => {
   return view === undefined ? Result.fail(`must be one of ${views.join(", ")}`) : Result.succeed(view)
 }
 
+const parsePort = (text: string) =>
+  /^\d+$/.test(text) && Number(text) <= 65_535
+    ? Result.succeed(Number(text))
+    : Result.fail("must be a port from 0 to 65535")
+
 export const command = define({
   usage: "[OPTIONS]",
   arity: noArgs,
@@ -21,6 +26,7 @@ export const command = define({
     interval: duration("Refresh interval (default 500ms)"),
     view: one("string", `View to show ("${views.join('", "')}")`, parseView),
     once: bool("Print the present state and exit"),
+    port: one("int", "Port of the page with --web (default: a free one)", parsePort),
     replay: text("Replay a session recorded with 'drydock sim --record'"),
     web: bool("Show the cluster or the recording in a web page, and print its address"),
   },
@@ -41,7 +47,8 @@ export const command = define({
     if (flags.at !== undefined && !flags.once && flags.replay === "" && flags.format !== "svg") {
       throw new CliError("--at goes with --once or --replay; on the screen, t goes to a time", 125)
     }
-    if (flags.web) return (await import("../page/watch.ts")).watchInPage(cli, flags.replay)
+    if (flags.port !== undefined && !flags.web) throw new CliError("--port goes with --web", 125)
+    if (flags.web) return (await import("../page/watch.ts")).watchInPage(cli, flags.replay, flags.port)
     const { defaultInterval_ms, run } = await import("../watch/command.ts")
     const exitCode = await run(
       {

@@ -32,6 +32,10 @@ export interface SimulationView {
   readonly recorded?: true
   /** Hosts that run and belong to no swarm, where there are any. */
   readonly outside?: ReadonlyArray<string>
+  /** Hosts without power, whether the swarm has noticed or not. */
+  readonly down?: ReadonlyArray<string>
+  /** Hosts that reach no other host. */
+  readonly isolated?: ReadonlyArray<string>
 }
 
 export interface ManagerView {

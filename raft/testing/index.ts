@@ -15,5 +15,5 @@ export {
   showError,
   writeScript,
 } from "./script.ts"
-export { ScriptedGroup, type Settings } from "./scripted-group.ts"
+export { type GroupEvent, ScriptedGroup, type Settings } from "./scripted-group.ts"
 export { showEntries, showEntry, showMessage } from "./show.ts"

@@ -16,6 +16,14 @@ export interface Settings {
   readonly timing: Partial<Timing>
 }
 
+/** What happens in a group, as data. */
+export type GroupEvent =
+  /** `delivered`: the receiver has acted on it. `cut`: it was sent on a link that is cut. */
+  | ({ readonly type: "delivered" | "cut" } & InFlightMessage)
+  /** Before and after a member acts on its timer. */
+  | { readonly type: "timer-due" | "timer-fired"; readonly id: MemberId }
+  | { readonly type: "output"; readonly id: MemberId; readonly output: RaftOutput }
+
 const paper: Settings = { behaviour: { preVote: false, checkQuorum: false }, limits: { tail_entries: 0 }, timing: {} }
 
 /**
@@ -36,6 +44,8 @@ export class ScriptedGroup {
   settings: Settings = paper
   /** Whether effects are not printed. */
   silent = false
+  /** Hears all that happens, printed or not. */
+  observe: (event: GroupEvent) => void = () => {}
   /** Initial disks of members that are added later. */
   readonly disks = new Map<MemberId, Disk>()
   /** Election timeouts that were set by command, in milliseconds. */
@@ -141,6 +151,7 @@ export class ScriptedGroup {
       this.#depth++
       this.step(to, { type: "message", from: message.from, message: message.message })
       this.#depth--
+      this.observe({ type: "delivered", ...message })
     }
   }
 
@@ -175,9 +186,11 @@ export class ScriptedGroup {
 
   #wake(member: Member): void {
     this.print(`${member.id} wakes at ${this.#clock(member)}ms`)
+    this.observe({ type: "timer-due", id: member.id })
     this.#depth++
     this.step(member, { type: "wake" })
     this.#depth--
+    this.observe({ type: "timer-fired", id: member.id })
   }
 
   #nextDue(): { readonly member: Member; readonly at: number } | undefined {
@@ -224,6 +237,7 @@ export class ScriptedGroup {
 
   #executeOne(member: Member, process: Process, output: RaftOutput): void {
     const { id, disk } = member
+    this.observe({ type: "output", id, output })
     switch (output.type) {
       case "send":
         this.#send({ from: id, to: output.to, message: output.message })
@@ -246,6 +260,7 @@ export class ScriptedGroup {
   #send(message: InFlightMessage): void {
     if (this.network.isCut(message)) {
       this.print(showInFlight(message, "-x"))
+      this.observe({ type: "cut", ...message })
       return
     }
     this.network.send(message)

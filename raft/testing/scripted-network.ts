@@ -52,7 +52,7 @@ export class ScriptedNetwork {
     this.#cuts = []
   }
 
-  isCut(message: InFlightMessage): boolean {
+  isCut(message: InFlightMessage | Pick<InFlightMessage, "from" | "to">): boolean {
     return this.#cuts.some((link) => onLink(link, message))
   }
 

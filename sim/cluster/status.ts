@@ -29,6 +29,9 @@ export function statusOf(
 ): ClusterStatus {
   const store = from?.manager?.store
   const outside = world.hosts.filter(({ running, role }) => running && role === undefined).map(({ name }) => name)
+  const names = world.hosts.map(({ name }) => name)
+  const down = world.hosts.filter(({ running }) => !running).map(({ name }) => name)
+  const isolated = names.filter((a) => names.length > 1 && !names.some((b) => a !== b && world.network.connected(a, b)))
   return {
     now: world.now,
     simulation: {
@@ -38,6 +41,8 @@ export function statusOf(
       event: world.queue.processed,
       ...(recorded && { recorded }),
       ...(outside.length > 0 && { outside }),
+      ...(down.length > 0 && { down }),
+      ...(isolated.length > 0 && { isolated }),
     },
     managers: world.managers.map((host) => managerView(world, host, hostOf(host))),
     messages: messagesOf(world),

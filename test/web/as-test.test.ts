@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { parse } from "yaml"
 import { Cluster } from "../../sim/index.ts"
 import { readSettings } from "../../sim/rehearsal/file/read.ts"
-import { asRehearsal, asTest, type Played } from "../../web/page/as-test.ts"
+import { asRehearsal, asTest, type Played } from "../../web/simulation/as-test.ts"
 
 const services = [{ name: "shop_vote", running: 3, wanted: 3 }]
 const played = {

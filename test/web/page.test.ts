@@ -1,7 +1,12 @@
+import { once } from "node:events"
 import { statSync } from "node:fs"
-import type { Browser, Page } from "playwright-core"
-import { build, type PreviewServer, preview } from "vite"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
+import type { Browser, BrowserContextOptions, Page } from "playwright-core"
+import { build } from "vite"
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
+import { loadUntilExampleRuns } from "../../bench/page-first-load.ts"
+import { serveFile } from "../../cli/page/files.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import { runToLink } from "../../sim/session/run-link.ts"
@@ -9,144 +14,216 @@ import { missingBrowser, startBrowser } from "../support/browser.ts"
 import { until } from "../support/eventually.ts"
 
 const cannot = missingBrowser()
-const configFile = "web/vite.config.ts"
 /** What a page may load, compressed, before the voting app runs. */
-const firstBytes_max = 405_000
+const firstBytes_max = 400_000
+/** As docs/page.md has it. */
+const policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'"
+const subfolder = "/course/raft"
 
-describe.skipIf(cannot)("Drydock in a tab", () => {
-  let server: PreviewServer
+describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict content policy", () => {
   let browser: Browser
   let address: string
+  let isOffline = false
   const asked: string[] = []
+  const errors: string[] = []
+  const server = createServer((request, response) => {
+    const { url = "" } = request
+    if (isOffline || !url.startsWith(subfolder)) return void request.socket.destroy()
+    request.url = url.slice(subfolder.length)
+    asked.push(request.url.replace(/^\/$/, "/index.html"))
+    response.setHeader("Content-Security-Policy", policy)
+    if (!serveFile("dist/web", request, response)) response.writeHead(404).end()
+  })
 
   beforeAll(async () => {
-    await build({ configFile, logLevel: "error" })
-    server = await preview({ configFile, logLevel: "error", preview: { port: 0 } })
-    server.httpServer.on("request", ({ url = "" }) => asked.push(url.replace(/^\/$/, "/index.html")))
-    address = server.resolvedUrls?.local[0] ?? ""
+    await build({ configFile: "web/vite.config.ts", logLevel: "error" })
+    await once(server.listen(0, "127.0.0.1"), "listening")
+    address = `http://127.0.0.1:${(server.address() as AddressInfo).port}${subfolder}/`
     browser = await startBrowser()
+  })
+
+  const closePages = () => Promise.all(browser.contexts().map((context) => context.close()))
+
+  afterEach(async () => {
+    await closePages()
+    isOffline = false
+    expect(errors.splice(0)).toEqual([])
   })
 
   afterAll(async () => {
     await browser?.close()
-    await server?.close()
+    server.close()
   })
 
-  /** A new page on which the cluster has a leader. */
-  async function open(hash = "", drawn = ".host.leader"): Promise<Page> {
-    const page = await browser.newPage()
+  /** A new page in the place of the last one, by default once its cluster has a leader. */
+  async function open(hash = "", drawn = ".host.leader", options: BrowserContextOptions = {}): Promise<Page> {
+    await closePages()
+    const permissions = ["clipboard-read", "clipboard-write"]
+    const page = await browser.newPage({ serviceWorkers: "block", reducedMotion: "reduce", permissions, ...options })
+    page.on("pageerror", ({ message }) => errors.push(message))
+    page.on("console", (message) => message.text().includes("Content Security Policy") && errors.push(message.text()))
     page.setDefaultTimeout(0)
     await page.goto(`${address}${hash}`)
     await page.locator(drawn).first().waitFor()
     return page
   }
 
+  const field = (page: Page) => page.getByLabel("Command", { exact: true })
+  const printed = (page: Page, text: string) => page.locator(".printed").getByText(text).first().waitFor()
+  const click = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click()
+  const clipboard = (page: Page) => page.evaluate<string>("navigator.clipboard.readText()")
+
   async function type(page: Page, line: string): Promise<void> {
-    await page.locator(".console").click()
-    await page.keyboard.type(`${line}\n`)
+    await field(page).fill(line)
+    await page.keyboard.press("Enter")
+  }
+
+  async function share(page: Page, choice: string): Promise<void> {
+    await page.getByText("Share", { exact: true }).click()
+    await click(page, choice)
   }
 
   it("runs docker commands, and another manager leads when the leader is cut off", async () => {
     const page = await open()
     await type(page, "docker stack deploy -c docker-stack.yml shop")
     await page.getByText("shop_vote 2/2").waitFor()
-    const [leader = ""] = ((await page.locator(".host.leader").getAttribute("aria-label")) ?? "").split(",")
+    const leader = await page.locator(".host.leader").getAttribute("data-name")
     await page.locator(".host.leader").click()
-    await page.getByRole("button", { name: "Cut off" }).click()
-    await page.locator(`.host.leader:not([aria-label^="${leader},"])`).waitFor()
-    await page.close()
+    await click(page, "Cut off")
+    await page.locator(".members .gap").waitFor()
+    await page.getByLabel("Speed").selectOption("1")
+    await page.locator(`.host.leader:not([data-name="${leader}"])`).waitFor()
   })
 
-  it("runs a stack before it has loaded 405 kB", async () => {
-    const from = asked.length
-    const page = await open()
-    // What containers run is loaded when the stack is deployed.
-    await until(() => asked.slice(from).some((url) => url.includes("/programs-")))
-    await page.close()
-    const first = asked.slice(
-      from,
-      asked.findIndex((url, i) => i >= from && url.includes("/programs-")),
-    )
-    const bytes = first.reduce((sum, url) => sum + statSync(`dist/web${url}.br`).size, 0)
-    console.log(`${bytes} bytes in ${first.length} files`)
+  it("runs a stack before it has loaded 400 kB", async () => {
+    asked.length = 0
+    const page = await browser.newPage()
+    page.setDefaultTimeout(0)
+    await loadUntilExampleRuns(page, address)
+    const bytes = asked.reduce((sum, url) => sum + statSync(`dist/web${url}.br`).size, 0)
+    console.log(`${bytes} bytes in ${asked.length} files`)
     expect(bytes).toBeLessThan(firstBytes_max)
   })
 
-  it("shows the past, and a run again from its link", async () => {
+  it("shows the past, and a run again after a reload and from its link", async () => {
     const page = await open()
-    await type(page, "docker service create --name web --detach nginx")
+    await type(page, "docker service create --name web --detach nginx; echo kept > note; ls")
+    await printed(page, "note")
     await page.getByText("web 1/1").waitFor()
-    await page.getByRole("button", { name: "Pause" }).click()
-    const moment = page.getByRole("slider", { name: "Moment" })
-    await moment.press("Home")
+    await page.reload()
+    await page.getByText("web 1/1").waitFor()
+    await type(page, "cat note")
+    await printed(page, "kept")
+    await click(page, "Pause")
+    await page.getByRole("slider", { name: "Moment" }).press("Home")
     await page.getByText("As it was:").waitFor()
     expect(await page.getByText("web 1/1").count()).toBe(0)
-    await page.getByText("Share", { exact: true }).click()
-    await page.getByRole("button", { name: "Copy run as link" }).click()
+    await share(page, "Copy run as link")
     await page.getByText("Copied").waitFor()
-    const again = await open(new URL(page.url()).hash)
+    const again = await open(new URL(await clipboard(page)).hash)
     await again.getByText("web 1/1").waitFor()
-    await page.close()
-    await again.close()
   })
 
   it("a lesson sees when its steps are done", async () => {
     const page = await open("#lesson=first-swarm", ".host")
+    await page.getByLabel("Speed").selectOption("5")
     for (let step = 0; step < 6; step++) {
+      await page.locator(".until:not(.done)").waitFor()
       for (const command of await page.locator(".lesson .command").all()) await command.click()
       await page.locator(".until.done").waitFor()
-      if (step < 5) await page.getByRole("button", { name: "Next", exact: true }).click()
+      if (step < 5) await click(page, "Next")
     }
-    await page.close()
   })
 
-  it("tells how Raft elects a leader, one message after the other", async () => {
-    const page = await open("#lesson=election", ".host")
-    while ((await page.getByRole("button", { name: "Next", exact: true }).count()) > 0)
-      await page.getByRole("button", { name: "Next", exact: true }).click()
-    await page.locator(".host.leader").waitFor()
-    await page.close()
+  it("tells how Raft elects a leader, by keyboard, with an address for each step", async () => {
+    const page = await open("#lesson=election", ".choices button", { reducedMotion: "no-preference" })
+    await page.keyboard.press("2")
+    await page.getByText("Right.").waitFor()
+    await page.locator(".host.candidate").waitFor()
+    await click(page, "Step 2 of 8")
+    await page.keyboard.press("ArrowRight")
+    await page.getByRole("img", { name: "S2, leader, term 1" }).waitFor()
+    expect(page.url()).toBe(`${address}#story=election&step=3`)
+    await share(page, "Show QR code")
+    await page.getByRole("img", { name: "QR code" }).waitFor()
+    await click(page, "Close")
+    await page.keyboard.press("f")
+    await page.locator("header").waitFor({ state: "hidden" })
+    const slide = await open("?embed#story=election&step=3")
+    expect(await slide.locator("header").isVisible()).toBe(false)
   })
 
-  it("types at a container", async () => {
-    const page = await open()
-    await type(page, "docker run -it --rm busybox")
-    await page.getByText("/ #").first().waitFor()
-    await page.keyboard.type("echo $((6*7)) is the answer\n")
-    await page.getByText("42 is the answer").first().waitFor()
+  it("has a terminal that wraps, copies, pastes, takes lines ahead, and types at a container", async () => {
+    const page = await open("#lesson=containers", ".console")
+    const long = `true ${"word ".repeat(60)}`
+    await type(page, long)
+    await type(page, "docker version | grep Client")
+    await printed(page, "Client: Drydock")
+    expect((await page.getByRole("log").textContent())?.split(long).length).toBe(2)
+    await page
+      .locator(".printed")
+      .getByText("Client: Drydock")
+      .dblclick({ position: { x: 5, y: 5 } })
+    await page.keyboard.press("Control+c")
+    await field(page).click()
+    await page.keyboard.press("Control+v")
+    await until(async () => (await field(page).inputValue()) === "Client")
+    await page.keyboard.press("Control+c")
+    await page.keyboard.type("docker run -it --rm busybox\necho $((6*7)) is the answer\n")
+    await printed(page, "42 is the answer")
     await page.keyboard.type("exit\n")
-    await page.close()
+    await page.locator(".console[data-busy=false]").waitFor()
   })
 
-  it("repeats a run of Node, message for message, and says when it cannot", async () => {
+  it("repeats a run of Node, message for message, and shows no other cluster when it cannot", async () => {
     const session = new LiveSession({ seed: "same", managers: 3, workers: 2, start: 1_767_225_600_000 })
     session.cluster.converge()
     session.apply({ type: "crash", host: session.cluster.leader() ?? "" })
     session.cluster.run(20_000)
     const { options, log, moment } = session
     const end = { ...moment, digest: digestOf(session.cluster) }
-    const page = await open(`#${await runToLink({ options, entries: log.entries, end })}`)
+    const link = await runToLink({ options, entries: log.entries, end })
+    const page = await open(`#${link}`)
     expect(await page.getByRole("alert").count()).toBe(0)
-    await page.close()
-    const other = await open(`#${await runToLink({ options, entries: log.entries, end: { ...end, digest: "0" } })}`)
-    await other.getByText("went another way").waitFor()
-    await other.close()
     const late = [{ event: 1, at: options.start + 60_000, input: { type: "heal" } }] as const
-    const impossible = await open(`#${await runToLink({ options, entries: late })}`, ".host")
-    await impossible.getByText("went another way").waitFor()
-    await impossible.close()
+    const refused = [
+      [link.slice(0, -20), "damaged"],
+      [await runToLink({ options, entries: late }), "went another way"],
+      ["story=paxos", "no story"],
+      ["story=election&step=99", "has steps 1 to"],
+      ["live=00", "cannot be shown"],
+      [await runToLink({ options, entries: log.entries, end: { ...end, digest: "0" } }), "went another way"],
+    ] as const
+    for (const [hash, sentence] of refused) {
+      await page.goto(`${address}#${hash}`)
+      await page.getByRole("alert").getByText(sentence).waitFor()
+      expect(await page.locator(".host").count()).toBe(0)
+    }
+    await click(page, "Show what came of it here")
+    await page.locator(".host.leader").waitFor()
   })
 
   it("rehearses a stack, plays what was found, and goes back", async () => {
     const page = await open()
-    await page.getByRole("button", { name: "Rehearse" }).click()
+    await click(page, "Rehearse")
     await page.getByText("problems in").first().waitFor()
     const findings = page.getByRole("region", { name: "Findings" }).getByRole("button")
     await findings.filter({ hasText: "db loses its data" }).click()
     await page.locator(".host.down").waitFor()
     await page.getByText("stack_db.1 running on").nth(1).waitFor()
-    await page.getByRole("button", { name: "Back to your cluster" }).click()
+    await click(page, "Back to your cluster")
     await page.locator(".host.down").waitFor({ state: "detached" })
-    await page.close()
+    await share(page, "Copy as rehearsal")
+    expect(await page.locator(".notice").filter({ hasText: /[^…]$/ }).textContent()).toContain("Copied")
+  })
+
+  it("works offline after a visit to one story", async () => {
+    const page = await open("#story=why", ".host", { serviceWorkers: "allow" })
+    await until(() => page.evaluate<boolean>("navigator.serviceWorker.controller !== null"))
+    isOffline = true
+    await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache")
+    await page.goto(`${address}index.html#lesson=images`)
+    await page.locator(".command").click()
+    await page.locator(".until.done").waitFor()
   })
 })

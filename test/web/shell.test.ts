@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { requestOf } from "../../cli/client/request.ts"
+import { Shell } from "../../web/shell/shell.ts"
 import { PageCluster } from "../../web/simulation/page-cluster.ts"
-import { Shell } from "../../web/simulation/shell.ts"
 
 const options = { seed: "shell", managers: 1, workers: 0, start: 1_767_225_600_000 }
 

@@ -1,11 +1,16 @@
+import { leaderOf } from "../cluster/narration.ts"
+import type { Files } from "../platform/files.ts"
 import type { Scene } from "../simulation/scene.ts"
 import { type Check, checkOf } from "./checks.ts"
 
-/** A lesson on a simulated swarm, as a file of this folder has it. */
+/** A lesson on simulated hosts, as a file of `texts/` has it. */
 export interface Lesson {
+  readonly name: string
   readonly title: string
-  /** Machines that belong to no swarm yet. Undefined: a swarm of three managers and three workers. */
+  /** Hosts that belong to no swarm yet. Undefined: a swarm that runs the example. */
   readonly machines?: number
+  /** There from the beginning. */
+  readonly files: Files
   readonly steps: ReadonlyArray<LessonStep>
 }
 
@@ -14,37 +19,82 @@ export interface LessonStep {
   readonly text: ReadonlyArray<string>
   /** For the terminal. */
   readonly commands: ReadonlyArray<string>
-  /** When the step is done, in words; without them it is done when the reader says so. */
-  readonly until?: string
-  readonly check?: Check
+  /** When the step is done, in words. */
+  readonly until: string
+  readonly check: Check
+  /** For what is over before anybody could type it. */
+  readonly holdsTime: boolean
+  readonly showsFiles: boolean
 }
 
-/**
- * Reads a lesson: a title (#), steps (##) of paragraphs and indented commands, and "Until: ..." for when a step is done.
- * Throws with the line that it does not understand.
- */
-export function readLesson(file: string): Lesson {
-  const [head = "", ...parts] = file.split(/^## /m)
+/** Where a learner is in a lesson. */
+export interface Progress {
+  readonly at: number
+  readonly formerLeader?: string | undefined
+  /** Of the commands of this step. Undefined: there were none yet. */
+  readonly output?: string
+  /** The step before was left undone. */
+  readonly hasSkipped?: boolean
+}
+
+export const clusterOf = (lesson?: Lesson): { readonly managers: number; readonly workers: number } =>
+  lesson?.machines ? { managers: 0, workers: lesson.machines } : { managers: 3, workers: 3 }
+
+/** Reads a lesson, as docs/page.md describes it. Throws with the line that it does not understand. */
+export function readLesson(name: string, file: string): Lesson {
+  const [head = "", ...parts] = file.replace(/^\uFEFF|\r/g, "").split(/^## /m)
   const machines = /^Machines: (\d+)$/m.exec(head)?.[1]
   return {
+    name,
     title: /^# (.*)$/m.exec(head)?.[1] ?? "",
     ...(machines && { machines: Number(machines) }),
-    steps: parts.map((part) => {
-      const [title = "", ...lines] = part.split("\n")
-      const until = lines.find((line) => line.startsWith("Until: "))?.slice("Until: ".length)
-      const check = until === undefined ? undefined : checkOf(until)
-      if (until !== undefined && check === undefined) throw new Error(`this cannot be checked: ${until}`)
-      const commands = lines.filter((line) => /^ {4}\S/.test(line)).map((line) => line.trim())
-      const text = lines
-        .filter((line) => !line.startsWith("Until: ") && !line.startsWith("    "))
-        .join("\n")
-        .split(/\n{2,}/)
-        .map((paragraph) => paragraph.replaceAll("\n", " ").trim())
-        .filter((paragraph) => paragraph !== "")
-      return { title, text, commands, ...(until && check && { until, check }) }
-    }),
+    files: Object.fromEntries(Array.from(head.matchAll(/^```(\S+)\n(.*?)^```$/gms), ([, path, text]) => [path, text])),
+    steps: parts.map(readStep),
   }
 }
 
-/** Whether the reader has done what a step asks for. `before`: the cluster when the step began. */
-export const isDone = ({ check }: LessonStep, scene: Scene, before: Scene): boolean => check?.(scene, before) ?? false
+function readStep(part: string): LessonStep {
+  const [title = "", ...lines] = part.split("\n")
+  const until = /^Until: (.*)$/m.exec(part)?.[1]
+  if (until === undefined) throw new Error(`"${title}" does not say when it is done`)
+  const text = lines
+    .filter((line) => !/^(Until: |Time: |Files: | {4})/.test(line))
+    .join("\n")
+    .split(/\n{2,}/)
+    .map((paragraph) => paragraph.replaceAll("\n", " ").trim())
+    .filter((paragraph) => paragraph !== "")
+  const commands = lines.filter((line) => /^ {4}\S/.test(line)).map((line) => line.trim())
+  return {
+    title,
+    text,
+    commands,
+    until,
+    check: checkOf(until),
+    holdsTime: lines.includes("Time: held"),
+    showsFiles: lines.includes("Files: shown"),
+  }
+}
+
+export const beginStep = (at: number, { managers }: Scene, hasSkipped = false): Progress => ({
+  at,
+  formerLeader: leaderOf(managers)?.name,
+  hasSkipped,
+})
+
+const output_max = 50_000
+
+/** Only what goes to the cluster counts: `echo` proves nothing. */
+export const afterCommand = (progress: Progress, line: string, output: string): Progress =>
+  /(^|[;&|(]|\bdo|\buntil)\s*(\w+=\S* +)*(docker|drydock|curl) /m.test(line)
+    ? { ...progress, output: `${progress.output ?? ""}${output}`.slice(-output_max) }
+    : progress
+
+/** Whether what a step asks for is so now, after the learner has done something. A step without commands watches what the one before has caused. */
+export function isDone(
+  { commands, check }: LessonStep,
+  scene: Scene,
+  { formerLeader, output, hasSkipped }: Progress,
+): boolean {
+  const hasActed = output !== undefined || (commands.length === 0 && !hasSkipped)
+  return hasActed && !scene.played && check({ ...scene, formerLeader, output: output ?? "" })
+}

@@ -1,43 +1,71 @@
-import { render } from "preact"
+import { Fragment, render, type VNode } from "preact"
 import votingApp from "../../examples/voting-app.yml?raw"
 import { readLink } from "../../sim/session/read-link.ts"
-import { readLesson } from "../lessons/lesson.ts"
-import type { Run } from "../simulation/messages.ts"
-import { App } from "./app.tsx"
-import "./style.css"
-import "./cluster.css"
-import "./lessons.css"
+import type { Run } from "../../sim/session/run.ts"
+import { ClusterView } from "../cluster/cluster-view.tsx"
+import { stackFile } from "../cluster/editor.tsx"
+import { keptVisit } from "../cluster/kept-visit.ts"
+import { clusterOf, type Lesson, readLesson } from "../lessons/lesson.ts"
+import { StoryView } from "../stories/story-view.tsx"
+import { type Address, readAddress } from "./address.ts"
+import { Refusal } from "./frame.tsx"
+import { keepOffline } from "./offline.ts"
+import "./page.css"
+import "../stage/stage.css"
+import "../cluster/cluster.css"
+import "../terminal/terminal.css"
 
-/** A run of its own for everybody who opens the page without a link. */
-const newRun = (machines?: number): Run => ({
-  options: {
-    ...{ seed: Math.random().toString(36).slice(2, 8), start: Date.now() },
-    ...(machines ? { managers: 0, workers: machines } : { managers: 3, workers: 3 }),
-  },
-  entries: [],
-})
+const lessons = import.meta.glob<string>("../lessons/texts/*.md", { query: "?raw", import: "default" })
 
-const lessons = import.meta.glob<string>("../lessons/*.md", { query: "?raw", import: "default" })
-
-const deploy = { first: "docker stack deploy -c docker-stack.yml shop" }
-
-/** What the address asks for: a lesson, a story about Raft, a run, or nothing. */
-async function asked(address: string) {
-  const token = /^live=([0-9a-f]+)$/.exec(address)?.[1]
-  if (token) return { run: { token } }
-  const name = /^lesson=([\w-]+)$/.exec(address)?.[1]
-  const text = name && (await lessons[`../lessons/${name}.md`]?.())
-  if (text) {
-    const lesson = readLesson(text)
-    return { run: newRun(lesson.machines), lesson, ...(lesson.machines ? {} : deploy) }
+/** What this tab did at this address before, or else the given run, or else a new one. */
+function simulated(lesson?: Lesson, given?: Run): VNode {
+  const options = { seed: Math.random().toString(36).slice(2, 8), start: Date.now(), ...clusterOf(lesson) }
+  const visit = keptVisit() ?? {
+    run: given ?? { options, entries: [] },
+    files: { ...lesson?.files, [stackFile]: votingApp },
   }
-  const story = name && (await import("../lessons/story.ts")).storyNamed(name)
-  if (story) return { run: newRun(1), story }
-  if (address === "") return { run: newRun(), ...deploy }
-  const run = await readLink(address)
-  return typeof run === "string" ? { run: newRun(), refusal: run } : { run }
+  return (
+    <ClusterView
+      visit={visit}
+      lesson={lesson}
+      deploys={!given && !lesson?.machines && visit.run?.entries.length === 0}
+    />
+  )
 }
 
-const app = document.getElementById("app")
-if (app) render(<App stack={votingApp} {...(await asked(location.hash.slice(1)))} />, app)
-addEventListener("hashchange", () => location.reload())
+async function viewOf(address: Address): Promise<VNode> {
+  if (address.kind === "new") return simulated()
+  if (address.kind === "live")
+    return <ClusterView visit={{ files: { [stackFile]: votingApp } }} token={address.token} />
+  if (address.kind === "run") {
+    const run = await readLink(address.link)
+    return typeof run === "string" ? <Refusal reason={run} /> : simulated(undefined, run)
+  }
+  const text = await lessons[`../lessons/texts/${address.name}.md`]?.()
+  if (text) return simulated(readLesson(address.name, text))
+  const { presentName, storyNamed } = await import("../stories/library.ts")
+  const name = presentName(address.name)
+  const story = await storyNamed(name)
+  if (story === undefined) return <Refusal reason={`There is no story or lesson called "${name.slice(0, 40)}".`} />
+  if (address.step !== undefined && story.steps[address.step - 1] === undefined)
+    return <Refusal reason={`"${story.title}" has steps 1 to ${story.steps.length}, and this link names another.`} />
+  keepOffline()
+  return <StoryView name={name} story={story} step={address.step} />
+}
+
+let visits = 0
+
+async function show(): Promise<void> {
+  const visit = ++visits
+  const view = await viewOf(readAddress(location.hash)).catch(({ message }: Error) => (
+    <Refusal reason={`The page could not be loaded: ${message}`} />
+  ))
+  const app = document.getElementById("app")
+  if (app && visit === visits) render(<Fragment key={visit}>{view}</Fragment>, app)
+}
+
+const query = new URLSearchParams(location.search)
+document.documentElement.classList.toggle("embedded", query.has("embed"))
+document.documentElement.style.colorScheme = ["light", "dark"].find((theme) => theme === query.get("theme")) ?? ""
+addEventListener("hashchange", show)
+void show()

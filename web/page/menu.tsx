@@ -1,45 +1,44 @@
-import { useRef } from "preact/hooks"
-import { contents } from "../lessons/contents.ts"
+import type { ComponentChildren } from "preact"
+import { useEffect, useRef } from "preact/hooks"
+import { contents } from "./contents.ts"
 
-/** Opens by click or key; escape, and whatever gets the focus elsewhere, closes it. */
-export function Menu({ title, children }: { readonly title: string; readonly children: preact.ComponentChildren }) {
+/** Opens by click or key. A choice, escape, and a click or the focus elsewhere close it. */
+export function Menu({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
   const menu = useRef<HTMLDetailsElement>(null)
-  const close = () => {
-    if (menu.current) menu.current.open = false
-  }
   const leave = () => {
-    close()
+    menu.current?.removeAttribute("open")
     menu.current?.querySelector("summary")?.focus()
   }
+  useEffect(() => {
+    const listening = new AbortController()
+    const see = ({ type, target }: Event) => {
+      if (!(target instanceof Element && menu.current?.contains(target))) menu.current?.removeAttribute("open")
+      else if (type === "click" && target.closest("a, button")) leave()
+    }
+    for (const type of ["click", "focusin"]) addEventListener(type, see, { signal: listening.signal })
+    return () => listening.abort()
+  }, [])
   return (
-    <details
-      class="menu"
-      ref={menu}
-      onKeyDown={({ key }: KeyboardEvent) => key === "Escape" && leave()}
-      onFocusOut={({ relatedTarget }: FocusEvent) => {
-        if (relatedTarget instanceof Node && !menu.current?.contains(relatedTarget)) close()
-      }}
-    >
-      <summary>{title}</summary>
+    <details class="menu" ref={menu} onKeyDown={({ key }: KeyboardEvent) => key === "Escape" && leave()}>
+      <summary class="button">{title}</summary>
       <div class="panel">{children}</div>
     </details>
   )
 }
 
-/** Lessons to choose from. Each is an address of its own. */
-export const LessonMenu = () => (
-  <Menu title="Lessons">
-    {Object.entries(contents).map(([group, lessons]) => (
+export const Contents = () => (
+  <nav class="contents" aria-label="Lessons">
+    {Object.entries(contents).map(([group, chapters]) => (
       <section key={group}>
         <h2>{group}</h2>
-        <ul>
-          {Object.entries(lessons).map(([name, title]) => (
-            <li key={name}>
-              <a href={`#lesson=${name}`}>{title}</a>
+        <ol>
+          {chapters.map(({ title, address }) => (
+            <li key={address}>
+              <a href={address}>{title}</a>
             </li>
           ))}
-        </ul>
+        </ol>
       </section>
     ))}
-  </Menu>
+  </nav>
 )

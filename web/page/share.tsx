@@ -1,82 +1,86 @@
-import { useState } from "preact/hooks"
-import { linkLength_max } from "../../sim/session/read-link.ts"
-import type { Scene } from "../simulation/scene.ts"
+import type { ComponentChildren } from "preact"
+import { useEffect, useState } from "preact/hooks"
 import { Menu } from "./menu.tsx"
-import type { Simulation } from "./simulation.ts"
 
-interface ShareProps {
-  readonly simulation: Simulation
-  readonly scene: Scene | undefined
+/** What came of a choice in the menu: words for the user, and what is to be copied or shown. */
+export interface Shared {
+  readonly notice?: string
+  readonly copy?: string
+  readonly show?: ComponentChildren
 }
 
-/** Gives the run to others: as an address, as a test, as a recording. */
-export function Share({ simulation, scene }: ShareProps) {
-  const [notice, setNotice] = useState("")
-  const copy = async (text: string, said: string) => {
-    await navigator.clipboard?.writeText(text).catch(() => {})
-    if (document.activeElement instanceof HTMLElement)
-      document.activeElement.closest("details")?.removeAttribute("open")
-    setNotice(said)
+interface ShareProps {
+  readonly what: "step" | "run"
+  /** The whole address of what is shown. Throws why there is none. */
+  readonly link: () => Promise<string>
+  /** Further choices, by their labels. */
+  readonly more?: Readonly<Record<string, () => Promise<Shared>>>
+}
+
+const notice_ms = 8_000
+
+const showModal = (dialog: HTMLDialogElement | null): void => dialog?.showModal()
+
+/** Gives what is shown to others: as an address, as a code for a hall's phones, as a frame for slides. */
+export function Share({ what, link, more }: ShareProps) {
+  const [{ notice, show }, setShared] = useState<Shared>({})
+  useEffect(() => {
+    const timer = notice && !notice.endsWith("…") ? setTimeout(() => setShared({}), notice_ms) : undefined
+    return () => clearTimeout(timer)
+  }, [notice])
+  const choices: NonNullable<ShareProps["more"]> = {
+    [`Copy ${what} as link`]: async () => ({
+      copy: await link(),
+      notice: `Copied${what === "run" ? ", without secrets and files" : ""}: whoever opens it sees this ${what}`,
+    }),
+    "Show QR code": async () => ({ show: (await import("./qr-code.tsx")).qrCode(await link()) }),
+    "Copy for slides": async () => {
+      const address = Object.assign(new URL(await link()), { search: "embed" })
+      const copy = `<iframe src="${address.href.replaceAll("&", "&amp;")}" title="Drydock" width="960" height="540" allow="fullscreen"></iframe>`
+      return { copy, notice: "Copied: a frame with the stage alone" }
+    },
+    ...more,
   }
-  const copyLink = async () => {
-    const link = await simulation.link()
-    if (link.length > linkLength_max) return setNotice("This run is too long for a link: save it as a recording")
-    // This page shows the run already: no event, as location.hash would make.
-    history.pushState(null, "", `#${link}`)
-    await copy(location.href, "Copied, without secrets and files: whoever opens it sees this run")
-  }
-  const copyAs = async (kind: "asTest" | "asRehearsal") => {
-    const { options, acts = [] } = await simulation.run()
-    if (scene === undefined) return
-    const text = (await import("./as-test.ts"))[kind]({ ...options, acts, end: scene })
-    await copy(text, kind === "asTest" ? "Copied: a test for drydock/sim" : "Copied: a file for drydock rehearse")
-  }
-  const save = async () => {
-    const address = URL.createObjectURL(new Blob([await simulation.recording()]))
-    const link = Object.assign(document.createElement("a"), { href: address, download: "drydock.jsonl" })
-    link.click()
-    URL.revokeObjectURL(address)
-    setNotice("Saved, with all secrets. See it with: drydock watch --replay drydock.jsonl")
-  }
-  const open = async (file: File | undefined) => {
-    if (file === undefined) return
-    const run = await simulation.readRecording(await file.text())
-    if (typeof run === "string") return setNotice(run)
-    const link = await simulation.link(run)
-    if (link.length > linkLength_max) return setNotice("Too long for a page. See it with: drydock watch --replay FILE")
-    location.hash = link
-    location.reload()
+  const choose = async (make: () => Promise<Shared>) => {
+    setShared({ notice: "One moment …" })
+    const shared = await make().catch(({ message }: Error): Shared => ({ notice: message }))
+    try {
+      if (shared.copy) await navigator.clipboard.writeText(shared.copy)
+      setShared(shared)
+    } catch {
+      // There is no clipboard without HTTPS, or without the user's consent.
+      setShared({
+        show: (
+          <textarea
+            readOnly
+            aria-label="To be copied"
+            value={shared.copy}
+            onFocus={({ currentTarget }) => currentTarget.select()}
+          />
+        ),
+      })
+    }
   }
   return (
-    <div class="share">
-      <span role="status">{notice}</span>
+    <>
       <Menu title="Share">
-        <button type="button" onClick={copyLink}>
-          Copy run as link
-        </button>
-        <button type="button" onClick={() => copyAs("asTest")}>
-          Copy as test
-        </button>
-        <button type="button" onClick={() => copyAs("asRehearsal")}>
-          Copy as rehearsal
-        </button>
-        <button type="button" onClick={save}>
-          Save as recording
-        </button>
-        <label>
-          Open a recording
-          <input type="file" accept=".jsonl" onChange={({ currentTarget }) => void open(currentTarget.files?.[0])} />
-        </label>
+        {Object.entries(choices).map(([label, make]) => (
+          <button key={label} type="button" onClick={() => choose(make)}>
+            {label}
+          </button>
+        ))}
       </Menu>
-      <button
-        type="button"
-        onClick={() => {
-          if (location.hash === "") location.reload()
-          else location.hash = ""
-        }}
-      >
-        Start anew
-      </button>
-    </div>
+      <span class="notice" role="status">
+        {notice}
+      </span>
+      {show && (
+        <dialog class="panel" aria-label="Share" ref={showModal} onClose={() => setShared({})}>
+          {show}
+          <button type="button" onClick={({ currentTarget }) => currentTarget.closest("dialog")?.close()}>
+            Close
+          </button>
+        </dialog>
+      )}
+    </>
   )
 }

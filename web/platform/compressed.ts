@@ -9,7 +9,7 @@ export const compressed = (folder: string): Plugin => ({
   name: "drydock-compressed",
   writeBundle() {
     for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
-      if (!/\.(js|css|html)$/.test(name)) continue
+      if (!/\.(js|css|html|svg)$/.test(name)) continue
       const content = readFileSync(join(folder, name))
       const options = {
         params: { [constants.BROTLI_PARAM_LGWIN]: 22, [constants.BROTLI_PARAM_SIZE_HINT]: content.length },

@@ -14,7 +14,7 @@ const replaced: Readonly<Record<string, string>> = {
   "sim/machine/tools/programs.ts": "programs.ts",
   "sim/machine/images/contents.ts": "image-contents.ts",
   "sim/machine/api/build/dockerfile.ts": "dockerfile.ts",
-  "sim/machine/api/build/routes.ts": "build-routes.ts",
+  "sim/machine/api/buildkit/old-clients.ts": "buildkit.ts",
   "sim/machine/api/routes.ts": "engine-routes.ts",
   "sim/machine/api/host-folders.ts": "host-folders.ts",
   "nodes/api/connections.ts": "connections.ts",

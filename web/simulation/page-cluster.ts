@@ -2,21 +2,27 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { Handler } from "../../cli/client/request.ts"
 import { drydockVersion } from "../../core/version.ts"
-import type { ClusterStatus, MessageView } from "../../nodes/protocol/status.ts"
+import { taskIdLabel } from "../../nodes/agent/container-request.ts"
+import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import type { Host } from "../../sim/cluster/host.ts"
-import { messageView } from "../../sim/cluster/messages.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import type { LocalEngine } from "../../sim/machine/api/local-engine.ts"
+import type { AppRequest, AppResponse } from "../../sim/machine/applications/request.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import { Replay } from "../../sim/session/replay.ts"
+import type { Run } from "../../sim/session/run.ts"
 import { Diverged } from "../../sim/session/session.ts"
 import { isLoaded } from "../platform/later.ts"
-import type { Run } from "./messages.ts"
+import { Clock } from "./clock.ts"
+import { isMark, type Scene, sceneOf, type TaskView } from "./scene.ts"
 
-/** More than the eye follows between two pictures. */
-const messages_max = 40
+/** How a run from elsewhere went here: as where it was made, done again as another release's users did it, or another way. */
+export type Fidelity = "same" | "redone" | "other"
+
+/** More would not be told apart on the time line. */
+const marks_max = 100
 
 /** Does to a new session all that was done in a run, up to where it is to be shown from. False: something else came of it. */
 function repeat(session: LiveSession, { options, entries, end, from }: Run): boolean {
@@ -40,35 +46,29 @@ export class PageCluster {
   readonly #paced: PacedCluster
   readonly #apis: ClusterApis
   readonly #handlers = new WeakMap<Host, { readonly answer: Handler; readonly isWhole: boolean }>()
-  /** Whether the run went another way than where it comes from: by another version of this program. */
-  readonly isOther: boolean
-  #sent: Array<MessageView> = []
+  readonly fidelity: Fidelity
+  readonly clock: Clock
+  /** Of each manager, when it last ran. */
+  readonly #lastSeen = new Map<string, ManagerView>()
   #pump: Fiber.Fiber<never>
 
   /** The same for a run from elsewhere: what was done in another release is done again. */
   static async open(run: Run): Promise<PageCluster> {
     const cluster = new PageCluster(run)
-    if (!cluster.isOther || run.program === drydockVersion || run.from !== undefined) return cluster
+    if (cluster.fidelity === "same" || run.program === drydockVersion || run.from !== undefined) return cluster
     const { redone } = await import("../../sim/session/older-release.ts")
     const again = redone(run)
     if (again === undefined) return cluster
     cluster.suspend()
-    return new PageCluster(again, 1, true)
+    return new PageCluster(again, 1, "redone")
   }
 
   /** Repeats what was done in the run, and goes on from there. */
-  constructor(run: Run, speed = 1, isOther = false) {
+  constructor(run: Run, speed = 1, fidelity: Fidelity = "same") {
     this.#session = new LiveSession(run.options)
-    const isSame = repeat(this.#session, run)
-    this.isOther = isOther || !isSame
-    const { world } = this.#session.cluster
-    world.observe((from, output) => {
-      if (output.type !== "send" || this.#sent.length === messages_max) return
-      const way = { from: from.name, to: world.host(output.to)?.name ?? "", sentAt: world.now, arrivesAt: world.now }
-      const view = messageView(output.envelope, way)
-      if (view) this.#sent.push(view)
-    })
+    this.fidelity = repeat(this.#session, run) ? fidelity : "other"
     this.#paced = new PacedCluster(this.#session, speed, run.entries.slice(this.#session.log.entries.length))
+    this.clock = new Clock(this.#paced)
     this.#apis = new ClusterApis(this.#paced, {
       hostOf: (host) => `tcp://${host.name}:2375`,
       open: () => Effect.void,
@@ -91,6 +91,11 @@ export class PageCluster {
     return { options, entries: log.entries, end: { ...moment, digest: digestOf(cluster) } }
   }
 
+  /** All that was done to it so far. */
+  get entries(): Run["entries"] {
+    return this.#session.log.entries
+  }
+
   get now(): number {
     return this.#session.cluster.world.now
   }
@@ -106,15 +111,34 @@ export class PageCluster {
     return host && this.#apis.gateway(host).engine
   }
 
+  /** Asks what is behind a published port. Undefined: nothing answers. */
+  async visit(port: number, request: AppRequest): Promise<AppResponse | undefined> {
+    return (await import("../../sim/interactive/port-client.ts")).fetchFrom(this.#paced, port, request)
+  }
+
   status(): ClusterStatus {
     return this.#apis.status()
   }
 
-  /** What managers have said to each other since this was asked last. */
-  takeSent(): ReadonlyArray<MessageView> {
-    const sent = this.#sent
-    this.#sent = []
-    return sent
+  scene(): Scene {
+    const { world, events } = this.#session.cluster
+    const status = this.status()
+    const { speed, isSlow, traffic } = this.clock
+    const containers = new Map(world.hosts.map((host) => [host.name, containersOf(host, status.nodes.length === 0)]))
+    const managers = status.managers.map((manager) => {
+      if (manager.running) this.#lastSeen.set(manager.name, manager)
+      // The log of a manager that is down is still on its disk.
+      const { log = [], term, commit, lastIndex } = this.#lastSeen.get(manager.name) ?? manager
+      return { ...manager, log, term, commit, lastIndex }
+    })
+    return {
+      ...sceneOf(status, containers),
+      managers,
+      speed,
+      isSlow,
+      traffic,
+      marks: events.filter(isMark).slice(-marks_max),
+    }
   }
 
   /** The API of a host by its name; of the first manager that is up when the name is empty. Undefined: there is no such host. */
@@ -130,10 +154,13 @@ export class PageCluster {
     return answer
   }
 
-  /** By its name; the first manager that is up when the name is empty. */
+  /** By its name; the first manager that is up, and if possible not cut off, when the name is empty. */
   #host(name: string): Host | undefined {
     const { world } = this.#session.cluster
-    return name === "" ? (world.managers.find(({ running }) => running) ?? world.hosts[0]) : world.host(name)
+    if (name !== "") return world.host(name)
+    const running = world.managers.filter((host) => host.running)
+    const isHeard = (a: Host) => running.some((b) => a !== b && world.network.connected(a.name, b.name))
+    return running.find(isHeard) ?? running[0] ?? world.hosts[0]
   }
 
   async #makeHandler(host: Host): Promise<Handler> {
@@ -145,4 +172,13 @@ export class PageCluster {
       return host.running || isOwn ? answer(request) : Promise.reject(new Error(`${host.name} is down`))
     }
   }
+}
+
+/** `withTasks`: no manager is there to tell of them. */
+function containersOf(host: Host, withTasks: boolean): ReadonlyArray<TaskView> {
+  return (host.running ? host.engine.containers() : [])
+    .filter(
+      ({ Request, State }) => Request.labels[taskIdLabel] === undefined || (withTasks && State.Status === "running"),
+    )
+    .map(({ Id, Name, State }) => ({ id: Id, name: Name.replace(/^\/|\.\w{25}$/g, ""), state: State.Status }))
 }

@@ -1,6 +1,7 @@
 import type { Handler } from "../../cli/client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import { leaderOf } from "../page/narration.ts"
+import { leaderOf } from "../cluster/narration.ts"
+import { type Scene, sceneOf } from "./scene.ts"
 
 /** A cluster that runs elsewhere. This page's server passes requests on to its API. */
 export class RemoteCluster {
@@ -29,6 +30,10 @@ export class RemoteCluster {
     return this.#status
   }
 
+  scene(): Scene {
+    return sceneOf(this.#status)
+  }
+
   status(): ClusterStatus {
     return this.#status
   }
@@ -39,6 +44,9 @@ export class RemoteCluster {
   }
 
   engine(): undefined {}
+
+  /** The ports of a cluster elsewhere are not reached from here. */
+  async visit(): Promise<undefined> {}
 }
 
 const handlerOf =
@@ -47,13 +55,13 @@ const handlerOf =
     const { pathname, search } = new URL(request.url)
     const headers = new Headers(request.headers)
     headers.set("X-Drydock-Token", token)
-    const body = request.method === "GET" ? undefined : await request.text()
-    const target = new URL(`/api${pathname}${search}`, location.origin)
-    return fetch(target, { method: request.method, headers, signal: request.signal, ...(body && { body }) })
+    const body = request.method === "GET" ? undefined : await request.arrayBuffer()
+    const target = `/api${pathname}${search}`
+    return fetch(target, { method: request.method, headers, signal: request.signal, ...(body?.byteLength && { body }) })
   }
 
 async function statusOf(handler: Handler): Promise<ClusterStatus> {
-  const response = await handler(new Request(new URL("/drydock/status", location.origin)))
+  const response = await handler(new Request("/drydock/status"))
   if (!response.ok) throw new Error(`the cluster answers ${response.status}`)
   return (await response.json()) as ClusterStatus
 }

@@ -1,7 +1,9 @@
 import type { Found } from "../../cli/cli.ts"
+import { modeOf, replicasOf } from "../../core/model/index.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
-import type { ClusterStatus, ManagerView, MessageView, StatusEvent } from "../../nodes/protocol/status.ts"
+import type { ClusterStatus, ManagerView, StatusEvent } from "../../nodes/protocol/status.ts"
+import type { Traffic } from "../stage/picture.ts"
 
 /** What the page draws of a cluster: a small part of its status, so that thousands of tasks reach the page in time. */
 export interface Scene {
@@ -9,18 +11,18 @@ export interface Scene {
   readonly started: number
   /** 0: paused. Undefined: a real cluster, whose time nobody holds. */
   readonly speed?: number
-  /** What time was asked for was not the present. */
-  readonly isPast?: boolean
-  /** A run from elsewhere that went another way here. */
-  readonly isOther?: boolean
+  /** Time has slowed down by itself. */
+  readonly isSlow?: boolean
   /** What a rehearsal has found, and is played now. */
   readonly played?: Found
   /** Why a cluster elsewhere does not answer. */
   readonly trouble?: string
   readonly managers: ReadonlyArray<ManagerView>
-  readonly messages: ReadonlyArray<MessageView>
+  readonly traffic?: Traffic
   readonly hosts: ReadonlyArray<HostView>
   readonly services: ReadonlyArray<ServiceView>
+  /** Elections, and what was done to hosts. */
+  readonly marks: ReadonlyArray<StatusEvent>
   /** Newest first. */
   readonly events: ReadonlyArray<StatusEvent>
 }
@@ -29,7 +31,9 @@ export interface HostView {
   readonly name: string
   readonly kind: "manager" | "worker" | "outside"
   readonly isDown: boolean
+  readonly isIsolated: boolean
   readonly availability: "active" | "pause" | "drain"
+  /** And containers that belong to no service. */
   readonly tasks: ReadonlyArray<TaskView>
 }
 
@@ -37,83 +41,90 @@ export interface TaskView {
   readonly id: string
   /** "shop_vote.1" */
   readonly name: string
-  readonly service: string
   readonly state: string
 }
 
 export interface ServiceView {
   readonly name: string
+  readonly image: string
+  /** On hosts that are up: a swarm takes a while to notice that one is not. */
   readonly running: number
+  /** The replicas that were asked for. */
   readonly wanted: number
 }
 
 const shownEvents = 30
 
-export function sceneOf(status: ClusterStatus): Scene {
-  const { now, managers, nodes, services, tasks, simulation, messages = [], events } = status
-  const names = new Map(services.map(({ ID, Spec }) => [ID, Spec.Name]))
-  const counts = new Map(services.map(({ ID, Spec }) => [ID, { name: Spec.Name, running: 0, wanted: 0 }]))
-  const byNode = new Map<string, Array<TaskView>>()
+export const isMark = ({ kind }: StatusEvent): boolean => kind === "raft" || kind === "machine"
+
+/** `containers`: by host, what its engine runs that the status does not tell. */
+export function sceneOf(
+  status: ClusterStatus,
+  containers: ReadonlyMap<string, ReadonlyArray<TaskView>> = new Map(),
+): Scene {
+  const { now, managers, nodes, services, tasks, simulation, events } = status
+  const { down = [], isolated = [], outside = [] } = simulation ?? {}
+  const isUp = ({ Description, Status }: Node): boolean =>
+    simulation ? !down.includes(Description.Hostname) : Status.State !== "down"
+  const byNode = new Map(nodes.filter(isUp).map(({ ID }): [string, TaskView[]] => [ID, []]))
+  const counts = new Map(services.map(({ ID, Spec }) => [ID, { Spec, running: 0, desired: 0 }]))
   for (const task of tasks) {
     const { ID, NodeID = "", ServiceID, Status, DesiredState } = task
     const count = counts.get(ServiceID)
-    if (count && DesiredState === "running") {
-      count.wanted++
-      if (Status.State === "running") count.running++
-    }
-    if (NodeID === "" || !present.has(Status.State) || DesiredState === "remove") continue
-    const service = names.get(ServiceID) ?? ""
-    const view = { id: ID, name: nameOf(task, service), service, state: Status.State }
-    const others = byNode.get(NodeID)
-    if (others) others.push(view)
-    else byNode.set(NodeID, [view])
+    if (count === undefined || DesiredState === "remove") continue
+    if (DesiredState === "running") count.desired++
+    if (DesiredState === "running" && Status.State === "running" && byNode.has(NodeID)) count.running++
+    if (present.has(Status.State))
+      byNode.get(NodeID)?.push({ id: ID, name: nameOf(task, count.Spec.Name), state: Status.State })
   }
-  const byId = new Map(nodes.map((node) => [node.ID, node]))
-  const host = (name: string, kind: HostView["kind"], node: Node | undefined, isDown: boolean): HostView => ({
-    ...{ name, kind, isDown, availability: node?.Spec.Availability ?? "active" },
-    tasks: node ? (byNode.get(node.ID) ?? []) : [],
+  const host = (name: string, kind: HostView["kind"], isDown: boolean, node?: Node): HostView => ({
+    name,
+    kind,
+    isDown,
+    isIsolated: isolated.includes(name),
+    availability: node?.Spec.Availability ?? "active",
+    tasks: [...(byNode.get(node?.ID ?? "") ?? []), ...(containers.get(name) ?? [])],
   })
-  const managing = new Set(managers.map(({ nodeId }) => nodeId))
-  const workers = nodes
-    .filter(({ ID }) => !managing.has(ID))
-    .map((node) => host(node.Description.Hostname, "worker", node, node.Status.State === "down"))
+  // A host that has left, or has joined again, is still listed as a node: the newest one counts.
+  const byName = new Map(nodes.map((node) => [node.Description.Hostname, node]))
+  const others = [...new Set([...byName.keys(), ...outside, ...down, ...containers.keys()])]
+    .filter((name) => name !== "" && !managers.some((manager) => manager.name === name))
+    .sort(naturalOrder.compare)
+    .map((name) => {
+      if (outside.includes(name)) return host(name, "outside", false)
+      const node = byName.get(name)
+      return host(name, "worker", node ? !isUp(node) : down.includes(name), node)
+    })
   return {
     now,
     started: simulation?.started ?? events[0]?.at ?? now,
     ...(simulation && { speed: simulation.speed }),
     managers,
-    messages,
     hosts: [
-      ...managers.map(({ name, nodeId, running }) => host(name, "manager", byId.get(nodeId), !running)),
-      ...workers.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
-      ...(simulation?.outside ?? []).map((name) => host(name, "outside", undefined, false)),
+      ...managers.map(({ name, nodeId, running }) =>
+        host(
+          name,
+          "manager",
+          !running,
+          nodes.find(({ ID }) => ID === nodeId),
+        ),
+      ),
+      ...others,
     ],
-    services: [...counts.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
+    services: Array.from(counts.values(), ({ Spec, running, desired }) => ({
+      name: Spec.Name,
+      image: Spec.TaskTemplate.ContainerSpec?.Image?.split("@")[0] ?? "",
+      running,
+      wanted: modeOf(Spec) === "replicated" ? replicasOf(Spec) : desired,
+    })).sort((a, b) => naturalOrder.compare(a.name, b.name)),
+    marks: events.filter(isMark),
     events: events.slice(-shownEvents).reverse(),
   }
 }
 
-const nameOf = ({ Slot, NodeID }: Task, service: string): string => `${service}.${Slot || NodeID}`
+const naturalOrder = new Intl.Collator("en", { numeric: true })
+
+const nameOf = ({ Slot }: Task, service: string): string => (Slot ? `${service}.${Slot}` : service)
 
 /** States in which a task has something to do with its node. */
 const present = new Set<string>(["assigned", "accepted", "preparing", "ready", "starting", "running"])
-
-/** The new scene, with the old one's objects for what is still the same: what is not new need not be drawn again. */
-export function keepSame(before: Scene | undefined, scene: Scene): Scene {
-  if (before === undefined) return scene
-  const known = new Map(before.hosts.map((host) => [host.name, host]))
-  const hosts = scene.hosts.map((host) => {
-    const old = known.get(host.name)
-    return old && sameHost(old, host) ? old : host
-  })
-  const isSame = hosts.length === before.hosts.length && hosts.every((host, i) => host === before.hosts[i])
-  const same = JSON.stringify(before.services) === JSON.stringify(scene.services)
-  return { ...scene, hosts: isSame ? before.hosts : hosts, services: same ? before.services : scene.services }
-}
-
-const sameHost = (a: HostView, b: HostView): boolean =>
-  a.kind === b.kind &&
-  a.isDown === b.isDown &&
-  a.availability === b.availability &&
-  a.tasks.length === b.tasks.length &&
-  a.tasks.every(({ id, state }, i) => id === b.tasks[i]?.id && state === b.tasks[i]?.state)

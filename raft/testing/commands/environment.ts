@@ -14,6 +14,30 @@ export const worldCommands: Readonly<Record<string, Command>> = {
     group.advance(span_ms, () => group.stabilize())
   }),
 
+  wait: define(running, "Let time pass for all until a member's timer fires", (group, { member: of, process }) => {
+    const at = process.raft.nextWake()
+    if (at === undefined) return `member ${of.id} has no timer`
+    group.advance(Math.max(0, at - of.clockOffset_ms - group.now))
+    return undefined
+  }),
+
+  exchange: define(
+    both(member, many(member, 1)),
+    "Deliver a member's oldest message to each of the others in turn, and the reply to it",
+    (group, [{ id }, others]) => {
+      const between = (from: number, to: number) =>
+        group.network.find({ link: { from, to }, type: undefined, position: undefined })
+      for (const { id: other } of others) {
+        const [request] = between(id, other)
+        if (request === undefined) return `no message is on its way from ${id} to ${other}`
+        const earlier = between(other, id).length
+        group.deliver([request])
+        group.deliver(between(other, id).slice(earlier))
+      }
+      return undefined
+    },
+  ),
+
   deliver: define(which, "Deliver messages in transit", (group, chosen) =>
     withMessages(group.network.find(chosen), (messages) => group.deliver(messages)),
   ),

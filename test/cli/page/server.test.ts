@@ -36,6 +36,13 @@ it("passes requests on to the cluster for whoever has the token", async () => {
   expect(asked).toEqual([["GET", "/drydock/status?a=1", undefined]])
 })
 
+it("serves on the port that is asked for, or says that it is taken", async () => {
+  const { port } = api.address() as AddressInfo
+  await expect(serveCluster("dist/web", { hostname: "127.0.0.1", port }, port)).rejects.toThrow(
+    `in use 127.0.0.1:${port}`,
+  )
+})
+
 it("breaks off where the cluster does", async () => {
   const response = await fetch(`${address}/api/broken`, { headers: { "X-Drydock-Token": token } })
   await expect(response.text()).rejects.toThrow("terminated")

@@ -59,7 +59,7 @@ describe("a recording of another release", () => {
     const recording = Result.getOrThrow(readRecording(readFileSync(kept, "utf8")))
     const page = await PageCluster.open(runOfRecording(recording))
     page.suspend()
-    expect(page.isOther).toBe(true)
+    expect(page.fidelity).toBe("redone")
     expect(page.status().services.map(({ Spec }) => Spec.Name)).toContain("shop_vote")
   })
 

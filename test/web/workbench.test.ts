@@ -1,0 +1,165 @@
+import assert from "node:assert/strict"
+import { readdirSync, readFileSync } from "node:fs"
+import { afterAll, describe, expect, it, onTestFailed } from "vitest"
+import { Cluster } from "../../sim/index.ts"
+import { checkOf } from "../../web/lessons/checks.ts"
+import { afterCommand, beginStep, clusterOf, isDone, readLesson } from "../../web/lessons/lesson.ts"
+import { contents } from "../../web/page/contents.ts"
+import { until } from "../support/eventually.ts"
+import { buildWorkbench, type Visit } from "./workbench.ts"
+
+const { visit, remove } = await buildWorkbench()
+afterAll(remove)
+
+const example = { "docker-stack.yml": readFileSync("examples/voting-app.yml", "utf8") }
+const deploy = "docker stack deploy -d -c docker-stack.yml shop"
+const holds = (sentence: string, { scene }: Visit): boolean =>
+  checkOf(sentence)({ ...scene(), formerLeader: undefined, output: "" })
+
+async function shop(): Promise<Visit> {
+  const page = await visit({}, example)
+  await page.workbench.deploy(deploy)
+  await until(() => page.scene().services.length === 5 && holds("all services run", page))
+  return page
+}
+
+function runTest(text: string): void {
+  expect(text).toContain("  assert.")
+  new Function("assert", "test", "Cluster", text.replace(/^import .*$/gm, ""))(
+    assert,
+    (_: string, run: () => void) => run(),
+    Cluster,
+  )
+}
+
+describe("a lesson", () => {
+  const lessons = Object.values(contents)
+    .flat()
+    .filter(({ address }) => address.startsWith("#lesson="))
+
+  it("is in the menu", () => {
+    expect(lessons.map(({ name }) => `${name}.md`).sort()).toEqual(readdirSync("web/lessons/texts").sort())
+  })
+
+  it.each(lessons)(
+    "is done by its commands and not before, and its run is a test that passes: $name",
+    async ({ name, title }) => {
+      const lesson = readLesson(name, readFileSync(`web/lessons/texts/${name}.md`, "utf8"))
+      expect(lesson.title).toBe(title)
+      const { workbench, scene, enter, printed } = await (lesson.machines
+        ? visit(clusterOf(lesson), { ...example, ...lesson.files })
+        : shop())
+      let progress = beginStep(0, scene())
+      onTestFailed(() => console.log(name, progress, printed()))
+      for (const [at, step] of lesson.steps.entries()) {
+        expect(step.text.join("")).not.toBe("")
+        progress = beginStep(at, scene())
+        await workbench.setClock({ isHeld: step.holdsTime })
+        if (step.commands.length > 0)
+          expect(isDone(step, scene(), afterCommand(progress, "docker version", "")), step.title).toBe(false)
+        for (const line of step.commands)
+          progress = afterCommand(progress, line, await enter(line.replace("sleep 1", "sleep 0.1")))
+        await until(() => isDone(step, scene(), progress))
+      }
+      runTest(await workbench.copy("passingTest"))
+    },
+  )
+
+  it("that asks for what cannot be checked says so", () => {
+    expect(() => readLesson("a", "# A\n\n## B\n\nUntil: pigs fly\n")).toThrow("this cannot be checked: pigs fly")
+  })
+
+  it("counts no task on a host that is down, also before the swarm has noticed", async () => {
+    const page = await shop()
+    await page.workbench.setClock({ isPaused: true })
+    await page.enter("drydock machine crash worker1 worker2 worker3")
+    expect(holds("all services run", page)).toBe(false)
+    expect(holds("there are 3 nodes", page)).toBe(true)
+    expect(holds("worker1 is empty", page)).toBe(false)
+  })
+
+  it("is not done by what was so before, or by echo", async () => {
+    const { scene } = await visit({})
+    const { steps } = readLesson("a", "# A\n\n## B\n\n    docker node ls\n\nUntil: a manager leads\n")
+    const after = (line: string) => steps.every((step) => isDone(step, scene(), afterCommand({ at: 0 }, line, "")))
+    expect(["", "echo docker node ls", "docker node ls"].map(after)).toEqual([false, false, true])
+  })
+})
+
+describe("the shell", () => {
+  it("has pipes, lists, variables, redirections and files, also for docker", async () => {
+    const { enter } = await visit({})
+    expect(await enter("docker node ls | grep -c worker && echo yes || echo no")).toBe("3\nyes\n")
+    expect(await enter("docker service rm none 2>/dev/null && echo yes; echo $?")).toBe("1\n")
+    await enter("name=grüße; mkdir a; cd a; echo $name > text")
+    expect(await enter("docker config create c text >id; docker config inspect --pretty $(cat id) | grep $name")).toBe(
+      "grüße\n",
+    )
+    expect(await enter("echo piped | docker run -i --rm busybox cat 2>/dev/null")).toBe("piped\n")
+    expect(await enter("DOCKER_HOST=tcp://worker2:2375 docker info --format '{{.Name}}'")).toBe("worker2\n")
+    expect(await enter("docker version")).toMatch(/Client:.*Server:/s)
+    expect(await enter("dokcer ps")).toContain("not found")
+    expect(await enter("docker run --help")).toContain("Usage:")
+    await enter("exit 3")
+    expect(await enter("echo $? $PWD")).toBe("3 /project/a\n")
+  })
+
+  it.each(["while true; do sleep 1; done", "docker events; echo after", "cat", "docker node ls; echo after"])(
+    "ends all of a line on ctrl-C: %s",
+    async (line) => {
+      const { enter, workbench, printed } = await visit({})
+      await workbench.setClock({ isPaused: true })
+      const ended = enter(`echo begun; ${line}`)
+      await until(() => printed() !== "")
+      await workbench.type("\x03")
+      expect(await ended).not.toContain("after")
+      expect(await enter("echo $?")).toContain("130\n")
+    },
+  )
+
+  it("gives typed lines to a program that reads them", async () => {
+    const { enter, workbench, isReading } = await visit({})
+    const ended = enter("cat > note")
+    await until(isReading)
+    await workbench.type("one\n\x04")
+    await ended
+    expect(await enter("cat note")).toBe("one\n")
+  })
+
+  it("completes commands, options, names and files", async () => {
+    const { workbench } = await shop()
+    const lines = ["dock", "ls | docker serv", "docker service ps shop_v", "docker service ls --q", "cat docker-"]
+    expect((await Promise.all(lines.map((line) => workbench.complete(line)))).flat()).toEqual([
+      "docker",
+      "service",
+      "shop_vote",
+      "--quiet",
+      "docker-stack.yml",
+    ])
+  })
+})
+
+describe("what is copied", () => {
+  it("is a test in plain calls where that comes to the same end", async () => {
+    const page = await shop()
+    await page.enter("drydock machine crash worker1; docker service scale -d shop_vote=3")
+    await until(() => holds("shop_vote runs 3 tasks, and all services run", page))
+    await page.workbench.step(60_000)
+    const text = await page.workbench.copy("passingTest")
+    expect(text).toContain('cluster.crash("worker1")')
+    runTest(text)
+  })
+
+  it.each([
+    "docker service create -d --name web --replicas 3 nginx; docker service scale -d shop_result=2; docker service rm shop_result; drydock machine crash worker1 worker2",
+    "echo 'services: [' > docker-stack.yml; drydock machine create extra; drydock machine crash extra; drydock machine crash manager1; drydock machine cut manager2",
+  ])("passes in an empty folder after: %s", async (line) => {
+    const { enter, workbench } = await shop()
+    await enter(line)
+    runTest(await workbench.copy("passingTest"))
+    const text = await workbench.copy("passingRehearsal")
+    expect(text).toContain("- expect: {")
+    const elsewhere = await visit({}, { "copy.yml": text })
+    expect(await elsewhere.enter("drydock rehearse copy.yml")).toContain("✓ the run of the page")
+  })
+})

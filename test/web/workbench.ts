@@ -1,0 +1,85 @@
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { pathToFileURL } from "node:url"
+import { build, type Plugin } from "vite"
+import type { SessionOptions } from "../../sim/session/session.ts"
+import type { Files } from "../../web/platform/files.ts"
+import { replacements } from "../../web/platform/replacements.ts"
+import type { Scene } from "../../web/simulation/scene.ts"
+import type { Workbench } from "../../web/simulation/workbench.ts"
+import { Screen, textOf } from "../../web/terminal/screen.ts"
+
+/** Node lacks a page's Worker and XMLHttpRequest: rehearsals play on the test's thread, and runtimes come from disk. */
+const withoutBrowser: Plugin = {
+  name: "without-browser",
+  load: (id) =>
+    ({
+      "thread.ts": `import { execute } from "../../sim/rehearsal/job.ts"
+        export const threads_max = () => 1
+        export const startThread = (done) => ({ post: (job) => setTimeout(() => done(execute(job))), end: async () => {} })`,
+      "asset-files.ts": `export const readAssetFile = (name) => process.getBuiltinModule("fs").readFileSync("dist/runtimes/" + name)`,
+    })[id.split("/web/platform/")[1] ?? ""],
+}
+
+/** A visit to the page without a browser. */
+export interface Visit {
+  readonly workbench: Workbench
+  readonly scene: () => Scene
+  /** Whether a program waits for keys. */
+  readonly isReading: () => boolean
+  /** What the last line has printed so far. */
+  readonly printed: () => string
+  /** Runs a line to its end; what it has printed. */
+  readonly enter: (line: string) => Promise<string>
+}
+
+/** Builds what the page's worker runs, with the page's own files, paths and ciphers in the place of Node's. */
+export async function buildWorkbench() {
+  // Within node_modules, Node loads it and not the test runner.
+  mkdirSync("node_modules/.cache", { recursive: true })
+  const outDir = mkdtempSync(resolve("node_modules/.cache/page-"))
+  await build({
+    configFile: false,
+    logLevel: "error",
+    plugins: [replacements(), withoutBrowser],
+    resolve: { alias: { path: "pathe" } },
+    build: {
+      outDir,
+      minify: false,
+      reportCompressedSize: false,
+      lib: { entry: "web/simulation/workbench.ts", formats: ["es"] },
+      rolldownOptions: { output: { entryFileNames: "workbench.mjs", chunkFileNames: "[name]-[hash].mjs" } },
+    },
+  })
+  const built: { Workbench: typeof Workbench } = await import(pathToFileURL(join(outDir, "workbench.mjs")).href)
+  let last: Workbench | undefined
+  async function visit(options: Partial<SessionOptions>, files: Files = {}): Promise<Visit> {
+    last?.stop()
+    let [scene, screen, isReading] = [{} as Scene, new Screen(), false]
+    const workbench = new built.Workbench((kind, notice) => {
+      if (kind === "scene") scene = { ...scene, ...(notice as Partial<Scene>) }
+      if (kind === "output") screen.write(String(notice))
+      if (kind === "reading") isReading = notice === true
+    })
+    last = workbench
+    const printed = () => screen.lines.map(textOf).join("\n")
+    const enter = async (line: string) => {
+      screen = new Screen()
+      await workbench.enter(line, 100)
+      return printed()
+    }
+    await workbench.start({
+      options: { seed: "page", start: 1_767_225_600_000, managers: 3, workers: 3, ...options },
+      entries: [],
+    })
+    await workbench.setClock({ speed: 30 })
+    await enter("rm -rf ./*")
+    workbench.write(files)
+    return { workbench, scene: () => scene, isReading: () => isReading, printed, enter }
+  }
+  const remove = () => {
+    last?.stop()
+    rmSync(outDir, { recursive: true })
+  }
+  return { visit, remove }
+}

@@ -1,0 +1,91 @@
+// Plays every story and lesson of the built page to its end in Chromium, by typing and clicking, and takes pictures.
+// Usage: node tools/page-tour.mjs [FOLDER] [PATTERN]. PATTERN chooses chapters by their addresses.
+import { once } from "node:events"
+import { createServer } from "node:http"
+import { chromium } from "playwright-core"
+import { serveFile } from "../dist/cli/page/files.js"
+
+const [folder = "dist/tour", pattern = ""] = process.argv.slice(2)
+const sizes = { laptop: [1366, 768], phone: [360, 740], projector: [1024, 768], wall: [3840, 2160] }
+
+const server = createServer(
+  (request, response) => serveFile("dist/web", request, response) || response.writeHead(404).end(),
+)
+await once(server.listen(0, "127.0.0.1"), "listening")
+const home = `http://127.0.0.1:${server.address().port}/`
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+  args: ["--no-sandbox"],
+})
+const page = await browser.newPage({ reducedMotion: "reduce", serviceWorkers: "block" })
+page.setDefaultTimeout(120_000)
+
+function complain(problem) {
+  console.log(`${page.url()}: ${problem}`)
+  process.exitCode = 1
+}
+page.on("pageerror", complain)
+
+async function look(size, colorScheme) {
+  const [width, height] = sizes[size]
+  await page.setViewportSize({ width, height })
+  await page.emulateMedia({ colorScheme })
+  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
+}
+
+/** Of each step on a laptop; of the middle one at all sizes, light and dark in turn. */
+let turn = 0
+async function takePictures(name, step, steps) {
+  const isMiddle = step === Math.floor(steps / 2) + 1
+  if (isMiddle) turn++
+  for (const [i, size] of (isMiddle ? Object.keys(sizes) : ["laptop"]).entries()) {
+    if (isMiddle) await look(size, (turn + i) % 2 ? "dark" : "light")
+    await page.screenshot({
+      path: `${folder}/${size}/${name}-${String(step).padStart(2, "0")}.jpg`,
+      fullPage: size === "phone",
+    })
+    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) complain(`too wide for a ${size}`)
+  }
+  if (isMiddle) await look("laptop", "light")
+}
+
+async function playStory(name) {
+  const steps = await page.locator(".track button").count()
+  for (let step = 1; step <= steps; step++) {
+    await page.waitForURL(`**&step=${step}`)
+    await takePictures(name, step, steps)
+    if (step < steps) await page.locator(".choices button, .timeline .main").first().click()
+  }
+}
+
+async function playLesson(name) {
+  const steps = Number((await page.locator(".lesson h2").textContent()).split(" ").at(-1))
+  for (let step = 1; step <= steps; step++) {
+    for (const line of await page.locator(".command").allTextContents()) {
+      await page.getByLabel("Command", { exact: true }).fill(line)
+      await page.keyboard.press("Enter")
+    }
+    await page.locator(".desk:has([data-busy=false]) .until.done").waitFor()
+    await takePictures(name, step, steps)
+    if (step < steps) await page.getByRole("button", { name: "Next" }).click()
+  }
+}
+
+try {
+  await look("laptop", "light")
+  await page.goto(`${home}#story=none`)
+  await page.getByRole("alert").waitFor()
+  const chapters = await page
+    .locator("header .contents a")
+    .evaluateAll((links) => links.map(({ hash, text }) => [hash, text]))
+  for (const [hash, title] of chapters.filter(([hash]) => hash.match(pattern))) {
+    await page.getByText("Lessons", { exact: true }).click()
+    await page.locator(`header .contents a[href="${hash}"]`).click()
+    await page.getByRole("heading", { name: title, level: 1 }).waitFor()
+    const [kind, name] = hash.split("=")
+    await (kind === "#story" ? playStory(name) : playLesson(name)).then(() => console.log(`played: ${title}`), complain)
+  }
+} finally {
+  await browser.close()
+  server.close()
+}

@@ -1,0 +1,147 @@
+import { useMemo, useState } from "preact/hooks"
+import { drydockVersion } from "../../core/version.ts"
+import { releaseNames } from "../../sim/session/run.ts"
+import type { Lesson } from "../lessons/lesson.ts"
+import { LessonPanel } from "../lessons/lesson-panel.tsx"
+import { storyAddress } from "../page/address.ts"
+import { Frame, Refusal } from "../page/frame.tsx"
+import type { Scene } from "../simulation/scene.ts"
+import { Terminal } from "../terminal/terminal.tsx"
+import { Editor } from "./editor.tsx"
+import { Findings, Played } from "./findings.tsx"
+import { HostActions } from "./host-actions.tsx"
+import { Hosts } from "./hosts.tsx"
+import { narration } from "./narration.ts"
+import { ShareRun } from "./share-run.tsx"
+import { Timeline } from "./timeline.tsx"
+import { type ClusterSource, useCluster } from "./use-cluster.ts"
+
+/** A cluster on the stage, and beside it the desk: a lesson, the terminal and the files. */
+export function ClusterView({ lesson, ...source }: ClusterSource & { readonly lesson?: Lesson | undefined }) {
+  const {
+    client,
+    commandLine,
+    scene: present,
+    opened,
+    setOpened,
+    files,
+    edit,
+    found,
+    progress,
+    setProgress,
+    startAnew,
+  } = useCluster(source)
+  const [past, setPast] = useState<Scene>()
+  const [chosen, choose] = useState<string>()
+  const { run } = source.visit
+  const tools = useMemo(
+    () =>
+      run && (
+        <>
+          <ShareRun client={client} />
+          <button type="button" onClick={startAnew}>
+            Reset
+          </button>
+          {!lesson && (
+            <a class="button main wide" href={storyAddress("why")}>
+              Learn Raft
+            </a>
+          )}
+        </>
+      ),
+    [],
+  )
+  const otherWay =
+    run?.program === drydockVersion
+      ? "This run went another way here than where it was made."
+      : `This run is of drydock ${releaseNames(run?.program ?? "")}, and went another way here, in ${drydockVersion}.`
+  if (opened instanceof Error || opened === "other")
+    return (
+      <Refusal reason={opened === "other" ? otherWay : `This cluster cannot be shown: ${opened.message}.`}>
+        <button type="button" onClick={startAnew}>
+          Reset
+        </button>{" "}
+        {opened === "other" && (
+          <button type="button" onClick={() => setOpened("redone")}>
+            Show what came of it here
+          </button>
+        )}
+      </Refusal>
+    )
+  const title =
+    lesson?.title ??
+    (run ? "A Docker Swarm in this page. Break it: nothing leaves your browser." : "Your cluster, as it is now")
+  if (present === undefined || opened === undefined)
+    return (
+      <Frame title={title}>
+        <main class="sentence">{run ? "Starting the machines …" : "Asking the cluster …"}</main>
+      </Frame>
+    )
+  const scene = past ?? present
+  const warning = present.trouble
+    ? `The cluster does not answer: ${present.trouble}`
+    : opened === "redone" && `${otherWay} This is what came of doing the same again.`
+  const enter = (line: string) => {
+    setPast(undefined)
+    commandLine.enter(line)
+  }
+  const play = (finding?: number) => {
+    setPast(undefined)
+    void client.call("play", finding)
+  }
+  return (
+    <Frame title={title} tools={tools}>
+      <main class={scene.managers.length > 0 ? "cluster" : "cluster no-swarm"}>
+        <section class="stage" aria-label="The cluster">
+          {warning && (
+            <p class="panel warning" role="alert">
+              {warning}
+            </p>
+          )}
+          {present.played && <Played finding={present.played} onBack={play} />}
+          <p class="sentence" aria-live="polite">
+            {past && <b>As it was: </b>}
+            {narration(scene)}
+          </p>
+          <Hosts scene={scene} chosen={chosen} onChoose={choose} />
+          <HostActions name={chosen} scene={present} onCommand={enter} />
+          {present.speed !== undefined && <Timeline present={present} past={past} client={client} onPast={setPast} />}
+        </section>
+        <section class="desk" aria-label="Commands">
+          {lesson && (
+            <LessonPanel
+              lesson={lesson}
+              scene={present}
+              progress={progress}
+              onGo={setProgress}
+              onCommand={enter}
+              onHold={(isHeld) => client.call("setClock", { isHeld })}
+            />
+          )}
+          <Terminal commandLine={commandLine} />
+          <Findings found={found} played={present.played} onPlay={play} />
+          <Editor
+            files={files}
+            isOpen={lesson ? lesson.steps[progress.at]?.showsFiles === true : found.length === 0 && run !== undefined}
+            onEdit={edit}
+            onCommand={enter}
+          />
+          {!lesson && <Events scene={scene} />}
+        </section>
+      </main>
+    </Frame>
+  )
+}
+
+const Events = ({ scene: { events, started, played } }: { readonly scene: Scene }) => (
+  <details class="panel events" open={played !== undefined}>
+    <summary>Events</summary>
+    <ol>
+      {events.map(({ at, text }, i) => (
+        <li key={i}>
+          <span class="faint">{((at - started) / 1_000).toFixed(1)} s</span> {text}
+        </li>
+      ))}
+    </ol>
+  </details>
+)

@@ -1,0 +1,54 @@
+import { useState } from "preact/hooks"
+import type { Files } from "../platform/files.ts"
+
+export const stackFile = "docker-stack.yml"
+export const deployLine = `docker stack deploy -d -c ${stackFile} shop`
+
+interface EditorProps {
+  readonly files: Files
+  readonly isOpen: boolean
+  readonly onEdit: (changed: Files) => void
+  readonly onCommand: (line: string) => void
+}
+
+/** The files that the terminal sees. Each key saves. */
+export function Editor({ files, isOpen, onEdit, onCommand }: EditorProps) {
+  const names = Object.keys(files)
+  const [chosen, choose] = useState("")
+  const name = names.includes(chosen) ? chosen : (names[0] ?? stackFile)
+  return (
+    <details class="panel editor" open={isOpen}>
+      <summary>{names.length > 1 ? "Files" : name}</summary>
+      <textarea
+        aria-label={name}
+        spellcheck={false}
+        autocapitalize="off"
+        value={files[name] ?? ""}
+        onInput={({ currentTarget }) => onEdit({ [name]: currentTarget.value })}
+      />
+      <div class="buttons">
+        {names.length > 1 && (
+          <select aria-label="File" value={name} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+            {names.map((one) => (
+              <option key={one}>{one}</option>
+            ))}
+          </select>
+        )}
+        {name === stackFile && (
+          <>
+            <button type="button" class="main" onClick={() => onCommand(deployLine)}>
+              Deploy
+            </button>
+            <button
+              type="button"
+              title="Plays what sooner or later happens to a stack, and says what goes wrong"
+              onClick={() => onCommand(`drydock rehearse ${stackFile}`)}
+            >
+              Rehearse
+            </button>
+          </>
+        )}
+      </div>
+    </details>
+  )
+}

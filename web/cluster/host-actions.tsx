@@ -1,0 +1,45 @@
+import { quoted } from "../shell/quoted.ts"
+import type { Scene } from "../simulation/scene.ts"
+
+interface HostActionsProps {
+  readonly name: string | undefined
+  readonly scene: Scene
+  readonly onCommand: (line: string) => void
+}
+
+/** What can be done to a machine, as commands that appear in the terminal. */
+export function HostActions({ name, scene, onCommand }: HostActionsProps) {
+  const host = scene.hosts.find((one) => one.name === name)
+  const isReal = scene.speed === undefined
+  if (host === undefined)
+    return <p class="actions faint">Choose a machine to {isReal ? "drain" : "crash, cut off or drain"}.</p>
+  const isCut =
+    scene.hosts.some(({ isIsolated }) => isIsolated) || scene.managers.some(({ cutFrom = [] }) => cutFrom.length > 0)
+  const isNode = host.kind !== "outside"
+  // A node chooses its own name, and this goes to a shell.
+  const word = quoted(host.name)
+  const isDrained = host.availability === "drain"
+  const commands: ReadonlyArray<readonly [string, string] | false> = [
+    !isReal && (host.isDown ? ["Start", `drydock machine start ${word}`] : ["Crash", `drydock machine crash ${word}`]),
+    !isReal && !host.isDown && !host.isIsolated && ["Cut off", `drydock machine cut ${word}`],
+    isCut && ["Mend links", "drydock machine heal"],
+    isNode && [
+      isDrained ? "Activate" : "Drain",
+      `docker node update --availability ${isDrained ? "active" : "drain"} ${word}`,
+    ],
+    isNode ? ["Show tasks", `docker node ps ${word}`] : ["Show containers", `docker -H ${word} ps -a`],
+  ]
+  return (
+    <section class="actions" aria-label={name}>
+      <strong>{name}</strong>
+      {commands.map(
+        (command) =>
+          command && (
+            <button key={command[0]} type="button" title={command[1]} onClick={() => onCommand(command[1])}>
+              {command[0]}
+            </button>
+          ),
+      )}
+    </section>
+  )
+}

@@ -1,0 +1,104 @@
+import { useRef, useState } from "preact/hooks"
+import { useKeys } from "../page/frame.tsx"
+import type { WorkbenchClient } from "../simulation/client.ts"
+import type { Scene } from "../simulation/scene.ts"
+
+interface TimelineProps {
+  readonly present: Scene
+  readonly past: Scene | undefined
+  readonly client: WorkbenchClient
+  readonly onPast: (scene: Scene | undefined) => void
+}
+
+const speeds = [0.01, 0.1, 0.5, 1, 2, 5, 20]
+
+/** Marks differ by shape: colour is for terms. */
+const signOf = (text: string): string =>
+  / leads /.test(text) ? "★" : /crashed|stopped|removed/.test(text) ? "✕" : / cut/.test(text) ? "‖" : "+"
+
+/** The clock: pause, step, speed, and back to any moment that was. */
+export function Timeline({ present, past, client, onPast }: TimelineProps) {
+  const [speed, setSpeed] = useState("auto")
+  /** The past is computed by a replay: of all moments that a drag asks for meanwhile, only the last is. */
+  const seeking = useRef<{ at?: number | undefined; isBusy?: boolean }>({}).current
+  const { started, now, marks } = present
+  const isPaused = present.speed === 0
+  const shown = (past ?? present).now - started
+  const seconds = `${(shown / 1_000).toFixed(past || isPaused || present.isSlow ? 2 : 0)} s`
+  // The track doubles when it is full, so that its marks stand still.
+  const span = 60_000 * 2 ** Math.max(0, Math.ceil(Math.log2((now - started) / 60_000)))
+  const goTo = async (at = now) => {
+    seeking.at = at < now ? at : undefined
+    if (seeking.at === undefined) onPast(undefined)
+    if (seeking.isBusy) return
+    seeking.isBusy = true
+    for (let asked: number | undefined; seeking.at !== undefined && seeking.at !== asked; ) {
+      asked = seeking.at
+      const scene = await client.call("past", asked).catch(() => undefined)
+      if (seeking.at !== undefined) onPast(scene)
+    }
+    seeking.isBusy = false
+  }
+  const toggle = () => void client.call("setClock", { isPaused: !isPaused, isHeld: false })
+  const step = (by: number | "message") => goTo().then(() => client.call("step", by))
+  useKeys({ Space: toggle })
+  return (
+    <section class="timeline" aria-label="Time">
+      <button type="button" class={past || isPaused ? "main" : ""} onClick={past ? () => goTo() : toggle}>
+        {past ? "Back to now" : isPaused ? "Go on" : "Pause"}
+      </button>
+      <button type="button" onClick={() => step("message")} title="To the next vote or entry that arrives">
+        Step
+      </button>
+      <button type="button" onClick={() => step(1_000)}>
+        +1 s
+      </button>
+      <select
+        aria-label="Speed"
+        title="auto: real time, and slow motion for elections and repairs"
+        value={speed}
+        onChange={({ currentTarget: { value } }) => {
+          setSpeed(value)
+          void client.call("setClock", { speed: Number(value) || 1, slowsDown: value === "auto", isPaused: false })
+        }}
+      >
+        <option>auto</option>
+        {speeds.map((one) => (
+          <option key={one} value={one}>
+            {one}×
+          </option>
+        ))}
+      </select>
+      <div class="track">
+        <input
+          type="range"
+          aria-label="Moment"
+          aria-valuetext={seconds}
+          min={0}
+          max={span}
+          step={250}
+          value={shown - (shown % 250)}
+          onInput={({ currentTarget }) => void goTo(started + Number(currentTarget.value))}
+        />
+        {marks.map(({ at, text }, i) => (
+          <button
+            key={i}
+            type="button"
+            tabIndex={-1}
+            class={signOf(text) === "★" ? "mark" : "mark below"}
+            title={text}
+            aria-label={text}
+            style={{ "--at": (at - started) / span }}
+            onClick={() => goTo(at)}
+          >
+            {signOf(text)}
+          </button>
+        ))}
+      </div>
+      <output aria-live="off">
+        {present.isSlow && !past && <b>slow </b>}
+        {seconds}
+      </output>
+    </section>
+  )
+}

@@ -1,0 +1,104 @@
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
+import type { Found } from "../../cli/cli.ts"
+import { drydockVersion } from "../../core/version.ts"
+import type { Run } from "../../sim/session/run.ts"
+import { afterCommand, type Progress } from "../lessons/lesson.ts"
+import { keepOffline } from "../page/offline.ts"
+import type { Files } from "../platform/files.ts"
+import { WorkbenchClient } from "../simulation/client.ts"
+import type { Fidelity } from "../simulation/page-cluster.ts"
+import type { Scene } from "../simulation/scene.ts"
+import { CommandLine } from "../terminal/command-line.ts"
+import { deployLine } from "./editor.tsx"
+import { keepVisit, type Visit } from "./kept-visit.ts"
+
+export interface ClusterSource {
+  readonly visit: Visit
+  /** Of a cluster that runs elsewhere. */
+  readonly token?: string
+  /** Whether the example is deployed first. */
+  readonly deploys?: boolean
+}
+
+/** A reload repeats the run. Of the quiet time after the last command, it repeats no more than this. */
+const quiet_ms_max = 10 * 60_000
+
+/** Starts a workbench for as long as the view is there, follows what it tells, and keeps the visit for a reload. */
+export function useCluster({ visit, token = "", deploys }: ClusterSource) {
+  const [client] = useState(() => new WorkbenchClient())
+  const [commandLine] = useState(() => new CommandLine(client, visit.history))
+  const [scene, setScene] = useState<Scene>()
+  const [opened, setOpened] = useState<Fidelity | Error>()
+  const [files, setFiles] = useState(visit.files)
+  const [found, setFound] = useState<ReadonlyArray<Found>>([])
+  const [progress, setProgress] = useState<Progress>(visit.progress ?? { at: 0 })
+  const kept = useRef({
+    hash: location.hash,
+    isWanted: true,
+    now: 0,
+    entries: [] as Run["entries"],
+    acts: visit.run?.acts ?? [],
+  }).current
+  if (scene && !scene.played) kept.now = scene.now
+
+  const keep = useRef((): boolean => true)
+  keep.current = () => {
+    const { hash, isWanted, now, entries, acts } = kept
+    const isRedone = opened === "redone"
+    if (!visit.run || !isWanted || !(isRedone || opened === "same")) return true
+    const { options, program = "" } = visit.run
+    const last = entries.at(-1)?.at ?? options.start
+    const run = {
+      options,
+      entries,
+      acts,
+      program: isRedone ? program : drydockVersion,
+      from: Math.max(last, Math.min(now, last + quiet_ms_max)),
+    }
+    return keepVisit(hash, { run, isRedone, files, progress, history: commandLine.history })
+  }
+
+  useLayoutEffect(() => {
+    client.on("scene", (changed) => setScene((before) => ({ ...before, ...changed }) as Scene))
+    client.on("files", setFiles)
+    client.on("found", setFound)
+    client.on("done", ({ entries, acts }) => Object.assign(kept, { entries: [...kept.entries, ...entries], acts }))
+    const open = async () => {
+      void client.call("write", visit.files)
+      if (!visit.run) return client.call("connect", token).then(() => setOpened("same"))
+      const fidelity = await client.call("start", visit.run)
+      setOpened(fidelity === "same" && visit.isRedone ? "redone" : fidelity)
+      void client.call("setClock", { slowsDown: true })
+      if (deploys) await commandLine.deploy(deployLine)
+      commandLine.onEnd = (line, output) => setProgress((before) => afterCommand(before, line, output))
+    }
+    open().catch(setOpened)
+    window.onpagehide = () => keep.current()
+    // The browser asks before a run is lost that is too large to be kept.
+    window.onbeforeunload = (event) => void (keep.current() || event.preventDefault())
+    return () => {
+      keep.current()
+      window.onpagehide = window.onbeforeunload = null
+      client.end()
+    }
+  }, [])
+
+  const isRunning =
+    scene !== undefined &&
+    (!deploys || (scene.services.length > 0 && scene.services.every(({ running, wanted }) => running >= wanted)))
+  useEffect(() => {
+    // Until the example runs, the network is for what that needs.
+    if (isRunning && visit.run) void client.call("prepare").then(keepOffline)
+  }, [isRunning])
+
+  const edit = (changed: Files) => {
+    setFiles({ ...files, ...changed })
+    void client.call("write", changed)
+  }
+  const startAnew = () => {
+    kept.isWanted = false
+    keepVisit(kept.hash, undefined)
+    location.reload()
+  }
+  return { client, commandLine, scene, opened, setOpened, files, edit, found, progress, setProgress, startAnew }
+}

@@ -1,0 +1,87 @@
+import type { ComponentChildren } from "preact"
+import { useEffect, useLayoutEffect } from "preact/hooks"
+import { Contents, Menu } from "./menu.tsx"
+
+/** Acts on keys that are not meant for a field or a dialog. Several keys of one action are separated by spaces. */
+export function useKeys(actions: Readonly<Record<string, () => void>>): void {
+  useLayoutEffect(() => {
+    const listener = (event: KeyboardEvent) => {
+      const { key, target, ctrlKey, metaKey, altKey } = event
+      const takers = `textarea, select, dialog${key === " " ? ", button, summary, input" : ""}`
+      if (ctrlKey || metaKey || altKey || (target instanceof Element && target.closest(takers))) return
+      const name = key === " " ? "Space" : key.length === 1 ? key.toLowerCase() : key
+      const action = Object.entries(actions).find(([keys]) => keys.split(" ").includes(name))?.[1]
+      if (action) event.preventDefault()
+      action?.()
+    }
+    addEventListener("keydown", listener)
+    return () => removeEventListener("keydown", listener)
+  })
+}
+
+const root = document.documentElement
+
+/** Shows the stage alone, on the whole screen where the browser allows that. */
+function present(isOn: boolean): void {
+  root.classList.toggle("presenting", isOn)
+  if (isOn) root.requestFullscreen?.().catch(() => {})
+  else if (document.fullscreenElement) void document.exitFullscreen()
+}
+
+function switchTheme(): void {
+  const { colorScheme } = root.style
+  const isDark = colorScheme ? colorScheme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches
+  root.style.colorScheme = isDark ? "light" : "dark"
+}
+
+interface FrameProps {
+  readonly title: string
+  readonly tools?: ComponentChildren
+  readonly children: ComponentChildren
+}
+
+/** What is around every view of the page. */
+export function Frame({ title, tools, children }: FrameProps) {
+  useKeys({ f: () => present(!root.classList.contains("presenting")), Escape: () => present(false) })
+  useEffect(() => {
+    document.title = `${title} · Drydock`
+    document.onfullscreenchange = () => document.fullscreenElement ?? present(false)
+  }, [title])
+  return (
+    <>
+      <header>
+        <a href={location.pathname}>Drydock</a>
+        <h1>{title}</h1>
+        <Menu title="Lessons">
+          <Contents />
+        </Menu>
+        {tools}
+        <button type="button" class="wide" aria-label="Light or dark" title="Light or dark" onClick={switchTheme}>
+          ◐
+        </button>
+        <button type="button" class="wide" onClick={() => present(true)}>
+          Present <kbd>F</kbd>
+        </button>
+      </header>
+      {children}
+    </>
+  )
+}
+
+/** Says why what the address asks for is not shown. Nothing takes its place unasked. */
+export const Refusal = ({ reason, children }: { readonly reason: string; readonly children?: ComponentChildren }) => (
+  <Frame title="This link does not open">
+    <main class="refusal">
+      <p class="sentence" role="alert">
+        {reason}
+      </p>
+      <p>
+        <a class="button main" href={location.pathname}>
+          Open a cluster of your own
+        </a>{" "}
+        {children}
+      </p>
+      <Contents />
+    </main>
+  </Frame>
+)

@@ -1,2 +1,0 @@
-/** A page has no folders to build images from. */
-export const buildRoutes = (): ReadonlyArray<never> => []

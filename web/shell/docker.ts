@@ -1,0 +1,70 @@
+import type { Cli } from "../../cli/cli.ts"
+import { engineOf } from "../../cli/client/in-process.ts"
+import { CliError } from "../../cli/errors.ts"
+import { main } from "../../cli/run.ts"
+import { shownText } from "../../core/shown-text.ts"
+import { chdir, home } from "../platform/path.ts"
+import type { PageCluster } from "../simulation/page-cluster.ts"
+import type { Streams } from "./async-program.ts"
+
+/** What commands need of a cluster, simulated or not. */
+export type CommandedCluster = Pick<PageCluster, "now" | "leader" | "engine" | "status" | "handler" | "visit">
+
+/** For a command that nobody types at. */
+export function unattended(write: (text: string) => void): Streams {
+  const out: Cli["out"] = (data) => write(Buffer.from(data).toString())
+  return {
+    out,
+    err: out,
+    isTerminal: false,
+    columns: 200,
+    env: {},
+    cwd: home,
+    stdin: async () => Buffer.alloc(0),
+    onInterrupt: () => () => {},
+    hasEnded: () => false,
+  }
+}
+
+/** `docker` and `drydock`: Drydock's own commands, and those that it leaves to Docker's CLI elsewhere. Returns the exit code. */
+export async function docker(
+  cluster: CommandedCluster,
+  args: ReadonlyArray<string>,
+  streams: Streams & Pick<Cli, "offer">,
+): Promise<number> {
+  const hostOf = (flag: string): string =>
+    /^(?:tcp:\/\/)?([^:/]*)/.exec(flag || (streams.env.DOCKER_HOST ?? ""))?.[1] ?? ""
+  const connect = (flag: string): Cli => {
+    const name = hostOf(flag)
+    const engine = engineOf(async (request) => {
+      if (streams.hasEnded()) throw new CliError("")
+      const handler = await cluster.handler(name)
+      if (handler === undefined) throw new CliError(`there is no host ${name}`)
+      return handler(request).catch(({ message }: Error) => {
+        throw new CliError(`cannot connect: ${message}`)
+      })
+    })
+    const sleep = (span_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, span_ms))
+    return { ...streams, engine, host: `tcp://${name || "manager1"}:2375`, now: () => cluster.now, sleep }
+  }
+  chdir(streams.cwd)
+  try {
+    const [host, rest] = /^(-H|--host)$/.test(args[0] ?? "") ? [args[1] ?? "", args.slice(2)] : ["", args]
+    const [verb = "", ...words] = /^(container|image)$/.test(rest[0] ?? "") ? rest.slice(1) : rest
+    const engine = cluster.engine(hostOf(host))
+    if (engine && (verb === "run" || verb === "exec" || verb === "create"))
+      return await (await import("./containers.ts")).containerCommand(verb, words, {
+        cli: connect(host),
+        engine,
+        keyboard: streams.keyboard,
+      })
+    if (verb === "build" || verb === "tag" || verb === "push" || verb === "history" || verb === "diff") {
+      await (await import("./images.ts"))[verb](connect(host), words)
+      return 0
+    }
+    return await main(args, { out: streams.out, err: streams.err, connect })
+  } catch (error) {
+    streams.err(shownText(`${error instanceof Error ? error.message : String(error)}\n`))
+    return error instanceof CliError ? error.exitCode : 1
+  }
+}

@@ -1,0 +1,195 @@
+import { parse } from "unbash"
+import type { Playable } from "../../cli/cli.ts"
+import { Random } from "../../core/random.ts"
+import { bytesOf, textOf } from "../../sim/machine/files/bytes.ts"
+import { device, file } from "../../sim/machine/files/entry.ts"
+import { applets, programHeader } from "../../sim/machine/files/image-files.ts"
+import { Kernel } from "../../sim/machine/kernel/kernel.ts"
+import type { Process, Program } from "../../sim/machine/kernel/process.ts"
+import { Terminal } from "../../sim/machine/kernel/terminal.ts"
+import { builtins } from "../../sim/machine/shell/builtins.ts"
+import { Shell as Interpreter } from "../../sim/machine/shell/shell.ts"
+import { knownProgram, unsimulated } from "../../sim/machine/tools/programs.ts"
+import type { Act } from "../../sim/session/run.ts"
+import { disk } from "../platform/files.ts"
+import { home } from "../platform/path.ts"
+import { type AsyncCommand, asyncProgram, type Keyboard } from "./async-program.ts"
+import { completions } from "./completion.ts"
+import { curl } from "./curl.ts"
+import { type CommandedCluster, docker } from "./docker.ts"
+import { quoted } from "./quoted.ts"
+
+const help = `This is a shell with pipes, variables, loops, files and busybox's tools. Try:
+
+  docker node ls
+  docker service ps shop_vote | grep Running
+  docker -H worker1 ps
+  docker run -it busybox
+  curl localhost:5000
+  drydock machine crash $leader
+  drydock rehearse docker-stack.yml
+
+docker --help lists all commands. Tab completes, and ctrl-C interrupts.
+`
+
+/** What a shell tells besides what is printed. */
+export interface Listener {
+  /** Whether a program reads what is typed now. */
+  onReading?(isOn: boolean): void
+  onFound?(found: ReadonlyArray<Playable>): void
+  /** A command to the cluster has gone well. */
+  onAct?(act: Act): void
+}
+
+/** A terminal that tells when a program waits for a line. */
+class AttendedTerminal extends Terminal {
+  onWaiting: (isOn: boolean) => void = () => {}
+
+  override read(max: number): string | undefined {
+    const data = super.read(max)
+    this.onWaiting(data === undefined)
+    return data
+  }
+}
+
+/** The user's own computer: the kernel, shell and tools of simulated containers, on the wall clock and outside the cluster, with docker and curl. */
+export class Shell {
+  readonly #cluster: CommandedCluster
+  readonly #listener: Listener
+  readonly #kernel: Kernel
+  readonly #terminal: AttendedTerminal
+  /** Each line is a process of its own, so that ctrl-C ends all of it. It takes variables, functions and directory from the one before. */
+  #last: Interpreter | undefined
+  #out: (text: string) => void = () => {}
+  #hearKeys: ((keys: string) => void) | undefined
+  #timer: ReturnType<typeof setTimeout> | undefined
+
+  constructor(cluster: CommandedCluster, listener: Listener = {}) {
+    this.#cluster = cluster
+    this.#listener = listener
+    const programs = this.#programs()
+    install([...applets, "bash", ...programs.keys()])
+    this.#kernel = new Kernel({
+      now: Date.now(),
+      random: new Random(Date.now()),
+      files: disk,
+      hostname: "laptop",
+      memory: 2 ** 28,
+      cpus: 1,
+      pids: 256,
+      program: (name) => programs.get(name) ?? knownProgram(name) ?? unsimulated,
+      network: () => undefined,
+      ended: () => {},
+    })
+    const decoder = new TextDecoder()
+    this.#terminal = new AttendedTerminal(
+      (data) => this.#out(decoder.decode(Buffer.from(data, "latin1"), { stream: true })),
+      (group, signal) => this.#kernel.deliverTo(group, signal),
+    )
+    this.#terminal.onWaiting = (isOn) => listener.onReading?.(isOn)
+    // The first process never runs: its end would be that of all others.
+    this.#spawn()
+  }
+
+  /** Runs a line; its exit code. `$leader` is the manager that leads. */
+  enter(line: string, columns: number, out: (text: string) => void): Promise<number> {
+    const process = this.#spawn()
+    const interpreter = new Interpreter(
+      process,
+      { bash: true, builtins, name: "sh", args: [], fromFile: false },
+      this.#last,
+    )
+    interpreter.variables.set("leader", this.#cluster.leader ?? "")
+    this.#last = interpreter
+    this.#out = out
+    Object.assign(this.#terminal, { columns, foreground: process.group })
+    return new Promise((resolve) => {
+      process.onEnd = (exitCode) => {
+        interpreter.status = exitCode
+        this.#hearKeys = undefined
+        this.#listener.onReading?.(false)
+        resolve(exitCode)
+      }
+      process.begin(interpreter.main(parse(bytesOf(line)), bytesOf(line)))
+      this.#schedule()
+    })
+  }
+
+  /** Keys for what runs. */
+  type(keys: string): void {
+    if (this.#hearKeys) this.#hearKeys(keys)
+    else this.#terminal.input(bytesOf(keys))
+    this.#schedule()
+  }
+
+  interrupt(): void {
+    if (this.#last?.process.exitCode === undefined) queueMicrotask(() => this.type("\x03"))
+  }
+
+  complete(line: string): Promise<ReadonlyArray<string>> {
+    return completions(line, textOf(this.#last?.process.directory ?? home), this.#cluster.status())
+  }
+
+  #spawn(): Process {
+    return this.#kernel.create(undefined, {
+      argv: ["sh"],
+      env: new Map(Object.entries({ HOME: home, PATH: "/bin" })),
+      directory: this.#last?.process.directory ?? home,
+      user: { uid: 0, gid: 0 },
+      descriptors: new Map([0, 1, 2].map((fd) => [fd, this.#terminal])),
+    })
+  }
+
+  readonly #schedule = (): void =>
+    queueMicrotask(() => {
+      clearTimeout(this.#timer)
+      this.#kernel.run(Date.now())
+      const next = this.#kernel.next()
+      if (next !== undefined) this.#timer = setTimeout(this.#schedule, Math.min(next - Date.now(), 60_000))
+    })
+
+  readonly #keyboard: Keyboard = (hear) => {
+    this.#hearKeys = hear
+    this.#listener.onReading?.(true)
+    return () => {
+      this.#hearKeys = undefined
+      this.#listener.onReading?.(false)
+    }
+  }
+
+  #programs(): ReadonlyMap<string, Program> {
+    const client =
+      (name: string): AsyncCommand =>
+      async (args, streams) => {
+        const at = this.#cluster.now
+        const exitCode = await docker(this.#cluster, args, {
+          ...streams,
+          offer: (found) => this.#listener.onFound?.(found),
+        })
+        if (exitCode === 0) this.#listener.onAct?.({ at, line: [name, ...args.map(quoted)].join(" ") })
+        return exitCode
+      }
+    const printing =
+      (text: string): AsyncCommand =>
+      async (_, { out }) => {
+        out(text)
+        return 0
+      }
+    const commands: Readonly<Record<string, AsyncCommand>> = {
+      docker: client("docker"),
+      drydock: client("drydock"),
+      curl: (args, streams) => curl(this.#cluster, args, streams),
+      help: printing(help),
+      clear: printing("\x1b[2J"),
+    }
+    return new Map(
+      Object.entries(commands).map(([name, command]) => [name, asyncProgram(command, this.#schedule, this.#keyboard)]),
+    )
+  }
+}
+
+function install(programs: ReadonlyArray<string>): void {
+  for (const folder of ["/bin", "/dev", "/tmp"]) if (!disk.find(folder)) disk.makeFolder(folder)
+  for (const name of programs) disk.put(`/bin/${name}`, file(programHeader, { mode: 0o755 }))
+  for (const name of ["null", "zero", "urandom"]) disk.put(`/dev/${name}`, device(name))
+}

@@ -1,0 +1,233 @@
+import type { Found, Playable } from "../../cli/cli.ts"
+import { requestOf } from "../../cli/client/request.ts"
+import type { SimulatedPast } from "../../nodes/api/backend.ts"
+import type { Act, Run } from "../../sim/session/run.ts"
+import { type Files, ownFiles, writeOwnFile } from "../platform/files.ts"
+import { loadRest } from "../platform/later.ts"
+import type { Shell } from "../shell/shell.ts"
+import { type ClockSettings, tick_ms } from "./clock.ts"
+import { type Fidelity, PageCluster } from "./page-cluster.ts"
+import { RemoteCluster } from "./remote-cluster.ts"
+import { type Scene, sceneOf } from "./scene.ts"
+
+/** What the page is told without asking. */
+export interface Notices {
+  /** What has changed of the scene. */
+  readonly scene: Partial<Scene>
+  readonly output: string
+  /** Whether a program reads what is typed. */
+  readonly reading: boolean
+  /** By a rehearsal. */
+  readonly found: ReadonlyArray<Found>
+  readonly files: Files
+  /** What was done to the user's own cluster since the last such notice, and all commands so far. */
+  readonly done: { readonly entries: Run["entries"]; readonly acts: ReadonlyArray<Act> }
+}
+
+export type Notify = <K extends keyof Notices>(kind: K, notice: Notices[K]) => void
+
+/** A cluster, and the command line that goes to it. */
+interface Seat {
+  readonly cluster: PageCluster | RemoteCluster
+  readonly acts: Act[]
+  shell?: Promise<Shell>
+  /** What is played on it: something that a rehearsal has found. */
+  readonly played?: Found
+}
+
+/** How often a cluster elsewhere is asked. */
+const poll_ms = 500
+/** What was found is often a matter of half a minute. */
+const playedSpeed = 5
+/** So long before something happens it begins to be shown. */
+const before_ms = 7_000
+
+const wordsOf = ({ text, detail }: Found): Found => ({ text, ...(detail && { detail }) })
+
+/** All that the page can ask for: a cluster, a shell and files. It runs in a worker; `start` or `connect` comes first. */
+export class Workbench {
+  readonly #notify: Notify
+  /** The user's own cluster, and on top of it what is played. */
+  readonly #seats: Seat[] = []
+  #found: ReadonlyArray<Playable> = []
+  /** The parts of the scene that the page has, as JSON. */
+  readonly #told = new Map<string, string | undefined>()
+  #toldDone = { entries: 0, acts: 0 }
+  #timer: ReturnType<typeof setInterval> | undefined
+
+  constructor(notify: Notify) {
+    this.#notify = notify
+  }
+
+  async start(run: Run): Promise<Fidelity> {
+    // What was done may need any of it.
+    if (run.entries.length > 0) await loadRest()
+    const cluster = await PageCluster.open(run)
+    this.#seats.push({ cluster, acts: [...(run.acts ?? [])] })
+    this.#timer = setInterval(() => {
+      this.#simulated.clock.tick()
+      this.#show()
+    }, tick_ms)
+    this.#show()
+    return cluster.fidelity
+  }
+
+  /** To the cluster behind this page's server. */
+  async connect(token: string): Promise<void> {
+    const cluster = await RemoteCluster.connect(token)
+    this.#seats.push({ cluster, acts: [] })
+    const poll = async () => {
+      this.#show(
+        await cluster.refresh().then(
+          () => undefined,
+          ({ message }: Error) => message,
+        ),
+      )
+      this.#timer = setTimeout(poll, poll_ms)
+    }
+    await poll()
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+    for (const { cluster } of this.#seats) if (cluster instanceof PageCluster) cluster.suspend()
+  }
+
+  write(files: Files): void {
+    for (const [name, text] of Object.entries(files)) writeOwnFile(name, text)
+  }
+
+  /** Runs a line of the terminal; its exit code. */
+  async enter(line: string, columns: number): Promise<number> {
+    const exitCode = await (await this.#shell()).enter(line, columns, (text) => this.#notify("output", text))
+    this.#notify("files", ownFiles())
+    this.#show()
+    return exitCode
+  }
+
+  /** The same for the line that deploys the page's example, which needs neither a shell nor what containers run. */
+  async deploy(line: string): Promise<number> {
+    const { cluster, acts } = this.#seat
+    acts.push({ at: cluster.now, line })
+    const { docker, unattended } = await import("../shell/docker.ts")
+    return docker(
+      cluster,
+      line.split(" ").slice(1),
+      unattended((text) => this.#notify("output", text)),
+    )
+  }
+
+  /** Loads what the first typed line would have to wait for. */
+  async prepare(): Promise<void> {
+    await this.#shell()
+  }
+
+  /** Keys for what runs in the terminal. */
+  async type(keys: string): Promise<void> {
+    ;(await this.#seat.shell)?.type(keys)
+  }
+
+  async complete(line: string): Promise<ReadonlyArray<string>> {
+    return (await this.#shell()).complete(line)
+  }
+
+  async setClock(settings: ClockSettings): Promise<void> {
+    const { cluster } = this.#seat
+    if (cluster instanceof PageCluster) cluster.clock.set(settings)
+    else await this.#request("POST", "/drydock/time", { Paused: settings.isPaused, Speed: settings.speed })
+  }
+
+  async step(span: number | "message"): Promise<void> {
+    const { cluster } = this.#seat
+    if (cluster instanceof PageCluster) cluster.clock.step(span)
+    else await this.#request("POST", "/drydock/time", { Paused: true, Step: span === "message" ? "event" : span })
+  }
+
+  /** The cluster as it was. */
+  async past(at: number): Promise<Scene | undefined> {
+    const { Status } = (await this.#request("GET", `/drydock/sim/history?at=${at}`)) as Partial<SimulatedPast>
+    return Status && sceneOf(Status)
+  }
+
+  /** A link to the run so far, or to that of a recording, without what is not for others. Throws why a text is no recording. */
+  async link(recording?: string): Promise<string> {
+    await loadRest()
+    const run = recording === undefined ? this.#run : (await import("./recordings.ts")).runOf(recording)
+    if (typeof run === "string") throw new Error(run)
+    return (await import("../../sim/session/run-link.ts")).runToLink(run)
+  }
+
+  async recording(): Promise<string> {
+    return (await import("./recordings.ts")).recordingOf(this.#run)
+  }
+
+  /** The run as a test or a rehearsal that has passed here. */
+  async copy(kind: "passingTest" | "passingRehearsal"): Promise<string> {
+    await loadRest()
+    const copies = await import("./passing-copies.ts")
+    return copies[kind](this.#run, this.#simulated)
+  }
+
+  /** Plays what the last rehearsal has found, on a cluster of its own; without an index, goes back to the user's. */
+  async play(index = -1): Promise<void> {
+    const finding = this.#found[index]
+    const run = finding && (await import("./recordings.ts")).runFromMark(await finding.record(), before_ms)
+    ;(await this.#seat.shell)?.interrupt()
+    if (this.#seat.cluster instanceof PageCluster) this.#seat.cluster.suspend()
+    this.#seats.length = 1
+    if (run) this.#seats.push({ cluster: new PageCluster(run, playedSpeed), acts: [], played: wordsOf(finding) })
+    else if (this.#seat.cluster instanceof PageCluster) this.#seat.cluster.resume()
+    this.#show()
+  }
+
+  get #seat(): Seat {
+    const seat = this.#seats.at(-1)
+    if (seat === undefined) throw new Error("there is no cluster yet")
+    return seat
+  }
+
+  get #simulated(): PageCluster {
+    const { cluster } = this.#seat
+    if (cluster instanceof PageCluster) return cluster
+    throw new Error("this cluster is not simulated in the page")
+  }
+
+  get #run(): Run {
+    const { run } = this.#simulated
+    return { ...run, entries: [...run.entries], acts: [...this.#seat.acts] }
+  }
+
+  #shell(): Promise<Shell> {
+    const seat = this.#seat
+    const onReading = (isOn: boolean) => this.#notify("reading", isOn)
+    const onFound = (found: ReadonlyArray<Playable>) => {
+      this.#found = found
+      this.#notify("found", found.map(wordsOf))
+    }
+    seat.shell ??= loadRest()
+      .then(() => import("../shell/shell.ts"))
+      .then(({ Shell }) => new Shell(seat.cluster, { onReading, onFound, onAct: (act) => seat.acts.push(act) }))
+    return seat.shell
+  }
+
+  /** Sends only what has changed: thousands of tasks need not be copied, or drawn, twenty times a second. */
+  #show(trouble?: string): void {
+    const { cluster, played, acts } = this.#seat
+    const scene = cluster.scene()
+    const changed = Object.entries({ ...scene, speed: scene.speed, played, trouble }).filter(([key, part]) => {
+      const [before, json] = [this.#told.get(key), JSON.stringify(part)]
+      this.#told.set(key, json)
+      return json !== before
+    })
+    if (changed.length > 0) this.#notify("scene", Object.fromEntries(changed))
+    if (played || !(cluster instanceof PageCluster)) return
+    const entries = cluster.entries.slice(this.#toldDone.entries)
+    if (entries.length > 0 || acts.length > this.#toldDone.acts) this.#notify("done", { entries, acts })
+    this.#toldDone = { entries: cluster.entries.length, acts: acts.length }
+  }
+
+  async #request(method: "GET" | "POST", path: string, body?: unknown): Promise<unknown> {
+    const handler = await this.#seat.cluster.handler("")
+    return (await handler?.(requestOf(method, path, body)))?.json()
+  }
+}

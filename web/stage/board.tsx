@@ -1,0 +1,119 @@
+import type { ComponentChildren } from "preact"
+import { useLayoutEffect, useRef, useState } from "preact/hooks"
+import { Arcs } from "./arcs.tsx"
+import { Head, Tower, termClass, Words } from "./column.tsx"
+import { layoutOf, type Needs, rowsOf, type Space } from "./layout.ts"
+import { copiesOf, describeMember, type LogEntry, type Member, type Picture, type Traffic } from "./picture.ts"
+
+/** What a cluster adds to a member's column. */
+export interface HostDetails {
+  readonly note: string
+  readonly description: string
+  readonly foot: ComponentChildren
+}
+
+interface BoardProps {
+  readonly picture: Picture
+  readonly needs: Needs
+  readonly traffic: Traffic
+  /** The entry whose copies are counted. */
+  readonly mark?: LogEntry | undefined
+  /** How long rings take to come to this picture; 0: nothing moves. */
+  readonly motion_ms: number
+  /** Makes the members buttons. */
+  readonly onChoose?: ((name: string) => void) | undefined
+  readonly chosen?: string | undefined
+  readonly detailsOf?: (name: string) => HostDetails | undefined
+  readonly children?: ComponentChildren
+}
+
+/** Members as columns with their logs as towers, so that an entry's copies are a row; messages fly above them. */
+export function Board({ children, ...props }: BoardProps) {
+  const element = useRef<HTMLDivElement>(null)
+  const [space, setSpace] = useState<Space>()
+  useLayoutEffect(() => {
+    const board = element.current
+    if (!board) return
+    const measure = () => {
+      const rem = Number.parseFloat(getComputedStyle(board).fontSize)
+      setSpace({ width: board.clientWidth, height: board.clientHeight, rem })
+    }
+    const observer = new ResizeObserver(measure)
+    observer.observe(board)
+    measure()
+    return () => observer.disconnect()
+  }, [])
+  return (
+    <div class="board" ref={element}>
+      {space && <Members key={space.width} {...props} space={space} />}
+      {children}
+    </div>
+  )
+}
+
+const quorumNames = ["old", "new"]
+
+function Members(props: BoardProps & { readonly space: Space }) {
+  const { picture, needs, traffic, mark, motion_ms, onChoose, chosen, detailsOf, space } = props
+  const { members, quorums } = picture
+  const layout = layoutOf(members, space, needs)
+  const rows = rowsOf(members, needs.rows)
+  const sizes = Object.fromEntries(Object.entries(layout.sizes).map(([name, size]) => [`--${name}`, `${size}px`]))
+  const isJoint = quorums.length > 1
+  const column = (member: Member) => {
+    const { name, role, term, client } = member
+    const details = detailsOf?.(name)
+    const label = [describeMember(member), ...(details ? [details.description] : [])].join(", ")
+    const note = isJoint ? quorumNames.filter((_, i) => quorums[i]?.includes(name)).join("+") : details?.note
+    return (
+      <div
+        key={name}
+        class={`host member ${role} ${termClass(term)}`}
+        style={{ left: `${layout.centres.get(name)}px` }}
+        data-name={name}
+      >
+        <div class="column" role="img" aria-label={label} aria-hidden={onChoose !== undefined}>
+          {client && (
+            <span class={client.answer ? "client sure" : "client"}>
+              <span>client: {client.request}</span> <b>{client.answer ?? "waits"}</b>
+            </span>
+          )}
+          <Head member={member} />
+          <Words member={member} note={note} />
+          <Tower member={member} rows={rows} mark={mark} />
+          <span class="foot">{details?.foot}</span>
+        </div>
+        {onChoose && (
+          <button type="button" aria-label={label} aria-pressed={name === chosen} onClick={() => onChoose(name)} />
+        )}
+      </div>
+    )
+  }
+  return (
+    <div
+      class={`members ${layout.isNarrow ? "narrow" : ""} ${motion_ms === 0 ? "still" : ""}`}
+      style={{ ...sizes, "--rows": needs.rows, "--motion": `${motion_ms}ms` }}
+    >
+      {rows.map(({ first, last }, at) => (
+        <span key={at} class="index" style={{ "--at": at }} aria-hidden="true">
+          {first < last ? `${first}–${last}` : layout.isNarrow ? first : `entry ${first}`}
+        </span>
+      ))}
+      {layout.gaps.map((x, i) => (
+        <i key={i} class="gap" style={{ left: `${x}px` }} />
+      ))}
+      {members.map(column)}
+      {mark && (
+        <p class="count" style={{ "--at": rows.filter(({ last }) => last < mark.index).length }}>
+          <span class={layout.isNarrow ? "" : "unseen"}>entry {mark.index}: </span>
+          {copiesOf(picture, mark).map(([has, of], i) => (
+            <span key={i} class={has * 2 > of ? "copies sure" : "copies"}>
+              {has} of {of} {isJoint && quorumNames[i]}
+            </span>
+          ))}
+        </p>
+      )}
+      <Arcs traffic={traffic} layout={layout} />
+    </div>
+  )
+}
