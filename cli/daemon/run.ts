@@ -23,6 +23,9 @@ const brokenExitCode = 70
 /** How long another manager may take to lead before this one goes. */
 const transfer_ms = 500
 
+/** How long ending in good order may take. All that was acknowledged is on disk before. */
+const shutdown_ms = 10_000
+
 /** Runs the daemon until it is stopped by a signal or fails. */
 export async function runDaemon(config: DaemonConfig): Promise<void> {
   // Whatever this process writes is its owner's alone, unless that is said where it is written.
@@ -54,6 +57,10 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
       const signal = yield* terminationSignal
       const isLeader = daemon.node.isLeader
       log.info("ending", { signal, ...(isLeader && { leads: "handing over" }) })
+      setTimeout(() => {
+        log.warn("ended without waiting any longer", { open: [...new Set(process.getActiveResourcesInfo())].join() })
+        process.exit(0)
+      }, shutdown_ms).unref()
       yield* daemon.transferLeadership(transfer_ms)
     }),
   ).pipe(Effect.provide(Logger.layer([effectLogger(log)])))

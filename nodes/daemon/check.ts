@@ -1,4 +1,7 @@
-import { accessSync, constants, existsSync, statfsSync } from "node:fs"
+import { join, resolve } from "node:path"
+import { missingSource, TaskFiles } from "../engine/docker/files.ts"
+import { addressingBeside } from "./swarm-mode.ts"
+import { accessSync, constants, existsSync, mkdirSync, mkdtempSync, rmdirSync, statfsSync } from "node:fs"
 import { connect, createServer } from "node:net"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
@@ -34,7 +37,8 @@ export const checkHost = (config: DaemonConfig): Effect.Effect<ReadonlyArray<Fin
       checkEngine(config.engine),
       Effect.sync(() => checkDataDir(config.dataDir)),
       Effect.sync(checkSqlite),
-      checkPort("other nodes", config.listenAddr),
+      checkMounts(config),
+      checkNodePort(config),
       Effect.forEach(config.apiHosts, checkApiHost),
       config.metrics ? checkPort("figures", config.metrics) : Effect.succeed([]),
       Effect.sync(() => checkAddress(config.advertiseAddr)),
@@ -85,9 +89,9 @@ function engineState(info: Readonly<Record<string, unknown>>): ReadonlyArray<Fin
   const found = [
     state === undefined || state === "inactive" || state === ""
       ? ok("the engine's own swarm mode is off")
-      : missing(
-          `the engine's own swarm mode is ${String(state)}: two swarms would quarrel over ports and containers`,
-          "move its services over, then: docker swarm leave --force",
+      : warning(
+          `the engine's own swarm mode is ${String(state)}: Drydock takes other ports and addresses, and does not see its services`,
+          "move them over with 'drydock migrate', or end them: docker swarm leave --force",
         ),
   ]
   if (info.IPv4Forwarding === false) {
@@ -129,6 +133,39 @@ function checkDataDir(path: string): ReadonlyArray<Finding> {
       : ok(`the data folder ${path} can be written, ${shown} free`),
   ]
 }
+
+/**
+ * Whether the engine sees what this process mounts, as it must the files of secrets. It is asked for a container of an image that cannot exist: it looks
+ * at the mounts first.
+ */
+export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<Finding>> = Effect.fnUntraced(
+  function* ({ engine, dataDir }) {
+    if (engine.type === "simulated") return []
+    const folder = Result.getOrUndefined(Result.try(() => mkdtempSync(resolve(dataDir, "check-"))))
+    if (folder === undefined) return []
+    yield* TaskFiles.open(folder, () => {})
+    const Source = join(folder, "probe")
+    mkdirSync(Source)
+    const body = { Image: `sha256:${"0".repeat(64)}`, HostConfig: { Mounts: [{ Type: "bind", Source, Target: "/probe" }] } }
+    const asked = callEngine(engine, { method: "POST", path: "/containers/create", body })
+    const answer = yield* Effect.result(Effect.timeout(asked, "10 seconds"))
+    rmdirSync(Source)
+    yield* TaskFiles.release(folder)
+    Result.try(() => rmdirSync(folder))
+    if (Result.isSuccess(answer) || !answer.failure.message?.includes(missingSource)) return []
+    return [
+      missing(
+        `the engine does not see what is mounted under ${dataDir}: no task with a secret or config can start`,
+        "run the daemon in the engine's mount namespace: in no container, and without PrivateTmp, PrivateMounts or ProtectSystem in its unit",
+      ),
+    ]
+  },
+)
+
+const checkNodePort = Effect.fnUntraced(function* ({ engine, listenAddr }: DaemonConfig) {
+  const free = engine.type === "docker" && listenAddr.port === 2377 ? yield* addressingBeside(engine) : undefined
+  return yield* checkPort("other nodes", { ...listenAddr, port: free?.port ?? listenAddr.port })
+})
 
 function checkSqlite(): ReadonlyArray<Finding> {
   const lacking = missingSqlite()

@@ -1,3 +1,6 @@
+import { migrationRoutes } from "./api/migration.ts"
+import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
+import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { readFileSync } from "node:fs"
 import { createServer } from "node:http"
 import { hostname } from "node:os"
@@ -19,8 +22,8 @@ import { doctorRoutes } from "./api/doctor.ts"
 import { type ApiTls, ListenError } from "./api/listen.ts"
 import { serveApi } from "./api/server.ts"
 import { LiveStatus } from "./api/status.ts"
-import { type DaemonConfig, type HostPort, showHostPort, type TlsFiles } from "./config.ts"
-import { type DataDirError, holdDataDir } from "./data-dir.ts"
+import { type DaemonConfig, type HostPort, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
+import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
 import { WallClock } from "./driver/wall-clock.ts"
 import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
@@ -87,7 +90,11 @@ export const startDaemon: (
     const isManager = (id: string): boolean =>
       id === leader() || live?.node.identity?.managers.some(({ nodeId }) => nodeId === id) === true
     const ownStreams = () => ({ nodeId: live?.node.identity?.nodeId ?? "", links, leader })
+    const taskSocket = config.engine.type === "docker" ? prepareTaskSocket(config.dataDir) : undefined
+    // Workers do not tell where they listen: where this node does, as a rule.
+    const peerPort = () => parseHostPort(live?.node.identity?.listenAddr ?? "", 0)?.port || Number(defaultPort)
     const runner = yield* openEngine({
+      taskSocket,
       choice: config.engine,
       openSimulated: options.openSimulated,
       dataDir: config.dataDir,
@@ -99,7 +106,7 @@ export const startDaemon: (
           ownStreams(),
           nodeId,
           framesHeader,
-          showHostPort({ host: dataPathAddr, port: Number(defaultPort) }),
+          showHostPort({ host: dataPathAddr, port: peerPort() }),
         ),
       clock,
       nodeName,
@@ -114,6 +121,7 @@ export const startDaemon: (
     })
     const engine = new EngineState(runner.address)
     if (!(yield* engine.refresh)) log.warn("the engine does not answer", { socket: runner.address.socketPath })
+    yield* Effect.forkScoped(Effect.map(engineInfo(runner.address), (info) => isInSwarmMode(info) && log.warn(swarmModeWarning)))
     const describe = Effect.gen(function* () {
       const described = yield* runner.describe
       const identity = live?.node.identity
@@ -203,7 +211,8 @@ export const startDaemon: (
     const hosts = yield* serveApi({
       gateway,
       engine,
-      routes: doctorRoutes(node, doctor),
+      routes: [...doctorRoutes(node, doctor), ...migrationRoutes({ config, nodeName, runner, ingress })],
+ taskSocket,
       ...(runner.holdNetwork && {
         attach: {
           known: () => {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto"
-import { existsSync, mkdirSync, rmSync } from "node:fs"
+import { chmodSync, existsSync, mkdirSync, rmSync } from "node:fs"
 import { createServer } from "node:net"
 import { tmpdir } from "node:os"
 import { dirname, join, resolve } from "node:path"
@@ -73,6 +73,16 @@ export function socketIn(folder: string, name: string): string {
   const path = join(resolve(folder), name)
   if (Buffer.byteLength(path) <= socketPathBytes_max) return path
   return join(tmpdir(), `drydock-${createHash("sha256").update(path).digest("hex").slice(0, 32)}.sock`)
+}
+
+/** Makes the folder of the API socket that tasks mount, and returns the socket's path; undefined if that is too long for one. */
+export function prepareTaskSocket(dataDir: string): string | undefined {
+  const path = resolve(dataDir, "api", "docker.sock")
+  if (Buffer.byteLength(path) > socketPathBytes_max) return undefined
+  makeFolder(dirname(path))
+  // Tasks run as any user. The socket's own mode says who may use it.
+  chmodSync(dirname(path), 0o711)
+  return path
 }
 
 /** Creates a folder and its missing parents. Node's recursive mkdir never returns for some paths (/proc). */

@@ -67,6 +67,8 @@ export interface EngineRunnerOptions {
   readonly choice: EngineChoice
   readonly openSimulated: OpenEngine
   readonly dataDir: string
+  /** Where the daemon serves its API to tasks. */
+  readonly taskSocket?: string | undefined
   /** The address that ports are published on. */
   readonly publishAddr: string
   readonly dataPath: DataPath
@@ -126,6 +128,7 @@ const dockerRunner: (
     const made = makeDockerEngine({
       ...(networks && { networks }),
       socketPath: address.socketPath,
+ taskSocket: options.taskSocket,
       nodeId,
       daemon: `${hostname()}:${resolve(options.dataDir)}`,
       filesFolder,

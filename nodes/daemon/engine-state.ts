@@ -5,7 +5,7 @@ import type { LocalNetwork } from "../api/backend.ts"
 import { type Json, objectAt } from "../api/json.ts"
 import { apiVersion, lowerVersion } from "../api/protocol-version.ts"
 import type { ApiRequest, UnixAddress } from "../engine/client/client.ts"
-import { swarmNetworkOf } from "./api/merged/networks.ts"
+import { isLocal } from "./api/merged/networks.ts"
 import { callEngine, engineResponse, engineUnreachable } from "./engine-client.ts"
 
 /** What is cached about the engine, for responses that must not wait for it. */
@@ -92,7 +92,7 @@ export class EngineState {
 }
 
 /** What stands for a network of the swarm has that one's name, and is not what services must not name. */
-const isOwn = (network: object): boolean => swarmNetworkOf(objectAt(network)) === undefined
+const isOwn = (network: object): boolean => isLocal(objectAt(network))
 
 const local = (network: object): LocalNetwork => {
   const { Name, Id, Driver }: Json = objectAt(network)

@@ -1,3 +1,6 @@
+import { addressingBeside } from "../swarm-mode.ts"
+import type { Addressing } from "../../network/free-addressing.ts"
+import type { InitRequest } from "../../node/requests.ts"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
@@ -30,7 +33,12 @@ export interface DaemonBackendOptions {
 
 /** The gateway behind the daemon's API: this node, and through it the swarm. */
 export function daemonBackend(options: DaemonBackendOptions): Gateway {
-  const { node, events } = options
+  const { node, events, config } = options
+  // A node that forces a new cluster stays where the others know it.
+  const ownPort = () => node.identity && parseHostPort(node.identity.listenAddr, swarmPort)?.port
+  const addressing = Effect.suspend(() =>
+    node.identity || config.engine.type !== "docker" ? Effect.succeed(undefined) : addressingBeside(config.engine),
+  )
   const swarm = swarmBackend(Effect.succeed(node), options.failed)
   return {
     request: (request) => ask(node, request),
@@ -41,8 +49,13 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
       logStream((tell) => Effect.sync(() => node.control.readLogs(selector, logOptions, tell))),
     swarm: {
       ...swarm,
-      init: (request) => Effect.flatMap(withDefaultAddresses(options.config, request), swarm.init),
-      join: (request) => Effect.flatMap(withDefaultAddresses(options.config, request), swarm.join),
+      init: Effect.fnUntraced(function* (request) {
+        const free = yield* addressing
+        return yield* swarm.init(yield* withDefaultAddresses(withPort(config, free?.port ?? ownPort()), withDataPath(request, free)))
+      }),
+      join: Effect.fnUntraced(function* (request) {
+        return yield* swarm.join(yield* withDefaultAddresses(withPort(config, (yield* addressing)?.port), request))
+      }),
       leave: (force) => Effect.tap(swarm.leave(force), () => options.onLeave),
     },
   }
@@ -66,6 +79,19 @@ function localView({ node, engine, describe, now }: DaemonBackendOptions): Local
     now: now(),
   }
 }
+
+const swarmPort = 2377
+
+/** Another port in place of the default. */
+const withPort = (config: DaemonConfig, port: number | undefined): DaemonConfig =>
+  port !== undefined && config.listenAddr.port === swarmPort ? { ...config, listenAddr: { ...config.listenAddr, port } } : config
+
+/** What is free, where the client has no wish. */
+const withDataPath = (request: InitRequest, free: Addressing | undefined): InitRequest => ({
+  ...request,
+  ...(free && !request.dataPathPort && { dataPathPort: free.dataPathPort }),
+  ...(free?.pool && !request.defaultAddrPool?.length && { defaultAddrPool: [free.pool], subnetSize: request.subnetSize || 24 }),
+})
 
 /** What clients say when their user said nothing. */
 const clientDefault = "0.0.0.0:2377"

@@ -28,6 +28,8 @@ export interface ApiServerOptions {
   /** Of a simulated engine. */
   readonly hostFolders?: HostFolders | undefined
   readonly listenOn: ReadonlyArray<ApiHost>
+  /** One more socket, which is not among the returned addresses. */
+  readonly taskSocket?: string | undefined
   readonly tls?: ApiTls
   /** Further names by which clients may call in their Host header. */
   readonly hosts: ReadonlyArray<string>
@@ -63,6 +65,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       ...(attach && { changed: { when: namesNetworks, change: withEngineNames(attach) } }),
       ...(answered && { answered }),
     })
+    if (options.taskSocket) yield* listen({ type: "unix", path: options.taskSocket }, front)
     return yield* Effect.forEach(options.listenOn, (host) => listen(host, front, options.tls))
   })
 

@@ -1,3 +1,4 @@
+import type { PortHandover } from "../../network/ingress/handover.ts"
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -27,6 +28,7 @@ export interface LiveIngress {
   /** A peer opened a stream: for a container here, or for another node, to which it is passed on. */
   readonly take: (header: StreamHeader, stream: Duplex) => void
   readonly ports: Ingress["ports"]
+  readonly handOver: Ingress["handOver"]
 }
 
 export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<LiveIngress, never, Scope.Scope> =
@@ -47,6 +49,7 @@ export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<Liv
     let published = new Set<string>()
     return {
       ports: ingress.ports,
+ handOver: ingress.handOver,
       set: (routes) => {
         published = new Set(routes.flatMap(({ targets }) => targets.map(({ taskId, port }) => `${taskId} ${port}`)))
         ingress.set(routes)
@@ -67,6 +70,7 @@ export class NodeIngress {
   readonly #make: (nodeId: string) => Effect.Effect<LiveIngress, never, Scope.Scope>
   readonly #outer: Scope.Scope
   #current: { readonly nodeId: string; readonly scope: Scope.Closeable; readonly ingress: LiveIngress } | undefined
+  #handovers: ReadonlyArray<PortHandover> = []
 
   constructor(outer: Scope.Scope, make: (nodeId: string) => Effect.Effect<LiveIngress, never, Scope.Scope>) {
     this.#outer = outer
@@ -75,11 +79,17 @@ export class NodeIngress {
 
   set(nodeId: string, routes: ReadonlyArray<IngressRoute>): void {
     if (this.#current?.nodeId !== nodeId) {
-      this.end()
+      if (this.#current) this.end()
       const scope = Scope.forkUnsafe(this.#outer)
       this.#current = { nodeId, scope, ingress: Effect.runSync(Scope.provide(this.#make(nodeId), scope)) }
+      if (this.#handovers.length > 0) void this.#current.ingress.handOver(this.#handovers)
     }
     this.#current.ingress.set(routes)
+  }
+
+  async handOver(handovers: ReadonlyArray<PortHandover>): Promise<void> {
+    this.#handovers = handovers
+    await this.#current?.ingress.handOver(handovers)
   }
 
   take(header: StreamHeader, stream: Duplex): void {
@@ -95,6 +105,7 @@ export class NodeIngress {
   end(): void {
     const current = this.#current
     this.#current = undefined
+    this.#handovers = []
     if (current) Effect.runFork(Scope.close(current.scope, Exit.void))
   }
 }

@@ -1,3 +1,4 @@
+import { type ApiSockets, linkArchive, withApiSocket } from "./api-socket.ts"
 import * as Effect from "effect/Effect"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent, EngineReply } from "../engine.ts"
@@ -23,6 +24,7 @@ export interface CommandsOptions {
   readonly tracker: ContainerTracker
   readonly networks: Networks
   readonly files: TaskFiles
+  readonly sockets?: ApiSockets
   readonly emit: (event: EngineEvent) => void
   /** What tells the containers of this daemon from those of others. */
   readonly labels?: Readonly<Record<string, string>>
@@ -132,9 +134,10 @@ export class Commands {
     }
   }
 
-  #create(request: ContainerRequest): Effect.Effect<EngineReply, EngineError> {
+  #create(asked: ContainerRequest): Effect.Effect<EngineReply, EngineError> {
+ const { request, links } = withApiSocket(asked, this.#options.sockets)
     const { networks, files, tracker, labels, cleared = Effect.void } = this.#options
-    const error = mountsError(request.spec.ContainerSpec?.Mounts ?? [])
+    const error = mountsError(asked.spec.ContainerSpec?.Mounts ?? [])
     if (error !== undefined) return Effect.fail(new EngineError({ message: error, status: 400 }))
     const make = files.write(request).pipe(
       Effect.flatMap((mounts) =>
@@ -154,6 +157,8 @@ export class Commands {
           })
         }),
       ),
+      Effect.tap((id) => this.#link(id, links)),
+ Effect.mapError((failed) => files.explained(failed)),
       // Whoever has the name has the files too.
       Effect.tapError((failed) => (failed.status === 409 ? Effect.void : files.remove(request.name))),
     )
@@ -166,6 +171,16 @@ export class Commands {
         tracker.created(containerId)
         return { op: "create", containerId }
       }),
+    )
+  }
+
+  #link(containerId: string, links: ReadonlyArray<string>): Effect.Effect<unknown, EngineError> {
+    const { docker, sockets } = this.#options
+    if (sockets === undefined || links.length === 0) return Effect.void
+    const path = `/containers/${containerId}/archive`
+    return Effect.promise(() => linkArchive(links, sockets)).pipe(
+      Effect.flatMap((body) => docker.call({ method: "PUT", path, query: { path: "/" }, body })),
+      Effect.tapError(() => Effect.ignore(this.#delete(containerId))),
     )
   }
 

@@ -41,3 +41,10 @@ export function describeEngine(info: unknown): NodeDescription {
     },
   }
 }
+
+/** Whether GET /info is that of an engine that is a node of Docker's own swarm. */
+export const isInSwarmMode: (info: unknown) => boolean = Schema.is(
+  Schema.Struct({
+    Swarm: Schema.Struct({ LocalNodeState: Schema.Literals(["pending", "active", "error", "locked"]) }),
+  }),
+)

@@ -24,6 +24,8 @@ import { type NetworkLease, Networks } from "./networks.ts"
 export interface DockerEngineOptions {
   /** The engine's unix socket, e.g. /var/run/docker.sock. */
   readonly socketPath: string
+  /** The daemon's own socket, for tasks that mount the engine's. */
+  readonly taskSocket?: string | undefined
   /** Only containers with this node's label are seen. */
   readonly nodeId: string
   /** Which daemon this is, among those that share the engine: see daemonLabel. */
@@ -59,6 +61,7 @@ export interface DockerEngine {
 export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<DockerEngine, never, Scope.Scope> =
   Effect.fnUntraced(function* ({
     socketPath,
+ taskSocket,
     nodeId,
     daemon,
     filesFolder,
@@ -75,6 +78,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     const commands = new Commands({
       ...{ docker, nodeId, tracker, networks, files, emit: event },
       labels: { [daemonLabel]: daemon },
+      ...(taskSocket !== undefined && { sockets: { engine: socketPath, daemon: taskSocket } }),
       cleared: Fiber.join(former),
     })
     const happened = (happening: ContainerEvent): void => {

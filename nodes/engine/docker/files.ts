@@ -9,6 +9,8 @@ import { missingReference } from "../references.ts"
 import type { FileMount } from "./create-body.ts"
 import { EngineError } from "./error.ts"
 
+export const missingSource = "bind source path does not exist"
+
 const tmpfsMagic = 0x01021994
 
 /**
@@ -63,6 +65,13 @@ export class TaskFiles {
       },
       catch: (error) => new EngineError({ message: `error injecting secret: ${String(error)}`, status: 500 }),
     })
+  }
+
+  /** The engine's error, with the cause if it does not find files that are there. */
+  explained(error: EngineError): EngineError {
+    if (!error.message.includes(`${missingSource}: ${this.#folder}/`)) return error
+    const message = `${error.message}: the engine does not see the daemon's mounts, see 'drydock daemon --check'`
+    return new EngineError({ message, status: 400 })
   }
 
   remove(containerName: string): Effect.Effect<void> {

@@ -1,3 +1,4 @@
+import { isInSwarmMode } from "./describe.ts"
 import { BlockList } from "node:net"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
@@ -246,7 +247,7 @@ export class Networks {
       ),
       Effect.map(({ Id }): string | undefined => Id),
       // Another node is making it: two networks cannot have the same bridge. It shows once it is whole.
-      Effect.catch((error) => (isTaken(error) ? Effect.as(Effect.sleep("100 millis"), undefined) : Effect.fail(error))),
+      Effect.catch((error) => (isTaken(error) ? Effect.as(Effect.sleep("100 millis"), undefined) : Effect.fail(withPoolHint(error, place)))),
     )
     const attempt = Effect.flatMap(found, (network) => (network === undefined ? make : Effect.succeed(network)))
     return attempt.pipe(
@@ -277,10 +278,10 @@ export class Networks {
     )
   }
 
-  /** The network's own name, unless the engine has something else of that name. */
+  /** The network's own name, unless the engine has something else of that name, or its own swarm may bring something at any time. */
   #freeName(id: string, { Name }: NetworkCreate): Effect.Effect<string, EngineError> {
-    return this.#list({ name: [Name] }).pipe(
-      Effect.map((networks) => (networks.some((network) => network.Name === Name) ? `${Name}.${id}` : Name)),
+    return Effect.all([this.#list({ name: [Name] }), this.#docker.call({ path: "/info" })]).pipe(
+      Effect.map(([networks, info]) => (isInSwarmMode(info) || networks.some((network) => network.Name === Name) ? `${Name}.${id}` : Name)),
     )
   }
 
@@ -325,7 +326,8 @@ function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): 
     Driver: isOverlay ? "bridge" : (spec.Driver ?? "bridge"),
     Internal: spec.Internal ?? false,
     EnableIPv6: spec.EnableIPv6 ?? false,
-    Attachable: true,
+    // An engine that leaves its own swarm takes all containers off attachable networks.
+    Attachable: false,
     Options: Object.fromEntries(options),
     Labels: { ...spec.Labels, [networkLabel]: id },
     ...(hasSubnet(spec) && { IPAM: subnets(spec) }),
@@ -346,6 +348,14 @@ function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): 
 const bridgeName = (id: string): string => `dd-${id.slice(0, 12)}`
 
 const isTaken = ({ status, message }: EngineError): boolean => status === 409 || message.includes("same bridge name")
+
+const withPoolHint = (error: EngineError, place: Bridge | undefined): EngineError =>
+  place && error.message.includes("Pool overlaps")
+    ? new EngineError({
+        message: `${error.message}: another network of this engine, or of its own swarm mode, has ${place.subnet}. Create the network with another --subnet`,
+        status: 403,
+      })
+    : error
 
 const beingMade = (name: string): EngineError =>
   new EngineError({ message: `network ${name} is being made by another node`, status: 423 })

@@ -1,3 +1,4 @@
+import type { PortHandover } from "./handover.ts"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { Balancer } from "./balancer.ts"
@@ -28,6 +29,8 @@ export interface IngressOptions {
 export interface Ingress {
   /** Listens on these ports and no others. Connections to tasks that are gone end by themselves. */
   readonly set: (routes: ReadonlyArray<IngressRoute>) => void
+  /** In place of those before. Succeeds once the kernel does as they say. */
+  readonly handOver: (handovers: ReadonlyArray<PortHandover>) => Promise<void>
   /** For metrics: where it listens, and how many connections each port has. */
   readonly ports: () => ReadonlyArray<PortStanding>
 }
@@ -50,6 +53,8 @@ class Ports implements Ingress {
   readonly #options: IngressOptions
   readonly #reach: TaskDialer
   readonly #open = new Map<string, OpenPort>()
+  #published: ReadonlyArray<IngressRoute> = []
+  #handovers: ReadonlyArray<PortHandover> = []
 
   constructor(options: IngressOptions) {
     const { nodeId, addressOf, tunnel } = options
@@ -58,6 +63,26 @@ class Ports implements Ingress {
   }
 
   readonly set = (routes: ReadonlyArray<IngressRoute>): void => {
+    this.#published = routes
+    void this.#apply()
+  }
+
+  readonly handOver = async (handovers: ReadonlyArray<PortHandover>): Promise<void> => {
+    // A port that has just become free is to be forwarded without a gap when its handover ends.
+    await Promise.all([...this.#open.values()].map((port) => port.retry()))
+    this.#handovers = handovers
+    await this.#apply()
+  }
+
+  #handoverOf({ protocol, publishedPort }: IngressRoute): PortHandover | undefined {
+    return this.#handovers.find((one) => one.protocol === protocol && one.port === publishedPort)
+  }
+
+  #apply(): Promise<void> | undefined {
+    const routes = this.#published.filter((route) => {
+      const handover = this.#handoverOf(route)
+      return handover === undefined || handover.listen
+    })
     const wanted = new Map(routes.map((route) => [keyOf(route), route]))
     this.close(routes)
     const fresh: Array<OpenPort> = []
@@ -70,7 +95,7 @@ class Ports implements Ingress {
     // Who came before the kernel forwards a port would not be seen with its own address.
     const forwarded = this.#forward()
     for (const port of fresh) if (forwarded === undefined) port.open()
-    void forwarded?.then(() => {
+    return forwarded?.then(() => {
       for (const port of fresh) port.open()
     })
   }
@@ -85,8 +110,14 @@ class Ports implements Ingress {
     }
   }
 
-  readonly #forward = (): Promise<void> | undefined =>
-    this.#options.forward?.([...this.#open.values()].map(({ forwarded }) => forwarded))
+  readonly #forward = (): Promise<void> | undefined => {
+    const own = [...this.#open.values()].map(({ forwarded }) => forwarded).filter((route) => !this.#handoverOf(route))
+    const handedOver = this.#handovers.map(({ protocol, port, to }) => {
+      const route = this.#published.find((one) => one.protocol === protocol && one.publishedPort === to)
+      return { protocol, publishedPort: port, targets: route?.targets ?? [] }
+    })
+    return this.#options.forward?.([...own, ...handedOver])
+  }
 
   readonly ports = (): ReadonlyArray<PortStanding> => [...this.#open.values()].map((port) => port.standing)
 }
@@ -143,6 +174,15 @@ class OpenPort {
 
   open(): void {
     if (!this.#isClosed) this.#listen()
+  }
+
+  /** Tries now, if somebody else had the port. */
+  retry(): Promise<void> {
+    if (!this.#warned || this.#port !== undefined) return Promise.resolve()
+    clearTimeout(this.#retry)
+    this.#listen()
+    // Binding to an address takes no turn of the event loop.
+    return new Promise((resolve) => setImmediate(resolve))
   }
 
   close(): void {

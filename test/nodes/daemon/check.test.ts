@@ -72,12 +72,19 @@ describe("what a host needs", () => {
     expect(none[0]).toMatch(/no engine answers .* -> install Docker and start dockerd/)
   })
 
-  it("is an engine whose own swarm mode is off, on a host that forwards", async () => {
+  it("may be an engine in its own swarm mode, which is said", async () => {
+    const findings = await check({ engine: await engine({ Swarm: { LocalNodeState: "active" } }) })
+    expect(findings.find(({ what }) => what.includes("own swarm mode is active"))).toMatchObject({
+      verdict: "warning",
+      fix: expect.stringMatching(/drydock migrate.*docker swarm leave --force/),
+    })
+  })
+
+  it("is a host that forwards", async () => {
     const found = missing(
       await check({ engine: await engine({ Swarm: { LocalNodeState: "active" }, IPv4Forwarding: false }) }),
     )
     expect(found).toMatchObject([
-      expect.stringMatching(/own swarm mode is active.* -> .*docker swarm leave --force/),
       expect.stringMatching(/does not forward IPv4.* -> sysctl -w net.ipv4.ip_forward=1/),
     ])
   })

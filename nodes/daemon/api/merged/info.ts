@@ -1,3 +1,5 @@
+import { swarmModeWarning } from "../../swarm-mode.ts"
+import { isInSwarmMode } from "../../../engine/docker/describe.ts"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import type { Gateway, LocalView } from "../../../api/backend.ts"
@@ -21,7 +23,9 @@ export const infoRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArray
       )
       const swarm = yield* swarmSection(gateway)
       const engineInfo: Readonly<Record<string, unknown>> = { ...own }
-      const Warnings = infoWarnings(engineInfo.Warnings, gateway.local())
+      const local = gateway.local()
+      const warnings = [...(local.warnings ?? []), ...(isInSwarmMode(own) ? [swarmModeWarning] : [])]
+      const Warnings = infoWarnings(engineInfo.Warnings, { ...local, warnings })
       return json({ ...engineInfo, Swarm: swarm, ...(Warnings && { Warnings }) })
     }),
   ),

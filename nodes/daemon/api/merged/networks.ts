@@ -40,7 +40,7 @@ const list = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm, c
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
     Effect.succeed(swarmNetworks(gateway.local().joinedNetworks, filters)),
   )
-  return json([...objects(swarm), ...objects(own).filter((network) => swarmNetworkOf(network) === undefined)])
+  return json([...objects(swarm), ...objects(own).filter(isLocal)])
 })
 
 /** An engine's own network by ID or name, else the swarm's, else the engine's by the beginning of its ID. */
@@ -131,7 +131,7 @@ export const localNetwork = (
     onFailure: (error) => (error.status === 404 ? Effect.succeed(undefined) : Effect.fail(error)),
     onSuccess: (body) => {
       const network = objectAt(body)
-      return Effect.succeed(swarmNetworkOf(network) === undefined ? network : undefined)
+      return Effect.succeed(isLocal(network) ? network : undefined)
     },
   })
 }
@@ -163,6 +163,9 @@ const withContainers = (engine: UnixAddress, network: unknown): Effect.Effect<un
     return { ...objectAt(network), Containers: Object.assign({}, objectAt(network, "Containers"), ...found) }
   }).pipe(Effect.catch(() => Effect.succeed(network)))
 }
+
+/** Neither a bridge for one of this swarm's networks, nor a network of the engine's own swarm mode. */
+export const isLocal = (network: Json): boolean => network.Scope !== "swarm" && swarmNetworkOf(network) === undefined
 
 /** ID of the swarm network that an engine's network belongs to; undefined for local networks. */
 export function swarmNetworkOf(network: Json): string | undefined {

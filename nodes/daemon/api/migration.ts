@@ -1,0 +1,61 @@
+import { freemem } from "node:os"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import { missingSqlite } from "../../../raft/storage/sqlite/driver.ts"
+import { decodeWith } from "../../api/decode.ts"
+import { objectAt } from "../../api/json.ts"
+import { json, nothing } from "../../api/reply.ts"
+import { fromAnswer, type Route, route } from "../../api/route.ts"
+import type { AddressUsage } from "../../network/free-addressing.ts"
+import { PortHandover } from "../../network/ingress/handover.ts"
+import { checkMounts } from "../check.ts"
+import type { DaemonConfig } from "../config.ts"
+import type { EngineRunner } from "../engine-runner.ts"
+import type { NodeIngress } from "../platform/ingress.ts"
+import { addressUsage, engineInfo } from "../swarm-mode.ts"
+
+/** The answer to GET /drydock/host. */
+export interface HostReport extends AddressUsage {
+  readonly nodeName: string
+  /** The engine's ID as a node of its own swarm; "" outside of one. */
+  readonly swarmNodeId: string
+  readonly freeMemory_bytes: number
+  readonly canManage: boolean
+  /** Why tasks would not run here as they do in Swarm. */
+  readonly problems: ReadonlyArray<string>
+}
+
+interface MigrationRouteOptions {
+  readonly config: DaemonConfig
+  readonly nodeName: string
+  readonly runner: EngineRunner
+  readonly ingress: NodeIngress
+}
+
+/** What `drydock migrate` needs of a host. PUT /drydock/handovers replaces all of them, and answers once the kernel has them. */
+export const migrationRoutes = ({ config, nodeName, runner, ingress }: MigrationRouteOptions): ReadonlyArray<Route> => [
+  route("GET", "/drydock/host", () =>
+    Effect.gen(function* () {
+      const info = yield* engineInfo(runner.address)
+      const mounts = (yield* checkMounts(config)).filter(({ verdict }) => verdict === "missing")
+      return json({
+        ...(yield* addressUsage(runner.address, info)),
+        nodeName,
+        swarmNodeId: String(objectAt(info, "Swarm").NodeID ?? ""),
+        freeMemory_bytes: freemem(),
+        canManage: missingSqlite() === undefined,
+        problems: [
+          ...(runner.missing === undefined ? [] : [`networks would end at this host: it lacks ${runner.missing}`]),
+          ...mounts.map(({ what, fix }) => `${what}; ${fix}`),
+        ],
+      } satisfies HostReport)
+    }),
+  ),
+  route("PUT", "/drydock/handovers", (call) =>
+    Effect.gen(function* () {
+      const handovers = yield* fromAnswer(decodeWith(Schema.Array(PortHandover))(yield* call.body))
+      yield* Effect.promise(() => ingress.handOver(handovers))
+      return nothing()
+    }),
+  ),
+]

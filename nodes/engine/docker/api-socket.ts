@@ -1,0 +1,61 @@
+import { realpathSync } from "node:fs"
+import { basename, dirname, posix } from "node:path"
+import { buffer } from "node:stream/consumers"
+import type { Mount } from "../../../core/model/container-spec.ts"
+import type { ContainerRequest } from "../engine.ts"
+
+/** The engine's socket, and the daemon's that tasks get in its place, which is alone in its folder. */
+export interface ApiSockets {
+  readonly engine: string
+  readonly daemon: string
+}
+
+const folderInContainer = "/.drydock"
+
+/**
+ * In Swarm, a task that mounts the engine's socket sees the swarm: proxies and dashboards live on that. Here it gets the daemon's socket for it.
+ *
+ * A mounted socket is dead once its daemon restarts, and the container outlives that. So the folder is mounted, and `links` are the paths that are to lead
+ * there. Where no link can be written, the socket itself is mounted.
+ */
+export function withApiSocket(
+  request: ContainerRequest,
+  sockets: ApiSockets | undefined,
+): { readonly request: ContainerRequest; readonly links: ReadonlyArray<string> } {
+  const { ContainerSpec } = request.spec
+  const { Mounts: mounts = [], ReadOnly } = ContainerSpec ?? {}
+  if (sockets === undefined) return { request, links: [] }
+  const asked = mounts.filter(({ Type = "bind", Source = "" }) => Type === "bind" && isSameFile(Source, sockets.engine))
+  if (asked.length === 0) return { request, links: [] }
+  const others = mounts.filter((mount) => !asked.includes(mount))
+  const canLink = !ReadOnly && !asked.some((mount) => others.some((other) => covers(other, mount)))
+  const own: ReadonlyArray<Mount> = canLink
+    ? [{ Type: "bind", Source: dirname(sockets.daemon), Target: folderInContainer, ReadOnly: true }]
+    : asked.map((mount) => ({ ...mount, Source: sockets.daemon }))
+  return {
+    request: { ...request, spec: { ...request.spec, ContainerSpec: { ...ContainerSpec, Mounts: [...others, ...own] } } },
+    links: canLink ? asked.map(({ Target = "" }) => Target) : [],
+  }
+}
+
+/** The links as a tar archive, to be unpacked at the container's root. */
+export async function linkArchive(links: ReadonlyArray<string>, { daemon }: ApiSockets): Promise<Buffer> {
+  const archive = (await import("tar-stream")).default.pack()
+  const linkname = `${folderInContainer}/${basename(daemon)}`
+  for (const link of links) archive.entry({ name: posix.relative("/", link), type: "symlink", linkname })
+  archive.finalize()
+  return await buffer(archive)
+}
+
+/** In most images /var/run is /run. */
+const covers = ({ Target: outer = "" }: Mount, { Target: inner = "" }: Mount): boolean =>
+  [inner, inner.replace(/^\/var\/run\//, "/run/"), `/var${inner}`].some((one) => one.startsWith(posix.join(outer, "/")))
+
+function isSameFile(a: string, b: string): boolean {
+  try {
+    // The name first: other sources may lie on a file server that does not answer.
+    return basename(a) === basename(b) && realpathSync(a) === realpathSync(b)
+  } catch {
+    return false
+  }
+}

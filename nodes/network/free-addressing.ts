@@ -1,0 +1,40 @@
+import { overlap, parseCidr } from "../../core/ip.ts"
+
+/** What is in use on a host, or on several. */
+export interface AddressUsage {
+  readonly tcpPorts: ReadonlyArray<number>
+  readonly udpPorts: ReadonlyArray<number>
+  /** Of routes and of the engine's networks, in CIDR form. */
+  readonly subnets: ReadonlyArray<string>
+}
+
+/** Ports and addresses of a swarm. */
+export interface Addressing {
+  /** TCP, of managers. */
+  readonly port: number
+  /** UDP, of VXLAN. Its IDs count for each port by themselves, so they cannot meet those of another swarm. */
+  readonly dataPathPort: number
+  /** Undefined: none of the candidates is free. */
+  readonly pool: string | undefined
+}
+
+/** From the top of 10.0.0.0/8, which Swarm hands out from the bottom. */
+const pools = [...Array.from({ length: 31 }, (_, i) => `10.${248 - 4 * i}.0.0/14`), "172.28.0.0/14"]
+
+/** Addressing for a swarm beside that of the engines: never Swarm's defaults, which a node may begin to use at any time. */
+export function freeAddressing(hosts: ReadonlyArray<AddressUsage>): Addressing {
+  const tcp = new Set(hosts.flatMap(({ tcpPorts }) => tcpPorts))
+  const udp = new Set(hosts.flatMap(({ udpPorts }) => udpPorts))
+  // A VPN's halves of the default route say nothing of who is there.
+  const taken = hosts.flatMap(({ subnets }) => subnets.flatMap((one) => parseCidr(one) ?? [])).filter(({ prefix }) => prefix >= 8)
+  let port = 2378
+  while (tcp.has(port)) port++
+  let dataPathPort = 4790
+  // The tunnel has the two ports after it.
+  while ([0, 1, 2].some((next) => udp.has(dataPathPort + next))) dataPathPort++
+  const pool = pools.find((text) => {
+    const candidate = parseCidr(text)
+    return candidate !== undefined && !taken.some((one) => overlap(one, candidate))
+  })
+  return { port, dataPathPort, pool }
+}
