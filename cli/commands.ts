@@ -330,6 +330,10 @@ export const root: Group = {
       summary: "Test a stack against failures and suggest fixes",
       load: () => import("./rehearse/command.ts"),
     },
+    migrate: {
+      summary: "Move a Docker swarm or a compose project to Drydock",
+      load: () => import("./migrate/command.ts"),
+    },
     snapshot: {
       summary: "Export a swarm without its secrets, for rehearsals",
       load: () => import("./system/snapshot.ts"),

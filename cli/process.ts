@@ -48,6 +48,7 @@ export const processContext: ProcessContext = {
       get tls() {
         return chosen().tls
       },
+      hostOption: flag,
       out: this.out,
       err: this.err,
       isTerminal: process.stdout.isTTY === true,

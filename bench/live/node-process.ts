@@ -7,7 +7,9 @@ import { type Answer, call } from "./api.ts"
 import { type Machine, within } from "./lan.ts"
 
 /** The drydock command as it was built: this module is run from dist/ or by vitest. */
-const main = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url).href.replace("/dist/dist/", "/dist/"))
+export const main = fileURLToPath(
+  new URL("../../dist/cli/main.js", import.meta.url).href.replace("/dist/dist/", "/dist/"),
+)
 
 export interface NodeOptions {
   readonly name: string

@@ -82,7 +82,12 @@ export interface ContainerSummary {
   readonly State: string
   readonly Status: string
   readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, unknown>> | null } | null
-  readonly Mounts?: ReadonlyArray<{ readonly Name?: string; readonly Source?: string; readonly Driver?: string }> | null
+  readonly Mounts?: ReadonlyArray<{
+    readonly Name?: string
+    readonly Source?: string
+    readonly Destination?: string
+    readonly Driver?: string
+  }> | null
 }
 
 export interface ContainerPort {

@@ -48,7 +48,9 @@ export const command = define({
     await printJoinCommand(cli, id, "worker")
     cli.out("To add a manager to this swarm, run 'drydock swarm join-token manager' and follow the instructions.\n")
     if (flags.autolock) printUnlockCommand(cli, await unlockKey(cli))
-    const info = await cli.engine.get<{ readonly Warnings?: ReadonlyArray<string> | null }>("/info").catch(() => undefined)
+    const info = await cli.engine
+      .get<{ readonly Warnings?: ReadonlyArray<string> | null }>("/info")
+      .catch(() => undefined)
     for (const warning of info?.Warnings ?? []) if (warning.includes("own swarm mode")) cli.err(`\n${warning}\n`)
   },
 })

@@ -1,19 +1,66 @@
+import * as Schema from "effect/Schema"
+import { schemaOf } from "../../core/go/json/schema.ts"
+import { ConfigSpec } from "../../core/model/config.ts"
+import { SecretSpec } from "../../core/model/secret.ts"
+import { vxlanIds } from "../../scheduler/allocator/networks.ts"
 import { leftOut } from "../../sim/rehearsal/snapshot/left-out.ts"
-import { snapshotOf, snapshotText } from "../../sim/rehearsal/snapshot/snapshot.ts"
+import { type Snapshot, type SwarmLists, snapshotOf, snapshotText } from "../../sim/rehearsal/snapshot/snapshot.ts"
+import { bool } from "../args/flag.ts"
+import { at, type Engine } from "../client/engine-client.ts"
 import { command as declare, noArgs } from "../command.ts"
 import { listSwarm } from "../rehearse/like.ts"
 
 export const command = declare({
-  usage: "",
+  usage: "[OPTIONS]",
   arity: noArgs,
-  flags: {},
+  flags: { complete: bool("Keep variables, commands, labels and configs, which may be secret, for 'drydock migrate'") },
   examples: [
     ["drydock -H tcp://manager:2376 snapshot > swarm.yml", "Export a swarm to a file"],
     ["drydock rehearse --like swarm.yml docker-stack.yml", "Test a stack on a copy of it"],
   ],
-  async run(cli) {
+  async run(cli, { flags }) {
     const swarm = await listSwarm(cli.engine)
     const snapshot = snapshotOf(swarm)
-    cli.out(snapshotText(snapshot, leftOut(swarm, snapshot)))
+    if (flags.complete)
+      cli.out(
+        `# Complete but for the contents of secrets: it may hold passwords.\n${snapshotText(await completed(cli.engine, swarm, snapshot))}`,
+      )
+    else cli.out(snapshotText(snapshot, leftOut(swarm, snapshot)))
   },
 })
+
+/** What only a complete snapshot has. Secrets are without their data. */
+export const SnapshotFiles = Schema.Struct({
+  files: Schema.optionalKey(
+    Schema.Struct({ secrets: Schema.Array(schemaOf(SecretSpec)), configs: Schema.Array(schemaOf(ConfigSpec)) }),
+  ),
+})
+
+async function completed(
+  engine: Engine,
+  swarm: SwarmLists,
+  snapshot: Snapshot,
+): Promise<Snapshot & typeof SnapshotFiles.Type> {
+  // "host" and "bridge" have IDs in the swarm that are not listed.
+  const nameOf = async (id: string): Promise<string> =>
+    (swarm.networks.find(({ Id }) => Id === id) ?? (await engine.get<{ readonly Name: string }>(at("networks", id))))
+      .Name
+  const services = swarm.services.map(async ({ Spec: { Networks: legacy, ...spec } }) => {
+    const named = (spec.TaskTemplate.Networks ?? legacy ?? []).map(async (one) => ({
+      ...one,
+      Target: await nameOf(one.Target ?? ""),
+    }))
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks: await Promise.all(named) } }
+  })
+  const networks = snapshot.networks.map((network) => {
+    const {
+      Labels,
+      Options: all,
+      EnableIPv6 = false,
+    } = swarm.networks.find(({ Name }) => Name === network.Name) ?? network
+    const { [vxlanIds]: _, ...Options } = all ?? {}
+    return { ...network, Scope: "swarm", Labels: Labels ?? {}, Options, EnableIPv6 }
+  })
+  const files = { secrets: swarm.secrets.map(({ Spec }) => Spec), configs: swarm.configs.map(({ Spec }) => Spec) }
+  return { ...snapshot, networks, services: await Promise.all(services), files }
+}

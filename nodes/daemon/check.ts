@@ -1,12 +1,11 @@
-import { join, resolve } from "node:path"
-import { missingSource, TaskFiles } from "../engine/docker/files.ts"
-import { addressingBeside } from "./swarm-mode.ts"
 import { accessSync, constants, existsSync, mkdirSync, mkdtempSync, rmdirSync, statfsSync } from "node:fs"
 import { connect, createServer } from "node:net"
+import { join, resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { objectAt } from "../api/json.ts"
+import { missingSource, TaskFiles } from "../engine/docker/files.ts"
 import { missingForOverlay } from "../network/driver/support.ts"
 import { tryNameNamespace } from "../network/names/namespace.ts"
 import type { ApiHost } from "./api/listen.ts"
@@ -14,6 +13,7 @@ import { type DaemonConfig, type EngineChoice, type HostPort, showHostPort } fro
 import { makeFolder } from "./data-dir.ts"
 import { callEngine } from "./engine-client.ts"
 import { systemAddress } from "./host-address.ts"
+import { addressingBeside } from "./swarm-mode.ts"
 
 /** Result of one check: fine, a warning, or something missing that the daemon needs. */
 export interface Finding {
@@ -146,7 +146,10 @@ export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<
     yield* TaskFiles.open(folder, () => {})
     const Source = join(folder, "probe")
     mkdirSync(Source)
-    const body = { Image: `sha256:${"0".repeat(64)}`, HostConfig: { Mounts: [{ Type: "bind", Source, Target: "/probe" }] } }
+    const body = {
+      Image: `sha256:${"0".repeat(64)}`,
+      HostConfig: { Mounts: [{ Type: "bind", Source, Target: "/probe" }] },
+    }
     const asked = callEngine(engine, { method: "POST", path: "/containers/create", body })
     const answer = yield* Effect.result(Effect.timeout(asked, "10 seconds"))
     rmdirSync(Source)

@@ -1,6 +1,3 @@
-import { migrationRoutes } from "./api/migration.ts"
-import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
-import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { readFileSync } from "node:fs"
 import { createServer } from "node:http"
 import { hostname } from "node:os"
@@ -11,6 +8,7 @@ import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import type { NodeDescription } from "../../core/model/node.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
+import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { EventLog } from "../engine/event-log.ts"
 import { ingressRoutes } from "../network/ingress/routes.ts"
 import { dataPathAddrLabel } from "../network/record.ts"
@@ -20,6 +18,7 @@ import type { StreamHeader } from "../transport/links/links.ts"
 import { daemonBackend } from "./api/backend.ts"
 import { doctorRoutes } from "./api/doctor.ts"
 import { type ApiTls, ListenError } from "./api/listen.ts"
+import { migrationRoutes } from "./api/migration.ts"
 import { serveApi } from "./api/server.ts"
 import { LiveStatus } from "./api/status.ts"
 import { type DaemonConfig, type HostPort, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
@@ -39,6 +38,7 @@ import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
 import { type LiveNode, makeLiveNode } from "./platform/node.ts"
 import { openDirectly, openToNode, senderOf } from "./platform/node-streams.ts"
 import { StoreWatch } from "./store-watch.ts"
+import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
 import { describeSystem } from "./system-description.ts"
 
 /** The reason why the daemon cannot start. */
@@ -102,12 +102,7 @@ export const startDaemon: (
       dataPath: config.dataPath,
       nameServers: config.nameServers ?? [],
       openFrames: ({ nodeId, dataPathAddr }) =>
-        openDirectly(
-          ownStreams(),
-          nodeId,
-          framesHeader,
-          showHostPort({ host: dataPathAddr, port: peerPort() }),
-        ),
+        openDirectly(ownStreams(), nodeId, framesHeader, showHostPort({ host: dataPathAddr, port: peerPort() })),
       clock,
       nodeName,
       log,
@@ -121,7 +116,9 @@ export const startDaemon: (
     })
     const engine = new EngineState(runner.address)
     if (!(yield* engine.refresh)) log.warn("the engine does not answer", { socket: runner.address.socketPath })
-    yield* Effect.forkScoped(Effect.map(engineInfo(runner.address), (info) => isInSwarmMode(info) && log.warn(swarmModeWarning)))
+    yield* Effect.forkScoped(
+      Effect.map(engineInfo(runner.address), (info) => isInSwarmMode(info) && log.warn(swarmModeWarning)),
+    )
     const describe = Effect.gen(function* () {
       const described = yield* runner.describe
       const identity = live?.node.identity
@@ -212,7 +209,7 @@ export const startDaemon: (
       gateway,
       engine,
       routes: [...doctorRoutes(node, doctor), ...migrationRoutes({ config, nodeName, runner, ingress })],
- taskSocket,
+      taskSocket,
       ...(runner.holdNetwork && {
         attach: {
           known: () => {

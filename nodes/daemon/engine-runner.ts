@@ -128,7 +128,7 @@ const dockerRunner: (
     const made = makeDockerEngine({
       ...(networks && { networks }),
       socketPath: address.socketPath,
- taskSocket: options.taskSocket,
+      taskSocket: options.taskSocket,
       nodeId,
       daemon: `${hostname()}:${resolve(options.dataDir)}`,
       filesFolder,

@@ -18,7 +18,9 @@ const askEngine = (engine: UnixAddress, path: string): Effect.Effect<unknown> =>
 /** Ports and a pool beside the engine's own swarm; undefined if it has none. */
 export const addressingBeside = (engine: UnixAddress): Effect.Effect<Addressing | undefined> =>
   Effect.flatMap(engineInfo(engine), (info) =>
-    isInSwarmMode(info) ? Effect.map(addressUsage(engine, info), (used) => freeAddressing([used])) : Effect.succeed(undefined),
+    isInSwarmMode(info)
+      ? Effect.map(addressUsage(engine, info), (used) => freeAddressing([used]))
+      : Effect.succeed(undefined),
   )
 
 export const addressUsage = (engine: UnixAddress, info: unknown): Effect.Effect<AddressUsage> =>

@@ -26,7 +26,9 @@ export function freeAddressing(hosts: ReadonlyArray<AddressUsage>): Addressing {
   const tcp = new Set(hosts.flatMap(({ tcpPorts }) => tcpPorts))
   const udp = new Set(hosts.flatMap(({ udpPorts }) => udpPorts))
   // A VPN's halves of the default route say nothing of who is there.
-  const taken = hosts.flatMap(({ subnets }) => subnets.flatMap((one) => parseCidr(one) ?? [])).filter(({ prefix }) => prefix >= 8)
+  const taken = hosts
+    .flatMap(({ subnets }) => subnets.flatMap((one) => parseCidr(one) ?? []))
+    .filter(({ prefix }) => prefix >= 8)
   let port = 2378
   while (tcp.has(port)) port++
   let dataPathPort = 4790

@@ -1,6 +1,3 @@
-import { addressingBeside } from "../swarm-mode.ts"
-import type { Addressing } from "../../network/free-addressing.ts"
-import type { InitRequest } from "../../node/requests.ts"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
@@ -9,12 +6,15 @@ import type { Gateway, LocalView } from "../../api/backend.ts"
 import { logStream } from "../../api/log-stream.ts"
 import { swarmBackend } from "../../api/swarm-backend.ts"
 import type { EventLog } from "../../engine/event-log.ts"
+import type { Addressing } from "../../network/free-addressing.ts"
+import type { InitRequest } from "../../node/requests.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import { type DaemonConfig, parseHostPort, showHostPort } from "../config.ts"
 import { isOnHost } from "../data-path-address.ts"
 import type { EngineState } from "../engine-state.ts"
 import { systemAddress } from "../host-address.ts"
 import { ask } from "../platform/admission.ts"
+import { addressingBeside } from "../swarm-mode.ts"
 import type { LiveStatus } from "./status.ts"
 
 export interface DaemonBackendOptions {
@@ -51,7 +51,9 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
       ...swarm,
       init: Effect.fnUntraced(function* (request) {
         const free = yield* addressing
-        return yield* swarm.init(yield* withDefaultAddresses(withPort(config, free?.port ?? ownPort()), withDataPath(request, free)))
+        return yield* swarm.init(
+          yield* withDefaultAddresses(withPort(config, free?.port ?? ownPort()), withDataPath(request, free)),
+        )
       }),
       join: Effect.fnUntraced(function* (request) {
         return yield* swarm.join(yield* withDefaultAddresses(withPort(config, (yield* addressing)?.port), request))
@@ -84,13 +86,16 @@ const swarmPort = 2377
 
 /** Another port in place of the default. */
 const withPort = (config: DaemonConfig, port: number | undefined): DaemonConfig =>
-  port !== undefined && config.listenAddr.port === swarmPort ? { ...config, listenAddr: { ...config.listenAddr, port } } : config
+  port !== undefined && config.listenAddr.port === swarmPort
+    ? { ...config, listenAddr: { ...config.listenAddr, port } }
+    : config
 
 /** What is free, where the client has no wish. */
 const withDataPath = (request: InitRequest, free: Addressing | undefined): InitRequest => ({
   ...request,
   ...(free && !request.dataPathPort && { dataPathPort: free.dataPathPort }),
-  ...(free?.pool && !request.defaultAddrPool?.length && { defaultAddrPool: [free.pool], subnetSize: request.subnetSize || 24 }),
+  ...(free?.pool &&
+    !request.defaultAddrPool?.length && { defaultAddrPool: [free.pool], subnetSize: request.subnetSize || 24 }),
 })
 
 /** What clients say when their user said nothing. */

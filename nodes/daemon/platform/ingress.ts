@@ -1,8 +1,8 @@
-import type { PortHandover } from "../../network/ingress/handover.ts"
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
+import type { PortHandover } from "../../network/ingress/handover.ts"
 import { type Ingress, makeIngress } from "../../network/ingress/ingress.ts"
 import { defaultIngressLimits } from "../../network/ingress/limits.ts"
 import type { IngressRoute } from "../../network/ingress/routes.ts"
@@ -49,7 +49,7 @@ export const makeLiveIngress: (options: LiveIngressOptions) => Effect.Effect<Liv
     let published = new Set<string>()
     return {
       ports: ingress.ports,
- handOver: ingress.handOver,
+      handOver: ingress.handOver,
       set: (routes) => {
         published = new Set(routes.flatMap(({ targets }) => targets.map(({ taskId, port }) => `${taskId} ${port}`)))
         ingress.set(routes)

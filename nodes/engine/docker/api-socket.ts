@@ -33,7 +33,10 @@ export function withApiSocket(
     ? [{ Type: "bind", Source: dirname(sockets.daemon), Target: folderInContainer, ReadOnly: true }]
     : asked.map((mount) => ({ ...mount, Source: sockets.daemon }))
   return {
-    request: { ...request, spec: { ...request.spec, ContainerSpec: { ...ContainerSpec, Mounts: [...others, ...own] } } },
+    request: {
+      ...request,
+      spec: { ...request.spec, ContainerSpec: { ...ContainerSpec, Mounts: [...others, ...own] } },
+    },
     links: canLink ? asked.map(({ Target = "" }) => Target) : [],
   }
 }

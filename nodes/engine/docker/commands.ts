@@ -1,8 +1,8 @@
-import { type ApiSockets, linkArchive, withApiSocket } from "./api-socket.ts"
 import * as Effect from "effect/Effect"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent, EngineReply } from "../engine.ts"
 import { mountsError } from "../mounts-error.ts"
+import { type ApiSockets, linkArchive, withApiSocket } from "./api-socket.ts"
 import type { ContainerInspect, ContainerListItem } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { ContainerObservation, ContainerTracker } from "./container-tracker.ts"
@@ -135,7 +135,7 @@ export class Commands {
   }
 
   #create(asked: ContainerRequest): Effect.Effect<EngineReply, EngineError> {
- const { request, links } = withApiSocket(asked, this.#options.sockets)
+    const { request, links } = withApiSocket(asked, this.#options.sockets)
     const { networks, files, tracker, labels, cleared = Effect.void } = this.#options
     const error = mountsError(asked.spec.ContainerSpec?.Mounts ?? [])
     if (error !== undefined) return Effect.fail(new EngineError({ message: error, status: 400 }))
@@ -158,7 +158,7 @@ export class Commands {
         }),
       ),
       Effect.tap((id) => this.#link(id, links)),
- Effect.mapError((failed) => files.explained(failed)),
+      Effect.mapError((failed) => files.explained(failed)),
       // Whoever has the name has the files too.
       Effect.tapError((failed) => (failed.status === 409 ? Effect.void : files.remove(request.name))),
     )

@@ -61,7 +61,7 @@ export interface DockerEngine {
 export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<DockerEngine, never, Scope.Scope> =
   Effect.fnUntraced(function* ({
     socketPath,
- taskSocket,
+    taskSocket,
     nodeId,
     daemon,
     filesFolder,

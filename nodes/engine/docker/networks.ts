@@ -1,4 +1,3 @@
-import { isInSwarmMode } from "./describe.ts"
 import { BlockList } from "node:net"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
@@ -10,6 +9,7 @@ import type { ContainerNetwork } from "../engine.ts"
 import type { ContainerInspect, ContainerListItem, Ipam, NetworkInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { Attachment } from "./create-body.ts"
+import { isInSwarmMode } from "./describe.ts"
 import { EngineError } from "./error.ts"
 import type { NetworkNames } from "./resolver-config.ts"
 
@@ -247,7 +247,9 @@ export class Networks {
       ),
       Effect.map(({ Id }): string | undefined => Id),
       // Another node is making it: two networks cannot have the same bridge. It shows once it is whole.
-      Effect.catch((error) => (isTaken(error) ? Effect.as(Effect.sleep("100 millis"), undefined) : Effect.fail(withPoolHint(error, place)))),
+      Effect.catch((error) =>
+        isTaken(error) ? Effect.as(Effect.sleep("100 millis"), undefined) : Effect.fail(withPoolHint(error, place)),
+      ),
     )
     const attempt = Effect.flatMap(found, (network) => (network === undefined ? make : Effect.succeed(network)))
     return attempt.pipe(
@@ -281,7 +283,9 @@ export class Networks {
   /** The network's own name, unless the engine has something else of that name, or its own swarm may bring something at any time. */
   #freeName(id: string, { Name }: NetworkCreate): Effect.Effect<string, EngineError> {
     return Effect.all([this.#list({ name: [Name] }), this.#docker.call({ path: "/info" })]).pipe(
-      Effect.map(([networks, info]) => (isInSwarmMode(info) || networks.some((network) => network.Name === Name) ? `${Name}.${id}` : Name)),
+      Effect.map(([networks, info]) =>
+        isInSwarmMode(info) || networks.some((network) => network.Name === Name) ? `${Name}.${id}` : Name,
+      ),
     )
   }
 

@@ -1,7 +1,7 @@
-import type { PortHandover } from "./handover.ts"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { Balancer } from "./balancer.ts"
+import type { PortHandover } from "./handover.ts"
 import { defaultIngressLimits, type IngressLimits } from "./limits.ts"
 import type { PublishedPort } from "./published-port.ts"
 import type { TaskDialer } from "./reach.ts"

@@ -84,9 +84,7 @@ describe("what a host needs", () => {
     const found = missing(
       await check({ engine: await engine({ Swarm: { LocalNodeState: "active" }, IPv4Forwarding: false }) }),
     )
-    expect(found).toMatchObject([
-      expect.stringMatching(/does not forward IPv4.* -> sysctl -w net.ipv4.ip_forward=1/),
-    ])
+    expect(found).toMatchObject([expect.stringMatching(/does not forward IPv4.* -> sysctl -w net.ipv4.ip_forward=1/)])
   })
 
   it("is not too old an engine, which is only said", async () => {

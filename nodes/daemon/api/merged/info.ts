@@ -1,5 +1,3 @@
-import { swarmModeWarning } from "../../swarm-mode.ts"
-import { isInSwarmMode } from "../../../engine/docker/describe.ts"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import type { Gateway, LocalView } from "../../../api/backend.ts"
@@ -7,7 +5,9 @@ import { ApiLevel } from "../../../api/protocol-version.ts"
 import { json } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
 import { infoWarnings, swarmSection } from "../../../api/swarm-section.ts"
+import { isInSwarmMode } from "../../../engine/docker/describe.ts"
 import type { EngineState } from "../../engine-state.ts"
+import { swarmModeWarning } from "../../swarm-mode.ts"
 
 /**
  * GET /info: the engine's answer with the swarm's section. Clients ask for it before they list nodes, so it is answered without the engine, too: with what

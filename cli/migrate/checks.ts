@@ -1,0 +1,214 @@
+import { isIPv4 } from "node:net"
+import * as Result from "effect/Result"
+import { readAs } from "../../core/go/json/types.ts"
+import type { Mount } from "../../core/model/container-spec.ts"
+import { ServiceSpec } from "../../core/model/service.ts"
+import { isOnNode } from "../../core/model/task-state.ts"
+import { shellWord } from "../../core/shell-word.ts"
+import { apiVersion } from "../../nodes/api/protocol-version.ts"
+import type { Service } from "../client/types.ts"
+import { eligibleNodes, isData, isEngineSocket } from "./groups.ts"
+import { type HostSurvey, serviceIdLabel } from "./hosts.ts"
+import type { Inventory } from "./inventory.ts"
+import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
+import { helperPrefix, isHostPort, isStopped, mountsOf, portsOf } from "./specs.ts"
+
+export interface CheckInput {
+  readonly plan: SwarmMigration
+  readonly inventory: Inventory
+  readonly surveys: ReadonlyArray<HostSurvey>
+  readonly anyHost: ReadonlyArray<string>
+  readonly newSubnets: boolean
+  readonly discardAnonymousVolumes: boolean
+  /** Whether `docker login` has a password for the registry of an image. */
+  readonly hasLogin: (image: string) => boolean
+}
+
+type Sentences = Generator<string, void>
+
+/** All that can be known to go wrong before anything is changed. */
+export function checkMigration(input: CheckInput): Objections {
+  const moves = input.plan.groups.flatMap(({ services }) => services)
+  const ofServices = (check: (service: Service, move: ServiceMove, input: CheckInput) => Sentences) =>
+    moves.flatMap((move) => {
+      const service = input.inventory.services.find(({ ID }) => ID === move.id)
+      return service ? [...check(service, move, input)].map((text) => `${move.name}: ${text}`) : []
+    })
+  return {
+    refusals: [
+      ...hostRefusals(input),
+      ...objectRefusals(input),
+      ...ofServices(serviceRefusals),
+      ...ofServices(placementRefusals),
+    ],
+    warnings: [...swarmWarnings(input), ...memoryWarnings(input), ...ofServices(serviceWarnings)],
+  }
+}
+
+function* hostRefusals({ inventory: { nodes }, surveys, plan }: CheckInput): Sentences {
+  for (const {
+    ID,
+    Description: { Hostname: name, Platform },
+    Status,
+    ManagerStatus,
+  } of nodes) {
+    if (Status.State !== "ready")
+      yield `${name} is ${Status.State}: bring it back, or remove it with 'docker node rm ${ID}'`
+    else if (ManagerStatus && ManagerStatus.Reachability !== "reachable") yield `the manager ${name} is not reachable`
+    if (Platform.OS !== "linux") yield `${name} does not run Linux`
+    if (nodes.find((node) => node.Description.Hostname === name)?.ID !== ID) yield `two nodes are called ${name}`
+  }
+  for (const { host, problems } of surveys) {
+    for (const problem of problems) yield `${host.name}: ${problem}`
+    if (!isIPv4(host.address))
+      yield `${host.name} has the address ${host.address}: hosts must reach each other over IPv4`
+  }
+  if (plan.hosts[0]?.daemon === undefined) yield `say with --daemon where the daemon of ${plan.hosts[0]?.name} is`
+  if (plan.pool === "") yield "found no address pool that is free on all hosts: name one with --default-addr-pool"
+}
+
+function* objectRefusals({ inventory, plan, newSubnets }: CheckInput): Sentences {
+  const { networks, tasks, attachments, secrets, plugins, nodes } = inventory
+  const specs = tasks.flatMap(({ NetworksAttachments = [] }) => NetworksAttachments.map(({ Network }) => Network.Spec))
+  for (const { Name, Driver, IPAM } of networks.filter(({ Ingress }) => !Ingress)) {
+    if (Driver !== "overlay" || (IPAM?.Driver || "default") !== "default")
+      yield `network ${Name}: only overlay networks with Docker's own address management can move`
+    const subnet = specs.find((spec) => spec.Name === Name)?.IPAMOptions?.Configs?.[0]?.Subnet
+    if (subnet && !newSubnets)
+      yield `network ${Name}: an engine cannot have its fixed subnet ${subnet} twice. If nothing relies on it: --new-subnets`
+  }
+  for (const { NodeID, NetworksAttachments: [first] = [] } of attachments.filter(({ Status }) =>
+    isOnNode(Status.State),
+  )) {
+    const host = nodes.find(({ ID }) => ID === NodeID)?.Description.Hostname
+    yield `network ${first?.Network.Spec.Name}: a container on ${host} that is no task would lose it. Stop it, and create it anew through Drydock afterwards`
+  }
+  for (const {
+    Spec: { Name, Driver, Templating },
+  } of secrets) {
+    if (Driver?.Name) yield `secret ${Name} comes from the plugin ${Driver.Name}, and cannot move`
+    else if (Templating && plan.secretFiles[Name] === undefined)
+      yield `secret ${Name} is a template, which the swarm shows only filled in: --secret ${Name}=FILE`
+  }
+  for (const { Spec } of plugins) yield `${Spec.Name}: Drydock runs no engine plugins as services`
+}
+
+function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput): Sentences {
+  const { ID, Spec, UpdateStatus } = service
+  if (isStopped(Spec) || Spec.Name.startsWith(helperPrefix))
+    yield "it is part of a migration that has begun: name its file with --state"
+  const read = readAs(ServiceSpec, Spec, apiVersion)
+  if (Result.isFailure(read)) yield read.failure.message
+  else for (const path of read.success.unknown) yield `Drydock does not know ${path}`
+  if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started")
+    yield "wait until its update has ended"
+  if (UpdateStatus?.State.endsWith("paused"))
+    yield "its update is paused, so its tasks are not what its spec says: finish it or roll it back"
+  const wanted = Spec.Mode?.Replicated?.Replicas ?? Math.max(1, move.hosts.length)
+  if (move.order.endsWith("-first") && move.hosts.length !== wanted)
+    yield `${move.hosts.length} of ${wanted} tasks run: repair, scale or remove it first`
+  if (
+    move.order === "parked" &&
+    input.inventory.tasks.some((task) => task.ServiceID === ID && isOnNode(task.Status.State))
+  )
+    yield "wait until the job has ended"
+  for (const { Type, Source = "" } of mountsOf(Spec)) {
+    if (Type === "cluster") yield `Drydock has no cluster volumes (${Source})`
+    if (/\.(Node|Service|Task)\.ID|\.Task\.Name/.test(Source))
+      yield `${Source} would be another volume, since IDs change`
+  }
+  if (portsOf(service).some((port) => port.Protocol === "sctp" && !isHostPort(port)))
+    yield "Drydock's routing mesh does not forward SCTP"
+  const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])
+  const paths = new Set(mounts.filter(({ Name = "" }) => isAnonymous(Name)).map(({ Destination }) => Destination))
+  if (paths.size > 0 && !input.discardAnonymousVolumes)
+    yield `Swarm deletes the anonymous volume at ${[...paths].join(", ")} with the task, also if you go back. If nothing there matters: --discard-anonymous-volumes`
+}
+
+export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume)
+
+const containersOf = ({ containers }: HostSurvey, { id }: ServiceMove): HostSurvey["containers"] =>
+  containers.filter(({ Labels }) => Labels?.[serviceIdLabel] === id)
+
+/** Volumes of plugins count as the host's own: some are. */
+const isOnFileServer = ({ VolumeOptions }: Mount): boolean =>
+  /^(nfs4?|cifs)$/.test(VolumeOptions?.DriverConfig?.Options?.type ?? "")
+
+/** What belongs to a host is found again only if the scheduler has no choice. */
+function* placementRefusals(
+  service: Service,
+  { hosts, name }: ServiceMove,
+  { inventory, anyHost }: CheckInput,
+): Sentences {
+  if (hosts.length === 0) return
+  const { Spec } = service
+  const eligible = eligibleNodes(service, inventory.nodes).map(({ Description }) => Description.Hostname)
+  const local = mountsOf(Spec).filter((mount) => isData(mount) && !isOnFileServer(mount))
+  const port = portsOf(service).find((one) => isHostPort(one) && one.PublishedPort)
+  const tie = anyHost.includes(name) ? undefined : (local[0]?.Source ?? (port && `port ${port.PublishedPort}`))
+  const closed = hosts.find((host) => !eligible.includes(host))
+  if (closed !== undefined && (tie !== undefined || Spec.Mode?.Global))
+    yield `it runs on ${closed}, which takes no new tasks: make that node active`
+  if (closed !== undefined || tie === undefined || Spec.Mode?.Global || eligible.length === 1) return
+  const isOneEach = hosts.length === eligible.length && new Set(hosts).size === hosts.length
+  if (isOneEach && !local.some(({ Source }) => Source?.includes(".Task.Slot"))) return
+  const [only = "", ...more] = new Set(hosts)
+  const pin =
+    more.length === 0 ? ` (docker service update --constraint-add ${shellWord(`node.hostname==${only}`)} ${name})` : ""
+  yield `it has ${tie} on ${[only, ...more].join(", ")}, and its tasks could start elsewhere. Pin it${pin}, or if any host will do: --any-host ${name}`
+}
+
+function* swarmWarnings({ inventory: { swarm, networks, services }, plan, hasLogin }: CheckInput): Sentences {
+  const manual = plan.hosts.filter(({ daemon, engine }) => !daemon || !engine).map(({ name }) => name)
+  if (manual.length > 0)
+    yield `${manual.join(", ")}: not reached (see --ssh and --node), so neither the daemon nor anonymous volumes are checked there. You will be told what to type. Published ports there do not answer from the old tasks' end until the new ones have them`
+  if (swarm.Spec.EncryptionConfig.AutoLockManagers)
+    yield "autolock is not carried over: afterwards, docker swarm update --autolock=true"
+  if (swarm.Spec.CAConfig.ExternalCAs?.length)
+    yield "the external CA is not carried over: the new swarm has a root of its own"
+  const ingress = networks.find(({ Ingress }) => Ingress)
+  const options = Object.keys(ingress?.Options ?? {}).filter((key) => !key.endsWith("vxlanid_list"))
+  if (options.length > 0) yield `options of the ingress network are not carried over: ${options.join(", ")}`
+  const images = new Set(services.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Image ?? ""))
+  const anonymous = [...images]
+    .filter((image) => !plan.withRegistryAuth || !hasLogin(image))
+    .map((image) => image.split("@")[0])
+  if (anonymous.length > 0)
+    yield `no registry password goes with ${anonymous.join(", ")}: the swarm never shows those that it has. For private images: docker login, and --with-registry-auth`
+  const unpinned = [...images].filter((image) => !image.includes("@"))
+  if (unpinned.length > 0) yield `without a digest, a newer image may be pulled for ${unpinned.join(", ")}`
+}
+
+function* memoryWarnings({ plan, surveys }: CheckInput): Sentences {
+  const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`
+  for (const survey of surveys)
+    for (const { stacks, services } of plan.groups) {
+      const needed = services
+        .filter(({ order }) => order === "start-first")
+        .flatMap((move) =>
+          containersOf(survey, move).map(({ memory_bytes }) => memory_bytes * (hasStandIn(move) ? 2 : 1)),
+        )
+        .reduce((sum, bytes) => sum + bytes, 0)
+      const free = survey.report?.freeMemory_bytes ?? needed
+      if (needed > free)
+        yield `${survey.host.name} has ${mebibytes(free)} of memory free, and the new tasks of ${stacks.join(", ")} need about ${mebibytes(needed)} beside the old ones: see --stop-first`
+    }
+}
+
+function* serviceWarnings(service: Service, move: ServiceMove, { surveys }: CheckInput): Sentences {
+  const { Spec } = service
+  const ports = portsOf(service)
+  if (mountsOf(Spec).some(isEngineSocket))
+    yield "it uses the Docker API, and sees only the swarm that it runs in. If it changes services, scale it to 0 until the move is over"
+  if (ports.some((port) => isHostPort(port) && !port.PublishedPort)) yield "its host ports get other numbers"
+  if (ports.some(({ Protocol }) => Protocol === "udp"))
+    yield "UDP clients that never pause may have to send from a new port afterwards"
+  if (move.order !== "start-first") return
+  if (move.hosts.length === 1 && ports.length === 0 && Spec.UpdateConfig?.Order !== "start-first")
+    yield `its only task runs twice for a while. If it must not: --stop-first ${move.name}`
+  const isChecked = surveys
+    .flatMap((survey) => containersOf(survey, move))
+    .some(({ Status }) => Status.includes("health"))
+  if (ports.length > 0 && !isChecked && !Spec.TaskTemplate.ContainerSpec?.Healthcheck?.Test)
+    yield "it has no health check, so it may get requests before it is ready: see --settle"
+}

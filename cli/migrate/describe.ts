@@ -1,0 +1,46 @@
+import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
+import { alignColumns } from "../format/tabwriter.ts"
+import type { Inventory } from "./inventory.ts"
+import { hasStandIn, type ServiceMove, type SwarmMigration } from "./plan.ts"
+import type { Simulated } from "./simulate.ts"
+
+/** The plan, with what each stack will feel. */
+export function describePlan(plan: SwarmMigration, inventory: Inventory, simulated: Simulated | undefined): string {
+  const effect = (move: ServiceMove): string => {
+    if (move.order === "idle") return "has no tasks, and is copied"
+    if (move.order === "parked") return "has done its work: copied, and kept from running until you deploy it again"
+    if (hasStandIn(move))
+      return "starts first; a stand-in answers on its host ports until a rolling update gives them to it"
+    if (move.order === "start-first") return "starts first"
+    const service = inventory.services.find(({ ID }) => ID === move.id)
+    const grace_s = (service?.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? defaultStopGracePeriod) / 1e9
+    const start_ms = simulated?.start_ms.get(move.name)
+    const start = start_ms === undefined ? "" : ` (about ${Math.ceil(start_ms / 1_000)} s, and what its program needs)`
+    return `AWAY while it stops (up to ${grace_s} s) and starts${start}: ${move.reason}`
+  }
+  const groups = plan.groups.map(({ stacks, services }, index) => {
+    const away = services.filter(({ order }) => order === "stop-first").map(({ name }) => name)
+    const together = stacks.length > 1 ? " (together: they share networks or volumes)" : ""
+    const felt = away.length === 0 ? "no outage" : `requests that need ${away.join(" or ")} fail for a while`
+    return `${index + 1}. ${stacks.join(", ")}${together}: ${felt}\n${table(services.map((move) => [move.name, effect(move)]))}`
+  })
+  const { networks, secrets, configs } = inventory
+  return [
+    `Hosts\n${table(plan.hosts.map(({ name, role, address, engine }) => [name, role, address, engine ?? "you type there"]))}`,
+    `New swarm\n${table([
+      ["open between hosts", `TCP ${plan.port}, UDP ${plan.dataPathPort}`],
+      ["address pool", plan.pool],
+      [
+        "copied",
+        `networks: ${networks.filter(({ Ingress }) => !Ingress).length}, configs: ${configs.length}, secrets: ${secrets.length}, labels of nodes`,
+      ],
+    ])}`,
+    ...groups,
+    ...(simulated?.refusals.length === 0
+      ? ["In a simulation of these hosts, every service was accepted and every task found its place.\n"]
+      : []),
+  ].join("\n")
+}
+
+const table = (rows: ReadonlyArray<ReadonlyArray<string>>): string =>
+  alignColumns(rows.map((row) => `   ${row.join("\t")}\n`).join(""), { minWidth: 0, padding: 3 })

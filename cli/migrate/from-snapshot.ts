@@ -1,0 +1,110 @@
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { parse } from "yaml"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { readSnapshot, type Snapshot } from "../../sim/rehearsal/snapshot/snapshot.ts"
+import { CliError } from "../errors.ts"
+import { registryAuth } from "../service/registry-auth.ts"
+import { SnapshotFiles } from "../system/snapshot.ts"
+import type { MigrationContext } from "./context.ts"
+import { eligibleNodes, isData } from "./groups.ts"
+import { readInventory, readObjects } from "./inventory.ts"
+import { readSecretFile } from "./objects.ts"
+import type { Proposal, SwarmMigration } from "./plan.ts"
+import { mountsOf, parked, translate } from "./specs.ts"
+import { SwarmClient } from "./swarm-client.ts"
+
+/** No compose file has this key. */
+export const isSnapshot = (text: string): boolean => /^nodes:/m.test(text)
+
+interface SnapshotOptions extends Pick<SwarmMigration, "secretFiles" | "withRegistryAuth"> {
+  readonly target: string
+}
+
+/** What `drydock snapshot` wrote, for another swarm. The plan only adds what is missing there, so it needs no journal. */
+export async function planSnapshot(
+  context: MigrationContext,
+  text: string,
+  options: SnapshotOptions,
+): Promise<Proposal<() => Promise<void>>> {
+  const snapshot = Result.getOrThrowWith(readSnapshot(text), (reason) => new CliError(`this is no snapshot: ${reason}`))
+  const { files } = Result.getOrThrowWith(
+    Schema.decodeUnknownResult(SnapshotFiles)(parse(text)),
+    (error) => new CliError(`this is no snapshot: ${error}`),
+  )
+  const there = await readInventory(context.connect(options.target))
+  const lacks = (kind: "secrets" | "configs" | "services") => (name: string) =>
+    !there[kind].some(({ Spec }) => Spec.Name === name)
+  const missing: Snapshot = {
+    nodes: [],
+    networks: snapshot.networks.filter(({ Name }) => !there.networks.some((one) => one.Name === Name)),
+    secrets: snapshot.secrets.filter(lacks("secrets")),
+    configs: snapshot.configs.filter(lacks("configs")),
+    services: snapshot.services.filter(({ Name }) => lacks("services")(Name)),
+  }
+  const refusals = [
+    ...(files
+      ? []
+      : [
+          "this snapshot lacks what may be secret, such as variables and commands: write it with 'drydock snapshot --complete'",
+        ]),
+    ...missing.secrets
+      .filter((name) => !options.secretFiles[name])
+      .map((name) => `no snapshot holds the secret ${name}: --secret ${name}=FILE`),
+    ...missing.services
+      .filter((Spec) => Spec.Mode?.Replicated?.Replicas && eligibleNodes({ Spec }, there.nodes).length === 0)
+      .map(({ Name, TaskTemplate }) => `${Name}: no node meets ${TaskTemplate.Placement?.Constraints?.join(", ")}`),
+  ]
+  const warnings = snapshot.services.flatMap((spec) => {
+    if (!missing.services.includes(spec)) return [`${spec.Name} is there already, and stays as it is`]
+    if (isJobMode(modeOf(spec))) return [`${spec.Name} is a job, and is kept from running until you deploy it again`]
+    return mountsOf(spec)
+      .filter(isData)
+      .map(({ Source }) => `${spec.Name}: what is in ${Source} does not come along`)
+  })
+  const counts = (["networks", "secrets", "configs", "services"] as const).map(
+    (kind) => `${kind}: ${missing[kind].length}`,
+  )
+  return {
+    refusals,
+    warnings,
+    text: `To be created at ${options.target}: ${counts.join(", ")}\n`,
+    plan: () => deploy(context, missing, files, options),
+  }
+}
+
+async function deploy(
+  context: MigrationContext,
+  missing: Snapshot,
+  files: typeof SnapshotFiles.Type.files,
+  options: SnapshotOptions,
+): Promise<void> {
+  const { cli } = context
+  const engine = context.connect(options.target)
+  const secrets = missing.secrets.map((Name) => ({
+    ...files?.secrets.find((one) => one.Name === Name),
+    Name,
+    Data: readSecretFile(options.secretFiles[Name] ?? "").toString("base64"),
+  }))
+  for (const body of missing.networks) await engine.post("/networks/create", { body })
+  for (const body of secrets) await engine.post("/secrets/create", { body })
+  for (const body of files?.configs ?? [])
+    if (missing.configs.includes(body.Name)) await engine.post("/configs/create", { body })
+  const swarm = new SwarmClient(engine, context)
+  const objects = await readObjects(engine)
+  for (const Spec of missing.services) {
+    cli.out(`Creating service ${Spec.Name}\n`)
+    const spec = translate({ Spec }, { nodes: [], networkNames: new Map() }, objects)
+    const headers = options.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
+    await swarm.start(isJobMode(modeOf(spec)) ? parked(spec) : spec, headers)
+  }
+  const ready = objects.nodes.filter(({ Status }) => Status.State === "ready")
+  const lasting = missing.services.filter(
+    (spec) => !isJobMode(modeOf(spec)) && spec.TaskTemplate.RestartPolicy?.Condition !== "none",
+  )
+  await swarm.awaitRunning(
+    lasting.map((Spec) => ({ name: Spec.Name, hosts: eligibleNodes({ Spec }, ready).map(({ ID }) => ID) })),
+    context.settle_ms,
+  )
+  cli.out("All services run.\n")
+}

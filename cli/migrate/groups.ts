@@ -1,0 +1,124 @@
+import { namespaceLabel } from "../../compose/index.ts"
+import type { Mount } from "../../core/model/container-spec.ts"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
+import type { Node, Service } from "../client/types.ts"
+import { type Inventory, isRunning, networksOf } from "./inventory.ts"
+import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"
+import { digestOf, isHostPort, mountsOf, portsOf } from "./specs.ts"
+
+/** What the user knows of services, and their specs do not tell. */
+export interface ServiceChoices {
+  readonly startFirst: ReadonlyArray<string>
+  readonly stopFirst: ReadonlyArray<string>
+  /** Any host will do for them. */
+  readonly anyHost: ReadonlyArray<string>
+}
+
+/** The services in groups that can move by themselves. Those without an outage come first: they show cheaply whether the new swarm works. */
+export function planGroups(
+  inventory: Inventory,
+  choices: ServiceChoices,
+  takenPorts: ReadonlyArray<number>,
+): ReadonlyArray<StackGroup> {
+  const taken = new Set([...takenPorts, ...inventory.services.flatMap(portsOf).map((port) => port.PublishedPort)])
+  // Below the ports that swarms and kernels hand out.
+  let last = 30_000
+  const freePort = (): number => {
+    do last--
+    while (taken.has(last))
+    return last
+  }
+  const groups = connected(inventory.services, (service) => tiesOf(service, inventory)).map((services) => ({
+    stacks: [...new Set(services.map(stackOf))].sort(),
+    services: services.map((service) => moveOf(service, inventory, choices, freePort)),
+  }))
+  const outages = ({ services }: StackGroup): number => services.filter(({ order }) => order === "stop-first").length
+  return groups.toSorted((a, b) => outages(a) - outages(b))
+}
+
+const stackOf = ({ Spec }: Service): string => Spec.Labels?.[namespaceLabel] ?? Spec.Name
+
+const tiesOf = (service: Service, { networks }: Inventory): ReadonlyArray<string> => [
+  `stack ${stackOf(service)}`,
+  ...networksOf(service).filter((id) => networks.some(({ Id }) => Id === id)),
+  ...mountsOf(service.Spec)
+    .filter(isData)
+    .map(({ Source }) => `mount ${Source}`),
+]
+
+/** Connected components, where items that share a key are connected. */
+function connected<A>(
+  items: ReadonlyArray<A>,
+  keysOf: (item: A) => ReadonlyArray<string>,
+): ReadonlyArray<ReadonlyArray<A>> {
+  let components: ReadonlyArray<{ readonly items: ReadonlyArray<A>; readonly keys: ReadonlySet<string> }> = []
+  for (const item of items) {
+    const keys = keysOf(item)
+    const met = components.filter((one) => keys.some((key) => one.keys.has(key)))
+    const joined = {
+      items: [...met.flatMap((one) => one.items), item],
+      keys: new Set([...keys, ...met.flatMap((one) => [...one.keys])]),
+    }
+    components = [...components.filter((one) => !met.includes(one)), joined]
+  }
+  return components.map((one) => one.items)
+}
+
+export const isEngineSocket = ({ Source = "" }: Mount): boolean => Source.endsWith("/docker.sock")
+
+/** A named volume, or a path of the host that the container may write to. */
+export function isData(mount: Mount): boolean {
+  const { Type = "bind", Source, ReadOnly } = mount
+  if (!Source || isEngineSocket(mount) || ["/etc/localtime", "/etc/timezone"].includes(Source)) return false
+  return Type === "volume" || (Type === "bind" && !ReadOnly)
+}
+
+/** Where the scheduler may put its tasks, as far as constraints say. */
+export const eligibleNodes = ({ Spec }: Pick<Service, "Spec">, nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>
+  nodes.filter((node) => node.Spec.Availability === "active" && nodeMatches(constraintsOf(Spec.TaskTemplate), node))
+
+function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices, freePort: () => number): ServiceMove {
+  const { ID, Spec } = service
+  const tasks = inventory.tasks.filter(({ ServiceID }) => ServiceID === ID)
+  const hosts = tasks
+    .filter(isRunning)
+    .map(({ NodeID }) => inventory.nodes.find((node) => node.ID === NodeID)?.Description.Hostname ?? "")
+  const { Condition = "any", MaxAttempts = 0 } = Spec.TaskTemplate.RestartPolicy ?? {}
+  const reason = whyStopFirst(service, inventory, choices)
+  const orderOf = (): ServiceMove["order"] => {
+    if (isJobMode(modeOf(Spec))) return "parked"
+    if (Spec.Mode?.Replicated?.Replicas === 0) return "idle"
+    if (hosts.length === 0 && Condition !== "any" && tasks.some(({ Status }) => Status.State === "complete"))
+      return "parked"
+    if (hosts.length === 0 && Spec.Mode?.Global && eligibleNodes(service, inventory.nodes).length === 0) return "idle"
+    return reason === "" ? "start-first" : "stop-first"
+  }
+  const order = orderOf()
+  const ports = portsOf(service).flatMap((config): ReadonlyArray<PlannedPort> => {
+    const { Protocol: protocol = "tcp", PublishedPort: port, TargetPort: target = 0 } = config
+    if (!port || protocol === "sctp") return []
+    if (!isHostPort(config)) return [{ protocol, port, target }]
+    return order === "start-first" ? [{ protocol, port, target, standIn: freePort() }] : []
+  })
+  const givesUp = Condition === "none" || MaxAttempts > 0
+  return { id: ID, name: Spec.Name, order, reason, givesUp, hosts: hosts.toSorted(), ports, digest: digestOf(Spec) }
+}
+
+/** "" if old and new tasks can run at once. */
+function whyStopFirst(
+  service: Service,
+  { networkNames }: Inventory,
+  { startFirst, stopFirst }: ServiceChoices,
+): string {
+  const { Spec } = service
+  if (stopFirst.includes(Spec.Name)) return "--stop-first"
+  if (networksOf(service).some((id) => networkNames.get(id) === "host")) return "it is on the host's network"
+  // UDP clients never open a new connection, and would stay with a stand-in that is gone.
+  if (portsOf(service).some((port) => isHostPort(port) && (port.Protocol ?? "tcp") !== "tcp"))
+    return "it has a host port that is not TCP"
+  if (startFirst.includes(Spec.Name)) return ""
+  if (Spec.TaskTemplate.Resources?.Reservations?.GenericResources?.length) return "it reserves devices"
+  const written = mountsOf(Spec).find((mount) => isData(mount) && !mount.ReadOnly)
+  return written ? `it writes to ${written.Source}` : ""
+}

@@ -1,0 +1,86 @@
+import { createHash } from "node:crypto"
+import { createServer } from "node:net"
+import * as Schema from "effect/Schema"
+import { drydockVersion } from "../../core/version.ts"
+import { readPrivateFile, removePrivateFile, writePrivateFile } from "../../nodes/daemon/private-file.ts"
+import { CliError, messageOf } from "../errors.ts"
+import { ProjectMigration, SwarmMigration } from "./plan.ts"
+import type { Progress } from "./run-steps.ts"
+
+/** `done` counts the steps that follow from the plan: other steps need another format. */
+const format = 1
+const schema = Schema.Struct({
+  format: Schema.Literal(format),
+  release: Schema.String,
+  done: Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)),
+  /** A step has begun from which there is no way back. */
+  isFinishing: Schema.Boolean,
+  /** The options and files from which the plan was made. */
+  choices: Schema.Array(Schema.String),
+  plan: Schema.Union([SwarmMigration, ProjectMigration]),
+})
+
+/** A migration's plan and progress, in a file that holds nothing secret. */
+export class Journal implements Progress {
+  readonly path: string
+  readonly plan: SwarmMigration | ProjectMigration
+  readonly choices: ReadonlyArray<string>
+  done = 0
+  isFinishing = false
+
+  constructor(path: string, plan: Journal["plan"], choices: ReadonlyArray<string>) {
+    this.choices = choices
+    this.path = path
+    this.plan = plan
+  }
+
+  static open(path: string): Journal | undefined {
+    const found = orRefuse(() =>
+      readPrivateFile(path, { format, schema }, "docs/migrating.md tells how to go on without it"),
+    )
+    return (
+      found &&
+      Object.assign(new Journal(path, found.plan, found.choices), { done: found.done, isFinishing: found.isFinishing })
+    )
+  }
+
+  record(done: number): void {
+    const content = {
+      format,
+      release: drydockVersion,
+      done,
+      isFinishing: this.isFinishing,
+      choices: this.choices,
+      plan: this.plan,
+    }
+    orRefuse(() => writePrivateFile(this.path, `${JSON.stringify(content, undefined, 2)}\n`))
+    this.done = done
+  }
+
+  remove(): void {
+    removePrivateFile(this.path)
+  }
+}
+
+function orRefuse<A>(act: () => A): A {
+  try {
+    return act()
+  } catch (error) {
+    throw new CliError(messageOf(error))
+  }
+}
+
+/** Keeps a second process from a journal, by an abstract socket: that ends with its process, however that ends. Only Linux has them. */
+export async function exclusively(path: string, act: () => Promise<void>): Promise<void> {
+  if (process.platform !== "linux") return await act()
+  const lock = createServer((socket) => socket.destroy())
+  await new Promise<void>((resolve, reject) => {
+    lock.on("error", () => reject(new CliError(`another 'drydock migrate' is at work on ${path}`)))
+    lock.listen(`\0drydock-migrate-${createHash("sha256").update(path).digest("hex")}`, resolve)
+  })
+  try {
+    await act()
+  } finally {
+    lock.close()
+  }
+}

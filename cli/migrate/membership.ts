@@ -1,0 +1,132 @@
+import { shellWord } from "../../core/shell-word.ts"
+import { at, type Engine } from "../client/engine-client.ts"
+import type { Swarm } from "../client/types.ts"
+import { CliError } from "../errors.ts"
+import type { SwarmContext } from "./context.ts"
+import { localDaemon } from "./hosts.ts"
+import { membershipOf, read } from "./inventory.ts"
+import type { PlannedHost } from "./plan.ts"
+import { type MigrationStep, PermanentError, waitFor } from "./run-steps.ts"
+import type { SwarmClient } from "./swarm-client.ts"
+
+/** On the new swarm: the ID of the old one. */
+export const originLabel = "drydock.migrate.from"
+
+export const isInSwarm = async (engine: Engine): Promise<boolean> =>
+  (await membershipOf(engine)).LocalNodeState !== "inactive"
+
+export async function leaveSwarm(engine: Engine): Promise<void> {
+  if (await isInSwarm(engine)) await engine.post("/swarm/leave", { query: { force: true } })
+}
+
+/** The daemons form a swarm with the same roles and labels. */
+export function joinSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
+  const { plan, drydock } = context
+  return plan.hosts.map((host, index) => ({
+    title: `${host.name} ${index === 0 ? "founds" : "joins"} the new swarm`,
+    async run() {
+      await (index === 0 ? found(context, host) : join(context, host))
+      await waitFor(context, async () =>
+        (await drydock.node(host.name))?.Status.State === "ready" ? undefined : `${host.name} has not joined`,
+      )
+      const { Labels = {}, Availability = "active" } = (await context.docker.node(host.name))?.Spec ?? {}
+      await drydock.updateNode(host.name, { Labels, Availability, Role: host.role })
+    },
+    undo: () =>
+      index === 0 ? leaveSwarm(drydock.engine) : leave(context, drydock, host, host.daemon, `docker -H ${localDaemon}`),
+  }))
+}
+
+/** The engines leave their swarm: workers first, the manager that is asked last. */
+export function leaveSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
+  const { plan, docker } = context
+  return plan.hosts
+    .map((host, index) => ({
+      title: `the engine of ${host.name} leaves the old swarm`,
+      run: () =>
+        index === 0
+          ? leaveSwarm(docker.engine)
+          : leave(context, docker, host, host.engine, "docker -H unix:///var/run/docker.sock"),
+    }))
+    .toReversed()
+}
+
+const addressesOf = ({ address }: PlannedHost, port: number) => ({
+  ListenAddr: `0.0.0.0:${port}`,
+  AdvertiseAddr: `${address}:${port}`,
+})
+
+async function found({ plan, docker, drydock }: SwarmContext, host: PlannedHost): Promise<void> {
+  if (await isInSwarm(drydock.engine)) return
+  const {
+    Labels,
+    Orchestration,
+    Dispatcher,
+    TaskDefaults,
+    CAConfig: { NodeCertExpiry },
+  } = (await read<Swarm>(docker.engine, "/swarm")).Spec
+  const body = {
+    ...addressesOf(host, plan.port),
+    DataPathPort: plan.dataPathPort,
+    DefaultAddrPool: [plan.pool],
+    SubnetSize: plan.subnetSize,
+    Spec: {
+      Labels: { ...Labels, [originLabel]: plan.clusterId },
+      Orchestration,
+      Dispatcher,
+      TaskDefaults,
+      CAConfig: { NodeCertExpiry },
+    },
+  }
+  await drydock.engine.post("/swarm/init", { body })
+}
+
+/** As a worker, to be promoted: a printed token then opens less. */
+async function join({ cli, plan, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
+  if ((await drydock.node(host.name))?.Status.State === "ready") return
+  const JoinToken = (await drydock.engine.get<Swarm>("/swarm")).JoinTokens.Worker
+  const remote = `${plan.hosts[0]?.address}:${plan.port}`
+  const own = addressesOf(host, plan.port)
+  if (host.daemon === undefined) {
+    const words = ["--token", JoinToken, "--listen-addr", own.ListenAddr, "--advertise-addr", own.AdvertiseAddr, remote]
+    cli.out(
+      `   On ${host.name}, start 'drydock daemon', and type:\n      docker -H ${localDaemon} swarm join ${words.map(shellWord).join(" ")}\n`,
+    )
+    return
+  }
+  const daemon = connect(host.daemon)
+  if (await isInSwarm(daemon)) return
+  await daemon.post("/swarm/join", { body: { ...own, JoinToken, RemoteAddrs: [remote] } }).catch((error: unknown) => {
+    throw error instanceof CliError ? new CliError(`${error.message}\nIs TCP ${remote} open from ${host.name}?`) : error
+  })
+}
+
+/** A host leaves a swarm that goes on. `target`: its API there; without one, `command` is typed. */
+async function leave(
+  context: SwarmContext,
+  swarm: SwarmClient,
+  { name }: PlannedHost,
+  target: string | undefined,
+  command: string,
+): Promise<void> {
+  await swarm.updateNode(name, { Role: "worker" })
+  let isTold = false
+  await waitFor(context, async () => {
+    const node = await swarm.node(name)
+    if (node?.ManagerStatus) return `${name} is still a manager`
+    if (target !== undefined) {
+      const engine = context.connect(target)
+      const { NodeID, LocalNodeState, ControlAvailable } = await membershipOf(engine)
+      if (LocalNodeState === "active" && NodeID !== node?.ID)
+        throw new PermanentError(`${target} is in another swarm, and is left alone`)
+      if (ControlAvailable) return `${name} is still a manager`
+      await leaveSwarm(engine)
+    } else if (node && node.Status.State !== "down") {
+      if (!isTold) context.cli.out(`   On ${name}, type:\n      ${command} swarm leave\n`)
+      isTold = true
+      return `${name} has not left`
+    }
+    if (node) await swarm.engine.delete(at("nodes", node.ID), { query: { force: true } })
+    return undefined
+  })
+}

@@ -1,0 +1,102 @@
+import * as Schema from "effect/Schema"
+import { schemaOf } from "../../core/go/json/schema.ts"
+import { NetworkCreate } from "../../core/model/network.ts"
+
+const names = Schema.Array(Schema.String)
+
+/** A host of the old swarm. `engine` and `daemon` are addresses or docker contexts; without them, somebody types there. */
+export const PlannedHost = Schema.Struct({
+  name: Schema.String,
+  /** In the old swarm. */
+  nodeId: Schema.String,
+  role: Schema.Literals(["manager", "worker"]),
+  address: Schema.String,
+  engine: Schema.optionalKey(Schema.String),
+  daemon: Schema.optionalKey(Schema.String),
+})
+export type PlannedHost = typeof PlannedHost.Type
+
+export const PlannedPort = Schema.Struct({
+  protocol: Schema.Literals(["tcp", "udp"]),
+  port: Schema.Number,
+  target: Schema.Number,
+  /** Of a port in host mode, which old and new task cannot have at once: the port of the stand-in service that answers between them. */
+  standIn: Schema.optionalKey(Schema.Number),
+})
+export type PlannedPort = typeof PlannedPort.Type
+
+/** How a service moves. Its spec is not here, since that may hold passwords: it is read from the old swarm when it is needed. */
+export const ServiceMove = Schema.Struct({
+  id: Schema.String,
+  name: Schema.String,
+  /** `idle`: it has no tasks. `parked`: it has done its work, and is kept from doing it again. */
+  order: Schema.Literals(["start-first", "stop-first", "idle", "parked"]),
+  /** Why it stops first. */
+  reason: Schema.String,
+  /** Its restart policy may give up while it waits for services that stop first. */
+  givesUp: Schema.Boolean,
+  /** The host of each running task. */
+  hosts: names,
+  ports: Schema.Array(PlannedPort),
+  /** Of the parts of its spec on which the plan rests. */
+  digest: Schema.String,
+})
+export type ServiceMove = typeof ServiceMove.Type
+
+/** Stacks that move together, since they share networks or volumes: names do not resolve from one swarm to the other. */
+export const StackGroup = Schema.Struct({ stacks: names, services: Schema.Array(ServiceMove) })
+export type StackGroup = typeof StackGroup.Type
+
+export const SwarmMigration = Schema.Struct({
+  kind: Schema.Literal("swarm"),
+  clusterId: Schema.String,
+  /** The first is the manager that was asked. It founds the new swarm, and leaves the old one last. */
+  hosts: Schema.Array(PlannedHost),
+  port: Schema.Number,
+  dataPathPort: Schema.Number,
+  pool: Schema.String,
+  subnetSize: Schema.Number,
+  groups: Schema.Array(StackGroup),
+  /** Paths by the names of secrets. */
+  secretFiles: Schema.Record(Schema.String, Schema.String),
+  withRegistryAuth: Schema.Boolean,
+})
+export type SwarmMigration = typeof SwarmMigration.Type
+
+export const ProjectMigration = Schema.Struct({
+  kind: Schema.Literal("project"),
+  daemon: Schema.String,
+  source: Schema.Struct({ name: Schema.String, files: names, envFiles: names, profiles: names }),
+  /** Of the stack that the files make. */
+  digest: Schema.String,
+  /** Of the swarm to be founded; absent if there is one. */
+  pool: Schema.optionalKey(Schema.String),
+  /** Exactly what runs, by service. */
+  images: Schema.Record(Schema.String, Schema.String),
+  /** What it takes to bring the project back, in the order of its dependencies. */
+  containers: Schema.Array(
+    Schema.Struct({
+      id: Schema.String,
+      isRunning: Schema.Boolean,
+      restartPolicy: Schema.Struct({ Name: Schema.String, MaximumRetryCount: Schema.Number }),
+      /** By network. */
+      aliases: Schema.Record(Schema.String, names),
+    }),
+  ),
+  networks: Schema.Array(schemaOf(NetworkCreate)),
+})
+export type ProjectMigration = typeof ProjectMigration.Type
+
+/** What speaks against a migration, and what its user has to know. */
+export interface Objections {
+  readonly refusals: ReadonlyArray<string>
+  readonly warnings: ReadonlyArray<string>
+}
+
+/** A plan as it is put to the user. */
+export interface Proposal<P> extends Objections {
+  readonly plan: P
+  readonly text: string
+}
+
+export const hasStandIn = ({ ports }: ServiceMove): boolean => ports.some(({ standIn }) => standIn !== undefined)

@@ -1,0 +1,165 @@
+import { namespaceLabel } from "../../compose/index.ts"
+import type { Labels } from "../../core/model/common.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { at, type Engine } from "../client/engine-client.ts"
+import { CliError, isNotFound } from "../errors.ts"
+import { applyStack } from "../stack/apply.ts"
+import { withParts } from "../written.ts"
+import type { Migration, MigrationContext } from "./context.ts"
+import { deployCommand, projectContainers, projectStack } from "./from-project.ts"
+import { type ListedNetwork, read, readObjects } from "./inventory.ts"
+import { isInSwarm, leaveSwarm } from "./membership.ts"
+import type { ProjectMigration } from "./plan.ts"
+import type { ProjectContainer } from "./project-checks.ts"
+import { waitFor } from "./run-steps.ts"
+import { parked, stopped } from "./specs.ts"
+import { SwarmClient } from "./swarm-client.ts"
+
+interface ProjectContext extends MigrationContext {
+  readonly plan: ProjectMigration
+  readonly engine: Engine
+  readonly swarm: SwarmClient
+}
+
+/** A project's containers stop and stay, so that they can come back, until the migration is finished. */
+export function projectMigration(outer: MigrationContext, plan: ProjectMigration): Migration {
+  const engine = outer.connect(plan.daemon)
+  const swarm = new SwarmClient(engine, outer)
+  const context = { ...outer, plan, engine, swarm }
+  const stacks = [plan.source.name]
+  return {
+    steps: [
+      {
+        title: "the host is a swarm of one",
+        async run() {
+          const body = {
+            ListenAddr: "0.0.0.0:2377",
+            ...(plan.pool && { DefaultAddrPool: [plan.pool], SubnetSize: 24 }),
+          }
+          if (!(await isInSwarm(engine))) await engine.post("/swarm/init", { body })
+        },
+        async undo() {
+          if (plan.pool !== undefined && (await isInSwarm(engine)) && (await swarm.services()).length === 0)
+            await leaveSwarm(engine)
+        },
+      },
+      {
+        title: "stop the containers",
+        stacks,
+        run: () => stopContainers(context),
+        undo: () => startContainers(context),
+      },
+      { title: "start the services", stacks, run: () => startServices(context), undo: () => removeStack(context) },
+    ],
+    finalSteps: [
+      {
+        title: "remove the stopped containers",
+        async run() {
+          for (const { id } of plan.containers) await unlessGone(engine.delete(at("containers", id)))
+        },
+      },
+    ],
+    async verify(way) {
+      if (way === "finish") return await swarm.awaitRunning(Object.keys(plan.images).map(onThisHost))
+      const ids = (await projectContainers(engine, plan.source.name)).map(({ Id }) => Id)
+      if (ids.length !== plan.containers.length || plan.containers.some(({ id }) => !ids.includes(id)))
+        throw new CliError(
+          "the project has other containers than when the plan was made: docs/migrating.md tells how to go on by hand",
+        )
+    },
+    daemon: plan.daemon,
+    advice: `Deploy with: ${deployCommand(plan.source)}\nDo not run 'docker compose up' for it any more.`,
+  }
+}
+
+const onThisHost = (name: string) => ({ name, hosts: ["this"] })
+
+const unlessGone = (request: Promise<unknown>): Promise<unknown> =>
+  request.catch((error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error)))
+
+const localNetworks = (engine: Engine): Promise<ReadonlyArray<ListedNetwork>> =>
+  read(engine, "/networks", { filters: [["scope", "local"]] })
+
+async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
+  for (const { id } of plan.containers.toReversed()) {
+    // With "always" it would come back with the engine, beside its task.
+    await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: { Name: "no" } } })
+    await engine.post(at("containers", id, "/stop"))
+  }
+  // The stack's networks need their names.
+  for (const { Id, Name } of await localNetworks(engine))
+    if (plan.networks.some((network) => network.Name === Name)) await engine.delete(at("networks", Id))
+}
+
+async function startContainers(context: ProjectContext): Promise<void> {
+  const { engine, plan } = context
+  // The bridge of the stack's network has the name until its last container is removed.
+  await waitFor(context, async () => {
+    const there = await localNetworks(engine)
+    for (const body of plan.networks)
+      if (!there.some(({ Name }) => Name === body.Name)) await engine.post("/networks/create", { body })
+    return undefined
+  })
+  for (const { id, isRunning, restartPolicy, aliases } of plan.containers) {
+    const inspect = () => read<ProjectContainer>(engine, at("containers", id, "/json"))
+    const { State, NetworkSettings, Name: name } = await inspect()
+    // It knows its networks by IDs that are gone.
+    for (const { Name } of State.Running ? [] : plan.networks) {
+      if (Name in NetworkSettings.Networks)
+        await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
+      const Aliases = aliases[Name]
+      if (Aliases)
+        await engine.post(at("networks", Name, "/connect"), { body: { Container: id, EndpointConfig: { Aliases } } })
+    }
+    await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: restartPolicy } })
+    if (!isRunning) continue
+    await waitFor(context, async () => {
+      await engine.post(at("containers", id, "/start"))
+      return (await inspect()).State.Health?.Status === "starting" ? `${name.slice(1)} is not healthy yet` : undefined
+    })
+  }
+}
+
+async function startServices(context: ProjectContext): Promise<void> {
+  const { cli, engine, plan, swarm, settle_ms } = context
+  const { specs, needed, digest } = await projectStack(cli, plan.source)
+  if (digest !== plan.digest)
+    throw new CliError("the files or their variables say something else than when the plan was made")
+  // Somebody may have started them since an interruption.
+  await stopContainers(context)
+  const there = new Set((await swarm.services()).map(({ Spec }) => Spec.Name))
+  const services = specs.services
+    .filter(({ Name }) => !there.has(Name))
+    .map((spec): ServiceSpec => {
+      const Image = plan.images[spec.Name]
+      if (Image === undefined) return parked(spec)
+      return stopped({
+        ...spec,
+        TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Image } },
+      })
+    })
+  const how = { prune: false, resolveImage: "never", registryAuth: false, order: undefined } as const
+  await applyStack(withParts(cli, { engine, out: () => {} }), { ...specs, services }, how)
+  const running = specs.services.filter(({ Name }) => Name in plan.images).map(({ Name }) => onThisHost(Name))
+  for (const service of running) {
+    await swarm.resume([service])
+    // What it needs without saying so in depends_on may come after it.
+    await (needed.has(service.name) ? swarm.awaitRunning([service]) : swarm.awaitCreated([service]))
+  }
+  await swarm.awaitRunning(running, settle_ms)
+}
+
+async function removeStack(context: ProjectContext): Promise<void> {
+  const { engine, plan, swarm } = context
+  const isOwn = ({ Labels }: { readonly Labels?: Labels }): boolean => Labels?.[namespaceLabel] === plan.source.name
+  await swarm.remove(
+    (await swarm.services()).filter(({ Spec }) => isOwn(Spec)).map(({ Spec }) => ({ name: Spec.Name })),
+  )
+  await waitFor(context, async () => {
+    const objects = await readObjects(engine)
+    for (const kind of ["secrets", "configs"] as const)
+      for (const { ID, Spec } of objects[kind]) if (isOwn(Spec)) await engine.delete(at(kind, ID))
+    for (const { Id } of objects.networks.filter(isOwn)) await engine.delete(at("networks", Id))
+    return undefined
+  })
+}

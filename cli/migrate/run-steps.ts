@@ -1,0 +1,101 @@
+import type { Cli } from "../cli.ts"
+import { CliError, interrupted } from "../errors.ts"
+
+/** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
+export interface MigrationStep {
+  readonly title: string
+  /** Of which stacks' move it is a part. Such a move is not left half done: it is finished on ctrl-C, and undone on a failure. */
+  readonly stacks?: ReadonlyArray<string>
+  run(): Promise<unknown>
+  undo?(): Promise<unknown>
+}
+
+/** So many steps are done. Of the next one, any part may be. */
+export interface Progress {
+  readonly done: number
+  record(done: number): void
+}
+
+/** Runs the steps before `end`. */
+export async function goForward(
+  cli: Cli,
+  steps: ReadonlyArray<MigrationStep>,
+  progress: Progress,
+  end = steps.length,
+): Promise<void> {
+  let isInterrupted = false
+  for (const step of steps.slice(progress.done, end)) {
+    const { stacks } = step
+    const first = steps.findIndex((one) => one.stacks === stacks)
+    if (isInterrupted && (!stacks || first === progress.done)) break
+    const forget =
+      stacks && !isInterrupted
+        ? cli.onInterrupt(() => {
+            isInterrupted = true
+            forget?.()
+            cli.err(
+              `\nStopping after ${stacks.join(", ")}. Another ctrl-C stops at once, and services may then be away until you go on.\n`,
+            )
+          })
+        : undefined
+    cli.out(`[${progress.done + 1}/${steps.length}] ${titleOf(step)}\n`)
+    try {
+      await step.run()
+    } catch (error) {
+      if (!stacks || !(error instanceof CliError)) throw error
+      cli.err(`${error.message}\n`)
+      await goBack(cli, steps, progress, first)
+      throw new CliError(`${stacks.join(", ")}: not moved, and running as before.`)
+    } finally {
+      forget?.()
+    }
+    progress.record(progress.done + 1)
+  }
+  if (isInterrupted) throw new CliError("Interrupted.", interrupted)
+}
+
+/** Undoes the steps from the present one back to `first`. */
+export async function goBack(
+  cli: Cli,
+  steps: ReadonlyArray<MigrationStep>,
+  progress: Progress,
+  first = 0,
+): Promise<void> {
+  for (let index = progress.done; index >= first; index--) {
+    const step = steps[index]
+    progress.record(index)
+    if (step?.undo === undefined) continue
+    cli.out(`[${index + 1}/${steps.length}] undoing: ${titleOf(step)}\n`)
+    await step.undo()
+  }
+}
+
+const titleOf = ({ title, stacks }: MigrationStep): string => (stacks ? `${stacks.join(", ")}: ${title}` : title)
+
+/** Waiting longer will not help. */
+export class PermanentError extends CliError {}
+
+export interface Waiting {
+  readonly cli: Cli
+  readonly timeout_ms: number
+}
+
+const poll_ms = 250
+const report_ms = 20_000
+
+/** Asks until nothing is missing. Failed requests are tried again: a leader may change, or a daemon restart. */
+export async function waitFor({ cli, timeout_ms }: Waiting, missing: () => Promise<string | undefined>): Promise<void> {
+  const begun = cli.now()
+  for (let reported = begun; ; await cli.sleep(poll_ms)) {
+    const reason = await missing().catch((error: unknown) => {
+      if (!(error instanceof CliError) || error instanceof PermanentError) throw error
+      return error.message
+    })
+    if (reason === undefined) return
+    if (cli.now() - begun > timeout_ms)
+      throw new CliError(`gave up after ${Math.round(timeout_ms / 1_000)} s: ${reason}`)
+    if (cli.now() - reported < report_ms) continue
+    reported = cli.now()
+    cli.out(`   waiting: ${reason}\n`)
+  }
+}

@@ -1,0 +1,147 @@
+import { createHash } from "node:crypto"
+import type { Mount } from "../../core/model/container-spec.ts"
+import type { PortConfig } from "../../core/model/endpoint.ts"
+import type { NetworkCreate } from "../../core/model/network.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { vxlanIds } from "../../scheduler/allocator/networks.ts"
+import type { Service } from "../client/types.ts"
+import { CliError } from "../errors.ts"
+import { type Inventory, networksOf, type SwarmObjects } from "./inventory.ts"
+import type { ServiceMove } from "./plan.ts"
+
+/** No node meets it. */
+export const parking = "node.labels.drydock.parked==true"
+/** On a service that was stopped for the move: how many replicas it had, or "global". It changes with them in one update, so it is never lost. */
+export const stoppedLabel = "drydock.migrate.stopped"
+/** Begins the names of services that exist only during the move. */
+export const helperPrefix = "drydock-migrate-"
+
+export const isStopped = ({ Labels }: ServiceSpec): boolean => Labels?.[stoppedLabel] !== undefined
+
+const constraintsIn = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> =>
+  TaskTemplate.Placement?.Constraints ?? []
+
+const withConstraints = (spec: ServiceSpec, Constraints: ReadonlyArray<string>): ServiceSpec => ({
+  ...spec,
+  TaskTemplate: { ...spec.TaskTemplate, Placement: { ...spec.TaskTemplate.Placement, Constraints } },
+})
+
+export const parked = (spec: ServiceSpec): ServiceSpec => withConstraints(spec, [...constraintsIn(spec), parking])
+
+export function stopped(given: ServiceSpec): ServiceSpec {
+  const spec = resumed(given)
+  const replicated = spec.Mode?.Replicated
+  const Labels = { ...spec.Labels, [stoppedLabel]: replicated ? String(replicated.Replicas ?? 1) : "global" }
+  return replicated ? { ...spec, Labels, Mode: { Replicated: { Replicas: 0 } } } : parked({ ...spec, Labels })
+}
+
+/** As it was before it was stopped. */
+export function resumed(spec: ServiceSpec): ServiceSpec {
+  const { [stoppedLabel]: replicas, ...Labels } = spec.Labels ?? {}
+  if (replicas === undefined) return spec
+  if (spec.Mode?.Replicated) return { ...spec, Labels, Mode: { Replicated: { Replicas: Number(replicas) } } }
+  return withConstraints(
+    { ...spec, Labels },
+    constraintsIn(spec).filter((one) => one !== parking),
+  )
+}
+
+export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
+  TaskTemplate.ContainerSpec?.Mounts ?? []
+
+/** Changes when the service would have been planned otherwise, but not with its image or environment. */
+export function digestOf(given: ServiceSpec): string {
+  const Spec = resumed(given)
+  const parts = [
+    mountsOf(Spec).map(({ Type, Source, ReadOnly }) => `${Type} ${Source} ${ReadOnly === true}`),
+    (Spec.EndpointSpec?.Ports ?? []).map(
+      (port) => `${port.PublishedPort} ${port.TargetPort} ${port.Protocol} ${port.PublishMode}`,
+    ),
+    networksOf({ Spec }),
+    constraintsIn(Spec),
+  ]
+  // The docker command sorts them when it updates a service.
+  return createHash("sha256")
+    .update(JSON.stringify(parts.map((part) => part.toSorted())))
+    .digest("hex")
+    .slice(0, 16)
+}
+
+/** With the numbers that the swarm chose: clients know them by now. */
+export const portsOf = ({ Spec, Endpoint }: Pick<Service, "Spec" | "Endpoint">): ReadonlyArray<PortConfig> => {
+  const asked = Spec.EndpointSpec?.Ports ?? []
+  return asked.some(({ PublishedPort, PublishMode }) => !PublishedPort && PublishMode !== "host")
+    ? (Endpoint?.Ports ?? asked)
+    : asked
+}
+
+export const isHostPort = ({ PublishMode }: PortConfig): boolean => PublishMode === "host"
+
+export const withPorts = (spec: ServiceSpec, Ports: ReadonlyArray<PortConfig>): ServiceSpec =>
+  spec.EndpointSpec ? { ...spec, EndpointSpec: { ...spec.EndpointSpec, Ports } } : spec
+
+export const withoutHostPorts = (spec: ServiceSpec): ServiceSpec =>
+  withPorts(
+    spec,
+    (spec.EndpointSpec?.Ports ?? []).filter((port) => !isHostPort(port)),
+  )
+
+/** A service's spec for another swarm, where networks, secrets, configs and nodes have the same names and other IDs. */
+export function translate(
+  service: Pick<Service, "Spec" | "Endpoint">,
+  from: Pick<Inventory, "nodes" | "networkNames">,
+  to: Omit<SwarmObjects, "networks">,
+): ServiceSpec {
+  const { Networks: legacy, ...spec } = withPorts(resumed(service.Spec), portsOf(service))
+  const { ContainerSpec = {}, Networks = legacy, Placement } = spec.TaskTemplate
+  const idOf = (kind: "secret" | "config", name: string): string => {
+    const found = to[`${kind}s`].find(({ Spec }) => Spec.Name === name)
+    if (found === undefined) throw new CliError(`${spec.Name}: the new swarm has no ${kind} ${name}`)
+    return found.ID
+  }
+  const nodeId = (id: string): string => {
+    const name = from.nodes.find(({ ID }) => ID === id)?.Description.Hostname
+    return to.nodes.find(({ Description }) => Description.Hostname === name)?.ID ?? id
+  }
+  const Constraints = Placement?.Constraints?.map((one) => one.replace(/(?<=^\s*node\.id\s*[=!]=\s*)\w+/i, nodeId))
+  const Secrets = ContainerSpec.Secrets?.map((one) => ({ ...one, SecretID: idOf("secret", one.SecretName) }))
+  const Configs = ContainerSpec.Configs?.map((one) => ({ ...one, ConfigID: idOf("config", one.ConfigName) }))
+  return {
+    ...spec,
+    TaskTemplate: {
+      ...spec.TaskTemplate,
+      ContainerSpec: { ...ContainerSpec, ...(Secrets && { Secrets }), ...(Configs && { Configs }) },
+      ...(Constraints && { Placement: { ...Placement, Constraints } }),
+      ...(Networks && {
+        Networks: Networks.map(({ Target = "", ...rest }) => ({
+          ...rest,
+          Target: from.networkNames.get(Target) ?? Target,
+        })),
+      }),
+    },
+  }
+}
+
+export const standInName = ({ id }: ServiceMove): string => helperPrefix + id
+
+/** The same containers behind ports of the routing mesh. Nobody is to find them by name or label, and the service itself has the reservations. */
+export function standIn({ TaskTemplate, Mode }: ServiceSpec, move: ServiceMove): ServiceSpec {
+  const { Reservations: _, ...Resources } = TaskTemplate.Resources ?? {}
+  const Networks = (TaskTemplate.Networks ?? []).map(({ Aliases: _, ...network }) => network)
+  const Ports = move.ports.flatMap(({ protocol, target, standIn }) =>
+    standIn === undefined ? [] : [{ Protocol: protocol, TargetPort: target, PublishedPort: standIn }],
+  )
+  return {
+    Name: standInName(move),
+    ...(Mode && { Mode }),
+    TaskTemplate: { ...TaskTemplate, Resources, Networks },
+    EndpointSpec: { Ports },
+  }
+}
+
+/** Without subnets and VXLAN IDs, which the old swarm still has. */
+export function networkSpec(network: NetworkCreate): NetworkCreate {
+  const { Name, Driver = "overlay", Labels = {}, Attachable = false, Internal = false, EnableIPv6 = false } = network
+  const { [vxlanIds]: _, ...Options } = network.Options ?? {}
+  return { Name, Driver, Scope: "swarm", Options, Labels, Attachable, Internal, EnableIPv6 }
+}

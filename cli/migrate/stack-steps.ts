@@ -1,0 +1,208 @@
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { at } from "../client/engine-client.ts"
+import type { ContainerSummary } from "../client/types.ts"
+import { CliError } from "../errors.ts"
+import { registryAuth } from "../service/registry-auth.ts"
+import type { SwarmContext } from "./context.ts"
+import { handOver, type PortPhase } from "./handovers.ts"
+import { networksOf, readInventory, readObjects } from "./inventory.ts"
+import { copyObjects } from "./objects.ts"
+import { hasStandIn, type ServiceMove, type StackGroup } from "./plan.ts"
+import { type MigrationStep, waitFor } from "./run-steps.ts"
+import { parked, portsOf, standIn, standInName, translate, withoutHostPorts, withPorts } from "./specs.ts"
+
+/**
+ * The move of a group of stacks. Undone in reverse, it is the same move in the other direction.
+ *
+ * Each step says anew who has the ports: daemons forget that when they restart.
+ */
+export function stackSteps(context: SwarmContext, { stacks, services }: StackGroup): ReadonlyArray<MigrationStep> {
+  const { cli, docker, drydock, settle_ms } = context
+  const beside = services.filter(({ order }) => order === "start-first")
+  const alone = services.filter(({ order }) => order === "stop-first")
+  const resting = services.filter(({ order }) => order === "idle" || order === "parked")
+  const late = beside.filter(({ givesUp }) => givesUp && alone.length > 0)
+  const early = beside.filter((move) => !late.includes(move))
+  const onHostPorts = beside.filter(hasStandIn)
+  const running = [...beside, ...alone]
+  const ports = (phase: PortPhase) => handOver(context, services, phase)
+  const release = () => handOver(context, [], "new")
+  const steps: ReadonlyArray<MigrationStep | false> = [
+    {
+      title: early.length > 0 ? `start ${namesOf(early)} beside the old tasks` : "prepare",
+      async run() {
+        await copyObjects(context)
+        await ports("old")
+        await start(context, await specsOf(context, early))
+        // They may not get healthy before what they need has come.
+        await (alone.length > 0
+          ? drydock.awaitCreated(withStandIns(early))
+          : drydock.awaitRunning(withStandIns(early), settle_ms))
+        await examineNetworks(context, early)
+      },
+      async undo() {
+        await drydock.remove(withStandIns(early))
+        await release()
+      },
+    },
+    alone.length > 0 && {
+      title: `stop ${namesOf(alone)} in the old swarm, and start in the new one`,
+      async run() {
+        await ports("old")
+        const specs = await specsOf(context, alone)
+        await docker.stop(alone)
+        await awaitNoContainer(context, alone, "docker")
+        await start(context, specs)
+        await drydock.awaitRunning(alone)
+        await start(context, await specsOf(context, late))
+        await drydock.awaitRunning(withStandIns(beside))
+      },
+      async undo() {
+        await ports("old")
+        await drydock.remove(withStandIns([...alone, ...late]))
+        await awaitNoContainer(context, alone, "drydock")
+        await docker.resume(alone)
+        await docker.awaitRunning(alone)
+        await docker.resume(late)
+        await docker.awaitRunning(beside)
+      },
+    },
+    running.length > 0 && {
+      title: "send new connections to the new tasks, and watch them",
+      async run() {
+        await drydock.awaitRunning(withStandIns(running))
+        await ports("taken")
+        await drydock.awaitRunning(withStandIns(running), settle_ms)
+        if (alone.length > 0) await examineNetworks(context, running)
+      },
+      async undo() {
+        await ports("old")
+        if (alone.length === 0) await cli.sleep(settle_ms)
+      },
+    },
+    beside.length > 0 && {
+      title: `stop ${namesOf(beside)} in the old swarm`,
+      async run() {
+        await drydock.awaitRunning(withStandIns(beside))
+        await ports("taken")
+        await docker.stop(beside)
+      },
+      async undo() {
+        await ports("lent")
+        await docker.resume(early)
+        await (alone.length > 0 ? docker.awaitCreated(early) : docker.awaitRunning(early, settle_ms))
+      },
+    },
+    onHostPorts.length > 0 && {
+      title: `give ${namesOf(onHostPorts)} the host ports`,
+      async run() {
+        await ports("taken")
+        for (const move of onHostPorts) {
+          const old = await docker.service(move.name)
+          await drydock.update(move.name, (spec) => (old ? withPorts(spec, portsOf(old)) : spec))
+          await drydock.awaitHostPorts(move, true)
+        }
+        await drydock.awaitRunning(onHostPorts, settle_ms)
+      },
+      async undo() {
+        await ports("taken")
+        await cli.sleep(settle_ms)
+        for (const move of onHostPorts) {
+          await drydock.update(move.name, withoutHostPorts)
+          await drydock.awaitHostPorts(move, false)
+        }
+      },
+    },
+    {
+      title: resting.length > 0 ? `copy ${namesOf(resting)}, and tidy up` : "tidy up",
+      async run() {
+        await ports("new")
+        if (onHostPorts.length > 0) await cli.sleep(settle_ms)
+        await drydock.remove(standInsOf(onHostPorts))
+        await start(context, await specsOf(context, resting))
+        await release()
+      },
+      async undo() {
+        await ports("new")
+        await drydock.remove(resting)
+        await start(context, await specsOf(context, onHostPorts))
+        await drydock.awaitRunning(standInsOf(onHostPorts), settle_ms)
+      },
+    },
+  ]
+  return steps.flatMap((step) => (step ? [{ ...step, stacks }] : []))
+}
+
+const namesOf = (moves: ReadonlyArray<ServiceMove>): string => moves.map(({ name }) => name).join(", ")
+
+const standInsOf = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceMove> =>
+  moves.filter(hasStandIn).map((move) => ({ ...move, name: standInName(move) }))
+
+const withStandIns = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceMove> => [...moves, ...standInsOf(moves)]
+
+/** With which services begin in the new swarm, from what they are in the old one now. */
+async function specsOf(
+  { docker, drydock }: SwarmContext,
+  moves: ReadonlyArray<ServiceMove>,
+): Promise<ReadonlyArray<ServiceSpec>> {
+  if (moves.length === 0) return []
+  const from = await readInventory(docker.engine)
+  const to = await readObjects(drydock.engine)
+  return moves.flatMap((move) => {
+    const service = from.services.find(({ ID }) => ID === move.id)
+    if (service === undefined) throw new CliError(`somebody has removed ${move.name} from the old swarm`)
+    const spec = translate(service, from, to)
+    if (hasStandIn(move)) return [withoutHostPorts(spec), standIn(spec, move)]
+    // Somebody may have scaled it up since, and nothing would stop the old tasks.
+    if (move.order === "idle" && spec.Mode?.Replicated) return [{ ...spec, Mode: { Replicated: { Replicas: 0 } } }]
+    return [move.order === "parked" ? parked(spec) : spec]
+  })
+}
+
+async function start({ cli, plan, drydock }: SwarmContext, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
+  for (const spec of specs)
+    await drydock.start(
+      spec,
+      plan.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {},
+    )
+}
+
+/** Two writers would ruin a volume, so the engines are asked, too. Both swarms label containers alike, but for the IDs. */
+const awaitNoContainer = (
+  context: SwarmContext,
+  moves: ReadonlyArray<ServiceMove>,
+  of: "docker" | "drydock",
+): Promise<void> =>
+  waitFor(context, async () => {
+    for (const { name, engine } of context.plan.hosts) {
+      const containers = engine
+        ? await context.connect(engine).get<ReadonlyArray<ContainerSummary>>("/containers/json")
+        : []
+      for (const { Labels } of containers) {
+        const move = moves.find((one) => one.name === Labels?.["com.docker.swarm.service.name"])
+        const owner = move?.id === Labels?.["com.docker.swarm.service.id"] ? "docker" : "drydock"
+        if (move && owner === of) return `a container of ${move.name} still runs on ${name}`
+      }
+    }
+    return undefined
+  })
+
+/** A network that has just been made may need so long until all nodes know each other. */
+const examination_ms = 30_000
+
+/** Whether packets get from host to host. Health checks seldom tell, and the new swarm's UDP port may be closed. */
+async function examineNetworks({ cli, drydock, plan }: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
+  if (plan.hosts.length === 1) return
+  const services = (await drydock.services()).filter(({ Spec }) => moves.some(({ name }) => name === Spec.Name))
+  const used = new Set(services.flatMap(networksOf))
+  const isPublished = moves.some(({ ports }) => ports.length > 0)
+  for (const { Id, Name, Ingress } of (await readObjects(drydock.engine)).networks) {
+    if (!(Ingress ? isPublished : used.has(Id))) continue
+    await waitFor({ cli, timeout_ms: examination_ms }, async () => {
+      const { findings } = await drydock.engine.get<{ readonly findings: ReadonlyArray<string> }>(
+        at("drydock/networks", Id, "/doctor"),
+      )
+      return findings.length === 0 ? undefined : `network ${Name}: ${findings.join("; ")}`
+    })
+  }
+}

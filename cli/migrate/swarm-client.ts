@@ -1,0 +1,165 @@
+import { isDeepStrictEqual } from "node:util"
+import type { NodeSpec } from "../../core/model/node.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { isOnNode, isTerminal } from "../../core/model/task-state.ts"
+import { at, type Engine } from "../client/engine-client.ts"
+import type { Node, Service, Task } from "../client/types.ts"
+import { isRunning, read } from "./inventory.ts"
+import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
+import { resumed, stopped } from "./specs.ts"
+
+/** A service that is to run. `hosts` tells how many tasks a global one has. */
+export interface Awaited {
+  readonly name: string
+  readonly hosts: ReadonlyArray<string>
+}
+
+/** So often a slot's tasks may be rejected, for a missing image or mount, before that counts as its fate. */
+const rejections_max = 3
+
+/** A manager of either swarm. Every change may be asked for twice. */
+export class SwarmClient {
+  readonly engine: Engine
+  readonly #waiting: Waiting
+
+  constructor(engine: Engine, waiting: Waiting) {
+    this.engine = engine
+    this.#waiting = waiting
+  }
+
+  services(): Promise<ReadonlyArray<Service>> {
+    return read(this.engine, "/services")
+  }
+
+  /** By its whole name: the API would also take it for the beginning of an ID. */
+  async service(name: string): Promise<Service | undefined> {
+    const found = await read<ReadonlyArray<Service>>(this.engine, "/services", { filters: [["name", name]] })
+    return found.find(({ Spec }) => Spec.Name === name)
+  }
+
+  async tasks(service: Service | undefined): Promise<ReadonlyArray<Task>> {
+    return service ? await read(this.engine, "/tasks", { filters: [["service", service.ID]] }) : []
+  }
+
+  /** Of a host that joined twice, the node that is ready. */
+  async node(name: string): Promise<Node | undefined> {
+    const nodes = (await read<ReadonlyArray<Node>>(this.engine, "/nodes")).filter(
+      (node) => node.Description?.Hostname === name,
+    )
+    return nodes.find(({ Status }) => Status.State === "ready") ?? nodes[0]
+  }
+
+  async start(spec: ServiceSpec, headers: Readonly<Record<string, string>> = {}): Promise<void> {
+    if (await this.service(spec.Name)) await this.update(spec.Name, resumed)
+    else await this.engine.post("/services/create", { body: spec, headers })
+  }
+
+  update(name: string, change: (spec: ServiceSpec) => ServiceSpec): Promise<void> {
+    return this.#change("services", () => this.service(name), change)
+  }
+
+  updateNode(name: string, change: Partial<NodeSpec>): Promise<void> {
+    return this.#change(
+      "nodes",
+      () => this.node(name),
+      (spec) => ({ ...spec, ...change }),
+    )
+  }
+
+  #change<S>(
+    kind: string,
+    find: () => Promise<(Pick<Node, "ID" | "Version"> & { readonly Spec: S }) | undefined>,
+    change: (spec: S) => S,
+  ): Promise<void> {
+    return waitFor(this.#waiting, async () => {
+      const found = await find()
+      const body = found && change(found.Spec)
+      if (found && !isDeepStrictEqual(body, found.Spec))
+        await this.engine.post(at(kind, found.ID, "/update"), { query: { version: found.Version.Index }, body })
+      return undefined
+    })
+  }
+
+  /** Until the nodes have said that no task of them is left. */
+  async stop(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
+    for (const { name } of services) await this.update(name, stopped)
+    for (const { name } of services) {
+      const service = await this.service(name)
+      const grace_ms = (service?.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? 0) / 1e6
+      await waitFor(this.#longer(grace_ms), async () =>
+        (await this.tasks(service)).some(({ Status }) => isOnNode(Status.State)) ? `${name} has not ended` : undefined,
+      )
+    }
+  }
+
+  async resume(services: ReadonlyArray<Awaited>): Promise<void> {
+    for (const { name } of services) await this.update(name, resumed)
+  }
+
+  /** Stops them first: nobody tells when the tasks of a removed service have ended. */
+  async remove(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
+    await this.stop(services)
+    for (const { name } of services) {
+      const service = await this.service(name)
+      if (service) await this.engine.delete(at("services", service.ID))
+    }
+  }
+
+  /** Until all their tasks run, and the same ones have for `steady_ms`. */
+  awaitRunning(services: ReadonlyArray<Awaited>, steady_ms = 0): Promise<void> {
+    return this.#await(services, (tasks) => tasks.filter(isRunning), steady_ms)
+  }
+
+  /** Until their containers have been made, so that images and mounts are there. They may yet wait for others. */
+  awaitCreated(services: ReadonlyArray<Awaited>): Promise<void> {
+    const states = ["starting", "running", "failed", "complete"]
+    return this.#await(services, (tasks) => tasks.filter(({ Status }) => states.includes(Status.State)))
+  }
+
+  /** Until the rolling update is over that gives host ports to a service's tasks, or takes them away. */
+  async awaitHostPorts(service: Awaited, areHeld: boolean): Promise<void> {
+    const isUpdated = (task: Task): boolean =>
+      isRunning(task) && Boolean(task.Status.PortStatus?.Ports?.length) === areHeld
+    const { Delay = 0 } = (await this.service(service.name))?.Spec.UpdateConfig ?? {}
+    const updated = (tasks: ReadonlyArray<Task>): ReadonlyArray<Task> => {
+      const live = tasks.filter(({ Status }) => !isTerminal(Status.State))
+      return live.every(isUpdated) ? live : []
+    }
+    await this.#await([service], updated, 0, (service.hosts.length - 1) * (Delay / 1e6 + this.#waiting.timeout_ms))
+  }
+
+  #await(
+    services: ReadonlyArray<Awaited>,
+    good: (tasks: ReadonlyArray<Task>) => ReadonlyArray<Task>,
+    steady_ms = 0,
+    extra_ms = steady_ms,
+  ): Promise<void> {
+    const { cli } = this.#waiting
+    const since = new Map<string, number>()
+    return waitFor(this.#longer(extra_ms), async () => {
+      let missing: string | undefined
+      for (const { name, hosts } of services) {
+        const service = await this.service(name)
+        if (service === undefined) throw new PermanentError(`somebody has removed ${name}`)
+        const tasks = await this.tasks(service)
+        const ready = good(tasks)
+        for (const { ID } of ready) if (!since.has(ID)) since.set(ID, cli.now())
+        const steady = ready.filter(({ ID }) => cli.now() - (since.get(ID) ?? 0) >= steady_ms)
+        const wanted = service.Spec.Mode?.Replicated?.Replicas ?? hosts.length
+        if (steady.length >= wanted) continue
+        const recent = tasks.filter(({ CreatedAt }) => Date.parse(CreatedAt) >= Date.parse(service.UpdatedAt))
+        const error = recent.find(({ Status }) => Status.Err)?.Status.Err
+        const text = `${name} has ${steady.length} of ${wanted} tasks${error ? ` (${error})` : ""}`
+        const rejected = recent.filter(({ Status }) => Status.State === "rejected")
+        const isUnderWay = tasks.some(({ Status }) => Status.State === "starting" || Status.State === "running")
+        if (!isUnderWay && rejected.length >= wanted * rejections_max) throw new PermanentError(text)
+        missing ??= text
+      }
+      return missing
+    })
+  }
+
+  #longer(more_ms: number): Waiting {
+    return { cli: this.#waiting.cli, timeout_ms: this.#waiting.timeout_ms + more_ms }
+  }
+}
