@@ -10,3 +10,21 @@ export function compareVersions(a: string, b: string): number {
 }
 
 export const atLeast = (level: string, wanted: string): boolean => compareVersions(level, wanted) >= 0
+
+/** The API levels that an engine serves. */
+export interface ApiRange {
+  readonly apiVersion: string
+  readonly minApiVersion: string
+}
+
+/** From which release of Docker on; newest first. */
+const ranges: ReadonlyArray<readonly [release: string, range: ApiRange]> = [
+  ["29.6", { apiVersion: "1.55", minApiVersion: "1.40" }],
+  ["29.3", { apiVersion: "1.54", minApiVersion: "1.40" }],
+  ["29.2", { apiVersion: "1.53", minApiVersion: "1.44" }],
+  ["29.0", { apiVersion: "1.52", minApiVersion: "1.44" }],
+]
+
+/** Undefined before Docker 29. */
+export const apiRangeOf = (release: string): ApiRange | undefined =>
+  ranges.find(([since]) => atLeast(release, since))?.[1]

@@ -3,9 +3,9 @@ import * as Result from "effect/Result"
 import { readAs } from "../../core/go/json/types.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
-import { isOnNode } from "../../core/model/task-state.ts"
+import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import { apiVersion } from "../../nodes/api/protocol-version.ts"
+import { highestApiVersion } from "../../nodes/api/protocol-version.ts"
 import type { Service } from "../client/types.ts"
 import { eligibleNodes, isData, isEngineSocket } from "./groups.ts"
 import { type HostSurvey, serviceIdLabel } from "./hosts.ts"
@@ -97,7 +97,7 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
   const { ID, Spec, UpdateStatus } = service
   if (isStopped(Spec) || Spec.Name.startsWith(helperPrefix))
     yield "it is part of a migration that has begun: name its file with --state"
-  const read = readAs(ServiceSpec, Spec, apiVersion)
+  const read = readAs(ServiceSpec, Spec, highestApiVersion)
   if (Result.isFailure(read)) yield read.failure.message
   else for (const path of read.success.unknown) yield `Drydock does not know ${path}`
   if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started")
@@ -112,6 +112,10 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     input.inventory.tasks.some((task) => task.ServiceID === ID && isOnNode(task.Status.State))
   )
     yield "wait until the job has ended"
+  const ending = input.inventory.tasks.find(
+    (task) => task.ServiceID === ID && isOnNode(task.Status.State) && !isToRun(task.DesiredState),
+  )
+  if (ending) yield `its former task ${ending.ID} has not ended`
   for (const { Type, Source = "" } of mountsOf(Spec)) {
     if (Type === "cluster") yield `Drydock has no cluster volumes (${Source})`
     if (/\.(Node|Service|Task)\.ID|\.Task\.Name/.test(Source))
@@ -162,6 +166,11 @@ function* swarmWarnings({ inventory: { swarm, networks, services }, plan, hasLog
   const manual = plan.hosts.filter(({ daemon, engine }) => !daemon || !engine).map(({ name }) => name)
   if (manual.length > 0)
     yield `${manual.join(", ")}: not reached (see --ssh and --node), so neither the daemon nor anonymous volumes are checked there. You will be told what to type. Published ports there do not answer from the old tasks' end until the new ones have them`
+  const ports = services.flatMap(portsOf)
+  if (ports.length > 0)
+    yield "clients that come to published ports at 127.0.0.1 or over IPv6 meet a gap while the old tasks stop"
+  if (!ports.every(isHostPort))
+    yield "the handover of ports is measured for host mode, not yet for Swarm's routing mesh: watch the first stack (--until)"
   if (swarm.Spec.EncryptionConfig.AutoLockManagers)
     yield "autolock is not carried over: afterwards, docker swarm update --autolock=true"
   if (swarm.Spec.CAConfig.ExternalCAs?.length)

@@ -1,9 +1,11 @@
 import { shellWord } from "../../core/shell-word.ts"
+import type { HostReport } from "../../nodes/daemon/api/migration.ts"
+import { showHostPort } from "../../nodes/daemon/config.ts"
 import { at, type Engine } from "../client/engine-client.ts"
 import type { Swarm } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import type { SwarmContext } from "./context.ts"
-import { localDaemon } from "./hosts.ts"
+import { type Connect, localDaemon } from "./hosts.ts"
 import { membershipOf, read } from "./inventory.ts"
 import type { PlannedHost } from "./plan.ts"
 import { type MigrationStep, PermanentError, waitFor } from "./run-steps.ts"
@@ -51,12 +53,12 @@ export function leaveSteps(context: SwarmContext): ReadonlyArray<MigrationStep> 
     .toReversed()
 }
 
-const addressesOf = ({ address }: PlannedHost, port: number) => ({
-  ListenAddr: `0.0.0.0:${port}`,
-  AdvertiseAddr: `${address}:${port}`,
-})
+async function addressesOf(connect: Connect, { address, daemon }: PlannedHost, port: number) {
+  const host = daemon ? (await connect(daemon).get<HostReport>("/drydock/host")).listenHost : "0.0.0.0"
+  return { ListenAddr: showHostPort({ host, port }), AdvertiseAddr: `${address}:${port}` }
+}
 
-async function found({ plan, docker, drydock }: SwarmContext, host: PlannedHost): Promise<void> {
+async function found({ plan, docker, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
   if (await isInSwarm(drydock.engine)) return
   const {
     Labels,
@@ -66,7 +68,7 @@ async function found({ plan, docker, drydock }: SwarmContext, host: PlannedHost)
     CAConfig: { NodeCertExpiry },
   } = (await read<Swarm>(docker.engine, "/swarm")).Spec
   const body = {
-    ...addressesOf(host, plan.port),
+    ...(await addressesOf(connect, host, plan.port)),
     DataPathPort: plan.dataPathPort,
     DefaultAddrPool: [plan.pool],
     SubnetSize: plan.subnetSize,
@@ -86,7 +88,7 @@ async function join({ cli, plan, drydock, connect }: SwarmContext, host: Planned
   if ((await drydock.node(host.name))?.Status.State === "ready") return
   const JoinToken = (await drydock.engine.get<Swarm>("/swarm")).JoinTokens.Worker
   const remote = `${plan.hosts[0]?.address}:${plan.port}`
-  const own = addressesOf(host, plan.port)
+  const own = await addressesOf(connect, host, plan.port)
   if (host.daemon === undefined) {
     const words = ["--token", JoinToken, "--listen-addr", own.ListenAddr, "--advertise-addr", own.AdvertiseAddr, remote]
     cli.out(

@@ -9,7 +9,8 @@ import { networksOf, readInventory, readObjects } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
 import { hasStandIn, type ServiceMove, type StackGroup } from "./plan.ts"
 import { type MigrationStep, waitFor } from "./run-steps.ts"
-import { parked, portsOf, standIn, standInName, translate, withoutHostPorts, withPorts } from "./specs.ts"
+import { parked, portsOf, resumed, standIn, standInName, translate, withoutHostPorts, withPorts } from "./specs.ts"
+import type { SwarmClient } from "./swarm-client.ts"
 
 /**
  * The move of a group of stacks. Undone in reverse, it is the same move in the other direction.
@@ -27,6 +28,15 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
   const running = [...beside, ...alone]
   const ports = (phase: PortPhase) => handOver(context, services, phase)
   const release = () => handOver(context, [], "new")
+  const oldPortsIfServed = async () => await ports((await docker.areRunning(beside)) ? "old" : "lent")
+  // Services may not get healthy before those that stop first have come.
+  const awaitStart = (swarm: SwarmClient, moves: ReadonlyArray<ServiceMove>) =>
+    alone.length > 0 ? swarm.awaitHeadStart(moves) : swarm.awaitRunning(moves, settle_ms)
+  // That the new tasks do not run may be the very reason to go back.
+  const despite = (error: unknown): void => {
+    if (!(error instanceof CliError)) throw error
+    cli.err(`${error.message}. Going back all the same, with a gap on the host ports.\n`)
+  }
   const steps: ReadonlyArray<MigrationStep | false> = [
     {
       title: early.length > 0 ? `start ${namesOf(early)} beside the old tasks` : "prepare",
@@ -34,21 +44,18 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await copyObjects(context)
         await ports("old")
         await start(context, await specsOf(context, early))
-        // They may not get healthy before what they need has come.
-        await (alone.length > 0
-          ? drydock.awaitCreated(withStandIns(early))
-          : drydock.awaitRunning(withStandIns(early), settle_ms))
+        await awaitStart(drydock, withStandIns(early))
         await examineNetworks(context, early)
       },
       async undo() {
-        await drydock.remove(withStandIns(early))
+        await drydock.remove(withStandIns(beside))
         await release()
       },
     },
     alone.length > 0 && {
       title: `stop ${namesOf(alone)} in the old swarm, and start in the new one`,
       async run() {
-        await ports("old")
+        await oldPortsIfServed()
         const specs = await specsOf(context, alone)
         await docker.stop(alone)
         await awaitNoContainer(context, alone, "docker")
@@ -58,13 +65,15 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await drydock.awaitRunning(withStandIns(beside))
       },
       async undo() {
-        await ports("old")
-        await drydock.remove(withStandIns([...alone, ...late]))
+        await oldPortsIfServed()
+        await drydock.remove(alone)
         await awaitNoContainer(context, alone, "drydock")
         await docker.resume(alone)
         await docker.awaitRunning(alone)
         await docker.resume(late)
         await docker.awaitRunning(beside)
+        await ports("old")
+        await cli.sleep(settle_ms)
       },
     },
     running.length > 0 && {
@@ -76,8 +85,9 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         if (alone.length > 0) await examineNetworks(context, running)
       },
       async undo() {
+        if (alone.length > 0) return await oldPortsIfServed()
         await ports("old")
-        if (alone.length === 0) await cli.sleep(settle_ms)
+        await cli.sleep(settle_ms)
       },
     },
     beside.length > 0 && {
@@ -90,7 +100,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       async undo() {
         await ports("lent")
         await docker.resume(early)
-        await (alone.length > 0 ? docker.awaitCreated(early) : docker.awaitRunning(early, settle_ms))
+        await awaitStart(docker, early)
       },
     },
     onHostPorts.length > 0 && {
@@ -99,7 +109,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await ports("taken")
         for (const move of onHostPorts) {
           const old = await docker.service(move.name)
-          await drydock.update(move.name, (spec) => (old ? withPorts(spec, portsOf(old)) : spec))
+          await drydock.update(move.name, (spec) => (old ? withPorts(resumed(spec), portsOf(old)) : spec))
           await drydock.awaitHostPorts(move, true)
         }
         await drydock.awaitRunning(onHostPorts, settle_ms)
@@ -109,7 +119,10 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await cli.sleep(settle_ms)
         for (const move of onHostPorts) {
           await drydock.update(move.name, withoutHostPorts)
-          await drydock.awaitHostPorts(move, false)
+          await drydock.awaitHostPorts(move, false).catch((error: unknown) => {
+            despite(error)
+            return drydock.stop([move])
+          })
         }
       },
     },
@@ -126,7 +139,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await ports("new")
         await drydock.remove(resting)
         await start(context, await specsOf(context, onHostPorts))
-        await drydock.awaitRunning(standInsOf(onHostPorts), settle_ms)
+        await drydock.awaitRunning(standInsOf(onHostPorts), settle_ms).catch(despite)
       },
     },
   ]

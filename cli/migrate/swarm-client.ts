@@ -17,6 +17,8 @@ export interface Awaited {
 /** So often a slot's tasks may be rejected, for a missing image or mount, before that counts as its fate. */
 const rejections_max = 3
 
+const headStart_ms = 60_000
+
 /** A manager of either swarm. Every change may be asked for twice. */
 export class SwarmClient {
   readonly engine: Engine
@@ -114,6 +116,24 @@ export class SwarmClient {
   awaitCreated(services: ReadonlyArray<Awaited>): Promise<void> {
     const states = ["starting", "running", "failed", "complete"]
     return this.#await(services, (tasks) => tasks.filter(({ Status }) => states.includes(Status.State)))
+  }
+
+  /** The same, and then for a while until they run: the further they have come, the shorter is the outage that follows. */
+  async awaitHeadStart(services: ReadonlyArray<Awaited>): Promise<void> {
+    await this.awaitCreated(services)
+    const { cli } = this.#waiting
+    const end = cli.now() + headStart_ms
+    await waitFor(this.#longer(headStart_ms), async () =>
+      cli.now() > end || (await this.areRunning(services))
+        ? undefined
+        : "not all are healthy; they may need what stops first",
+    )
+  }
+
+  async areRunning(services: ReadonlyArray<Awaited>): Promise<boolean> {
+    for (const { name, hosts } of services)
+      if ((await this.tasks(await this.service(name))).filter(isRunning).length < hosts.length) return false
+    return true
   }
 
   /** Until the rolling update is over that gives host ports to a service's tasks, or takes them away. */

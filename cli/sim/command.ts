@@ -4,7 +4,7 @@ import { bool, float, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as declare, noArgs } from "../command.ts"
 import { CliError } from "../errors.ts"
-import { nodeOptions, nodeSetup } from "./node-setup.ts"
+import { engineVersionOption, nodeOptions, nodeSetup } from "./node-setup.ts"
 
 /** The stack that `npm start` shows. */
 const demoStack = { file: fileURLToPath(new URL("../../../examples/voting-app.yml", import.meta.url)), name: "shop" }
@@ -21,6 +21,7 @@ export const command = declare({
     speed: float("Speed of simulated time (default 1)"),
     seed: text("Seed for all random choices (default: a new one)"),
     node: nodeOptions,
+    "engine-version": engineVersionOption,
     like: text("Copy a swarm: a docker context, an address, or a file of 'drydock snapshot'"),
     stack: text("Compose file to deploy; its external objects are created first"),
     name: text("Name of the stack to deploy", { initial: "shop" }),
@@ -60,7 +61,12 @@ export const command = declare({
     if (!(speed > 0 && speed <= 1000)) throw new CliError("--speed must be more than 0 and at most 1000", 125)
     const port = flags.port ?? 2375
     if (port > 65_535) throw new CliError("--port must be at most 65535", 125)
-    const setup = nodeSetup(flags.node, managers, workers)
+    const engineVersion = flags["engine-version"]
+    if (engineVersion && like) throw new CliError("--engine-version cannot be used with --like", 125)
+    const versions = Object.entries({ managers, workers }).flatMap(([name, count]) =>
+      engineVersion && count > 0 ? [{ name, engineVersion, labels: {} }] : [],
+    )
+    const setup = nodeSetup([...versions, ...flags.node], managers, workers)
     if (Result.isFailure(setup)) throw new CliError(setup.failure, 125)
     const { runSimulation } = await import("./run.ts")
     await runSimulation(cli, {

@@ -1,12 +1,14 @@
 import * as Result from "effect/Result"
 import { parseCpus, parseSize } from "../../core/go/units.ts"
 import type { HostSizes } from "../../sim/cluster/world.ts"
-import { many } from "../args/flag.ts"
+import { isEngineVersion, simulatedEngineVersion } from "../../sim/machine/engine/description.ts"
+import { many, one } from "../args/flag.ts"
 import { csvFields, cut } from "../service/options/key-value.ts"
 
 /** Value of one `--node`, for a single node or all `managers` or `workers`. */
 export interface NodeOption {
   readonly name: string
+  readonly engineVersion?: string
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number
   readonly labels: Readonly<Record<string, string>>
@@ -16,6 +18,19 @@ export const nodeOptions = many<NodeOption>(
   "node",
   "Resources and labels of a machine, or of all managers or workers: NAME,cpus=16,memory=64G,label=disk=ssd",
   parseNode,
+)
+
+export const engineVersionOption = one(
+  "string",
+  "Release of Docker whose API the machines have: 28.5, or 29.0 to 29.7 (default 28.5)",
+  (text) => {
+    const version = ["28", "28.5"].includes(text)
+      ? simulatedEngineVersion
+      : ["29", "29.7"].includes(text)
+        ? "29.7.2"
+        : text.replace(/^\d+\.\d+$/, "$&.0")
+    return isEngineVersion(version) ? Result.succeed(version) : Result.fail("it is 28.5, or 29.0 to 29.7")
+  },
 )
 
 function parseNode(text: string): Result.Result<NodeOption, string> {

@@ -51,8 +51,8 @@ export const makeApp = Effect.fnUntraced(function* (options: AppOptions) {
     const refused = accessError(request.headers, options.hosts) ?? options.refused?.(request.source)
     if (refused) return failure(refused)
     const { version, url } = splitVersion(plainTarget(request.url) ?? request.url)
-    const highest = options.gateway.local().apiVersion ?? apiVersion
-    const wrong = version === undefined ? undefined : versionError(version, highest)
+    const { apiVersion: highest = apiVersion, minApiVersion: lowest } = options.gateway.local()
+    const wrong = version === undefined ? undefined : versionError(version, highest, lowest)
     if (wrong) return isTooOld(version ?? "") ? plain(`${wrong.message}\n`, wrong.status) : failure(wrong)
     // The router would answer HEAD like GET; an engine knows HEAD only where it is a route.
     if (request.method === "HEAD" && !/^\/(_ping|containers\/[^/]+\/archive)/.test(url)) return pageNotFound

@@ -71,6 +71,7 @@ export interface LocalView {
   readonly engineVersion: string
   /** The highest API level that it offers; absent: the highest that is known here. */
   readonly apiVersion?: string
+  readonly minApiVersion?: string
   readonly cpus: number
   readonly memoryBytes: number
   readonly containers: { readonly running: number; readonly paused: number; readonly stopped: number }

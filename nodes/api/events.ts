@@ -2,6 +2,7 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
+import { atLeast } from "../../core/api-version.ts"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
@@ -9,6 +10,7 @@ import { type EngineMessage, renderMessage } from "../engine/event-message.ts"
 import type { Filters } from "../manager/controlapi/request.ts"
 import type { Gateway } from "./backend.ts"
 import { messageMatches } from "./event-filters.ts"
+import { ApiLevel, apiVersion } from "./protocol-version.ts"
 import { streamed } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
 import { parseTimestamp } from "./timestamps.ts"
@@ -16,14 +18,34 @@ import { parseTimestamp } from "./timestamps.ts"
 /** GET /events. */
 export const eventRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/events", (call) =>
-    Effect.map(eventQuery(call), (query) => {
-      const lines = Stream.map(messages(gateway, query), (message) => encoder.encode(renderMessage(message)))
-      return streamed(lines, "application/json")
+    Effect.gen(function* () {
+      const { contentType, encode } = eventFormat(gateway, call, yield* ApiLevel)
+      return streamed(Stream.map(messages(gateway, yield* eventQuery(call)), encode), contentType)
     }),
   ),
 ]
 
 const encoder = new TextEncoder()
+
+const sequence = "application/json-seq"
+const streamTypes = ["application/jsonl", "application/x-ndjson", sequence]
+
+/** Docker 29 lets clients choose among three types, of which RFC 7464's begins each record with a separator. */
+export function eventFormat(
+  gateway: Gateway,
+  call: Call,
+  level: string,
+): { readonly contentType: string; readonly encode: (message: EngineMessage) => Uint8Array } {
+  const accept = atLeast(gateway.local().apiVersion ?? apiVersion, "1.52") ? (call.header("accept") ?? "") : ""
+  const [best] = accept
+    .split(",")
+    .map((part) => ({ type: part.replace(/;.*/, "").trim(), weight: Number(/;\s*q=([\d.]+)/.exec(part)?.[1] ?? 1) }))
+    .filter(({ type, weight }) => streamTypes.includes(type) && weight > 0)
+    .toSorted((a, b) => b.weight - a.weight || streamTypes.indexOf(a.type) - streamTypes.indexOf(b.type))
+  const contentType = best?.type ?? (atLeast(level, "1.52") ? "application/jsonl" : "application/json")
+  const separator = contentType === sequence ? "\x1e" : ""
+  return { contentType, encode: (message) => encoder.encode(separator + renderMessage(message, level)) }
+}
 
 export interface EventQuery {
   /** Without it, only what happens from now on. */

@@ -24,6 +24,7 @@ export const infoRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
 /** From which API level on a member is no longer told. */
 const untilLevel: Readonly<Record<string, string>> = {
   KernelMemory: "1.42",
+  KernelMemoryTCP: "1.52",
   BridgeNfIptables: "1.50",
   BridgeNfIp6tables: "1.50",
 }

@@ -14,3 +14,12 @@ export const listAt = (value: Json, key: string): ReadonlyArray<unknown> => {
   const list = value[key]
   return Array.isArray(list) ? list : []
 }
+
+/** As Go writes members that are `omitempty`: those named, or all. */
+export const withoutEmpty = (object: object, names: ReadonlyArray<string> = Object.keys(object)): Json =>
+  Object.fromEntries(
+    Object.entries(object).filter(
+      ([name, value]) =>
+        !names.includes(name) || (value && (typeof value !== "object" || Object.keys(value).length > 0)),
+    ),
+  )

@@ -1,13 +1,16 @@
 import * as Effect from "effect/Effect"
+import { atLeast } from "../../core/api-version.ts"
 import { type ApiError, apiError, notFound } from "../../core/errors.ts"
 import { NetworkCreate, predefinedNetworks, serviceNetworks } from "../../core/model/network.ts"
 import { networkFilterError, networkMatches } from "../manager/controlapi/network-filters.ts"
 import { joinedNetwork } from "../manager/controlapi/network-services.ts"
 import { swarmNetworks } from "../manager/controlapi/networks.ts"
+import { renderNetworkStatus } from "../manager/controlapi/render-network.ts"
 import { nameTaken } from "../manager/controlapi/validate-network.ts"
 import type { Gateway, LocalNetwork } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { renderLocalNetwork } from "./local-network.ts"
+import { ApiLevel } from "./protocol-version.ts"
 import { json, nothing } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
 
@@ -37,14 +40,23 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const name = call.param("name")
   const scope = call.query("scope") ?? ""
   const verbose = yield* fromAnswer(call.bool("verbose"))
+  const status = atLeast(yield* ApiLevel, "1.52")
   if (!networkScopes.includes(scope)) return yield* Effect.fail(notFound("network", name))
   const local = gateway.local().networks
   const own = scope === "swarm" ? undefined : exactly(local, name)
-  if (own) return json(renderLocalNetwork(own, gateway.engine?.endpoints(own)))
+  if (own) {
+    const endpoints = gateway.engine?.endpoints(own) ?? {}
+    const addresses = Object.values(endpoints).map(({ IPv4Address }) => IPv4Address)
+    return json({
+      ...renderLocalNetwork(own, endpoints),
+      ...(status && { Status: renderNetworkStatus(own.IPAM, addresses) }),
+    })
+  }
   if (scope === "local") return yield* Effect.fail(notFound("network", name))
   return yield* Effect.catch(
-    Effect.map(ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose }), (network) =>
-      json(network),
+    Effect.map(
+      ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose, ...(status && { status }) }),
+      (network) => json(network),
     ),
     (error) => {
       const own = scope === "swarm" ? undefined : startingWith(local, name)

@@ -8,7 +8,7 @@ import type { Planned } from "../manager/controlapi/request.ts"
 import type { Gateway } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { decodeWith } from "./decode.ts"
-import { apiVersion } from "./protocol-version.ts"
+import { highestApiVersion } from "./protocol-version.ts"
 import { json } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
 
@@ -50,7 +50,8 @@ function plannedRequest({ Method, Path, Query = {}, Body }: Change): Answer<Plan
   const [kind = "", encoded = "", verb = ""] = Path.replace(/^\//, "").split("/")
   const name = decodeURIComponent(encoded)
   const version = Number(Query.version ?? Number.NaN)
-  const read = <A>(type: GoType<A>): Answer<A> => Result.map(readAs(type, Body, apiVersion), ({ value }) => value)
+  const read = <A>(type: GoType<A>): Answer<A> =>
+    Result.map(readAs(type, Body, highestApiVersion), ({ value }) => value)
   switch (`${Method} ${kind} ${encoded === "create" && verb === "" ? "create" : verb}`) {
     case "POST services create":
       return Result.map(read(ServiceSpec), (spec) => ({ op: "service.create", spec }))

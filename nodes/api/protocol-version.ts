@@ -2,7 +2,10 @@ import * as Context from "effect/Context"
 import { compareVersions } from "../../core/api-version.ts"
 import { type ApiError, apiError } from "../../core/errors.ts"
 
-/** The highest API level that is known here, and the lowest that is served. Clients negotiate in between. */
+/** The highest API level that is known here: that of Docker 29.7. */
+export const highestApiVersion = "1.55"
+
+/** What is served where the engine says nothing else: the range of Docker 28.5. Clients negotiate in between. */
 export const apiVersion = "1.51"
 export const minApiVersion = "1.24"
 
@@ -23,14 +26,14 @@ export function splitVersion(url: string): Versioned {
 }
 
 /** Why a client of this version cannot be served. The one for old clients is sent as plain text, which is what they read. */
-export function versionError(version: string, highest: string): ApiError | undefined {
+export function versionError(version: string, highest: string, lowest = minApiVersion): ApiError | undefined {
   if (compareVersions(version, highest) > 0) {
     return apiError(400, `client version ${version} is too new. Maximum supported API version is ${highest}`)
   }
-  return isTooOld(version)
+  return compareVersions(version, lowest) < 0
     ? apiError(
         400,
-        `client version ${version} is too old. Minimum supported API version is ${minApiVersion}, please upgrade your client to a newer version`,
+        `client version ${version} is too old. Minimum supported API version is ${lowest}, please upgrade your client to a newer version`,
       )
     : undefined
 }

@@ -10,7 +10,11 @@ export const versionRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/version", () => Effect.sync(() => json(render(gateway.local())))),
 ]
 
-const render = ({ engineVersion, apiVersion: offered = apiVersion }: LocalView): object => ({
+const render = ({
+  engineVersion,
+  apiVersion: offered = apiVersion,
+  minApiVersion: lowest = minApiVersion,
+}: LocalView): object => ({
   // So that nobody takes a rehearsal for the real thing.
   Platform: { Name: engine.operatingSystem },
   Components: [
@@ -25,7 +29,7 @@ const render = ({ engineVersion, apiVersion: offered = apiVersion }: LocalView):
         GitCommit: engine.gitCommit,
         GoVersion: engine.goVersion,
         KernelVersion: engine.kernelVersion,
-        MinAPIVersion: minApiVersion,
+        MinAPIVersion: lowest,
         Os: "linux",
       },
     },
@@ -35,7 +39,7 @@ const render = ({ engineVersion, apiVersion: offered = apiVersion }: LocalView):
   ],
   Version: engineVersion,
   ApiVersion: offered,
-  MinAPIVersion: minApiVersion,
+  MinAPIVersion: lowest,
   GitCommit: engine.gitCommit,
   GoVersion: engine.goVersion,
   Os: "linux",

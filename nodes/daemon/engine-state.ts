@@ -3,7 +3,7 @@ import * as Predicate from "effect/Predicate"
 import type { ApiError } from "../../core/errors.ts"
 import type { LocalNetwork } from "../api/backend.ts"
 import { type Json, objectAt } from "../api/json.ts"
-import { apiVersion, lowerVersion } from "../api/protocol-version.ts"
+import { apiVersion, highestApiVersion, lowerVersion } from "../api/protocol-version.ts"
 import type { ApiRequest, UnixAddress } from "../engine/client/client.ts"
 import { isLocal } from "./api/merged/networks.ts"
 import { callEngine, engineResponse, engineUnreachable } from "./engine-client.ts"
@@ -66,7 +66,7 @@ export class EngineState {
         this.info = {
           ...this.info,
           version: version ?? this.info.version,
-          apiVersion: lowerVersion(typeof level === "string" ? level : apiVersion, apiVersion),
+          apiVersion: lowerVersion(typeof level === "string" ? level : apiVersion, highestApiVersion),
           builderVersion: typeof builder === "string" ? builder : undefined,
         }
         return status === 200

@@ -1,3 +1,4 @@
+import { atLeast } from "../../core/api-version.ts"
 import type { Instant } from "../../core/instant.ts"
 
 /** What `docker events` shows: something that happened to a container, an image, or an object of the swarm. */
@@ -9,15 +10,22 @@ export interface EngineMessage {
   readonly at: Instant
 }
 
-/** One line of GET /events. Containers and images carry what they are in a second, older form too. */
-export function renderMessage({ Type, Action, Actor, scope, at }: EngineMessage): string {
+/** One line of GET /events. Before API 1.52, containers and images carry what they are in a second, older form too. */
+export function renderMessage({ Type, Action, Actor, scope, at }: EngineMessage, level: string): string {
   const old =
     Type === "container"
       ? { status: Action, id: Actor.ID, from: Actor.Attributes.image ?? "" }
       : Type === "image"
         ? { status: Action, id: Actor.ID }
         : {}
-  const message = JSON.stringify({ ...old, Type, Action, Actor, scope, time: Math.floor(at / 1_000) })
+  const message = JSON.stringify({
+    ...(!atLeast(level, "1.52") && old),
+    Type,
+    Action,
+    Actor,
+    scope,
+    time: Math.floor(at / 1_000),
+  })
   // Nanoseconds since 1970 are more than a number holds.
   return `${message.slice(0, -1)},"timeNano":${at}000000}\n`
 }

@@ -153,6 +153,10 @@ export class Host {
     return describeHost(this.name, this.#options.size).Resources
   }
 
+  get engineVersion(): string {
+    return describeHost(this.name, this.#options.size).Engine.EngineVersion
+  }
+
   /** Makes it a member of a swarm that existed before the simulation began. */
   presetIdentity(identity: Identity): void {
     this.#identity.preset(identity)

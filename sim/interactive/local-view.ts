@@ -1,9 +1,9 @@
+import { apiRangeOf } from "../../core/api-version.ts"
 import type { LocalView } from "../../nodes/api/backend.ts"
 import type { LocalSwarm } from "../../nodes/node/swarm-node.ts"
 import type { Host } from "../cluster/host.ts"
 import type { World } from "../cluster/world.ts"
 import { type ContainerState, isUp } from "../machine/engine/container.ts"
-import { simulatedEngineVersion } from "../machine/engine/description.ts"
 
 /** What a simulated host knows without asking the cluster: the base of `docker info`. */
 export function localViewOf(world: World, host: Host): LocalView {
@@ -15,7 +15,8 @@ export function localViewOf(world: World, host: Host): LocalView {
   return {
     hostname: host.name,
     ...(host.node?.local() ?? outside(host)),
-    engineVersion: simulatedEngineVersion,
+    engineVersion: host.engineVersion,
+    ...apiRangeOf(host.engineVersion),
     cpus: host.size.NanoCPUs / 1e9,
     memoryBytes: host.size.MemoryBytes,
     containers: { running, paused, stopped: containers.length - running - paused },

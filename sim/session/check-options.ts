@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import type { HostSizes } from "../cluster/world.ts"
+import { isEngineVersion } from "../machine/engine/description.ts"
 import type { SessionOptions } from "./session.ts"
 
 /** The options of a session that may come from anybody; or why there can be no such session. */
@@ -32,7 +33,7 @@ const isRecord = (json: unknown): json is Readonly<Record<string, unknown>> =>
 const areSizes = (json: unknown): json is HostSizes =>
   isRecord(json) &&
   Object.values(json).every((size) => {
-    if (!isRecord(size)) return false
+    if (!isRecord(size) || ("engineVersion" in size && !isEngineVersion(size.engineVersion))) return false
     const { NanoCPUs = 1, MemoryBytes = 1, labels = {}, plugins = [] } = size
     return isCount(NanoCPUs) && isCount(MemoryBytes) && isRecord(labels) && arePlugins(plugins)
   })

@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import type { Cluster } from "../../sim/cluster/cluster.ts"
-import { defaultStart } from "../../sim/cluster/world.ts"
+import { defaultStart, type HostSizes } from "../../sim/cluster/world.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
@@ -18,9 +18,9 @@ export interface ServedSimulation {
 }
 
 /** `speed`: how many times as fast as the clock on the wall. */
-export async function serveSimulation(seed: string, speed = 100): Promise<ServedSimulation> {
+export async function serveSimulation(seed: string, speed = 100, sizes: HostSizes = {}): Promise<ServedSimulation> {
   const scope = Effect.runSync(Scope.make())
-  const session = new LiveSession({ seed, managers: 1, workers: 1, start: defaultStart })
+  const session = new LiveSession({ seed, managers: 1, workers: 1, start: defaultStart, sizes })
   const { cluster } = session
   cluster.converge()
   const paced = new PacedCluster(session, speed)

@@ -1,4 +1,5 @@
 import { behindProxy } from "./behind-proxy.ts"
+import { containerdStore, nftablesEngine } from "./docker-29.ts"
 import { deadNameServer, ownDns } from "./name-servers.ts"
 import { nftFirewall } from "./nft-firewall.ts"
 import { privateRegistry } from "./private-registry.ts"
@@ -19,4 +20,6 @@ export const setups: ReadonlyArray<HostSetup> = [
   deadNameServer,
   privateRegistry,
   behindProxy,
+  containerdStore,
+  nftablesEngine,
 ]

@@ -20,6 +20,8 @@ export interface HostReport extends AddressUsage {
   /** The engine's ID as a node of its own swarm; "" outside of one. */
   readonly swarmNodeId: string
   readonly freeMemory_bytes: number
+  /** The address of --listen-addr. */
+  readonly listenHost: string
   readonly canManage: boolean
   /** Why tasks would not run here as they do in Swarm. */
   readonly problems: ReadonlyArray<string>
@@ -41,6 +43,7 @@ export const migrationRoutes = ({ config, nodeName, runner, ingress }: Migration
       return json({
         ...(yield* addressUsage(runner.address, info)),
         nodeName,
+        listenHost: config.listenAddr.host,
         swarmNodeId: String(objectAt(info, "Swarm").NodeID ?? ""),
         freeMemory_bytes: freemem(),
         canManage: missingSqlite() === undefined,

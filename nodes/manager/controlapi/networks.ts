@@ -12,7 +12,7 @@ import type { ControlContext } from "./context.ts"
 import { sortedById } from "./filters.ts"
 import { networkFilterError, swarmNetworkMatches } from "./network-filters.ts"
 import { endpointsOn, networkDetails } from "./network-services.ts"
-import { renderNetwork } from "./render-network.ts"
+import { renderNetwork, renderNetworkStatus } from "./render-network.ts"
 import type { ControlRequest, Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 import { nameTaken, networkSpecError } from "./validate-network.ts"
@@ -37,11 +37,12 @@ export function swarmNetworks(networks: ReadonlyArray<Network>, filters: Filters
 
 export function inspectNetwork(
   { tx }: ControlContext,
-  { name, node, verbose }: Extract<ControlRequest, { readonly op: "network.inspect" }>,
+  { name, node, verbose, status }: Extract<ControlRequest, { readonly op: "network.inspect" }>,
 ): Answer<object> {
   return Result.map(resolve(tx, "networks", name), (network) => {
     const Containers = node === undefined ? null : endpointsOn(tx, network, node)
-    const shown = { ...renderNetwork(network), Containers }
+    const Status = status && renderNetworkStatus(network.Allocation?.IPAM, addressesOn(tx, network.ID))
+    const shown = { ...renderNetwork(network), Containers, ...(Status && { Status }) }
     // A node shows of others only what it sees.
     if (node === undefined ? !verbose : Containers === null) return shown
     const view = new NetworkView()
@@ -49,6 +50,11 @@ export function inspectNetwork(
     return { ...shown, ...networkDetails(view, network, verbose ?? false) }
   })
 }
+
+const addressesOn = (tx: ControlContext["tx"], id: string): ReadonlyArray<string> =>
+  networkRecords(tx, id).flatMap((record) =>
+    record.kind === "network" ? [] : record.kind === "service" ? (record.virtualIp ?? []) : record.address,
+  )
 
 export interface NetworkCreated {
   readonly Id: string

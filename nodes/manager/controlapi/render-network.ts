@@ -1,3 +1,4 @@
+import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
 import type { Driver } from "../../../core/model/common.ts"
 import type { Ipam, Network } from "../../../core/model/network.ts"
 import { isOverlay, vxlanIds } from "../../../scheduler/allocator/networks.ts"
@@ -89,4 +90,19 @@ function attachedIpam(ipam: Ipam | undefined, fallback: string): object {
   }))
   const driver = fallback === "" ? "" : ipam?.Driver || fallback
   return { Driver: driverOf(driver, ipam?.Options), ...(Configs.length > 0 && { Configs }) }
+}
+
+/** `Status` of an inspected network, from API 1.52 on. A subnet's own address, its gateway and IPv4's broadcast address count as used. */
+export function renderNetworkStatus(ipam: Ipam | undefined, addresses: ReadonlyArray<string>): object {
+  const used = [...new Set(addresses)].flatMap((one) => parseAddress(withoutPrefix(one)) ?? [])
+  const subnets = (ipam?.Config ?? []).flatMap(({ Subnet = "", IPRange }) => {
+    const [subnet, range] = [parseCidr(Subnet), parseCidr(IPRange || Subnet)]
+    if (!subnet || !range) return []
+    const [bits, reserved] = Subnet.includes(":") ? [128, 2] : [32, 3]
+    const free =
+      2 ** (bits - range.prefix) - used.filter((one) => contains(range, one)).length - (IPRange ? 0 : reserved)
+    const IPsInUse = reserved + used.filter((one) => contains(subnet, one)).length
+    return [[Subnet, { IPsInUse, DynamicIPsAvailable: Math.min(free, Number.MAX_SAFE_INTEGER) }]]
+  })
+  return { IPAM: subnets.length > 0 ? { Subnets: Object.fromEntries(subnets) } : {} }
 }

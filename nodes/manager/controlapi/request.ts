@@ -48,7 +48,13 @@ export type ControlRequest =
   | { readonly op: "task.inspect"; readonly name: string }
   | { readonly op: "network.list"; readonly filters: Filters }
   /** `node`: with what that node has on the network. `verbose`: with its services. */
-  | { readonly op: "network.inspect"; readonly name: string; readonly node?: string; readonly verbose?: boolean }
+  | {
+      readonly op: "network.inspect"
+      readonly name: string
+      readonly node?: string
+      readonly verbose?: boolean
+      readonly status?: boolean
+    }
   | { readonly op: "network.create"; readonly spec: NetworkCreate }
   | { readonly op: "network.remove"; readonly name: string }
   | { readonly op: "secret.list"; readonly filters: Filters }

@@ -64,8 +64,10 @@ export class NetworkExaminer {
       const peers = this.#view.peers(networkId)
       const own = peers.find(({ nodeId }) => nodeId === this.#nodeId)
       const others = peers.filter(({ dataPathAddr }) => dataPathAddr !== own?.dataPathAddr)
-      const server = this.#view.network(networkId)?.Allocation?.IPAM.Config?.[0]?.Gateway
-      const isEncrypted = this.#view.network(networkId)?.Spec.Options?.encrypted !== undefined
+      const network = this.#view.network(networkId)
+      // The ingress network has no names.
+      const server = network?.Spec.Ingress ? undefined : network?.Allocation?.IPAM.Config?.[0]?.Gateway
+      const isEncrypted = network?.Spec.Options?.encrypted !== undefined
       return {
         ...(device && { device: { ...device.linkinfo.info_data, mtu: device.mtu } }),
         ...(device && server && { hasNames: yield* Effect.promise(() => isNameServer(server)) }),

@@ -1,6 +1,7 @@
+import { atLeast } from "../../../core/api-version.ts"
 import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
-import { objectAt } from "../../../nodes/api/json.ts"
+import { objectAt, withoutEmpty } from "../../../nodes/api/json.ts"
 import { hostnameOf, isUp, type SimulatedContainer, wordsOf } from "../engine/container.ts"
 import type { ImageSettings } from "../engine/image.ts"
 import { mountPoints } from "./container-mounts.ts"
@@ -13,7 +14,9 @@ export function renderContainer(
   engine: LocalEngine,
   container: SimulatedContainer,
   networks: ReadonlyArray<LocalNetwork>,
+  level: string,
 ): object {
+  const hasDeprecated = !atLeast(level, "1.52")
   const [Path = "", ...Args] = wordsOf(container)
   const folder = `/var/lib/docker/containers/${container.Id}`
   return {
@@ -38,14 +41,14 @@ export function renderContainer(
     HostConfig: hostConfig(container),
     GraphDriver: { Name: "overlay2", Data: null },
     Mounts: mountPoints(container, engine.volumes()),
-    Config: config(container),
+    Config: withoutEmpty(config(container), hasDeprecated ? [] : ["OnBuild"]),
     NetworkSettings: {
-      Bridge: "",
+      ...(hasDeprecated && { Bridge: "" }),
       SandboxID: "",
-      HairpinMode: false,
+      ...(hasDeprecated && { HairpinMode: false }),
       Ports: portBindings(container),
       SandboxKey: "",
-      ...defaultEndpoint(container),
+      ...(hasDeprecated && defaultEndpoint(container)),
       Networks: endpoints(container, networks),
     },
   }
@@ -64,7 +67,13 @@ function defaultEndpoint({ State }: SimulatedContainer): object {
   return { EndpointID, Gateway, IPAddress, IPPrefixLen, MacAddress, GlobalIPv6Address: "", GlobalIPv6PrefixLen: 0 }
 }
 
-function renderState(engine: LocalEngine, { Id, State, Healthcheck }: SimulatedContainer): object {
+export const healthSummary = ({ State, Healthcheck }: SimulatedContainer): object => ({
+  Status: State.Health ?? "none",
+  FailingStreak: State.Health === "unhealthy" ? (Healthcheck?.Retries ?? 3) : 0,
+})
+
+function renderState(engine: LocalEngine, container: SimulatedContainer): object {
+  const { Id, State } = container
   const health = State.Health
   return {
     Status: State.Status,
@@ -80,8 +89,7 @@ function renderState(engine: LocalEngine, { Id, State, Healthcheck }: SimulatedC
     FinishedAt: State.FinishedAt,
     ...(health && {
       Health: {
-        Status: health,
-        FailingStreak: health === "unhealthy" ? (Healthcheck?.Retries ?? 3) : 0,
+        ...healthSummary(container),
         Log: engine.healthLog(Id),
       },
     }),

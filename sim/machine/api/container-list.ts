@@ -1,3 +1,4 @@
+import { atLeast } from "../../../core/api-version.ts"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { humanDuration } from "../../../core/go/units.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
@@ -7,6 +8,7 @@ import { hasLabels, isOneOf, unknownFilter, valuesOf } from "../../../nodes/mana
 import type { Filters } from "../../../nodes/manager/controlapi/request.ts"
 import { isUp, type SimulatedContainer, wordsOf } from "../engine/container.ts"
 import { familiarName } from "../engine/image-name.ts"
+import { healthSummary } from "./container-inspect.ts"
 import { mountPoints } from "./container-mounts.ts"
 import { endpoints } from "./container-networks.ts"
 import { listedPorts } from "./container-ports.ts"
@@ -107,7 +109,12 @@ function nameMatches(name: string, wanted: string): boolean {
 export function renderListed(
   engine: LocalEngine,
   container: SimulatedContainer,
-  around: { readonly now: Instant; readonly networks: ReadonlyArray<LocalNetwork>; readonly size: boolean },
+  around: {
+    readonly now: Instant
+    readonly networks: ReadonlyArray<LocalNetwork>
+    readonly size: boolean
+    readonly level: string
+  },
 ): object {
   return {
     Id: container.Id,
@@ -124,6 +131,7 @@ export function renderListed(
     Labels: container.Request.labels,
     State: container.State.Status,
     Status: statusText(container, around.now),
+    ...(atLeast(around.level, "1.52") && { Health: healthSummary(container) }),
     HostConfig: { NetworkMode: container.Settings ? container.Settings.HostConfig.NetworkMode || "bridge" : "default" },
     NetworkSettings: { Networks: endpoints(container, around.networks) },
     Mounts: mountPoints(container, engine.volumes()),

@@ -1,12 +1,14 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Stream from "effect/Stream"
+import { atLeast } from "../../../core/api-version.ts"
 import { apiError } from "../../../core/errors.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
 import { defaultStopGracePeriod } from "../../../core/model/defaults.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
 import { type Gateway, guestHeader } from "../../../nodes/api/backend.ts"
 import { listAt, objectAt } from "../../../nodes/api/json.ts"
+import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
 import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../../nodes/api/route.ts"
 import type { ContainerRequest } from "../../../nodes/engine/engine.ts"
@@ -34,7 +36,9 @@ import { isOwnPlatform } from "./platform.ts"
 export const containerRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/containers/json", (call) => list(gateway, engine, call)),
   route("GET", "/containers/:name/json", (call) =>
-    Effect.map(find(engine, call), (container) => json(renderContainer(engine, container, gateway.local().networks))),
+    Effect.zipWith(find(engine, call), ApiLevel, (container, level) =>
+      json(renderContainer(engine, container, gateway.local().networks, level)),
+    ),
   ),
   route("GET", "/containers/:name/logs", (call) =>
     Effect.flatMap(find(engine, call), (container) => containerLogs(engine, container, call)),
@@ -71,7 +75,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine,
     .filter(({ State }) => all || isUp(State))
     .filter((container) => containerMatches(container, filters, engine.containers()))
   const { now, networks } = gateway.local()
-  const around = { now, networks, size: call.flag("size") }
+  const around = { now, networks, level: yield* ApiLevel, size: call.flag("size") }
   const shown = limit > 0 ? found.slice(0, limit) : found
   return json(shown.map((container) => renderListed(engine, container, around)))
 })
@@ -90,6 +94,10 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const name = call.query("name")?.replace(/^\//, "") || containerName(containerId, isTaken)
   const wrongName = nameError(name)
   if (wrongName) return yield* Effect.fail(apiError(400, wrongName))
+  if (body.MacAddress && atLeast(yield* ApiLevel, "1.52"))
+    return yield* Effect.fail(
+      apiError(400, "container-wide MAC address no longer supported; use endpoint-specific MAC address instead"),
+    )
   const host = objectAt(body, "HostConfig")
   const named = (one: string) => networkOwner(`container:${one}`, engine.containers())
   const refused = hostConfigError(host, { cpus: gateway.local().cpus, find: named }, body)

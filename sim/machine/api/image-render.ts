@@ -1,5 +1,6 @@
 import { atLeast } from "../../../core/api-version.ts"
 import { fromRfc3339 } from "../../../core/instant.ts"
+import { objectAt, withoutEmpty } from "../../../nodes/api/json.ts"
 import type { SimulatedImage } from "../engine/image.ts"
 
 const seconds = (time: string): number => Math.floor(fromRfc3339(time) / 1_000)
@@ -48,7 +49,16 @@ export function sharedSizes(images: ReadonlyArray<SimulatedImage>): ReadonlyMap<
 }
 
 /** `docker image inspect`. */
-export const renderImage = (image: SimulatedImage, level: string): object => ({
+export function renderImage(image: SimulatedImage, level: string): object {
+  const all = withAllMembers(image, level)
+  if (!atLeast(level, "1.52")) return all
+  return {
+    ...withoutEmpty(all, ["Parent", "Comment", "DockerVersion", "Author"]),
+    Config: withoutEmpty(objectAt(all, "Config")),
+  }
+}
+
+const withAllMembers = (image: SimulatedImage, level: string): object => ({
   Id: image.Id,
   RepoTags: image.References,
   RepoDigests: image.Digests,

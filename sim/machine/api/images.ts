@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import { atLeast } from "../../../core/api-version.ts"
 import { apiError } from "../../../core/errors.ts"
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import { readableAuth } from "../../../core/registry-auth.ts"
@@ -67,6 +68,8 @@ function matches(reference: string, pattern: string): boolean {
 }
 
 const look = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
+  if (call.param("*").endsWith("/attestations") && atLeast(yield* ApiLevel, "1.55"))
+    return yield* Effect.fail(apiError(501, "the legacy image store does not support attestations"))
   const [, name = "", what] = /^(.+)\/(json|history)$/.exec(call.param("*")) ?? []
   if (what === undefined) return pageNotFound
   const image = yield* findImage(engine, name)

@@ -1,9 +1,11 @@
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
+import { atLeast } from "../../../core/api-version.ts"
 import { apiError } from "../../../core/errors.ts"
 import { fromRfc3339, type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { Gateway } from "../../../nodes/api/backend.ts"
+import { ApiLevel } from "../../../nodes/api/protocol-version.ts"
 import { json, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"
 import { isUp, type SimulatedContainer, shownCommand } from "../engine/container.ts"
@@ -59,11 +61,12 @@ const every_ms = 1_000
 const stats = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const { Id } = yield* findContainer(engine, call.param("name"))
   const isOnce = call.query("stream") !== undefined && !call.flag("stream")
+  const system = atLeast(yield* ApiLevel, "1.52") && { os_type: "linux" }
   let before: Sample | undefined
   const look = (): Buffer => {
     const container = engine.containers().find((one) => one.Id === Id)
     const sample = container && sampleOf(gateway, engine, container)
-    const text = JSON.stringify(container ? render(container, sample, before) : {})
+    const text = JSON.stringify(container ? { ...render(container, sample, before), ...system } : {})
     before = sample
     return Buffer.from(`${text}\n`)
   }

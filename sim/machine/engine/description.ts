@@ -1,11 +1,17 @@
 import { builtInPlugins, type NodeDescription } from "../../../core/model/node.ts"
 
-/** The Docker version that is simulated. */
+/** The Docker version that is simulated unless a host has another. */
 export const simulatedEngineVersion = "28.5.2"
 
 const ownPlugins = builtInPlugins.flatMap(([Type, names]) => names.map((Name) => ({ Type, Name })))
 
+/** The versions that a host can have. */
+export const isEngineVersion = (text: unknown): boolean =>
+  typeof text === "string" && /^(28\.5|29\.[0-7])\.\d{1,2}$/.test(text)
+
 export interface HostSize {
+  /** Such as "29.7.2". Its API has the levels of that release. */
+  readonly engineVersion?: string
   readonly NanoCPUs?: number
   readonly MemoryBytes?: number
   /** Engine labels, for constraints such as engine.labels.disk==ssd. */
@@ -25,7 +31,7 @@ export const describeHost = (hostname: string, size: HostSize = {}): NodeDescrip
   Platform: { Architecture: "x86_64", OS: "linux" },
   Resources: { NanoCPUs: size.NanoCPUs ?? 4e9, MemoryBytes: size.MemoryBytes ?? 8 * 1024 ** 3 },
   Engine: {
-    EngineVersion: simulatedEngineVersion,
+    EngineVersion: size.engineVersion ?? simulatedEngineVersion,
     ...(size.labels === undefined ? {} : { Labels: size.labels }),
     Plugins: size.plugins ? [...ownPlugins, ...size.plugins] : ownPlugins,
   },

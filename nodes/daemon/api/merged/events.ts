@@ -3,12 +3,13 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
+import { atLeast } from "../../../../core/api-version.ts"
 import { type ApiError, apiError } from "../../../../core/errors.ts"
 import type { Gateway } from "../../../api/backend.ts"
-import { eventQuery, messages } from "../../../api/events.ts"
+import { eventFormat, eventQuery, messages } from "../../../api/events.ts"
+import { ApiLevel } from "../../../api/protocol-version.ts"
 import { streamed } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
-import { renderMessage } from "../../../engine/event-message.ts"
 import { openEngine } from "../../engine-client.ts"
 import type { EngineState } from "../../engine-state.ts"
 
@@ -21,13 +22,19 @@ export const eventRoutes = (engine: EngineState, gateway: Gateway): ReadonlyArra
     Effect.gen(function* () {
       const query = yield* eventQuery(call)
       const parameters = ["since", "until", "filters"].map((key) => [key, call.query(key)])
-      const asked = openEngine(engine.address, { path: "/events", query: Object.fromEntries(parameters) }).pipe(
-        Effect.catch((error) => (error.status === 503 ? Effect.succeed(undefined) : Effect.fail(error))),
-      )
+      const level = yield* ApiLevel
+      const { contentType, encode } = eventFormat(gateway, call, level)
+      // Earlier engines say the same at every level.
+      const path = atLeast(engine.info.apiVersion, "1.52") ? `/v${level}/events` : "/events"
+      const asked = openEngine(engine.address, {
+        path,
+        headers: { Accept: contentType },
+        query: Object.fromEntries(parameters),
+      }).pipe(Effect.catch((error) => (error.status === 503 ? Effect.succeed(undefined) : Effect.fail(error))))
       const answer = engine.error === undefined ? yield* asked : undefined
-      const swarm = Stream.map(messages(gateway, query), (message) => Buffer.from(renderMessage(message)))
+      const swarm = Stream.map(messages(gateway, query), encode)
       const merged: Stream.Stream<Uint8Array, ApiError> = answer ? Stream.merge(wholeLines(answer), swarm) : swarm
-      return streamed(merged, "application/json")
+      return streamed(merged, contentType)
     }),
   ),
 ]

@@ -1,12 +1,14 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import * as Result from "effect/Result"
+import { atLeast } from "../../../../core/api-version.ts"
 import { type ApiError, apiError, notFound } from "../../../../core/errors.ts"
 import { NetworkCreate, predefinedNetworks, serviceNetworks } from "../../../../core/model/network.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { ask } from "../../../api/control-request.ts"
 import { type Json, objectAt } from "../../../api/json.ts"
 import { networkScopes, noConfiguration } from "../../../api/networks.ts"
+import { ApiLevel } from "../../../api/protocol-version.ts"
 import { json, nothing } from "../../../api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../api/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
@@ -48,6 +50,7 @@ const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm
   const name = call.param("name")
   const scope = call.query("scope") ?? ""
   const verbose = yield* fromAnswer(call.bool("verbose"))
+  const status = atLeast(yield* ApiLevel, "1.52")
   if (!networkScopes.includes(scope)) return yield* Effect.fail(notFound("network", name))
   const found = yield* Effect.result(localNetwork(engine, name, verbose))
   const isAway = Result.isFailure(found) && found.failure.status === 503
@@ -56,7 +59,7 @@ const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm
   if (local && scope !== "swarm" && isExactly(local, name)) return json(local)
   if (scope === "local") return local ? json(local) : yield* Effect.fail(notFound("network", name))
   return yield* Effect.matchEffect(
-    ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose }),
+    ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose, ...(status && { status }) }),
     {
       onSuccess: (network) => Effect.map(withContainers(engine, network), (whole) => json(whole)),
       onFailure: (error) => {

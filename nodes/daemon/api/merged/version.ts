@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import { drydockVersion } from "../../../../core/version.ts"
 import { listAt, objectAt } from "../../../api/json.ts"
-import { apiVersion, lowerVersion } from "../../../api/protocol-version.ts"
+import { apiVersion, highestApiVersion, lowerVersion } from "../../../api/protocol-version.ts"
 import { json } from "../../../api/reply.ts"
 import { type Route, route } from "../../../api/route.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
@@ -20,9 +20,9 @@ export const versionRoutes = (engine: UnixAddress): ReadonlyArray<Route> => [
         Platform: { Name: named },
         Components: [
           ...listAt(own, "Components"),
-          { Name: "Drydock", Version: drydockVersion, Details: { ApiVersion: apiVersion, Swarm: "Drydock" } },
+          { Name: "Drydock", Version: drydockVersion, Details: { ApiVersion: highestApiVersion, Swarm: "Drydock" } },
         ],
-        ApiVersion: lowerVersion(typeof own.ApiVersion === "string" ? own.ApiVersion : apiVersion, apiVersion),
+        ApiVersion: lowerVersion(typeof own.ApiVersion === "string" ? own.ApiVersion : apiVersion, highestApiVersion),
       })
     }),
   ),

@@ -257,3 +257,27 @@ describe("the other end of a tunnel", () => {
     expect(far.count).toBe(0)
   })
 })
+
+test("a port that is handed over is forwarded while another listens, without a gap when that one lets go, and can be given back", async () => {
+  const other = createServer()
+  toClose.push(() => other.close())
+  const port = await listening(other)
+  const forwarded: Array<boolean> = []
+  scope = Effect.runSync(Scope.make())
+  const made = makeIngress({
+    ...{ nodeId: "here", host, addressOf: () => host, warn: () => {}, tunnel: { open: () => duplexPair()[0] } },
+    forward: async (routes) => void forwarded.push(routes.some(({ targets }) => targets.length > 0)),
+  })
+  const ingress = Effect.runSync(Scope.provide(made, scope))
+  await ingress.handOver([{ protocol: "tcp", port }])
+  ingress.set([{ protocol: "tcp", publishedPort: port, targets: [{ nodeId: "here", taskId: "t", port: 80 }] }])
+  expect(new Set(forwarded.splice(0))).toEqual(new Set([false]))
+  await ingress.handOver([{ protocol: "tcp", port, to: port, listen: true }])
+  await until(() => forwarded.length > 1)
+  await new Promise((resolve) => other.close(resolve))
+  await ingress.handOver([])
+  expect(ingress.ports()).toMatchObject([{ listening: true }])
+  await ingress.handOver([{ protocol: "tcp", port, to: port }])
+  expect(await listening(other, port)).toBe(port)
+  expect(new Set(forwarded)).toEqual(new Set([true]))
+})

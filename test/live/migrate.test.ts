@@ -1,0 +1,142 @@
+import { execFile } from "node:child_process"
+import { createHash } from "node:crypto"
+import { join } from "node:path"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { call } from "../../bench/live/api.ts"
+import { answering } from "../../bench/live/cluster.ts"
+import { missingDockerd } from "../../bench/live/dockerd.ts"
+import { eventually } from "../../bench/live/eventually.ts"
+import { within } from "../../bench/live/lan.ts"
+import { Site } from "../../bench/live/migration/site.ts"
+import { bank, password, ports } from "../../bench/live/migration/stacks.ts"
+import { main } from "../../bench/live/node-process.ts"
+
+const project = `
+name: notes
+services:
+  store:
+    image: busybox:1.36
+    command: [sh, -c, "echo start >>/data/index.html; exec httpd -f -p 80 -h /data"]
+    stop_signal: SIGKILL
+    restart: always
+    ports: ["8090:80"]
+    volumes: ["data:/data"]
+volumes:
+  data: {}
+`
+
+const succeeded = { exitCode: 0, output: expect.any(String) }
+
+/** One host, and each test goes on from the one before. Several hosts, load and interruptions: `npm run bench:migration`. */
+describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in its own swarm mode", () => {
+  let site: Site
+  const poll = (what: string, attempt: () => Promise<string>) => eventually(what, attempt, { every_ms: 500 })
+  const containerOf = (name: string) =>
+    eventually(name, async () => (await site.docker("ps", "-qf", `name=${name}`)) || false, { every_ms: 500 })
+
+  beforeAll(async () => {
+    site = await Site.start(1, 0)
+    site.write("password.bin", password)
+    await site.docker("node", "update", "--label-add", "disk=ssd", "manager1")
+    // Its containers are to outlast a restart of the daemon, however slow this host is.
+    await site.docker("swarm", "update", "--dispatcher-heartbeat", "2m")
+    await site.deploy({ bank })
+  })
+
+  afterAll(() => site?.end())
+
+  it("says so, and founds a swarm on free ports and addresses, whose networks may have the same names", async () => {
+    const { output } = await site.run(["-H", `unix://${site.first.daemon.socketPath}`, "swarm", "init"])
+    expect(output).toMatch(/:2378\n.*own swarm mode is active/s)
+    expect(await site.first.daemon.get("/swarm")).toMatchObject({
+      DataPathPort: 4790,
+      DefaultAddrPool: ["10.248.0.0/14"],
+    })
+    await site.drydock("network", "create", "-d", "overlay", "bank_back")
+    expect(await site.drydock("network", "ls", "-f", "driver=overlay", "--format", "{{.Name}}")).toBe(
+      "bank_back\ningress",
+    )
+    await site.drydock("swarm", "leave", "--force")
+  })
+
+  it("finds out if the engine would not see its mounts", async () => {
+    const { socketPath, namespace } = site.first.engine
+    const check = [
+      main,
+      "daemon",
+      "--check",
+      "--engine",
+      `unix://${socketPath}`,
+      "--data-dir",
+      join(site.folder, "apart"),
+      "-H",
+      `unix://${site.folder}/apart.sock`,
+    ]
+    const said = await new Promise((resolve) =>
+      execFile(...within(namespace, "unshare", ["--mount", process.execPath, ...check]), (_, out) => resolve(out)),
+    )
+    expect(said).toMatch(/MISSING +the engine does not see what is mounted/)
+  })
+
+  it("takes over a stack with its volume and secret, and keeps its network when the engine leaves", async () => {
+    expect(await site.migrate(["--finish", "--settle=0s"])).toEqual(succeeded)
+    expect(await site.docker("info", "-f", "{{.Swarm.LocalNodeState}}")).toBe("inactive")
+    const sum = createHash("md5").update(password).digest("hex")
+    const teller = await containerOf("bank_teller")
+    expect(await poll("the name", () => site.docker("exec", teller, "wget", "-qO-", "http://database/"))).toBe(
+      `${sum}\n${sum}`,
+    )
+    expect(await poll("the port", () => site.fetch(site.first, ports.db))).toBe(`${sum}\n${sum}`)
+  })
+
+  it("makes a compose project a stack, and a project again", async () => {
+    const file = site.write("compose.yaml", project)
+    await site.docker("compose", "-f", file, "up", "-d")
+    const migrate = (...args: ReadonlyArray<string>) =>
+      site.run(["migrate", "--daemon", `unix://${site.first.daemon.socketPath}`, "--yes", "--settle=0s", ...args])
+    const starts = async () => (await poll("the port", () => site.fetch(site.first, 8090))).split("\n").length
+    expect(await starts()).toBe(1)
+    const other = site.write(
+      "other.yaml",
+      project.replace("8090:80", "127.0.0.1:8090:80").replace("data: {}", "data: { name: empty }"),
+    )
+    expect((await migrate(other)).output).toMatch(
+      /open on all addresses.*has notes_data at \/data.*Nothing was changed/s,
+    )
+    expect(await migrate(file)).toEqual(succeeded)
+    expect(await starts()).toBe(2)
+    expect(await migrate("--back")).toEqual(succeeded)
+    expect(await starts()).toBe(3)
+    expect(await site.docker("inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", "notes-store-1")).toBe("always")
+    expect(await site.docker("exec", "notes-store-1", "wget", "-qO-", "http://store/")).toContain("start")
+    expect(await migrate(file, "--finish")).toEqual(succeeded)
+    expect([await starts(), await site.docker("ps", "-aqf", "name=notes-store")]).toEqual([4, ""])
+  })
+
+  it("shows the swarm to a task that mounts the engine's socket, also after its own restart", async () => {
+    const { engine, daemon } = site.first
+    const mount = `type=bind,src=${engine.socketPath},dst=/var/run/docker.sock,ro`
+    await site.drydock(
+      "service",
+      "create",
+      "-d",
+      "--no-resolve-image",
+      "--name",
+      "proxy",
+      "--mount",
+      mount,
+      "busybox",
+      "sleep",
+      "1d",
+    )
+    const proxy = await containerOf("proxy")
+    const root = `/proc/${await site.docker("inspect", "-f", "{{.State.Pid}}", proxy)}/root`
+    const socket = root + (await site.docker("exec", proxy, "realpath", "/var/run/docker.sock"))
+    await daemon.end("SIGTERM")
+    daemon.start()
+    await answering(daemon)
+    await eventually("the swarm is seen", async () =>
+      expect((await call(socket, "GET", "/services/proxy")).status).toBe(200),
+    )
+  })
+})
