@@ -21,6 +21,9 @@ export class ResponseError extends CliError {
   }
 }
 
+/** The engine was not reached, or the connection broke: the request may or may not have taken effect. */
+export class ConnectionError extends CliError {}
+
 /** Invalid arguments. Docker prints the command's usage after the message. */
 export class UsageError extends Error {
   override readonly name = "HelpWanted"

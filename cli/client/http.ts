@@ -8,7 +8,7 @@ import {
   send,
   type TlsOptions,
 } from "../../nodes/engine/client/client.ts"
-import { CliError, ResponseError } from "../errors.ts"
+import { CliError, ConnectionError, ResponseError } from "../errors.ts"
 import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { addressOf } from "./host.ts"
 
@@ -84,7 +84,7 @@ const notAnEngine = (host: string): CliError =>
   new CliError(`${host} answers, but not as a cluster does: is that its address?`)
 
 const connectionLost = (host: string, error: unknown): CliError =>
-  new CliError(`${host} ended the stream: ${error instanceof Error ? error.message : String(error)}`)
+  new ConnectionError(`${host} ended the stream: ${error instanceof Error ? error.message : String(error)}`)
 
 const refused = new Set([
   "ECONNREFUSED",
@@ -98,10 +98,10 @@ const refused = new Set([
 
 function unreachable(host: string, error: unknown): CliError {
   const code = error instanceof Error && "code" in error ? String(error.code) : ""
-  if (refused.has(code)) return new CliError(`cannot reach ${host}: is a cluster running? try: drydock sim`)
+  if (refused.has(code)) return new ConnectionError(`cannot reach ${host}: is a cluster running? try: drydock sim`)
   if (code === "ECONNRESET") {
-    return new CliError(`${host} took the connection and cut it: is that machine down? try: drydock machine ls`)
+    return new ConnectionError(`${host} took the connection and cut it: is that machine down? try: drydock machine ls`)
   }
-  if (code === "EACCES") return new CliError(`permission denied while trying to connect to ${host}`)
-  return new CliError(`error during connect: ${host}: ${error instanceof Error ? error.message : String(error)}`)
+  if (code === "EACCES") return new ConnectionError(`permission denied while trying to connect to ${host}`)
+  return new ConnectionError(`error during connect: ${host}: ${error instanceof Error ? error.message : String(error)}`)
 }

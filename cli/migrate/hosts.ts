@@ -1,3 +1,4 @@
+import { withoutAdvice } from "./run-steps.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { parseHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
@@ -121,9 +122,7 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
 export const noDaemon = (target: string, error: unknown): string =>
   `no daemon of this release answers at ${target}${reasonOf(error)}. Start it there: drydock daemon`
 
-/** Without the client's advice to start a simulation. */
-export const reasonOf = (error: unknown): string =>
-  messageOf(error).includes("try: drydock") ? "" : ` (${messageOf(error)})`
+export const reasonOf = (error: unknown): string => ` (${withoutAdvice(messageOf(error))})`
 
 interface Stats {
   readonly memory_stats?: { readonly stats?: { readonly anon?: number; readonly rss?: number } }

@@ -17,7 +17,7 @@ import { addressOf, type Connect, daemonBeside, localDaemon, localEngine } from 
 import { exclusively, Journal } from "./journal.ts"
 import type { Proposal } from "./plan.ts"
 import { projectMigration } from "./project-steps.ts"
-import { goBack, goForward } from "./run-steps.ts"
+import { goBack, goForward, withoutAdvice } from "./run-steps.ts"
 
 const noWayBack = "After --finish there is no way back."
 
@@ -186,7 +186,7 @@ async function carryOut(cli: Cli, migration: Migration, journal: Journal, flags:
     }
     if (journal.isFinishing) await goForward(cli, steps, journal)
   } catch (error) {
-    throw error instanceof CliError ? new CliError(`${error.message}\n\n${ways()}`, error.exitCode) : error
+    throw error instanceof CliError ? new CliError(`${withoutAdvice(error.message)}\n\n${ways()}`, error.exitCode) : error
   }
   if (journal.isFinishing) journal.remove()
   const state = journal.done < migration.steps.length ? `Paused after ${flags.until}` : "Everything runs on Drydock"

@@ -1,5 +1,5 @@
 import type { Cli } from "../cli.ts"
-import { CliError, interrupted } from "../errors.ts"
+import { CliError, ConnectionError, interrupted } from "../errors.ts"
 
 /** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
 export interface MigrationStep {
@@ -40,10 +40,10 @@ export async function goForward(
         : undefined
     cli.out(`[${progress.done + 1}/${steps.length}] ${titleOf(step)}\n`)
     try {
-      await step.run()
+      await persistently(cli, step.run)
     } catch (error) {
       if (!stacks || !(error instanceof CliError)) throw error
-      cli.err(`${error.message}\n`)
+      cli.err(`${withoutAdvice(error.message)}\n`)
       await goBack(cli, steps, progress, first)
       throw new CliError(`${stacks.join(", ")}: not moved, and running as before.`)
     } finally {
@@ -66,9 +66,27 @@ export async function goBack(
     progress.record(index)
     if (step?.undo === undefined) continue
     cli.out(`[${index + 1}/${steps.length}] undoing: ${titleOf(step)}\n`)
-    await step.undo()
+    await persistently(cli, step.undo)
   }
 }
+
+const attempts_max = 3
+
+/** A connection that breaks once is no reason to turn round. */
+async function persistently(cli: Cli, act: () => Promise<unknown>): Promise<unknown> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await act()
+    } catch (error) {
+      if (!(error instanceof ConnectionError) || attempt === attempts_max) throw error
+      cli.out(`   trying again: ${withoutAdvice(error.message)}\n`)
+      await cli.sleep(1_000)
+    }
+  }
+}
+
+/** The client's advice is about simulations. */
+export const withoutAdvice = (message: string): string => message.replace(/: is [\w ]+\? try: drydock.*/, "")
 
 const titleOf = ({ title, stacks }: MigrationStep): string => (stacks ? `${stacks.join(", ")}: ${title}` : title)
 
@@ -89,7 +107,7 @@ export async function waitFor({ cli, timeout_ms }: Waiting, missing: () => Promi
   for (let reported = begun; ; await cli.sleep(poll_ms)) {
     const reason = await missing().catch((error: unknown) => {
       if (!(error instanceof CliError) || error instanceof PermanentError) throw error
-      return error.message
+      return withoutAdvice(error.message)
     })
     if (reason === undefined) return
     if (cli.now() - begun > timeout_ms)

@@ -23,7 +23,7 @@ const bank = stack(
 )
 const small = stack({ web: 'ports: ["80:80"]' })
 
-const succeeded = { exitCode: 0, output: expect.any(String) }
+const succeeded = { exitCode: 0, output: expect.not.stringMatching(/In the way|To go on/) }
 const journalOf = (site: TwoSwarms): string => join(site.folder, "drydock-migration.json")
 const specsOf = (site: TwoSwarms) => site.old.services().map(({ Spec }) => Spec)
 
@@ -186,9 +186,9 @@ describe("the plan", () => {
   it.each([
     [
       "a volume that is not pinned",
-      "volumes: [v:/v]",
-      "volumes: { v: {} }",
-      /s_a: it has s_v on node\d.*--constraint-add/,
+      "volumes: [vol:/v]",
+      "volumes: { vol: {} }",
+      /s_a: it has s_vol on node\d.*--constraint-add/,
       "--any-host=s_a",
     ],
     [
