@@ -2,7 +2,7 @@ import assert from "node:assert/strict"
 import { spawn } from "node:child_process"
 import { createHash } from "node:crypto"
 import { once } from "node:events"
-import { existsSync } from "node:fs"
+import { existsSync, readFileSync } from "node:fs"
 import { loadavg } from "node:os"
 import { fileURLToPath } from "node:url"
 import { interrupted } from "./interrupted.ts"
@@ -106,5 +106,6 @@ try {
   console.error(error)
   process.exitCode = 1
 }
+for (const { engine } of site.hosts) echo(/panic.{0,3000}/s.exec(readFileSync(`${engine.folder}/log`, "utf8"))?.[0] ?? "")
 await site.end()
 process.exit()

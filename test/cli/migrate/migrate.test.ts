@@ -72,7 +72,6 @@ describe("a migration", () => {
     expect(moved).toEqual(succeeded)
     expectMoved(site)
     expect(site.old.running()).toEqual([])
-    copyFileSync(journalOf(site), "test/cli/migrate/journal-1.json") //TMP
     expect(moved.output + readFileSync(journalOf(site), "utf8")).not.toMatch(/hunter2|aHVudGVyMg|swordfish|SWMTKN/)
     expect(await site.run(["--finish", "--yes"])).toEqual(succeeded)
     expect(site.old.world.hosts.map(({ nodeId }) => nodeId)).toEqual(["", ""])
@@ -131,7 +130,8 @@ describe("a migration", () => {
     const site = new TwoSwarms({ small })
     site.reached = ["node1"]
     site.observe = (text = "") => {
-      if (/On node2.*swarm join --token SWMTKN/s.test(text)) site.new.join("node2", "worker")
+      const [, token, listenAddr = "", advertiseAddr = "", remote = ""] = /On node2.*swarm join --token (\S+) --listen-addr (\S+) --advertise-addr (\S+) (\S+)/s.exec(text) ?? []
+      if (token) site.new.apply({ type: "join", host: "node2", request: { token, listenAddr, advertiseAddr, remoteAddrs: [remote], availability: "active" } })
       if (/On node2.*swarm leave/s.test(text)) site.old.leave("node2")
     }
     expect(await site.migrate("--finish")).toEqual(succeeded)

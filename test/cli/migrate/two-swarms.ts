@@ -74,7 +74,7 @@ export class TwoSwarms {
     return this.run([
       "--yes",
       "--settle=500ms",
-      "--timeout=40s",
+      
       ...this.reached.flatMap((name) => ["--node", `${name}=old://${name},new://${name}`]),
       ...args,
     ])
@@ -144,11 +144,9 @@ export class TwoSwarms {
   async #during(request: Request, answer: (request: Request) => Promise<Response>): Promise<Response> {
     if (this.writes >= this.killAt) throw new Killed()
     const response = answer(request)
-    const end = this.old.now + 60_000
-    while ((await Promise.race([response, turn()])) === undefined) {
-      if (this.old.now > end) throw new Error(`no answer to ${request.url}`)
-      this.#pass(10)
-    }
+    // What takes longer waits for something else than the clock, such as a module to be loaded.
+    const end = this.old.now + 30_000
+    while (this.old.now < end && (await Promise.race([response, turn()])) === undefined) this.#pass(10)
     if (request.method !== "GET" && ++this.writes >= this.killAt) throw new Killed()
     return await response
   }
