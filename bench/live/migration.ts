@@ -106,6 +106,7 @@ try {
   console.error(error)
   process.exitCode = 1
 }
-for (const { engine } of site.hosts) echo(/panic.{0,3000}/s.exec(readFileSync(`${engine.folder}/log`, "utf8"))?.[0] ?? "")
+for (const { engine } of site.hosts)
+  echo(/panic.{0,3000}/s.exec(readFileSync(`${engine.folder}/log`, "utf8"))?.[0] ?? "")
 await site.end()
 process.exit()

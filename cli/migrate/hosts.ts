@@ -1,4 +1,3 @@
-import { withoutAdvice } from "./run-steps.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { parseHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
@@ -10,6 +9,7 @@ import type { ContainerSummary, Node } from "../client/types.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { membershipOf } from "./inventory.ts"
 import type { PlannedHost } from "./plan.ts"
+import { withoutAdvice } from "./run-steps.ts"
 
 export const localEngine = "unix:///var/run/docker.sock"
 export const localDaemon = "unix:///run/drydock.sock"

@@ -186,7 +186,9 @@ async function carryOut(cli: Cli, migration: Migration, journal: Journal, flags:
     }
     if (journal.isFinishing) await goForward(cli, steps, journal)
   } catch (error) {
-    throw error instanceof CliError ? new CliError(`${withoutAdvice(error.message)}\n\n${ways()}`, error.exitCode) : error
+    throw error instanceof CliError
+      ? new CliError(`${withoutAdvice(error.message)}\n\n${ways()}`, error.exitCode)
+      : error
   }
   if (journal.isFinishing) journal.remove()
   const state = journal.done < migration.steps.length ? `Paused after ${flags.until}` : "Everything runs on Drydock"

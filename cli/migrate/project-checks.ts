@@ -51,9 +51,7 @@ interface ProjectCheckInput {
 const harmless = [
   "attach",
   "build",
-  "container_name",
   "develop",
-  "expose",
   "platform",
   "ports.app_protocol",
   "ports.name",
@@ -96,8 +94,8 @@ function* projectRefusals({
     yield "the daemon's swarm has other nodes, where tasks would not find the volumes"
   if (swarm?.services.some(({ Spec }) => Spec.Labels?.[namespaceLabel] === specs.namespace))
     yield `there is a stack ${specs.namespace} already`
-  for (const { key, location } of ignored.uses.filter(({ key }) => !harmless.includes(key)))
-    yield `line ${location.line}: a swarm has no ${key}${key === "ports.host_ip" ? ", so the port would be open on all addresses" : ""}`
+  for (const key of ignored.unsupported.filter((key) => !harmless.includes(key)))
+    yield `a swarm has no ${key}${key === "ports.host_ip" ? ", so the port would be open on all addresses" : ""}`
   for (const { name, body } of specs.networks)
     if ((body.Driver || "overlay") !== "overlay")
       yield `network ${name}: remove "driver: ${body.Driver}", since services need an overlay`

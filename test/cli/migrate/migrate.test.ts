@@ -130,8 +130,14 @@ describe("a migration", () => {
     const site = new TwoSwarms({ small })
     site.reached = ["node1"]
     site.observe = (text = "") => {
-      const [, token, listenAddr = "", advertiseAddr = "", remote = ""] = /On node2.*swarm join --token (\S+) --listen-addr (\S+) --advertise-addr (\S+) (\S+)/s.exec(text) ?? []
-      if (token) site.new.apply({ type: "join", host: "node2", request: { token, listenAddr, advertiseAddr, remoteAddrs: [remote], availability: "active" } })
+      const [, token, listenAddr = "", advertiseAddr = "", remote = ""] =
+        /On node2.*swarm join --token (\S+) --listen-addr (\S+) --advertise-addr (\S+) (\S+)/s.exec(text) ?? []
+      if (token)
+        site.new.apply({
+          type: "join",
+          host: "node2",
+          request: { token, listenAddr, advertiseAddr, remoteAddrs: [remote], availability: "active" },
+        })
       if (/On node2.*swarm leave/s.test(text)) site.old.leave("node2")
     }
     expect(await site.migrate("--finish")).toEqual(succeeded)

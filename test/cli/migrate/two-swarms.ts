@@ -74,7 +74,7 @@ export class TwoSwarms {
     return this.run([
       "--yes",
       "--settle=500ms",
-      
+
       ...this.reached.flatMap((name) => ["--node", `${name}=old://${name},new://${name}`]),
       ...args,
     ])

@@ -81,7 +81,10 @@ describe("simulated hosts of Docker 29", () => {
   it("take swap limits of services from 1.52 on", async () => {
     const Resources = { Limits: { MemoryBytes: 2 ** 26 }, SwapBytes: 2 ** 20 }
     for (const minor of [51, 52])
-      await post(`/v1.${minor}/services/create`, { Name: `s${minor}`, TaskTemplate: { ContainerSpec: { Image: "nginx" }, Resources } })
+      await post(`/v1.${minor}/services/create`, {
+        Name: `s${minor}`,
+        TaskTemplate: { ContainerSpec: { Image: "nginx" }, Resources },
+      })
     expect(await get("/services/s52")).toHaveProperty("Spec.TaskTemplate.Resources", Resources)
     expect(await get("/services/s51")).toHaveProperty("Spec.TaskTemplate.Resources", { Limits: Resources.Limits })
   })
