@@ -7,7 +7,7 @@ import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { highestApiVersion } from "../../nodes/api/protocol-version.ts"
 import type { Service } from "../client/types.ts"
-import { eligibleNodes, isData, isEngineSocket } from "./groups.ts"
+import { eligibleNodes, isData } from "./groups.ts"
 import { type HostSurvey, serviceIdLabel } from "./hosts.ts"
 import type { Inventory } from "./inventory.ts"
 import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
@@ -207,7 +207,7 @@ function* memoryWarnings({ plan, surveys }: CheckInput): Sentences {
 function* serviceWarnings(service: Service, move: ServiceMove, { surveys }: CheckInput): Sentences {
   const { Spec } = service
   const ports = portsOf(service)
-  if (mountsOf(Spec).some(isEngineSocket))
+  if (move.usesApi)
     yield "it uses the Docker API, and sees only the swarm that it runs in. If it changes services, scale it to 0 until the move is over"
   if (ports.some((port) => isHostPort(port) && !port.PublishedPort)) yield "its host ports get other numbers"
   if (ports.some(({ Protocol }) => Protocol === "udp"))

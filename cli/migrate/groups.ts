@@ -65,7 +65,7 @@ function connected<A>(
   return components.map((one) => one.items)
 }
 
-export const isEngineSocket = ({ Source = "" }: Mount): boolean => Source.endsWith("/docker.sock")
+const isEngineSocket = ({ Source = "" }: Mount): boolean => Source.endsWith("/docker.sock")
 
 /** A named volume, or a path of the host that the container may write to. */
 export function isData(mount: Mount): boolean {
@@ -101,8 +101,19 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
     if (!isHostPort(config)) return [{ protocol, port, target }]
     return order === "start-first" ? [{ protocol, port, target, standIn: freePort() }] : []
   })
+  const usesApi = mountsOf(Spec).some(isEngineSocket)
   const givesUp = Condition === "none" || MaxAttempts > 0
-  return { id: ID, name: Spec.Name, order, reason, givesUp, hosts: hosts.toSorted(), ports, digest: digestOf(Spec) }
+  return {
+    id: ID,
+    name: Spec.Name,
+    order,
+    reason,
+    givesUp,
+    usesApi,
+    hosts: hosts.toSorted(),
+    ports,
+    digest: digestOf(Spec),
+  }
 }
 
 /** "" if old and new tasks can run at once. */

@@ -35,6 +35,8 @@ export const ServiceMove = Schema.Struct({
   reason: Schema.String,
   /** Its restart policy may give up while it waits for services that stop first. */
   givesUp: Schema.Boolean,
+  /** It mounts the engine's socket. */
+  usesApi: Schema.Boolean,
   /** The host of each running task. */
   hosts: names,
   ports: Schema.Array(PlannedPort),

@@ -12,13 +12,17 @@ import { type MigrationStep, waitFor } from "./run-steps.ts"
 import { parked, portsOf, resumed, standIn, standInName, translate, withoutHostPorts, withPorts } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
+/** A proxy is healthy before it knows the new tasks: Traefik asks for them so often. */
+const discovery_ms = 15_000
+
 /**
  * The move of a group of stacks. Undone in reverse, it is the same move in the other direction.
  *
  * Each step says anew who has the ports: daemons forget that when they restart.
  */
 export function stackSteps(context: SwarmContext, { stacks, services }: StackGroup): ReadonlyArray<MigrationStep> {
-  const { cli, docker, drydock, settle_ms } = context
+  const { cli, docker, drydock } = context
+  const settle_ms = context.settle_ms + (services.some(({ usesApi }) => usesApi) ? discovery_ms : 0)
   const beside = services.filter(({ order }) => order === "start-first")
   const alone = services.filter(({ order }) => order === "stop-first")
   const resting = services.filter(({ order }) => order === "idle" || order === "parked")
@@ -44,8 +48,10 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await copyObjects(context)
         await ports("old")
         await start(context, await specsOf(context, early))
-        await awaitStart(drydock, withStandIns(early))
+        await drydock.awaitCreated(withStandIns(early))
         await examineNetworks(context, early)
+        await awaitStart(drydock, withStandIns(early))
+        if (alone.length > 0 && early.length > 0) await cli.sleep(settle_ms)
       },
       async undo() {
         await drydock.remove(withStandIns(beside))

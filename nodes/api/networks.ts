@@ -40,7 +40,7 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const name = call.param("name")
   const scope = call.query("scope") ?? ""
   const verbose = yield* fromAnswer(call.bool("verbose"))
-  const status = atLeast(yield* ApiLevel, "1.52")
+  const usage = atLeast(yield* ApiLevel, "1.52")
   if (!networkScopes.includes(scope)) return yield* Effect.fail(notFound("network", name))
   const local = gateway.local().networks
   const own = scope === "swarm" ? undefined : exactly(local, name)
@@ -49,13 +49,13 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
     const addresses = Object.values(endpoints).map(({ IPv4Address }) => IPv4Address)
     return json({
       ...renderLocalNetwork(own, endpoints),
-      ...(status && { Status: renderNetworkStatus(own.IPAM, addresses) }),
+      ...(usage && { Status: renderNetworkStatus(own.IPAM, addresses) }),
     })
   }
   if (scope === "local") return yield* Effect.fail(notFound("network", name))
   return yield* Effect.catch(
     Effect.map(
-      ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose, ...(status && { status }) }),
+      ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose, ...(usage && { usage }) }),
       (network) => json(network),
     ),
     (error) => {

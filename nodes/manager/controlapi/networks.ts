@@ -37,11 +37,11 @@ export function swarmNetworks(networks: ReadonlyArray<Network>, filters: Filters
 
 export function inspectNetwork(
   { tx }: ControlContext,
-  { name, node, verbose, status }: Extract<ControlRequest, { readonly op: "network.inspect" }>,
+  { name, node, verbose, usage }: Extract<ControlRequest, { readonly op: "network.inspect" }>,
 ): Answer<object> {
   return Result.map(resolve(tx, "networks", name), (network) => {
     const Containers = node === undefined ? null : endpointsOn(tx, network, node)
-    const Status = status && renderNetworkStatus(network.Allocation?.IPAM, addressesOn(tx, network.ID))
+    const Status = usage && renderNetworkStatus(network.Allocation?.IPAM, addressesOn(tx, network.ID))
     const shown = { ...renderNetwork(network), Containers, ...(Status && { Status }) }
     // A node shows of others only what it sees.
     if (node === undefined ? !verbose : Containers === null) return shown

@@ -53,7 +53,7 @@ export type ControlRequest =
       readonly name: string
       readonly node?: string
       readonly verbose?: boolean
-      readonly status?: boolean
+      readonly usage?: boolean
     }
   | { readonly op: "network.create"; readonly spec: NetworkCreate }
   | { readonly op: "network.remove"; readonly name: string }

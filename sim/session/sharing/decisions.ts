@@ -68,7 +68,7 @@ export const requests: Decisions<ControlRequest, "op"> = {
   "task.list": filtered,
   "task.inspect": named,
   "network.list": filtered,
-  "network.inspect": { ...named, node: "text", verbose: "plain" },
+  "network.inspect": { ...named, node: "text", verbose: "plain", usage: "plain" },
   "network.create": { spec: "text" },
   "network.remove": named,
   "secret.list": filtered,

@@ -50,7 +50,7 @@ const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm
   const name = call.param("name")
   const scope = call.query("scope") ?? ""
   const verbose = yield* fromAnswer(call.bool("verbose"))
-  const status = atLeast(yield* ApiLevel, "1.52")
+  const usage = atLeast(yield* ApiLevel, "1.52")
   if (!networkScopes.includes(scope)) return yield* Effect.fail(notFound("network", name))
   const found = yield* Effect.result(localNetwork(engine, name, verbose))
   const isAway = Result.isFailure(found) && found.failure.status === 503
@@ -59,7 +59,7 @@ const inspect = Effect.fnUntraced(function* ({ engine, gateway }: EngineAndSwarm
   if (local && scope !== "swarm" && isExactly(local, name)) return json(local)
   if (scope === "local") return local ? json(local) : yield* Effect.fail(notFound("network", name))
   return yield* Effect.matchEffect(
-    ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose, ...(status && { status }) }),
+    ask(gateway, { op: "network.inspect", name, node: gateway.local().nodeId, verbose, ...(usage && { usage }) }),
     {
       onSuccess: (network) => Effect.map(withContainers(engine, network), (whole) => json(whole)),
       onFailure: (error) => {
