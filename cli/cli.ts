@@ -29,6 +29,8 @@ export interface Cli {
   readonly engine: Engine
   /** The address of the engine, as given. */
   readonly host: string
+  /** What --host said, if anything. */
+  readonly hostOption?: string
   readonly tls?: TlsOptions | undefined
   /** Bytes are written as they are: what a container prints need be no text. */
   out(text: string | Uint8Array): void

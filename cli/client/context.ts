@@ -16,14 +16,20 @@ export interface Endpoint {
 /** The folder with the docker CLI's configuration. */
 export const dockerConfig = (env: Env): string => env.DOCKER_CONFIG || join(env.HOME || homedir(), ".docker")
 
+/** Its name; undefined for the default context. */
+export function currentContext(env: Env): string | undefined {
+  const name = env.DOCKER_CONTEXT || valueAt(readJson(join(dockerConfig(env), "config.json")), "currentContext")
+  return typeof name !== "string" || name === "" || name === "default" ? undefined : name
+}
+
 /**
  * The current docker context, from DOCKER_CONTEXT or the docker CLI's configuration; undefined for the default context.
  * Throws CliError if the context does not exist.
  */
 export function contextEndpoint(env: Env): Endpoint | undefined {
   const folder = dockerConfig(env)
-  const name = env.DOCKER_CONTEXT || valueAt(readJson(join(folder, "config.json")), "currentContext")
-  if (typeof name !== "string" || name === "" || name === "default") return undefined
+  const name = currentContext(env)
+  if (name === undefined) return undefined
   // Docker files a context under the hash of its name.
   const hash = createHash("sha256").update(name).digest("hex")
   const endpoint = valueAt(readJson(join(folder, "contexts", "meta", hash, "meta.json")), "Endpoints", "docker")

@@ -51,6 +51,7 @@ class SshAgent extends Agent {
 class SshConnection extends Duplex {
   readonly #ssh: ChildProcessWithoutNullStreams
   readonly #handles: ReadonlyArray<{ ref(): unknown; unref(): unknown }>
+  #isIdle = false
 
   constructor(ssh: ChildProcessWithoutNullStreams) {
     super()
@@ -66,16 +67,20 @@ class SshConnection extends Duplex {
     ssh.stdin.on("error", () => {})
     ssh.on("error", ({ message }) => this.destroy(new Error(`cannot run ssh: ${message}`)))
     ssh.on("close", (code) => {
-      if (code === 0) this.push(null)
+      // Nobody reads the end of an idle one, and the next request would wait on it for ever.
+      if (this.#isIdle) this.destroy()
+      else if (code === 0) this.push(null)
       else this.destroy(new Error(stderr.trim() || `ssh exited with ${code}`))
     })
   }
 
   ref(): void {
+    this.#isIdle = false
     for (const handle of this.#handles) handle.ref()
   }
 
   unref(): void {
+    this.#isIdle = true
     for (const handle of this.#handles) handle.unref()
   }
 

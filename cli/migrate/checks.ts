@@ -102,13 +102,13 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
   else for (const path of read.success.unknown) yield `Drydock does not know ${path}`
   if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started")
     yield "wait until its update has ended"
-  if (UpdateStatus?.State.endsWith("paused"))
+  if (UpdateStatus?.State.endsWith("paused") && move.hosts.length > 0)
     yield "its update is paused, so its tasks are not what its spec says: finish it or roll it back"
   const wanted = Spec.Mode?.Replicated?.Replicas ?? Math.max(1, move.hosts.length)
   if (move.order.endsWith("-first") && move.hosts.length !== wanted)
     yield `${move.hosts.length} of ${wanted} tasks run: repair, scale or remove it first`
   if (
-    move.order === "parked" &&
+    (move.order === "parked" || Spec.Labels?.["swarm.cronjob.enable"] === "true") &&
     input.inventory.tasks.some((task) => task.ServiceID === ID && isOnNode(task.Status.State))
   )
     yield "wait until the job has ended"

@@ -7,7 +7,7 @@ import type { Simulated } from "./simulate.ts"
 /** The plan, with what each stack will feel. */
 export function describePlan(plan: SwarmMigration, inventory: Inventory, simulated: Simulated | undefined): string {
   const effect = (move: ServiceMove): string => {
-    if (move.order === "idle") return "has no tasks, and is copied"
+    if (move.order === "idle") return "has no running task, and is copied without one"
     if (move.order === "parked") return "has done its work: copied, and kept from running until you deploy it again"
     if (hasStandIn(move))
       return "starts first; a stand-in answers on its host ports until a rolling update gives them to it"

@@ -90,7 +90,7 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
     if (isJobMode(modeOf(Spec))) return "parked"
     if (Spec.Mode?.Replicated?.Replicas === 0) return "idle"
     if (hosts.length === 0 && Condition !== "any" && tasks.some(({ Status }) => Status.State === "complete"))
-      return "parked"
+      return Spec.Mode?.Replicated ? "idle" : "parked"
     if (hosts.length === 0 && Spec.Mode?.Global && eligibleNodes(service, inventory.nodes).length === 0) return "idle"
     return reason === "" ? "start-first" : "stop-first"
   }

@@ -1,9 +1,8 @@
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { parseHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
-import { contextHost, contextTls } from "../client/context.ts"
 import { at, type Engine } from "../client/engine-client.ts"
-import { tlsFiles } from "../client/host.ts"
+import { dockerSocket, namedEndpoint } from "../client/host.ts"
 import { httpEngine } from "../client/http.ts"
 import type { ContainerSummary, Node } from "../client/types.ts"
 import { CliError, messageOf } from "../errors.ts"
@@ -11,7 +10,6 @@ import { membershipOf } from "./inventory.ts"
 import type { PlannedHost } from "./plan.ts"
 import { withoutAdvice } from "./run-steps.ts"
 
-export const localEngine = "unix:///var/run/docker.sock"
 export const localDaemon = "unix:///run/drydock.sock"
 export const serviceIdLabel = "com.docker.swarm.service.id"
 
@@ -21,21 +19,16 @@ export type Connect = (target: string) => Engine
 export function connector(env: Cli["env"]): Connect {
   const clients = new Map<string, Engine>()
   return (target) => {
-    const tls = isContext(target) ? contextTls(env, target) : tlsFiles(env)
-    const client = clients.get(target) ?? httpEngine(addressOf(env, target), "drydock", tls)
+    const { host, tls } = namedEndpoint(target, env)
+    const client = clients.get(target) ?? httpEngine(host, "drydock", tls)
     clients.set(target, client)
     return client
   }
 }
 
-const isContext = (target: string): boolean => !target.includes(":")
-
-export const addressOf = (env: Cli["env"], target: string): string =>
-  isContext(target) ? (contextHost({ ...env, DOCKER_CONTEXT: target }) ?? localEngine) : target
-
 function contextNamed(env: Cli["env"], name: string): string | undefined {
   try {
-    return contextHost({ ...env, DOCKER_CONTEXT: name }) && name
+    return namedEndpoint(name, env).host && name
   } catch {
     return undefined
   }
@@ -43,10 +36,10 @@ function contextNamed(env: Cli["env"], name: string): string | undefined {
 
 /** Where a daemon with default options is, beside an engine; undefined where the way to the engine leads to nothing else. */
 export function daemonBeside(env: Cli["env"], engine: string): string | undefined {
-  const address = addressOf(env, engine)
+  const address = namedEndpoint(engine, env).host
   const ssh = /^ssh:\/\/[^/]+/.exec(address)?.[0]
   if (ssh !== undefined) return localDaemon.replace("unix://", () => ssh)
-  return [localEngine, "unix:///run/docker.sock"].includes(address) ? localDaemon : undefined
+  return [dockerSocket, "unix:///run/docker.sock"].includes(address) ? localDaemon : undefined
 }
 
 /** How the user says that hosts are reached. */

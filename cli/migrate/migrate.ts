@@ -4,6 +4,7 @@ import { decodeText } from "../../compose/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { Cli } from "../cli.ts"
 import { currentContext } from "../client/context.ts"
+import { dockerSocket, namedEndpoint } from "../client/host.ts"
 import type { Input } from "../command.ts"
 import { readFile } from "../compose/read.ts"
 import { confirmed } from "../confirm.ts"
@@ -13,7 +14,7 @@ import { type MigrateFlags, migrateFlags, planFlags } from "./flags.ts"
 import { planProject } from "./from-project.ts"
 import { isSnapshot, planSnapshot } from "./from-snapshot.ts"
 import { planSwarm, swarmMigration } from "./from-swarm.ts"
-import { addressOf, type Connect, daemonBeside, localDaemon, localEngine } from "./hosts.ts"
+import { type Connect, daemonBeside, localDaemon } from "./hosts.ts"
 import { exclusively, Journal } from "./journal.ts"
 import type { Proposal } from "./plan.ts"
 import { projectMigration } from "./project-steps.ts"
@@ -84,7 +85,7 @@ function propose(
   files: ReadonlyArray<string>,
 ): Promise<Proposal<Journal["plan"]>> {
   const { cli } = context
-  const engine = chosenHost(cli, flags) ?? localEngine
+  const engine = chosenHost(cli, flags) ?? dockerSocket
   const discardAnonymousVolumes = flags["discard-anonymous-volumes"]
   if (files.length > 0) {
     const envFiles = flags["env-file"].map((file) => resolve(cli.cwd, file))
@@ -140,6 +141,14 @@ async function resume(
   const other = choices.find((choice) => !journal.choices.includes(choice))
   if (other !== undefined)
     throw new CliError(`the migration in ${journal.path} has begun without ${other}. For another plan, go --back first`)
+  const named = cli.hostOption || cli.env.DOCKER_HOST || cli.env.DOCKER_CONTEXT
+  const isSameHost = (a: string, b: string): boolean =>
+    namedEndpoint(a, cli.env).host === namedEndpoint(b, cli.env).host
+  const manager = journal.plan.kind === "swarm" ? journal.plan.hosts[0] : undefined
+  if (named && manager && ![manager.engine, manager.daemon].some((one) => one && isSameHost(one, named)))
+    throw new CliError(
+      `${journal.path} is the migration of ${manager.engine}: for ${named}, name another file with --state`,
+    )
   const migration = migrationOf(context, journal)
   const { steps, finalSteps, daemon } = migration
   cli.out(`The migration to ${daemon} has ${journal.done} of ${steps.length + finalSteps.length} steps done.\n`)
@@ -193,7 +202,7 @@ async function carryOut(cli: Cli, migration: Migration, journal: Journal, flags:
   if (journal.isFinishing) journal.remove()
   const state = journal.done < migration.steps.length ? `Paused after ${flags.until}` : "Everything runs on Drydock"
   cli.out(
-    `\n${state}:\n   export DOCKER_HOST=${shellWord(addressOf(cli.env, migration.daemon))}\n${migration.advice}\n`,
+    `\n${state}:\n   export DOCKER_HOST=${shellWord(namedEndpoint(migration.daemon, cli.env).host)}\n${migration.advice}\n`,
   )
   if (!journal.isFinishing) cli.out(`\n${ways()}\n`)
 }

@@ -85,6 +85,9 @@ async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
     // With "always" it would come back with the engine, beside its task.
     await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: { Name: "no" } } })
     await engine.post(at("containers", id, "/stop"))
+    const { NetworkSettings } = await read<ProjectContainer>(engine, at("containers", id, "/json"))
+    for (const { Name } of plan.networks.filter(({ Name }) => Name in NetworkSettings.Networks))
+      await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
   }
   // The stack's networks need their names.
   for (const { Id, Name } of await localNetworks(engine))
@@ -102,15 +105,10 @@ async function startContainers(context: ProjectContext): Promise<void> {
   })
   for (const { id, isRunning, restartPolicy, aliases } of plan.containers) {
     const inspect = () => read<ProjectContainer>(engine, at("containers", id, "/json"))
-    const { State, NetworkSettings, Name: name } = await inspect()
-    // It knows its networks by IDs that are gone.
-    for (const { Name } of State.Running ? [] : plan.networks) {
-      if (Name in NetworkSettings.Networks)
-        await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
-      const Aliases = aliases[Name]
-      if (Aliases)
-        await engine.post(at("networks", Name, "/connect"), { body: { Container: id, EndpointConfig: { Aliases } } })
-    }
+    const { NetworkSettings, Name: name } = await inspect()
+    for (const [network, Aliases] of Object.entries(aliases))
+      if (!(network in NetworkSettings.Networks))
+        await engine.post(at("networks", network, "/connect"), { body: { Container: id, EndpointConfig: { Aliases } } })
     await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: restartPolicy } })
     if (!isRunning) continue
     await waitFor(context, async () => {

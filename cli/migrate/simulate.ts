@@ -34,7 +34,7 @@ export function simulate(inventory: Inventory, groups: ReadonlyArray<StackGroup>
     if (service === undefined) continue
     const spec = outline(translate(service, inventory, inventory), inventory.nodes)
     attempt(move.name, () => {
-      cluster.createService(move.order === "parked" ? parked(spec) : spec)
+      cluster.createService(move.hosts.length === 0 ? parked(spec) : spec)
       start_ms.set(move.name, timeToRun(cluster, move))
     })
   }

@@ -172,7 +172,7 @@ async function specsOf(
     if (service === undefined) throw new CliError(`somebody has removed ${move.name} from the old swarm`)
     const spec = translate(service, from, to)
     if (hasStandIn(move)) return [withoutHostPorts(spec), standIn(spec, move)]
-    // Somebody may have scaled it up since, and nothing would stop the old tasks.
+    // One that has run once is not to run again, and a scheduler can scale it up.
     if (move.order === "idle" && spec.Mode?.Replicated) return [{ ...spec, Mode: { Replicated: { Replicas: 0 } } }]
     return [move.order === "parked" ? parked(spec) : spec]
   })

@@ -168,7 +168,8 @@ export class Networks {
       })
       const used = new Set<string>()
       for (const { HostConfig, NetworkSettings } of containers) {
-        if (HostConfig.NetworkMode !== undefined) used.add(HostConfig.NetworkMode)
+        // A name stays there when the container is disconnected, and may have meant another network.
+        if (HostConfig.NetworkMode?.match(/^[0-9a-f]{64}$/)) used.add(HostConfig.NetworkMode)
         // A container that never ran has its networks by name alone.
         for (const [name, { NetworkID = "" }] of Object.entries(NetworkSettings.Networks)) used.add(name).add(NetworkID)
       }

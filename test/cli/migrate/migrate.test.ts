@@ -155,6 +155,17 @@ describe("a migration", () => {
     expect(hostsRunning(site.new, "a_web")).toEqual(["node2"])
   })
 
+  it("does not run again what has run once, and lets a scheduler scale it up", async () => {
+    const site = new TwoSwarms({
+      s: stack({ once: 'entrypoint: ["true"], deploy: { restart_policy: { condition: none } }' }),
+    })
+    expect(await site.migrate()).toEqual(succeeded)
+    expect(site.new.tasks()).toEqual([])
+    site.new.scale("s_once", 1)
+    site.new.run(15_000)
+    expect(site.new.tasks().map(({ Status }) => Status.State)).toEqual(["complete"])
+  })
+
   it("goes neither way if that would lose what has been deployed meanwhile", async () => {
     const site = new TwoSwarms({ small })
     await site.migrate()
