@@ -13,6 +13,14 @@ export interface Console {
   onResize(act: () => void): () => void
 }
 
+/** The signals of a real process. */
+export interface Signals {
+  /** Calls back instead of dying, until the returned function is called. */
+  on(names: ReadonlyArray<string>, act: (name: string) => void): () => void
+  /** Ends the process at once, for a signal that nothing waits for. */
+  exit(code: number): void
+}
+
 /** Something that a rehearsal has found, in words. */
 export interface Found {
   readonly text: string
@@ -50,6 +58,7 @@ export interface Cli {
   sleep(milliseconds: number): Promise<void>
   /** Calls back on SIGINT instead of dying, until the returned function is called. */
   onInterrupt(act: () => void): () => void
+  readonly signals?: Signals
   /** Takes what was found, where it can be shown in more than words. */
   readonly offer?: (found: ReadonlyArray<Playable>) => void
 }

@@ -1,3 +1,4 @@
+import type { Command } from "./command.ts"
 import * as machineCommands from "./engine-commands.ts"
 import { type Group, ls, named, rm } from "./table.ts"
 
@@ -117,11 +118,10 @@ const stack: Group = {
   },
 }
 
-/** One of the commands that do one thing to containers. */
-const onContainers = (name: "kill" | "pause" | "restart" | "start" | "stop" | "unpause", summary: string) => ({
-  summary,
-  load: async () => ({ command: (await import("./compose/on-containers.ts"))[name] }),
-})
+/** Loads a command from a module that has several. */
+const oneOf =
+  <K extends string>(load: () => Promise<Record<NoInfer<K>, Command>>, name: K) =>
+  async () => ({ command: (await load())[name] })
 
 const compose: Group = {
   summary: "Run projects of the Compose Specification on one engine",
@@ -129,61 +129,94 @@ const compose: Group = {
   commands: {
     attach: {
       summary: "Attach local standard input, output, and error streams to a service's running container",
-      load: () => import("./compose/attach-one.ts"),
+      load: oneOf(() => import("./compose/commands/exec.ts"), "attach"),
     },
-    build: { summary: "Build or rebuild services", load: () => import("./compose/build.ts") },
+    build: { summary: "Build or rebuild services", load: oneOf(() => import("./compose/commands/images.ts"), "build") },
     commit: {
       summary: "Create a new image from a service container's changes",
-      load: () => import("./compose/commit.ts"),
+      load: oneOf(() => import("./compose/commands/copy.ts"), "commit"),
     },
     config: {
       summary: "Parse, resolve and render compose file in canonical format",
       aliases: ["convert"],
-      load: () => import("./compose/config.ts"),
+      load: oneOf(() => import("./compose/commands/config.ts"), "config"),
     },
     cp: {
       summary: "Copy files/folders between a service container and the local filesystem",
-      load: () => import("./compose/cp.ts"),
+      load: oneOf(() => import("./compose/commands/copy.ts"), "cp"),
     },
-    create: { summary: "Creates containers for a service", load: () => import("./compose/create.ts") },
-    down: { summary: "Stop and remove containers, networks", load: () => import("./compose/down.ts") },
-    events: { summary: "Receive real time events from containers", load: () => import("./compose/events.ts") },
-    exec: { summary: "Execute a command in a running container", load: () => import("./compose/exec.ts") },
+    create: {
+      summary: "Creates containers for a service",
+      load: oneOf(() => import("./compose/commands/up.ts"), "create"),
+    },
+    down: {
+      summary: "Stop and remove containers, networks",
+      load: oneOf(() => import("./compose/commands/down.ts"), "down"),
+    },
+    events: {
+      summary: "Receive real time events from containers",
+      load: oneOf(() => import("./compose/commands/logs.ts"), "events"),
+    },
+    exec: {
+      summary: "Execute a command in a running container",
+      load: oneOf(() => import("./compose/commands/exec.ts"), "exec"),
+    },
     export: {
       summary: "Export a service container's filesystem as a tar archive",
-      load: () => import("./compose/export.ts"),
+      load: oneOf(() => import("./compose/commands/copy.ts"), "exportFiles"),
     },
-    images: { summary: "List images used by the created containers", load: () => import("./compose/images.ts") },
-    kill: onContainers("kill", "Force stop service containers"),
-    logs: { summary: "View output from containers", load: () => import("./compose/logs.ts") },
-    ls: { summary: "List running compose projects", load: () => import("./compose/ls.ts") },
-    pause: onContainers("pause", "Pause services"),
-    port: { summary: "Print the public port for a port binding", load: () => import("./compose/port.ts") },
-    ps: { summary: "List containers", load: () => import("./compose/ps.ts") },
-    pull: { summary: "Pull service images", load: () => import("./compose/pull.ts") },
-    push: { summary: "Push service images", load: () => import("./compose/push.ts") },
-    restart: onContainers("restart", "Restart service containers"),
-    rm: { summary: "Removes stopped service containers", load: () => import("./compose/rm.ts") },
-    run: { summary: "Run a one-off command on a service", load: () => import("./compose/run.ts") },
-    scale: { summary: "Scale services", load: () => import("./compose/scale.ts") },
-    start: onContainers("start", "Start services"),
+    images: {
+      summary: "List images used by the created containers",
+      load: oneOf(() => import("./compose/commands/list.ts"), "images"),
+    },
+    kill: {
+      summary: "Force stop service containers",
+      load: oneOf(() => import("./compose/commands/lifecycle.ts"), "kill"),
+    },
+    logs: { summary: "View output from containers", load: oneOf(() => import("./compose/commands/logs.ts"), "logs") },
+    ls: { summary: "List running compose projects", load: oneOf(() => import("./compose/commands/list.ts"), "ls") },
+    pause: { summary: "Pause services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "pause") },
+    port: {
+      summary: "Print the public port for a port binding",
+      load: oneOf(() => import("./compose/commands/ps.ts"), "port"),
+    },
+    ps: { summary: "List containers", load: oneOf(() => import("./compose/commands/ps.ts"), "ps") },
+    pull: { summary: "Pull service images", load: oneOf(() => import("./compose/commands/images.ts"), "pull") },
+    push: { summary: "Push service images", load: oneOf(() => import("./compose/commands/images.ts"), "push") },
+    restart: {
+      summary: "Restart service containers",
+      load: oneOf(() => import("./compose/commands/lifecycle.ts"), "restart"),
+    },
+    rm: {
+      summary: "Removes stopped service containers",
+      load: oneOf(() => import("./compose/commands/down.ts"), "rm"),
+    },
+    run: {
+      summary: "Run a one-off command on a service",
+      load: oneOf(() => import("./compose/commands/run.ts"), "run"),
+    },
+    scale: { summary: "Scale services", load: oneOf(() => import("./compose/commands/up.ts"), "scale") },
+    start: { summary: "Start services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "start") },
     stats: {
       summary: "Display a live stream of container(s) resource usage statistics",
-      load: () => import("./compose/stats.ts"),
+      load: oneOf(() => import("./compose/commands/ps.ts"), "stats"),
     },
-    stop: onContainers("stop", "Stop services"),
-    top: { summary: "Display the running processes", load: () => import("./compose/top.ts") },
-    unpause: onContainers("unpause", "Unpause services"),
-    up: { summary: "Create and start containers", load: () => import("./compose/up.ts") },
-    version: { summary: "Show the version information", load: () => import("./compose/version.ts") },
-    volumes: { summary: "List volumes", load: () => import("./compose/volumes.ts") },
+    stop: { summary: "Stop services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "stop") },
+    top: { summary: "Display the running processes", load: oneOf(() => import("./compose/commands/ps.ts"), "top") },
+    unpause: { summary: "Unpause services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "unpause") },
+    up: { summary: "Create and start containers", load: oneOf(() => import("./compose/commands/up.ts"), "up") },
+    version: {
+      summary: "Show the version information",
+      load: oneOf(() => import("./compose/commands/list.ts"), "version"),
+    },
+    volumes: { summary: "List volumes", load: oneOf(() => import("./compose/commands/list.ts"), "volumes") },
     wait: {
       summary: "Block until containers of all (or specified) services stop.",
-      load: () => import("./compose/wait.ts"),
+      load: oneOf(() => import("./compose/commands/down.ts"), "wait"),
     },
     watch: {
       summary: "Watch build context for service and rebuild/refresh containers when files are updated",
-      load: () => import("./compose/watch.ts"),
+      load: oneOf(() => import("./compose/commands/up.ts"), "watch"),
     },
   },
   onlyDocker: {

@@ -1,7 +1,7 @@
 import { writeSync } from "node:fs"
 import { setTimeout as delay } from "node:timers/promises"
 import { drydockVersion } from "../core/version.ts"
-import type { Cli, Console } from "./cli.ts"
+import type { Cli, Console, Signals } from "./cli.ts"
 import type { Endpoint } from "./client/context.ts"
 import type { Engine } from "./client/engine-client.ts"
 import { chooseEndpoint, withOptions } from "./client/host.ts"
@@ -59,7 +59,8 @@ export const processContext: ProcessContext = {
       console: ownConsole,
       now: Date.now,
       sleep: (milliseconds) => delay(milliseconds),
-      onInterrupt,
+      onInterrupt: (act) => signals.on(["SIGINT"], act),
+      signals,
     }
   },
 }
@@ -134,9 +135,12 @@ const ownConsole: Console = {
   },
 }
 
-function onInterrupt(act: () => void): () => void {
-  process.on("SIGINT", act)
-  return () => {
-    process.off("SIGINT", act)
-  }
+const signals: Signals = {
+  on(names, act) {
+    for (const name of names) process.on(name, act)
+    return () => {
+      for (const name of names) process.off(name, act)
+    }
+  },
+  exit: (code) => process.exit(code),
 }

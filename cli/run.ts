@@ -53,6 +53,7 @@ async function withGroupOptions(words: ReadonlyArray<string>): Promise<ReadonlyA
   const [first = "", ...rest] = words
   const group = root.commands[first]
   if (group === undefined || !isGroup(group) || group.options === undefined) return words
+  if (/^(--version|-v)$/.test(rest[0] ?? "") && group.commands.version) return [first, "version", ...rest.slice(1)]
   const parsed = parseArgs(rest, { ...globals, ...(await group.options()) }, false)
   if (Result.isFailure(parsed) || parsed.success.args.length === 0) return words
   const { flags, changed, args } = parsed.success

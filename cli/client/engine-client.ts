@@ -16,6 +16,8 @@ export interface StreamOptions extends RequestOptions {
   readonly method?: "GET" | "POST"
   /** Aborting ends the stream without an error. */
   readonly signal: AbortSignal
+  /** Called when the response has begun. */
+  readonly onOpen?: () => void
 }
 
 /**

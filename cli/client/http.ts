@@ -63,6 +63,7 @@ export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): E
     async *stream(path: string, options: StreamOptions) {
       try {
         const body = await heard(run(open, { ...options, path }))
+        options.onOpen?.()
         for await (const chunk of body) yield Buffer.from(chunk)
       } catch (error) {
         if (!options.signal.aborted) throw error instanceof CliError ? error : connectionLost(host, error)

@@ -40,6 +40,7 @@ export function engineOf(handler: Handler): Engine {
     },
     async *stream(path: string, { method = "GET", ...options }: StreamOptions) {
       const { body } = await send(method, path, options)
+      options.onOpen?.()
       const reader = body?.getReader()
       if (reader === undefined) return
       const stop = () => void reader.cancel()

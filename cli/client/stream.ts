@@ -1,5 +1,21 @@
 import { type StreamFailure, streamError } from "../../nodes/engine/client/stream-error.ts"
 import { CliError } from "../errors.ts"
+import type { Engine, StreamOptions } from "./engine-client.ts"
+
+/** A stream whose response has begun: it misses nothing that the caller causes from now on. */
+export function subscribe(engine: Engine, path: string, options: StreamOptions): Promise<AsyncIterable<Buffer>> {
+  return new Promise((resolve, reject) => {
+    const onOpen = () => resolve(chunks())
+    const stream = engine.stream(path, { ...options, onOpen })
+    const first = stream.next()
+    first.then(onOpen, reject)
+    async function* chunks(): AsyncGenerator<Buffer, void> {
+      const { value } = await first
+      if (value) yield value
+      yield* stream
+    }
+  })
+}
 
 /** Splits the stream of attach and logs into frames, each with its output stream. Chunks may end anywhere. */
 export async function* frames(

@@ -100,6 +100,7 @@ export interface ContainerPort {
 /** An image of GET /images/json. `Created` is in seconds since 1970. -1 means not counted. */
 export interface ImageSummary {
   readonly Id: string
+  readonly Labels?: Readonly<Record<string, string>> | null
   readonly RepoTags?: ReadonlyArray<string> | null
   readonly RepoDigests?: ReadonlyArray<string> | null
   readonly Created: number

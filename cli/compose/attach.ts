@@ -1,130 +1,78 @@
-import type { PlannedOperation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
 import { at } from "../client/engine-client.ts"
-import type { ContainerSummary } from "../client/types.ts"
-import { CliError, interrupted } from "../errors.ts"
-import { execute } from "./execute.ts"
-import type { OpenProject } from "./open.ts"
-import { prefixer, printOutput, shortName } from "./output.ts"
-import { nameOf, projectContainers, serviceOf, stateOf } from "./state.ts"
+import { objectsOf, subscribe } from "../client/stream.ts"
+import { converse } from "../container/converse.ts"
+import { CliError } from "../errors.ts"
+import { inspectContainer, unless } from "./state.ts"
 
 export interface AttachOptions {
-  /** Whose output is shown. */
-  readonly services: ReadonlyArray<string>
-  /** Who is started, and stopped in the end. */
-  readonly all: ReadonlyArray<string>
-  readonly timeout: number | undefined
-  readonly timestamps: boolean
-  readonly noPrefix: boolean
-  readonly noColour: boolean
-  /** The end, or the failure, of one container ends all. */
-  readonly abortOn: "exit" | "failure" | undefined
-  /** The service whose exit code becomes this command's, or "". */
-  readonly exitCodeFrom: string
-  /** Called when all have started; ends when the signal aborts. */
-  readonly meanwhile?: (signal: AbortSignal) => Promise<void>
+  readonly isTerminal: boolean
+  readonly isInteractive: boolean
+  /** Signals end this command, and are not passed on. */
+  readonly keepsSignals?: boolean
+  readonly detachKeys?: string
+  /** The container is started, once nothing of it can be missed. */
+  readonly starts?: boolean
+  /** The engine removes it at its end, which is waited for. */
+  readonly autoRemove?: boolean
 }
 
-interface Ended {
-  readonly service: string
-  readonly exitCode: number
-}
+/** An engine may close the streams of a container shortly before it says that it has ended. */
+const patience_ms = 2000
+const pause_ms = 50
 
-/** Starts containers and shows what they write, until all have ended, one ends that must not, or the user interrupts. */
-export async function attach(
-  cli: Cli,
-  opened: OpenProject,
-  starts: ReadonlyArray<PlannedOperation>,
-  options: AttachOptions,
-): Promise<void> {
-  const containers = await projectContainers(cli, opened.project.name, options.all)
-  const shown = containers.filter((one) => options.services.includes(serviceOf(one)))
-  const controller = new AbortController()
-  let first: Ended | undefined
-  const prefixOf = prefixer(shown, {
-    noPrefix: options.noPrefix,
-    hasColours: opened.progress.hasColours && !options.noColour,
-  })
-  const follow = async (container: ContainerSummary, isNew: boolean): Promise<void> => {
-    const isShown = shown.includes(container)
-    const from = isNew ? { since: await startOf(cli, container) } : { tail: 0 }
-    const query = { follow: 1, timestamps: options.timestamps ? 1 : undefined, ...from }
-    if (isShown) await printOutput(cli, container, { prefix: prefixOf(container), query, signal: forever })
-    const exitCode = await exitCodeOf(cli, container)
-    if (isShown) cli.out(`${shortName(container)} exited with code ${exitCode}\n`)
-    if (options.abortOn === undefined || (options.abortOn === "failure" && exitCode === 0)) return
-    first ??= { service: serviceOf(container), exitCode }
-    controller.abort()
+/** Joins a container's process with this command's console and signals. Throws CliError with its exit code, unless that is 0. */
+export async function attachTo(cli: Cli, id: string, options: AttachOptions): Promise<void> {
+  const { engine } = cli
+  const { isTerminal, isInteractive, starts, autoRemove } = options
+  const query = {
+    stream: 1,
+    stdin: isInteractive ? 1 : undefined,
+    stdout: 1,
+    stderr: 1,
+    detachKeys: options.detachKeys || undefined,
   }
-  cli.out(`Attaching to ${shown.map(shortName).join(", ")}\n`)
-  const followed: Array<Promise<void>> = []
-  const onDone = ({ operation }: PlannedOperation) => {
-    const name = "name" in operation ? operation.name : ""
-    const container = containers.find((one) => nameOf(one) === name)
-    if (container) followed.push(follow(container, operation.op === "start"))
-  }
-  const stopped = new Promise<"stopped">((resolve) => {
-    controller.signal.addEventListener("abort", () => resolve("stopped"), { once: true })
-  })
-  const kill = ({ Id }: ContainerSummary) => void cli.engine.post(at("containers", Id, "/kill")).catch(() => {})
-  // A second ctrl-C leaves no time to end well.
-  const forget = cli.onInterrupt(() => (controller.signal.aborted ? containers.forEach(kill) : controller.abort()))
+  const stream = await engine.hijack(at("containers", id, "/attach"), { query })
+  const left = new AbortController()
+  let forget = (): void => {}
   try {
-    const silent = { ...opened, progress: { ...opened.progress, tell: () => {}, during: same } }
-    const all = execute(cli, silent, starts, { onDone }).then(() =>
-      Promise.all([...followed, options.meanwhile?.(controller.signal)]),
-    )
-    if ((await Promise.race([all, stopped])) !== "stopped") return await exitFrom(cli, containers, options.exitCodeFrom)
-    all.catch(() => {})
-    const isInterrupted = first === undefined
-    cli.err(
-      isInterrupted ? "Gracefully Stopping... press Ctrl+C again to force\n" : "\nAborting on container exit...\n",
-    )
-    await stopAll(cli, opened, options)
-    await Promise.all(followed)
-    if (isInterrupted) throw new CliError("", interrupted)
+    const condition = autoRemove ? "removed" : starts ? "next-exit" : "not-running"
+    const exit = await subscribe(engine, at("containers", id, "/wait"), {
+      method: "POST",
+      query: { condition },
+      signal: left.signal,
+    })
+    const started = starts ? engine.post(at("containers", id, "/start")) : Promise.resolve()
+    if (!options.keepsSignals) forget = forwardSignals(cli, id, started)
+    await started
+    await converse(cli, stream, { isTerminal, isInteractive, resize: at("containers", id, "/resize") })
+    // The detach keys, and for `attach` the end of the input, leave it running.
+    if (isInteractive && (isTerminal || !starts) && (await goesOn(cli, id))) return
+    for await (const { StatusCode } of objectsOf<{ readonly StatusCode: number }>(exit))
+      if (StatusCode !== 0) throw new CliError("", StatusCode)
   } finally {
     forget()
+    left.abort()
+    stream.destroy()
   }
-  if (options.exitCodeFrom !== "") await exitFrom(cli, containers, options.exitCodeFrom)
-  else if (first !== undefined && first.exitCode !== 0) throw new CliError("", first.exitCode)
 }
 
-/** Nothing is drawn over what containers write. */
-const same = <A>(work: Promise<A>): Promise<A> => work
-
-/** Logs end with their containers. */
-const forever = new AbortController().signal
-
-/** When it was started, in seconds by the engine's clock: what it wrote before is not shown. */
-async function startOf(cli: Cli, { Id }: ContainerSummary): Promise<number> {
-  const { State } = await cli.engine.get<{ readonly State: { readonly StartedAt: string } }>(
-    at("containers", Id, "/json"),
-  )
-  return Date.parse(State.StartedAt) / 1000
+async function goesOn(cli: Cli, id: string): Promise<boolean> {
+  for (let waited = 0; waited < patience_ms; waited += pause_ms) {
+    if ((await unless([404], inspectContainer(cli, id)))?.State.Status !== "running") return false
+    await cli.sleep(pause_ms)
+  }
+  return true
 }
 
-/** Once it has ended. */
-const exitCodeOf = async (cli: Cli, { Id }: ContainerSummary): Promise<number> =>
-  (await cli.engine.post<{ readonly StatusCode: number }>(at("containers", Id, "/wait"))).StatusCode
-
-async function stopAll(cli: Cli, opened: OpenProject, { all, timeout }: AttachOptions): Promise<void> {
-  const containers = await projectContainers(cli, opened.project.name, all)
-  const stops = containers.map(stateOf).map((one) => ({
-    ...{ key: one.name, needs: [] },
-    operation: { op: "stop", ...one } as const,
-  }))
-  const { progress } = opened
-  await execute(cli, { ...opened, progress: { ...progress, tell: progress.tellAmong, during: same } }, stops, {
-    timeout,
-  })
-}
-
-async function exitFrom(cli: Cli, containers: ReadonlyArray<ContainerSummary>, service: string): Promise<void> {
-  const chosen = containers.find((one) => serviceOf(one) === service)
-  if (chosen === undefined) return
-  const { State } = await cli.engine.get<{ readonly State: { readonly ExitCode: number } }>(
-    at("containers", chosen.Id, "/json"),
-  )
-  if (State.ExitCode !== 0) throw new CliError("", State.ExitCode)
+/** Passes this command's signals on to a container, until the returned function is called. */
+function forwardSignals(cli: Cli, id: string, started: Promise<void>): () => void {
+  const send = (signal: string) =>
+    void started.then(() => cli.engine.post(at("containers", id, "/kill"), { query: { signal } })).catch(() => {})
+  const forgetSignals = cli.signals?.on(["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2"], send)
+  const forgetInterrupt = cli.onInterrupt(() => forgetSignals ?? send("SIGINT"))
+  return () => {
+    forgetSignals?.()
+    forgetInterrupt()
+  }
 }

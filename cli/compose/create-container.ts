@@ -1,116 +1,194 @@
-import { type ContainerOptions, containerBody } from "../../compose/engine/container-body.ts"
+import { containerBody } from "../../compose/engine/container-body.ts"
 import { labels } from "../../compose/engine/labels.ts"
+import { type MountPoint, withInherited } from "../../compose/engine/mounts.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
-import { containerName, imageOf } from "../../compose/engine/plan.ts"
-import type { ProjectContainer } from "../../compose/engine/state.ts"
-import type { Service } from "../../compose/spec/types.ts"
+import { imageOf } from "../../compose/engine/project.ts"
+import { asHashed, type ContainersOf, referencedServices, sharingError } from "../../compose/engine/references.ts"
+import { containersOf, mountedImageIds, type ProjectState } from "../../compose/engine/state.ts"
+import type { Project, Service } from "../../compose/spec/types.ts"
+import { resolve } from "../../core/platform/path.ts"
 import { drydockVersion } from "../../core/version.ts"
+import { bytesOf } from "../../sim/machine/files/bytes.ts"
+import { type ArchiveEntry, pack } from "../../sim/machine/files/tar.ts"
 import type { Cli } from "../cli.ts"
 import { at } from "../client/engine-client.ts"
-import { putContents } from "./contents.ts"
+import { CliError, messageOf } from "../errors.ts"
+import { proxyVariables } from "./environment.ts"
 import { hashOf, type OpenProject } from "./open.ts"
-import { stop } from "./stop.ts"
+import { readText } from "./project.ts"
+import { projectContainers, stateOf, unless } from "./state.ts"
 
-/** Makes a container; one that it replaces goes once the new one is there, and leaves it its unnamed volumes and its name. */
+/** Creates a service's container. One that it replaces goes once the new one is there, and leaves it its anonymous volumes and its name. */
 export async function createContainer(
   cli: Cli,
   opened: OpenProject,
-  operation: Extract<Operation, { readonly op: "create container" }>,
+  { service: key, number, name, replaces, renewVolumes }: Extract<Operation, { readonly op: "create container" }>,
+  { images = new Map(), timeout }: { readonly images?: ProjectState["images"]; readonly timeout?: number | undefined },
 ): Promise<void> {
   const { engine } = cli
-  const { service: key, number, name, replaces, renewVolumes } = operation
-  const service = opened.project.services.get(key) ?? {}
-  const own = { [labels.number]: String(number), [labels.oneOff]: "False", [labels.configHash]: hashOf(service) }
-  if (replaces === undefined) {
-    await makeContainer(cli, opened, key, service, { name, labels: own })
-    return
-  }
+  const { project } = opened
+  const service = project.services.get(key) ?? {}
+  const replaced = service.container_name ?? [key, number].join(project.separator ?? "-")
   const id = await makeContainer(cli, opened, key, service, {
-    ...{
-      name,
-      as: `${replaces.id.slice(0, 12)}_${name}`,
-      labels: { ...own, [labels.replace]: service.container_name ?? `${key}-${number}` },
+    ...{ name, images },
+    labels: {
+      [labels.number]: String(number),
+      [labels.oneOff]: "False",
+      ...(replaces && { [labels.replace]: replaced }),
     },
-    ...(!renewVolumes && { heir: replaces }),
+    ...(replaces && {
+      interimName: `${replaces.id.slice(0, 12)}_${name}`,
+      inherited: renewVolumes ? [] : replaces.mounts,
+    }),
   })
-  await stop(cli, opened, replaces)
-  await engine.delete(at("containers", replaces.id), { query: { force: 1, v: renewVolumes ? 1 : undefined } })
+  if (replaces === undefined) return
+  await unless([404], engine.post(at("containers", replaces.id, "/stop"), { query: { t: timeout } }))
+  await unless([404], engine.delete(at("containers", replaces.id), { query: { force: 1 } }))
   await engine.post(at("containers", id, "/rename"), { query: { name } })
 }
 
-interface Making {
+interface CreateOptions {
   /** The container's name, also on its networks. */
   readonly name: string
-  /** What it is called for now. */
-  readonly as?: string
+  /** What it is called while its predecessor exists. */
+  readonly interimName?: string
   readonly labels: Readonly<Record<string, string>>
-  /** Its unnamed volumes go on in the new one. */
-  readonly heir?: ProjectContainer
-  /** Of the whole body, where it differs. */
-  readonly more?: (body: ContainerBody) => object
+  readonly images: ProjectState["images"]
+  /** The mounts of its predecessor. */
+  readonly inherited?: ReadonlyArray<MountPoint>
+  /** For `run`. */
+  readonly oneOff?: { readonly noAliases: boolean; readonly autoRemove: boolean }
 }
 
-export interface ContainerBody {
-  readonly HostConfig: { readonly Mounts?: ReadonlyArray<{ readonly Target: string }> }
-  readonly NetworkingConfig: { readonly EndpointsConfig: Readonly<Record<string, object>> }
-}
-
-/** Makes a container of a service, with the project's labels, and the contents of its secrets and configs. Its ID. */
+/** Creates a container of a service, with the project's labels, and the contents of its secrets and configs. Its ID. */
 export async function makeContainer(
   cli: Cli,
   opened: OpenProject,
   key: string,
   service: Service,
-  { name, as = name, labels: own, heir, more = (body) => body }: Making,
+  { name, interimName = name, labels: own, images, inherited = [], oneOff }: CreateOptions,
 ): Promise<string> {
-  const { engine } = cli
-  const { project, files, directory } = opened
+  const { project, env, progress } = opened
   const image = imageOf(project, key)
-  const { Id: imageId } = await engine.get<{ readonly Id: string }>(at("images", image, "/json"))
-  const dependencies = [...(service.depends_on ?? [])].map(
-    ([other, { condition = "service_started", restart = false }]) => `${other}:${condition}:${restart}`,
-  )
-  const options: ContainerOptions = {
-    ...{ name, image, containerOf: (other) => containerName(project, other, 1) },
+  const referenced = await referencedContainers(cli, project, service)
+  const complete: Service = {
+    ...withInherited(service, inherited, images.get(image)?.volumes ?? []),
+    environment: new Map<string, string | null>([...proxyVariables(cli), ...(service.environment ?? [])]),
+    security_opt: (service.security_opt ?? []).map((option) => withSeccompProfile(opened, option)),
+  }
+  const body = containerBody(project, key, complete, {
+    ...{ name, image, containersOf: referenced, noAliases: oneOff?.noAliases ?? false },
     labels: {
-      ...{ [labels.project]: project.name, [labels.service]: key, [labels.image]: imageId },
-      ...{ [labels.version]: drydockVersion, [labels.configFiles]: files.join(",") },
-      ...{ [labels.workingDir]: directory, [labels.dependsOn]: dependencies.join(",") },
+      ...labelsOf(opened, key, service, images),
+      [labels.configHash]: hashOf(asHashed(service, referenced)),
       ...own,
     },
-  }
-  const body = more(containerBody(project, key, service, options) as ContainerBody) as ContainerBody
-  const inherited = heir ? await unnamedVolumes(cli, heir, body) : []
-  const isNew = ({ Target }: { readonly Target: string }) => !inherited.some((mount) => mount.Target === Target)
-  const Mounts = [...(body.HostConfig.Mounts ?? []).filter(isNew), ...inherited]
+  })
   const networks = Object.entries(body.NetworkingConfig.EndpointsConfig)
-  const { Id } = await engine.post<{ readonly Id: string }>("/containers/create", {
-    query: { name: as, platform: service.platform },
+  const { Id, Warnings } = await cli.engine.post<{
+    readonly Id: string
+    readonly Warnings?: ReadonlyArray<string> | null
+  }>("/containers/create", {
+    query: { name: interimName, platform: service.platform || env.DOCKER_DEFAULT_PLATFORM || undefined },
     body: {
       ...body,
-      HostConfig: { ...body.HostConfig, Mounts },
+      ...(oneOff && { AttachStdin: service.stdin_open, StdinOnce: service.stdin_open }),
+      HostConfig: { ...body.HostConfig, AutoRemove: oneOff?.autoRemove },
       NetworkingConfig: { EndpointsConfig: Object.fromEntries(networks.slice(0, 1)) },
     },
   })
-  // Older engines take one network at a time.
-  for (const [network, EndpointConfig] of networks.slice(1))
-    await engine.post(at("networks", network, "/connect"), { body: { Container: Id, EndpointConfig } })
-  await putContents(cli, opened, service, Id)
+  for (const warning of Warnings ?? []) progress.tell({ id: key, text: warning, end: "warned" })
+  try {
+    // Older engines take one network at a time.
+    for (const [network, EndpointConfig] of networks.slice(1))
+      await cli.engine.post(at("networks", network, "/connect"), { body: { Container: Id, EndpointConfig } })
+    await putContents(cli, opened, key, Id)
+  } catch (error) {
+    // By its hash, the next `up` would take it for complete.
+    await cli.engine.delete(at("containers", Id), { query: { force: 1 } })
+    throw error
+  }
   return Id
 }
 
-/** The volumes that only this container had: the next one goes on with their data. */
-async function unnamedVolumes(
-  cli: Cli,
-  { id }: ProjectContainer,
-  body: ContainerBody,
-): Promise<ReadonlyArray<{ readonly Target: string }>> {
-  const { Mounts = [] } = await cli.engine.get<{
-    readonly Mounts?: ReadonlyArray<{ readonly Type: string; readonly Name?: string; readonly Destination: string }>
-  }>(at("containers", id, "/json"))
-  const isNamed = (destination: string) =>
-    body.HostConfig.Mounts?.some((mount) => mount.Target === destination && "Source" in mount)
-  return Mounts.filter(
-    ({ Type, Name = "", Destination }) => Type === "volume" && /^[0-9a-f]{64}$/.test(Name) && !isNamed(Destination),
-  ).map(({ Name, Destination }) => ({ Type: "volume", Source: Name, Target: Destination }))
+function labelsOf(
+  { project, files, envFiles, directory }: OpenProject,
+  key: string,
+  service: Service,
+  images: ProjectState["images"],
+): Readonly<Record<string, string>> {
+  const dependencies = [...(service.depends_on ?? [])].map(
+    ([other, { condition = "service_started", restart = false }]) => `${other}:${condition}:${restart}`,
+  )
+  const mounted = mountedImageIds(service, images)
+  return {
+    [labels.project]: project.name,
+    [labels.service]: key,
+    [labels.image]: images.get(imageOf(project, key))?.id ?? "",
+    [labels.version]: drydockVersion,
+    [labels.configFiles]: files.join(","),
+    [labels.workingDir]: directory,
+    [labels.dependsOn]: dependencies.join(","),
+    ...(envFiles.length > 0 && { [labels.envFiles]: envFiles.join(",") }),
+    ...(mounted !== "" && { [labels.mountedImages]: mounted }),
+  }
+}
+
+/** The containers that a service refers to, as they are now. Throws CliError if one is missing that it shares something with. */
+export async function referencedContainers(cli: Cli, project: Project, service: Service): Promise<ContainersOf> {
+  const services = referencedServices(service)
+  const all = services.length === 0 ? [] : (await projectContainers(cli, project.name, services)).map(stateOf)
+  const error = sharingError(service, (other) => containersOf(all, other).length > 0)
+  if (error !== undefined) throw new CliError(error)
+  return (other) => containersOf(all, other)
+}
+
+/** The engine takes a seccomp profile's text, not its path. */
+function withSeccompProfile({ directory }: OpenProject, option: string): string {
+  const path = /^seccomp[=:](?!(?:unconfined|builtin)$)(.+)$/.exec(option)?.[1]
+  if (path === undefined) return option
+  try {
+    return `seccomp=${readText(resolve(directory, path), path).replace(/\s*\n\s*/g, "")}`
+  } catch (error) {
+    throw new CliError(`opening seccomp profile (${path}) failed: ${messageOf(error)}`)
+  }
+}
+
+/** Writes the secrets and configs of a service that are no files of this machine into its container: anew at each start. */
+export async function putContents(cli: Cli, opened: OpenProject, key: string, containerId: string): Promise<void> {
+  const { project } = opened
+  const service = project.services.get(key) ?? {}
+  const entries = [
+    ...entriesOf(opened, "secret", project.secrets, service.secrets, "run/secrets/"),
+    ...entriesOf(opened, "config", project.configs, service.configs, ""),
+  ]
+  if (entries.length === 0) return
+  if (service.read_only)
+    throw new CliError(
+      `cannot create a secret or config in read-only service ${key}: \`file\` is the sole supported option`,
+    )
+  await cli.engine.put(at("containers", containerId, "/archive"), { query: { path: "/" }, body: pack(entries) })
+}
+
+function entriesOf(
+  { variables }: OpenProject,
+  kind: "secret" | "config",
+  known: Project["secrets"],
+  references: Service["secrets"] = [],
+  folder: string,
+): ReadonlyArray<ArchiveEntry> {
+  return references.flatMap(({ source = "", target = source, mode = "0444", uid = "0", gid = "0" }): ArchiveEntry[] => {
+    const { file, content, environment, external } = known.get(source) ?? {}
+    if (file !== undefined) return []
+    if (external) throw new CliError(`unsupported external ${kind} ${source}`)
+    const text = content ?? variables.get(`${kind}s.${source}`)
+    if (text === undefined)
+      throw new CliError(
+        `environment variable ${JSON.stringify(environment ?? "")} required by ${kind} ${JSON.stringify(source)} is not set`,
+      )
+    const data = Buffer.from(text).toString("latin1")
+    const path = target.startsWith("/") ? target.slice(1) : folder + target
+    const owner = { uid: Number(uid), gid: Number(gid), mode: Number.parseInt(mode, 8), time: Date.now() }
+    return [[bytesOf(path), { type: "file", data, ...owner }]]
+  })
 }

@@ -4,11 +4,6 @@ import { taggedImage } from "../format/image.ts"
 import type { OpenProject } from "./open.ts"
 import { type PerformOptions, perform } from "./perform.ts"
 
-export interface ExecuteOptions extends PerformOptions {
-  /** Called after each operation. */
-  readonly onDone?: (planned: PlannedOperation) => void
-}
-
 interface Words {
   readonly noun: string
   readonly doing?: string
@@ -21,14 +16,14 @@ const words: Readonly<Record<Operation["op"], Words>> = {
   "create volume": { noun: "Volume", doing: "Creating", done: "Created" },
   "create container": { noun: "Container", doing: "Creating", done: "Created" },
   keep: { noun: "Container", done: "Running" },
-  pull: { noun: "" },
-  build: { noun: "" },
+  restart: { noun: "Container", doing: "Restarting", done: "Started" },
   start: { noun: "Container", doing: "Starting", done: "Started" },
   stop: { noun: "Container", doing: "Stopping", done: "Stopped" },
   remove: { noun: "Container", doing: "Removing", done: "Removed" },
   wait: { noun: "" },
   "remove network": { noun: "Network", doing: "Removing", done: "Removed" },
   "replace network": { noun: "Network", done: "Removed" },
+  "replace volume": { noun: "Volume" },
   "remove volume": { noun: "Volume", doing: "Removing", done: "Removed" },
   "remove image": { noun: "Image", doing: "Removing", done: "Removed" },
 }
@@ -38,41 +33,56 @@ const wordsOf = (operation: Operation): Words =>
     ? { noun: "Container", doing: "Recreate", done: "Recreated" }
     : words[operation.op]
 
-/** Carries out a plan, at the same time what does not need each other. The first error ends what has not begun, and is thrown. */
-export async function execute(
-  cli: Cli,
-  opened: OpenProject,
-  plan: ReadonlyArray<PlannedOperation>,
-  options: ExecuteOptions = {},
-): Promise<void> {
-  const { tell, isDry, parallel = Number.POSITIVE_INFINITY } = opened.progress
-  const running = new Map<string, Promise<void>>()
+/** Runs at most `count` of the given jobs at a time. */
+export function limiter(count = Number.POSITIVE_INFINITY): <A>(job: () => Promise<A>) => Promise<A> {
   const waiting: Array<() => void> = []
-  let free = parallel
-  let failure: unknown
-  const begin = async (planned: PlannedOperation): Promise<void> => {
-    const { operation, needs } = planned
-    await Promise.all(needs.map((key) => running.get(key)))
+  let free = count
+  return async (job) => {
     if (free === 0) await new Promise<void>((resolve) => waiting.push(resolve))
     else free--
     try {
-      if (failure !== undefined) return
-      const { noun, doing, done } = wordsOf(operation)
-      const name = "name" in operation ? operation.name : ""
-      const id = `${noun} ${operation.op === "remove image" ? taggedImage(name) : name}`
-      if (doing) tell({ id, status: doing })
-      const outcome = isDry ? undefined : await perform(cli, opened, operation, options)
-      options.onDone?.(planned)
-      if (done) tell({ id, status: outcome ?? done, end: outcome === undefined ? "done" : "warned" })
-    } catch (error) {
-      failure ??= error
+      return await job()
     } finally {
       const next = waiting.shift()
       if (next) next()
       else free++
     }
   }
-  for (const planned of plan) running.set(planned.key, begin(planned))
+}
+
+/**
+ * Carries out a plan, at the same time what does not need each other. The first error, which is thrown, or the signal
+ * ends all waiting and what has not begun.
+ */
+export async function execute(
+  cli: Cli,
+  opened: OpenProject,
+  plan: ReadonlyArray<PlannedOperation>,
+  options: PerformOptions = {},
+): Promise<void> {
+  const { tell, isDry, parallel } = opened.progress
+  const limited = limiter(parallel)
+  const failed = new AbortController()
+  const signal = options.signal ? AbortSignal.any([options.signal, failed.signal]) : failed.signal
+  const carryOut = async (operation: Operation): Promise<void> => {
+    if (signal.aborted) return
+    const { noun, doing, done } = wordsOf(operation)
+    const name = "name" in operation ? operation.name : ""
+    const id = `${noun} ${operation.op === "remove image" ? taggedImage(name) : name}`
+    if (doing) tell({ id, status: doing })
+    try {
+      const outcome = isDry ? undefined : await perform(cli, opened, operation, { ...options, signal })
+      if (done) tell({ id, status: outcome ?? done, end: outcome === undefined ? "done" : "warned" })
+    } catch (error) {
+      failed.abort(error)
+    }
+  }
+  const running = new Map<string, Promise<void>>()
+  for (const { key, operation, needs } of plan) {
+    // A wait takes no turn: it may last until something else has been done.
+    const begin = () => (operation.op === "wait" ? carryOut(operation) : limited(() => carryOut(operation)))
+    running.set(key, Promise.all(needs.map((other) => running.get(other))).then(begin))
+  }
   await opened.progress.during(Promise.all(running.values()))
-  if (failure !== undefined) throw failure
+  if (failed.signal.aborted) throw failed.signal.reason
 }

@@ -1,69 +1,118 @@
-import { labels } from "../../compose/engine/labels.ts"
+import { type EngineProject, scopedName } from "../../compose/engine/project.ts"
+import type { ProjectContainer } from "../../compose/engine/state.ts"
 import type { Cli } from "../cli.ts"
 import { at, type Query } from "../client/engine-client.ts"
-import { frames, linesOf } from "../client/stream.ts"
-import type { ContainerSummary } from "../client/types.ts"
+import { frames } from "../client/stream.ts"
+import { ResponseError } from "../errors.ts"
 import { drawn } from "../written.ts"
-import { nameOf, serviceOf } from "./state.ts"
+import { warn } from "./report.ts"
+import { unless } from "./state.ts"
 
 const colours = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94]
 
-export interface OutputStyle {
-  readonly noPrefix?: boolean
-  readonly hasColours: boolean
-}
-
-/** "web-1"; a container with a name of its own goes by that. */
-export function shortName(container: ContainerSummary): string {
-  const { Labels } = container
-  const [project, number] = [Labels?.[labels.project] ?? "", Labels?.[labels.number] ?? "1"]
-  const name = nameOf(container)
-  return name === `${project}-${serviceOf(container)}-${number}` ? name.slice(project.length + 1) : name
-}
-
-/** What prints a container's lines, each after its name. All names have the width of the longest. */
-export function prefixer(containers: ReadonlyArray<ContainerSummary>, { noPrefix, hasColours }: OutputStyle) {
-  const names = containers.map(shortName)
-  const width = Math.max(0, ...names.map((name) => name.length))
-  return (container: ContainerSummary): string => {
-    if (noPrefix) return ""
-    const text = `${shortName(container).padEnd(width)}  | `
-    const colour = colours[containers.indexOf(container) % colours.length]
-    return hasColours ? `\x1b[${colour}m${text}\x1b[0m` : text
+/** Cuts what is written into lines; `end` passes on an unfinished last one. */
+export function lineWriter(onLine: (line: string) => void): { readonly write: Cli["out"]; readonly end: () => void } {
+  const decoder = new TextDecoder()
+  let rest = ""
+  return {
+    write(chunk) {
+      const lines = (typeof chunk === "string" ? chunk : decoder.decode(chunk, { stream: true })).split("\n")
+      lines[0] = rest + lines[0]
+      rest = lines.pop() ?? ""
+      for (const line of lines) onLine(line)
+    },
+    end() {
+      if (rest !== "") onLine(rest)
+      rest = ""
+    },
   }
 }
 
-interface Source {
-  readonly prefix: string
-  readonly query: Query
-  readonly signal: AbortSignal
+export interface OutputStyle {
+  readonly noPrefix: boolean
+  readonly hasColours: boolean
+  readonly timestamps: boolean
   /** What was written to standard error goes to standard output, too. */
   readonly isMerged?: boolean
 }
 
-/** Prints the log of a container, which may have colours of its own, until it ends or `signal` aborts. Lines may come in parts. */
-export async function printOutput(
-  cli: Cli,
-  { Id }: ContainerSummary,
-  { prefix, query, signal, isMerged = false }: Source,
-): Promise<void> {
-  const { Config } = await cli.engine.get<{ readonly Config?: { readonly Tty?: boolean } }>(
-    at("containers", Id, "/json"),
-  )
-  const body = cli.engine.stream(at("containers", Id, "/logs"), { query: { ...query, stdout: 1, stderr: 1 }, signal })
-  if (Config?.Tty) {
-    for await (const line of linesOf(body)) cli.out(drawn(`${prefix}${line.replace(/\r$/, "")}\n`))
-    return
+export type LogSource = Pick<ProjectContainer, "id" | "name" | "service" | "number">
+
+/** Prints the output of a project's containers, each line after its container's name. */
+export class LogPrinter {
+  readonly #cli: Cli
+  readonly #project: EngineProject
+  readonly #style: OutputStyle
+  /** In the order of their colours. */
+  readonly #names: Array<string>
+  /** By container and stream, the time of the last line: a log that is opened again may repeat it. */
+  readonly #printed = new Map<string, string>()
+
+  constructor(cli: Cli, project: EngineProject, containers: ReadonlyArray<LogSource>, style: OutputStyle) {
+    this.#cli = cli
+    this.#project = project
+    this.#style = style
+    this.#names = containers.map((one) => this.shortName(one))
   }
-  const rest = { stdout: "", stderr: "" }
-  const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() }
-  const say = (stream: keyof typeof rest, text: string) =>
-    isMerged || stream === "stdout" ? cli.out(drawn(text)) : cli.err(drawn(text))
-  for await (const { output, data } of frames(body)) {
-    const stream = output === "stderr" ? "stderr" : "stdout"
-    const lines = (rest[stream] + decoders[stream].decode(data, { stream: true })).split("\n")
-    rest[stream] = lines.pop() ?? ""
-    if (lines.length > 0) say(stream, lines.map((line) => `${prefix}${line}\n`).join(""))
+
+  /** "web-1"; a container with a name of its own goes by that. */
+  shortName({ name, service, number }: LogSource): string {
+    return name === scopedName(this.#project, service, number) ? name.slice(this.#project.name.length + 1) : name
   }
-  for (const stream of ["stdout", "stderr"] as const) if (rest[stream] !== "") say(stream, `${prefix}${rest[stream]}\n`)
+
+  #prefix(source: LogSource, mark = ""): string {
+    if (this.#style.noPrefix) return ""
+    const name = this.shortName(source)
+    if (!this.#names.includes(name)) this.#names.push(name)
+    const prefix = `${(name + mark).padEnd(Math.max(...this.#names.map(({ length }) => length)))}  | `
+    return this.#style.hasColours
+      ? `\x1b[${colours[this.#names.indexOf(name) % colours.length]}m${prefix}\x1b[0m`
+      : prefix
+  }
+
+  hookLine(source: LogSource, line: string): void {
+    this.#cli.out(drawn(`${this.#prefix(source, " ->")}${line}\n`))
+  }
+
+  status(source: LogSource, status: string): void {
+    this.#cli.out(`${this.shortName(source)} ${status}\n`)
+  }
+
+  /** Prints a container's log until it ends or the signal aborts. A container that is gone has none. */
+  async log(source: LogSource, isTerminal: boolean, query: Query, signal: AbortSignal): Promise<void> {
+    const body = this.#cli.engine.stream(at("containers", source.id, "/logs"), {
+      query: { ...query, stdout: 1, stderr: 1, timestamps: 1 },
+      signal,
+    })
+    try {
+      await unless([404, 409], this.print(source, body, isTerminal, true))
+    } catch (error) {
+      if (!(error instanceof ResponseError) || error.status !== 501) throw error
+      warn(this.#cli, [`Can't retrieve logs for "${source.name}": ${error.message}`])
+    }
+  }
+
+  /** Prints a stream of logs or attach, which may have colours of its own. `isStamped`: each message begins with its time. */
+  async print(source: LogSource, body: AsyncIterable<Buffer>, isTerminal: boolean, isStamped: boolean): Promise<void> {
+    const prefix = this.#prefix(source)
+    const writerTo = (stream: "out" | "err") => {
+      const key = `${source.id} ${stream}`
+      const before = this.#printed.get(key) ?? ""
+      return lineWriter((line) => {
+        const stamp = isStamped ? line.slice(0, line.indexOf(" ") + 1) : ""
+        if (isStamped && stamp <= before) return
+        if (isStamped) this.#printed.set(key, stamp)
+        // The engine cuts a long line into messages, each with the same time.
+        const message = line.replaceAll(stamp, "").replace(/\r$/, "")
+        this.#cli[this.#style.isMerged ? "out" : stream](
+          drawn(`${prefix}${this.#style.timestamps ? stamp : ""}${message}\n`),
+        )
+      })
+    }
+    const [out, err] = [writerTo("out"), writerTo("err")]
+    if (isTerminal) for await (const chunk of body) out.write(chunk)
+    else for await (const { output, data } of frames(body)) (output === "stderr" ? err : out).write(data)
+    out.end()
+    err.end()
+  }
 }

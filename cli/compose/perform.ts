@@ -1,24 +1,34 @@
 import { endpoints } from "../../compose/engine/container-body.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
-import type { ProjectContainer } from "../../compose/engine/state.ts"
+import type { Startable } from "../../compose/engine/plan.ts"
+import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
+import { goText } from "../../compose/scalar-text.ts"
+import { child, fieldsOf } from "../../compose/spec/nodes.ts"
+import type { Hook } from "../../compose/spec/types.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Cli } from "../cli.ts"
 import { at } from "../client/engine-client.ts"
+import { type ExecRequest, runIn } from "../container/exec.ts"
 import { CliError, isNotFound, ResponseError } from "../errors.ts"
-import { buildImage } from "./build-image.ts"
-import { createContainer } from "./create-container.ts"
-import { runHooks } from "./hooks.ts"
+import { withParts } from "../written.ts"
+import { createContainer, putContents, referencedContainers } from "./create-container.ts"
 import { networkHashOf, type OpenProject, volumeHashOf } from "./open.ts"
-import { pullFor } from "./pull-for.ts"
-import { ignoring, stop } from "./stop.ts"
-import { waitFor } from "./wait-for.ts"
+import { lineWriter } from "./output.ts"
+import { unless } from "./state.ts"
+import { type Deadline, waitFor } from "./wait-for.ts"
 
 export interface PerformOptions {
   /** Seconds that containers get to end; their own time if not given. */
   readonly timeout?: number | undefined
-  /** Nothing is printed of builds and pulls. */
-  readonly quiet?: boolean
+  /** The project's, for containers that are created. */
+  readonly images?: ProjectState["images"]
+  readonly signal?: AbortSignal
+  /** When waiting fails, and how long that was from the beginning. */
+  readonly deadline?: Deadline | undefined
+  readonly onStarted?: (container: string) => void
+  /** Takes the lines that hooks write. */
+  readonly onHookOutput?: (container: string, line: string) => void
 }
 
 /** What an operation may say instead of that it is done. */
@@ -29,44 +39,53 @@ export async function perform(
   cli: Cli,
   opened: OpenProject,
   operation: Operation,
-  { timeout, quiet = false }: PerformOptions,
+  options: PerformOptions,
 ): Promise<Outcome> {
   const { engine } = cli
   const { project } = opened
+  const query = { t: options.timeout }
   switch (operation.op) {
     case "keep":
       return
     case "create network":
-      await engine.post("/networks/create", { body: networkBody(project, operation) })
-      for (const container of operation.reconnect ?? []) await reconnect(cli, opened, operation.name, container)
+      // Another command of the same project may just have created it.
+      await unless([409], engine.post("/networks/create", { body: networkBody(opened, operation) }))
+      for (const container of operation.reconnect) await reconnect(cli, opened, operation.name, container)
       return
     case "create volume":
       await engine.post("/volumes/create", { body: volumeBody(project, operation) })
       return
-    case "pull":
-      return pullFor(cli, opened, operation.service, operation.image, quiet)
-    case "build":
-      return buildImage(cli, opened, operation.service, { quiet })
     case "create container":
-      await createContainer(cli, opened, operation)
+      await createContainer(cli, opened, operation, options)
       return
     case "start":
+      await putContents(cli, opened, operation.service, operation.name)
       await engine.post(at("containers", operation.name, "/start"))
-      return runHooks(cli, project.services.get(operation.service), operation.service, "post_start", operation.name)
+      options.onStarted?.(operation.name)
+      return untilAborted(options.signal, runHooks(cli, opened, operation, "post_start", options))
+    case "restart":
+      await unless([409], runHooks(cli, opened, operation, "pre_stop", options))
+      await engine.post(at("containers", operation.name, "/restart"), { query })
+      return runHooks(cli, opened, operation, "post_start", options)
     case "stop":
-      return stop(cli, opened, operation, timeout)
+      if (!operation.isRunning) return
+      await unless([404, 409], runHooks(cli, opened, operation, "pre_stop", options))
+      await unless([404], engine.post(at("containers", operation.id, "/stop"), { query }))
+      return
     case "remove":
-      return ignoring(404, () =>
-        engine.delete(at("containers", operation.id), {
-          query: { force: 1, v: operation.volumes ? 1 : undefined },
-        }),
+      // 409: one of `run --rm` is being removed already.
+      await unless(
+        [404, 409],
+        engine.delete(at("containers", operation.id), { query: { force: 1, v: operation.volumes ? 1 : undefined } }),
       )
+      return
     case "wait":
-      return waitFor(cli, opened, operation)
+      return waitFor(cli, opened, operation, options)
     case "replace network":
-      for (const { id } of operation.reconnect)
-        await engine.post(at("networks", operation.name, "/disconnect"), { body: { Container: id, Force: true } })
       await engine.delete(at("networks", operation.name))
+      return
+    case "replace volume":
+      await engine.delete(at("volumes", operation.name))
       return
     case "remove network":
       return removeUnused(() => engine.delete(at("networks", operation.name)))
@@ -77,16 +96,61 @@ export async function perform(
   }
 }
 
-/** Puts a container on a network that was made anew, with its names there. */
+/** What the engine is asked to run for a hook. */
+export const requestOf = ({
+  command = [],
+  user,
+  privileged,
+  working_dir,
+  environment = new Map(),
+}: Hook): ExecRequest => ({
+  ...{ Cmd: command, User: user, Privileged: privileged, WorkingDir: working_dir },
+  Env: [...environment].map(([name, value]) => (value === null ? name : `${name}=${value}`)),
+})
+
+/** Runs a service's hooks in its container, one after the other. Throws CliError when one fails. */
+async function runHooks(
+  cli: Cli,
+  { whole }: OpenProject,
+  { service, name }: Startable,
+  when: "post_start" | "pre_stop",
+  { onHookOutput }: PerformOptions,
+): Promise<undefined> {
+  for (const hook of whole.services.get(service)?.[when] ?? []) {
+    const { write, end } = lineWriter((line) => onHookOutput?.(name, line))
+    const code = await runIn(withParts(cli, { out: write, err: write }), name, requestOf(hook))
+    end()
+    if (code !== 0) throw new CliError(`${service} hook exited with status ${code}`)
+  }
+}
+
+/** A hook may run for long, and must not hold up ctrl-C: it ends with its container. */
+function untilAborted(signal: AbortSignal | undefined, work: Promise<undefined>): Promise<undefined> {
+  return new Promise((resolve, reject) => {
+    work.then(resolve, reject)
+    if (signal?.aborted) resolve(undefined)
+    // A signal of its own, since Node warns of more than ten listeners on one.
+    else if (signal) {
+      const own = AbortSignal.any([signal])
+      own.onabort = () => resolve(undefined)
+    }
+  })
+}
+
+/** Moves a stopped container to a network that was created anew, with its names there: it still has the ID of the old one. */
 async function reconnect(
   cli: Cli,
-  { project }: OpenProject,
+  { whole }: OpenProject,
   network: string,
   { id, name, service: key }: ProjectContainer,
 ): Promise<void> {
-  const own: Readonly<Record<string, object>> = endpoints(project, key, project.services.get(key) ?? {}, name)
-  const body = { Container: id, EndpointConfig: own[network] }
-  await cli.engine.post(at("networks", network, "/connect"), { body })
+  const service = whole.services.get(key) ?? {}
+  const own = endpoints(whole, key, service, { name, containersOf: await referencedContainers(cli, whole, service) })
+  await unless(
+    [404, 500],
+    cli.engine.post(at("networks", network, "/disconnect"), { body: { Container: id, Force: true } }),
+  )
+  await cli.engine.post(at("networks", network, "/connect"), { body: { Container: id, EndpointConfig: own[network] } })
 }
 
 /** What somebody else uses stays. */
@@ -108,18 +172,28 @@ interface Key {
 
 const own = (name: string) => ({ [labels.project]: name, [labels.version]: drydockVersion })
 
-function networkBody({ name: projectName, networks }: OpenProject["project"], { key, name }: Key): object {
+function networkBody({ project: { name: projectName, networks }, tree }: OpenProject, { key, name }: Key): object {
   const network = networks.get(key) ?? {}
   const { driver, driver_opts, internal, attachable, enable_ipv4, enable_ipv6, ipam } = network
   const Config = ipam?.config?.map(({ subnet, gateway, ip_range, aux_addresses }) => ({
     ...{ Subnet: subnet, Gateway: gateway, IPRange: ip_range },
     AuxiliaryAddresses: aux_addresses && Object.fromEntries(aux_addresses),
   }))
+  const options = [...fieldsOf(["networks", key, "ipam", "options"].reduce(child, tree))].map(([option, { node }]) => [
+    option,
+    goText(node),
+  ])
   return {
     ...{ Name: name, Driver: driver, Internal: internal, Attachable: attachable },
     ...{ EnableIPv4: enable_ipv4, EnableIPv6: enable_ipv6 },
     Options: driver_opts && Object.fromEntries(driver_opts),
-    ...(Config && { IPAM: { Driver: ipam?.driver ?? "default", Config } }),
+    ...((ipam || options.length > 0) && {
+      IPAM: {
+        Driver: ipam?.driver ?? "default",
+        Config,
+        ...(options.length > 0 && { Options: Object.fromEntries(options) }),
+      },
+    }),
     Labels: {
       ...Object.fromEntries(network.labels ?? []),
       ...{ ...own(projectName), [labels.network]: key, [labels.configHash]: networkHashOf(network) },
@@ -137,32 +211,4 @@ function volumeBody({ name: projectName, volumes }: OpenProject["project"], { ke
       ...{ ...own(projectName), [labels.volume]: key, [labels.configHash]: volumeHashOf(volume) },
     },
   }
-}
-
-/** External networks and volumes must be there before anything is made. */
-export async function checkExternal(
-  cli: Cli,
-  { project }: OpenProject,
-  services: ReadonlyArray<string>,
-): Promise<void> {
-  const used = services.flatMap((key) => project.services.get(key) ?? [])
-  const exists = async (kind: "networks" | "volumes", name: string): Promise<boolean> => {
-    try {
-      await cli.engine.get(at(kind, name))
-      return true
-    } catch (error) {
-      if (!isNotFound(error)) throw error
-      return false
-    }
-  }
-  for (const [key, { name = key, external }] of project.networks)
-    if (external && used.some(({ networks }) => networks?.has(key)) && !(await exists("networks", name)))
-      throw new CliError(`network ${name} declared as external, but could not be found`)
-  for (const [key, { name = key, external }] of project.volumes)
-    if (
-      external &&
-      used.some(({ volumes }) => volumes?.some(({ source }) => source === key)) &&
-      !(await exists("volumes", name))
-    )
-      throw new CliError(`external volume ${JSON.stringify(name)} not found`)
 }

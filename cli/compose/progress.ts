@@ -2,12 +2,15 @@ import { shownLine } from "../../core/shown-text.ts"
 import { bool, type FlagValues, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { CliError } from "../errors.ts"
-import { drawn as drawing } from "../written.ts"
+import { drawn as drawing, withParts } from "../written.ts"
+import { type Environment, isTrue } from "./environment.ts"
 
 /** How it is told what goes on, as docker compose has it. */
 export const progressFlags = {
   ansi: text('Control when to print ANSI control characters ("never"|"always"|"auto")'),
   "dry-run": bool("Execute command in dry run mode"),
+  "no-ansi": { ...bool("Do not print ANSI control characters"), hidden: true },
+  verbose: { ...bool("Show more output"), hidden: true },
   parallel: int("Control max parallelism, -1 for unlimited"),
   progress: text("Set type of progress output (auto, tty, plain, json, quiet)"),
 } as const
@@ -23,6 +26,8 @@ export interface ProgressLine {
 
 export interface Progress {
   readonly isDry: boolean
+  /** "tty", "plain", "json" or "quiet". */
+  readonly mode: string
   /** Operations at the same time; undefined: as many as there are. */
   readonly parallel: number | undefined
   readonly tell: (step: ProgressLine) => void
@@ -37,19 +42,25 @@ export interface Progress {
 }
 
 /** What the options and COMPOSE_PROGRESS, COMPOSE_ANSI and COMPOSE_PARALLEL_LIMIT ask for. Throws CliError for other words. */
-export function progressOf(cli: Cli, flags: FlagValues<typeof progressFlags>): Progress {
-  const ansi = flags.ansi || cli.env.COMPOSE_ANSI || "auto"
-  const mode = flags.progress || cli.env.COMPOSE_PROGRESS || "auto"
+export function progressFor(given: Cli, flags: FlagValues<typeof progressFlags>, env: Environment): Progress {
+  const cli = isTrue(env.COMPOSE_STATUS_STDOUT) ? withParts(given, { err: given.out }) : given
+  const ansi = flags["no-ansi"] ? "never" : flags.ansi || env.COMPOSE_ANSI || "auto"
+  const mode = (flags.progress || env.COMPOSE_PROGRESS || "auto").replace(/^none$/, "quiet")
   const hasColours = ansi === "always" || (ansi !== "never" && cli.isTerminal && !cli.env.NO_COLOR)
   if (!["auto", "tty", "plain", "json", "quiet"].includes(mode))
     throw new CliError(`unsupported --progress value ${JSON.stringify(mode)}`)
   if (mode === "tty" && ansi === "never") throw new CliError("can't use --progress tty while ANSI support is disabled")
   const isDrawn = mode === "tty" || (mode === "auto" && cli.isTerminal && ansi !== "never")
   const isDry = flags["dry-run"]
-  const limit = flags.parallel ?? Number(cli.env.COMPOSE_PARALLEL_LIMIT || -1)
+  const limit = flags.parallel ?? Number(env.COMPOSE_PARALLEL_LIMIT || -1)
+  if (!Number.isInteger(limit))
+    throw new CliError(
+      `COMPOSE_PARALLEL_LIMIT must be an integer (found: ${JSON.stringify(env.COMPOSE_PARALLEL_LIMIT)})`,
+    )
   const tellAmong = mode === "quiet" ? () => {} : mode === "json" ? inJson(cli, isDry) : plain(cli, isDry)
   return {
     isDry,
+    mode: isDrawn ? "tty" : mode === "auto" ? "plain" : mode,
     parallel: limit > 0 ? limit : undefined,
     hasColours,
     ...{ tell: tellAmong, during: (work) => work, leave: () => {} },
@@ -57,6 +68,14 @@ export function progressOf(cli: Cli, flags: FlagValues<typeof progressFlags>): P
     tellAmong,
   }
 }
+
+/** The same for when containers write to the terminal: in plain lines, or not at all. */
+export const undrawn = (progress: Progress, isSilent = false): Progress => ({
+  ...progress,
+  mode: progress.mode === "tty" ? "plain" : progress.mode,
+  tell: isSilent ? () => {} : progress.tellAmong,
+  during: (work) => work,
+})
 
 const dryPrefix = "DRY-RUN MODE - "
 
@@ -125,6 +144,7 @@ function drawn(cli: Cli, isDry: boolean): Pick<Progress, "tell" | "during" | "le
     },
     leave: () => {
       lines = 0
+      for (const [id, { until }] of rows) if (until !== undefined) rows.delete(id)
     },
   }
 }

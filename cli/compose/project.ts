@@ -9,11 +9,11 @@ import {
 } from "../../compose/index.ts"
 import { existsSync, statSync } from "../../core/platform/files.ts"
 import { dirname, join, relative, resolve } from "../../core/platform/path.ts"
-import { bool, list, text } from "../args/flag.ts"
+import { bool, type FlagValues, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
-import { discover } from "./discover.ts"
+import { type Environment, isTrue } from "./environment.ts"
 import { progressFlags } from "./progress.ts"
 import { readFile } from "./read.ts"
 import { sayRead, warn } from "./report.ts"
@@ -40,6 +40,16 @@ export interface ProjectChoice {
   readonly name: string
 }
 
+export type ProjectFlags = FlagValues<typeof projectFlags>
+
+export const choiceOf = (flags: ProjectFlags): ProjectChoice => ({
+  envFiles: flags["env-file"],
+  files: flags.file,
+  profiles: flags.profile,
+  directory: flags["project-directory"],
+  name: flags["project-name"],
+})
+
 export type LoadChoices = Omit<
   ProjectInput,
   "files" | "paths" | "directory" | "env" | "readFile" | "name" | "profiles"
@@ -48,13 +58,11 @@ export type LoadChoices = Omit<
   readonly isQuiet?: boolean
 }
 
-type Environment = Readonly<Record<string, string>>
-
 const fail = (message: string): never => {
   throw new CliError(message)
 }
 
-const readText = (path: string, shown: string): string => {
+export const readText = (path: string, shown: string): string => {
   const read = readFile(path, shown)
   if (Result.isFailure(read)) return fail(read.failure)
   return Result.getOrElse(decodeText(read.success), ({ at, message }) =>
@@ -62,25 +70,26 @@ const readText = (path: string, shown: string): string => {
   )
 }
 
-/** The environment files in use: those that were named, or the project's own `.env`. */
-const envFilesOf = (
-  cli: Cli,
-  given: ReadonlyArray<string>,
-  directory: string,
-  env: Environment,
-): ReadonlyArray<string> => {
-  const named = given.length > 0 ? given : (env.COMPOSE_ENV_FILES ?? "").split(",").filter((path) => path !== "")
-  if (named.length > 0) {
-    return named.map((path) => {
-      const absolute = resolve(cli.cwd, path)
-      if (!existsSync(absolute)) fail(`couldn't find env file: ${absolute}`)
-      if (statSync(absolute).isDirectory()) fail(`${absolute} is a directory`)
-      return absolute
-    })
+/** Absolute paths of `--env-file` or COMPOSE_ENV_FILES. No shell expands the tilde of `--env-file=~/.env`. */
+export const namedEnvFiles = (cli: Cli, { envFiles }: ProjectChoice): ReadonlyArray<string> =>
+  (envFiles.length > 0 ? envFiles : (cli.env.COMPOSE_ENV_FILES ?? "").split(",").filter((path) => path !== "")).map(
+    (path) =>
+      resolve(
+        cli.cwd,
+        path.replace(/^~(?=\/)/, (tilde) => cli.env.HOME ?? tilde),
+      ),
+  )
+
+/** The environment files in use: those that were named, or a folder's `.env`. */
+const envFilesOf = (cli: Cli, choice: ProjectChoice, directory: string): ReadonlyArray<string> => {
+  const named = namedEnvFiles(cli, choice)
+  for (const path of named) {
+    if (!existsSync(path)) fail(`couldn't find env file: ${path}`)
+    if (statSync(path).isDirectory()) fail(`${path} is a directory`)
   }
-  if (/^(1|t|true)$/i.test(env.COMPOSE_DISABLE_ENV_FILE ?? "")) return []
+  if (named.length > 0 || isTrue(cli.env.COMPOSE_DISABLE_ENV_FILE)) return named
   const own = join(directory, ".env")
-  return existsSync(own) && !statSync(own).isDirectory() ? [own] : []
+  return isFile(own) ? [own] : []
 }
 
 const environmentOf = (env: Environment, files: ReadonlyArray<string>): Environment =>
@@ -89,6 +98,22 @@ const environmentOf = (env: Environment, files: ReadonlyArray<string>): Environm
     files.map((path) => ({ path, text: readText(path, path) })),
     fail,
   )
+
+function directoryOf(cli: Cli, { directory }: ProjectChoice, files: ReadonlyArray<string>): string {
+  const first = files.find((path) => path !== "-")
+  return resolve(cli.cwd, directory || (first === undefined ? "." : dirname(first)))
+}
+
+/** The environment before the project's files are known, which may itself name them. */
+export interface EarlyEnvironment {
+  readonly env: Environment
+  readonly files: ReadonlyArray<string>
+}
+
+export function earlyEnvironment(cli: Cli, choice: ProjectChoice): EarlyEnvironment {
+  const files = envFilesOf(cli, choice, directoryOf(cli, choice, choice.files))
+  return { files, env: environmentOf({ PWD: cli.cwd, ...processEnvironment(cli) }, files) }
+}
 
 const sourceOf = async (cli: Cli, path: string): Promise<SourceFile> => {
   const shown = path === "-" ? path : relative(cli.cwd, path).startsWith("..") ? path : relative(cli.cwd, path)
@@ -115,17 +140,14 @@ export async function readProject<T extends Pick<LoadedProject, "warnings" | "re
   choice: ProjectChoice,
   { isQuiet = false, ...choices }: LoadChoices,
   load: Load<T>,
+  early: EarlyEnvironment = earlyEnvironment(cli, choice),
 ): Promise<Result.Result<T, ReadonlyArray<ComposeError>>> {
-  const outer: Environment = { PWD: cli.cwd, ...processEnvironment(cli) }
-  // .env may itself say which files the project has, but only the one of the folder that is looked at first.
-  const early = choice.directory === "" ? cli.cwd : resolve(cli.cwd, choice.directory)
-  const first = environmentOf(outer, envFilesOf(cli, choice.envFiles, early, outer))
-  const { paths, warnings } = discover(cli, choice.files, choice.directory, first)
+  const { paths, warnings } = discover(cli, choice.files, choice.directory, early.env)
   if (paths.length === 0) fail(noFile)
-  const named = paths.find((path) => path !== "-")
-  const directory = choice.directory !== "" ? early : named === undefined ? cli.cwd : dirname(named)
-  const envFiles = envFilesOf(cli, choice.envFiles, directory, outer)
-  const env = environmentOf(outer, envFiles)
+  const directory = directoryOf(cli, choice, paths)
+  // The .env beside a file that was found elsewhere only adds what is not set yet.
+  const late = envFilesOf(cli, choice, directory).filter((path) => !early.files.includes(path))
+  const env = environmentOf(early.env, late)
   const files: Array<SourceFile> = []
   for (const path of paths) files.push(await sourceOf(cli, path))
   warn(cli, warnings)
@@ -145,7 +167,7 @@ export async function readProject<T extends Pick<LoadedProject, "warnings" | "re
     sayRead(
       cli,
       [...files.map((file) => file.path), ...loaded.success.read.filter((path) => !isEnvFile(path))],
-      [...envFiles, ...loaded.success.read.filter(isEnvFile)].map((path) => shorter(cli, path)),
+      [...early.files, ...late, ...loaded.success.read.filter(isEnvFile)].map((path) => shorter(cli, path)),
     )
   return loaded
 }
@@ -154,4 +176,61 @@ const isEnvFile = (path: string): boolean => !/\.ya?ml$/.test(path)
 const shorter = (cli: Cli, path: string): string => {
   const short = relative(cli.cwd, path)
   return short.startsWith("..") ? path : short
+}
+
+/** In the order of preference. */
+const names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
+const overrides = [
+  "compose.override.yml",
+  "compose.override.yaml",
+  "docker-compose.override.yml",
+  "docker-compose.override.yaml",
+]
+
+const isFile = (path: string): boolean => existsSync(path) && !statSync(path).isDirectory()
+
+const found = (candidates: ReadonlyArray<string>, directory: string): ReadonlyArray<string> =>
+  candidates.map((name) => join(directory, name)).filter(isFile)
+
+interface Discovered {
+  /** absolute, or "-" */
+  readonly paths: ReadonlyArray<string>
+  readonly warnings: ReadonlyArray<string>
+}
+
+const several = (kind: string, paths: ReadonlyArray<string>): ReadonlyArray<string> =>
+  paths.length < 2
+    ? []
+    : [`Found multiple ${kind} files with supported names: ${paths.join(", ")}`, `Using ${paths[0]}`]
+
+/** The first folder from here upwards that has a compose file, and its override file. */
+const searchUpwards = (start: string): Discovered => {
+  for (let directory = start; ; directory = dirname(directory)) {
+    const candidates = found(names, directory)
+    const [winner] = candidates
+    if (winner !== undefined) {
+      const over = found(overrides, directory)
+      return {
+        paths: [winner, ...over.slice(0, 1)],
+        warnings: [...several("config", candidates), ...several("override", over)],
+      }
+    }
+    if (dirname(directory) === directory) return { paths: [], warnings: [] }
+  }
+}
+
+/** Finds a project's files: those given, those in COMPOSE_FILE, or the default ones. */
+const discover = (
+  cli: Cli,
+  given: ReadonlyArray<string>,
+  projectDirectory: string,
+  env: Readonly<Record<string, string>>,
+): Discovered => {
+  const absolute = (path: string): string => (path === "-" ? path : resolve(cli.cwd, path))
+  if (given.length > 0) return { paths: given.map(absolute), warnings: [] }
+  const listed = env.COMPOSE_FILE
+  if (listed !== undefined && listed !== "") {
+    return { paths: listed.split(env.COMPOSE_PATH_SEPARATOR || ":").map(absolute), warnings: [] }
+  }
+  return searchUpwards(projectDirectory === "" ? cli.cwd : resolve(cli.cwd, projectDirectory))
 }

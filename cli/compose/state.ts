@@ -1,17 +1,22 @@
+import { imageReferences, type LocalImage } from "../../compose/engine/images.ts"
 import { labels } from "../../compose/engine/labels.ts"
-import { imageOf } from "../../compose/engine/plan.ts"
+import { type EngineProject, volumeName } from "../../compose/engine/project.ts"
 import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
-import type { Project } from "../../compose/index.ts"
+import type { Project } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import type { ContainerSummary } from "../client/types.ts"
-import { CliError, isNotFound } from "../errors.ts"
+import { at, engineNow } from "../client/engine-client.ts"
+import type { ContainerSummary, ImageSummary } from "../client/types.ts"
+import { CliError, ResponseError } from "../errors.ts"
 
 const byName = (a: ContainerSummary, b: ContainerSummary): number => (nameOf(a) < nameOf(b) ? -1 : 1)
 
 /** All containers of a project, as the engine lists them. */
 export async function allContainers(cli: Cli, project: string): Promise<ReadonlyArray<ContainerSummary>> {
-  const filters = [["label", `${labels.project}=${project}`]] as const
+  // A container of `docker run` inherits the project's label from an image that was built for it, but has no hash.
+  const filters = [
+    ["label", `${labels.project}=${project}`],
+    ["label", labels.configHash],
+  ] as const
   const all = await cli.engine.get<ReadonlyArray<ContainerSummary>>("/containers/json", { query: { all: 1 }, filters })
   return all.toSorted(byName)
 }
@@ -28,84 +33,144 @@ export const projectContainers = async (
     (container) => !isOneOff(container) && (services.length === 0 || services.includes(serviceOf(container))),
   )
 
-/** The running container of a service with a number, the first if none is given. Throws CliError if there is none. */
+/** The running container of a service with a number, the first if none is given; those of `run` come last. Throws CliError if there is none. */
 export async function containerOf(
   cli: Cli,
   project: string,
   service: string,
   index: number | undefined,
 ): Promise<ContainerSummary> {
-  const running = (await projectContainers(cli, project, [service]))
-    .filter(({ State }) => isUp(State))
-    .toSorted((a, b) => numberOf(a) - numberOf(b))
-  const found = index === undefined ? running[0] : running.find((one) => numberOf(one) === index)
+  const running = (await allContainers(cli, project))
+    .filter((one) => serviceOf(one) === service && isUp(one.State))
+    .toSorted((a, b) => Number(isOneOff(a)) - Number(isOneOff(b)) || numberOf(a) - numberOf(b))
+  const found = index ? running.find((one) => !isOneOff(one) && numberOf(one) === index) : running[0]
   if (found !== undefined) return found
-  throw new CliError(
-    `service ${JSON.stringify(service)} is not running${index === undefined ? "" : ` container #${index}`}`,
-  )
+  throw new CliError(`service ${JSON.stringify(service)} is not running${index ? ` container #${index}` : ""}`)
 }
 
 export const numberOf = ({ Labels }: ContainerSummary): number => Number(Labels?.[labels.number] ?? 1)
 
 export const isUp = (state: string): boolean => state === "running" || state === "paused" || state === "restarting"
 
-export const nameOf = ({ Names = [], Id }: ContainerSummary): string => (Names?.[0] ?? Id).replace(/^\//, "")
+/** Links give a container further names, such as /web/db. */
+export const nameOf = ({ Names, Id }: ContainerSummary): string =>
+  Names?.find((name) => name.lastIndexOf("/") === 0)?.slice(1) ?? Id
 
 export const serviceOf = ({ Labels }: ContainerSummary): string => Labels?.[labels.service] ?? ""
 
-/** What the engine has of a project. */
-export async function readState(cli: Cli, project: Project): Promise<ProjectState> {
-  const [containers, networks, volumes, images] = await Promise.all([
-    allContainers(cli, project.name),
-    cli.engine.get<ReadonlyArray<{ readonly Name: string; readonly Labels?: Readonly<Record<string, string>> | null }>>(
-      "/networks",
-    ),
-    // An engine asks all its plugins for their volumes, which may take long.
-    project.volumes.size === 0
-      ? { Volumes: [] }
-      : cli.engine.get<{ readonly Volumes: ReadonlyArray<{ readonly Name: string }> | null }>("/volumes"),
-    imagesOf(cli, project),
-  ])
-  return {
-    containers: containers.map(stateOf),
-    networks: new Map(networks.map(({ Name, Labels }) => [Name, Labels?.[labels.configHash]])),
-    volumes: new Set((volumes.Volumes ?? []).map(({ Name }) => Name)),
-    images: new Map(images.map(([reference, { Id }]) => [reference, Id])),
-    built: new Set(
-      images.flatMap(([reference, { Config }]) =>
-        Config?.Labels?.[labels.project] === project.name ? [reference] : [],
-      ),
-    ),
+/** A network or volume, as the engine lists it. */
+export interface Labelled {
+  readonly Id?: string
+  readonly Name: string
+  readonly Labels?: Readonly<Record<string, string>> | null
+}
+
+/** The answer to a request; undefined if the engine refuses it with one of these statuses. */
+export async function unless<A>(statuses: ReadonlyArray<number>, request: Promise<A>): Promise<A | undefined> {
+  try {
+    return await request
+  } catch (error) {
+    if (error instanceof ResponseError && statuses.includes(error.status)) return undefined
+    throw error
   }
 }
 
+/** What the engine has of a project, with the images that the caller has read. */
+export async function readState(
+  cli: Cli,
+  project: Project,
+  images: ProjectState["images"] = new Map(),
+): Promise<ProjectState> {
+  const [containers, networks, ...volumes] = await Promise.all([
+    allContainers(cli, project.name),
+    cli.engine.get<ReadonlyArray<Labelled>>("/networks"),
+    // One by one: for a list, an engine asks all its plugins, which may take long.
+    ...[...project.volumes.keys()].map((key) =>
+      unless([404], cli.engine.get<Labelled>(at("volumes", volumeName(project, key)))),
+    ),
+  ])
+  const resources = (all: ReadonlyArray<Labelled | undefined>) =>
+    new Map(all.flatMap((one) => (one ? [[one.Name, { id: one.Id, labels: one.Labels ?? {} }] as const] : [])))
+  return { containers: containers.map(stateOf), networks: resources(networks), volumes: resources(volumes), images }
+}
+
 export function stateOf(container: ContainerSummary): ProjectContainer {
-  const { Id, Labels = {}, State, NetworkSettings } = container
+  const { Id, Labels = {}, State, NetworkSettings, Mounts } = container
   return {
     ...{ id: Id, name: nameOf(container), service: serviceOf(container), number: numberOf(container) },
     configHash: Labels?.[labels.configHash] ?? "",
     imageId: Labels?.[labels.image] ?? "",
-    isRunning: isUp(State),
+    mountedImages: Labels?.[labels.mountedImages],
+    ...{ isRunning: isUp(State), isPaused: State === "paused", isNew: State === "created" },
+    mounts: Mounts ?? [],
     isOneOff: isOneOff(container),
     networks: Object.keys(NetworkSettings?.Networks ?? {}),
   }
 }
 
-interface Image {
-  readonly Id: string
-  readonly Config?: { readonly Labels?: Readonly<Record<string, string>> | null } | null
+export interface InspectedContainer {
+  readonly Name: string
+  readonly State: {
+    readonly Status: string
+    readonly ExitCode: number
+    readonly StartedAt: string
+    readonly FinishedAt: string
+    readonly Health?: { readonly Status: string }
+  }
+  readonly Config: {
+    readonly Tty?: boolean
+    readonly OpenStdin?: boolean
+    readonly Healthcheck?: { readonly Test?: ReadonlyArray<string> | null } | null
+  }
+  readonly HostConfig?: { readonly LogConfig?: { readonly Type?: string } }
 }
 
-/** Those that are there, by the references that services have. */
-async function imagesOf(cli: Cli, project: Project): Promise<ReadonlyArray<readonly [string, Image]>> {
-  const references = new Set([...project.services.keys()].map((key) => imageOf(project, key)))
-  const found = [...references].map(async (reference): Promise<Array<[string, Image]>> => {
-    try {
-      return [[reference, await cli.engine.get<Image>(at("images", reference, "/json"))]]
-    } catch (error) {
-      if (isNotFound(error)) return []
-      throw error
-    }
-  })
-  return (await Promise.all(found)).flat()
+export const inspectContainer = (cli: Cli, id: string): Promise<InspectedContainer> =>
+  cli.engine.get(at("containers", id, "/json"))
+
+export interface InspectedImage {
+  readonly Id: string
+  readonly RepoTags?: ReadonlyArray<string> | null
+  readonly Os: string
+  readonly Architecture: string
+  readonly Variant?: string
+  readonly Size: number
+  readonly Created: string
+  readonly Metadata?: { readonly LastTagTime?: string }
+  readonly Config?: {
+    readonly Volumes?: object | null
+    readonly Labels?: Readonly<Record<string, string>> | null
+  } | null
 }
+
+export const inspectImage = (cli: Cli, reference: string): Promise<InspectedImage | undefined> =>
+  unless([404], cli.engine.get<InspectedImage>(at("images", reference, "/json")))
+
+/** The project's images that the engine has. */
+export async function readImages(cli: Cli, project: EngineProject): Promise<ProjectState["images"]> {
+  const images = new Map<string, LocalImage>()
+  const read = async (reference: string): Promise<void> => {
+    const image = await inspectImage(cli, reference)
+    if (image === undefined) return
+    images.set(reference, {
+      id: image.Id,
+      platform: [image.Os, image.Architecture, image.Variant].filter(Boolean).join("/"),
+      age_ms: engineNow(cli) - (Date.parse(image.Metadata?.LastTagTime ?? "") || Number.NEGATIVE_INFINITY),
+      volumes: Object.keys(image.Config?.Volumes ?? {}),
+    })
+  }
+  await Promise.all([...imageReferences(project)].map(read))
+  return images
+}
+
+/** The images that were built for a project: those that have a name, or those that have lost it. */
+export const builtImages = (cli: Cli, project: string, dangling: boolean): Promise<ReadonlyArray<ImageSummary>> =>
+  cli.engine.get("/images/json", {
+    filters: [
+      ["label", `${labels.project}=${project}`],
+      ["dangling", String(dangling)],
+    ],
+  })
+
+export const isSimulated = async (cli: Cli): Promise<boolean> =>
+  (await cli.engine.get<{ readonly OperatingSystem?: string }>("/info")).OperatingSystem === "Drydock"

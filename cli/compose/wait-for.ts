@@ -1,105 +1,77 @@
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
 import { CliError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
 import { warn } from "./report.ts"
-import { nameOf, projectContainers } from "./state.ts"
+import { type InspectedContainer, inspectContainer, nameOf, projectContainers } from "./state.ts"
 
-interface Inspected {
-  readonly Name: string
-  readonly State: { readonly Status: string; readonly ExitCode: number; readonly Health?: { readonly Status: string } }
-  readonly Config?: { readonly Healthcheck?: { readonly Test?: ReadonlyArray<string> | null } | null }
+type Wait = Extract<Operation, { readonly op: "wait" }>
+
+export interface Deadline {
+  /** By the command's clock. */
+  readonly at: number
+  readonly seconds: number
 }
+
+/** `--wait-timeout`, from now on; 0 is none. */
+export const deadlineIn = (cli: Cli, seconds: number | undefined): Deadline | undefined =>
+  seconds !== undefined && seconds > 0 ? { at: cli.now() + seconds * 1000, seconds } : undefined
 
 const between_ms = 200
 /** What ends at once has ended by then: docker compose does not look earlier either. */
 const first_ms = 500
 
-/** Until a service's containers are healthy, or have ended well. Says so of each. */
+/** Waits until a service's containers meet a condition, or the signal aborts. Throws CliError if they never will, and must. */
 export async function waitFor(
   cli: Cli,
-  opened: OpenProject,
-  { service, condition, required }: Extract<Operation, { readonly op: "wait" }>,
+  { project, progress }: OpenProject,
+  wait: Wait,
+  { signal, deadline }: { readonly signal?: AbortSignal; readonly deadline?: Deadline | undefined },
 ): Promise<undefined> {
-  const { tell } = opened.progress
-  const ids = (await projectContainers(cli, opened.project.name, [service])).map((one) => `Container ${nameOf(one)}`)
-  for (const id of ids) tell({ id, status: "Waiting" })
-  const wait =
-    condition === "healthy" ? () => untilHealthy(cli, opened, service, false) : () => untilDone(cli, opened, service)
-  const failure = await wait()
-  const say = (status: string, end: "done" | "failed" | "warned") => {
-    for (const id of ids) tell({ id, status, end })
+  const { service, condition, required } = wait
+  const containers = await projectContainers(cli, project.name, [service])
+  const say = (status: string, end?: ProgressUpdate["end"]): undefined => {
+    for (const one of containers) progress.tell({ id: `Container ${nameOf(one)}`, status, ...(end && { end }) })
   }
-  if (failure === undefined) return void say(condition === "healthy" ? "Healthy" : "Exited", "done")
-  const message = condition === "healthy" ? `dependency failed to start: ${failure}` : failure
+  if (containers.length === 0 && required) throw new CliError(`${project.name} is missing dependency ${service}`)
+  say("Waiting")
+  if (condition === "ready") await cli.sleep(first_ms)
+  let failure: string | undefined
+  for (;;) {
+    const verdicts = await Promise.all(
+      containers.map(async ({ Id }) => verdictOf(await inspectContainer(cli, Id), wait)),
+    )
+    if (verdicts.every((verdict) => verdict === true))
+      return say(condition === "completed" ? "Exited" : "Healthy", "done")
+    if (signal?.aborted) return
+    failure = verdicts.find((verdict) => typeof verdict === "string")
+    if (failure !== undefined) break
+    if (deadline && cli.now() > deadline.at) throw new CliError(`application not healthy after ${deadline.seconds}s`)
+    await cli.sleep(between_ms)
+  }
   if (required) {
-    say(condition === "healthy" ? "Error" : failure, "failed")
-    throw new CliError(message)
+    if (condition !== "ready") say(condition === "healthy" ? "Error" : failure, "failed")
+    throw new CliError(condition === "healthy" ? `dependency failed to start: ${failure}` : failure)
   }
   const what =
     condition === "healthy"
-      ? `dependency ${JSON.stringify(service)} failed to start: ${failure}`
+      ? `dependency "${service}" failed to start: ${failure}`
       : failure.replace("service", "dependency")
-  say(`Skipped: optional ${what}`, "warned")
   warn(cli, [`optional ${what}`])
-  return undefined
+  return say(`Skipped: optional ${what}`, "warned")
 }
 
-const inspect = async (cli: Cli, { project }: OpenProject, service: string): Promise<ReadonlyArray<Inspected>> => {
-  const containers = await projectContainers(cli, project.name, [service])
-  return Promise.all(containers.map(({ Id }) => cli.engine.get<Inspected>(at("containers", Id, "/json"))))
-}
-
-/**
- * Waits until all containers of a service are healthy. `orRunning`: without a health check it is enough that they run.
- * Returns why they never will be.
- */
-export async function untilHealthy(
-  cli: Cli,
-  opened: OpenProject,
-  service: string,
-  orRunning: boolean,
-  end = Number.POSITIVE_INFINITY,
-): Promise<string | undefined> {
-  if (orRunning) await cli.sleep(first_ms)
-  for (;;) {
-    const states = (await inspect(cli, opened, service)).map((one) => stateOf(one, orRunning))
-    const failure = states.find((state) => state !== "ready" && state !== "waiting")
-    if (failure !== undefined) return failure
-    if (states.every((state) => state === "ready")) return undefined
-    if (cli.now() > end) return "timeout"
-    await cli.sleep(between_ms)
-  }
-}
-
-/** "ready", "waiting", or why it will never be ready. */
-function stateOf({ Name, State, Config }: Inspected, orRunning: boolean): string {
-  const fail = (what: string) => `container ${Name.replace(/^\//, "")} ${what}`
-  if (State.Status === "exited") return fail(`exited (${State.ExitCode})`)
-  const test = Config?.Healthcheck?.Test ?? []
-  if (orRunning && (test.length === 0 || test[0] === "NONE")) return State.Status === "running" ? "ready" : "waiting"
-  if (State.Health === undefined) return fail("has no healthcheck configured")
-  if (State.Health.Status === "unhealthy") return fail("is unhealthy")
-  return State.Health.Status === "healthy" ? "ready" : "waiting"
-}
-
-/** Waits until all containers of a service have ended. Returns why that was no success. */
-export async function untilDone(
-  cli: Cli,
-  opened: OpenProject,
-  service: string,
-  end = Number.POSITIVE_INFINITY,
-): Promise<string | undefined> {
-  for (;;) {
-    const containers = await inspect(cli, opened, service)
-    if (containers.every(({ State }) => State.Status === "exited")) {
-      const code = containers.find(({ State }) => State.ExitCode !== 0)?.State.ExitCode
-      return code === undefined
-        ? undefined
-        : `service ${JSON.stringify(service)} didn't complete successfully: exit ${code}`
-    }
-    if (cli.now() > end) return "timeout"
-    await cli.sleep(between_ms)
-  }
+/** Whether a container meets a condition, or why it never will. */
+function verdictOf({ Name, State, Config }: InspectedContainer, { service, condition }: Wait): boolean | string {
+  const { Status, ExitCode, Health } = State
+  if (condition === "completed")
+    return (
+      Status === "exited" && (ExitCode === 0 || `service "${service}" didn't complete successfully: exit ${ExitCode}`)
+    )
+  const container = `container ${Name.replace(/^\//, "")}`
+  if (Status === "exited") return `${container} exited (${ExitCode})`
+  const [test = "NONE"] = Config.Healthcheck?.Test ?? []
+  if (condition === "ready" && test === "NONE") return Status === "running"
+  if (Health === undefined) return `${container} has no healthcheck configured`
+  return Health.Status === "unhealthy" ? `${container} is unhealthy` : Health.Status === "healthy"
 }

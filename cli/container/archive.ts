@@ -26,7 +26,7 @@ export async function packContext(
     isLeftIn(name) || /^\s*!/m.test(patterns) || dockerfile.name.startsWith(`${name}/`)
   const files = [...filesBelow(context, "", isEntered)].filter(({ name }) => isLeftIn(name) || name === dockerfile.name)
   const { content } = dockerfile
-  return pack(files, content === undefined ? [] : [[dockerfile.name, content]])
+  return packFiles(files, content === undefined ? [] : [[dockerfile.name, content]])
 }
 
 /** Whether a path is not left out. Patterns are those of a .dockerignore. */
@@ -56,9 +56,9 @@ export function isFolder(path: string): boolean {
 
 /** A file or folder with all that is in it, called `name` in the archive; "" for only what is in a folder. */
 export const packPath = (path: string, name: string, keepOwners = false): Readable =>
-  pack([...filesBelow(path, name)], [], keepOwners)
+  packFiles([...filesBelow(path, name)], [], keepOwners)
 
-function pack(
+export function packFiles(
   files: ReadonlyArray<Packed>,
   texts: ReadonlyArray<readonly [name: string, text: string]>,
   keepOwners = false,

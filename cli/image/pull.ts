@@ -36,9 +36,9 @@ export const command = define({
 })
 
 /** Downloads an image in silence, the latest if none is named. */
-export const pullImage = (cli: Cli, name: string): Promise<void> => {
+export const pullImage = (cli: Cli, name: string, platform = ""): Promise<void> => {
   const isBare = !name.includes("@") && splitTag(name)[1] === undefined
-  return pull(cli, fullName(isBare ? `${name}:latest` : name), name, { platform: "", quiet: true })
+  return pull(cli, fullName(isBare ? `${name}:latest` : name), name, { platform, quiet: true })
 }
 
 interface PullStyle {

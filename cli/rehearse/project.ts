@@ -1,5 +1,5 @@
 import { labels } from "../../compose/engine/labels.ts"
-import { selectedServices } from "../../compose/engine/plan.ts"
+import { selectedServices } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/index.ts"
 import type { Service } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"

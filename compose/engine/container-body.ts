@@ -1,11 +1,13 @@
 import * as Result from "effect/Result"
 import { capabilityName } from "../../core/go/capabilities.ts"
-import { parseSize } from "../../core/go/units.ts"
 import { convertHealthcheck } from "../convert/container.ts"
 import { convertEnvironment, convertUlimits, nanoseconds } from "../convert/values.ts"
 import type { Whole } from "../decoder.ts"
 import { Float } from "../document.ts"
-import type { Device, Mount, Port, Project, Resource, Service } from "../spec/types.ts"
+import type { Device, Port, Project, Resource, Service } from "../spec/types.ts"
+import { mountsOf } from "./mounts.ts"
+import { networkName } from "./project.ts"
+import { type ContainersOf, linksOf, withContainerIds } from "./references.ts"
 
 /** A value, or nothing where there is none: absent keys leave the choice to the engine. */
 const given = (key: string, value: unknown): object => {
@@ -13,8 +15,7 @@ const given = (key: string, value: unknown): object => {
   return isEmpty ? {} : { [key]: value }
 }
 
-const bytes = (text: string | undefined): number | undefined =>
-  text === undefined ? undefined : Number(Result.getOrElse(parseSize(text), () => 0n))
+const bytes = (text: string | undefined): number | undefined => (text === undefined ? undefined : Number(text))
 
 const record = (map: ReadonlyMap<string, string> | undefined) => map && Object.fromEntries(map)
 
@@ -24,12 +25,25 @@ export interface ContainerOptions {
   readonly image: string
   readonly labels: Readonly<Record<string, string>>
   /** Containers by service, for `network_mode: service:db` and the like. */
-  readonly containerOf: (service: string) => string
+  readonly containersOf: ContainersOf
+  /** It does not answer to its service's names. */
+  readonly noAliases?: boolean
+}
+
+export interface ContainerBody {
+  readonly [key: string]: unknown
+  readonly HostConfig: object
+  readonly NetworkingConfig: { readonly EndpointsConfig: Readonly<Record<string, object>> }
 }
 
 /** The body of POST /containers/create for a service of a project, as docker compose asks for it. */
-export function containerBody(project: Project, key: string, service: Service, options: ContainerOptions): object {
-  const { image, labels, containerOf } = options
+export function containerBody(
+  project: Project,
+  key: string,
+  service: Service,
+  options: ContainerOptions,
+): ContainerBody {
+  const { image, labels, containersOf } = options
   const ports = (service.ports ?? []).map(portOf)
   return {
     ...{ Image: image, AttachStdout: true, AttachStderr: true },
@@ -38,56 +52,54 @@ export function containerBody(project: Project, key: string, service: Service, o
     ...given("Domainname", service.domainname),
     ...given("User", service.user),
     ...given("Env", convertEnvironment(service.environment)),
-    ...given("Cmd", service.command),
-    ...given("Entrypoint", service.entrypoint),
+    // An empty list clears what the image has.
+    ...{ Cmd: service.command, Entrypoint: service.entrypoint },
+    ...(service.network_mode === "disabled" && { NetworkDisabled: true }),
     ...given("WorkingDir", service.working_dir),
     ...given("Tty", service.tty),
     ...given("OpenStdin", service.stdin_open),
     ...given("StopSignal", service.stop_signal),
-    ...given("MacAddress", service.mac_address),
     ...given("StopTimeout", seconds(service.stop_grace_period)),
     ExposedPorts: Object.fromEntries(
-      [
-        ...(service.expose ?? []).map((port) => (port.includes("/") ? port : `${port}/tcp`)),
-        ...ports.map(([port]) => port),
-      ].map((port) => [port, {}]),
+      [...(service.expose ?? []).flatMap(exposedPorts), ...ports.map(([port]) => port)].map((port) => [port, {}]),
     ),
     ...given(
       "Healthcheck",
       Result.getOrElse(convertHealthcheck(service.healthcheck), () => ({ Test: ["NONE"] })),
     ),
-    HostConfig: hostConfig(project, service, ports, containerOf),
-    NetworkingConfig: { EndpointsConfig: endpoints(project, key, service, options.name) },
+    HostConfig: {
+      ...hostConfig(project, withContainerIds(service, containersOf), ports),
+      ...given("Links", linksOf(project, service, containersOf)),
+    },
+    NetworkingConfig: { EndpointsConfig: endpoints(project, key, service, options) },
   }
 }
+
+/** "80", "53/udp", "8000-8010" */
+function exposedPorts(text: string): ReadonlyArray<string> {
+  const [, first, last = first, protocol = "tcp"] = /^(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ?? []
+  if (first === undefined) return [text]
+  return Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => `${Number(first) + index}/${protocol}`)
+}
+
+/** A security option that the client carries out: the engine does not know it. */
+const unmasked = "systempaths=unconfined"
 
 const seconds = (text: string | undefined): number | undefined => {
   const nanos = nanoseconds(text)
   return nanos === undefined ? undefined : Math.ceil(nanos / 1e9)
 }
 
-function hostConfig(
-  project: Project,
-  service: Service,
-  ports: ReadonlyArray<readonly [string, object]>,
-  containerOf: ContainerOptions["containerOf"],
-): object {
+function hostConfig(project: Project, service: Service, ports: ReadonlyArray<readonly [string, object]>): object {
   const { limits, reservations } = service.deploy?.resources ?? {}
   const [first] = byPriority(service).map(([key]) => key)
   const bindings = new Map<string, Array<object>>()
   for (const [port, binding] of ports) bindings.set(port, [...(bindings.get(port) ?? []), binding])
-  const mode = (text: string | undefined) =>
-    text?.replace(/^service:(.*)$/, (_, name: string) => `container:${containerOf(name)}`)
-  const files = [
-    ...fileMounts(project.secrets, service.secrets, "/run/secrets/"),
-    ...fileMounts(project.configs, service.configs, "/"),
-  ]
   return {
-    NetworkMode:
-      mode(service.network_mode) ?? (first === undefined ? "none" : (project.networks.get(first)?.name ?? first)),
+    NetworkMode: service.network_mode ?? (first === undefined ? "none" : networkName(project, first)),
     RestartPolicy: restartPolicy(service),
     PortBindings: Object.fromEntries(bindings),
-    ...given("Mounts", [...(service.volumes ?? []).map((mount) => mountOf(project, mount)), ...files]),
+    ...mountsOf(project, service),
     ...given(
       "Tmpfs",
       service.tmpfs &&
@@ -95,12 +107,7 @@ function hostConfig(
           service.tmpfs.map((entry) => entry.split(/:(.*)/s).slice(0, 2)).map(([path, how = ""]) => [path, how]),
         ),
     ),
-    ...given(
-      "VolumesFrom",
-      service.volumes_from?.map((entry) =>
-        entry.startsWith("container:") ? entry.slice(10) : entry.replace(/^[^:]+/, containerOf),
-      ),
-    ),
+    ...given("VolumesFrom", service.volumes_from),
     ...given("CapAdd", service.cap_add?.map(capabilityName)),
     ...given("CapDrop", service.cap_drop?.map(capabilityName)),
     ...given("Dns", service.dns),
@@ -114,12 +121,16 @@ function hostConfig(
     ...given("Init", service.init),
     ...given("Privileged", service.privileged),
     ...given("ReadonlyRootfs", service.read_only),
-    ...given("SecurityOpt", service.security_opt),
+    ...given(
+      "SecurityOpt",
+      service.security_opt?.filter((option) => option !== unmasked),
+    ),
+    ...(service.security_opt?.includes(unmasked) && { MaskedPaths: [], ReadonlyPaths: [] }),
     ...given("ShmSize", bytes(service.shm_size)),
     ...given("Sysctls", record(service.sysctls)),
     ...given("Ulimits", convertUlimits(service.ulimits)),
-    ...given("PidMode", mode(service.pid)),
-    ...given("IpcMode", mode(service.ipc)),
+    ...given("PidMode", service.pid),
+    ...given("IpcMode", service.ipc),
     ...given("UTSMode", service.uts),
     ...given("CgroupnsMode", service.cgroup),
     ...given("Isolation", service.isolation),
@@ -127,20 +138,11 @@ function hostConfig(
     ...given("StorageOpt", record(service.storage_opt)),
     ...given("OomKillDisable", service.oom_kill_disable),
     ...given("DeviceCgroupRules", service.device_cgroup_rules),
-    ...given("Links", linksOf(service, containerOf)),
     ...given("UsernsMode", service.userns_mode),
     ...given("CgroupParent", service.cgroup_parent),
     ...given("Runtime", service.runtime),
     ...given("OomScoreAdj", number(service.oom_score_adj)),
-    ...given(
-      "Devices",
-      service.devices?.map(({ source = "", target = source, permissions = "rwm" }) => ({
-        PathOnHost: source,
-        PathInContainer: target,
-        CgroupPermissions: permissions,
-      })),
-    ),
-    ...given("DeviceRequests", [...(service.gpus ?? []), ...(reservations?.devices ?? [])].map(deviceRequest)),
+    ...devicesOf(service),
     ...given(
       "LogConfig",
       service.logging && { Type: service.logging.driver ?? "", Config: record(service.logging.options) ?? {} },
@@ -151,15 +153,6 @@ function hostConfig(
 
 const number = (value: Whole | Float | undefined): number | undefined =>
   value === undefined ? undefined : value instanceof Float ? value.value : Number(value)
-
-/** "db", "db:database" */
-const linksOf = ({ links = [], external_links = [] }: Service, containerOf: (service: string) => string) => [
-  ...links.map((link) => {
-    const [service = "", alias = service] = link.split(":")
-    return `${containerOf(service)}:${alias}`
-  }),
-  ...external_links.map((link) => (link.includes(":") ? link : `${link}:${link}`)),
-]
 
 function blockInput({ blkio_config: blkio = {} }: Service): object {
   const throttles = (devices: typeof blkio.device_read_bps) =>
@@ -199,18 +192,13 @@ function resources(service: Service, limits: Resource | undefined, reservations:
   }
 }
 
-/** `deploy.restart_policy` counts where there is no `restart`. */
-function restartPolicy({ restart, deploy }: Service): object {
-  const [name = "", retries = "0"] = (restart ?? "").split(":")
-  if (name !== "") return { Name: name, MaximumRetryCount: Number(retries) }
-  const { condition, max_attempts = 0 } = deploy?.restart_policy ?? {}
-  const names = new Map([
-    ["any", "always"],
-    ["on-failure", "on-failure"],
-  ])
+/** `deploy.restart_policy` comes before `restart`. */
+function restartPolicy({ restart = "no", deploy }: Service): object {
+  const policy = deploy?.restart_policy
+  const [name = "no", retries = 0] = policy ? [policy.condition, policy.max_attempts] : restart.split(":")
   return {
-    Name: names.get(condition ?? "") ?? "no",
-    MaximumRetryCount: condition === "on-failure" ? Number(max_attempts) : 0,
+    Name: name === "any" ? "always" : name === "none" ? "no" : name,
+    MaximumRetryCount: name === "on-failure" ? Number(retries) : 0,
   }
 }
 
@@ -219,47 +207,33 @@ const portOf = ({ target, published = "", protocol = "tcp", host_ip = "" }: Port
   { HostIp: host_ip, HostPort: published },
 ]
 
-function mountOf(
-  project: Project,
-  { type = "volume", source, target, read_only, bind, volume, tmpfs, image }: Mount,
-): object {
-  const Source = type === "volume" && source !== undefined ? (project.volumes.get(source)?.name ?? source) : source
+function devicesOf({ devices = [], gpus = [], deploy }: Service): object {
+  // Names of the Container Device Interface, such as nvidia.com/gpu=all, are no paths.
+  const named = devices.filter(({ source = "", target = source }) => source === target && /^[^/]+\/[^/]+=/.test(source))
+  const paths = devices.filter((device) => !named.includes(device))
   return {
-    Type: type,
-    Target: target,
-    ...given("Source", Source),
-    ...given("ReadOnly", read_only),
-    ...(type === "bind" && {
-      BindOptions: { CreateMountpoint: bind?.create_host_path !== false, ...given("Propagation", bind?.propagation) },
-    }),
-    ...(volume && { VolumeOptions: { ...given("NoCopy", volume.nocopy), ...given("Subpath", volume.subpath) } }),
-    ...(image && { ImageOptions: given("Subpath", image.subpath) }),
-    ...(tmpfs && {
-      TmpfsOptions: {
-        ...given("SizeBytes", bytes(tmpfs.size)),
-        ...given("Mode", tmpfs.mode === undefined ? undefined : Number(tmpfs.mode)),
-      },
-    }),
+    ...given(
+      "Devices",
+      paths.map(({ source = "", target = source, permissions = "rwm" }) => ({
+        PathOnHost: source,
+        PathInContainer: target,
+        CgroupPermissions: permissions,
+      })),
+    ),
+    ...given("DeviceRequests", [
+      ...(deploy?.resources?.reservations?.devices ?? []).map(deviceRequest),
+      ...(named.length > 0 ? [{ Driver: "cdi", DeviceIDs: named.map(({ source }) => source) }] : []),
+      ...gpus.map((gpu) => deviceRequest({ ...gpu, capabilities: [...new Set([...(gpu.capabilities ?? []), "gpu"])] })),
+    ]),
   }
 }
 
-/** Secrets and configs that are files of this machine are mounted as they are. */
-const fileMounts = (
-  known: Project["secrets"],
-  references: Service["secrets"] = [],
-  folder: string,
-): ReadonlyArray<object> =>
-  references.flatMap(({ source = "", target = source }) => {
-    const { file } = known.get(source) ?? {}
-    const Target = target.startsWith("/") ? target : `${folder}${target}`
-    return file === undefined ? [] : [{ Type: "bind", Source: file, Target, ReadOnly: true }]
-  })
-
-const deviceRequest = ({ capabilities = ["gpu"], driver = "", count, device_ids = [] }: Device): object => ({
+const deviceRequest = ({ capabilities = ["gpu"], driver = "", count, device_ids = [], options }: Device): object => ({
   Driver: driver,
   Count: device_ids.length > 0 ? 0 : Number(count ?? -1),
   DeviceIDs: device_ids,
   Capabilities: [capabilities],
+  Options: record(options),
 })
 
 const byPriority = ({ networks }: Service): ReadonlyArray<readonly [string, Endpoint]> =>
@@ -289,15 +263,16 @@ export function endpoints(
   project: Project,
   key: string,
   service: Service,
-  container: string,
+  { name, containersOf, noAliases }: Omit<ContainerOptions, "image" | "labels">,
 ): Readonly<Record<string, object>> {
   // The first one is the container's own: the others are connected afterwards.
-  const entries = byPriority(service).map(([network, own]) => [
-    project.networks.get(network)?.name ?? network,
+  const entries = byPriority(service).map(([network, own], index) => [
+    networkName(project, network),
     {
-      Aliases: [container, key, ...(own?.aliases ?? [])],
+      Aliases: noAliases ? [name] : [name, key, ...(own?.aliases ?? [])],
+      ...given("Links", linksOf(project, service, containersOf)),
       ...given("IPAMConfig", addressesOf(own)),
-      ...given("MacAddress", own?.mac_address),
+      ...given("MacAddress", own?.mac_address ?? (index === 0 ? service.mac_address : undefined)),
       ...given("GwPriority", number(own?.gw_priority)),
       ...given("DriverOpts", driverOptionsOf(own)),
     },

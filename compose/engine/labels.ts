@@ -6,6 +6,7 @@ export const labels = {
   oneOff: "com.docker.compose.oneoff",
   configHash: "com.docker.compose.config-hash",
   configFiles: "com.docker.compose.project.config_files",
+  envFiles: "com.docker.compose.project.environment_file",
   workingDir: "com.docker.compose.project.working_dir",
   dependsOn: "com.docker.compose.depends_on",
   image: "com.docker.compose.image",
@@ -16,4 +17,6 @@ export const labels = {
   /** Of the name of a container that `run` made. */
   slug: "com.docker.compose.slug",
   version: "com.docker.compose.version",
+  /** Ours alone: IDs of the images that a container mounts. */
+  mountedImages: "drydock.compose.mounted-images",
 } as const

@@ -7,11 +7,11 @@ export type Operation =
       readonly key: string
       readonly name: string
       /** Containers that were on its predecessor. */
-      readonly reconnect?: ReadonlyArray<ProjectContainer>
+      readonly reconnect: ReadonlyArray<ProjectContainer>
     }
-  | { readonly op: "replace network"; readonly name: string; readonly reconnect: ReadonlyArray<ProjectContainer> }
+  /** The removal before one is created anew, which must not fail. */
+  | { readonly op: "replace network" | "replace volume"; readonly name: string }
   | { readonly op: "create volume"; readonly key: string; readonly name: string }
-  | { readonly op: "pull" | "build"; readonly service: string; readonly image: string }
   | {
       readonly op: "create container"
       readonly service: string
@@ -23,7 +23,7 @@ export type Operation =
     }
   /** It is as it should be. */
   | { readonly op: "keep"; readonly name: string }
-  | { readonly op: "start"; readonly name: string; readonly service: string }
+  | { readonly op: "start" | "restart"; readonly name: string; readonly service: string }
   | {
       readonly op: "stop"
       readonly name: string
@@ -32,11 +32,11 @@ export type Operation =
       readonly isRunning: boolean
     }
   | { readonly op: "remove"; readonly name: string; readonly id: string; readonly volumes?: boolean }
-  /** Until a service's containers are healthy, or have ended with 0. */
+  /** Until a service's containers are healthy, or have ended with 0. "ready": healthy, or running without a health check. */
   | {
       readonly op: "wait"
       readonly service: string
-      readonly condition: "healthy" | "completed"
+      readonly condition: "healthy" | "completed" | "ready"
       /** false: others go on without it. */
       readonly required: boolean
     }
@@ -51,10 +51,12 @@ export interface PlannedOperation {
 
 export type Add = (key: string, operation: Operation, needs?: ReadonlyArray<string>) => string
 
-/** Adds an operation once, whoever needs it. */
-export const adder =
-  (planned: Map<string, PlannedOperation>): Add =>
-  (key, operation, needs = []) => {
-    if (!planned.has(key)) planned.set(key, { key, operation, needs })
+/** Collects a plan. An operation is added once, whoever needs it, and after all that it needs. */
+export function planned(fill: (add: Add) => unknown): ReadonlyArray<PlannedOperation> {
+  const plan = new Map<string, PlannedOperation>()
+  fill((key, operation, needs = []) => {
+    if (!plan.has(key)) plan.set(key, { key, operation, needs })
     return key
-  }
+  })
+  return [...plan.values()]
+}

@@ -1,3 +1,8 @@
+import type { Project, Service } from "../spec/types.ts"
+import type { LocalImage } from "./images.ts"
+import type { MountPoint } from "./mounts.ts"
+import { mountSources } from "./project.ts"
+
 /** A container of a project, as the engine lists it. */
 export interface ProjectContainer {
   readonly id: string
@@ -7,22 +12,50 @@ export interface ProjectContainer {
   readonly configHash: string
   /** The ID of the image that it was made from. */
   readonly imageId: string
+  /** IDs of the images that it mounts; docker compose does not record them. */
+  readonly mountedImages?: string | undefined
+  /** Also while it is paused or restarting. */
   readonly isRunning: boolean
+  readonly isPaused?: boolean
+  /** Created, and not started yet. */
+  readonly isNew?: boolean
   /** Made by `run`. */
   readonly isOneOff: boolean
   /** Names of the networks that it is on. */
   readonly networks: ReadonlyArray<string>
+  readonly mounts: ReadonlyArray<MountPoint>
+}
+
+/** A network or volume. */
+export interface EngineResource {
+  readonly id?: string | undefined
+  readonly labels: Readonly<Record<string, string>>
 }
 
 /** What an engine has of a project. */
 export interface ProjectState {
+  /** In the order of their names. */
   readonly containers: ReadonlyArray<ProjectContainer>
-  /** All networks of the engine by name, with the digest of the configuration that they were made from, if they have one. */
-  readonly networks: ReadonlyMap<string, string | undefined>
-  /** Names of all volumes of the engine. */
-  readonly volumes: ReadonlySet<string>
-  /** IDs of the images that are there, by the reference that a service has. */
-  readonly images: ReadonlyMap<string, string>
-  /** Those of them that were built for this project. */
-  readonly built?: ReadonlySet<string>
+  /** By name, whoever created them. */
+  readonly networks: ReadonlyMap<string, EngineResource>
+  readonly volumes: ReadonlyMap<string, EngineResource>
+  /** By the reference that a service has. */
+  readonly images: ReadonlyMap<string, LocalImage>
 }
+
+/** A service's containers, without those of `run`. */
+export const containersOf = (
+  containers: ReadonlyArray<ProjectContainer>,
+  key: string,
+): ReadonlyArray<ProjectContainer> => containers.filter(({ service, isOneOff }) => service === key && !isOneOff)
+
+/** Containers of services that the files no longer have under any profile, and those of `run` that have ended. */
+export const orphansOf = (whole: Project, { containers }: ProjectState): ReadonlyArray<ProjectContainer> =>
+  containers.filter(({ service, isOneOff, isRunning, isNew }) =>
+    isOneOff ? !isRunning && !isNew : !whole.services.has(service),
+  )
+
+export const mountedImageIds = (service: Service, images: ProjectState["images"]): string =>
+  mountSources(service, "image")
+    .map((reference) => images.get(reference)?.id)
+    .join(",")

@@ -16,7 +16,7 @@ import { checkProject } from "./check.ts"
 import { normaliseProject } from "./defaults.ts"
 import { resolveEnvironment, resolveLabels } from "./environment.ts"
 import { LoadFailure } from "./load-failure.ts"
-import { child, fieldsOf, mappingNode } from "./nodes.ts"
+import { changeField, child, fieldsOf, has, mappingNode } from "./nodes.ts"
 import { nameIn, type ReadContext, readModel } from "./read.ts"
 import type { Project, Service } from "./types.ts"
 import { takeVariableValues, type VariableValues } from "./variables.ts"
@@ -67,6 +67,8 @@ export interface LoadedModel {
 
 export interface LoadedProject extends Omit<LoadedModel, "name"> {
   readonly project: Project
+  /** all that the files declare, whatever is selected or active; env_file and label_file are not read */
+  readonly whole: Project
   /** services whose profiles are not active */
   readonly disabled: ReadonlyMap<string, Service>
   /** all profiles that services have */
@@ -241,6 +243,17 @@ const withSelected = (decoded: Decoded, input: ProjectInput): Decoded => {
   return { ...decoded, project: { ...project, services: new Map(services) } }
 }
 
+/** The same for files that are not decoded. */
+const withSelectedNodes = (root: MappingNode, names: ReadonlyArray<string>): MappingNode =>
+  changeField(root, "services", (services) => {
+    const missing = names.find((name) => !has(services, name))
+    if (missing !== undefined) throw plainFailure(`no such service: ${missing}`)
+    const selected = new Set(names)
+    for (const name of selected)
+      for (const other of fieldsOf(child(child(services, name), "depends_on")).keys()) selected.add(other)
+    return mappingNode(services.at, only(fieldsOf(services), selected))
+  })
+
 /** `scale` counts where there are replicas, too. */
 const withReplicas = (decoded: Decoded): Decoded => {
   const services = [...decoded.project.services].map(([name, service]): [string, Service] => [
@@ -295,7 +308,8 @@ const load = (input: ProjectInput): LoadedProject => {
   const selected = withSelected(input.consistency === false ? decoded : withReplicas(decoded), input)
   const used = input.allResources === true ? selected.project : withoutUnused(selected.project)
   const project = withFilesRead(used, root, input, model)
-  return { ...model, ...selected, project, read: [...new Set(model.read)] }
+  const whole = { ...decoded.project, services: new Map([...decoded.project.services, ...decoded.disabled]) }
+  return { ...model, ...selected, project, whole, read: [...new Set(model.read)] }
 }
 
 const attempt = <T>(work: () => T): Result.Result<T, ReadonlyArray<ComposeError>> => {
@@ -316,5 +330,6 @@ export const loadModel = (input: ProjectInput): Result.Result<LoadedModel, Reado
   attempt(() => {
     const name = projectName(input)
     const env: Environment = { ...input.env, COMPOSE_PROJECT_NAME: name }
-    return readAll(input, name, env, readContextOf(input, env))
+    const model = readAll(input, name, env, readContextOf(input, env))
+    return input.services?.length ? { ...model, root: withSelectedNodes(model.root, input.services) } : model
   })

@@ -1,8 +1,13 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { mustBuild, mustPull } from "../../compose/engine/images.ts"
+import { labels } from "../../compose/engine/labels.ts"
 import type { PlannedOperation } from "../../compose/engine/operation.ts"
-import { planDown, planUp, type UpOptions } from "../../compose/engine/plan.ts"
-import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
+import { planDown, planStop } from "../../compose/engine/plan.ts"
+import { planUp, type UpOptions } from "../../compose/engine/plan-up.ts"
+import { mapServices } from "../../compose/engine/project.ts"
+import { orphansOf, type ProjectContainer, type ProjectState } from "../../compose/engine/state.ts"
+import type { Service } from "../../compose/spec/types.ts"
 import { projectOf } from "./project.ts"
 
 const shop = projectOf(`
@@ -13,11 +18,11 @@ services:
 volumes: { data: }
 `)
 
-const empty: ProjectState = { containers: [], networks: new Map(), volumes: new Set(), images: new Map() }
-const options: UpOptions = {
-  ...{ services: [], scale: new Map(), forceRecreate: false, noRecreate: false, noDependencies: false },
-  ...{ noStart: false, removeOrphans: false, hashOf: () => "same", networkHashOf: () => "same" },
-}
+const empty: ProjectState = { containers: [], networks: new Map(), volumes: new Map(), images: new Map() }
+const options: UpOptions = { recreate: () => "changed", hashOf: () => "same", networkHashOf: () => "same" }
+const image = { id: "image", platform: "linux/amd64", age_ms: 25 * 3_600_000, volumes: [] }
+const network = (hash: string) =>
+  new Map([["shop_default", { labels: { [labels.project]: "shop", [labels.configHash]: hash } }]])
 const container = (service: string, more: Partial<ProjectContainer> = {}): ProjectContainer => ({
   ...{
     id: `id-${service}`,
@@ -28,19 +33,16 @@ const container = (service: string, more: Partial<ProjectContainer> = {}): Proje
     imageId: "image",
     isRunning: true,
     isOneOff: false,
-    networks: [],
+    networks: ["shop_default"],
+    mounts: service === "db" ? [{ Name: "shop_data" }] : [],
   },
   ...more,
 })
 const everything: ProjectState = {
   containers: [container("web"), container("db"), container("migrate", { isRunning: true })],
-  networks: new Map([["shop_default", undefined]]),
-  volumes: new Set(["shop_data"]),
-  images: new Map([
-    ["nginx", "image"],
-    ["postgres", "image"],
-    ["shop/web", "image"],
-  ]),
+  networks: network("same"),
+  volumes: new Map([["shop_data", { labels: {} }]]),
+  images: new Map(["nginx", "postgres", "shop/web"].map((name) => [name, image])),
 }
 const keysOf = (plan: ReadonlyArray<PlannedOperation>) => plan.map(({ key }) => key)
 /** What is done, without what is only said or waited for. */
@@ -87,8 +89,7 @@ services:
   })
 
   it("makes a changed network anew while its containers are stopped", () => {
-    const containers = everything.containers.map((one) => ({ ...one, networks: ["shop_default"] }))
-    const state = { ...everything, containers, networks: new Map([["shop_default", "old"]]) }
+    const state = { ...everything, networks: network("old") }
     const done = order(planUp(shop, state, options))
     const at = (key: string) => done.indexOf(key)
     expect(at("remove network default")).toBeGreaterThan(at("stop shop-web-1"))
@@ -96,23 +97,51 @@ services:
     expect(at("start shop-db-1")).toBeGreaterThan(at("network default"))
   })
 
-  it.each<[string, Partial<ProjectContainer>, Partial<UpOptions>, ReadonlyArray<string>]>([
+  it.each<[string, Partial<ProjectContainer>, Partial<UpOptions> & { scale?: number }, ReadonlyArray<string>]>([
     ["a changed configuration", { configHash: "old" }, {}, ["create shop-web-1", "start shop-web-1"]],
     ["another image", { imageId: "old" }, {}, ["create shop-web-1", "start shop-web-1"]],
-    ["a changed one that is to stay", { configHash: "old" }, { noRecreate: true }, []],
+    ["a changed one that is to stay", { configHash: "old" }, { recreate: () => "never" }, []],
+    ["one that has left its network", { networks: [] }, {}, ["create shop-web-1", "start shop-web-1"]],
+    [
+      "one whose replacement was interrupted",
+      { name: "0123456789ab_shop-web-1" },
+      {},
+      ["create shop-web-1", "start shop-web-1"],
+    ],
     ["a stopped one", { isRunning: false }, {}, ["start shop-web-1"]],
     [
       "one that is to be made anew",
       {},
-      { forceRecreate: true, services: ["web"] },
+      { recreate: (key) => (key === "web" ? "always" : "changed") },
       ["create shop-web-1", "start shop-web-1"],
     ],
-    ["one too many", {}, { scale: new Map([["web", 0]]) }, ["stop shop-web-1", "remove shop-web-1"]],
-    ["one too few", {}, { scale: new Map([["web", 2]]) }, ["create shop-web-2", "start shop-web-2"]],
+    ["one too many", {}, { scale: 0 }, ["stop shop-web-1", "remove shop-web-1"]],
+    ["one too few", {}, { scale: 2 }, ["create shop-web-2", "start shop-web-2"]],
   ])("changes only what must be: %s", (_, change, more, keys) => {
     const containers = everything.containers.map((one) => (one.service === "web" ? { ...one, ...change } : one))
-    const plan = planUp(shop, { ...everything, containers }, { ...options, ...more })
+    const scaled = mapServices(shop, (service, key) =>
+      key === "web" ? { ...service, scale: more.scale ?? 1 } : service,
+    )
+    const plan = planUp(scaled, { ...everything, containers }, { ...options, ...more })
     expect(changesOf(plan)).toEqual(keys)
+  })
+
+  it("replaces all that share a namespace with a replaced container, each after the one that it refers to", () => {
+    const chain = projectOf(
+      "services: { a: { image: x, pid: 'service:b' }, b: { image: x, pid: 'service:c' }, c: { image: x } }",
+    )
+    const hashOf = ({ pid = "same" }: Service) => pid
+    const sharing = [container("a", { configHash: "container:id-b" }), container("b", { configHash: "container:id-c" })]
+    const created = (configHash: string) =>
+      order(
+        planUp(
+          chain,
+          { ...everything, containers: [...sharing, container("c", { configHash })] },
+          { ...options, hashOf },
+        ),
+      ).filter((key) => key.startsWith("create"))
+    expect(created("same")).toEqual([])
+    expect(created("old")).toEqual(["create shop-c-1", "create shop-b-1", "create shop-a-1"])
   })
 
   it("can always be carried out, and then nothing is left to do", () => {
@@ -132,7 +161,8 @@ services:
         })
         const project = projectOf(`services:\n${lines.join("\n")}`)
         const before = running.map((name) => container(name))
-        const plan = planUp(project, { ...empty, containers: before }, { ...options, removeOrphans: true })
+        const state = { ...empty, containers: before }
+        const plan = planUp(project, state, { ...options, orphans: orphansOf(project, state) })
         const containers = new Map(before.map((one) => [one.name, one]))
         for (const key of order(plan)) {
           const operation = plan.find((one) => one.key === key)?.operation
@@ -142,24 +172,48 @@ services:
             containers.set(operation.name, { ...(containers.get(operation.name) ?? container("")), isRunning: true })
           if (operation?.op === "remove") containers.delete(operation.name)
         }
-        const images = new Map(names.map((name) => [name, "image"]))
+        const images = new Map(names.map((name) => [name, image]))
         const after = {
           ...empty,
           containers: [...containers.values()],
-          networks: new Map([["shop_default", undefined]]),
+          networks: network("same"),
           images,
         }
-        expect(changesOf(planUp(project, after, { ...options, removeOrphans: true }))).toEqual([])
+        expect(changesOf(planUp(project, after, { ...options, orphans: orphansOf(project, after) }))).toEqual([])
       }),
     )
   })
 })
 
 it("compose down stops what needs others before them, and keeps volumes unless they are to go", () => {
-  const done = order(planDown(shop, everything, { services: [], removeOrphans: false, volumes: false }))
+  const done = order(planDown(shop, everything, { services: [], volumes: false }))
   expect(done.indexOf("stop shop-db-1")).toBeGreaterThan(done.indexOf("remove shop-web-1"))
   expect(done.at(-1)).toBe("network shop_default")
-  expect(keysOf(planDown(shop, everything, { services: [], removeOrphans: false, volumes: true }))).toContain(
-    "volume shop_data",
+  expect(keysOf(planDown(shop, everything, { services: [], volumes: true }))).toContain("volume shop_data")
+})
+
+it("compose stop keeps its order across a service that has no container", () => {
+  const chain = projectOf(
+    "services: { a: { image: x, depends_on: [b] }, b: { image: x, depends_on: [c] }, c: { image: x } }",
   )
+  expect(planStop(chain, [container("a"), container("c")]).at(-1)).toMatchObject({
+    key: "stop shop-c-1",
+    needs: ["stop shop-a-1"],
+  })
+})
+
+it.each<[Service, boolean, boolean]>([
+  [{}, false, false],
+  [{ pull_policy: "always" }, true, false],
+  [{ pull_policy: "build" }, false, true],
+  [{ pull_policy: "daily" }, true, false],
+  [{ pull_policy: "weekly" }, false, false],
+  [{ pull_policy: "every_1d2h" }, false, false],
+  [{ pull_policy: "every_90m" }, true, false],
+  [{ platform: "linux/x86_64" }, false, false],
+  [{ platform: "linux/arm64/v8" }, true, true],
+  [{ platform: "arm64", pull_policy: "never" }, false, true],
+])("with %j, an image of 25 hours is pulled: %s, or else built: %s", (keys, isPulled, isBuilt) => {
+  const service = { image: "x", build: {}, ...keys }
+  expect([mustPull(service, image), mustBuild(service, image)]).toEqual([isPulled, isBuilt])
 })

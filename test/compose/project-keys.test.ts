@@ -5,7 +5,12 @@ import { projectOf } from "./project.ts"
 
 const bodyOf = (line: string): string => {
   const project = projectOf(`services:\n  web:\n    image: x\n    ${line}\n  db: { image: y }\nvolumes: { data: }\n`)
-  const options = { name: "shop-web-1", image: "x", labels: {}, containerOf: (key: string) => `shop-${key}-1` }
+  const options = {
+    name: "shop-web-1",
+    image: "x",
+    labels: {},
+    containersOf: (key: string) => [{ id: key, name: `shop-${key}-1` }],
+  }
   return JSON.stringify(containerBody(project, "web", project.services.get("web") ?? {}, options))
 }
 

@@ -29,3 +29,5 @@ export const unpackTo = unavailable
 export const matcher = unavailable
 export const isFolder = unavailable
 export const changesIn = unavailable
+export const pathsBelow = unavailable
+export const packFiles = unavailable

@@ -1,6 +1,11 @@
 import { expect, it } from "vitest"
-import { buildxArguments, buildxVariables, needsBuildKit } from "../../../cli/compose/buildx.ts"
-import { projectOf } from "../../compose/project.ts"
+import { buildKitFeature } from "../../../cli/compose/images/bake.ts"
+import { drydock } from "../helper.ts"
+
+async function printed(stdin: string, ...more: ReadonlyArray<string>): Promise<Readonly<Record<string, object>>> {
+  const { stdout } = await drydock(["compose", "-f", "-", "build", "--print", ...more], {}, { stdin, cwd: "/shop" })
+  return JSON.parse(stdout).target
+}
 
 const file = `
 services:
@@ -22,46 +27,47 @@ services:
 secrets: { word: { file: word.txt }, token: { environment: TOKEN } }
 `
 
-it("every key of a build reaches buildx", () => {
-  const given = buildxArguments({
-    ...{ project: projectOf(file), key: "web", file: undefined, labels: new Map([["a", "b"]]) },
-    options: { args: ["C=3"] },
-    env: {},
+it("every key of a build reaches buildx", async () => {
+  const { base, web } = await printed(file, "--build-arg", "C=3", "--sbom", "true", "web")
+  expect(base).toMatchObject({ tags: ["base:1"] })
+  expect(web).toEqual({
+    context: "/shop/src",
+    dockerfile: "/shop/src/Dockerfile",
+    tags: ["web:2", "shop-web"],
+    target: "last",
+    args: { A: "1", C: "3" },
+    labels: expect.objectContaining({ "com.docker.compose.service": "web" }),
+    contexts: { from: "target:base", docs: "/docs" },
+    secret: ["id=word,type=file,src=/shop/word.txt", "id=api,type=env,env=TOKEN"],
+    ssh: ["default"],
+    "cache-to": ["type=inline"],
+    "no-cache-filter": ["first"],
+    entitlements: ["security.insecure"],
+    platforms: ["linux/amd64", "linux/arm64"],
+    ulimits: ["nofile=10:20", "nproc=5"],
+    attest: ["type=sbom"],
+    output: ["type=image,push=false"],
   })
-  expect(given.join(" ")).toMatchInlineSnapshot(
-    `"buildx build --load --tag shop-web --tag web:2 --target last --build-arg A --build-arg C --label a=b --build-context from=docker-image://base:1 --build-context docs=/docs --secret id=word,type=file,src=/shop/word.txt --secret id=api,type=env,env=TOKEN --ssh default --cache-to type=inline --no-cache-filter first --allow security.insecure --platform linux/amd64 --platform linux/arm64 --ulimit nofile=10:20 --ulimit nproc=5 /shop/src"`,
-  )
 })
 
-it("build arguments are in docker's environment, where other users do not see them, unless docker would heed them", () => {
-  const args = {
-    TOKEN: "a=b",
-    HTTP_PROXY: "http://ann:pw@proxy",
-    PATH: "/x",
-    DOCKER_HOST: "tcp://x",
-    EMPTY: "",
-    SSH_PRIVATE_KEY: "pem",
-    GOOGLE_API_KEY: "key",
-    word: "file",
-    same: "value",
-  }
-  const build = { context: ".", args, secrets: ["word", "same"] }
-  const secrets = { word: { environment: "word" }, same: { environment: "same" } }
-  const text = JSON.stringify({ services: { web: { build } }, secrets })
-  const asked = {
-    project: projectOf(text),
-    key: "web",
-    file: undefined,
-    labels: new Map(),
-    options: { args: ["TOKEN=c=d", "HOME"] },
-    env: { word: "another", same: "value" },
-  }
-  const { PATH: _, DOCKER_HOST: __, word: ___, ...hidden } = args
-  expect(buildxVariables(asked)).toEqual({ ...hidden, TOKEN: "c=d" })
-  const given = buildxArguments(asked)
-  expect(given.flatMap((one, i) => (one === "--build-arg" ? [given[i + 1]] : [])).sort()).toEqual(
-    ["DOCKER_HOST=tcp://x", "HOME", "PATH=/x", "word=file", ...Object.keys(hidden)].sort(),
+it("build arguments are in the bake file, where other users do not see them, and stay text", async () => {
+  const { web } = await printed(
+    "services: { web: { build: { args: { TOKEN: a=b, PATH: /x, EMPTY: '' } } } }",
+    "--build-arg",
+    `TOKEN=\${a}%{b}`,
   )
+  expect(web).toMatchObject({ args: { TOKEN: `$\${a}%%{b}`, PATH: "/x", EMPTY: "" } })
+})
+
+it("an image is built once, and before those that begin with it", async () => {
+  const targets = await printed(`services:
+  a.b: { build: { dockerfile_inline: FROM base } }
+  a_b: { build: { dockerfile_inline: "FROM x AS base\\nFROM base" } }
+  one: { image: base, build: . }
+  two: { image: base, build: . }`)
+  expect(Object.keys(targets)).toEqual(["a_b", "a_b_", "two"])
+  expect(targets.a_b).toMatchObject({ contexts: { base: "target:two" } })
+  expect(targets.a_b_).not.toHaveProperty("contexts")
 })
 
 it.each([
@@ -72,5 +78,5 @@ it.each([
   ["FROM a\nRUN npm install --mount-point x", false],
   ["FROM a\nRUN make\nCOPY --from=b a b", false],
 ])("whether %j needs BuildKit: %s", (dockerfile, expected) => {
-  expect(needsBuildKit({}, dockerfile)).toBe(expected)
+  expect(buildKitFeature({}, dockerfile) !== undefined).toBe(expected)
 })

@@ -1,27 +1,34 @@
 import * as Result from "effect/Result"
+import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
 import {
   hashedService,
+  type LoadedModel,
   type LoadedProject,
   loadModel,
   loadProject,
   modelText,
+  parseImage,
+  printScalar,
   projectJson,
   projectYaml,
-} from "../../compose/index.ts"
-import { createHash } from "../../core/platform/crypto.ts"
-import { writeFileSync } from "../../core/platform/files.ts"
-import { resolve } from "../../core/platform/path.ts"
-import { bool, type FlagValues, text } from "../args/flag.ts"
-import type { Cli } from "../cli.ts"
-import { atLeast, command as define } from "../command.ts"
-import { CliError } from "../errors.ts"
-import { withDigests } from "./digests.ts"
-import { projectFlags, readProject } from "./project.ts"
-import { checkFormat, failWith } from "./report.ts"
-import { variablesText } from "./variables.ts"
+  variablesOf,
+} from "../../../compose/index.ts"
+import type { Project, Service } from "../../../compose/spec/types.ts"
+import { createHash } from "../../../core/platform/crypto.ts"
+import { writeFileSync } from "../../../core/platform/files.ts"
+import { resolve } from "../../../core/platform/path.ts"
+import { bool, type FlagValues, text } from "../../args/flag.ts"
+import type { Cli } from "../../cli.ts"
+import { atLeast } from "../../command.ts"
+import { CliError } from "../../errors.ts"
+import { alignColumns } from "../../format/tabwriter.ts"
+import { registryAuth } from "../../service/registry-auth.ts"
+import { composeCommand } from "../command.ts"
+import { separatorOf } from "../open.ts"
+import { choiceOf, type ProjectFlags, readProject } from "../project.ts"
+import { checkFormat, failWith } from "../report.ts"
 
 const flags = {
-  ...projectFlags,
   environment: bool("Print environment used for interpolation."),
   format: text("Format the output. Values: [yaml | json]"),
   hash: text("Print the service config hash, one per line."),
@@ -43,22 +50,10 @@ const flags = {
   volumes: bool("Print the volume names, one per line."),
 }
 
-type Flags = FlagValues<typeof flags>
+type Flags = FlagValues<typeof flags> & ProjectFlags
 type Listing = (loaded: LoadedProject, flags: Flags) => ReadonlyArray<string>
 
 const sortedKeys = (map: ReadonlyMap<string, unknown>): ReadonlyArray<string> => [...map.keys()].sort()
-
-/** Each service after those it depends on. */
-const dependencyOrder = (services: LoadedProject["project"]["services"]): ReadonlyArray<string> => {
-  const ordered: Array<string> = []
-  const visit = (name: string): void => {
-    if (ordered.includes(name) || !services.has(name)) return
-    for (const other of [...(services.get(name)?.depends_on?.keys() ?? [])].sort()) visit(other)
-    ordered.push(name)
-  }
-  for (const name of sortedKeys(services)) visit(name)
-  return ordered
-}
 
 /** The digests by which docker compose tells whether a service's containers are still what the file says. */
 const hashes: Listing = ({ project }, { hash }) =>
@@ -70,7 +65,7 @@ const hashes: Listing = ({ project }, { hash }) =>
 
 /** What may be asked for in the place of the whole, and whether services may be named with it; the first that is asked for is answered. */
 const listings: ReadonlyArray<readonly [flag: keyof Flags, list: Listing, ofServices: boolean]> = [
-  ["services", ({ project }) => dependencyOrder(project.services), false],
+  ["services", ({ project }) => selectedServices(project), false],
   ["volumes", ({ project }) => sortedKeys(project.volumes), false],
   ["networks", ({ project }) => sortedKeys(project.networks), false],
   ["models", ({ project }) => [...project.models.values()].flatMap(({ model }) => model ?? []).sort(), false],
@@ -78,10 +73,8 @@ const listings: ReadonlyArray<readonly [flag: keyof Flags, list: Listing, ofServ
   ["profiles", ({ profiles }) => profiles, true],
   [
     "images",
-    ({ project }, { compatibility }) =>
-      sortedKeys(project.services).map(
-        (name) => project.services.get(name)?.image ?? `${project.name}${compatibility ? "_" : "-"}${name}`,
-      ),
+    ({ project, env }, flags) =>
+      sortedKeys(project.services).map((key) => imageOf({ ...project, separator: separatorOf(flags, env) }, key)),
     true,
   ],
   [
@@ -100,7 +93,7 @@ const write = (cli: Cli, flags: Flags, content: string): void => {
   else writeFileSync(resolve(cli.cwd, flags.output), content)
 }
 
-export const command = define({
+export const config = composeCommand({
   usage: "[OPTIONS] [SERVICE...]",
   arity: atLeast(0),
   flags,
@@ -109,13 +102,7 @@ export const command = define({
     ["drydock compose -f base.yaml -f more.yaml config --format json", "Merge two files and print JSON"],
   ],
   async run(cli, { flags, args }) {
-    const choice = {
-      envFiles: flags["env-file"],
-      files: flags.file,
-      profiles: flags.profile,
-      directory: flags["project-directory"],
-      name: flags["project-name"],
-    }
+    const choice = choiceOf(flags)
     const listing = listings.find(([name]) => flags[name] !== false && flags[name] !== "")
     const choices = {
       interpolate: !flags["no-interpolate"] && !flags.variables,
@@ -147,3 +134,68 @@ export const command = define({
     write(cli, flags, format === "json" ? projectJson(project) : projectYaml(project))
   },
 })
+
+/** The image with its registry and the digest that this has for it. */
+const pinned = async (cli: Cli, image: string): Promise<string> => {
+  const parsed = parseImage(image)
+  if (Result.isFailure(parsed)) throw new CliError(parsed.failure)
+  const { name, tag = "latest", digest } = parsed.success
+  if (name === undefined)
+    throw new CliError(`invalid repository name (${image}), cannot specify 64-byte hexadecimal strings`)
+  if (digest !== undefined) return `${name}@${digest}`
+  const found = await cli.engine.get<{ readonly Descriptor?: { readonly digest?: string } }>(
+    `/distribution/${encodeURI(parsed.success.familiar)}/json`,
+    { headers: registryAuth(cli, image) },
+  )
+  return `${name}:${tag}@${found.Descriptor?.digest ?? ""}`
+}
+
+/** The project with all images pinned to digests. `only`: just the images, as an override file. */
+const withDigests = async (cli: Cli, project: Project, only: boolean): Promise<Project> => {
+  const services = new Map<string, Service>()
+  for (const [name, service] of project.services) {
+    const image = service.image === undefined ? {} : { image: await pinned(cli, service.image) }
+    services.set(name, only ? image : { ...service, ...image })
+  }
+  const none = new Map()
+  return only
+    ? {
+        name: "",
+        services,
+        networks: none,
+        volumes: none,
+        secrets: none,
+        configs: none,
+        models: none,
+        extensions: none,
+      }
+    : { ...project, services }
+}
+
+/** Output of `docker compose config --variables`: the variables of a project's files with their defaults. */
+const variablesText = (root: LoadedModel["root"], format: string): string => {
+  const variables = [...variablesOf(root).values()]
+  if (format === "") {
+    const rows = variables.map((one) => [one.name, one.required, one.default, one.alternate])
+    const lines = [["NAME", "REQUIRED", "DEFAULT VALUE", "ALTERNATE VALUE"], ...rows].map((cells) => cells.join("\t"))
+    return `${alignColumns(lines.join("\n"), { minWidth: 20, padding: 3 })}\n`
+  }
+  if (checkFormat(format) === "json") {
+    const entries = variables.map((one) => [
+      one.name,
+      { Name: one.name, DefaultValue: one.default, PresenceValue: one.alternate, Required: one.required },
+    ])
+    return `${JSON.stringify(Object.fromEntries(entries), null, 4)}\n\n`
+  }
+  return variables
+    .map((one) =>
+      [
+        `${one.name}:`,
+        `    name: ${one.name}`,
+        `    defaultvalue: ${printScalar(one.default, "")}`,
+        `    presencevalue: ${printScalar(one.alternate, "")}`,
+        `    required: ${one.required}\n`,
+      ].join("\n"),
+    )
+    .join("")
+}

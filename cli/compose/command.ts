@@ -1,0 +1,81 @@
+import { bool, type Flag, type FlagTable, int } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
+import type { Command, Input } from "../command.ts"
+import { CliError, interrupted } from "../errors.ts"
+import { withParts } from "../written.ts"
+import { isTrue } from "./environment.ts"
+import type { OpenProject } from "./open.ts"
+import { projectFlags } from "./project.ts"
+
+/**
+ * Defines a command of `compose`. It has the project's options besides its own, takes SIGTERM as it takes ctrl-C, and
+ * with `--progress json` reports its error as JSON.
+ */
+export const composeCommand = <const F extends FlagTable>(
+  own: Omit<Command<F>, "run"> & { run(cli: Cli, input: Input<F> & Input<typeof projectFlags>): Promise<void> },
+): Command => ({
+  ...own,
+  // Its own come first for their letters, and last for their names.
+  flags: { ...own.flags, ...projectFlags, ...own.flags },
+  async run(cli, input: Input<F> & Input<typeof projectFlags>) {
+    const { signals } = cli
+    const listeners = new Set<() => void>()
+    const forget = signals?.on(["SIGINT", "SIGTERM"], () => {
+      if (listeners.size === 0) signals.exit(interrupted)
+      for (const act of [...listeners]) act()
+    })
+    const onInterrupt: Cli["onInterrupt"] = (act) => {
+      listeners.add(act)
+      return () => void listeners.delete(act)
+    }
+    try {
+      await own.run(signals ? withParts(cli, { onInterrupt }) : cli, input)
+    } catch (error) {
+      const asJson = (input.flags.progress || cli.env.COMPOSE_PROGRESS) === "json"
+      if (!asJson || !(error instanceof CliError) || error.message === "") throw error
+      throw new CliError(JSON.stringify({ error: true, message: error.message }), error.exitCode)
+    } finally {
+      forget?.()
+    }
+  },
+})
+
+/** An option that old scripts have: it is accepted, and not shown. */
+export const hidden = <A>(flag: Flag<A>): Flag<A> => ({ ...flag, hidden: true })
+
+export const timeoutFlag = { timeout: { ...int("Specify a shutdown timeout in seconds"), short: "t" } }
+export const orphansFlag = { "remove-orphans": bool("Remove containers for services not defined in the Compose file") }
+
+/** `--remove-orphans` if it was given, else COMPOSE_REMOVE_ORPHANS. */
+export const removesOrphans = ({ env }: OpenProject, { flags, changed }: Input<typeof orphansFlag>): boolean =>
+  changed.has("remove-orphans") ? flags["remove-orphans"] : isTrue(env.COMPOSE_REMOVE_ORPHANS)
+
+/** Throws CliError for the first pair of options that are both on. */
+export function refuseTogether<F extends object>(
+  flags: F,
+  pairs: ReadonlyArray<readonly [keyof F & string, keyof F & string]>,
+): void {
+  for (const [one, other] of pairs)
+    if (flags[one] && flags[other]) throw new CliError(`--${one} and --${other} are incompatible`)
+}
+
+/** Asks a question; the end of the input is a no. */
+export async function ask(cli: Cli, question: string): Promise<boolean> {
+  cli.out(cli.console?.isTerminal ? `? ${question} (y/N) ` : question)
+  const answer = (cli.console ? await readLine(cli.console.open(false)) : String(await cli.stdin(0))).trim()
+  return isTrue(answer) || answer.toLowerCase() === "yes"
+}
+
+/** Takes one line, and leaves the rest for the next question, or for a container. */
+function readLine(input: ReturnType<NonNullable<Cli["console"]>["open"]>): Promise<string> {
+  if (input.readableEnded) return Promise.resolve("")
+  return new Promise((resolve) => {
+    const take = (chunk: Buffer = Buffer.alloc(0)): void => {
+      const end = chunk.indexOf("\n") + 1 || chunk.length
+      input.off("data", take).off("end", take).pause()
+      if (end < chunk.length) input.unshift(chunk.subarray(end))
+      resolve(String(chunk.subarray(0, end)))
+    }
+    input.on("data", take).on("end", take).resume()
+  })
+}

@@ -1,0 +1,117 @@
+import { writeFileSync } from "../../../core/platform/files.ts"
+import { resolve } from "../../../core/platform/path.ts"
+import { bool, int, list, text } from "../../args/flag.ts"
+import { at } from "../../client/engine-client.ts"
+import { exactly } from "../../command.ts"
+import { copyFrom, copyInto } from "../../container/copy.ts"
+import { CliError } from "../../errors.ts"
+import { splitTag } from "../../format/image.ts"
+import { composeCommand } from "../command.ts"
+import { openNamed } from "../open.ts"
+import { allContainers, containerOf, isOneOff, nameOf, numberOf, serviceOf } from "../state.ts"
+
+/** "web:/path"; a path of this machine begins with a dot or a slash, or has no colon. */
+function placeOf(text: string): { readonly service?: string; readonly path: string } {
+  const [, service, path = ""] = /^([^./:][^:]*):(.*)$/s.exec(text) ?? []
+  return service === undefined ? { path: text } : { service, path }
+}
+
+export const cp = composeCommand({
+  usage: "[OPTIONS] SERVICE:SRC_PATH DEST_PATH|-\n        drydock compose cp [OPTIONS] SRC_PATH|- SERVICE:DEST_PATH",
+  arity: exactly(2),
+  flags: {
+    all: bool("Include containers created by the run command"),
+    archive: bool("Archive mode (copy all uid/gid information)", { short: "a" }),
+    "follow-link": bool("Always follow symbol link in SRC_PATH", { short: "L" }),
+    index: int("Index of the container if service has multiple replicas"),
+  },
+  examples: [["drydock compose cp web:/var/log/app.log .", "Copy a file out of a service's container"]],
+  async run(cli, { flags, args: [source = "", target = ""] }) {
+    const [from, to] = [placeOf(source), placeOf(target)]
+    if (from.service !== undefined && to.service !== undefined)
+      throw new CliError("copying between services is not supported")
+    const service = from.service ?? to.service
+    if (service === undefined) throw new CliError("unknown copy direction")
+    const { project, progress } = await openNamed(cli, flags)
+    const all = (await allContainers(cli, project.name))
+      .filter((one) => serviceOf(one) === service && (flags.all || !isOneOff(one)))
+      .filter((one) => !flags.index || numberOf(one) === flags.index)
+    const options = { followLink: flags["follow-link"], keepOwners: flags.archive }
+    // What comes out comes from one container, what goes in goes to all.
+    const chosen = from.service === undefined ? all : all.slice(0, 1)
+    if (chosen.length === 0) throw new CliError(`no container found for service ${JSON.stringify(service)}`)
+    const archive = source === "-" ? await cli.stdin() : undefined
+    await Promise.all(
+      chosen.map(async (container) => {
+        const name = nameOf(container)
+        const place = ({ service: at, path }: typeof from) => (at === undefined ? path : `${name}:${path}`)
+        const step = { id: name, text: `copy ${place(from)} to ${place(to)}` }
+        progress.tell({ ...step, status: "Copying" })
+        if (progress.isDry) return
+        const paths = { from: from.path, to: to.path }
+        if (archive)
+          await cli.engine.put(at("containers", container.Id, "/archive"), { query: { path: to.path }, body: archive })
+        else if (from.service === undefined) await copyInto(cli, container.Id, { ...paths, ...options })
+        else await copyFrom(cli, container.Id, { ...paths, ...options })
+        progress.tell({ ...step, status: "Copied", end: "done" })
+      }),
+    )
+  },
+})
+
+export const commit = composeCommand({
+  usage: "[OPTIONS] SERVICE [REPOSITORY[:TAG]]",
+  arity: { min: 1, max: 2 },
+  flags: {
+    author: text('Author (e.g., "John Hannibal Smith <hannibal@a-team.com>")', { short: "a" }),
+    change: list("Apply Dockerfile instruction to the created image", { short: "c" }),
+    index: int("index of the container if service has multiple replicas."),
+    message: text("Commit message", { short: "m" }),
+    pause: bool("Pause container during commit", { short: "p", initial: true }),
+  },
+  examples: [["drydock compose commit web web:patched", "Keep a service's container as an image"]],
+  async run(cli, { flags, args: [service = "", image = ""] }) {
+    const { project, progress } = await openNamed(cli, flags)
+    const container = await containerOf(cli, project.name, service, flags.index)
+    const name = nameOf(container)
+    const step = { id: name, text: `Commit ${name}` }
+    progress.tell({ ...step, status: "Committing" })
+    if (progress.isDry) return
+    const [repo, tag] = splitTag(image)
+    const { Id } = await cli.engine.post<{ readonly Id: string }>("/commit", {
+      query: {
+        ...{ container: container.Id, repo: repo || undefined, tag, author: flags.author, comment: flags.message },
+        ...{ pause: flags.pause ? 1 : 0, changes: flags.change.join("\n") || undefined },
+      },
+      body: {},
+    })
+    progress.tell({ ...step, status: `Committed as ${Id}`, end: "done" })
+  },
+})
+
+export const exportFiles = composeCommand({
+  usage: "[OPTIONS] SERVICE",
+  arity: exactly(1),
+  flags: {
+    index: int("index of the container if service has multiple replicas."),
+    output: text("Write to a file, instead of STDOUT", { short: "o" }),
+  },
+  examples: [["drydock compose export --output web.tar web", "Keep the files of a service's container"]],
+  async run(cli, { flags, args: [service = ""] }) {
+    const { project, progress } = await openNamed(cli, flags)
+    const container = await containerOf(cli, project.name, service, flags.index)
+    const name = nameOf(container)
+    const { output } = flags
+    if (output === "" && cli.isTerminal) throw new CliError("output option is required when exporting to terminal")
+    progress.tell({ id: name, text: `export ${name} to ${output || "-"}`, status: "Exporting" })
+    if (progress.isDry) return
+    const { signal } = new AbortController()
+    const archive = cli.engine.stream(at("containers", container.Id, "/export"), { signal })
+    const path = resolve(cli.cwd, output)
+    if (output !== "") writeFileSync(path, "")
+    for await (const chunk of archive) {
+      if (output === "") cli.out(chunk)
+      else writeFileSync(path, chunk, { flag: "a" })
+    }
+  },
+})

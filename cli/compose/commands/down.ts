@@ -1,0 +1,139 @@
+import { labels } from "../../../compose/engine/labels.ts"
+import { planned } from "../../../compose/engine/operation.ts"
+import { planDown, planStop } from "../../../compose/engine/plan.ts"
+import { imageOf } from "../../../compose/engine/project.ts"
+import { orphansOf } from "../../../compose/engine/state.ts"
+import { bool, text } from "../../args/flag.ts"
+import type { Cli } from "../../cli.ts"
+import { at } from "../../client/engine-client.ts"
+import { atLeast } from "../../command.ts"
+import { CliError } from "../../errors.ts"
+import { taggedImage } from "../../format/image.ts"
+import { ask, composeCommand, hidden, orphansFlag, removesOrphans, timeoutFlag } from "../command.ts"
+import { execute } from "../execute.ts"
+import { chosenContainers, type OpenProject, openNamed } from "../open.ts"
+import { warn } from "../report.ts"
+import { allContainers, builtImages, isUp, readImages, readState, serviceOf } from "../state.ts"
+
+export const down = composeCommand({
+  usage: "[OPTIONS] [SERVICES]",
+  arity: atLeast(0),
+  flags: {
+    ...orphansFlag,
+    rmi: text(
+      'Remove images used by services. "local" remove only images that don\'t have a custom tag ("local"|"all")',
+    ),
+    ...timeoutFlag,
+    volume: hidden(bool("The same as --volumes")),
+    volumes: bool(
+      'Remove named volumes declared in the "volumes" section of the Compose file and anonymous volumes attached to containers',
+      { short: "v" },
+    ),
+  },
+  examples: [["drydock compose down --volumes", "Remove a project with its data"]],
+  async run(cli, input) {
+    const { flags, args } = input
+    const { rmi, timeout } = flags
+    if (rmi !== "" && rmi !== "local" && rmi !== "all")
+      throw new CliError(`invalid value for --rmi: ${JSON.stringify(rmi)}`)
+    const opened = await openNamed(cli, flags, args)
+    const { project, whole } = opened
+    const { name, services } = project
+    if (args.length > 0 && !args.some((key) => services.has(key)))
+      return warn(cli, [`none of the services ${args.join(", ")} is running in project "${name}"`])
+    const withOrphans = removesOrphans(opened, input)
+    const state = await readState(cli, project)
+    // Without a file, a service that has only containers of `run` is not known, and would keep them.
+    const orphans = opened.files.length === 0 && args.length === 0 ? state.containers : orphansOf(whole, state)
+    const plan = planDown(project, state, {
+      ...{ services: args, volumes: flags.volumes || flags.volume, ...(withOrphans && { orphans }) },
+      images: rmi === "" ? [] : await imagesToRemove(cli, opened, rmi, withOrphans && args.length === 0),
+    })
+    if (plan.length === 0 && services.size === 0)
+      warn(cli, [`Warning: No resource found to remove for project ${JSON.stringify(name)}.`])
+    await execute(cli, opened, plan, { timeout })
+  },
+})
+
+/** For `--rmi`: what was built for the project's services, or for its orphans too; with "all", also what was pulled. */
+async function imagesToRemove(
+  cli: Cli,
+  { project }: OpenProject,
+  which: string,
+  withOrphans: boolean,
+): Promise<ReadonlyArray<string>> {
+  const [present, built] = await Promise.all([readImages(cli, project), builtImages(cli, project.name, false)])
+  const named = [...project.services].flatMap(([key, { image }]) =>
+    which === "all" || image === undefined ? [imageOf(project, key)] : [],
+  )
+  const used = [...present.keys()].map(taggedImage)
+  const labelled = built
+    .filter(({ Labels }) => withOrphans || project.services.has(Labels?.[labels.service] ?? ""))
+    .flatMap(({ RepoTags }) => RepoTags?.find((tag) => used.includes(tag)) ?? RepoTags?.[0] ?? [])
+  return [
+    ...new Set(
+      [...named.filter((image) => present.has(image)), ...labelled].map((image) =>
+        image.includes("@") ? image : taggedImage(image),
+      ),
+    ),
+  ]
+}
+
+export const rm = composeCommand({
+  usage: "[OPTIONS] [SERVICE...]",
+  arity: atLeast(0),
+  flags: {
+    all: hidden(bool("Has no effect", { short: "a" })),
+    force: bool("Don't ask to confirm removal", { short: "f" }),
+    stop: bool("Stop the containers, if required, before removing", { short: "s" }),
+    volumes: bool("Remove any anonymous volumes attached to containers", { short: "v" }),
+  },
+  examples: [["drydock compose rm --stop web", "Remove the containers of a service"]],
+  async run(cli, { flags, args }) {
+    const opened = await openNamed(cli, flags, args)
+    const all = await chosenContainers(cli, opened, args)
+    if (flags.stop) await execute(cli, opened, planStop(opened.project, all))
+    const chosen = all.filter(({ isRunning }) => flags.stop || !isRunning)
+    if (chosen.length === 0) return cli.err("No stopped containers\n")
+    const question = `Going to remove ${chosen.map(({ name }) => name).join(", ")}`
+    if (flags.force) cli.out(`${question}\n`)
+    else if (!(await ask(cli, question))) return
+    const plan = planned((add) =>
+      chosen.map(({ name, id }) => add(name, { op: "remove", name, id, volumes: flags.volumes })),
+    )
+    await execute(cli, opened, plan)
+  },
+})
+
+export const wait = composeCommand({
+  usage: "SERVICE [SERVICE...] [OPTIONS]",
+  arity: atLeast(1),
+  flags: { "down-project": bool("Drops project when the first container stops") },
+  examples: [["drydock compose wait migrate", "Wait until a service has done its work"]],
+  async run(cli, { flags, args }) {
+    const opened = await openNamed(cli, flags, args)
+    const { project } = opened
+    const running = (await allContainers(cli, project.name)).filter(
+      (one) => args.includes(serviceOf(one)) && isUp(one.State),
+    )
+    if (running.length === 0) throw new CliError(`no containers for project ${JSON.stringify(project.name)}`)
+    const end = async ({ Id }: (typeof running)[number]): Promise<number> => {
+      const { StatusCode } = await cli.engine.post<{ readonly StatusCode: number }>(at("containers", Id, "/wait"))
+      cli.out(`container ${JSON.stringify(Id)} exited with status code ${StatusCode}\n`)
+      return StatusCode
+    }
+    const ends = running.map(end)
+    const codes = flags["down-project"] ? [await Promise.race(ends)] : await Promise.all(ends)
+    if (flags["down-project"]) {
+      const state = await readState(cli, opened.whole)
+      await execute(
+        cli,
+        opened,
+        planDown(opened.whole, state, { services: [], orphans: state.containers, volumes: false }),
+      )
+      await Promise.allSettled(ends)
+    }
+    const code = codes.find((one) => one !== 0)
+    if (code !== undefined) throw new CliError("", code)
+  },
+})

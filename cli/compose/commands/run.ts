@@ -1,0 +1,175 @@
+import * as Result from "effect/Result"
+import { labels } from "../../../compose/engine/labels.ts"
+import { planDependencies } from "../../../compose/engine/plan.ts"
+import { scopedName } from "../../../compose/engine/project.ts"
+import { parseVolume } from "../../../compose/normalise/volumes.ts"
+import { parseDotEnv } from "../../../compose/spec/dotenv.ts"
+import type { Mount, Service } from "../../../compose/spec/types.ts"
+import { parsePorts } from "../../../core/go/ports.ts"
+import { splitWords } from "../../../core/go/words.ts"
+import { randomBytes } from "../../../core/platform/crypto.ts"
+import { resolve } from "../../../core/platform/path.ts"
+import { bool, list, text } from "../../args/flag.ts"
+import type { Cli } from "../../cli.ts"
+import { at } from "../../client/engine-client.ts"
+import { atLeast, type Input } from "../../command.ts"
+import { CliError } from "../../errors.ts"
+import { attachTo } from "../attach.ts"
+import { bringUp } from "../bring-up.ts"
+import { composeCommand, hidden, orphansFlag } from "../command.ts"
+import { makeContainer } from "../create-container.ts"
+import { assignments, withValues } from "../environment.ts"
+import { execute } from "../execute.ts"
+import { type OpenProject, openProject } from "../open.ts"
+import { undrawn } from "../progress.ts"
+import { readText } from "../project.ts"
+
+const flags = {
+  build: bool("Build image before starting container"),
+  "cap-add": list("Add Linux capabilities"),
+  "cap-drop": list("Drop Linux capabilities"),
+  detach: bool("Run container in background and print container ID", { short: "d" }),
+  entrypoint: text("Override the entrypoint of the image"),
+  env: list("Set environment variables", { short: "e" }),
+  "env-from-file": list("Set environment variables from file"),
+  interactive: bool("Keep STDIN open even if not attached", { short: "i", initial: true }),
+  label: list("Add or override a label", { short: "l" }),
+  name: text("Assign a name to the container"),
+  "no-TTY": bool("Disable pseudo-TTY allocation (default: auto-detected)", { short: "T" }),
+  "no-deps": bool("Don't start linked services"),
+  publish: list("Publish a container's port(s) to the host", { short: "p" }),
+  pull: text('Pull image before running ("always"|"missing"|"never")'),
+  quiet: bool("Print nothing but the command's own output", { short: "q" }),
+  "quiet-build": bool("Suppress progress output from the build process"),
+  "quiet-pull": bool("Pull without printing progress information"),
+  ...orphansFlag,
+  rm: bool("Automatically remove the container when it exits"),
+  "service-ports": bool("Run command with all service's ports enabled and mapped to the host", { short: "P" }),
+  "use-aliases": bool("Use the service's network useAliases in the network(s) the container connects to"),
+  user: text("Run as specified username or uid", { short: "u" }),
+  volume: list("Bind mount a volume", { short: "v" }),
+  labels: hidden(list("The same as --label")),
+  volumes: hidden(list("The same as --volume")),
+  "no-tty": hidden(bool("The same as --no-TTY")),
+  tty: hidden(bool("Allocate a pseudo-TTY", { short: "t" })),
+  workdir: text("Working directory inside the container", { short: "w" }),
+}
+
+type RunInput = Input<typeof flags>
+
+const orFail = <A>(read: Result.Result<A, string>): A => Result.getOrThrowWith(read, (message) => new CliError(message))
+
+/** `-e` over `--env-from-file`, of which the first counts most. */
+function environmentOf(cli: Cli, { env }: OpenProject, { flags }: RunInput): ReadonlyMap<string, string> {
+  let found = new Map(Object.entries(withValues(assignments(flags.env, env))))
+  for (const path of flags["env-from-file"])
+    found = new Map([
+      ...orFail(parseDotEnv(readText(resolve(cli.cwd, path), path), (name) => found.get(name))),
+      ...found,
+    ])
+  return found
+}
+
+/** "./src:/src:ro", "data:/data" */
+function mountOf(cli: Cli, spec: string): Mount {
+  const { type = "volume", source, target = "", read_only = false, bind, volume } = orFail(parseVolume(spec))
+  const selinux = /:(?:[^:]*,)?([zZ])(?:,[^:]*)?$/.exec(spec)?.[1]
+  return {
+    ...{ type, target, read_only, bind: { ...bind, create_host_path: true, ...(selinux && { selinux }) } },
+    ...(source && { source: type === "bind" ? resolve(cli.cwd, source) : source }),
+    ...(volume && { volume }),
+  }
+}
+
+function hasTerminal(cli: Cli, { flags, changed }: RunInput): boolean {
+  if (changed.has("tty") && changed.has("no-TTY")) throw new CliError("--tty and --no-TTY can't be used together")
+  const canType = !flags.interactive || cli.console?.isTerminal === true
+  const wish = changed.has("tty")
+    ? flags.tty
+    : changed.has("no-TTY") || flags["no-tty"]
+      ? !flags["no-TTY"] && !flags["no-tty"]
+      : undefined
+  if (wish && !canType) throw new CliError("the input device is not a TTY")
+  return wish ?? (cli.isTerminal && canType)
+}
+
+/** "8080:80", "127.0.0.1:8080:80/udp", "80", ranges of them */
+function portsOf(text: string): NonNullable<Service["ports"]> {
+  return orFail(parsePorts(text)).map(({ ip, published, target, protocol }) => ({
+    ...{ host_ip: ip, published: String(published ?? ""), target, protocol },
+  }))
+}
+
+/** A service as it is for one command: without its ports, its name and its restarts. */
+function oneOff(cli: Cli, opened: OpenProject, input: RunInput): Service {
+  const {
+    flags,
+    changed,
+    args: [key = "", ...command],
+  } = input
+  const { container_name: _name, restart: _restart, deploy, ...service } = opened.project.services.get(key) ?? {}
+  const { restart_policy: _policy, ...limits } = deploy ?? {}
+  if (flags["service-ports"] && flags.publish.length > 0)
+    throw new CliError("--service-ports and --publish are incompatible")
+  const ownLabels = [...flags.label, ...flags.labels]
+  if (ownLabels.some((label) => !label.includes("="))) throw new CliError("label must be set as KEY=VALUE")
+  const capabilities = (own: ReadonlyArray<string> = [], more: ReadonlyArray<string>, less: ReadonlyArray<string>) => [
+    ...own.filter((name) => !less.includes(name)),
+    ...more,
+  ]
+  return {
+    ...service,
+    ...(changed.has("entrypoint") && { entrypoint: orFail(splitWords(flags.entrypoint)), command }),
+    ...(command.length > 0 && { command }),
+    ...{ tty: hasTerminal(cli, input), stdin_open: flags.interactive, deploy: limits },
+    environment: new Map([...(service.environment ?? []), ...environmentOf(cli, opened, input)]),
+    labels: new Map([...(service.labels ?? []), ...Object.entries(withValues(assignments(ownLabels, {})))]),
+    ports: flags["service-ports"] ? (service.ports ?? []) : flags.publish.flatMap(portsOf),
+    volumes: [...(service.volumes ?? []), ...[...flags.volume, ...flags.volumes].map((spec) => mountOf(cli, spec))],
+    cap_add: capabilities(service.cap_add, flags["cap-add"], flags["cap-drop"]),
+    cap_drop: capabilities(service.cap_drop, flags["cap-drop"], flags["cap-add"]),
+    ...(flags.user && { user: flags.user }),
+    ...(flags.workdir && { working_dir: flags.workdir }),
+  }
+}
+
+export const run = composeCommand({
+  usage: "[OPTIONS] SERVICE [COMMAND] [ARGS...]",
+  arity: atLeast(1),
+  interspersed: false,
+  flags,
+  examples: [["drydock compose run --rm web sh", "Run a shell in a new container of a service"]],
+  async run(cli, input) {
+    const {
+      flags,
+      args: [key = ""],
+    } = input
+    const opened = await openProject(cli, flags.quiet ? { ...flags, progress: "quiet" } : flags, [key])
+    const service = oneOff(cli, opened, input)
+    const created = await bringUp(cli, opened, flags, {
+      services: [key],
+      noDependencies: flags["no-deps"],
+      without: key,
+      quietBuild: flags["quiet-build"],
+    })
+    const { project, progress, images } = created
+    await execute(cli, { ...created, progress: undrawn(progress, true) }, planDependencies(project, key))
+    if (progress.isDry) return
+    const slug = randomBytes(32).toString("hex")
+    const id = await makeContainer(cli, created, key, service, {
+      name: flags.name || scopedName(project, key, "run", slug.slice(0, 12)),
+      images,
+      labels: { [labels.oneOff]: "True", [labels.slug]: slug },
+      oneOff: { noAliases: !flags["use-aliases"], autoRemove: flags.rm },
+    })
+    if (!flags.detach)
+      return attachTo(cli, id, {
+        isTerminal: service.tty === true,
+        isInteractive: flags.interactive,
+        starts: true,
+        autoRemove: flags.rm,
+      })
+    await cli.engine.post(at("containers", id, "/start"))
+    cli.out(`${id}\n`)
+  },
+})

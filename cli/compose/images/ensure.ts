@@ -1,0 +1,63 @@
+import { mustBuild, mustPull } from "../../../compose/engine/images.ts"
+import { type EngineProject, imageOf, mountSources } from "../../../compose/engine/project.ts"
+import type { ProjectState } from "../../../compose/engine/state.ts"
+import type { Cli } from "../../cli.ts"
+import { taggedImage } from "../../format/image.ts"
+import type { OpenProject } from "../open.ts"
+import { isSimulated, readImages } from "../state.ts"
+import type { BuildOptions } from "./bake.ts"
+import { buildImages } from "./build.ts"
+import { type Pull, pullImages } from "./registry.ts"
+
+interface EnsureOptions {
+  readonly quietPull: boolean
+  /** undefined: nothing is built. */
+  readonly build: BuildOptions | undefined
+}
+
+/** Pulls and builds what the services' policies ask for, each image once. The images that are there then. */
+export async function ensureImages(
+  cli: Cli,
+  opened: OpenProject,
+  { quietPull, build }: EnsureOptions,
+): Promise<ProjectState["images"]> {
+  const { project } = opened
+  let images = await readImages(cli, project)
+  const buildable = new Set(
+    [...project.services].flatMap(([key, service]) =>
+      build && service.build ? [taggedImage(imageOf(project, key))] : [],
+    ),
+  )
+  const canBuild = ({ image }: Pull) => buildable.has(taggedImage(image))
+  let pulls = neededPulls(project, images, canBuild)
+  // A simulated registry has every image, and none of them has the project's sources.
+  if (pulls.some(canBuild) && (await isSimulated(cli))) pulls = pulls.filter((pull) => !canBuild(pull))
+  const failures = await pullImages(cli, opened, pulls, { quiet: quietPull, canBuild })
+  for (const [pull, error] of failures) if (!canBuild(pull)) throw error
+  if (pulls.length > 0) images = await readImages(cli, project)
+  const built = [...project.services].flatMap(([key, service]) =>
+    mustBuild(service, images.get(imageOf(project, key))) ? [key] : [],
+  )
+  if (build === undefined || built.length === 0) return images
+  await buildImages(cli, opened, built, { ...build, isToRun: true })
+  return readImages(cli, project)
+}
+
+function neededPulls(
+  project: EngineProject,
+  images: ProjectState["images"],
+  canBuild: (pull: Pull) => boolean,
+): ReadonlyArray<Pull> {
+  const all = [...project.services].flatMap(([key, service]) => {
+    const own = { id: key, image: imageOf(project, key), platform: service.platform }
+    const mounted = mountSources(service, "image")
+      .filter((image) => !images.has(image))
+      .map((image, index) => ({ id: `${key}:volume ${index}`, image }))
+    // Of an image that can be built, the service that builds it says whether it is pulled.
+    const isPulled = mustPull(service, images.get(own.image)) && (service.build !== undefined || !canBuild(own))
+    return [...(isPulled ? [own] : []), ...mounted.filter((pull) => !canBuild(pull))]
+  })
+  return [
+    ...new Map(all.toReversed().map((pull: Pull) => [`${taggedImage(pull.image)} ${pull.platform}`, pull])).values(),
+  ].reverse()
+}

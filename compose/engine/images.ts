@@ -1,0 +1,71 @@
+import type { Project, Service } from "../spec/types.ts"
+import { type EngineProject, imageOf, mountSources, topologicalOrder } from "./project.ts"
+
+/** An image that the engine has. */
+export interface LocalImage {
+  readonly id: string
+  /** "linux/arm64/v8" */
+  readonly platform: string
+  /** Since it was last pulled or tagged; infinite if the engine does not say. */
+  readonly age_ms: number
+  /** Paths of its VOLUME instructions. */
+  readonly volumes: ReadonlyArray<string>
+}
+
+/** All images that a project's containers are made from or mount. */
+export const imageReferences = (project: EngineProject): ReadonlySet<string> =>
+  new Set([...project.services].flatMap(([key, service]) => [imageOf(project, key), ...mountSources(service, "image")]))
+
+const architectures = new Map([
+  ["x86_64", "amd64"],
+  ["x86-64", "amd64"],
+  ["aarch64", "arm64"],
+  ["armhf", "arm"],
+  ["i386", "386"],
+])
+
+/** Whether there is an image for the service's platform. A variant counts only where both name one. */
+export function isPresent({ platform }: Service, image: LocalImage | undefined): boolean {
+  if (image === undefined) return false
+  const actual = image.platform.split("/")
+  const wanted = platform?.toLowerCase().split("/").slice(0, actual.length) ?? []
+  return wanted.every((part) => actual.includes(architectures.get(part) ?? part))
+}
+
+const units_ms: Readonly<Record<string, number>> = { s: 1e3, m: 6e4, h: 36e5, d: 864e5, w: 6048e5 }
+
+/** The age from which `daily`, `weekly`, `every_1d12h` and `refresh` pull again; undefined for other policies. */
+export function refreshAfter_ms({ pull_policy: policy = "" }: Service): number | undefined {
+  const named = new Map([
+    ["daily", "1d"],
+    ["weekly", "1w"],
+    ["refresh", "0s"],
+  ])
+  const period = named.get(policy) ?? /^every_(.+)$/.exec(policy)?.[1]
+  if (period === undefined) return undefined
+  return [...period.matchAll(/(\d+)([smhdw])/g)].reduce(
+    (sum, [, count, unit = ""]) => sum + Number(count) * (units_ms[unit] ?? 0),
+    0,
+  )
+}
+
+/** Whether `up` asks the registry for a service's image. */
+export function mustPull(service: Service, image: LocalImage | undefined): boolean {
+  const { pull_policy: policy } = service
+  if (service.image === undefined || policy === "never" || policy === "build") return false
+  if (policy === "always" || !isPresent(service, image)) return true
+  const limit_ms = refreshAfter_ms(service)
+  return limit_ms !== undefined && (image?.age_ms ?? 0) >= limit_ms
+}
+
+/** Whether `up` builds a service's image, once pulls are done. */
+export const mustBuild = (service: Service, image: LocalImage | undefined): boolean =>
+  service.build !== undefined && (service.pull_policy === "build" || !isPresent(service, image))
+
+/** Services, and before each those whose images it has as `additional_contexts`. */
+export const withBases = ({ services }: Project, keys: ReadonlyArray<string>): ReadonlyArray<string> =>
+  topologicalOrder(keys, (key) =>
+    [...(services.get(key)?.build?.additional_contexts?.values() ?? [])].flatMap(
+      (context) => /^service:(.*)$/.exec(context)?.[1] ?? [],
+    ),
+  )
