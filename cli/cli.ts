@@ -47,6 +47,8 @@ export interface Cli {
   readonly isTerminal: boolean
   /** Columns of that terminal. */
   readonly columns: number
+  /** Whether stderr is a terminal, where that may differ. */
+  readonly isErrorTerminal?: boolean
   readonly env: Readonly<Record<string, string | undefined>>
   readonly cwd: string
   /** All of it, or what there is until a little more than `limit` bytes have come. */

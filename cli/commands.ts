@@ -1,4 +1,3 @@
-import type { Command } from "./command.ts"
 import * as machineCommands from "./engine-commands.ts"
 import { type Group, ls, named, rm } from "./table.ts"
 
@@ -118,105 +117,115 @@ const stack: Group = {
   },
 }
 
-/** Loads a command from a module that has several. */
-const oneOf =
-  <K extends string>(load: () => Promise<Record<NoInfer<K>, Command>>, name: K) =>
-  async () => ({ command: (await load())[name] })
-
 const compose: Group = {
   summary: "Run projects of the Compose Specification on one engine",
   options: async () => (await import("./compose/project.ts")).projectFlags,
   commands: {
     attach: {
       summary: "Attach local standard input, output, and error streams to a service's running container",
-      load: oneOf(() => import("./compose/commands/exec.ts"), "attach"),
+      load: () => import("./compose/commands/exec.ts").then(named("attach")),
     },
-    build: { summary: "Build or rebuild services", load: oneOf(() => import("./compose/commands/images.ts"), "build") },
+    build: {
+      summary: "Build or rebuild services",
+      load: () => import("./compose/commands/images.ts").then(named("build")),
+    },
     commit: {
       summary: "Create a new image from a service container's changes",
-      load: oneOf(() => import("./compose/commands/copy.ts"), "commit"),
+      load: () => import("./compose/commands/copy.ts").then(named("commit")),
     },
     config: {
       summary: "Parse, resolve and render compose file in canonical format",
       aliases: ["convert"],
-      load: oneOf(() => import("./compose/commands/config.ts"), "config"),
+      load: () => import("./compose/commands/config.ts").then(named("config")),
     },
     cp: {
       summary: "Copy files/folders between a service container and the local filesystem",
-      load: oneOf(() => import("./compose/commands/copy.ts"), "cp"),
+      load: () => import("./compose/commands/copy.ts").then(named("cp")),
     },
     create: {
       summary: "Creates containers for a service",
-      load: oneOf(() => import("./compose/commands/up.ts"), "create"),
+      load: () => import("./compose/commands/up.ts").then(named("create")),
     },
     down: {
       summary: "Stop and remove containers, networks",
-      load: oneOf(() => import("./compose/commands/down.ts"), "down"),
+      load: () => import("./compose/commands/down.ts").then(named("down")),
     },
     events: {
       summary: "Receive real time events from containers",
-      load: oneOf(() => import("./compose/commands/logs.ts"), "events"),
+      load: () => import("./compose/commands/logs.ts").then(named("events")),
     },
     exec: {
       summary: "Execute a command in a running container",
-      load: oneOf(() => import("./compose/commands/exec.ts"), "exec"),
+      load: () => import("./compose/commands/exec.ts").then(named("exec")),
     },
     export: {
       summary: "Export a service container's filesystem as a tar archive",
-      load: oneOf(() => import("./compose/commands/copy.ts"), "exportFiles"),
+      load: () => import("./compose/commands/copy.ts").then(named("exportFiles")),
     },
     images: {
       summary: "List images used by the created containers",
-      load: oneOf(() => import("./compose/commands/list.ts"), "images"),
+      load: () => import("./compose/commands/list.ts").then(named("images")),
     },
     kill: {
       summary: "Force stop service containers",
-      load: oneOf(() => import("./compose/commands/lifecycle.ts"), "kill"),
+      load: () => import("./compose/commands/lifecycle.ts").then(named("kill")),
     },
-    logs: { summary: "View output from containers", load: oneOf(() => import("./compose/commands/logs.ts"), "logs") },
-    ls: { summary: "List running compose projects", load: oneOf(() => import("./compose/commands/list.ts"), "ls") },
-    pause: { summary: "Pause services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "pause") },
+    logs: {
+      summary: "View output from containers",
+      load: () => import("./compose/commands/logs.ts").then(named("logs")),
+    },
+    ls: {
+      summary: "List running compose projects",
+      load: () => import("./compose/commands/list.ts").then(named("ls")),
+    },
+    pause: { summary: "Pause services", load: () => import("./compose/commands/lifecycle.ts").then(named("pause")) },
     port: {
       summary: "Print the public port for a port binding",
-      load: oneOf(() => import("./compose/commands/ps.ts"), "port"),
+      load: () => import("./compose/commands/ps.ts").then(named("port")),
     },
-    ps: { summary: "List containers", load: oneOf(() => import("./compose/commands/ps.ts"), "ps") },
-    pull: { summary: "Pull service images", load: oneOf(() => import("./compose/commands/images.ts"), "pull") },
-    push: { summary: "Push service images", load: oneOf(() => import("./compose/commands/images.ts"), "push") },
+    ps: { summary: "List containers", load: () => import("./compose/commands/ps.ts").then(named("ps")) },
+    pull: { summary: "Pull service images", load: () => import("./compose/commands/images.ts").then(named("pull")) },
+    push: { summary: "Push service images", load: () => import("./compose/commands/images.ts").then(named("push")) },
     restart: {
       summary: "Restart service containers",
-      load: oneOf(() => import("./compose/commands/lifecycle.ts"), "restart"),
+      load: () => import("./compose/commands/lifecycle.ts").then(named("restart")),
     },
     rm: {
       summary: "Removes stopped service containers",
-      load: oneOf(() => import("./compose/commands/down.ts"), "rm"),
+      load: () => import("./compose/commands/down.ts").then(named("rm")),
     },
     run: {
       summary: "Run a one-off command on a service",
-      load: oneOf(() => import("./compose/commands/run.ts"), "run"),
+      load: () => import("./compose/commands/run.ts").then(named("run")),
     },
-    scale: { summary: "Scale services", load: oneOf(() => import("./compose/commands/up.ts"), "scale") },
-    start: { summary: "Start services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "start") },
+    scale: { summary: "Scale services", load: () => import("./compose/commands/up.ts").then(named("scale")) },
+    start: { summary: "Start services", load: () => import("./compose/commands/lifecycle.ts").then(named("start")) },
     stats: {
       summary: "Display a live stream of container(s) resource usage statistics",
-      load: oneOf(() => import("./compose/commands/ps.ts"), "stats"),
+      load: () => import("./compose/commands/ps.ts").then(named("stats")),
     },
-    stop: { summary: "Stop services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "stop") },
-    top: { summary: "Display the running processes", load: oneOf(() => import("./compose/commands/ps.ts"), "top") },
-    unpause: { summary: "Unpause services", load: oneOf(() => import("./compose/commands/lifecycle.ts"), "unpause") },
-    up: { summary: "Create and start containers", load: oneOf(() => import("./compose/commands/up.ts"), "up") },
+    stop: { summary: "Stop services", load: () => import("./compose/commands/lifecycle.ts").then(named("stop")) },
+    top: {
+      summary: "Display the running processes",
+      load: () => import("./compose/commands/ps.ts").then(named("top")),
+    },
+    unpause: {
+      summary: "Unpause services",
+      load: () => import("./compose/commands/lifecycle.ts").then(named("unpause")),
+    },
+    up: { summary: "Create and start containers", load: () => import("./compose/commands/up.ts").then(named("up")) },
     version: {
       summary: "Show the version information",
-      load: oneOf(() => import("./compose/commands/list.ts"), "version"),
+      load: () => import("./compose/commands/list.ts").then(named("version")),
     },
-    volumes: { summary: "List volumes", load: oneOf(() => import("./compose/commands/list.ts"), "volumes") },
+    volumes: { summary: "List volumes", load: () => import("./compose/commands/list.ts").then(named("volumes")) },
     wait: {
       summary: "Block until containers of all (or specified) services stop.",
-      load: oneOf(() => import("./compose/commands/down.ts"), "wait"),
+      load: () => import("./compose/commands/down.ts").then(named("wait")),
     },
     watch: {
       summary: "Watch build context for service and rebuild/refresh containers when files are updated",
-      load: oneOf(() => import("./compose/commands/up.ts"), "watch"),
+      load: () => import("./compose/commands/up.ts").then(named("watch")),
     },
   },
   onlyDocker: {

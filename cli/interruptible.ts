@@ -23,3 +23,6 @@ export async function interruptible(cli: Cli, act: (signal: AbortSignal) => Prom
   }
   if (controller.signal.aborted) throw new CliError("", interrupted)
 }
+
+/** A signal that follows another, for one of many listeners: Node warns of more than ten on one. */
+export const branchOf = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal])

@@ -52,6 +52,7 @@ export const processContext: ProcessContext = {
       out: this.out,
       err: this.err,
       isTerminal: process.stdout.isTTY === true,
+      isErrorTerminal: process.stderr.isTTY === true,
       columns: process.stdout.columns ?? 80,
       env,
       cwd: process.cwd(),

@@ -32,7 +32,12 @@ export async function runInForeground(cli: Cli, created: CreatedProject, options
   const { project, progress } = created
   const { services, attached, abortOn, timeout, deadline } = options
   const containers = await chosenContainers(cli, created, [])
-  const followed = [services, attached].find(({ length }) => length > 0) ?? [...project.services.keys()]
+  const followed =
+    services.length > 0
+      ? services
+      : attached.length > 0
+        ? [...attached, options.exitCodeFrom]
+        : [...project.services.keys()]
   const shows = ({ service }: LogSource) => attached.includes(service)
   const follows = ({ service }: LogSource) => followed.includes(service)
   const printer = new LogPrinter(cli, project, containers.filter(shows), options.style)

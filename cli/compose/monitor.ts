@@ -4,6 +4,7 @@ import { at, type Query } from "../client/engine-client.ts"
 import { objectsOf, subscribe } from "../client/stream.ts"
 import type { ContainerSummary } from "../client/types.ts"
 import { CliError } from "../errors.ts"
+import { branchOf } from "../interruptible.ts"
 import type { LogPrinter, LogSource } from "./output.ts"
 import { type InspectedContainer, inspectContainer, isUp, projectContainers, stateOf, unless } from "./state.ts"
 
@@ -26,8 +27,8 @@ export interface MonitorOptions {
 
 interface Tracked {
   source: LogSource
-  /** "due": it was created or started, and the event of its start is yet to come. */
-  state: "stopped" | "due" | "running" | "restarting"
+  /** "created": just now by somebody else, who is expected to start it. */
+  state: "stopped" | "created" | "running" | "restarting"
   hasRun: boolean
   /** The end of its last run, in seconds by the engine's clock. */
   since?: string
@@ -80,7 +81,7 @@ export class Monitor {
 
   /** The caller has started a container, whose events may still be on their way. */
   expect(name: string): void {
-    for (const one of this.#tracked.values()) if (one.source.name === name && !one.hasRun) one.state = "due"
+    for (const one of this.#tracked.values()) if (one.source.name === name && !one.hasRun) one.state = "running"
   }
 
   /**
@@ -146,7 +147,11 @@ export class Monitor {
   }
 
   #attach({ source }: Tracked): Promise<AsyncIterable<Buffer>> {
-    const request = { method: "POST", query: { stream: 1, stdout: 1, stderr: 1 }, signal: this.#closed.signal } as const
+    const request = {
+      method: "POST",
+      query: { stream: 1, stdout: 1, stderr: 1 },
+      signal: branchOf(this.#closed.signal),
+    } as const
     return subscribe(this.#cli.engine, at("containers", source.id, "/attach"), request)
   }
 
@@ -189,7 +194,7 @@ export class Monitor {
     const one = this.#track({ id, name, service, number: Number(number) })
     switch (Action) {
       case "create":
-        one.state = "due"
+        one.state = "created"
         if (replaced !== undefined && follows(one.source))
           printer.status({ ...one.source, name: replaced }, "has been recreated")
         return

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import type { Node } from "../../compose/document.ts"
 import { labels } from "../../compose/engine/labels.ts"
-import type { EngineProject } from "../../compose/engine/project.ts"
+import { type EngineProject, mapServices } from "../../compose/engine/project.ts"
 import type { ProjectContainer } from "../../compose/engine/state.ts"
 import { hashedNetwork, hashedService, hashedVolume, loadProject, type ProjectInput } from "../../compose/index.ts"
 import type { Dependency, Network, Project, Service, Volume } from "../../compose/spec/types.ts"
@@ -66,8 +66,20 @@ export async function openProject(
   if (Result.isFailure(loaded)) return failWith(cli, loaded.failure, "config", false)
   const { project, whole, disabled, root, env, variables, input } = loaded.success
   const separator = separatorOf(flags, env)
+  // A container's hash covers the paths of its label files, though that of `config --hash` does not.
+  const withLabelFiles = (service: Service, key: string): Service => {
+    const { label_file } = whole.services.get(key) ?? {}
+    return label_file ? { ...service, label_file } : service
+  }
   return {
-    ...{ project: { ...project, separator }, whole: { ...whole, separator }, disabled, tree: root, env, variables },
+    ...{
+      project: mapServices({ ...project, separator }, withLabelFiles),
+      whole: { ...whole, separator },
+      disabled,
+      tree: root,
+      env,
+      variables,
+    },
     ...{ files: input.paths, envFiles: namedEnvFiles(cli, choice), directory: input.directory },
     progress: progressFor(cli, flags, env),
   }

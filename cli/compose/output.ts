@@ -4,6 +4,7 @@ import type { Cli } from "../cli.ts"
 import { at, type Query } from "../client/engine-client.ts"
 import { frames } from "../client/stream.ts"
 import { ResponseError } from "../errors.ts"
+import { branchOf } from "../interruptible.ts"
 import { drawn } from "../written.ts"
 import { warn } from "./report.ts"
 import { unless } from "./state.ts"
@@ -47,12 +48,14 @@ export class LogPrinter {
   readonly #names: Array<string>
   /** By container and stream, the time of the last line: a log that is opened again may repeat it. */
   readonly #printed = new Map<string, string>()
+  #width: number
 
   constructor(cli: Cli, project: EngineProject, containers: ReadonlyArray<LogSource>, style: OutputStyle) {
     this.#cli = cli
     this.#project = project
     this.#style = style
     this.#names = containers.map((one) => this.shortName(one))
+    this.#width = Math.max(0, ...this.#names.map(({ length }) => length))
   }
 
   /** "web-1"; a container with a name of its own goes by that. */
@@ -64,7 +67,8 @@ export class LogPrinter {
     if (this.#style.noPrefix) return ""
     const name = this.shortName(source)
     if (!this.#names.includes(name)) this.#names.push(name)
-    const prefix = `${(name + mark).padEnd(Math.max(...this.#names.map(({ length }) => length)))}  | `
+    this.#width = Math.max(this.#width, name.length + mark.length)
+    const prefix = `${(name + mark).padEnd(this.#width)}  | `
     return this.#style.hasColours
       ? `\x1b[${colours[this.#names.indexOf(name) % colours.length]}m${prefix}\x1b[0m`
       : prefix
@@ -82,7 +86,7 @@ export class LogPrinter {
   async log(source: LogSource, isTerminal: boolean, query: Query, signal: AbortSignal): Promise<void> {
     const body = this.#cli.engine.stream(at("containers", source.id, "/logs"), {
       query: { ...query, stdout: 1, stderr: 1, timestamps: 1 },
-      signal,
+      signal: branchOf(signal),
     })
     try {
       await unless([404, 409], this.print(source, body, isTerminal, true))
@@ -94,7 +98,6 @@ export class LogPrinter {
 
   /** Prints a stream of logs or attach, which may have colours of its own. `isStamped`: each message begins with its time. */
   async print(source: LogSource, body: AsyncIterable<Buffer>, isTerminal: boolean, isStamped: boolean): Promise<void> {
-    const prefix = this.#prefix(source)
     const writerTo = (stream: "out" | "err") => {
       const key = `${source.id} ${stream}`
       const before = this.#printed.get(key) ?? ""
@@ -105,7 +108,7 @@ export class LogPrinter {
         // The engine cuts a long line into messages, each with the same time.
         const message = line.replaceAll(stamp, "").replace(/\r$/, "")
         this.#cli[this.#style.isMerged ? "out" : stream](
-          drawn(`${prefix}${this.#style.timestamps ? stamp : ""}${message}\n`),
+          drawn(`${this.#prefix(source)}${this.#style.timestamps ? stamp : ""}${message}\n`),
         )
       })
     }

@@ -11,6 +11,7 @@ import type { Cli } from "../cli.ts"
 import { at } from "../client/engine-client.ts"
 import { type ExecRequest, runIn } from "../container/exec.ts"
 import { CliError, isNotFound, ResponseError } from "../errors.ts"
+import { branchOf } from "../interruptible.ts"
 import { withParts } from "../written.ts"
 import { createContainer, putContents, referencedContainers } from "./create-container.ts"
 import { networkHashOf, type OpenProject, volumeHashOf } from "./open.ts"
@@ -126,14 +127,13 @@ async function runHooks(
 
 /** A hook may run for long, and must not hold up ctrl-C: it ends with its container. */
 function untilAborted(signal: AbortSignal | undefined, work: Promise<undefined>): Promise<undefined> {
+  if (signal === undefined) return work
+  const own = branchOf(signal)
   return new Promise((resolve, reject) => {
-    work.then(resolve, reject)
-    if (signal?.aborted) resolve(undefined)
-    // A signal of its own, since Node warns of more than ten listeners on one.
-    else if (signal) {
-      const own = AbortSignal.any([signal])
-      own.onabort = () => resolve(undefined)
-    }
+    const leave = () => resolve(undefined)
+    own.addEventListener("abort", leave)
+    work.then(resolve, reject).finally(() => own.removeEventListener("abort", leave))
+    if (own.aborted) leave()
   })
 }
 

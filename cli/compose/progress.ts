@@ -43,14 +43,16 @@ export interface Progress {
 
 /** What the options and COMPOSE_PROGRESS, COMPOSE_ANSI and COMPOSE_PARALLEL_LIMIT ask for. Throws CliError for other words. */
 export function progressFor(given: Cli, flags: FlagValues<typeof progressFlags>, env: Environment): Progress {
-  const cli = isTrue(env.COMPOSE_STATUS_STDOUT) ? withParts(given, { err: given.out }) : given
+  const cli = isTrue(env.COMPOSE_STATUS_STDOUT)
+    ? withParts(given, { err: given.out, isErrorTerminal: given.isTerminal })
+    : given
   const ansi = flags["no-ansi"] ? "never" : flags.ansi || env.COMPOSE_ANSI || "auto"
   const mode = (flags.progress || env.COMPOSE_PROGRESS || "auto").replace(/^none$/, "quiet")
   const hasColours = ansi === "always" || (ansi !== "never" && cli.isTerminal && !cli.env.NO_COLOR)
   if (!["auto", "tty", "plain", "json", "quiet"].includes(mode))
     throw new CliError(`unsupported --progress value ${JSON.stringify(mode)}`)
   if (mode === "tty" && ansi === "never") throw new CliError("can't use --progress tty while ANSI support is disabled")
-  const isDrawn = mode === "tty" || (mode === "auto" && cli.isTerminal && ansi !== "never")
+  const isDrawn = mode === "tty" || (mode === "auto" && (cli.isErrorTerminal ?? cli.isTerminal) && ansi !== "never")
   const isDry = flags["dry-run"]
   const limit = flags.parallel ?? Number(env.COMPOSE_PARALLEL_LIMIT || -1)
   if (!Number.isInteger(limit))

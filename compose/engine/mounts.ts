@@ -49,7 +49,10 @@ export function mountsOf(project: Project, service: Service): object {
 function fitsBinds({ type, source, target, bind, volume }: Mount): boolean {
   if (source === undefined || `${source}${target}`.includes(":")) return false
   if (type === "volume") return !volume?.labels && !volume?.subpath && !volume?.nocopy
-  return type === "bind" && (bind === undefined || (bind.create_host_path === true && !bind.recursive))
+  return (
+    type === "bind" &&
+    (bind === undefined || ((bind.create_host_path === true || bind.selinux !== undefined) && !bind.recursive))
+  )
 }
 
 const bindText = ({ source, target, read_only, bind }: Mount): string =>

@@ -72,13 +72,16 @@ describe.each([
   })
 
   const isSimulated = start === simulatedEngine
-  const possible = scenarios.filter(({ realOnly }) => !isSimulated || realOnly === undefined)
+  const possible = scenarios.filter(({ realOnly, prints }) => !(isSimulated && realOnly) && !(recording && prints))
   it.skipIf(skipped).concurrent.each(possible.map((scenario) => [scenario.title, scenario] as const))(
     "%s",
     async (title, scenario) => {
       const answers = await play(scenario, engine?.host ?? "", join(root, scenario.name))
       if (recording) expected[title] = answers
-      else expect(answers).toEqual(expected[title])
+      else if (scenario.prints) {
+        expect(answers.filter(({ code }) => code !== 0)).toEqual([])
+        expect(answers.flatMap(({ stdout }) => stdout)).toEqual(scenario.prints)
+      } else expect(answers).toEqual(expected[title])
     },
   )
 })
@@ -113,7 +116,7 @@ async function take(step: Step, env: Environment, folder: string): Promise<Answe
 function run(line: string, env: Environment, folder: string): Promise<Ran> {
   const isPlain = !/[|<>&;$]/.test(line.replace(/'[^']*'/g, ""))
   if (recording || !line.startsWith("compose ") || !isPlain)
-    return shell(line.replace(/^compose /, `${theirs} `), env, folder)
+    return shell(line.replace(/^compose /, "$COMPOSE "), env, folder)
   return inProcess(words(line), env, folder)
 }
 

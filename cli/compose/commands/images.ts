@@ -8,7 +8,7 @@ import { CliError, messageOf } from "../../errors.ts"
 import { taggedImage } from "../../format/image.ts"
 import { composeCommand, hidden } from "../command.ts"
 import { buildImages } from "../images/build.ts"
-import { type Pull, pullImages, pushImages } from "../images/registry.ts"
+import { mountPulls, type Pull, pullImages, pushImages } from "../images/registry.ts"
 import { type OpenProject, openProject } from "../open.ts"
 import { progressFlags } from "../progress.ts"
 import type { projectFlags } from "../project.ts"
@@ -104,6 +104,7 @@ export const pull = composeCommand({
     for (const id of selectedServices(project, { services, noDependencies: !flags["include-deps"] })) {
       const service = project.services.get(id) ?? {}
       const own = { id, image: imageOf(project, id), platform: service.platform }
+      pulls.push(...mountPulls(id, service).filter((mounted) => !images.has(mounted.image) && !canBuild(mounted)))
       const why = whySkipped(own, service)
       if (why === undefined) pulls.push(own)
       else if (!flags.quiet) progress.tell({ id, text: `Skipped${why}`, end: "done" })

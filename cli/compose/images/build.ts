@@ -150,6 +150,8 @@ async function buildWithBake(
   await runBuildx(cli, {
     args: [
       ...["bake", "--file", "-", "--progress", mode],
+      // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
+      ...["--allow=fs=*", "--allow=ssh"],
       ...new Set(targets.flatMap(({ build }) => entitlementsOf(build).map((name) => `--allow=${name}`))),
       ...(options.builder ? [`--builder=${options.builder}`] : []),
     ],
@@ -157,8 +159,6 @@ async function buildWithBake(
     input: bakeFile(whole, targets, options),
     env: {
       ...Object.fromEntries(secrets),
-      // Bake would ask before it reads a context outside this folder, which the compose file has named.
-      BUILDX_BAKE_ENTITLEMENTS_FS: "0",
       // An attestation has the time of its build, and would make an unchanged image another one.
       ...(options.isToRun && { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" }),
     },

@@ -1,5 +1,5 @@
 import { mustBuild, mustPull } from "../../../compose/engine/images.ts"
-import { type EngineProject, imageOf, mountSources } from "../../../compose/engine/project.ts"
+import { type EngineProject, imageOf } from "../../../compose/engine/project.ts"
 import type { ProjectState } from "../../../compose/engine/state.ts"
 import type { Cli } from "../../cli.ts"
 import { taggedImage } from "../../format/image.ts"
@@ -7,7 +7,7 @@ import type { OpenProject } from "../open.ts"
 import { isSimulated, readImages } from "../state.ts"
 import type { BuildOptions } from "./bake.ts"
 import { buildImages } from "./build.ts"
-import { type Pull, pullImages } from "./registry.ts"
+import { mountPulls, type Pull, pullImages } from "./registry.ts"
 
 interface EnsureOptions {
   readonly quietPull: boolean
@@ -50,9 +50,7 @@ function neededPulls(
 ): ReadonlyArray<Pull> {
   const all = [...project.services].flatMap(([key, service]) => {
     const own = { id: key, image: imageOf(project, key), platform: service.platform }
-    const mounted = mountSources(service, "image")
-      .filter((image) => !images.has(image))
-      .map((image, index) => ({ id: `${key}:volume ${index}`, image }))
+    const mounted = mountPulls(key, service).filter(({ image }) => !images.has(image))
     // Of an image that can be built, the service that builds it says whether it is pulled.
     const isPulled = mustPull(service, images.get(own.image)) && (service.build !== undefined || !canBuild(own))
     return [...(isPulled ? [own] : []), ...mounted.filter((pull) => !canBuild(pull))]

@@ -1,3 +1,5 @@
+import { mountSources } from "../../../compose/engine/project.ts"
+import type { Service } from "../../../compose/spec/types.ts"
 import type { Cli } from "../../cli.ts"
 import { at } from "../../client/engine-client.ts"
 import { progressOf } from "../../client/stream.ts"
@@ -16,6 +18,10 @@ export interface Pull {
   readonly image: string
   readonly platform?: string | undefined
 }
+
+/** The images that a service mounts. */
+export const mountPulls = (key: string, service: Service): ReadonlyArray<Pull> =>
+  mountSources(service, "image").map((image, index) => ({ id: `${key}:volume ${index}`, image }))
 
 /** Pulls images at the same time, and tells of it. Those that failed, with their errors. */
 export async function pullImages(

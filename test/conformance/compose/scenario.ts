@@ -6,6 +6,8 @@ export interface Scenario {
   readonly name: string
   readonly files: Readonly<Record<string, string>>
   readonly steps: ReadonlyArray<Step>
+  /** Where docker compose is wrong, nothing is recorded: every step must succeed, and all together print these lines. */
+  readonly prints?: ReadonlyArray<string>
   /** Why a simulated engine cannot play it. */
   readonly realOnly?: string
 }
@@ -26,6 +28,16 @@ export interface Answer {
 
 /** A service that runs until it is told to end, and then ends at once. */
 export const sleeper = "image: busybox:1.36, command: sleep 1d, stop_signal: KILL"
+
+/** The command under test without its progress, where only the effect counts. */
+export const quietly = "compose --progress quiet"
+
+/** A step that lists the project's containers. */
+export const states = "compose ps --all --format '{{.Name}} {{.State}}'"
+
+/** A line of a shell that waits until the file `out` has so many lines with a pattern. */
+export const until = (count: number, pattern: string): string =>
+  `until [ $(grep -c '${pattern}' out) -ge ${count} ]; do sleep 0.1; done`
 
 /** What differs between any two runs. */
 const own: ReadonlyArray<readonly [RegExp, string]> = [

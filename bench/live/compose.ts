@@ -1,0 +1,55 @@
+// `up`, `up` again and `down` of 20 services on one real engine: `drydock compose` and `docker compose` as whole processes,
+// five pairs in turns after one that warms up. Needs root, dockerd and the compose plugin.
+import { execFile } from "node:child_process"
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { fileURLToPath } from "node:url"
+import { promisify } from "node:util"
+import { missingDockerd, startDockerd } from "./dockerd.ts"
+
+const pairs = 5
+const tools = [[process.execPath, fileURLToPath(new URL("../../cli/main.js", import.meta.url))], ["docker"]] as const
+const phases = [
+  ["up", "up --detach"],
+  ["up again", "up --detach"],
+  ["down", "down"],
+] as const
+
+/** Four tiers of five, each service depending on one of the tier before. */
+const services = Array.from({ length: 20 }, (_, i) => [
+  `s${i}`,
+  { image: "busybox:1.36", command: "sleep 1d", stop_signal: "KILL", depends_on: i < 5 ? [] : [`s${i - 5}`] },
+])
+
+const median = (all: ReadonlyArray<number>): number => all.toSorted((a, b) => a - b)[all.length >> 1] ?? Number.NaN
+
+if (missingDockerd() !== undefined) process.exit(1)
+const dockerd = await startDockerd()
+try {
+  writeFileSync(
+    join(dockerd.folder, "compose.yaml"),
+    JSON.stringify({ name: "bench", services: Object.fromEntries(services) }),
+  )
+  const options = { cwd: dockerd.folder, env: { ...process.env, DOCKER_HOST: `unix://${dockerd.socketPath}` } }
+  const runs: Array<{ readonly tool: string; readonly phase: string; readonly ms: number }> = []
+  for (let pair = 0; pair <= pairs; pair++)
+    for (const [tool, ...first] of pair % 2 === 0 ? tools : tools.toReversed())
+      for (const [phase, line] of phases) {
+        const started = performance.now()
+        await promisify(execFile)(tool, [...first, "compose", ...line.split(" ")], options)
+        if (pair > 0) runs.push({ tool, phase, ms: performance.now() - started })
+      }
+  console.log("| | drydock, ms | docker, ms | ratio | range of the pairs |\n|---|---|---|---|---|")
+  for (const [phase] of phases) {
+    const [ours = [], theirs = []] = tools.map(([tool]) =>
+      runs.filter((run) => run.tool === tool && run.phase === phase).map(({ ms }) => ms),
+    )
+    const ratios = ours.map((ms, pair) => ms / (theirs[pair] ?? Number.NaN))
+    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`
+    console.log(
+      `| ${[phase, median(ours).toFixed(0), median(theirs).toFixed(0), median(ratios).toFixed(2), range].join(" | ")} |`,
+    )
+  }
+} finally {
+  await dockerd.stop()
+}
