@@ -45,6 +45,12 @@ async function bundle(folder, entries, groups = []) {
   for (const { moduleIds = [] } of output) modules.push(...moduleIds)
 }
 
+/**
+ * Node takes `--env-file` for its own even after the script's name, unless `--` comes first. BusyBox's env cannot pass
+ * that on, so a shell does; to Node its line is a string and a comment.
+ */
+const launcher = `#!/usr/bin/env sh\n":" //; exec node -- "$0" "$@"\n`
+
 const commands = { main: "cli/main.js", worker: "sim/rehearsal/worker.js" }
 await bundle(`${dist}/bundle`, commands, shared)
 await bundle(`${dist}/library`, {
@@ -56,6 +62,6 @@ await bundle(`${dist}/library`, {
 })
 for (const [name, path] of Object.entries(commands)) {
   const file = `${dist}/${path}`
-  writeFileSync(file, `#!/usr/bin/env node\nimport "${relative(`${file}/..`, `${dist}/bundle`)}/${name}.js"\n`)
+  writeFileSync(file, `${launcher}import "${relative(`${file}/..`, `${dist}/bundle`)}/${name}.js"\n`)
 }
 writeFileSync(`${dist}/LICENSES.txt`, licencesOf(modules))

@@ -4,7 +4,6 @@ import { at, type Query } from "../client/engine-client.ts"
 import { objectsOf, subscribe } from "../client/stream.ts"
 import type { ContainerSummary } from "../client/types.ts"
 import { CliError } from "../errors.ts"
-import { branchOf } from "../interruptible.ts"
 import type { LogPrinter, LogSource } from "./output.ts"
 import { type InspectedContainer, inspectContainer, isUp, projectContainers, stateOf, unless } from "./state.ts"
 
@@ -53,6 +52,7 @@ export class Monitor {
   readonly #tracked = new Map<string, Tracked>()
   readonly #closed = new AbortController()
   readonly #waiting: Array<() => void> = []
+  readonly #attached: Array<{ destroy(): void }> = []
   #failure: unknown
   /** Somebody has signalled a container since the last look. */
   #wasSignalled = false
@@ -76,6 +76,7 @@ export class Monitor {
 
   close(): void {
     this.#closed.abort()
+    for (const stream of this.#attached) stream.destroy()
     this.#wake()
   }
 
@@ -146,13 +147,13 @@ export class Monitor {
     } else if (history || one.hasRun) this.#printRun(one, history ?? { tail: 0 })
   }
 
-  #attach({ source }: Tracked): Promise<AsyncIterable<Buffer>> {
-    const request = {
-      method: "POST",
+  async #attach({ source }: Tracked): Promise<AsyncIterable<Buffer>> {
+    const stream = await this.#cli.engine.hijack(at("containers", source.id, "/attach"), {
       query: { stream: 1, stdout: 1, stderr: 1 },
-      signal: branchOf(this.#closed.signal),
-    } as const
-    return subscribe(this.#cli.engine, at("containers", source.id, "/attach"), request)
+    })
+    if (this.#closed.signal.aborted) stream.destroy()
+    else this.#attached.push(stream)
+    return stream
   }
 
   #printRun(one: Tracked, query: Query): void {

@@ -1,3 +1,4 @@
+import { imageOf } from "../../../compose/engine/project.ts"
 import type { Build, Project } from "../../../compose/spec/types.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { taggedImage } from "../../format/image.ts"
@@ -85,7 +86,12 @@ export function bakeFile(project: Project, targets: ReadonlyArray<BuildTarget>, 
         ({ key, image }) => [taggedImage(image).replace(/:latest$/, ""), `service:${key}`] as const,
       ),
       ...(target.build.additional_contexts ?? []),
-    ].map(([name, context]) => [name, context.replace(/^service:(.*)/, (_, key: string) => `target:${names.get(key)}`)])
+    ].map(([name, context]) => [
+      name,
+      context.replace(/^service:(.*)/, (_, key: string) =>
+        names.has(key) ? `target:${names.get(key)}` : `docker-image://${imageOf(project, key)}`,
+      ),
+    ])
     const fields = {
       ...bakeTarget(project, target),
       contexts: Object.fromEntries(contexts),

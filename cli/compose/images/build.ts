@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { withBases } from "../../../compose/engine/images.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { type EngineProject, imageOf, selectedServices, topologicalOrder } from "../../../compose/engine/project.ts"
-import type { Build, Service } from "../../../compose/spec/types.ts"
+import type { Build, Project, Service } from "../../../compose/spec/types.ts"
 import { existsSync } from "../../../core/platform/files.ts"
 import { relative, resolve } from "../../../core/platform/path.ts"
 import { drydockVersion } from "../../../core/version.ts"
@@ -55,11 +55,12 @@ export async function buildImages(
   const targets = withBases(whole, distinctBuilds(whole, keys)).map((key) => targetOf(cli, opened, key, options))
   if (options.print) return cli.out(bakeFile(whole, targets, options))
   const quiet = options.quiet || progress.mode === "quiet"
-  if (!progress.isDry)
-    await ((await usesBuildx(cli, targets, options)) ? buildWithBake : buildClassically)(cli, opened, targets, {
-      ...options,
-      quiet,
-    })
+  const own = { ...options, quiet }
+  const builder = progress.isDry ? undefined : await builderFor(cli, targets, options)
+  if (builder === "bake") await buildWithBake(cli, opened, targets, own)
+  if (builder === "bake each")
+    for (const target of inOrder(whole, targets)) await buildWithBake(cli, opened, [target], own)
+  if (builder === "classic") await buildClassically(cli, opened, inOrder(whole, targets), own)
   if (!options.check) for (const { image } of targets) progress.tell({ id: image, status: "Built", end: "done" })
 }
 
@@ -107,12 +108,15 @@ function targetOf(cli: Cli, { whole, env }: OpenProject, key: string, options: B
   }
 }
 
-/** BuildKit where buildx is installed, as docker compose does. A simulated engine builds the same without, and sooner. */
-async function usesBuildx(
+/**
+ * BuildKit where buildx is installed, as docker compose does. A simulated engine builds most of it sooner without, and
+ * cannot pass the result of one build to another.
+ */
+async function builderFor(
   cli: Cli,
   targets: ReadonlyArray<BuildTarget>,
   { check, builder }: BuildOptions,
-): Promise<boolean> {
+): Promise<"bake" | "bake each" | "classic"> {
   const feature = check
     ? "--check"
     : builder
@@ -122,8 +126,9 @@ async function usesBuildx(
   const isOff = Boolean(wish) && !isTrue(wish)
   if (isOff && feature)
     throw new CliError(`the classic builder doesn't support ${feature}, set DOCKER_BUILDKIT=1 to use BuildKit`)
-  if (isOff || !canRunBuildx) return false
-  return feature !== undefined || (hasBuildx(cli) && !(await isSimulated(cli)))
+  if (isOff || !canRunBuildx || !(feature || hasBuildx(cli))) return "classic"
+  if (!(await isSimulated(cli))) return "bake"
+  return feature ? "bake each" : "classic"
 }
 
 async function buildWithBake(
@@ -166,19 +171,24 @@ async function buildWithBake(
   })
 }
 
+/** Each after those that it depends on, or is built from. */
+function inOrder(project: Project, targets: ReadonlyArray<BuildTarget>): ReadonlyArray<BuildTarget> {
+  const byKey = (key: string) => targets.filter((target) => target.key === key)
+  const before = (key: string) => [
+    ...withBases(project, [key]),
+    ...byKey(key).flatMap((target) => namedBases(target, targets).map((base) => base.key)),
+  ]
+  return topologicalOrder(selectedServices(project), before).flatMap(byKey)
+}
+
 async function buildClassically(
   cli: Cli,
   opened: OpenProject,
   targets: ReadonlyArray<BuildTarget>,
   options: BuildOptions,
 ): Promise<void> {
-  const { whole, progress } = opened
-  const byKey = (key: string) => targets.filter((target) => target.key === key)
-  const before = (key: string) => [
-    ...withBases(whole, [key]),
-    ...byKey(key).flatMap((target) => namedBases(target, targets).map((base) => base.key)),
-  ]
-  for (const target of topologicalOrder(selectedServices(whole), before).flatMap(byKey)) {
+  const { progress } = opened
+  for (const target of targets) {
     progress.tellAmong({ id: target.key, text: "Building" })
     progress.leave()
     await buildOnEngine(cli, target, options)

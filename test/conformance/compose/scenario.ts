@@ -43,6 +43,8 @@ export const until = (count: number, pattern: string): string =>
 const own: ReadonlyArray<readonly [RegExp, string]> = [
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours are nobody's answer
   [/\x1b\[[\d;]*[A-Za-z]/g, ""],
+  // Warnings of an engine about its host.
+  [/^.*(has no effect in a simulation|Your kernel does not support).*$/gm, ""],
   [/\b[0-9a-f]{64}\b/g, "<id>"],
   [/\b[0-9a-f]{12}\b/g, "<id>"],
   [/time="[^"]*"/g, "time=<time>"],
