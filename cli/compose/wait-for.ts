@@ -2,6 +2,7 @@ import type { Operation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
 import { CliError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
+import type { ProgressLine } from "./progress.ts"
 import { warn } from "./report.ts"
 import { type InspectedContainer, inspectContainer, nameOf, projectContainers } from "./state.ts"
 
@@ -30,7 +31,7 @@ export async function waitFor(
 ): Promise<undefined> {
   const { service, condition, required } = wait
   const containers = await projectContainers(cli, project.name, [service])
-  const say = (status: string, end?: ProgressUpdate["end"]): undefined => {
+  const say = (status: string, end?: ProgressLine["end"]): undefined => {
     for (const one of containers) progress.tell({ id: `Container ${nameOf(one)}`, status, ...(end && { end }) })
   }
   if (containers.length === 0 && required) throw new CliError(`${project.name} is missing dependency ${service}`)

@@ -224,7 +224,7 @@ export const commands: ReadonlyArray<Scenario> = [
       "compose up -d",
       "compose stats --no-stream --format '{{.Name}} {{.PIDs}}' web",
       // An engine shows no more once the input has ended, and docker compose may lose what comes shortly before the end.
-      "(echo 'echo hello; sleep 1; exit 4'; sleep 6) | $COMPOSE attach talk",
+      "(echo 'echo hello; sleep 1; exit 4'; docker wait measured-talk-1 > /dev/null; sleep 1) | $COMPOSE attach talk",
       "compose attach talk",
     ],
   },
