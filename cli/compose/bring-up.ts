@@ -86,9 +86,8 @@ export async function createProject(
   const keys = selectedServices(given.project, options)
   const opened = { ...given, project: withOnly(withFlags(given, flags), keys) }
   warn(cli, leftOut(opened.project))
-  const quietPull = flags["quiet-pull"] ?? false
-  const build = flags["no-build"] ? undefined : { quiet: quietPull || options.quietBuild === true }
-  const images = await ensureImages(cli, opened, { quietPull, build })
+  const build = flags["no-build"] ? undefined : { quiet: flags["quiet-pull"] || options.quietBuild === true }
+  const images = await ensureImages(cli, opened, build)
   const project = withOnly(
     opened.project,
     keys.filter((key) => key !== options.without),

@@ -1,3 +1,5 @@
+import { existsSync, realpathSync } from "../../core/platform/files.ts"
+import { resolve } from "../../core/platform/path.ts"
 import { bool, type Flag, type FlagTable, int } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import type { Command, Input } from "../command.ts"
@@ -29,7 +31,7 @@ export const composeCommand = <const F extends FlagTable>(
       return () => void listeners.delete(act)
     }
     try {
-      await own.run(signals ? withParts(cli, { onInterrupt }) : cli, input)
+      await own.run(withParts(cli, { cwd: logicalDirectory(cli), ...(signals && { onInterrupt }) }), input)
     } catch (error) {
       const asJson = (input.flags.progress || cli.env.COMPOSE_PROGRESS) === "json"
       if (!asJson || !(error instanceof CliError) || error.message === "") throw error
@@ -39,6 +41,11 @@ export const composeCommand = <const F extends FlagTable>(
     }
   },
 })
+
+/** The working directory by the links that the shell has followed. It names the project, and is in the hash of each bind mount. */
+function logicalDirectory({ cwd, env: { PWD } }: Cli): string {
+  return PWD?.startsWith("/") && existsSync(PWD) && realpathSync(PWD) === cwd ? resolve(PWD) : cwd
+}
 
 /** An option that old scripts have: it is accepted, and not shown. */
 export const hidden = <A>(flag: Flag<A>): Flag<A> => ({ ...flag, hidden: true })

@@ -55,7 +55,7 @@ export const ls = composeCommand({
     if (flags.format !== "table")
       throw new CliError(`format value ${JSON.stringify(flags.format)} could not be parsed: parsing failed`)
     const lines = [["NAME", "STATUS", "CONFIG FILES"], ...rows.map((row) => Object.values(row))]
-    cli.out(`${alignColumns(lines.map((cells) => cells.join("\t")).join("\n"), { minWidth: 20, padding: 1 })}\n`)
+    cli.out(`${alignColumns(lines.map((cells) => cells.join("\t")).join("\n"), { minWidth: 20, padding: 3 })}\n`)
   },
 })
 
@@ -103,7 +103,7 @@ export const images = composeCommand({
       ago(image.Created, engineNow(cli)),
     ])
     const table = [headers, ...lines].map((cells) => cells.join("\t")).join("\n")
-    cli.out(`${alignColumns(table, { minWidth: 20, padding: 1 })}\n`)
+    cli.out(`${alignColumns(table, { minWidth: 20, padding: 3 })}\n`)
   },
 })
 

@@ -9,17 +9,11 @@ import type { BuildOptions } from "./bake.ts"
 import { buildImages } from "./build.ts"
 import { mountPulls, type Pull, pullImages } from "./registry.ts"
 
-interface EnsureOptions {
-  readonly quietPull: boolean
-  /** undefined: nothing is built. */
-  readonly build: BuildOptions | undefined
-}
-
-/** Pulls and builds what the services' policies ask for, each image once. The images that are there then. */
+/** Pulls and builds what the services' policies ask for, each image once; without `build`, nothing is built. The images that are there then. */
 export async function ensureImages(
   cli: Cli,
   opened: OpenProject,
-  { quietPull, build }: EnsureOptions,
+  build: BuildOptions | undefined,
 ): Promise<ProjectState["images"]> {
   const { project } = opened
   let images = await readImages(cli, project)
@@ -32,7 +26,7 @@ export async function ensureImages(
   let pulls = neededPulls(project, images, canBuild)
   // A simulated registry has every image, and none of them has the project's sources.
   if (pulls.some(canBuild) && (await isSimulated(cli))) pulls = pulls.filter((pull) => !canBuild(pull))
-  const failures = await pullImages(cli, opened, pulls, { quiet: quietPull, canBuild })
+  const failures = await pullImages(cli, opened, pulls, { quiet: false, canBuild })
   for (const [pull, error] of failures) if (!canBuild(pull)) throw error
   if (pulls.length > 0) images = await readImages(cli, project)
   const built = [...project.services].flatMap(([key, service]) =>

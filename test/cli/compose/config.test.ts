@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
@@ -169,4 +169,12 @@ describe("stack config", () => {
     const outcome = await drydock(["stack", "config", "--format", "json", "-c", "stack.yml"], {}, { cwd: plain })
     expect(JSON.parse(outcome.stdout)).toEqual({ version: "3.13", services: { web: { image: "x", "x-a": { b: 1 } } } })
   })
+})
+
+it("a project in a folder that was entered by a link has the link's name", async () => {
+  const cwd = realpathSync(folder("release-7", { "compose.yaml": service("x") }))
+  symlinkSync(cwd, join(root, "current"))
+  const nameFrom = async (PWD: string) =>
+    (await drydock(["compose", "config"], {}, { cwd, env: { PWD } })).stdout.split("\n")[0]
+  expect([await nameFrom(join(root, "current")), await nameFrom(root)]).toEqual(["name: current", "name: release-7"])
 })
