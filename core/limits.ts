@@ -55,8 +55,9 @@ export const limits = {
   namesPerAttachment: 30,
   /** Recorded inputs of a simulated session, to go back in it: about 150,000 requests. */
   rememberedInputBytes: 32 * 1024 * 1024,
-  /** Log lines of a simulated container. */
-  simulatedLogLines: 1_000,
+  /** The log of a simulated container, and that of a task, of which there are many; with 32 of overhead per line. */
+  simulatedLogBytes: 10 * 1024 * 1024,
+  simulatedTaskLogBytes: 512 * 1024,
   /** Log bytes that an agent buffers for a slow reader, before it reads on from the engine. */
   gatheredLogBytes: 256 * 1024,
   /** Log bytes in one message, with 128 of overhead per line. */

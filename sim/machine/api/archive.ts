@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { nothing } from "../../../nodes/api/reply.ts"
-import { type Call, type Route, route } from "../../../nodes/api/route.ts"
+import { type Call, fromAnswer, type Route, route } from "../../../nodes/api/route.ts"
 import type { SimulatedContainer } from "../engine/container.ts"
 import { bytesOf, textOf } from "../files/bytes.ts"
 import type { Entry } from "../files/entry.ts"
@@ -10,6 +10,7 @@ import { walk } from "../files/file-system.ts"
 import { type ArchiveEntry, pack, placeOf, unpack } from "../files/tar.ts"
 import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
+import { uploadOf } from "./upload.ts"
 
 /** `docker cp` and `docker export`: files of a container as archives, in and out. */
 export const archiveRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
@@ -42,11 +43,26 @@ export const archiveRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
       if (entry.type !== "folder") return yield* Effect.fail(apiError(400, "extraction point is not a directory"))
       if (!engine.files(container).may(path, 2))
         return yield* Effect.fail(apiError(403, "container rootfs is marked read-only"))
-      const bytes = Buffer.from(yield* call.bytes)
-      const wrong = unpack(bytes).find(([name]) => placeOf(name) === undefined)
+      const bytes = Buffer.from(yield* uploadOf(call))
+      const entries = unpack(bytes)
+      const wrong = entries.find(([name]) => placeOf(name) === undefined)
       if (wrong) return yield* Effect.fail(apiError(500, `invalid entry name ${JSON.stringify(textOf(wrong[0]))}`))
       const archive = bytes.toString("base64")
       yield* engine.request({ op: "extract", containerId: container.Id, path: textOf(path), archive })
+      const files = engine.files(container)
+      const isLost = ([name, one]: ArchiveEntry): boolean => {
+        const found = files.find(`${path}/${name}`)
+        return (
+          one.type === "file" &&
+          one.data.length > 2 ** 20 &&
+          (found?.type !== "file" || found.data.length !== one.data.length)
+        )
+      }
+      const [lost] = entries.find(isLost) ?? []
+      if (lost)
+        return yield* Effect.fail(
+          apiError(500, `write ${textOf(lost)}: no space left on device: a simulated container holds 64 MB`),
+        )
       return nothing()
     }),
   ),

@@ -1,26 +1,27 @@
 import type { IncomingMessage, Server } from "node:http"
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
+import { createWebSocketStream, WebSocketServer } from "ws"
 import { atLeast } from "../../../core/api-version.ts"
 import type { ApiError } from "../../../core/errors.ts"
 import { onUpgrade } from "../../../nodes/api/connections.ts"
-import { objectAt } from "../../../nodes/api/json.ts"
-import { frame } from "../../../nodes/api/log-frames.ts"
+import { type Json, objectAt } from "../../../nodes/api/json.ts"
 import { apiVersion, splitVersion } from "../../../nodes/api/protocol-version.ts"
-import type { Print } from "../engine/program.ts"
+import { type Attachment, containerAttachment, execAttachment, relay, unsent_max } from "./attachment.ts"
+import { named } from "./body.ts"
 import { buildKitOf, buildKitTarget } from "./buildkit/serve.ts"
-import { beginExec, findExec } from "./exec.ts"
-import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** The requests by which the docker CLI leaves HTTP to type at a process and to see what it writes. */
-const target = /^\/(containers|exec)\/([^/?]+)\/(attach|start)(?:\?(.*))?$/
+const target = /^\/(containers|exec)\/([^/?]+)\/(attach|attach\/ws|start)(?:\?(.*))?$/
 
-/** The keys that leave a terminal and let its process run on: ctrl-P, ctrl-Q. */
-const detachKeys = "\x10\x11"
+/**
+ * Between the head of the response and the first output. Clients such as docker-py lose what arrives with the head, and count on the time that a real
+ * process takes to start. Those written in Go do not.
+ */
+const pause_ms = 50
 
-/** Output that a client has not taken yet; one that takes too little is cut off. */
-const unsent_max = 16 * 2 ** 20
+const webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: 2 ** 20 })
 
 /**
  * Lets clients of a server leave HTTP for `docker attach`, `docker exec` and builds, and for nothing else. `refused`: why one is not served, as
@@ -49,59 +50,59 @@ export function serveUpgrades(
   )
 }
 
-/** What a client types at, and what becomes of it. */
-interface Console {
-  readonly id: string
-  readonly tty: boolean
-  /** Whether what it types is meant for the process. */
-  readonly stdin: boolean
-  readonly streams: ReadonlySet<Print["stream"]>
-  /** What was written before. */
-  readonly before?: ReadonlyArray<Print>
-  /** Called once the output is heard. */
-  readonly begin: Effect.Effect<void, ApiError>
-  /** Comes when there will be no more output. */
-  readonly ended: Effect.Effect<unknown>
-}
-
 const open = (engine: LocalEngine, request: IncomingMessage, socket: Duplex, head: Buffer): Effect.Effect<void> =>
   Effect.gen(function* () {
     const { version = apiVersion, url } = splitVersion(request.url ?? "")
+    const [, kind, name = "", action, search] = target.exec(url) ?? []
+    const query = new URLSearchParams(search)
     const input = new Input(socket, head, Number(request.headers["content-length"] ?? 0))
-    const body = yield* input.body
-    const found = yield* consoleOf(engine, url, body)
-    const kind = !found.tty && atLeast(version, "1.42") ? "multiplexed" : "raw"
-    const send = ({ stream, data }: Print): void => {
-      if (socket.writableLength > unsent_max) socket.destroy()
-      else if (found.streams.has(stream)) {
-        const bytes = Buffer.from(data, "latin1")
-        socket.write(found.tty ? bytes : frame(stream, bytes))
-      }
+    const body = parsed(yield* input.body)
+    const attachment = yield* kind === "exec"
+      ? execAttachment(engine, name, body)
+      : containerAttachment(engine, decodeURIComponent(name), (key) => query.get(key) ?? undefined)
+    if (action === "attach/ws") {
+      const stream = yield* Effect.callback<Duplex>((resume) =>
+        webSockets.handleUpgrade(request, socket, head, (one) => resume(Effect.succeed(createWebSocketStream(one)))),
+      )
+      socket.resume()
+      return yield* converse(engine, { ...attachment, isRaw: true }, stream, new Input(stream, Buffer.of(), 0), 0)
     }
-    const stop = engine.listen(found.id, send)
-    socket.on("close", stop)
-    const head101 = `HTTP/1.1 101 UPGRADED\r\nContent-Type: application/vnd.docker.${kind}-stream\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`
-    socket.write(head101)
-    for (const print of found.before ?? []) send(print)
-    yield* found.begin
-    if (found.stdin) {
-      const type = (data: string, ends = false) =>
-        Effect.runFork(engine.request({ op: "input", id: found.id, data, ends }))
-      input.read(
-        found.tty,
-        (data) => type(data),
-        () => type("", true),
-      )
-    } else
-      input.read(
-        false,
-        () => {},
-        () => {},
-      )
-    yield* found.ended
-    stop()
-    socket.end()
+    const type = !attachment.isRaw && atLeast(version, "1.42") ? "multiplexed" : "raw"
+    socket.write(
+      `HTTP/1.1 101 UPGRADED\r\nContent-Type: application/vnd.docker.${type}-stream\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n`,
+    )
+    yield* converse(
+      engine,
+      attachment,
+      socket,
+      input,
+      /^(Docker-Client|compose|Go-)/.test(request.headers["user-agent"] ?? "") ? 0 : pause_ms,
+    )
   }).pipe(Effect.catch((error) => Effect.sync(() => refuse(socket, error))))
+
+const converse = Effect.fnUntraced(function* (
+  engine: LocalEngine,
+  attachment: Attachment,
+  socket: Duplex,
+  input: Input,
+  held_ms: number,
+) {
+  const { id, stdin, detachKeys, begin } = attachment
+  const type = (data: string, ends = false): void => {
+    if (stdin !== "none") Effect.runFork(engine.request({ op: "input", id, data, ends }))
+  }
+  const read = Effect.sync(() => input.read(detachKeys, type, () => type("", stdin === "once")))
+  const write = (bytes: Uint8Array) => (socket.writableLength > unsent_max ? socket.destroy() : socket.write(bytes))
+  socket.cork()
+  const release = Effect.delay(
+    Effect.sync(() => socket.uncork()),
+    held_ms,
+  )
+  yield* Effect.all([relay(engine, { ...attachment, begin: Effect.andThen(begin, read) }, write), release], {
+    concurrency: 2,
+  })
+  socket.end()
+})
 
 function refuse(socket: Duplex, { status, message }: ApiError): void {
   const body = `${JSON.stringify({ message })}\n`
@@ -114,33 +115,9 @@ function refuse(socket: Duplex, { status, message }: ApiError): void {
   socket.end(`${lines.join("\r\n")}\r\nConnection: close\r\n\r\n${body}`)
 }
 
-function consoleOf(engine: LocalEngine, url: string, body: string): Effect.Effect<Console, ApiError> {
-  const [, kind, id = "", , search = ""] = target.exec(url) ?? []
-  const query = new URLSearchParams(search)
-  const both = new Set(["stdout", "stderr"] as const)
-  return Effect.gen(function* () {
-    if (kind === "exec") {
-      const { tty, stdin } = yield* findExec(engine, id)
-      return { id, tty, stdin, streams: both, begin: beginExec(engine, id, parsed(body)), ended: engine.execEnded(id) }
-    }
-    const container = yield* findContainer(engine, decodeURIComponent(id))
-    const { TTY: tty = false, OpenStdin = false } = container.Request.spec.ContainerSpec ?? {}
-    const has = (name: string): boolean => ["1", "true", "True"].includes(query.get(name) ?? "")
-    return {
-      id: container.Id,
-      tty,
-      stdin: OpenStdin && has("stdin"),
-      streams: new Set([...both].filter(has)),
-      before: has("logs") ? engine.output(container.Id) : [],
-      begin: Effect.void,
-      ended: has("stream") ? engine.nextExit(container.Id) : Effect.void,
-    }
-  })
-}
-
-function parsed(text: string): object {
+function parsed(text: string): Json {
   try {
-    return objectAt(JSON.parse(text))
+    return objectAt(named(JSON.parse(text)))
   } catch {
     return {}
   }
@@ -175,22 +152,21 @@ class Input {
     take(Buffer.alloc(0))
   })
 
-  /** Tells what comes from now on. `detaches`: the client's keys may leave the terminal. */
-  read(detaches: boolean, type: (data: string) => void, end: () => void): void {
+  /** Tells what comes from now on.  */
+  read(detachKeys: string, type: (data: string) => void, end: () => void): void {
     const socket = this.#socket
     let held = ""
     const take = (data: Buffer): void => {
       if (data.length === 0) return
       let text = held + data.toString("latin1")
       held = ""
-      if (detaches && text.includes(detachKeys)) {
+      if (detachKeys && text.includes(detachKeys)) {
         socket.end()
         return
       }
-      if (detaches && text.endsWith("\x10")) {
-        held = "\x10"
-        text = text.slice(0, -1)
-      }
+      for (let length = 1; length < detachKeys.length; length++)
+        if (text.endsWith(detachKeys.slice(0, length))) held = text.slice(-length)
+      text = text.slice(0, text.length - held.length)
       if (text !== "") type(text)
     }
     take(this.#early)

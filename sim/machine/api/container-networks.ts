@@ -15,14 +15,20 @@ export function endpoints(container: SimulatedContainer, locals: ReadonlyArray<L
   return Object.fromEntries(
     networks.map(({ id, name, addresses, aliases }) => {
       const address = running ? (addresses[0] ?? "") : ""
-      return [name, endpoint({ id, address, aliases: aliases.length > 0 ? [...aliases, Id.slice(0, 12)] : null })]
+      return [
+        name,
+        {
+          ...endpoint({ id, address, aliases: aliases.length > 0 ? [...aliases, Id.slice(0, 12)] : null }),
+          ...Settings?.Endpoints?.[name],
+        },
+      ]
     }),
   )
 }
 
 /** Those of a container that was made by hand. */
 const ownEndpoints = (
-  { Id, Name, Request, State }: SimulatedContainer,
+  { Id, Name, Request, State, Settings }: SimulatedContainer,
   addresses: ReadonlyArray<EndpointAddress>,
 ): object =>
   Object.fromEntries(
@@ -32,7 +38,19 @@ const ownEndpoints = (
         : { ...given, Gateway: "", IPAddress: "", IPPrefixLen: 0, MacAddress: "", EndpointID: "" }
       const Aliases = Request.networks?.find(({ name }) => name === Network)?.aliases ?? null
       const blank = endpoint({ id: "", address: "", aliases: null })
-      return [Network, { ...blank, ...own, Aliases, DNSNames: [Name, ...(Aliases ?? []), Id.slice(0, 12)] }]
+      const { IPAMConfig = null, Links = null, DriverOpts = null } = Settings?.Endpoints?.[Network] ?? {}
+      return [
+        Network,
+        {
+          ...blank,
+          ...own,
+          IPAMConfig,
+          Links,
+          DriverOpts,
+          Aliases,
+          DNSNames: [Name, ...(Aliases ?? []), Id.slice(0, 12)],
+        },
+      ]
     }),
   )
 

@@ -4,6 +4,7 @@ import * as Stream from "effect/Stream"
 import { atLeast } from "../../../core/api-version.ts"
 import { apiError } from "../../../core/errors.ts"
 import { nanosToMillis } from "../../../core/instant.ts"
+import type { Mount } from "../../../core/model/container-spec.ts"
 import { defaultStopGracePeriod } from "../../../core/model/defaults.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
 import { type Gateway, guestHeader } from "../../../nodes/api/backend.ts"
@@ -29,6 +30,7 @@ import { resize } from "./exec.ts"
 import { findContainer } from "./find.ts"
 import { hostConfigError, hostConfigWarnings } from "./host-config-error.ts"
 import { readHostFolder } from "./host-folders.ts"
+import { removeLink, withLinks } from "./links.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { isOwnPlatform } from "./platform.ts"
 
@@ -58,7 +60,12 @@ export const containerRoutes = (gateway: Gateway, engine: LocalEngine): Readonly
   route("GET", "/containers/:name/changes", (call) =>
     Effect.map(find(engine, call), (container) => json(changesOf(engine, container))),
   ),
-  route("DELETE", "/containers/:name", (call) => remove(engine, call)),
+  route("DELETE", "/containers/:name", (call) =>
+    call.flag("link") ? removeLink(engine, call.param("name")) : remove(engine, call),
+  ),
+  route("DELETE", "/containers/:name/:alias", (call) =>
+    removeLink(engine, `${call.param("name")}/${call.param("alias")}`),
+  ),
   route("POST", "/containers/create", (call) => create(gateway, engine, call)),
 ]
 
@@ -72,7 +79,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine,
   const all = call.flag("all") || limit > 0 || "status" in filters || "exited" in filters
   const newestFirst = [...engine.containers()].reverse()
   const found = newestFirst
-    .filter(({ State }) => all || isUp(State))
+    .filter(({ State }) => all || isUp(State) || State.Status === "restarting")
     .filter((container) => containerMatches(container, filters, engine.containers()))
   const { now, networks } = gateway.local()
   const around = { now, networks, level: yield* ApiLevel, size: call.flag("size") }
@@ -81,6 +88,9 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine,
 })
 
 const isRunning = ({ State }: SimulatedContainer): boolean => isUp(State)
+
+const isActive = (container: SimulatedContainer): boolean =>
+  isRunning(container) || container.State.Status === "restarting"
 
 const nameError = (name: string): string | undefined =>
   /^\/?[a-zA-Z0-9][a-zA-Z0-9_.-]+$/.test(name)
@@ -116,7 +126,11 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   }
   const read = readCreateBody(name, body, engine.imagePorts(String(body.Image ?? "")))
   const { settings } = read
-  const asked = withVolumesFrom(read.container, listAt(host, "VolumesFrom").map(String), named)
+  const asked = withVolumesFrom(
+    withLinks(read.container, host.Links, named),
+    listAt(host, "VolumesFrom").map(String),
+    named,
+  )
   const wrongMode = modeError(body)
   if (wrongMode) return yield* Effect.fail(apiError(500, wrongMode))
   const error = engine.createError(asked)
@@ -128,7 +142,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     const text = "folders of this machine are mounted only for the user who runs the cluster"
     return yield* Effect.fail(apiError(403, text))
   }
-  const { container, files, missing } = isGuest ? { container: asked, files: {} } : withHostFolders(asked)
+  const { files, missing } = hostFoldersOf(isGuest ? [] : mountsOf(asked))
   if (gateway.hostFolders && Object.values(files).some((archive) => archive !== ""))
     gateway.hostFolders.areMounted = true
   if (missing !== undefined) {
@@ -141,34 +155,27 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     const text = `joining network namespace of container: No such container: ${mode.slice("container:".length)}`
     return yield* Effect.fail(apiError(409, text))
   }
-  const whole = owner ? { ...container, hostname: hostnameOf(owner) } : container
+  const whole = owner ? { ...asked, hostname: hostnameOf(owner) } : asked
   yield* engine.request({ op: "create", containerId, container: whole, settings, files })
   return json({ Id: containerId, Warnings: hostConfigWarnings(host) }, 201)
 })
 
 const mountsOf = ({ spec }: ContainerRequest) => spec.ContainerSpec?.Mounts ?? []
 
-/** Folders of this machine are copied in as they are now, and read-only. */
-function withHostFolders(container: ContainerRequest): {
-  readonly container: ContainerRequest
+/** Folders of the real host are copied in as they are now. What containers write there stays in the simulation. */
+function hostFoldersOf(mounts: ReadonlyArray<Mount>): {
   readonly files: Readonly<Record<string, string>>
-  readonly missing?: string | undefined
+  readonly missing: string | undefined
 } {
   const files: Record<string, string> = {}
   let missing: string | undefined
-  const spec = container.spec.ContainerSpec ?? {}
-  const Mounts = spec.Mounts?.map((mount) => {
-    const archive = mount.Type === "bind" && mount.Source ? readHostFolder(mount.Source) : undefined
-    if (archive === undefined || mount.Source === undefined) {
-      const isNeeded = mount.Type === "bind" && !mount.BindOptions?.CreateMountpoint && !mount.Source?.endsWith(".sock")
-      if (isNeeded) missing ??= mount.Source
-      return mount
-    }
-    files[mount.Source] = archive
-    return { ...mount, ReadOnly: true }
-  })
-  const ContainerSpec = { ...spec, ...(Mounts && { Mounts }) }
-  return { container: { ...container, spec: { ...container.spec, ContainerSpec } }, files, missing }
+  for (const { Type, Source, BindOptions } of mounts) {
+    if (Type !== "bind" || !Source) continue
+    const archive = readHostFolder(Source)
+    if (archive !== undefined) files[Source] = archive
+    else if (!BindOptions?.CreateMountpoint && !Source.endsWith(".sock")) missing ??= Source
+  }
+  return { files, missing }
 }
 
 /** `-v source:target:mode` */
@@ -262,7 +269,7 @@ const isSignal = (text: string): boolean => (signalNumber(text) ?? 0) > 0
 const kill = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const name = call.param("name")
   const container = yield* findContainer(engine, name, `cannot kill container: ${name}: `)
-  if (!isRunning(container)) {
+  if (!isActive(container)) {
     const text = `cannot kill container: ${name}: container ${container.Id} is not running`
     return yield* Effect.fail(apiError(409, text))
   }
@@ -276,7 +283,7 @@ const kill = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
 
 const stop = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const container = yield* find(engine, call)
-  if (!isRunning(container)) return nothing(304)
+  if (!isActive(container)) return nothing(304)
   const given = Number(call.query("t") ?? Number.NaN)
   const spec = container.Request.spec.ContainerSpec ?? {}
   const own = nanosToMillis(spec.StopGracePeriod ?? defaultStopGracePeriod)
@@ -318,9 +325,9 @@ const wait = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
 
 const remove = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const container = yield* find(engine, call)
-  if (isRunning(container)) {
+  if (isActive(container)) {
     if (!call.flag("force")) {
-      const text = `cannot remove container "${call.param("name")}": container is running: stop the container before removing or force remove`
+      const text = `cannot remove container "${call.param("name")}": container is ${isRunning(container) ? "running" : "restarting"}: stop the container before removing or force remove`
       return yield* Effect.fail(apiError(409, text))
     }
     yield* engine.request({ op: "kill", containerId: container.Id, signal: "SIGKILL" })

@@ -44,6 +44,12 @@ export function readCreateBody(name: string, body: Json, imagePorts: ReadonlyArr
     settings: {
       Config,
       HostConfig,
+      Endpoints: Object.fromEntries(
+        Object.entries(objectAt(NetworkingConfig, "EndpointsConfig")).map(([key, one]) => [
+          key.replace(/^default$/, "bridge"),
+          objectAt(one),
+        ]),
+      ),
       RestartPolicy: { Name: String(Name) || "no", MaximumRetryCount: Number(MaximumRetryCount) },
       AutoRemove: HostConfig.AutoRemove === true,
     },
@@ -74,6 +80,7 @@ function specOf(config: Json, host: Json): ContainerSpec {
     ...(host.ReadonlyRootfs === true && { ReadOnly: true }),
     CapabilityAdd: host.Privileged === true ? ["ALL"] : texts(host, "CapAdd"),
     CapabilityDrop: host.Privileged === true ? [] : texts(host, "CapDrop"),
+    Groups: texts(host, "GroupAdd"),
     OomScoreAdj: number(host, "OomScoreAdj"),
     Ulimits: listAt(host, "Ulimits").map((one) => objectAt(one) as unknown as Ulimit),
     Hosts: texts(host, "ExtraHosts").map((pair) => {
@@ -89,11 +96,13 @@ function specOf(config: Json, host: Json): ContainerSpec {
 }
 
 export function limitsOf(host: Json): Limits {
+  const ranges = [...text(host, "CpusetCpus").matchAll(/(\d+)(?:-(\d+))?/g)]
+  const pinned = ranges.reduce((sum, [, from, to = from]) => sum + Number(to) - Number(from) + 1, 0)
   const quota =
     number(host, "CpuQuota") > 0 ? (number(host, "CpuQuota") / (number(host, "CpuPeriod") || 100_000)) * 1e9 : 0
   return {
     MemoryBytes: number(host, "Memory"),
-    NanoCPUs: number(host, "NanoCpus") || quota,
+    NanoCPUs: number(host, "NanoCpus") || quota || pinned * 1e9,
     Pids: Math.max(0, number(host, "PidsLimit")),
   }
 }
@@ -104,7 +113,16 @@ function mountsOf(config: Json, host: Json): ReadonlyArray<Mount> {
     const ReadOnly = options.split(",").includes("ro")
     if (target === "") return { Type: "volume", Target: source }
     if (!source.startsWith("/")) return { Type: "volume", Source: source, Target: target, ReadOnly }
-    return { Type: "bind", Source: source, Target: target, ReadOnly, BindOptions: { CreateMountpoint: true } }
+    const Propagation = (["private", "shared", "rshared", "slave", "rslave"] as const).find((one) =>
+      options.split(",").includes(one),
+    )
+    return {
+      Type: "bind",
+      Source: source,
+      Target: target,
+      ReadOnly,
+      BindOptions: { CreateMountpoint: true, ...(Propagation && { Propagation }) },
+    }
   })
   const mounts = listAt(host, "Mounts").map((mount) => objectAt(mount) as Mount)
   const temporary = Object.entries(objectAt(host, "Tmpfs")).map(([Target, options]): Mount => {

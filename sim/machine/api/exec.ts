@@ -1,10 +1,8 @@
 import * as Effect from "effect/Effect"
-import * as Stream from "effect/Stream"
 import { type ApiError, apiError } from "../../../core/errors.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
 import { listAt, objectAt } from "../../../nodes/api/json.ts"
-import { frame } from "../../../nodes/api/log-frames.ts"
-import { json, nothing, streamed } from "../../../nodes/api/reply.ts"
+import { json, nothing } from "../../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../../nodes/api/route.ts"
 import { isUp } from "../engine/container.ts"
 import { userRefusal } from "../engine/container-kernel.ts"
@@ -14,25 +12,9 @@ import type { ExecInstance, LocalEngine } from "./local-engine.ts"
 
 const instances_max = 100
 
-/** `docker exec` in simulated containers. Clients that type, or read as it comes, leave HTTP: see attach.ts. */
+/** `docker exec` in simulated containers. attachment.ts starts them. */
 export const execRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/containers/:name/exec", (call) => create(engine, call)),
-  route("POST", "/exec/:id/start", (call) =>
-    Effect.gen(function* () {
-      const id = call.param("id")
-      const { tty } = yield* findExec(engine, id)
-      const body = yield* engineBody(call)
-      yield* beginExec(engine, id, body)
-      if (body.Detach === true) return nothing()
-      yield* engine.execEnded(id)
-      const prints = engine.execResult(id)?.prints ?? []
-      const output = prints.map(({ stream, data }) => {
-        const bytes = Buffer.from(data, "latin1")
-        return tty ? bytes : frame(stream, bytes)
-      })
-      return streamed(Stream.make(Buffer.concat(output)), "application/vnd.docker.raw-stream")
-    }),
-  ),
   route("POST", "/exec/:id/resize", (call) =>
     Effect.gen(function* () {
       yield* findExec(engine, call.param("id"))
@@ -65,6 +47,11 @@ const create = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
     argv,
     tty: body.Tty === true,
     stdin: body.AttachStdin === true,
+    client: {
+      stdout: body.AttachStdout !== false,
+      stderr: body.AttachStderr !== false,
+      detachKeys: String(body.DetachKeys ?? ""),
+    },
     env: listAt(body, "Env").map(String),
     ...(body.Privileged === true && { privileged: true }),
     ...(typeof body.User === "string" && body.User !== "" && { user: body.User }),
@@ -82,7 +69,7 @@ export function findExec(engine: LocalEngine, id: string): Effect.Effect<ExecIns
 
 /** Starts what was created. `body`: that of the request to start it. */
 export const beginExec = Effect.fnUntraced(function* (engine: LocalEngine, id: string, body: object) {
-  const instance = yield* findExec(engine, id)
+  const { client: _, ...instance } = yield* findExec(engine, id)
   yield* engine.request({ op: "exec", execId: id, ...instance })
   if (engine.execResult(id) === undefined) {
     return yield* Effect.fail(apiError(409, `container ${instance.containerId} is not running`))

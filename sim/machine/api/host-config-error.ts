@@ -1,5 +1,6 @@
 import { type Json, listAt, objectAt } from "../../../nodes/api/json.ts"
 import type { SimulatedContainer } from "../engine/container.ts"
+import { linksOf } from "../engine/container.ts"
 
 /** What a host has that is asked about in a container's settings. */
 interface Machine {
@@ -56,8 +57,8 @@ const checks: ReadonlyArray<(host: Json, machine: Machine, config: Json) => stri
     return wrong && `invalid mode: ${wrong}`
   },
   (host, { find }) => {
-    const missing = texts(host, "Links")
-      .map((link) => link.replace(/:.*/, ""))
+    const missing = linksOf(host.Links)
+      .map(({ name }) => name)
       .find((name) => !find(name))
     return missing && `could not get container for ${missing}: No such container: ${missing}`
   },
@@ -137,7 +138,7 @@ export const hostConfigError = (host: Json, machine: Machine, config: Json = {})
 
 const withoutEffect: Readonly<Record<string, string>> = {
   Devices: "--device",
-  GroupAdd: "--group-add",
+
   PidMode: "--pid",
   Sysctls: "--sysctl",
 }

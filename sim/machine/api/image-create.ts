@@ -12,6 +12,7 @@ import { findContainer } from "./find.ts"
 import { askImages, newReference } from "./image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { isOwnPlatform } from "./platform.ts"
+import { clientPullError } from "./registry.ts"
 import { uploadOf } from "./upload.ts"
 
 /** Images that are made without a Dockerfile: `docker pull`, `docker import`, `docker commit`. */
@@ -40,7 +41,7 @@ const pull = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   }
   const had = engine.image(image)
   const auth = readableAuth(call.header("x-registry-auth"))
-  const refused = engine.pullError(image, auth)
+  const refused = clientPullError(engine, image, auth)
   if (refused !== undefined) return yield* Effect.fail(apiError(404, refused))
   yield* engine.request({ op: "pull", image, ...(auth && { auth }) })
   const name = familiarName(image)

@@ -10,6 +10,7 @@ import type { ExecResult } from "../engine/exec.ts"
 import type { SimulatedImage } from "../engine/image.ts"
 import type { LocalVolume } from "../engine/mounts.ts"
 import type { LocalNetwork } from "../engine/networks.ts"
+import type { InstalledPlugin } from "../engine/plugin.ts"
 import type { Print } from "../engine/program.ts"
 import type { Folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
@@ -31,6 +32,7 @@ export interface ExecInstance {
   readonly tty: boolean
   readonly stdin: boolean
   readonly env: ReadonlyArray<string>
+  readonly client: { readonly stdout: boolean; readonly stderr: boolean; readonly detachKeys: string }
   readonly privileged?: boolean
   readonly user?: string
   readonly directory?: string
@@ -52,6 +54,9 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly networks: () => ReadonlyArray<LocalNetwork>
   /** Why an image cannot be pulled, in the engine's words. `auth`: X-Registry-Auth. */
   readonly pullError: (image: string, auth?: string) => string | undefined
+  /** Whether the simulation was told what an image does. */
+  readonly isDescribed: (image: string) => boolean
+  readonly plugins: () => ReadonlyArray<InstalledPlugin>
   readonly loginError: (server: string, auth: string) => string | undefined
   /** Why no container can be made of a request, in the engine's words. */
   readonly createError: (container: ContainerRequest) => string | undefined

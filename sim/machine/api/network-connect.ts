@@ -53,6 +53,11 @@ const change = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     addresses: typeof IPv4Address === "string" && IPv4Address !== "" ? [IPv4Address] : [],
   }
   const networks = joins ? [...before, added] : before.filter(({ name }) => name !== network.Name)
-  yield* engine.request({ op: "networks", containerId: Id, networks })
+  yield* engine.request({
+    op: "networks",
+    containerId: Id,
+    networks,
+    settings: { ...Settings, Endpoints: { ...Settings.Endpoints, [network.Name]: endpoint } },
+  })
   return nothing()
 })

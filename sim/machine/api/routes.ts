@@ -1,6 +1,7 @@
 import type { Gateway } from "../../../nodes/api/backend.ts"
 import type { Route } from "../../../nodes/api/route.ts"
 import { archiveRoutes } from "./archive.ts"
+import { attachmentRoutes } from "./attachment.ts"
 import { buildRoutes } from "./build/routes.ts"
 import { containerRoutes } from "./containers.ts"
 import { execRoutes } from "./exec.ts"
@@ -8,6 +9,7 @@ import { imageCreateRoutes } from "./image-create.ts"
 import { imageRoutes } from "./images.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { networkConnectRoutes } from "./network-connect.ts"
+import { pluginRoutes } from "./plugins.ts"
 import { processRoutes } from "./processes.ts"
 import { pruneRoutes } from "./prune.ts"
 import { saveLoadRoutes } from "./save-load.ts"
@@ -19,6 +21,8 @@ export const localEngineRoutes = (gateway: Gateway, engine: LocalEngine): Readon
   ...pruneRoutes(gateway, engine),
   ...containerRoutes(gateway, engine),
   ...execRoutes(engine),
+  ...attachmentRoutes(engine),
+  ...pluginRoutes(engine),
   ...archiveRoutes(engine),
   ...processRoutes(gateway, engine),
   ...networkConnectRoutes(gateway, engine),

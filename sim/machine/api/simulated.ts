@@ -45,6 +45,8 @@ export function simulatedLocalEngine(
     volumes: () => engine().volumes(),
     networks: () => engine().networks(),
     pullError: (image, auth) => engine().pullError(image, auth),
+    isDescribed: (image) => engine().isDescribed(image),
+    plugins: () => engine().plugins(),
     loginError: (server, auth) => engine().loginError(server, auth),
     execs: new Map(),
     execResult: (id) => engine().execResult(id),

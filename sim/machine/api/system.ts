@@ -7,13 +7,15 @@ import { type Call, type Route, route } from "../../../nodes/api/route.ts"
 import { engineBody } from "./body.ts"
 import { diskUsage } from "./disk-usage.ts"
 import type { LocalEngine } from "./local-engine.ts"
+import { search } from "./registry.ts"
 
 /** What else the docker command line asks an engine. */
 export const systemRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/system/df", (call) => diskUsage(gateway, engine, call)),
   route("POST", "/auth", (call) => login(engine, call)),
-  route("GET", "/plugins", () => Effect.succeed(json([]))),
-  route("GET", "/plugins/:name/json", (call) => Effect.fail(apiError(404, `plugin "${call.param("name")}" not found`))),
+  route("GET", "/images/search", (call) =>
+    Effect.succeed(json(search(call.query("term") ?? "", Number(call.query("limit")) || 25))),
+  ),
 ]
 
 /** Registries outside the simulation take whoever has a name and a password. */

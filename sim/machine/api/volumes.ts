@@ -10,6 +10,7 @@ import { type Call, fromAnswer, type Route, route } from "../../../nodes/api/rou
 import { hasLabels, isOneOf, unknownFilter, valuesOf } from "../../../nodes/manager/controlapi/filters.ts"
 import type { Filters } from "../../../nodes/manager/controlapi/request.ts"
 import { type LocalVolume, volumeNameError } from "../engine/mounts.ts"
+import { pluginNamed } from "../engine/plugin.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 /** /volumes of a simulated host. */
@@ -74,16 +75,17 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const misnamed = volumeNameError(name)
   if (misnamed !== undefined) return yield* Effect.fail(apiError(400, misnamed))
   const driver = body.Driver || "local"
-  if (driver !== "local") {
-    const text = `create ${name}: error looking up volume plugin ${driver}: plugin "${driver}" not found`
+  const plugin = pluginNamed(engine.plugins(), driver)
+  if (driver !== "local" && !plugin?.Enabled) {
+    const text = `create ${name}: error looking up volume plugin ${driver}: plugin ${plugin ? `${driver} found but disabled` : `"${driver}" not found`}`
     return yield* Effect.fail(apiError(404, text))
   }
   const unknown = Object.keys(body.DriverOpts).find((key) => !["device", "o", "size", "type"].includes(key))
-  if (unknown !== undefined)
+  if (unknown !== undefined && !plugin)
     return yield* Effect.fail(apiError(400, `create ${name}: invalid option: ${JSON.stringify(unknown)}`))
   const volume: LocalVolume = engine.volumes().find(({ Name }) => Name === name) ?? {
     Name: name,
-    Driver: driver,
+    Driver: plugin?.Name ?? driver,
     Mountpoint: `/var/lib/docker/volumes/${name}/_data`,
     CreatedAt: toRfc3339(now),
     Scope: "local",

@@ -11,18 +11,14 @@ import { engineMigrations } from "./engine-migrations.ts"
 import { EngineRecord, engineFormat, type FilesRecord } from "./engine-record.ts"
 import { LayerFiles } from "./layer-files.ts"
 
-type Lists = readonly [
-  DurableEngine["images"],
-  DurableEngine["containers"],
-  DurableEngine["volumes"],
-  DurableEngine["networks"],
-]
+type Lists = ReadonlyArray<ReadonlyArray<unknown>>
 
-const listsOf = ({ images, containers, volumes, networks }: DurableEngine): Lists => [
+const listsOf = ({ images, containers, volumes, networks, plugins = [] }: DurableEngine): Lists => [
   images,
   containers,
   volumes,
   networks,
+  plugins,
 ]
 
 /**
@@ -72,7 +68,7 @@ export class EngineFile {
     const durable = engine.durable()
     const lists = listsOf(durable)
     if (!always && this.#written?.every((list, at) => isSame(list, lists[at]))) return
-    const { images, layers = [], containers, volumes, networks, outputs, files } = durable
+    const { images, layers = [], containers, volumes, networks, plugins = [], outputs, files } = durable
     const kept: typeof EngineRecord.Type = {
       format: engineFormat,
       release: drydockVersion,
@@ -87,6 +83,7 @@ export class EngineFile {
       containers: containers.map(withoutSecrets),
       volumes,
       networks,
+      plugins,
       outputs: [...outputs],
       ...(files && { files: filesRecord(files, (id) => engine.imageFiles(engine.container(id)?.ImageID ?? "")) }),
     }

@@ -69,6 +69,7 @@ const Container = Schema.Struct({
     Schema.Struct({
       Config: json,
       HostConfig: json,
+      Endpoints: Schema.optionalKey(Schema.Record(Schema.String, json)),
       RestartPolicy: Schema.optionalKey(
         Schema.Struct({
           Name: Schema.optionalKey(Schema.String),
@@ -133,6 +134,15 @@ const Network = Schema.Struct({
   Labels: Schema.optionalKey(Labels),
 })
 
+const Plugin = Schema.Struct({
+  Id: Schema.String,
+  Name: Schema.String,
+  Reference: Schema.String,
+  Type: Schema.Literals(["Volume", "Network", "Log"]),
+  Enabled: Schema.Boolean,
+  Env: texts,
+})
+
 const attributes = { mode: Schema.Number, uid: Schema.Number, gid: Schema.Number, time: Schema.Number }
 
 /** What differs from the image, or from an empty folder: by path, null for what is gone. */
@@ -163,7 +173,9 @@ const lists = {
   volumes: Schema.Array(Volume),
   networks: Schema.Array(Network),
 } satisfies {
-  readonly [K in keyof Omit<DurableEngine, "images" | "layers" | "outputs" | "files">]: Schema.Schema<DurableEngine[K]>
+  readonly [K in keyof Omit<DurableEngine, "images" | "layers" | "outputs" | "files" | "plugins">]: Schema.Schema<
+    DurableEngine[K]
+  >
 }
 
 export const engineFormat = 2
@@ -175,6 +187,7 @@ export const EngineRecord = Schema.Struct({
   images: Schema.Array(Image),
   layers: Schema.Array(Layer),
   ...lists,
+  plugins: Schema.optionalKey(Schema.Array(Plugin)),
   outputs: Schema.Array(Schema.Tuple([Schema.String, Schema.Array(LogEntry)])),
   files: Schema.optionalKey(
     Schema.Struct({

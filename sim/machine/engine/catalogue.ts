@@ -80,6 +80,11 @@ export class ImageCatalogue {
     return behaviour
   }
 
+  /** Whether anything is said of it. */
+  has(image: string): boolean {
+    return this.#known.has(repositoryOf(image)) || this.hasRelease(image)
+  }
+
   /** Whether something is said of this very release. */
   hasRelease(image: string): boolean {
     return this.#known.has(familiarName(image))

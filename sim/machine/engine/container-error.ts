@@ -6,6 +6,7 @@ import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { signalNumber } from "../kernel/signals.ts"
 import { isCapability } from "./capabilities.ts"
 import type { HostSize } from "./description.ts"
+import { type InstalledPlugin, pluginNamed } from "./plugin.ts"
 
 const logOptions = "compress env env-regex labels labels-regex max-buffer-size max-file max-size mode tag".split(" ")
 
@@ -13,6 +14,7 @@ const logOptions = "compress env env-regex labels labels-regex max-buffer-size m
 export function containerError(
   { ContainerSpec: spec = {}, ...task }: TaskSpec,
   { NanoCPUs = 4e9, plugins = [] }: HostSize,
+  installed: ReadonlyArray<InstalledPlugin> = [],
 ): string | undefined {
   for (const [key, names = []] of [
     ["CapAdd", spec.CapabilityAdd],
@@ -28,6 +30,7 @@ export function containerError(
   if (spec.StopSignal && signalNumber(spec.StopSignal) === undefined) return `invalid signal: ${spec.StopSignal}`
   const tooMany = cpusError(task.Resources?.Limits?.NanoCPUs, NanoCPUs / 1e9)
   if (tooMany) return tooMany
+  if (task.LogDriver?.Name && pluginNamed(installed, task.LogDriver.Name)?.Enabled) return undefined
   const ownDrivers = plugins.filter(({ Type }) => Type === "Log").map(({ Name }) => Name)
   return task.LogDriver && logError(task.LogDriver, ["", "none", ...pluginsOf("Log"), ...ownDrivers])
 }

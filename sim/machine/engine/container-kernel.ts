@@ -14,7 +14,7 @@ import type { Process, Program, Run } from "../kernel/process.ts"
 import type { HostAccess } from "../kernel/system.ts"
 import { systemMounts } from "../kernel/system-files.ts"
 import { knownProgram, unsimulated } from "../tools/programs.ts"
-import { userError, userOf } from "../tools/users.ts"
+import { groupId, userError, userOf } from "../tools/users.ts"
 import { capabilitiesOf } from "./capabilities.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
 import { pairOf } from "./options.ts"
@@ -252,7 +252,8 @@ export function startProcess(kernel: Kernel, container: SimulatedContainer, requ
   const wrong = userRefusal(container, kernel.files, name)
   if (wrong !== undefined) return wrong
   const root = { uid: 0, gid: 0, home: "/root" }
-  const account = name === "" ? root : (userOf(kernel.files, name) ?? { uid: 1_000, gid: 1_000, home: "/" })
+  const account: User & { readonly home: string } =
+    name === "" ? root : (userOf(kernel.files, name) ?? { uid: 1_000, gid: 1_000, home: "/" })
   const own = (request.env ?? []).filter((pair) => pair.includes("="))
   const env = new Map([
     ["PATH", defaultPath],
@@ -266,6 +267,7 @@ export function startProcess(kernel: Kernel, container: SimulatedContainer, requ
   const user: User = {
     uid: account.uid,
     gid: account.gid,
+    groups: [...(account.groups ?? []), ...(spec.Groups ?? []).flatMap((group) => groupId(kernel.files, group) ?? [])],
     capabilities: capabilitiesOf(request.privileged ? { CapabilityAdd: ["ALL"] } : spec),
   }
   const directory = bytesOf(request.directory ?? "") || directoryOf(container) || "/"

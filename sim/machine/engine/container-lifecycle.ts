@@ -29,6 +29,7 @@ import type { ImageStore } from "./image-store.ts"
 import { type LocalVolume, mountError, volumeOf } from "./mounts.ts"
 import { type LocalNetwork, networkError } from "./networks.ts"
 import type { Outbox } from "./outbox.ts"
+import type { InstalledPlugin } from "./plugin.ts"
 import { remember } from "./remember.ts"
 
 /** What containers need from their engine. */
@@ -51,6 +52,7 @@ export class ContainerLifecycle {
   readonly #engine: EngineParts
   readonly volumes: Map<string, LocalVolume>
   networks: ReadonlyArray<LocalNetwork>
+  plugins: ReadonlyArray<InstalledPlugin> = []
   /** Of containers made by hand, which may be gone before anybody asks: the last few. */
   readonly exitCodes = new Map<string, number>()
 
@@ -72,7 +74,7 @@ export class ContainerLifecycle {
     if (behaviour.entrypoint && argvOf(spec, behaviour).length === 0) return "no command specified"
     return (
       ("com.docker.swarm.task.id" in request.labels ? mountsError(spec.Mounts ?? []) : undefined) ??
-      containerError(request.spec, this.#engine.size) ??
+      containerError(request.spec, this.#engine.size, this.plugins) ??
       (spec.Mounts ?? [])
         .map((mount) => mountError(mount, this.#engine.hostPath))
         .find((error) => error !== undefined) ??
@@ -140,10 +142,14 @@ export class ContainerLifecycle {
   }
 
   /** Gives a container other networks; on those that stay it keeps its addresses. */
-  reconnect(now: Instant, id: string, networks: ReadonlyArray<ContainerNetwork>): void {
+  reconnect(now: Instant, id: string, networks: ReadonlyArray<ContainerNetwork>, Settings?: ContainerSettings): void {
     const container = this.#engine.containers.get(id)
     if (container === undefined) return
-    const changed = this.#engine.containers.replace({ ...container, Request: { ...container.Request, networks } })
+    const changed = this.#engine.containers.replace({
+      ...container,
+      Request: { ...container.Request, networks },
+      ...(Settings && { Settings }),
+    })
     if (!isUp(container.State)) return
     const endpoints = connect(changed, this.#engine.containers.list(), this.networks, this.#engine.random)
     if (typeof endpoints === "string") return

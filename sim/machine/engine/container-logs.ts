@@ -1,5 +1,4 @@
 import type { Instant } from "../../../core/instant.ts"
-import { limits } from "../../../core/limits.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import type { Print } from "./program.ts"
 
@@ -8,6 +7,7 @@ export class ContainerLogs {
   readonly #entries = new Map<string, Array<LogEntry>>()
   /** How many of the oldest entries are gone. */
   readonly #dropped = new Map<string, number>()
+  readonly #bytes = new Map<string, number>()
   /** Lines that have no end yet, by container and stream. */
   readonly #begun = new Map<string, string>()
 
@@ -16,13 +16,15 @@ export class ContainerLogs {
   }
 
   /** The lines that a print ends, each an entry of its own. What has no end yet waits for it. */
-  add(containerId: string, at: Instant, { stream, data }: Print): ReadonlyArray<LogEntry> {
+  add(containerId: string, at: Instant, { stream, data }: Print, bytes_max: number): ReadonlyArray<LogEntry> {
     const key = `${containerId} ${stream}`
     const lines = linesOf((this.#begun.get(key) ?? "") + data)
     const last = lines.at(-1) ?? ""
     if (last.endsWith("\n") || last.length > line_max) this.#begun.delete(key)
     else this.#begun.set(key, lines.pop() ?? "")
-    return this.#append(containerId, at, stream, lines)
+    const added = this.#append(containerId, at, stream, lines)
+    this.#rotate(containerId, bytes_max)
+    return added
   }
 
   /** The container has ended: what it began to write is told as it is. */
@@ -43,14 +45,21 @@ export class ContainerLogs {
     const added = lines.map((line): LogEntry => ({ stream, at, data: line }))
     if (added.length === 0) return added
     const entries = this.#entries.get(containerId) ?? []
-    entries.push(...added)
-    const excess = entries.length - limits.simulatedLogLines
-    if (excess > 0) {
-      entries.splice(0, excess)
-      this.#dropped.set(containerId, (this.#dropped.get(containerId) ?? 0) + excess)
-    }
+    this.#bytes.set(containerId, (this.#bytes.get(containerId) ?? sizeOf(entries)) + sizeOf(added))
+    for (const entry of added) entries.push(entry)
     this.#entries.set(containerId, entries)
     return added
+  }
+
+  /** A full log loses its oldest quarter at once, so that writing stays cheap. */
+  #rotate(containerId: string, bytes_max: number): void {
+    const entries = this.#entries.get(containerId) ?? []
+    for (let bytes = this.#bytes.get(containerId) ?? 0; bytes > bytes_max; ) {
+      const gone = entries.splice(0, Math.ceil(entries.length / 4))
+      bytes -= sizeOf(gone)
+      this.#bytes.set(containerId, bytes)
+      this.#dropped.set(containerId, (this.#dropped.get(containerId) ?? 0) + gone.length)
+    }
   }
 
   read(containerId: string, since: Instant | undefined, tail: number | undefined): ReadonlyArray<LogEntry> {
@@ -72,6 +81,7 @@ export class ContainerLogs {
   remove(containerId: string): void {
     this.#entries.delete(containerId)
     this.#dropped.delete(containerId)
+    this.#bytes.delete(containerId)
   }
 
   stored(): ReadonlyMap<string, ReadonlyArray<LogEntry>> {
@@ -81,5 +91,8 @@ export class ContainerLogs {
 
 /** Longer lines are broken, as the json-file driver does. */
 const line_max = 16_384
+
+const sizeOf = (entries: ReadonlyArray<LogEntry>): number =>
+  entries.reduce((sum, { data }) => sum + data.length + 32, 0)
 
 const linesOf = (data: string): Array<string> => data.match(/[^\n]*\n|[^\n]+$/g) ?? []

@@ -35,6 +35,8 @@ export class ContainerRun {
   readonly stops: Array<number> = []
   /** Somebody at the host stops it. */
   manuallyStopped = false
+  /** By `docker kill`, after which no restart policy holds. */
+  isKilled = false
   kernel: Kernel | undefined
   console: Console | undefined
   /** Its application's server, from the first connection on, and the connections that end with it. */

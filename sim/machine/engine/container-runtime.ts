@@ -1,4 +1,5 @@
 import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Health } from "../../../nodes/engine/engine.ts"
 import { bytesOf } from "../files/bytes.ts"
@@ -72,6 +73,8 @@ export class ContainerRuntime {
       ...(run.probe && { Health: "starting" }),
     })
     this.#begin(now, container.Id, run)
+    // An image's own server listens by the time that its start is answered.
+    if (container.Argv.length === 0) run.kernel?.run(now)
     return this.#pid
   }
 
@@ -140,8 +143,17 @@ export class ContainerRuntime {
   /** Somebody at the host stops a container, or sends it a signal and no more: then there is no grace period. */
   signal(now: Instant, id: string, signal: string | undefined, grace_ms?: Millis): void {
     const run = this.#runs.get(id)
-    if (run === undefined) return
+    if (run === undefined) {
+      // Between two runs: there will be no next one.
+      const { containers, outbox } = this.#options
+      const container = containers.get(id)
+      if (container?.State.Status !== "restarting") return
+      containers.set(container, { Status: "exited" })
+      outbox.emitContainerMessage(now, container, "stop")
+      return
+    }
     run.manuallyStopped ||= grace_ms !== undefined
+    run.isKilled ||= signalNumber(signal ?? "") === signals.KILL
     if (run.paused && grace_ms !== undefined) this.unpause(now, id)
     this.#sendSignal(now, id, run, grace_ms ?? Number.POSITIVE_INFINITY, signal)
   }
@@ -176,7 +188,7 @@ export class ContainerRuntime {
     for (const socket of run.server?.sockets ?? []) socket.close()
     outbox.emitAll(readers.append(id, logs.end(id, now)))
     const isStopped = run.stops.length > 0 || run.manuallyStopped
-    const restarts = !isStopped && shouldRestart(container, how.exitCode)
+    const restarts = !isStopped && !run.isKilled && shouldRestart(container, how.exitCode)
     const ended = containers.set(container, {
       Status: restarts ? "restarting" : "exited",
       Pid: 0,
@@ -364,7 +376,12 @@ export class ContainerRuntime {
   #print(now: Instant, id: string, print: Print): void {
     const { outbox, readers, logs } = this.#options
     this.tell(id, print)
-    const added = logs.add(id, now, print)
+    const added = logs.add(
+      id,
+      now,
+      print,
+      this.#options.containers.get(id)?.Settings ? limits.simulatedLogBytes : limits.simulatedTaskLogBytes,
+    )
     if (added.length > 0) outbox.emitAll(readers.append(id, added))
   }
 

@@ -44,6 +44,8 @@ type Json = Readonly<Record<string, unknown>>
 export interface ContainerSettings {
   readonly Config: Json
   readonly HostConfig: Json
+  /** What was asked for each network, by its name. */
+  readonly Endpoints?: Readonly<Record<string, Json>>
   readonly RestartPolicy?: { readonly Name?: string; readonly MaximumRetryCount?: number }
   readonly AutoRemove?: boolean
   /** It carries out a step of a build: a program that is not simulated has done its work at once. */
@@ -203,3 +205,12 @@ export function shownCommand(container: SimulatedContainer): ReadonlyArray<strin
   const name = /^\w.*/.exec(Defaults?.Cmd?.[0] ?? "")?.[0] ?? Image.replace(/^.*\//, "").replace(/[:@].*$/, "")
   return words[0] === name ? words : [name, ...words]
 }
+
+/** Links as the API writes them: "db", "db:alias" or "/db:/web/alias". */
+export const linksOf = (links: unknown): ReadonlyArray<{ readonly name: string; readonly alias: string }> =>
+  (Array.isArray(links) ? links : []).map((link) => {
+    const [name = "", alias = name] = String(link)
+      .split(":")
+      .map((part) => part.replace(/^.*\//, ""))
+    return { name, alias }
+  })

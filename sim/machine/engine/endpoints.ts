@@ -1,6 +1,6 @@
 import type { PortConfig } from "../../../core/model/endpoint.ts"
 import type { Random } from "../../../core/random.ts"
-import { isUp, type SimulatedContainer } from "./container.ts"
+import { isUp, linksOf, type SimulatedContainer } from "./container.ts"
 import { type EndpointAddress, type LocalNetwork, newAddress } from "./networks.ts"
 
 /** What a container gets from its engine for as long as it runs. */
@@ -21,6 +21,9 @@ export function connect(
 ): Endpoints | string {
   const failed = "failed to set up container networking: "
   const up = others.filter(({ Id, State }) => Id !== container.Id && isUp(State))
+  for (const { name, alias } of container.Request.networks ? [] : linksOf(container.Settings?.HostConfig.Links))
+    if (others.some(({ Name, State }) => Name === name && !isUp(State)))
+      return `cannot link to a non running container: /${name} AS /${container.Name}/${alias}`
   const taken = new Set(up.flatMap(({ State }) => (State.Addresses ?? []).map(({ IPAddress }) => IPAddress)))
   const Addresses: Array<EndpointAddress> = []
   for (const { name, addresses } of container.Request.networks ?? [{ name: "bridge", addresses: [] }]) {
@@ -29,7 +32,10 @@ export function connect(
     const address = newAddress(network, taken, random, addresses[0])
     if (address === undefined)
       return `${failed}${addresses[0] ? "Address already in use" : "no available IPv4 addresses on this network's address pools"}`
-    Addresses.push(address)
+    const mac =
+      container.Settings?.Endpoints?.[name]?.MacAddress ||
+      (Addresses.length === 0 && container.Settings?.Config.MacAddress)
+    Addresses.push(mac ? { ...address, MacAddress: String(mac) } : address)
   }
   const bound = new Set(up.flatMap(({ Request, State }) => (State.Ports ?? Request.ports ?? []).map(keyOf)))
   const Ports: Array<PortConfig> = []

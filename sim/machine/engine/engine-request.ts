@@ -6,6 +6,7 @@ import type { EngineFault } from "./fault.ts"
 import type { ImageOutcome, ImageRequest } from "./image-request.ts"
 import type { LocalVolume } from "./mounts.ts"
 import type { LocalNetwork } from "./networks.ts"
+import type { InstalledPlugin } from "./plugin.ts"
 
 /** A request to a simulated engine, as plain JSON, from its agent or a client of its API. Each has one `Outcome`. IDs are the asker's choice. */
 export type EngineRequest =
@@ -31,7 +32,12 @@ export type EngineRequest =
       readonly settings: ContainerSettings
     }
   /** The engine's own networks that a container is on from now on. */
-  | { readonly op: "networks"; readonly containerId: string; readonly networks: ReadonlyArray<ContainerNetwork> }
+  | {
+      readonly op: "networks"
+      readonly containerId: string
+      readonly networks: ReadonlyArray<ContainerNetwork>
+      readonly settings?: ContainerSettings
+    }
   /** Starts a process, which `engine.execResult` shows from then on. */
   | {
       readonly op: "exec"
@@ -62,6 +68,8 @@ export type EngineRequest =
   /** `volumes`: with those that nobody named. */
   | { readonly op: "remove"; readonly containerId: string; readonly volumes?: boolean }
   | ImageRequest
+  /** Those that are installed from now on. */
+  | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
   | { readonly op: "create-volume"; readonly volume: LocalVolume }
   | { readonly op: "remove-volume"; readonly name: string }
   | { readonly op: "create-network"; readonly network: LocalNetwork }

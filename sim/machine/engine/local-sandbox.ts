@@ -1,5 +1,5 @@
 import type { Instant } from "../../../core/instant.ts"
-import { hostnameOf, isUp, type SimulatedContainer } from "./container.ts"
+import { hostnameOf, isUp, linksOf, type SimulatedContainer } from "./container.ts"
 import type { Containers } from "./containers.ts"
 import type { Connection, NetworkSandbox, Server } from "./sandbox.ts"
 
@@ -47,12 +47,22 @@ export function localSandbox(
     interfaces: () =>
       own()
         .filter(({ IPAddress }) => IPAddress !== "")
-        .map(({ IPAddress, IPPrefixLen, Gateway }) => ({ address: `${IPAddress}/${IPPrefixLen}`, gateway: Gateway })),
+        .map(({ IPAddress, IPPrefixLen, Gateway, MacAddress }) => ({
+          mac: MacAddress,
+          address: `${IPAddress}/${IPPrefixLen}`,
+          gateway: Gateway,
+        })),
     resolve(name) {
       if (name === hostnameOf(container)) return own().flatMap(({ IPAddress }) => IPAddress || [])
       for (const { Network } of own()) {
-        if (Network === "bridge") continue
-        const found = neighbours(Network).filter((other) => namesOf(other, Network).includes(name))
+        const { HostConfig, Endpoints } = engine.containers.get(owner.Id)?.Settings ?? {}
+        const link = [HostConfig?.Links, Endpoints?.[Network]?.Links]
+          .flatMap(linksOf)
+          .find((one) => one.alias === name || one.name === name)
+        if (Network === "bridge" && !link) continue
+        const found = neighbours(Network).filter(
+          (other) => other.Id === link?.name || namesOf(other, Network).includes(link?.name ?? name),
+        )
         const addresses = found.flatMap(({ State }) => State.Addresses?.filter((one) => one.Network === Network) ?? [])
         if (addresses.length > 0) return addresses.map(({ IPAddress }) => IPAddress)
       }
@@ -75,6 +85,7 @@ export function localSandbox(
 const namesOf = ({ Id, Name, Request }: SimulatedContainer, network: string): ReadonlyArray<string> => [
   Name,
   Id.slice(0, 12),
+  hostnameOf({ Id, Request }),
   ...(Request.networks?.find(({ name }) => name === network)?.aliases ?? []),
 ]
 

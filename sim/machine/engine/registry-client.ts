@@ -44,8 +44,7 @@ export class RegistryClient {
     const { repository, exists } = this.#catalogue.behaviour(image)
     if (!this.isOnline)
       return 'Get "https://registry-1.docker.io/v2/": net/http: request canceled while waiting for connection (Client.Timeout exceeded while awaiting headers)'
-    if (exists === false || this.#catalogue.isMisspelt(repository))
-      return `pull access denied for ${repository}, repository does not exist or may require 'docker login': denied: requested access to the resource is denied`
+    if (exists === false || this.#catalogue.isMisspelt(repository)) return accessDenied(repository)
     const remote = this.#manifest(image, auth)
     if (remote !== undefined) return typeof remote === "string" ? remote : undefined
     const reference = familiarName(image)
@@ -138,6 +137,9 @@ export class RegistryClient {
     }
   }
 }
+
+export const accessDenied = (repository: string): string =>
+  `pull access denied for ${repository}, repository does not exist or may require 'docker login': denied: requested access to the resource is denied`
 
 const noCredentials = "no basic auth credentials"
 const unauthorized = "unauthorized: authentication required"

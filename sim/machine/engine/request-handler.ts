@@ -82,7 +82,10 @@ export class RequestHandler {
       case "remove":
         return lifecycle.remove(now, request.containerId, request.volumes === true)
       case "networks":
-        lifecycle.reconnect(now, request.containerId, request.networks)
+        lifecycle.reconnect(now, request.containerId, request.networks, request.settings)
+        break
+      case "plugins":
+        lifecycle.plugins = request.plugins
         break
       case "create-volume":
         lifecycle.volumes.set(request.volume.Name, request.volume)

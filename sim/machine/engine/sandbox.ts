@@ -8,7 +8,7 @@ import type { Socket } from "../kernel/socket.ts"
  */
 export interface NetworkSandbox {
   /** What it has in each of its networks: "172.17.0.2/16", and the way out, if there is one. */
-  interfaces(): ReadonlyArray<{ readonly address: string; readonly gateway?: string }>
+  interfaces(): ReadonlyArray<{ readonly address: string; readonly gateway?: string; readonly mac?: string }>
   /** The IPv4 addresses of a name; none for a service without tasks; undefined: there is no such name (NXDOMAIN). */
   resolve(name: string): ReadonlyArray<string> | undefined
   /** Opens a TCP connection, or without a port sends an ICMP echo. */

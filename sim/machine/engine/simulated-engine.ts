@@ -37,6 +37,7 @@ import { LogReaders } from "./log-readers.ts"
 import { defaultHostPath, type LocalVolume } from "./mounts.ts"
 import { type LocalNetwork, localNetworks } from "./networks.ts"
 import { type EngineOutput, Outbox } from "./outbox.ts"
+import type { InstalledPlugin } from "./plugin.ts"
 import type { Print } from "./program.ts"
 import { RegistryClient } from "./registry-client.ts"
 import { RequestHandler } from "./request-handler.ts"
@@ -59,6 +60,7 @@ export interface DurableEngine {
   readonly networks: ReadonlyArray<LocalNetwork>
   readonly outputs: ReadonlyMap<string, ReadonlyArray<LogEntry>>
   readonly files?: StoredFiles
+  readonly plugins?: ReadonlyArray<InstalledPlugin>
 }
 
 export interface SimulatedEngineOptions {
@@ -96,6 +98,7 @@ type Due = RuntimeEvent | CommandDue
  */
 export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> {
   readonly #registries: RegistryClient
+  readonly #catalogue: ImageCatalogue
   readonly #images: ImageStore
   readonly #imageRequests: ImageRequestHandler
   readonly #latency: LatencyModel
@@ -122,6 +125,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     const registryAt = (name: string, port: number) => machine(name.replace(/^127(\.\d+){3}$/, "localhost"), port)
     const { restored } = options
     const catalogue = ImageCatalogue.of(options.images)
+    this.#catalogue = catalogue
     this.#registries = new RegistryClient(catalogue, registryAt)
     this.#images = new ImageStore(
       { containers: this.#containers, catalogue, outbox: this.#outbox },
@@ -178,6 +182,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     this.servers = new ContainerServers(running)
     const networks = restored?.networks ?? localNetworks(options.random, at)
     this.#lifecycle = new ContainerLifecycle(running, restored?.volumes ?? [], networks)
+    this.#lifecycle.plugins = restored?.plugins ?? []
     const parts = Object.assign(running, { servers: this.servers, lifecycle: this.#lifecycle })
     this.#requests = new RequestHandler(parts)
     this.#agent = new AgentConnection(Object.assign(parts, { requests: this.#requests }))
@@ -222,6 +227,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       networks: this.#lifecycle.networks,
       outputs: this.#logs.stored(),
       files: this.#disks.stored(),
+      plugins: this.plugins(),
     }
   }
 
@@ -336,6 +342,14 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
   /** What a container has changed in the files of its image. */
   changes(container: SimulatedContainer): Layer {
     return layerBetween(this.#images.files(container.ImageID), this.#disks.container(container).snapshot())
+  }
+
+  isDescribed(image: string): boolean {
+    return this.#catalogue.has(image)
+  }
+
+  plugins(): ReadonlyArray<InstalledPlugin> {
+    return this.#lifecycle.plugins
   }
 
   volumes(): ReadonlyArray<LocalVolume> {

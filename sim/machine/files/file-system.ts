@@ -19,6 +19,8 @@ export interface Mount {
 export interface User {
   readonly uid: number
   readonly gid: number
+  /** Supplementary groups. */
+  readonly groups?: ReadonlyArray<number>
   /** What he may do as root; by default what containers ordinarily may. */
   readonly capabilities?: ReadonlySet<string>
 }
@@ -219,7 +221,7 @@ export class FileSystem {
 
   #allows({ mode, uid, gid, type }: Entry, bits: number): boolean {
     if (isCapable(this.#user, "CAP_DAC_OVERRIDE")) return !(bits & 1) || type === "folder" || (mode & 0o111) !== 0
-    const shift = this.#user.uid === uid ? 6 : this.#user.gid === gid ? 3 : 0
+    const shift = this.#user.uid === uid ? 6 : this.#user.gid === gid || this.#user.groups?.includes(gid) ? 3 : 0
     return ((mode >> shift) & bits) === bits
   }
 

@@ -1,7 +1,7 @@
 import { repositoryOf } from "../engine/image-name.ts"
 
 /** Docker's official images, deprecated ones too: the only repositories whose names are one word. */
-const official: ReadonlySet<string> = new Set(
+export const official: ReadonlySet<string> = new Set(
   `adminer adoptopenjdk aerospike almalinux alpine alt amazoncorretto amazonlinux api-firewall arangodb archlinux backdrop
   bash bonita buildpack-deps busybox caddy cassandra celery centos chronograf cirros clearlinux clefos clickhouse clojure
   composer consul convertigo couchbase couchdb crate crux dart debian django docker drupal eclipse-mosquitto

@@ -33,10 +33,10 @@ export function* ip(process: Process, { operands: [object = "", command = "show"
     "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN qlen 1000\n    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00\n",
   )
   if (showsAddresses) yield* process.write(`    inet 127.0.0.1/8 scope host lo\n${forever}`)
-  for (const [at, { address }] of interfaces.entries()) {
+  for (const [at, { address, mac }] of interfaces.entries()) {
     const name = `eth${at}`
     yield* process.write(
-      `${at + 2}: ${name}@if${at + 3}: <BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN> mtu 1500 qdisc noqueue state UP \n    link/ether ${macOf(withoutPrefix(address))} brd ff:ff:ff:ff:ff:ff\n`,
+      `${at + 2}: ${name}@if${at + 3}: <BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN> mtu 1500 qdisc noqueue state UP \n    link/ether ${mac ?? macOf(withoutPrefix(address))} brd ff:ff:ff:ff:ff:ff\n`,
     )
     const broadcast = ipaddr.IPv4.broadcastAddressFromCIDR(address)
     if (showsAddresses) yield* process.write(`    inet ${address} brd ${broadcast} scope global ${name}\n${forever}`)
@@ -71,9 +71,9 @@ export function* mount(process: Process, { operands }: CommandLine): Run<number>
 }
 
 export function* ifconfig(process: Process, { operands: [wanted] }: CommandLine): Run<number> {
-  const own = (process.kernel.network?.interfaces() ?? []).map(({ address }, at) => [
+  const own = (process.kernel.network?.interfaces() ?? []).map(({ address, mac }, at) => [
     `eth${at}`,
-    `Ethernet  HWaddr ${macOf(withoutPrefix(address))}`,
+    `Ethernet  HWaddr ${mac ?? macOf(withoutPrefix(address))}`,
     address,
   ])
   for (const [name = "", link, address = ""] of [...own, ["lo", "Local Loopback", "127.0.0.1/8"]]) {

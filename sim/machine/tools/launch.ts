@@ -47,7 +47,7 @@ export function* asUser(process: Process, [name = "", ...argv]: ReadonlyArray<st
     yield* complain(process, user ? "operation not permitted" : `unknown user ${name}`)
     return 1
   }
-  process.user = { ...process.user, uid: user.uid, gid: user.gid }
+  process.user = { ...process.user, uid: user.uid, gid: user.gid, groups: user.groups ?? [] }
   process.files = process.files.as(process.user)
   process.env.set("HOME", user.home)
   return yield* replaced(process, argv)

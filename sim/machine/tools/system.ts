@@ -1,4 +1,5 @@
 import type { CommandLine } from "../engine/options.ts"
+import { parseOptions } from "../engine/options.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
 import { ShellError } from "../shell/control.ts"
 import { kill } from "../shell/jobs.ts"
@@ -13,7 +14,7 @@ import { humanSize } from "./list.ts"
 import { echo, printf } from "./print.ts"
 import { finder, ps, top } from "./processes.ts"
 import { complain, tool } from "./tool.ts"
-import { groupName, groupsOf, userName, userOf } from "./users.ts"
+import { groupName, userName, userOf } from "./users.ts"
 
 function* sleep(process: Process, args: ReadonlyArray<string>): Run<number> {
   const wrong = args.find((arg) => durationOf(arg) === undefined)
@@ -32,18 +33,14 @@ function* id(process: Process, { options, operands: [name] }: CommandLine): Run<
     yield* complain(process, `unknown user ${name}`)
     return 1
   }
-  const { uid, gid } = user
-  const [userText, groupText] = [userName(files, uid), groupName(files, gid)]
-  const named = (number: number, text: string): string => (text === String(number) ? text : `${number}(${text})`)
-  const text = options.has("u")
-    ? options.has("n")
-      ? userText
-      : uid
-    : options.has("g") || options.has("G")
-      ? options.has("n")
-        ? groupText
-        : gid
-      : `uid=${named(uid, userText)} gid=${named(gid, groupText)} groups=${named(gid, groupText)}`
+  const groups = [...new Set([user.gid, ...(user.groups ?? [])])].map((gid) => [`${gid}`, groupName(files, gid)])
+  const ids = { u: [[`${user.uid}`, userName(files, user.uid)]], g: groups.slice(0, 1), G: groups }
+  const named = (all: typeof groups) =>
+    all.map(([number, text]) => (text === number ? text : `${number}(${text})`)).join(",")
+  const [, asked] = Object.entries(ids).find(([letter]) => options.has(letter)) ?? []
+  const text =
+    asked?.map((one) => one[options.has("n") ? 1 : 0]).join(" ") ??
+    `uid=${named(ids.u)} gid=${named(ids.g)} groups=${named(ids.G)}`
   yield* process.write(`${text}\n`)
   return 0
 }
@@ -166,7 +163,7 @@ export const systemTools: ReadonlyMap<string, Program> = new Map([
       return name === String(uid) ? 1 : 0
     }),
   ],
-  ["groups", told(({ files, user }) => `${groupsOf(files).find(({ gid }) => gid === user.gid)?.name ?? user.gid}\n`)],
+  ["groups", tool((process, { operands }) => id(process, parseOptions(["-Gn", ...operands], [])))],
   ["who", told(() => "")],
   ["hostname", tool(hostname)],
   ["ip", tool(ip)],

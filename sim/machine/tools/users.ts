@@ -40,7 +40,8 @@ export function userOf(files: FileSystem, text: string): Account | undefined {
   const gid = group === undefined || group === "" ? undefined : groupId(files, group)
   if (group && gid === undefined) return undefined
   const { name = user, uid = Number(user), home = "/", gid: own = 0, shell = "" } = account ?? {}
-  return { name, uid, gid: gid ?? own, home, shell }
+  const groups = group ? [] : groupsOf(files).flatMap((one) => (one.members.includes(name) ? one.gid : []))
+  return { name, uid, gid: gid ?? own, groups, home, shell }
 }
 
 /** Why a container cannot run as "redis", "1000" or "1000:www-data", in the engine's words. */

@@ -107,7 +107,8 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   unpause: onContainer,
   rename: { ...onContainer, name: "text" },
   update: { ...onContainer, container: "text", settings: "text" },
-  networks: { ...onContainer, networks: "text" },
+  networks: { ...onContainer, networks: "text", settings: "text" },
+  plugins: { plugins: "text" },
   exec: {
     ...{ ...onContainer, execId: "text", argv: "text", tty: "plain", stdin: "plain", privileged: "plain" },
     ...{ user: "text", directory: "text", env: "text" },

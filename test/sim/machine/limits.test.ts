@@ -48,3 +48,23 @@ test("nsenter leads a privileged container to its simulated host, with the volum
   expect(host.sh("admin", `nsenter -t 1 -m -u -n -i sh -c "${script}"`)).toBe("worker1\n1\n")
   expect(host.sh("plain", "cat /data/a; nsenter -t 1 -m true")).toMatch(/^hi\n.*Operation not permitted/)
 })
+
+test("a log keeps all lines up to its size, and then the latest", () => {
+  const host = new ByHand().up("short", "alpine", { Cmd: ["seq", "5000"] })
+  host
+    .up("long", "alpine", { Cmd: ["sh", "-c", `for i in $(seq 1200); do echo $i ${"x".repeat(10_000)}; done`] })
+    .pass(600_000)
+  expect(host.engine.logs("short", {})).toHaveLength(5_000)
+  expect(host.log("long").length / 2 ** 20).toSatisfy((size: number) => size > 7 && size < 10)
+  expect(host.engine.logs("long", { tail: 1 })[0]?.data).toMatch(/^1200 /)
+})
+
+test("a stop ends a loop of restarts, and a kill begins none", () => {
+  const HostConfig = { RestartPolicy: { Name: "always" } }
+  const host = new ByHand().up("killed", "redis", { HostConfig }).up("loop", "alpine", { Cmd: ["false"], HostConfig })
+  expect(host.state("loop")?.Status).toBe("restarting")
+  host.send({ op: "stop", containerId: "loop", grace_ms: 0 })
+  host.send({ op: "kill", containerId: "killed", signal: "SIGKILL" })
+  host.pass(600_000)
+  expect(["loop", "killed"].map((name) => host.state(name)?.Status)).toEqual(["exited", "exited"])
+})

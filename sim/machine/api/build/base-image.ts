@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import { imageReferenceError } from "../../../../nodes/manager/controlapi/image-reference.ts"
 import type { SimulatedImage } from "../../engine/image.ts"
 import { familiarName } from "../../engine/image-name.ts"
+import { clientPullError } from "../registry.ts"
 import type { Build, BuildFailure, StageState } from "./build.ts"
 
 /** The image that a FROM names: an earlier stage, one that is there, or one that a registry has. */
@@ -17,7 +18,7 @@ export const baseImage = (
     const invalid = name === "" ? "base name () should not be blank" : imageReferenceError(name)
     if (invalid) return yield* Effect.fail({ message: invalid })
     const auth = passwords?.get(name.replace(/\/.*/, ""))
-    const refused = engine.pullError(name, auth)
+    const refused = clientPullError(engine, name, auth)
     if (refused) return yield* Effect.fail({ message: refused })
     tell({ type: "pulling", image: familiarName(name) })
     yield* engine.request({ op: "pull", image: name, ...(auth && { auth }) })

@@ -1,9 +1,12 @@
 import * as Effect from "effect/Effect"
+import { gzipSync } from "../../../../core/platform/zlib.ts"
 import { bytesOf } from "../../files/bytes.ts"
 import { type Entry, type Folder, file, folder } from "../../files/entry.ts"
 import { programHeader } from "../../files/image-files.ts"
 import { merge } from "../../files/layer.ts"
 import { layerOf } from "../../files/layer-archive.ts"
+import { pack } from "../../files/tar.ts"
+import { parseUrl } from "../../protocols/url.ts"
 import { inflate } from "../inflate.ts"
 import { baseImage } from "./base-image.ts"
 import type { Build, BuildFailure, StageState } from "./build.ts"
@@ -30,10 +33,10 @@ export const copyStep = (
       entry: file(bytesOf(document.expands ? expand(document.text, variables, true) : document.text)),
     }))
     for (const path of paths) {
-      if (name === "ADD" && /^(https?|git):\/\//.test(path))
-        return yield* Effect.fail({
-          message: `ADD failed: Get ${JSON.stringify(path)}: dial tcp: connect: network is unreachable`,
-        })
+      if (name === "ADD" && /^(https?:\/\/|git[:@])/.test(path)) {
+        sources.push(yield* downloaded(path))
+        continue
+      }
       const found = findSources(origin?.files ?? build.context, path, flags.has("parents"))
       if (found.length > 0) sources.push(...(name === "ADD" ? yield* Effect.forEach(found, unpacked) : found))
       else if (origin?.runs) sources.push(productOf(path))
@@ -84,6 +87,27 @@ const unpacked = (source: Source): Effect.Effect<Source> =>
     return layer.size > 0 ? { name, entry: files } : source
   })
 
+/** Nothing leaves the simulation: every public host has every file, with made-up content, and every repository is empty. */
+function downloaded(address: string): Effect.Effect<Source, BuildFailure> {
+  if (/^git|\.git(#|$)/.test(address)) return Effect.succeed({ name: "", entry: folder() })
+  const { host, path } = parseUrl(address)
+  if (!host.includes(".") || /^no-?such|\.(invalid|test|local)$/.test(host))
+    return Effect.fail({
+      message: `ADD failed: Get ${JSON.stringify(address)}: dial tcp: lookup ${host}: no such host`,
+    })
+  const name = bytesOf(path.replace(/\?.*/, "").replace(/^.*\/\.*/, "")) || "__unnamed__"
+  const note = bytesOf(`# Downloads are not simulated. This stands for ${address}\n`)
+  const archive = pack([["README", file(note)]])
+  const data = /\.t(ar\.)?gz$/.test(name) ? Buffer.from(gzipSync(archive)) : name.endsWith(".tar") ? archive : undefined
+  // A name without an extension is a program's, such as tini.
+  return Effect.succeed({
+    name,
+    entry: file(data?.toString("latin1") ?? (/^[^.A-Z_]+$/.test(name) ? programHeader : note), { mode: 0o600 }),
+  })
+}
+
+const placeholder = file("<h1>Your site</h1>\n<p>The tool that builds it is not simulated.</p>\n")
+
 /** What usually is a folder among the things that builds make. */
 const folders =
   /(^|\/)(dist|build|public|out|target|node_modules|site-packages|lib|vendor|venv|\.venv|\.next|static|html|www)\/?$|\/$/
@@ -91,6 +115,10 @@ const folders =
 /** Compilers are not simulated: what a later stage wants of them is there, as a program or a folder. */
 function productOf(path: string): Source {
   const name = bytesOf(path.replace(/\/+$/, "").replace(/^.*\//, ""))
-  const entry: Entry = folders.test(path) ? folder() : file(programHeader, { mode: 0o755 })
+  const entry: Entry = /(^|\/)(dist|build|public|out|html|www|browser)\/?$/.test(path)
+    ? folder({}, new Map([["index.html", placeholder]]))
+    : folders.test(path)
+      ? folder()
+      : file(programHeader, { mode: 0o755 })
   return { name, entry }
 }

@@ -9,6 +9,7 @@ import type { Instruction } from "../build/instruction.ts"
 import { expand } from "../build/words.ts"
 import { askImages } from "../image-request.ts"
 import { isOwnPlatform } from "../platform.ts"
+import { clientPullError } from "../registry.ts"
 import type { Base, Solve } from "./build.ts"
 import { loadIgnored, receive } from "./client-files.ts"
 import { CredentialsRequest, CredentialsResponse } from "./messages.ts"
@@ -50,7 +51,7 @@ const lookUp = (build: Solve, at: Instruction, named: string): Effect.Effect<Bas
     }
     const isPrivate = engine.pullError(given)?.endsWith("no basic auth credentials")
     const auth = isPrivate ? yield* credentials(build, name.replace(/\/.*/, "")) : undefined
-    const refused = engine.pullError(given, auth)
+    const refused = clientPullError(engine, given, auth)
     if (refused !== undefined) return yield* fail(reasonOf(name, refused))
     yield* engine.request({ op: "pull", image: given, ...(auth && { auth }) })
     const pulled = engine.image(given)
