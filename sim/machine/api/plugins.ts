@@ -14,12 +14,14 @@ import { clientPullError } from "./registry.ts"
 
 /** `docker plugin`. Names have slashes, so the last part of a path says what is asked. */
 export const pluginRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
-  route("GET", "/plugins/*", (call) => {
-    const path = call.param("*")
-    if (path === "") return Effect.succeed(json(engine.plugins().map(render)))
-    if (path === "privileges") return Effect.as(remoteOf(engine, call), json(privileges))
-    return Effect.map(find(engine, path.replace(/\/json$/, "")), (plugin) => json(render(plugin)))
-  }),
+  route("GET", "/plugins", () => Effect.succeed(json(engine.plugins().map(render)))),
+  route("GET", "/plugins/privileges", (call) => Effect.as(remoteOf(engine, call), json(privileges))),
+  ...(["/plugins/:a/json", "/plugins/:a/:b/json", "/plugins/:a/:b/:c/json"] as const).map((path) =>
+    route("GET", path, (call) => {
+      const name = ["a", "b", "c"].map(call.param).filter(Boolean).join("/")
+      return Effect.map(find(engine, name), (plugin) => json(render(plugin)))
+    }),
+  ),
   route("POST", "/plugins/*", (call) => (call.param("*") === "pull" ? install(engine, call) : change(engine, call))),
   route("DELETE", "/plugins/*", (call) =>
     Effect.gen(function* () {

@@ -72,7 +72,8 @@ export class ImageRequestHandler {
     const remote = registries.pull(image, auth)
     if (typeof remote === "string") return remote
     if (remote === undefined) {
-      images.addKnown(image)
+      // What was built here is not replaced by an image that the catalogue would make up.
+      if (this.#engine.catalogue.has(image) || images.find(image)?.Digests.length !== 0) images.addKnown(image)
       return undefined
     }
     const name = familiarName(image)

@@ -46,7 +46,11 @@ function makeContents(reference: string): ImageContents {
   const listed: ImageRow = imageTable.get(repository) ?? { distribution: "unknown", isOpen: true }
   const isKnown = listed.distribution !== "unknown"
   const distribution = (isKnown && distributionOfTag(tag)) || distributions[listed.distribution ?? "debian"]
-  const row = distribution === distributions.alpine ? { ...listed, ...listed.alpine } : listed
+  const variant = distribution === distributions.alpine ? { ...listed, ...listed.alpine } : listed
+  const version = versionOf(tag, listed.version?.[0] ?? "")
+  const [since = 0, dropped] = listed.dropped ?? []
+  const isKept = (name: string): boolean => Number.parseInt(version, 10) < since || !dropped?.test(name)
+  const row = { ...variant, programs: wordsOf(variant.programs).filter(isKept).join(" ") }
   const release = releaseOf(distribution, repository === row.distribution ? tag : tag.replace(/^[\d.]+/, ""))
   const hasOwnUser = repository === "ubuntu" && release.version >= "23"
   const users = hasOwnUser ? "ubuntu:1000:1000:/home/ubuntu:/bin/bash" : row.users
@@ -60,7 +64,7 @@ function makeContents(reference: string): ImageContents {
     ...(row.command && { command: row.command }),
 
     files,
-    env: [...wordsOf(row.env), ...(row.version ? [`${row.version[1]}=${versionOf(tag, row.version[0])}`] : [])],
+    env: [...wordsOf(row.env), ...(row.version ? [`${row.version[1]}=${version}`] : [])],
     mayHaveUsers: (isLoose) => (isLoose ? repository !== row.distribution : !imageTable.has(repository)),
     mayHave: (name, now, isLoose) =>
       hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && !isLoose && oftenMissing.test(name))),
@@ -104,7 +108,7 @@ function* releaseFiles({ id, name }: Distribution, { codeName, version }: Releas
   if (isDebian) yield ["/etc/apt/sources.list", file("")]
   if (id === "alpine") yield ["/etc/apk/repositories", file("")]
   const own = isDebian ? "/etc/apt/sources.list.d /etc/apt/apt.conf.d /var/lib/apt/lists /usr/src" : "/var/cache/apk"
-  for (const path of wordsOf(`${own} /usr/lib /usr/share /usr/local/lib /etc/profile.d /etc/ssl/certs`))
+  for (const path of wordsOf(`${own} /var/opt /usr/lib /usr/share /usr/local/lib /etc/profile.d /etc/ssl/certs`))
     yield [path, folder()]
   yield ["/var/tmp", folder({ mode: 0o1777 })]
 }

@@ -9,6 +9,8 @@ export interface ImageRow {
   readonly version?: readonly [version: string, variable: string]
   /** In /usr/local/bin, unless they have a path. */
   readonly programs?: string
+  /** Those of them that it no longer has from a major version on. */
+  readonly dropped?: readonly [major: number, programs: RegExp]
   /** It gets programs in ways that are not simulated, so that whatever is called counts as there. */
   readonly isOpen?: boolean
   /** Its tags without "slim" or "alpine" have compilers, git, curl and wget. */
@@ -141,6 +143,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       ...mysql,
       distribution: "ubuntu",
       version: ["12.1.2", "MARIADB_VERSION"],
+      dropped: [11, /\/mysql/],
       programs: `${mysql.programs} mariadbd /usr/bin/mariadb /usr/bin/mariadb-admin /usr/bin/mariadb-dump`,
       files: {
         ...entrypoint("mariadbd"),
@@ -150,6 +153,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     mongo: {
       distribution: "ubuntu",
       version: ["8.2.2", "MONGO_VERSION"],
+      dropped: [6, /\/mongo$/],
       programs: "/usr/bin/mongod /usr/bin/mongosh /usr/bin/mongo mongodump mongorestore mongoimport gosu",
       users: "mongodb:999:999:/data/db",
       folders: "/data/db /data/configdb /docker-entrypoint-initdb.d",

@@ -1,5 +1,5 @@
 import type { Dialect } from "../applications/sql/catalog.ts"
-import { initialise } from "../applications/sql/database.ts"
+import { initialise, scripts } from "../applications/sql/database.ts"
 import { isQuestion } from "../engine/options.ts"
 import type { Program } from "../kernel/process.ts"
 import { tool } from "../tools/tool.ts"
@@ -14,6 +14,17 @@ const daemon = (ready: string, dialect?: Dialect): Program =>
     if (args.some(isQuestion)) return 0
     const { files, now, isTask } = process.kernel
     const first = dialect && !isTask ? initialise({ files, now, env: process.env }, dialect) : undefined
+    for (const [name] of first && files.find(scripts)?.type === "folder" ? files.list(scripts) : []) {
+      if (!name.endsWith(".sh")) continue
+      process.kernel.listen(true)
+      yield* process.write(`running ${scripts}/${name}\n`)
+      const env = new Map([
+        ["POSTGRES_USER", "postgres"],
+        ["POSTGRES_DB", process.env.get("POSTGRES_USER") ?? "postgres"],
+        ...process.env,
+      ])
+      yield* process.wait(process.spawn(["bash", `${scripts}/${name}`], env))
+    }
     // The real entrypoint starts a server of its own to fill the data folder, so these words come twice.
     const lines = first ? [ready, ...first, "init process complete; ready for start up.", ready] : [ready]
     yield* process.write(`${lines.join("\n")}\n`)

@@ -71,10 +71,20 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   if (told) return yield* told
   let first = process
   while (first.parent) first = first.parent
-  const isOwn = !ends && first.pid === 1 && !args.some(isQuestion)
+  const isOwn = !ends && first.pid === 1 && !args.some(isQuestion) && !shortLived.test(name)
   if (isOwn && servers.has(name)) return yield* server(process, args)
   yield* complain(process, `not simulated: ${isOwn ? "it runs until it is stopped" : "its work counts as done"}`)
   return isOwn ? yield* server(process, args) : 0
+}
+
+/** Tools that entrypoints call on their way. */
+const shortLived = /^(git|jq|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg.*|update-.*)$/
+
+/** Keys and certificates are files that say that they are none, so that what needs them finds them. */
+const openssl: Program = function* (process, args) {
+  for (const [at, path] of args.entries())
+    if (/^-(key)?out$/.test(args[at - 1] ?? "")) process.open(path, "write").write("not simulated\n")
+  return yield* unsimulated(process, args)
 }
 
 /** The only program of the image hello-world. */
@@ -115,6 +125,7 @@ const programs: ReadonlyMap<string, Program> = new Map([
   ...serverPrograms,
   ...clients,
   ["hello", hello],
+  ["openssl", openssl],
   ...textTools,
   ...fileTools,
   ...systemTools,

@@ -40,6 +40,8 @@ test.each([
   ["nginx", "echo '$A $B' | A=1 B=2 envsubst '$A'", "1 $B\n"],
   ["ubuntu:22.04", ". /etc/os-release; echo $VERSION_ID $VERSION_CODENAME", "22.04 jammy\n"],
   ["node:20-alpine", "for tool in bash curl apt-get; do $tool 2>/dev/null; echo $?; done", "127\n127\n127\n"],
+  ["mariadb:10", "which mysqladmin", "/usr/bin/mysqladmin\n"],
+  ["mariadb:11", "which mysqladmin mariadb-admin", "/usr/bin/mariadb-admin\n"],
   ["node:20", "usermod -u 1234 node; id -u node", "1234\n"],
 ])("in %s: %s", (image, script, output) => {
   expect(sh(image, script)).toBe(output)

@@ -98,7 +98,10 @@ test.each([
 
 test("a database's rows are in its volume", () => {
   const body = { ...passwords, HostConfig: { Binds: ["data:/var/lib/postgresql/data"] } }
-  const script = { "/docker-entrypoint-initdb.d/a.sql": "create table t (a int); insert into t values (7);" }
+  const script = {
+    "/docker-entrypoint-initdb.d/a.sql": "create table t (a int);",
+    "/docker-entrypoint-initdb.d/b.sh": "psql -U $POSTGRES_USER <<END\ninsert into t values (7);\nEND\n",
+  }
   const host = new ByHand()
     .up("first", "postgres", body, script)
     .up("second", "postgres", body)

@@ -6,11 +6,13 @@ import { programHeader } from "../../files/image-files.ts"
 import { merge } from "../../files/layer.ts"
 import { layerOf } from "../../files/layer-archive.ts"
 import { pack } from "../../files/tar.ts"
+import { contentsOf } from "../../images/contents.ts"
 import { parseUrl } from "../../protocols/url.ts"
+import { userOf } from "../../tools/users.ts"
 import { inflate } from "../inflate.ts"
 import { baseImage } from "./base-image.ts"
 import type { Build, BuildFailure, StageState } from "./build.ts"
-import { type Copied, copyInto, findSources, type Source } from "./copy.ts"
+import { type Copied, copyInto, filesIn, findSources, type Source } from "./copy.ts"
 import type { Instruction } from "./instruction.ts"
 import { expand, splitWords, type Variables } from "./words.ts"
 
@@ -52,13 +54,20 @@ export const copyStep = (
       destination,
       directory: state.settings.WorkingDir || "/",
       target: build.engine.imageFiles(state.id),
-      owner: flags.has("chown") ? expand(flags.get("chown") ?? "", variables) : undefined,
+      owner: flags.has("chown") ? ownerIn(build, state.id, expand(flags.get("chown") ?? "", variables)) : undefined,
       mode: flags.get("chmod"),
       keepsOwner: origin !== undefined,
       parents: flags.has("parents"),
     })
     return typeof copied === "string" ? yield* Effect.fail({ message: copied }) : { ...copied, destination }
   })
+
+/** A user of an image of which nothing is known has the number that he has in its containers. */
+function ownerIn({ engine }: Build, id: string, owner: string): string {
+  const isAssumed =
+    contentsOf(engine.image(id)?.Base ?? "").mayHaveUsers(false) && !userOf(filesIn(engine.imageFiles(id)), owner)
+  return isAssumed ? "1000:1000" : owner
+}
 
 const notFound = (name: string, path: string, isStage: boolean): string => {
   const bare = path.replace(/^\/+/, "")

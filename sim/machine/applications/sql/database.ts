@@ -52,7 +52,7 @@ function settingOf({ env, files }: SqlHost, dialect: Dialect, name: string): str
   return values.find(Boolean)
 }
 
-const scripts = "/docker-entrypoint-initdb.d"
+export const scripts = "/docker-entrypoint-initdb.d"
 
 /**
  * Fills an empty data folder as the image's entrypoint does: the user and the database of the variables, then the SQL scripts. Returns lines for
@@ -73,7 +73,7 @@ export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<strin
   const log: Array<string> = []
   for (const [name, entry] of host.files.find(scripts)?.type === "folder" ? host.files.list(scripts) : []) {
     const isSql = entry.type === "file" && name.endsWith(".sql")
-    log.push(`${isSql ? "running" : "not simulated:"} ${scripts}/${name}`)
+    if (!name.endsWith(".sh")) log.push(`${isSql ? "running" : "not simulated:"} ${scripts}/${name}`)
     const session = sessionOf(host, dialect, catalog, own)
     const text = isSql ? host.files.read(`${scripts}/${name}`).replace(/^\xef\xbb\xbf/, "") : ""
     for (const tokens of statementsOf(text.replace(/^\\c(?:onnect)? +([^\s;]+)/gm, "use $1;"), dialect)) {
