@@ -65,7 +65,12 @@ async function playLesson(name) {
       await page.getByLabel("Command", { exact: true }).fill(line)
       await page.keyboard.press("Enter")
     }
-    await page.locator(".desk:has([data-busy=false]) .until.done").waitFor()
+    await page
+      .locator(".desk:has([data-busy=false]) .until.done")
+      .waitFor()
+      .catch(async () => {
+        throw new Error(`step ${step} is not done:\n${await page.getByRole("log").innerText()}`)
+      })
     await takePictures(name, step, steps)
     if (step < steps) await page.getByRole("button", { name: "Next" }).click()
   }

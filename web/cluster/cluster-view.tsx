@@ -83,7 +83,7 @@ export function ClusterView({ lesson, ...source }: ClusterSource & { readonly le
     : opened === "redone" && `${otherWay} This is what came of doing the same again.`
   const enter = (line: string) => {
     setPast(undefined)
-    commandLine.enter(line)
+    commandLine.enter(line, false)
   }
   const play = (finding?: number) => {
     setPast(undefined)
@@ -118,7 +118,7 @@ export function ClusterView({ lesson, ...source }: ClusterSource & { readonly le
               onHold={(isHeld) => client.call("setClock", { isHeld })}
             />
           )}
-          <Terminal commandLine={commandLine} />
+          <Terminal commandLine={commandLine} isPaused={present.speed === 0} />
           <Findings found={found} played={present.played} onPlay={play} />
           <Editor
             files={files}

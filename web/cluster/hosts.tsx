@@ -38,7 +38,7 @@ const Managers = memo(
       <Board
         {...rest}
         traffic={traffic}
-        needs={{ rows: 5, lines: 2, hasTasks: true }}
+        needs={{ rows: 5, lines: 3, hasTasks: true }}
         motion_ms={100}
         detailsOf={detailsOf}
       />

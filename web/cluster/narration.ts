@@ -36,7 +36,8 @@ export function narration(scene: Scene): string {
   const deposed = managers.find((manager) => manager.role === "leader" && manager !== leader)
   if (leader && deposed)
     return `${leader.name} leads term ${leader.term}. ${deposed.name} still believes that it leads, but can commit nothing.`
-  if (leader) return `${leader.name} leads term ${leader.term}. ${concernOf(leader, scene)}`
+  // A real follower tells who leads, but only its own term.
+  if (leader) return `${leader.name} leads${leader.partial ? "" : ` term ${leader.term}`}. ${concernOf(leader, scene)}`
   const candidate = able.find(({ role }) => role === "candidate")
   if (candidate)
     return `${candidate.name} asks for votes in term ${candidate.term}. It needs ${Math.floor(managers.length / 2) + 1}, with its own.`

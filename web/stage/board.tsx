@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks"
 import { Arcs } from "./arcs.tsx"
 import { Head, Tower, termClass, Words } from "./column.tsx"
 import { layoutOf, type Needs, rowsOf, type Space } from "./layout.ts"
-import { copiesOf, describeMember, type LogEntry, type Member, type Picture, type Traffic } from "./picture.ts"
+import { copiesOf, describeMember, holds, type LogEntry, type Member, type Picture, type Traffic } from "./picture.ts"
 
 /** What a cluster adds to a member's column. */
 export interface HostDetails {
@@ -59,6 +59,8 @@ function Members(props: BoardProps & { readonly space: Space }) {
   const layout = layoutOf(members, space, needs)
   const rows = rowsOf(members, needs.rows)
   const sizes = Object.fromEntries(Object.entries(layout.sizes).map(([name, size]) => [`--${name}`, `${size}px`]))
+  // A majority of copies does not make an entry sure: that is the point of figure 8.
+  const isMarkSure = mark && members.some((member) => holds(member, mark) && member.commit >= mark.index)
   const isJoint = quorums.length > 1
   const column = (member: Member) => {
     const { name, role, term, client } = member
@@ -107,7 +109,7 @@ function Members(props: BoardProps & { readonly space: Space }) {
         <p class="count" style={{ "--at": rows.filter(({ last }) => last < mark.index).length }}>
           <span class={layout.isNarrow ? "" : "unseen"}>entry {mark.index}: </span>
           {copiesOf(picture, mark).map(([has, of], i) => (
-            <span key={i} class={has * 2 > of ? "copies sure" : "copies"}>
+            <span key={i} class={isMarkSure ? "copies sure" : "copies"}>
               {has} of {of} {isJoint && quorumNames[i]}
             </span>
           ))}

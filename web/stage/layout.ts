@@ -81,7 +81,7 @@ export function layoutOf(members: ReadonlyArray<Member>, { width, height, rem }:
   }
   const top = client + lane + (above - lane) / 2
   const sizes = { column, head, text, words, row, foot, top, lane: lane + client, margin }
-  return { sizes, centres, gaps, arc: lane - 0.9 * rem, isNarrow }
+  return { sizes, centres, gaps, arc: lane - 1.2 * rem, isNarrow }
 }
 
 export interface Arc {

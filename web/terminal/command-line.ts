@@ -14,7 +14,7 @@ export class CommandLine {
   #count = 0
   exchanges: ReadonlyArray<Exchange> = []
   /** Entered while a command ran. */
-  readonly ahead: string[] = []
+  ahead: Array<{ readonly line: string; readonly isTyped: boolean }> = []
   /** Newest first. */
   readonly history: string[]
   isBusy = false
@@ -40,9 +40,10 @@ export class CommandLine {
     })
   }
 
-  enter(line: string): void {
+  /** What is not typed, but comes from a button, is never input of a program. */
+  enter(line: string, isTyped = true): void {
     if (line.trim() !== "" && this.history[0] !== line) this.history.unshift(line)
-    this.ahead.push(line)
+    this.ahead.push({ line, isTyped })
     this.#next()
   }
 
@@ -82,8 +83,11 @@ export class CommandLine {
   }
 
   #next(): void {
-    if (this.isReading) for (const line of this.ahead.splice(0)) void this.#client.call("type", `${line}\n`)
-    const line = this.isBusy ? undefined : this.ahead.shift()
+    if (this.isReading) {
+      for (const { line, isTyped } of this.ahead) if (isTyped) void this.#client.call("type", `${line}\n`)
+      this.ahead = this.ahead.filter(({ isTyped }) => !isTyped)
+    }
+    const line = this.isBusy ? undefined : this.ahead.shift()?.line
     if (line !== undefined) void this.#run(line, () => this.#client.call("enter", line, this.columns))
     this.onChange()
   }

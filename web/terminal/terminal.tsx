@@ -4,8 +4,14 @@ import type { CommandLine } from "./command-line.ts"
 import { isUnfinished } from "./continuation.ts"
 import { type Line, textOf } from "./screen.ts"
 
+interface TerminalProps {
+  readonly commandLine: CommandLine
+  /** Of the cluster's clock. */
+  readonly isPaused: boolean
+}
+
 /** A terminal of ordinary text and an ordinary text field: wrapping, selecting, pasting, input methods and screen readers are the browser's. */
-export const Terminal = memo(({ commandLine }: { readonly commandLine: CommandLine }) => {
+export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
   const [, redraw] = useState(0)
   const element = useRef<HTMLDivElement>(null)
   const field = useRef<HTMLTextAreaElement>(null)
@@ -61,11 +67,12 @@ export const Terminal = memo(({ commandLine }: { readonly commandLine: CommandLi
           )
         })}
       </div>
-      {ahead.map((line, i) => (
+      {ahead.map(({ line }, i) => (
         <div key={i} class="faint">
           {line}
         </div>
       ))}
+      {isBusy && isPaused && <div class="faint">The clock is paused: the cluster answers when you go on.</div>}
       <div class="prompt">
         <span>{isReading ? textOf(last?.screen.lines.at(-1) ?? []) : isBusy ? "" : "$ "}</span>
         <Field commandLine={commandLine} field={field} />
