@@ -149,10 +149,14 @@ describe.each(stories)("the story $name", ({ name, title }) => {
       expect(rowsOf(end.members, needs.rows).filter(({ first, last }) => first < last)).toEqual([])
       const messages = frames.flatMap(({ message }) => message ?? [])
       const em = (layout.isNarrow ? 0.8 : 1.05) * space.rem
-      const labels = lastSaid(messages).map((one) => ({
-        ...arcOf(one, messages, layout),
-        half: (one.entries?.length ? 0.9 * Math.min(4, one.entries.length) : 0.3 * labelOf(one).length + 0.6) * em,
-      }))
+      const labels = lastSaid(messages).map((one) => {
+        const { x, y } = arcOf(one, messages, layout)
+        const half =
+          (one.entries?.length ? 0.9 * Math.min(4, one.entries.length) : 0.3 * labelOf(one).length + 0.6) * em
+        // What is lost rests beside the gap, on its sender's side.
+        const side = one.isLost ? Math.sign((layout.centres.get(one.from) ?? 0) - x) : 0
+        return { x: x + side * (half + 0.75 * em), y, half }
+      })
       const overlaps = labels.filter((a) =>
         labels.some((b) => a !== b && Math.abs(a.x - b.x) < a.half + b.half && Math.abs(a.y - b.y) < 1.4 * em),
       )

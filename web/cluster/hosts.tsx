@@ -72,6 +72,11 @@ const Workers = memo(({ hosts, chosen, onChoose }: Choice & Pick<Scene, "hosts">
           {name} {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
         </span>
         <Tasks host={host} named_max={isDense ? 0 : 8} />
+        {host.stored?.map((line) => (
+          <span key={line} class="faint stored">
+            {line}
+          </span>
+        ))}
       </button>
     )
   }

@@ -131,8 +131,12 @@ export class PageCluster {
       const { log = [], term, commit, lastIndex } = this.#lastSeen.get(manager.name) ?? manager
       return { ...manager, log, term, commit, lastIndex }
     })
+    const scene = sceneOf(status, containers)
     return {
-      ...sceneOf(status, containers),
+      ...scene,
+      hosts: scene.hosts.map((view) =>
+        view.kind === "outside" ? { ...view, stored: storedOn(world.host(view.name)) } : view,
+      ),
       managers,
       speed,
       isSlow,
@@ -173,6 +177,13 @@ export class PageCluster {
     }
   }
 }
+
+const storedOn = (host: Host | undefined): ReadonlyArray<string> => [
+  ...(host?.engine.images() ?? []).flatMap(({ References }) =>
+    References.map((tag) => `image ${tag.replace(/:latest$/, "")}`),
+  ),
+  ...(host?.engine.volumes() ?? []).map(({ Name }) => `volume ${Name.slice(0, 24)}`),
+]
 
 /** `withTasks`: no manager is there to tell of them. */
 function containersOf(host: Host, withTasks: boolean): ReadonlyArray<TaskView> {

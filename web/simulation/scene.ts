@@ -35,6 +35,8 @@ export interface HostView {
   readonly availability: "active" | "pause" | "drain"
   /** And containers that belong to no service. */
   readonly tasks: ReadonlyArray<TaskView>
+  /** Outside a swarm: "image nginx", "volume notes". */
+  readonly stored?: ReadonlyArray<string>
 }
 
 export interface TaskView {

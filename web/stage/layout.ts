@@ -105,7 +105,7 @@ export function arcOf(message: Message, among: ReadonlyArray<Message>, { sizes, 
   const [start, end, base] = [from + shift, to - shift, sizes.top - 2]
   if (message.isLost) {
     const x = gaps.find((gap) => (gap - from) * (gap - to) < 0) ?? (from + to) / 2
-    const y = base - arc * (to > from ? 1 : 0.85)
+    const y = base - arc
     return { path: `M${start} ${base}Q${start} ${y} ${x} ${y}`, x, y }
   }
   const pull = base - (arc * level) / 0.75
