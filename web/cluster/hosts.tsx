@@ -32,7 +32,13 @@ const Managers = memo(
   }: Choice & { readonly picture: Picture; readonly hosts: Scene["hosts"]; readonly traffic: Scene["traffic"] }) => {
     const detailsOf = (name: string) => {
       const host = hosts.find((one) => one.name === name)
-      return host && { note: name, description: describeTasks(host), foot: <Tasks host={host} named_max={4} /> }
+      return (
+        host && {
+          note: name,
+          description: describeTasks(host),
+          foot: <Tasks host={host} named_max={rest.picture.members.length > 3 ? 2 : 4} />,
+        }
+      )
     }
     return (
       <Board

@@ -87,8 +87,14 @@ export function sceneOf(
     availability: node?.Spec.Availability ?? "active",
     tasks: [...(byNode.get(node?.ID ?? "") ?? []), ...(containers.get(name) ?? [])],
   })
-  // A host that has left, or has joined again, is still listed as a node: the newest one counts.
-  const byName = new Map(nodes.map((node) => [node.Description.Hostname, node]))
+  // A simulated host that has left, or has joined again, is still listed as a node: the newest one counts.
+  const byName = new Map<string, Node>()
+  for (const node of nodes.filter(({ ID }) => !managers.some(({ nodeId }) => nodeId === ID))) {
+    const { Hostname } = node.Description
+    // Real hosts may share a name.
+    const isTaken = byName.has(Hostname) || managers.some(({ name }) => name === Hostname)
+    byName.set(isTaken && !simulation ? node.ID : Hostname, node)
+  }
   const others = [...new Set([...byName.keys(), ...outside, ...down, ...containers.keys()])]
     .filter((name) => name !== "" && !managers.some((manager) => manager.name === name))
     .sort(naturalOrder.compare)

@@ -109,9 +109,13 @@ export function arcOf(message: Message, among: ReadonlyArray<Message>, { sizes, 
     return { path: `M${start} ${base}Q${start} ${y} ${x} ${y}`, x, y }
   }
   const pull = base - (arc * level) / 0.75
-  // In a wide fan the tops of the arcs are too close together: labels move towards its open end.
+  // In a wide or flat fan the tops of the arcs are too close together: labels move towards its open end.
   const uses = (name: string): number => among.filter((one) => one.from === name || one.to === name).length
-  const t = 0.5 + (spans.length > 3 ? 0.2 * Math.sign(uses(message.from) - uses(message.to)) : 0)
+  const t =
+    0.5 +
+    (spans.length > 3 || arc < 1.5 * sizes.text * spans.length
+      ? 0.2 * Math.sign(uses(message.from) - uses(message.to))
+      : 0)
   return {
     path: `M${start} ${base}C${start} ${pull} ${end} ${pull} ${end} ${base}`,
     x: start + (end - start) * t * t * (3 - 2 * t),
