@@ -1,2 +1,10 @@
 /** Tests that pass with a real engine and not with a simulated one, and why. docs/containers.md lists the reasons. */
-export const differences: ReadonlyArray<readonly [tests: RegExp, reason: string]> = []
+export const differences: ReadonlyArray<readonly [tests: RegExp, reason: string]> = [
+  [/should set security options/, "security options have no effect"],
+  [/test_create_plugin/, "plugins are installed, not created"],
+  [/#checkAuth should fail/, "registries outside the simulation take every password"],
+  [
+    /#constructors should (use specific cert|not send Promise)/,
+    "the test needs a Unix socket, and a simulated host has a port",
+  ],
+]

@@ -155,7 +155,8 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     const text = `joining network namespace of container: No such container: ${mode.slice("container:".length)}`
     return yield* Effect.fail(apiError(409, text))
   }
-  const whole = owner ? { ...asked, hostname: hostnameOf(owner) } : asked
+  const labels = { ...engine.image(String(body.Image))?.Settings.Labels, ...asked.labels }
+  const whole = { ...asked, labels, ...(owner && { hostname: hostnameOf(owner) }) }
   yield* engine.request({ op: "create", containerId, container: whole, settings, files })
   return json({ Id: containerId, Warnings: hostConfigWarnings(host) }, 201)
 })
@@ -311,14 +312,16 @@ const begin = Effect.fnUntraced(function* (engine: LocalEngine, { Id }: Simulate
 
 /** The headers go out at once, the answer when the container has ended, or is gone. */
 const wait = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
-  const { Id, State } = yield* find(engine, call)
+  const { Id } = yield* find(engine, call)
   const condition = call.query("condition")
   const exitCode =
     condition === "next-exit"
       ? engine.nextExit(Id)
       : condition === "removed"
         ? engine.removed(Id)
-        : Effect.map(engine.ended(Id), (ended) => ended?.State.ExitCode ?? State.ExitCode)
+        : Effect.flatMap(engine.ended(Id), (ended) =>
+            ended ? Effect.succeed(ended.State.ExitCode) : engine.removed(Id),
+          )
   const answer = Effect.map(exitCode, (StatusCode) => Buffer.from(`${JSON.stringify({ StatusCode })}\n`))
   return streamed(Stream.fromEffect(answer), "application/json")
 })

@@ -7,6 +7,7 @@ import { choiceOf, pruneSwarmNetworks, wordOf } from "../../../nodes/api/prune.t
 import { json } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../nodes/api/route.ts"
 import { isUp } from "../engine/container.ts"
+import { sizeOf } from "../files/layer-archive.ts"
 import { pruneBuildCache } from "./build-cache.ts"
 import { layersSize } from "./image-render.ts"
 import { askImages } from "./image-request.ts"
@@ -37,8 +38,9 @@ const pruneContainers = Effect.fnUntraced(function* (gateway: Gateway, engine: L
     .containers()
     .filter(({ State }) => !isUp(State))
     .filter(({ Created, Request }) => chosen({ Created, Labels: Request.labels }))
+  const SpaceReclaimed = removed.reduce((sum, one) => sum + sizeOf(engine.changes(one)), 0)
   for (const { Id } of removed) yield* engine.request({ op: "remove", containerId: Id })
-  return json({ ContainersDeleted: orNull(removed.map(({ Id }) => Id)), SpaceReclaimed: 0 })
+  return json({ ContainersDeleted: orNull(removed.map(({ Id }) => Id)), SpaceReclaimed })
 })
 
 /** Images without a name; with `dangling=false` all that no container is made of. */

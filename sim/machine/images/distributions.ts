@@ -16,8 +16,8 @@ export interface Distribution {
   readonly groups: string
 }
 
-const busybox = `${applets.join(" ")} netstat nsenter ifconfig clear`
-const gnu = `${coreutils} dash nsenter clear usermod groupmod chpasswd perl`
+const busybox = `${applets.join(" ")} arch netstat nsenter ifconfig clear`
+const gnu = `${coreutils} arch dash nsenter clear usermod groupmod chpasswd perl`
 
 const debian: Distribution = {
   id: "debian",

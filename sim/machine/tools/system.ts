@@ -173,6 +173,7 @@ export const systemTools: ReadonlyMap<string, Program> = new Map([
   ["umount", tool(mount)],
   ...accountTools,
   ["uname", told(uname)],
+  ["arch", told(() => "x86_64\n")],
   ["nproc", told(({ kernel }) => `${Math.max(1, Math.ceil(kernel.cpus))}\n`)],
   ["date", tool(date, ["d", "date", "D", "r"])],
   [

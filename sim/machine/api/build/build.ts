@@ -13,6 +13,10 @@ export interface BuildOptions {
   readonly args: ReadonlyMap<string, string>
   readonly labels: Readonly<Record<string, string>>
   readonly noCache: boolean
+  /** If there are any, the only images whose steps are taken from the cache. */
+  readonly cacheFrom?: ReadonlyArray<string>
+  /** Of the containers that run its commands. */
+  readonly hostConfig?: { readonly NetworkMode: string; readonly ExtraHosts: ReadonlyArray<string> }
   /** Takes containers away whose command has succeeded. */
   readonly removes: boolean
   /** Those too whose command has failed. */

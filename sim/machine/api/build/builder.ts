@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import { randomBytes } from "../../../../core/platform/crypto.ts"
-import type { ImageSettings } from "../../engine/image.ts"
+import type { ImageSettings, SimulatedImage } from "../../engine/image.ts"
 import { pairOf } from "../../engine/options.ts"
 import { partsOf } from "../../files/entry.ts"
 import type { Layer } from "../../files/layer.ts"
@@ -117,13 +117,19 @@ export class Builder {
 
   /** Takes the image that an earlier build has made of the same step. */
   #cached({ id }: StageState, created_by: string): string | undefined {
-    const { engine, noCache, tell } = this.#build
+    const { engine, noCache, cacheFrom = [], tell } = this.#build
+    const ancestry = (name: string): ReadonlyArray<SimulatedImage> => {
+      const image = engine.image(name)
+      return image ? [image, ...ancestry(image.Parent)] : []
+    }
     const found = noCache
       ? undefined
-      : engine.images().find(({ Parent, File: { history = [] } }) => {
-          const isChild = id === "" ? Parent === "" && history.length === 1 : Parent === id
-          return isChild && history.at(-1)?.created_by === created_by
-        })
+      : (cacheFrom.length > 0 ? cacheFrom.flatMap(ancestry) : engine.images()).find(
+          ({ Parent, File: { history = [] } }) => {
+            const isChild = id === "" ? Parent === "" && history.length === 1 : Parent === id
+            return isChild && history.at(-1)?.created_by === created_by
+          },
+        )
     if (found) tell({ type: "cached" })
     return found?.Id
   }

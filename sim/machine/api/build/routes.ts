@@ -8,7 +8,8 @@ import { parseJson } from "../../../../nodes/api/decode.ts"
 import { objectAt } from "../../../../nodes/api/json.ts"
 import { progressLine, streamed } from "../../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../../nodes/api/route.ts"
-import { bytesOf } from "../../files/bytes.ts"
+import { bytesOf, textOf } from "../../files/bytes.ts"
+import type { Folder } from "../../files/entry.ts"
 import { merge } from "../../files/layer.ts"
 import { layerOf } from "../../files/layer-archive.ts"
 import { newReference } from "../image-request.ts"
@@ -16,7 +17,7 @@ import type { LocalEngine } from "../local-engine.ts"
 import { uploadOf } from "../upload.ts"
 import type { BuildOptions } from "./build.ts"
 import { Builder } from "./builder.ts"
-import { filesIn } from "./copy.ts"
+import { filesIn, findSources } from "./copy.ts"
 import { parseDockerfile, targetStage } from "./dockerfile.ts"
 import { progressOf } from "./progress.ts"
 
@@ -41,6 +42,21 @@ function passwordsOf(header: string | undefined): ReadonlyMap<string, string> {
     () => ({}),
   )
   return new Map(Object.entries(objectAt(read)).map(([server, one]) => [server, encodeAuth(one)]))
+}
+
+/** Clients send these two even if they are ignored. */
+function withoutIgnored(context: Folder, dockerfile: string): Folder {
+  const patterns = context.entries.get(".dockerignore")
+  if (patterns?.type !== "file") return context
+  const lines = textOf(patterns.data)
+    .split("\n")
+    .map((line) => line.trim())
+  const fits = (line: string, name: string) =>
+    findSources(context, line.replace(/^!?(\*\*\/)?/, ""), true).some((one) => one.name === name)
+  const ignored = [bytesOf(dockerfile), ".dockerignore"].filter(
+    (name) => lines.findLast((line) => fits(line, name))?.startsWith("!") === false,
+  )
+  return merge([new Map(ignored.map((name) => [`/${name}`, undefined]))], context)
 }
 
 const build = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
@@ -69,8 +85,10 @@ const build = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
     )
   const options: BuildOptions = {
     dockerfile,
-    context,
+    context: withoutIgnored(context, name),
     target,
+    cacheFrom: [(yield* fromAnswer(parseJson(call.query("cachefrom") || "[]"))) ?? []].flat().map(String),
+    hostConfig: { NetworkMode: call.query("networkmode") ?? "", ExtraHosts: call.queries("extrahosts") },
     args: new Map(yield* texts("buildargs")),
     labels: Object.fromEntries(yield* texts("labels")),
     noCache: call.flag("nocache"),

@@ -32,7 +32,7 @@ export const runStep = (
     const known = new Set((state.settings.Env ?? []).map((pair) => pair.replace(/=.*$/s, "")))
     const Env = args.filter((pair) => !known.has(pair.replace(/=.*$/s, "")))
     const { containerId, exitCode } = yield* runCommand(engine, {
-      config: { Image: state.id, Cmd: line, Env },
+      config: { Image: state.id, Cmd: line, Env, ...(build.hostConfig && { HostConfig: build.hostConfig }) },
       begun: (id) => tell({ type: "running", containerId: id }),
       heard: (print) => tell({ type: "output", ...print }),
     })

@@ -84,9 +84,17 @@ test("a plugin's driver makes volumes while it is enabled", async () => {
 })
 
 test("ADD of a URL gives a file that says what it stands for", async () => {
-  const body = pack([["Dockerfile", file("FROM alpine\nADD https://example.com/a/b.txt?c /tmp/\n")]])
+  const body = pack([["Dockerfile", file("FROM alpine\nLABEL a=b\nADD https://example.com/a/b.txt?c /tmp/\n")]])
   await (await fetch(`${url}/build?t=added`, { method: "POST", body: new Uint8Array(body) })).text()
   expect(await run("added", "stat -c %a /tmp/*; cat /tmp/b.txt", { Image: "added" })).toMatch(
     /^600\n# Downloads are not simulated/,
   )
+  expect((await get("/containers/added/json")).body).toMatchObject({ Config: { Labels: { a: "b" } } })
+})
+
+test("who waits for a container that removes itself gets its exit code", async () => {
+  await start("gone", { Cmd: ["sleep", "1000d"], HostConfig: { AutoRemove: true } })
+  const waiting = await fetch(`${url}/containers/gone/wait`, { method: "POST" })
+  await post("/containers/gone/kill")
+  expect(await waiting.json()).toEqual({ StatusCode: 137 })
 })
