@@ -7,7 +7,7 @@ import type { Call } from "../../../nodes/api/route.ts"
 /** Members of what an engine's requests send about containers (moby api/types/container, network, mount and registry). */
 const members =
   "Aliases Annotations AttachStderr AttachStdin AttachStdout AutoRemove BindOptions Binds CapAdd CapDrop CgroupParent CgroupnsMode Cmd Config " +
-  "ConsoleSize Container CpuPeriod CpuQuota CpuShares CpusetCpus CpusetMems CreateMountpoint Detach DetachKeys DeviceRequests Devices Dns DnsOptions DnsSearch " +
+  "ConsoleSize Container CpuPeriod CpuQuota CpuRealtimePeriod CpuRealtimeRuntime CpuShares CpusetCpus CpusetMems CreateMountpoint Detach DetachKeys DeviceRequests Devices Dns DnsOptions DnsSearch " +
   "Domainname Driver DriverConfig DriverOpts EndpointConfig EndpointsConfig Entrypoint Env ExposedPorts ExtraHosts Force GroupAdd Healthcheck " +
   "HostConfig HostIp HostPort Hostname IPAMConfig IPv4Address IPv6Address Image Init Interval IpcMode Isolation Labels Links LogConfig MacAddress " +
   "MaximumRetryCount Memory MemoryReservation MemorySwap Mode Mounts Name NanoCpus NetworkMode NetworkingConfig NoCopy OomKillDisable OomScoreAdj OpenStdin " +
