@@ -30,6 +30,7 @@ const begun = Math.floor(Date.now() / 1_000) * 1_000
 for (const script of [
   "node_modules/typescript/bin/tsc -p tsconfig.build.json",
   "tools/compile-schemas.mjs",
+  "tools/runtimes.mjs",
   "tools/bundle.mjs",
 ]) {
   const { status } = spawnSync(process.execPath, script.split(" "), { cwd: root, stdio: "inherit" })

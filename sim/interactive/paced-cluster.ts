@@ -23,6 +23,9 @@ const maxSleep_ms = 10
 /** Longest wall-clock time to catch up with. After a suspended laptop or a debugger, missed time is skipped. */
 const maxCatchUp_ms = 2_000
 
+/** Longest wall-clock time for events before requests get their turn. */
+const maxTurn_ms = 15
+
 /** Runs a session in real time: its virtual clock follows the wall clock, `speed` times as fast. */
 export class PacedCluster {
   readonly session: LiveSession
@@ -31,7 +34,7 @@ export class PacedCluster {
   #speed: number
   #paused = false
   #wall: number | undefined
-  /** Fraction of a virtual millisecond that is still to pass. */
+  /** Virtual time that is still to pass. */
   #remainder_ms = 0
 
   /** `coming`: what is still to be done to it by itself. */
@@ -76,15 +79,22 @@ export class PacedCluster {
     }
   })
 
-  /** Runs all events that are due by now. */
-  readonly catchUp: Effect.Effect<void> = Effect.map(Clock.currentTimeMillis, (wall) => {
-    const passed = Math.min(wall - (this.#wall ?? wall), maxCatchUp_ms)
-    this.#wall = wall
-    this.#remainder_ms += Math.max(0, passed) * this.speed
-    const whole = Math.floor(this.#remainder_ms)
-    this.#remainder_ms -= whole
-    if (whole > 0) this.#sequel.runUntil(this.cluster.now + whole)
-  })
+  /** Runs the events that are due by now, for one turn: a simulation that has too much to do falls behind, and its APIs still answer. */
+  readonly catchUp: Effect.Effect<void> = Clock.clockWith((clock) =>
+    Effect.sync(() => {
+      const wall = clock.currentTimeMillisUnsafe()
+      const passed = Math.max(0, wall - (this.#wall ?? wall))
+      this.#wall = wall
+      this.#remainder_ms = Math.min(this.#remainder_ms + passed * this.speed, maxCatchUp_ms * this.speed + (this.#remainder_ms % 1))
+      const from = this.cluster.now
+      const until = from + Math.floor(this.#remainder_ms)
+      if (until === from) return
+      let hasTime = true
+      while (hasTime && this.#sequel.runNext(until)) hasTime = clock.currentTimeMillisUnsafe() < wall + maxTurn_ms
+      if (hasTime) this.#sequel.runUntil(until)
+      this.#remainder_ms -= this.cluster.now - from
+    }),
+  )
 
   /** Sends a request to a host's manager, as a client of its API does. */
   request(host: Host, request: ControlRequest): Effect.Effect<unknown, ApiError> {
@@ -152,7 +162,7 @@ export class PacedCluster {
   #untilNext(): Millis {
     const { nextAt, now } = this.cluster.world.queue
     if (nextAt === undefined || this.#paused) return maxSleep_ms
-    return Math.min(maxSleep_ms, Math.max(1, (nextAt - now) / this.#speed))
+    return Math.min(maxSleep_ms, Math.max(1, (nextAt - now - this.#remainder_ms) / this.#speed))
   }
 }
 

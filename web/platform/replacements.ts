@@ -17,6 +17,8 @@ const replaced: Readonly<Record<string, string>> = {
   "sim/machine/api/buildkit/old-clients.ts": "buildkit.ts",
   "sim/machine/api/routes.ts": "engine-routes.ts",
   "sim/machine/api/host-folders.ts": "host-folders.ts",
+  "sim/machine/runtimes/asset-files.ts": "asset-files.ts",
+  "sim/machine/runtimes/npm/host-packages.ts": "host-packages.ts",
   "nodes/api/connections.ts": "connections.ts",
   "cli/container/archive.ts": "archive.ts",
   "cli/container/unpack.ts": "archive.ts",

@@ -1,6 +1,7 @@
 import { repositoryOf } from "../engine/image-name.ts"
 import type { Application, StreamServer } from "./application.ts"
 import { mongo } from "./mongo.ts"
+import { postgresServer } from "./postgres-wire.ts"
 import { redis, redisServer } from "./redis/server.ts"
 import { registry } from "./registry.ts"
 import { sqlServer } from "./sql/server.ts"
@@ -22,7 +23,10 @@ const applications: ReadonlyMap<string, Application> = new Map<string, Applicati
   ["dockersamples/examplevotingapp_worker", worker],
 ])
 
-const streamServers: ReadonlyMap<string, StreamServer> = new Map([["redis", redisServer]])
+const streamServers: ReadonlyMap<string, StreamServer> = new Map([
+  ["redis", redisServer],
+  ["postgres", postgresServer],
+])
 
 /** The protocol of an image's application, if that is not HTTP. */
 export const streamServerOf = (reference: string): StreamServer | undefined =>

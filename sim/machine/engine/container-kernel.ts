@@ -69,6 +69,7 @@ export function bootKernel(
       contentsOf(baseOf(container)).mayHave(name, kernel.files, isLoose(container))
         ? (knownProgram(name.replace(/^.*\//, "")) ?? other)
         : undefined,
+    hasAllFiles: hasAllFiles(container),
     server: {
       startup_ms:
         container.Defect === undefined
@@ -87,6 +88,13 @@ export function bootKernel(
   })
   return kernel
 }
+
+/** Its image brings no application of its own, and it is no task that mounts what only a real host would have. */
+const hasAllFiles = (container: SimulatedContainer): boolean =>
+  /^(node|python|alpine|debian|ubuntu)([:@]|$)/.test(baseOf(container)) &&
+  (container.Settings !== undefined ||
+    container.Base !== undefined ||
+    !container.Request.spec.ContainerSpec?.Mounts?.length)
 
 /** The files of a container, with all that is mounted there. */
 export function containerFiles(

@@ -77,6 +77,14 @@ export class ContainerServers {
     const run = runtime.run(container.Id)
     const listener = port === undefined ? undefined : run?.kernel?.ports.find(port, from)
     if (listener) return { ...names, open: () => listener.connect(from) }
+    // What a user has built does not pass for running.
+    const program = container.Base === undefined ? undefined : run?.kernel?.standsFor
+    if (program && applicationOf(baseOf(container)) === undefined)
+      return {
+        ...names,
+        page: () =>
+          `Hostname: ${names.hostname}\nName: ${names.name}\n${program} is not simulated: this page stands for its answer.\n`,
+      }
     const protocol = run?.serves(clock()) && streamServerOf(baseOf(container))
     return {
       ...names,

@@ -19,6 +19,7 @@ const texts = {
   EPIPE: "Broken pipe",
   EROFS: "Read-only file system",
   ESRCH: "No such process",
+  EXDEV: "Invalid cross-device link",
 } as const
 
 export type ErrorCode = keyof typeof texts

@@ -30,6 +30,8 @@ export interface KernelOptions {
   readonly network: () => NetworkSandbox | undefined
   /** What stands for a program that is not there; by default nothing does. */
   readonly missing?: (name: string) => Program | undefined
+  /** As `System` has it. Default: true. */
+  readonly hasAllFiles?: boolean
   /** How servers behave. */
   readonly server?: {
     readonly startup_ms: Millis
@@ -73,6 +75,7 @@ export class Kernel implements System<Process> {
   #endedCpu_ms = 0
   cpus: number
   memoryLimit: number
+  standsFor: string | undefined
 
   constructor(options: KernelOptions) {
     this.#options = options
@@ -105,6 +108,14 @@ export class Kernel implements System<Process> {
   get listeningPorts(): System<Process>["listeningPorts"] {
     const ports = new Set(this.listens(this.now, true) ? this.#options.server?.ports : [])
     return [...this.ports.list(), ...[...ports].map((port) => ({ address: "0.0.0.0", port }))]
+  }
+
+  get hasAllFiles(): boolean {
+    return this.#options.hasAllFiles ?? true
+  }
+
+  get unsimulated(): Program {
+    return this.#options.program("")
   }
 
   get hostname(): string {

@@ -28,6 +28,8 @@ export abstract class OpenFile {
   readonly queue = new WaitQueue()
   #holders = 0
   #unread = ""
+  /** `isReadable` has seen the end, which a terminal tells only once. */
+  #isAtEnd = false
 
   /** At most so much of what there is; "" at its end; undefined: nothing yet. */
   protected abstract read(max: number): string | undefined
@@ -41,11 +43,27 @@ export abstract class OpenFile {
     return undefined
   }
 
+  /** Whether a read would not wait. */
+  get isReadable(): boolean {
+    if (this.#unread !== "" || this.#isAtEnd) return true
+    const data = this.read(pipe_max)
+    this.#unread = data ?? ""
+    this.#isAtEnd = data === ""
+    return data !== undefined
+  }
+
+  /** Whether a write would take something, or fail. */
+  get isWritable(): boolean {
+    return true
+  }
+
   /** As `read`, but first what was put back. */
   take(max: number): string | undefined {
     const data = this.#unread.slice(0, max)
     this.#unread = this.#unread.slice(max)
-    return data || this.read(max)
+    if (data !== "" || !this.#isAtEnd) return data || this.read(max)
+    this.#isAtEnd = false
+    return ""
   }
 
   /** Puts back what was taken too much: the next reader gets it. */
@@ -94,6 +112,10 @@ class PipeEnd extends OpenFile {
     this.#pipe.length -= taken.length
     this.other?.queue.wake()
     return taken
+  }
+
+  override get isWritable(): boolean {
+    return this.#pipe.length < pipe_max || !this.#pipe.readers
   }
 
   write(data: string): number {

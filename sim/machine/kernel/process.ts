@@ -18,6 +18,9 @@ export type Program = (process: Process, args: ReadonlyArray<string>) => Run<num
 const commandsPerMs = 1_000
 /** The part of its time so far that a busy process runs on before it is looked at again: what never ends costs ever less. */
 const patience = 0.05
+/** The same for an interpreter, once it has computed so long without waiting. */
+const computingPatience = 0.01
+const fullSpeed_ms = 3_000
 
 /** One process of a simulated container, and the system calls of its program. Those that are not generators never wait. */
 export class Process implements Sleeper {
@@ -54,6 +57,7 @@ export class Process implements Sleeper {
   /** Bytes that it holds. */
   memory = 0
   #cpu_ms = 0
+  #cpuAtRest_ms = 0
   /** It computes, and is not looked at until then. */
   #busy: { readonly from: Instant; readonly end: Instant; readonly used: Millis } | undefined
   #run: Run<number> | undefined
@@ -261,8 +265,13 @@ export class Process implements Sleeper {
 
   /** Waits until something happens to it: a signal that it catches, the end of a child. */
   *pause(): Run<void> {
-    this.#childEnded.add(this)
+    this.watchChildren()
     yield* this.#wait(undefined)
+  }
+
+  /** Its next wait ends when a child does. */
+  watchChildren(): void {
+    this.#childEnded.add(this)
   }
 
   /** Waits for a child's end. `interruptible`: a signal that is caught ends the wait, with undefined. */
@@ -279,9 +288,25 @@ export class Process implements Sleeper {
   *step(commands = 1): Run<void> {
     this.#commands += commands
     if (this.#commands < 2 * commandsPerMs) return
-    const { now, cpus } = this.kernel
+    const { now } = this.kernel
     const used = Math.max(this.#commands / commandsPerMs, Math.ceil((now - this.#busySince) * patience))
     this.#commands = 0
+    yield* this.#use(used)
+  }
+
+  /** As `step`, for an interpreter, whose honest computations may take seconds. */
+  compute(used_ms: Millis): Run<void> {
+    return this.#use(Math.max(used_ms, Math.ceil((this.#cpu_ms - this.#cpuAtRest_ms - fullSpeed_ms) * computingPatience)))
+  }
+
+  /** It has not been in an endless loop so far. */
+  progress(): void {
+    this.#busySince = this.kernel.now
+    this.#cpuAtRest_ms = this.#cpu_ms
+  }
+
+  *#use(used: Millis): Run<void> {
+    const { now, cpus } = this.kernel
     const sharers = 1 + this.kernel.processes.filter((one) => one.#busy).length
     const end = now + Math.ceil(used / Math.min(1, cpus / sharers))
     this.#busy = { from: now, end, used }
@@ -364,7 +389,7 @@ export class Process implements Sleeper {
   *#wait(until: Instant | undefined): Run<void> {
     const { now } = this.kernel
     yield until
-    if (this.kernel.now > now) this.#busySince = this.kernel.now
+    if (this.kernel.now > now) this.progress()
   }
 }
 

@@ -56,6 +56,10 @@ export class Socket extends OpenFile {
     return data
   }
 
+  override get isWritable(): boolean {
+    return this.#peer.#received.length < window
+  }
+
   write(data: string): number {
     if (this.#isShutDown || this.#peer.#isClosed) throw new SystemError("EPIPE")
     const taken = data.slice(0, Math.max(0, window - this.#peer.#received.length))
@@ -134,6 +138,10 @@ export class Listener extends OpenFile {
     else this.#backlog.push(server)
     this.queue.wake(true)
     return client
+  }
+
+  override get isReadable(): boolean {
+    return this.#backlog.length > 0
   }
 
   /** Undefined: nobody waits. */

@@ -37,6 +37,12 @@ export interface System<P> {
   readonly memory: number
   readonly memoryLimit: number
   readonly processes: ReadonlyArray<P>
+  /** False: the real container may have files that this one lacks, so that a missing script is nobody's mistake. */
+  readonly hasAllFiles: boolean
+  /** What stands for a program that is not simulated. */
+  readonly unsimulated: LoadedProgram<P>["program"]
+  /** The program for which a server stands that only tells its names. */
+  standsFor: string | undefined
   readonly ports: PortTable
   /** Those of its processes, and those at which a server listens that has no socket. */
   readonly listeningPorts: ReadonlyArray<{ readonly address: string; readonly port: number }>

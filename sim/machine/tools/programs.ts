@@ -5,6 +5,7 @@ import { isQuestion } from "../engine/options.ts"
 import { applets } from "../files/image-files.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
 import { packageManagers } from "../packages/managers.ts"
+import { runtimePrograms } from "../runtimes/programs.ts"
 import { serverPrograms } from "../servers/servers.ts"
 import { server } from "../servers/stand-in.ts"
 import { builtins } from "../shell/builtins.ts"
@@ -74,6 +75,7 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   const isOwn = !ends && first.pid === 1 && !args.some(isQuestion) && !shortLived.test(name)
   if (isOwn && servers.has(name)) return yield* server(process, args)
   yield* complain(process, `not simulated: ${isOwn ? "it runs until it is stopped" : "its work counts as done"}`)
+  if (isOwn) process.kernel.standsFor = name
   return isOwn ? yield* server(process, args) : 0
 }
 
@@ -132,6 +134,7 @@ const programs: ReadonlyMap<string, Program> = new Map([
   ...["grep", "egrep", "fgrep"].map((name) => [name, tool(grep, "efmABC")] as const),
   ...["sh", "ash", "bash", "dash"].map((name) => [name, shell] as const),
   ...packageManagers,
+  ...runtimePrograms,
   ...loadTools,
   ["awk", awk],
   ["sed", sed],

@@ -2,6 +2,8 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { randomBytes } from "../../../../core/platform/crypto.ts"
 import type { Print } from "../../engine/program.ts"
+import { bytesOf } from "../../files/bytes.ts"
+import { installsPackages, offerFolder, offerFor } from "../../runtimes/npm/offer.ts"
 import { containerName } from "../container-name.ts"
 import { readCreateBody } from "../create-body.ts"
 import { askImages } from "../image-request.ts"
@@ -94,7 +96,9 @@ export const runCommand = (
         message: `${cannotStart}exec: "${config.Cmd[0]}": stat ${config.Cmd[0]}: no such file or directory`,
       })
     }
-    const { container, settings } = readCreateBody(name, { ...config, Entrypoint: [""] }, [])
+    const command = config.Cmd.join(" ")
+    const offer = installsPackages(command) ? { Volumes: { [offerFolder]: {} } } : undefined
+    const { container, settings } = readCreateBody(name, { ...config, ...offer, Entrypoint: [""] }, [])
     const created = yield* engine.request({
       op: "create",
       containerId,
@@ -107,6 +111,12 @@ export const runCommand = (
     const stop = engine.listen(containerId, heard)
     const exitCode = yield* Effect.gen(function* () {
       if (files) yield* engine.request({ op: "extract", containerId, path: "/", archive: files })
+      const made = offer && engine.containers().find(({ Id }) => Id === containerId)
+      if (made) {
+        const directory = container.spec.ContainerSpec?.Dir || made.Defaults?.WorkingDir || "/"
+        const archive = yield* offerFor(command, engine.files(made), bytesOf(directory))
+        yield* engine.request({ op: "extract", containerId, path: offerFolder, archive })
+      }
       const started = yield* engine.request({ op: "start", containerId })
       if (Result.isFailure(started)) return yield* Effect.fail({ message: started.failure.message })
       return (yield* engine.ended(containerId))?.State.ExitCode ?? 137

@@ -1,0 +1,170 @@
+import { SystemError } from "../files/error.ts"
+import type { Socket } from "../kernel/socket.ts"
+import type { StreamHost, StreamServer } from "./application.ts"
+import type { SqlFailure } from "./sql/catalog.ts"
+import { loginError, runSql, type SqlResult } from "./sql/database.ts"
+
+const typeIds: Readonly<Record<string, number>> = {
+  bool: 16,
+  int8: 20,
+  int4: 23,
+  json: 114,
+  float8: 701,
+  timestamp: 1114,
+  numeric: 1700,
+}
+const textType = 25
+const protocol3 = 3 << 16
+const message_max = 16 * 2 ** 20
+
+const int16 = (value: number): string => String.fromCharCode((value >> 8) & 255, value & 255)
+const int32 = (value: number): string => int16(value >> 16) + int16(value)
+
+/** The fields of a message, one after the other. */
+class Fields {
+  #left: string
+
+  constructor(data: string) {
+    this.#left = data
+  }
+
+  bytes(length: number): string {
+    const taken = this.#left.slice(0, length)
+    this.#left = this.#left.slice(length)
+    return taken
+  }
+
+  integer(length: 2 | 4): number {
+    return [...this.bytes(length)].reduce((value, byte) => (value << 8) | byte.charCodeAt(0), 0)
+  }
+
+  text(): string {
+    return this.bytes(this.#left.indexOf("\0") + 1).slice(0, -1)
+  }
+}
+
+/** One connection to a Postgres: its frontend/backend protocol 3.0, with simple and extended queries, all values as text. */
+class PostgresClient {
+  readonly #socket: Socket
+  readonly #server: StreamHost
+  readonly #statements = new Map<string, string>()
+  #received = ""
+  #login: { readonly user: string; readonly database: string } | undefined
+  #isAdmitted = false
+  #portal: { sql: string; parameters: ReadonlyArray<string | null>; isDescribed: boolean } | undefined
+  /** An extended query has failed: messages are skipped until Sync. */
+  #skips = false
+
+  constructor(socket: Socket, server: StreamHost) {
+    this.#socket = socket
+    this.#server = server
+  }
+
+  take(data: string): void {
+    this.#received += data
+    for (;;) {
+      // Messages before the login have no type.
+      const at = this.#login ? 1 : 0
+      const length = this.#received.length < at + 4 ? 4 : new Fields(this.#received.slice(at, at + 4)).integer(4)
+      if (data === "" || length < 4 || length > message_max) break
+      if (this.#received.length < at + length) return
+      const [type, body] = [this.#received.slice(0, at), this.#received.slice(at + 4, at + length)]
+      this.#received = this.#received.slice(at + length)
+      try {
+        if (this.#isAdmitted) this.#handle(type, new Fields(body))
+        else this.#admit(type, new Fields(body))
+      } catch (error) {
+        if (!(error instanceof SystemError)) throw error
+        this.#fail({ code: "58030", message: `could not write to file: ${error.message}` }, "FATAL")
+      }
+    }
+    this.#socket.close()
+  }
+
+  #admit(type: string, fields: Fields): void {
+    const host = this.#server.host()
+    if (this.#login === undefined) {
+      // It asks for encryption.
+      if (fields.integer(4) !== protocol3) return void this.#socket.send("N")
+      const given = new Map<string, string>()
+      for (let name = fields.text(); name !== ""; name = fields.text()) given.set(name, fields.text())
+      const user = given.get("user") ?? ""
+      this.#login = { user, database: given.get("database") || user }
+      if (host.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust") return void this.#send("R", int32(3))
+    }
+    const refusal = loginError(host, "postgres", { ...this.#login, password: type === "p" ? fields.text() : "" })
+    if (refusal) return void this.#fail(refusal, "FATAL")
+    this.#isAdmitted = true
+    this.#send("R", int32(0))
+    const settings = {
+      server_version: host.env.get("PG_VERSION") ?? "17.7",
+      client_encoding: "UTF8",
+      DateStyle: "ISO, MDY",
+      standard_conforming_strings: "on",
+    }
+    for (const pair of Object.entries(settings)) this.#send("S", `${pair.join("\0")}\0`)
+    this.#send("Z", "I")
+  }
+
+  #handle(type: string, fields: Fields): void {
+    if (type === "Q") this.#execute(fields.text(), [], true)
+    if (type === "Q" || type === "S") {
+      this.#skips = false
+      this.#send("Z", "I")
+    } else if (type === "X") this.#socket.close()
+    else if (this.#skips || type === "H") return
+    else if (type === "P") {
+      this.#statements.set(fields.text(), fields.text())
+      this.#send("1")
+    } else if (type === "B") this.#bind(fields)
+    else if (type === "C") this.#send("3")
+    else if (type === "D" && fields.bytes(1) === "P" && this.#portal) this.#portal.isDescribed = true
+    else if (type === "E" && this.#portal)
+      this.#execute(this.#portal.sql, this.#portal.parameters, this.#portal.isDescribed)
+    else this.#fail({ code: "0A000", message: "this part of the protocol is not simulated" })
+  }
+
+  #bind(fields: Fields): void {
+    const [, statement] = [fields.text(), fields.text(), fields.bytes(2 * fields.integer(2))]
+    const parameters = Array.from({ length: fields.integer(2) }, () => {
+      const length = fields.integer(4)
+      return length < 0 ? null : fields.bytes(length)
+    })
+    this.#portal = { sql: this.#statements.get(statement) ?? "", parameters, isDescribed: false }
+    this.#send("2")
+  }
+
+  #execute(sql: string, parameters: ReadonlyArray<string | null>, describes: boolean): void {
+    const { results, error } = runSql(this.#server.host(), "postgres", this.#login?.database ?? "", sql, parameters)
+    for (const result of results) this.#sendResult(result, describes)
+    if (error) this.#fail(error)
+    else if (results.length === 0) this.#send("I")
+  }
+
+  #sendResult({ tag, columns, rows }: SqlResult, describes: boolean): void {
+    const described = columns.map(
+      ({ name, type }) =>
+        `${name}\0${int32(0)}${int16(0)}${int32(typeIds[type] ?? textType)}${int16(-1)}${int32(-1)}${int16(0)}`,
+    )
+    if (describes && columns.length > 0) this.#send("T", int16(columns.length) + described.join(""))
+    for (const row of rows)
+      this.#send("D", int16(row.length) + row.map((value) => int32(value?.length ?? -1) + (value ?? "")).join(""))
+    this.#send("C", `${tag}\0`)
+  }
+
+  #fail({ code, message }: SqlFailure, severity = "ERROR"): void {
+    this.#skips = true
+    this.#send("E", `S${severity}\0C${code}\0M${message}\0\0`)
+    if (severity === "FATAL") this.#socket.close()
+  }
+
+  #send(type: string, body = ""): void {
+    this.#socket.send(type + int32(body.length + 4) + body)
+  }
+}
+
+/** Postgres on a socket, for client libraries. */
+export const postgresServer: StreamServer = (server) => (socket) => {
+  const client = new PostgresClient(socket, server)
+  return (data) => client.take(data)
+}

@@ -1,0 +1,50 @@
+import { createHash } from "../../../core/platform/crypto.ts"
+import { SystemError } from "../files/error.ts"
+import { reasonOf } from "../protocols/http-message.ts"
+import { asset, assetIndex } from "./assets.ts"
+import { binary, type SystemCall } from "./file-calls.ts"
+import { rewriteDictDisplays } from "./python/dict-displays.ts"
+
+const oneOf = <A>(value: unknown, known: ReadonlyArray<A>): A => {
+  const found = known.find((one) => one === value)
+  if (found === undefined) throw new SystemError("EINVAL")
+  return found
+}
+
+const encodings = ["utf8", "latin1", "base64", "hex"] as const
+const urlParts = [
+  "href",
+  "protocol",
+  "username",
+  "password",
+  "host",
+  "hostname",
+  "port",
+  "pathname",
+  "search",
+  "hash",
+] as const
+
+/** Pure functions that an interpreter would take a hundred times as long for. */
+export const libraryCalls: Readonly<Record<string, SystemCall>> = {
+  asset: ([name]) => (assetIndex().names.includes(String(name)) ? asset(String(name)) : null),
+  decode: ([encoding], data) => Buffer.from(data, "latin1").toString(oneOf(encoding, encodings)),
+  /** A text comes as its bytes in UTF-8. */
+  encode: ([encoding], data) => Buffer.from(binary(data).toString(), oneOf(encoding, encodings)),
+  hash: ([name], data) =>
+    createHash(oneOf(name, ["md5", "sha1", "sha256", "sha512"]))
+      .update(data, "latin1")
+      .digest(),
+  reason: ([status]) => reasonOf(Number(status)),
+  rewritePython: (_, source) => binary(rewriteDictDisplays(source)),
+  /** The parts of a URL, after one of them was set. */
+  url: ([text, base, part, value]) => {
+    try {
+      const url = new URL(String(text), typeof base === "string" ? base : undefined)
+      if (part) url[oneOf(part, urlParts)] = String(value)
+      return { origin: url.origin, ...Object.fromEntries(urlParts.map((name) => [name, url[name]])) }
+    } catch {
+      return null
+    }
+  },
+}

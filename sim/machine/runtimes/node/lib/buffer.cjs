@@ -1,0 +1,50 @@
+const buffer = require("buffer/")
+const { defineLazy, send } = require("internal/system")
+
+// Encodings are the host's work: in the interpreter they would take most of a server's time.
+const { Buffer } = buffer
+const { from, byteLength, isEncoding } = Buffer
+const { toString: decode, write } = Buffer.prototype
+const aliases = {
+  utf8: "utf8",
+  "utf-8": "utf8",
+  latin1: "latin1",
+  binary: "latin1",
+  base64: "base64",
+  base64url: "base64",
+  hex: "hex",
+}
+const native = (encoding) => aliases[typeof encoding === "string" && encoding !== "" ? encoding.toLowerCase() : "utf8"]
+
+Buffer.from = (value, encoding, length) =>
+  typeof value === "string" && native(encoding)
+    ? Object.setPrototypeOf(send(value, "encode", native(encoding)), Buffer.prototype)
+    : from(value, encoding, length)
+Buffer.byteLength = (value, encoding) =>
+  typeof value === "string" && native(encoding) ? Buffer.from(value, encoding).length : byteLength(value, encoding)
+Buffer.isEncoding = (encoding) => encoding === "base64url" || isEncoding(encoding)
+
+const view = Uint8Array.prototype.subarray
+Object.assign(Buffer.prototype, {
+  subarray(start, end) {
+    return Object.setPrototypeOf(view.call(this, start, end), Buffer.prototype)
+  },
+  toString(encoding, start = 0, end = this.length) {
+    if (!native(encoding)) return decode.call(this, encoding, start, end)
+    const text = send(view.call(this, Math.max(0, start), Math.max(0, end)), "decode", native(encoding))
+    return encoding === "base64url" ? text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "") : text
+  },
+})
+for (const encoding of ["utf8", "latin1", "ascii", "hex"]) {
+  Buffer.prototype[`${encoding}Slice`] = function (start, end) {
+    return this.toString(encoding, start, end)
+  }
+  Buffer.prototype[`${encoding}Write`] = function (text, offset = 0, length = this.length - offset) {
+    return write.call(this, text, offset, length, encoding)
+  }
+}
+
+module.exports = defineLazy(
+  { ...buffer, atob, btoa, constants: { MAX_LENGTH: buffer.kMaxLength, MAX_STRING_LENGTH: 2 ** 29 - 24 } },
+  { Blob: () => Blob },
+)

@@ -1,0 +1,122 @@
+const { Transform } = require("node:stream")
+const { call, nodeError, notSimulated, send, withCallback } = require("internal/system")
+const { bufferOf } = require("internal/web")
+
+const blockSizes = { md5: 64, sha1: 64, sha256: 64, sha512: 128 }
+
+function algorithmOf(given) {
+  const name = (given.name ?? given).toLowerCase().replace("-", "")
+  if (!Object.hasOwn(blockSizes, name)) throw notSimulated(`the digest ${name}`)
+  return name
+}
+
+const digestOf = (name, ...parts) => bufferOf(send(Buffer.concat(parts), "hash", name))
+
+class KeyObject {
+  type = "secret"
+
+  constructor(bytes) {
+    this.export = () => bytes
+  }
+}
+
+/** RFC 2104 */
+function hmacOf(name, secret) {
+  const key = new Uint8Array(blockSizes[name])
+  const given = secret instanceof KeyObject ? secret.export() : bufferOf(secret)
+  key.set(given.length > key.length ? digestOf(name, given) : given)
+  const [inner, outer] = [0x36, 0x5c].map((pad) => bufferOf(key.map((byte) => byte ^ pad)))
+  return (data) => digestOf(name, outer, digestOf(name, inner, data))
+}
+
+class Hash extends Transform {
+  #parts = []
+  #compute
+
+  constructor(compute) {
+    super()
+    this.#compute = compute
+  }
+  update(data, encoding) {
+    this.#parts.push(typeof data === "string" ? Buffer.from(data, encoding) : Buffer.from(bufferOf(data)))
+    return this
+  }
+  digest(encoding) {
+    const bytes = this.#compute(Buffer.concat(this.#parts))
+    return encoding ? bytes.toString(encoding) : bytes
+  }
+  _transform(chunk, _, done) {
+    done(void this.update(chunk))
+  }
+  _flush(done) {
+    done(null, this.digest())
+  }
+}
+
+/** RFC 8018 */
+function pbkdf2Sync(password, salt, iterations, length, digest) {
+  const hmac = hmacOf(algorithmOf(digest), password)
+  let key = Buffer.alloc(0)
+  for (let index = 1; key.length < length; index++) {
+    let last = hmac(Buffer.concat([bufferOf(salt), Buffer.from([0, 0, index >> 8, index])]))
+    const block = last
+    for (let round = 1; round < iterations; round++) {
+      last = hmac(last)
+      for (let at = 0; at < last.length; at++) block[at] ^= last[at]
+    }
+    key = Buffer.concat([key, block])
+  }
+  return key.subarray(0, length)
+}
+
+/** All randomness follows from the simulation's seed. */
+function randomFillSync(array, offset = 0, length = array.byteLength - offset) {
+  for (let at = 0; at < length; at += 65_536) bufferOf(array).set(call("random", length - at), offset + at)
+  return array
+}
+
+const randomBytes = (length) => randomFillSync(Buffer.alloc(length))
+
+function randomUUID() {
+  const bytes = randomBytes(16)
+  bytes[6] = (bytes[6] & 15) | 64
+  bytes[8] = (bytes[8] & 63) | 128
+  return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
+}
+
+const createHash = (name) => new Hash(digestOf.bind(null, algorithmOf(name)))
+const subtle = { digest: async (name, data) => createHash(name).update(data).digest().buffer }
+const webcrypto = { randomUUID, subtle, getRandomValues: (array) => randomFillSync(array) }
+
+module.exports = {
+  ...{
+    ...webcrypto,
+    webcrypto,
+    Hash,
+    KeyObject,
+    createHash,
+    randomFillSync,
+    pbkdf2Sync,
+    pbkdf2: withCallback(pbkdf2Sync),
+    constants: {},
+  },
+  getHashes: () => Object.keys(blockSizes),
+  hash: (name, data, encoding = "hex") => createHash(name).update(data).digest(encoding),
+  createHmac: (name, key) => new Hash(hmacOf(algorithmOf(name), key)),
+  createSecretKey: (key, encoding) => new KeyObject(bufferOf(key, encoding)),
+  randomBytes: (length, callback) => (callback ? withCallback(randomBytes)(length, callback) : randomBytes(length)),
+  randomInt: (first, end) =>
+    end === undefined ? Math.floor(Math.random() * first) : first + Math.floor(Math.random() * (end - first)),
+  timingSafeEqual(a, b) {
+    if (a.byteLength !== b.byteLength)
+      throw nodeError("ERR_CRYPTO_TIMING_SAFE_EQUAL_LENGTH", "Input buffers must have the same byte length", RangeError)
+    return bufferOf(a).equals(bufferOf(b))
+  },
+}
+
+const missing =
+  "createCipheriv createDecipheriv createSign createVerify createPrivateKey createPublicKey generateKeyPair generateKeyPairSync scrypt scryptSync sign verify"
+for (const name of missing.split(" "))
+  module.exports[name] = () => {
+    throw notSimulated(`crypto.${name}`)
+  }

@@ -1,0 +1,27 @@
+const channels = new Map()
+
+class Channel {
+  #subscribers = new Set()
+
+  constructor(name) {
+    this.name = name
+  }
+  get hasSubscribers() {
+    return this.#subscribers.size > 0
+  }
+  subscribe(subscriber) {
+    this.#subscribers.add(subscriber)
+  }
+  unsubscribe(subscriber) {
+    return this.#subscribers.delete(subscriber)
+  }
+  publish(message) {
+    for (const subscriber of this.#subscribers) subscriber(message, this.name)
+  }
+}
+
+const untraced = (run, _, self, ...args) => run.apply(self, args)
+
+exports.channel = (name) => channels.get(name) ?? channels.set(name, new Channel(name)).get(name)
+exports.subscribe = (name, subscriber) => exports.channel(name).subscribe(subscriber)
+exports.tracingChannel = () => ({ hasSubscribers: false, traceSync: untraced, tracePromise: untraced })

@@ -1,0 +1,121 @@
+// CommonJS modules.
+const { dirname, extname } = require("node:path")
+const { offsets, wrapper } = require("internal/errors")
+const { builtin, host } = require("internal/host")
+const { find, manifestOf, missingNote, readJson, readText, scopeOf, searchPaths } = require("internal/resolve")
+const { call, nodeError, notSimulated, setup } = require("internal/system")
+
+const builtinModules =
+  `assert assert/strict async_hooks buffer child_process cluster console constants crypto dgram diagnostics_channel dns
+  dns/promises domain events fs fs/promises http http2 https inspector module net os path path/posix perf_hooks process punycode querystring readline
+  readline/promises repl stream stream/promises stream/web string_decoder timers timers/promises tls tty url util util/types v8 vm worker_threads
+  zlib`.split(/\s+/)
+
+/** Files by the folder and the name that they were asked for with. */
+const resolved = new Map()
+
+class Module {
+  static Module = Module
+  static builtinModules = builtinModules
+  static _cache = Object.create(null)
+  static _nodeModulePaths = searchPaths
+  static _extensions = {
+    ".js": (module, file) => module._compile(readText(file), file),
+    ".json": (module, file) => {
+      module.exports = readJson(file)
+    },
+    ".node": (_, file) => {
+      throw notSimulated(`native code (${file})`)
+    },
+  }
+
+  constructor(id = "", parent = null) {
+    Object.assign(this, { id, filename: id, path: dirname(id), exports: {}, parent, loaded: false, children: [] })
+  }
+
+  require(name) {
+    return Module._load(name, this, false)
+  }
+
+  _compile(source, file) {
+    return Module.compile(source, file).call(this.exports, this.exports, requireOf(this), this, file, dirname(file))
+  }
+
+  static isBuiltin = (name) => name.startsWith("node:") || builtinModules.includes(name)
+
+  static createRequire = (from) =>
+    requireOf(new Module(String(from).startsWith("file:") ? builtin("url").fileURLToPath(from) : from))
+
+  static compile(source, file) {
+    offsets.set(file, wrapper.length)
+    try {
+      return host("script", `${wrapper}${source.replace(/^#!/, "//")}\n})`, file)
+    } catch (error) {
+      if (!/^\s*import[ {]/m.test(source)) throw error
+      const message = "Cannot use import statement outside a module"
+      throw Object.assign(error, { stack: error.stack.replace(error.message, message), message })
+    }
+  }
+
+  static hasEsmSyntax(source) {
+    if (!/\b(import|export|await)\b/.test(source)) return false
+    try {
+      return !Module.compile(source, "[eval]")
+    } catch {
+      return true
+    }
+  }
+
+  /** From release 20 on, Node looks at the syntax where nothing says what a file is. */
+  static isEsm(file, looks = Number.parseInt(setup.version, 10) >= 20) {
+    if (/\.(mjs|cjs|json|node)$/.test(file)) return file.endsWith(".mjs")
+    const type = manifestOf(scopeOf(file))?.type
+    return type ? type === "module" : looks && Module.hasEsmSyntax(readText(file))
+  }
+
+  static _resolveFilename(name, parent) {
+    if (Module.isBuiltin(name)) return name
+    const key = `${parent?.path}\0${name}`
+    if (resolved.has(key)) return resolved.get(key)
+    const from = parent?.filename ?? "/"
+    const file = find(name, from, false, Object.keys(Module._extensions))
+    if (file) return resolved.set(key, call("realpath", file)).get(key)
+    const requireStack = []
+    for (let module = parent; module; module = module.parent) requireStack.push(module.filename)
+    const stack = parent ? ["\nRequire stack:", ...requireStack].join("\n- ") : ""
+    throw Object.assign(
+      nodeError("MODULE_NOT_FOUND", `Cannot find module '${name}'${missingNote(name, from)}${stack}`),
+      { requireStack },
+    )
+  }
+
+  static _load(name, parent, isMain) {
+    if (Module.isBuiltin(name)) return builtin(name)
+    const file = Module._resolveFilename(name, parent)
+    if (Module._cache[file]) return Module._cache[file].exports
+    if (Module.isEsm(file, false))
+      throw nodeError("ERR_REQUIRE_ESM", `require() of ES Module ${file} is not simulated: use import`)
+    if (file.endsWith(".ts") && !Module._extensions[".ts"]) throw notSimulated("TypeScript without a compiler")
+    const module = new Module(file, parent)
+    if (isMain) process.mainModule = Object.assign(module, { id: "." })
+    if (!offsets.has(file)) call("progress")
+    Module._cache[file] = module
+    parent?.children.push(module)
+    try {
+      const load = Module._extensions[extname(file)] ?? Module._extensions[".js"]
+      load(module, file)
+      module.loaded = true
+    } finally {
+      if (!module.loaded) delete Module._cache[file]
+    }
+    return module.exports
+  }
+}
+
+const requireOf = (module) =>
+  Object.assign(module.require.bind(module), {
+    resolve: (name) => Module._resolveFilename(name, module),
+    ...{ main: process.mainModule, cache: Module._cache, extensions: Module._extensions },
+  })
+
+module.exports = Module

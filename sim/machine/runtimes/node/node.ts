@@ -1,0 +1,57 @@
+import { parseOptions } from "../../engine/options.ts"
+import { textOf } from "../../files/bytes.ts"
+import { programHeader } from "../../files/image-files.ts"
+import type { Process, Program, Run } from "../../kernel/process.ts"
+import { asset, wasmModule } from "../assets.ts"
+import { interpret } from "../interpreter.ts"
+import { readManifest } from "../npm/manifest.ts"
+import { QuickJs } from "./quickjs.ts"
+
+const versionOf = ({ env }: Process): string => env.get("NODE_VERSION") ?? "22.21.1"
+
+/** Runs JavaScript. `what`: the `script` or the `source`, and what else `lib/internal/main.cjs` reads. */
+export const runJavaScript = (process: Process, what: object): Run<number> =>
+  interpret(
+    process,
+    { version: versionOf(process), args: [], preloads: [], envFiles: [], ...what },
+    (host) => new QuickJs(wasmModule("quickjs"), host, asset("node")),
+  )
+
+/** Whether the real container may have a script that this one lacks: its image is not known, or a compiler would have made it. */
+function isOutOfSight(process: Process, script: string | undefined): boolean {
+  const { files, kernel } = process
+  const entry =
+    script === undefined ? undefined : (files.find(process.path(script)) ?? files.find(process.path(`${script}.js`)))
+  if (entry?.type === "file") return entry.data === programHeader
+  if (entry?.type === "folder" && entry.entries.size > 0) return false
+  const [output] = /^(.*\/)?(dist|build|out|\.next|\.output)(\/|$)/.exec(script ?? "") ?? []
+  const isCompiled =
+    output && (files.find(process.path(output)) || readManifest(files, process.directory)?.scripts.has("build"))
+  return !kernel.hasAllFiles || Boolean(isCompiled)
+}
+
+export const node: Program = function* (process, args) {
+  const words = [...(process.env.get("NODE_OPTIONS")?.match(/\S+/g) ?? []), ...args]
+  const { options, operands } = parseOptions(
+    words,
+    [..."erC", "eval", "require", "import", "env-file", "input-type"],
+    true,
+  )
+  const given = (...names: ReadonlyArray<string>) => names.flatMap((name) => options.get(name) ?? []).map(textOf)
+  if (given("v", "version").length > 0) {
+    yield* process.write(`v${versionOf(process)}\n`)
+    return 0
+  }
+  const rest = operands.map(textOf)
+  const prints = given("p", "print").length > 0
+  const source = given("e", "eval")[0] ?? (prints ? rest.shift() : undefined)
+  const script = source === undefined && rest[0] !== "-" ? rest.shift() : undefined
+  if (given("h", "help", "test").length > 0 || isOutOfSight(process, script && operands[0]))
+    return yield* process.kernel.unsimulated(process, args)
+  const more = {
+    preloads: given("r", "require", "import"),
+    envFiles: given("env-file"),
+    checks: given("c", "check").length > 0,
+  }
+  return yield* runJavaScript(process, { script, source, prints, args: rest, ...more })
+}

@@ -1,0 +1,40 @@
+from _boot import native
+
+loads, _scalar = native["json"].loads, native["json"].dumps
+JSONDecodeError = ValueError
+
+
+def _escape(code):
+    if code > 0xFFFF:
+        return _escape(0xD7C0 + (code >> 10)) + _escape(0xDC00 + (code & 1023))
+    return chr(code) if code < 128 else "\\u%04x" % code
+
+
+def dumps(value, indent=None, separators=None, sort_keys=False, default=None, ensure_ascii=True):
+    comma, colon = separators or ("," if indent else ", ", ": ")
+
+    def encode(value, margin):
+        inner = margin + " " * (indent or 0)
+        if isinstance(value, dict):
+            keys = sorted(value) if sort_keys else value
+            brackets, parts = "{}", [_scalar(str(key)) + colon + encode(value[key], inner) for key in keys]
+        elif isinstance(value, (list, tuple)):
+            brackets, parts = "[]", [encode(item, inner) for item in value]
+        elif value is None or isinstance(value, (str, int, float, bool)):
+            return _scalar(value)
+        elif default:
+            return encode(default(value), margin)
+        else:
+            raise TypeError("Object of type %s is not JSON serializable" % type(value).__name__)
+        return brackets[0] + inner + (comma + inner).join(parts) + margin + brackets[1] if parts else brackets
+
+    text = encode(value, "\n" if indent else "")
+    return "".join(_escape(ord(c)) for c in text) if ensure_ascii and len(text.encode()) > len(text) else text
+
+
+def dump(value, file, **options):
+    file.write(dumps(value, **options))
+
+
+def load(file):
+    return loads(file.read())

@@ -1,0 +1,53 @@
+import sys
+
+import posixpath as path
+from _boot import call, setup
+
+sys.modules["os.path"] = path
+name, sep, linesep = "posix", "/", "\n"
+environ = {}
+
+
+def getenv(key, default=None):
+    return environ.get(key, default)
+
+
+def _on_paths(system_call):
+    return lambda *paths: call(system_call, *map(str, paths or "."))
+
+
+getcwd, chdir, listdir, mkdir, remove, rename = map(_on_paths, "cwd chdir scandir mkdir remove rename".split())
+unlink, rmdir, replace = remove, remove, rename
+getpid, getppid, getuid, getgid = [lambda key=key: setup[key] for key in ("pid", "ppid", "uid", "gid")]
+
+
+def stat(file):
+    found = call("stat", str(file))
+    return (found["mode"], 0, 0, 1, found["uid"], found["gid"], found["size"]) + (found["time"] // 1000,) * 3
+
+
+def makedirs(folder, mode=0o777, exist_ok=False):
+    if not (exist_ok and path.isdir(folder)):
+        makedirs(path.dirname(path.abspath(folder)), exist_ok=True)
+        mkdir(folder)
+
+
+def uname():
+    result = __import__("collections").namedtuple("uname_result", "sysname nodename release version machine")
+    return result("Linux", setup["hostname"], "6.8.0", "", "x86_64")
+
+
+def urandom(size):
+    return call("random", size)
+
+
+def kill(pid, number):
+    call("kill", pid, number)
+
+
+def _exit(code):
+    call("exit", code)
+
+
+def system(command):
+    return __import__("subprocess").run(command, shell=True).returncode << 8

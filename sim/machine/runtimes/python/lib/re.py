@@ -1,0 +1,29 @@
+"""Regular expressions are MicroPython's. It would take counted repetitions as plain text, so they are written out."""
+from _boot import native
+
+_re = native["re"]
+_counted = _re.compile(r"(\\.|\[[^\]]*\]|[^\\])\{(\d+)(,?)(\d*)\}")
+
+
+def _repeat(found):
+    atom, least, comma, most = [found.group(at) for at in range(1, 5)]
+    if atom == ")":
+        raise NotImplementedError("counted repetitions of groups are not simulated")
+    # What `sub` gets is a template.
+    atom = atom.replace("\\", "\\\\")
+    return atom * int(least) + ((atom + "?") * (int(most) - int(least)) if most else comma and atom + "*")
+
+
+def compile(pattern):
+    if "\\b" in pattern:
+        raise NotImplementedError("\\b is not simulated")
+    return _re.compile(_counted.sub(_repeat, pattern))
+
+
+match, search, split, sub = [
+    lambda pattern, *args, name=name: getattr(compile(pattern), name)(*args) for name in ("match", "search", "split", "sub")
+]
+
+
+def fullmatch(pattern, text):
+    return match("(?:" + pattern + ")$", text)

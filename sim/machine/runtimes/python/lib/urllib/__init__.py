@@ -1,0 +1,1 @@
+"""URLs, and a client for HTTP."""
