@@ -85,7 +85,10 @@ export class PacedCluster {
       const wall = clock.currentTimeMillisUnsafe()
       const passed = Math.max(0, wall - (this.#wall ?? wall))
       this.#wall = wall
-      this.#remainder_ms = Math.min(this.#remainder_ms + passed * this.speed, maxCatchUp_ms * this.speed + (this.#remainder_ms % 1))
+      this.#remainder_ms = Math.min(
+        this.#remainder_ms + passed * this.speed,
+        maxCatchUp_ms * this.speed + (this.#remainder_ms % 1),
+      )
       const from = this.cluster.now
       const until = from + Math.floor(this.#remainder_ms)
       if (until === from) return

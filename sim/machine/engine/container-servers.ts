@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
-import type { AppHost, StreamServer } from "../applications/application.ts"
+import { type AppHost, type StreamServer, text } from "../applications/application.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { Socket } from "../kernel/socket.ts"
@@ -82,8 +82,10 @@ export class ContainerServers {
     if (program && applicationOf(baseOf(container)) === undefined)
       return {
         ...names,
-        page: () =>
-          `Hostname: ${names.hostname}\nName: ${names.name}\n${program} is not simulated: this page stands for its answer.\n`,
+        answer: () =>
+          text(
+            `Hostname: ${names.hostname}\nName: ${names.name}\n${program} is not simulated: this page stands for its answer.\n`,
+          ),
       }
     const protocol = run?.serves(clock()) && streamServerOf(baseOf(container))
     return {

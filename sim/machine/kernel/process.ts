@@ -296,7 +296,9 @@ export class Process implements Sleeper {
 
   /** As `step`, for an interpreter, whose honest computations may take seconds. */
   compute(used_ms: Millis): Run<void> {
-    return this.#use(Math.max(used_ms, Math.ceil((this.#cpu_ms - this.#cpuAtRest_ms - fullSpeed_ms) * computingPatience)))
+    return this.#use(
+      Math.max(used_ms, Math.ceil((this.#cpu_ms - this.#cpuAtRest_ms - fullSpeed_ms) * computingPatience)),
+    )
   }
 
   /** It has not been in an endless loop so far. */

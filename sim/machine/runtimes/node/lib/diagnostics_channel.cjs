@@ -24,4 +24,14 @@ const untraced = (run, _, self, ...args) => run.apply(self, args)
 
 exports.channel = (name) => channels.get(name) ?? channels.set(name, new Channel(name)).get(name)
 exports.subscribe = (name, subscriber) => exports.channel(name).subscribe(subscriber)
-exports.tracingChannel = () => ({ hasSubscribers: false, traceSync: untraced, tracePromise: untraced })
+exports.tracingChannel = (name) => ({
+  ...Object.fromEntries(
+    ["start", "end", "asyncStart", "asyncEnd", "error"].map((event) => [
+      event,
+      new Channel(`tracing:${name}:${event}`),
+    ]),
+  ),
+  hasSubscribers: false,
+  traceSync: untraced,
+  tracePromise: untraced,
+})

@@ -1,0 +1,62 @@
+// How long /_ping takes while containers loop, write without end or build, and how much memory the simulation needs. Linux only.
+// npm run bench:load [-- PATTERN]
+import { randomBytes } from "node:crypto"
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { setTimeout as sleep } from "node:timers/promises"
+import { startSimulation } from "./simulation.ts"
+
+const { pid, url, docker, stop } = await startSimulation()
+
+/** Of the thread that answers. It does not depend on what else the computer does. */
+const cpu_ms = (): number => Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, "utf8"), 10) / 1e6
+const peak_mb = (): number => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_024
+
+async function must(...args: ReadonlyArray<string>): Promise<void> {
+  const { ok, output } = await docker(args)
+  if (!ok) throw new Error(output)
+}
+
+const running =
+  (...command: ReadonlyArray<string>) =>
+  async () => {
+    const names = ["one", "two", "three"]
+    for (const name of names) await must("run", "--detach", "--name", name, ...command)
+    await sleep(5_000)
+    await must("rm", "--force", ...names)
+  }
+
+const building = (builder: string) => async () => {
+  const folder = mkdtempSync(join(tmpdir(), "drydock-load-"))
+  writeFileSync(join(folder, "data"), randomBytes(50e6))
+  writeFileSync(join(folder, "Dockerfile"), "FROM alpine\nCOPY data /\nRUN ls /data\n")
+  process.env.DOCKER_BUILDKIT = builder
+  await must("build", folder).finally(() => rmSync(folder, { recursive: true }))
+}
+
+const loads: Readonly<Record<string, () => Promise<void>>> = {
+  "sh loops": running("alpine", "sh", "-c", "while :; do :; done"),
+  "yes writes": running("alpine", "yes"),
+  "cat writes": running("alpine", "cat", "/dev/urandom"),
+  "node loops": running("node", "node", "-e", "for (;;);"),
+  "node writes": running("node", "node", "-e", "for (let n = 0; ; ) console.log(n++)"),
+  "python writes": running("python", "python", "-c", "while True: print('on and on')"),
+  "BuildKit, 50 MB": building("1"),
+  "classic build, 50 MB": building("0"),
+}
+
+await must("run", "--rm", "alpine", "true")
+console.log("| load | longest ping, CPU ms | by the clock, ms | peak memory so far, MB |\n|---|---|---|---|")
+for (const [name, load] of Object.entries(loads).filter(([one]) => one.match(process.argv[2] ?? ""))) {
+  const ended = load().then(() => true)
+  let [cpu, wall] = [0, 0]
+  while (!(await Promise.race([ended, sleep(10)]))) {
+    const [used, begun] = [cpu_ms(), performance.now()]
+    await (await fetch(`${url}/_ping`)).text()
+    cpu = Math.max(cpu, cpu_ms() - used)
+    wall = Math.max(wall, performance.now() - begun)
+  }
+  console.log(`| ${[name, ...[cpu, wall, peak_mb()].map(Math.round)].join(" | ")} |`)
+}
+stop()

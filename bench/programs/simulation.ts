@@ -1,0 +1,36 @@
+import { execFile, spawn } from "node:child_process"
+import { createInterface } from "node:readline"
+import { fileURLToPath } from "node:url"
+
+export interface Simulation {
+  readonly pid: number
+  /** "http://127.0.0.1:40001" */
+  readonly url: string
+  /** Runs Docker's CLI against it. */
+  docker(args: ReadonlyArray<string>, cwd?: string): Promise<{ readonly ok: boolean; readonly output: string }>
+  stop(): void
+}
+
+/** `drydock sim` with one host, in a process of its own. */
+export async function startSimulation(): Promise<Simulation> {
+  const main = fileURLToPath(new URL("../../cli/main.js", import.meta.url))
+  const args = "sim --managers 0 --workers 1 --port 0 --seed bench --no-screen".split(" ")
+  const child = spawn(process.execPath, [main, ...args], { stdio: ["ignore", "pipe", "inherit"] })
+  process.on("exit", () => child.kill())
+  const address = await new Promise<string>((resolve, reject) => {
+    child.on("exit", () => reject(new Error("the simulation has ended")))
+    createInterface(child.stdout).on("line", (line) => /127\.0\.0\.1:\d+/.exec(line)?.map(resolve))
+  })
+  return {
+    pid: child.pid ?? 0,
+    url: `http://${address}`,
+    docker: (words, cwd) =>
+      new Promise((resolve) => {
+        const env = { ...process.env, DOCKER_HOST: `tcp://${address}` }
+        execFile("docker", words, { env, cwd, timeout: 240_000 }, (error, out, err) =>
+          resolve({ ok: !error, output: out + err }),
+        )
+      }),
+    stop: () => child.kill(),
+  }
+}
