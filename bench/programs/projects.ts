@@ -25,8 +25,11 @@ for (const folder of folders) {
   const { ok, output } = await docker(["compose", "up", "--detach", "--build"], folder)
   await sleep(Number(process.env.SETTLE_MS ?? 3_000))
   const containers = (await (await fetch(`${url}/containers/json?all=1`)).json()) as ReadonlyArray<Container>
-  const failed = containers.filter(({ State, Status }) =>
-    State === "running" ? /unhealthy/.test(Status) : !/^Exited \(0\)/.test(Status),
+  const restarted = new Set<string>()
+  for (const { Id } of containers)
+    if (/"RestartCount":[1-9]/.test(await (await fetch(`${url}/containers/${Id}/json`)).text())) restarted.add(Id)
+  const failed = containers.filter(({ Id, State, Status }) =>
+    State === "running" ? restarted.has(Id) || /unhealthy/.test(Status) : !/^Exited \(0\)/.test(Status),
   )
   const isUp = ok && failed.length === 0
   count += Number(isUp)

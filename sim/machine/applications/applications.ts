@@ -24,7 +24,9 @@ const applications: ReadonlyMap<string, Application> = new Map<string, Applicati
 ])
 
 const streamServers: ReadonlyMap<string, StreamServer> = new Map([
-  ["redis", redisServer],
+  ..."redis redis/redis-stack-server redislabs/redismod valkey/valkey"
+    .split(" ")
+    .map((name) => [name, redisServer] as const),
   ["postgres", postgresServer],
 ])
 

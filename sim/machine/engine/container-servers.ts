@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
-import { type AppHost, type StreamServer, text } from "../applications/application.ts"
+import { type AppHost, type Application, type StreamServer, text } from "../applications/application.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { Socket } from "../kernel/socket.ts"
@@ -27,6 +27,13 @@ interface EngineParts {
 
 /** Where a connection to a published port seems to come from. */
 const gateway = "172.17.0.1"
+
+/** A program that a user has built, and that cannot run, does not pass for running. */
+const standIn = ({ Base, Name }: SimulatedContainer, program: string | undefined): Application | undefined =>
+  Base === undefined || program === undefined
+    ? undefined
+    : (_, { hostname }) =>
+        text(`Hostname: ${hostname}\nName: ${Name}\n${program} is not simulated: this page stands for its answer.\n`)
 
 /** The servers in an engine's containers: at which ports they accept connections, what they answer, and whom they reach. */
 export class ContainerServers {
@@ -56,7 +63,8 @@ export class ContainerServers {
   /** What answers in a container, if an application does. */
   answering(container: SimulatedContainer | undefined): Pick<Server, "answer"> {
     const { now, runtime } = this.#engine
-    const application = container && applicationOf(baseOf(container))
+    const application =
+      container && (applicationOf(baseOf(container)) ?? standIn(container, runtime.kernel(container.Id)?.standsFor))
     if (container === undefined || application === undefined || !runtime.serves(now(), container.Id)) return {}
     return {
       answer: (request) => {
@@ -77,16 +85,6 @@ export class ContainerServers {
     const run = runtime.run(container.Id)
     const listener = port === undefined ? undefined : run?.kernel?.ports.find(port, from)
     if (listener) return { ...names, open: () => listener.connect(from) }
-    // What a user has built does not pass for running.
-    const program = container.Base === undefined ? undefined : run?.kernel?.standsFor
-    if (program && applicationOf(baseOf(container)) === undefined)
-      return {
-        ...names,
-        answer: () =>
-          text(
-            `Hostname: ${names.hostname}\nName: ${names.name}\n${program} is not simulated: this page stands for its answer.\n`,
-          ),
-      }
     const protocol = run?.serves(clock()) && streamServerOf(baseOf(container))
     return {
       ...names,

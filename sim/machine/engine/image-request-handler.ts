@@ -10,6 +10,7 @@ import type { ImageStore } from "./image-store.ts"
 import type { StoredLayer } from "./layer-store.ts"
 import type { Outbox } from "./outbox.ts"
 import type { RegistryClient } from "./registry-client.ts"
+import { Uploads } from "./uploads.ts"
 
 type Request<Op extends ImageRequest["op"]> = Extract<ImageRequest, { readonly op: Op }>
 
@@ -25,6 +26,7 @@ interface EngineParts {
 /** Gets images from registries, archives and containers, and gives them away. */
 export class ImageRequestHandler {
   readonly #engine: EngineParts
+  #uploads: Uploads | undefined
 
   constructor(engine: EngineParts) {
     this.#engine = engine
@@ -44,6 +46,11 @@ export class ImageRequestHandler {
 
   #outcomeOf(now: Instant, request: Exclude<ImageRequest, Request<"pull" | "tag-image">>): ImageOutcome {
     switch (request.op) {
+      case "upload":
+        this.#uploads ??= new Uploads()
+        return this.#uploads.append(request.id, request.size, Buffer.from(request.data, "base64"))
+          ? {}
+          : { error: "no space left on device" }
       case "make-image":
         return this.#make(now, request)
       case "load-image":
@@ -99,10 +106,17 @@ export class ImageRequestHandler {
     const { images, changes } = this.#engine
     const before = images.find(parent)
     const created = toRfc3339(now)
-    const archive = layer && "archive" in layer ? Buffer.from(layer.archive, "base64") : undefined
-    const files = layer && ("archive" in layer ? layerOf(archive ?? Buffer.of()) : changes(layer.containerId))
+    const uploaded = layer && "upload" in layer ? this.#uploads?.take(layer.upload) : null
+    if (uploaded === undefined) return { error: "unexpected EOF" }
+    const archive = layer && "archive" in layer ? Buffer.from(layer.archive, "base64") : uploaded?.archive
+    const files = layer && ("containerId" in layer ? changes(layer.containerId) : layerOf(archive ?? Buffer.of()))
     const bytes = files && (archive ?? archiveOf(files))
-    const added = bytes && { DiffID: sha256(bytes), Size: sizeOf(files), files, ...(archive && { archive }) }
+    const added = bytes && {
+      DiffID: uploaded?.digest ?? sha256(bytes),
+      Size: sizeOf(files),
+      files,
+      ...(archive && { archive }),
+    }
     const { "drydock.base": base, history = [], rootfs } = before?.File ?? {}
     const description = JSON.stringify({
       architecture: "amd64",

@@ -3,13 +3,15 @@ import type { HistoryEntry, ImageSettings } from "./image.ts"
 /** What changes the images of an engine: plain JSON. */
 export type ImageRequest =
   | { readonly op: "pull"; readonly image: string; readonly auth?: string }
+  /** The next piece (base64) of an archive of `size` bytes, for a "make-image" that names `id`. */
+  | { readonly op: "upload"; readonly id: string; readonly size: number; readonly data: string }
   /** Makes an image of another one, or of none, and what a container has changed or an archive (tar, base64) holds. */
   | {
       readonly op: "make-image"
       readonly parent?: string
       readonly settings: ImageSettings
       readonly step: HistoryEntry
-      readonly layer?: { readonly containerId: string } | { readonly archive: string }
+      readonly layer?: { readonly containerId: string } | { readonly archive: string } | { readonly upload: string }
       readonly author?: string
       readonly reference?: string
       /** It is a step of a build, kept for the next one: no image that anybody sees. */

@@ -100,6 +100,7 @@ export class RequestHandler {
         lifecycle.networks = lifecycle.networks.filter(({ Id }) => Id !== request.id)
         break
       case "pull":
+      case "upload":
       case "make-image":
       case "load-image":
       case "push-image":

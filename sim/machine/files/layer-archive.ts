@@ -1,20 +1,20 @@
 import { type Entry, file, partsOf } from "./entry.ts"
 import { type Layer, opaque } from "./layer.ts"
-import { pack, unpack } from "./tar.ts"
+import { type ArchiveEntry, pack, packPieces, unpack } from "./tar.ts"
 
 /** What the name of a file begins with that hides one of a lower layer. */
 const whiteout = ".wh."
 
 /** A layer as engines exchange it: a tar archive in which whiteouts are files. The same layer gives the same bytes. */
-export const archiveOf = (layer: Layer): Buffer =>
-  pack(
-    [...layer].map(([path, entry]) => {
-      const at = path.lastIndexOf("/") + 1
-      return entry === undefined
-        ? [`${path.slice(1, at)}${whiteout}${path.slice(at)}`, file("")]
-        : [path.slice(1), entry]
-    }),
-  )
+export const archiveOf = (layer: Layer): Buffer => pack(entriesOf(layer))
+
+export const archivePieces = (layer: Layer): Iterable<Buffer> => packPieces(entriesOf(layer))
+
+const entriesOf = (layer: Layer): ReadonlyArray<ArchiveEntry> =>
+  [...layer].map(([path, entry]) => {
+    const at = path.lastIndexOf("/") + 1
+    return entry === undefined ? [`${path.slice(1, at)}${whiteout}${path.slice(at)}`, file("")] : [path.slice(1), entry]
+  })
 
 /** Reads a layer that may come from anybody: its paths stay inside. */
 export function layerOf(archive: Uint8Array): Layer {

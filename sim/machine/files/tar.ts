@@ -11,8 +11,26 @@ const unpacked_max = 256 * 2 ** 20
 export type ArchiveEntry = readonly [path: string, entry: Entry]
 
 /** A tar archive of entries; folders stand before what is in them. */
-export function pack(entries: Iterable<ArchiveEntry>): Buffer {
+export const pack = (entries: Iterable<ArchiveEntry>): Buffer => Buffer.concat([...blocksOf(entries)])
+
+/** Bytes that are packed between two turns of the event loop. */
+const piece_bytes = 2 ** 19
+
+/** The same archive in pieces, for whoever must not be busy with it for long. */
+export function* packPieces(entries: Iterable<ArchiveEntry>): Generator<Buffer> {
   const parts: Array<Buffer> = []
+  let length = 0
+  for (const part of blocksOf(entries)) {
+    parts.push(part)
+    length += part.length
+    if (length < piece_bytes) continue
+    yield Buffer.concat(parts.splice(0))
+    length = 0
+  }
+  yield Buffer.concat(parts)
+}
+
+function* blocksOf(entries: Iterable<ArchiveEntry>): Generator<Buffer> {
   for (const [path, entry] of entries) {
     if (entry.type === "device") continue
     const name = `${path}${entry.type === "folder" && !path.endsWith("/") ? "/" : ""}`
@@ -23,12 +41,13 @@ export function pack(entries: Iterable<ArchiveEntry>): Buffer {
       ["K", target],
     ] as const)
       if (Buffer.byteLength(text, "latin1") > 99)
-        parts.push(header("././@LongLink", kind, `${text}\0`, {}), content(`${text}\0`))
+        yield* [header("././@LongLink", kind, `${text}\0`, {}), content(`${text}\0`)]
     const data = entry.type === "file" ? entry.data : ""
     const kind = entry.type === "folder" ? "5" : entry.type === "symlink" ? "2" : "0"
-    parts.push(header(name, kind, data, { ...entry, target }), content(data))
+    yield header(name, kind, data, { ...entry, target })
+    for (let at = 0; at < data.length; at += piece_bytes) yield content(data.slice(at, at + piece_bytes))
   }
-  return Buffer.concat([...parts, Buffer.alloc(2 * block)])
+  yield Buffer.alloc(2 * block)
 }
 
 function content(data: string): Buffer {

@@ -125,6 +125,7 @@ export const engineRequests: Decisions<EngineRequest, "op"> = {
   extract: { ...onContainer, path: "text", archive: "archive" },
   remove: { ...onContainer, volumes: "plain" },
   pull: { image: "text", auth: "login" },
+  upload: { id: "text", size: "plain", data: "hidden" },
   "make-image": {
     ...{ parent: "text", settings: "text", step: "text", layer: "text" },
     ...{ author: "text", reference: "text", isCache: "plain" },

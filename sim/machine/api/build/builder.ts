@@ -4,8 +4,7 @@ import type { ImageSettings, SimulatedImage } from "../../engine/image.ts"
 import { pairOf } from "../../engine/options.ts"
 import { partsOf } from "../../files/entry.ts"
 import type { Layer } from "../../files/layer.ts"
-import { archiveOf } from "../../files/layer-archive.ts"
-import { askImages } from "../image-request.ts"
+import { askImages, sendLayer } from "../image-request.ts"
 import { baseImage } from "./base-image.ts"
 import type { Build, BuildFailure, StageState } from "./build.ts"
 import { missingFolders } from "./copy.ts"
@@ -147,7 +146,7 @@ export class Builder {
         ...(state.id && { parent: state.id }),
         settings,
         step: { created_by },
-        ...(layer && layer.size > 0 && { layer: { archive: archiveOf(layer).toString("base64") } }),
+        ...(layer && layer.size > 0 && { layer: yield* sendLayer(engine, layer) }),
       })
       if (hasContainer && this.#build.removes) tell({ type: "removed", containerId })
       state.id = id

@@ -59,7 +59,9 @@ export const copyStep = (
       keepsOwner: origin !== undefined,
       parents: flags.has("parents"),
     })
-    return typeof copied === "string" ? yield* Effect.fail({ message: copied }) : { ...copied, destination }
+    return typeof copied === "string"
+      ? yield* Effect.fail({ message: copied })
+      : { layer: copied.layer, digest: yield* copied.digest, destination }
   })
 
 /** A user of an image of which nothing is known has the number that he has in its containers. */

@@ -1,10 +1,12 @@
+import * as Effect from "effect/Effect"
+import { createHash } from "../../../../core/platform/crypto.ts"
 import { sha256 } from "../../engine/image.ts"
 import { bytesOf } from "../../files/bytes.ts"
 import { type Entry, type Folder, folder, partsOf, pathsTo } from "../../files/entry.ts"
 import { FileSystem, walk } from "../../files/file-system.ts"
 import { FileTree } from "../../files/file-tree.ts"
 import type { Layer } from "../../files/layer.ts"
-import { archiveOf } from "../../files/layer-archive.ts"
+import { archivePieces } from "../../files/layer-archive.ts"
 import { join } from "../../tools/paths.ts"
 import { userOf } from "../../tools/users.ts"
 
@@ -35,7 +37,7 @@ export interface CopyRequest {
 export interface Copied {
   readonly layer: Layer
   /** "file:5b1c..." or "dir:..." */
-  readonly digest: string
+  readonly digest: Effect.Effect<string>
 }
 
 /** The files of a folder, with its links. */
@@ -136,13 +138,19 @@ function ownerOf(files: FileSystem, text: string | undefined): { uid: number; gi
 }
 
 /** Of names, modes and content, not of times. */
-function digestOf(sources: ReadonlyArray<Source>): string {
-  const digests = sources.map(({ name, entry }) => {
+const digestOf = Effect.fnUntraced(function* (sources: ReadonlyArray<Source>) {
+  const digests: Array<string> = []
+  for (const { name, entry } of sources) {
     const entries = entry.type === "folder" ? [...walk(entry)] : [[`/${name}`, entry] as const]
     const layer = new Map(entries.map(([path, one]) => [path, { ...one, time: 0 }]))
     const kind = entry.type === "folder" ? "dir" : "file"
-    return `${kind}:${sha256(archiveOf(layer)).slice(7)}`
-  })
+    const hash = createHash("sha256")
+    for (const piece of archivePieces(layer)) {
+      hash.update(piece)
+      yield* Effect.yieldNow
+    }
+    digests.push(`${kind}:${hash.digest("hex")}`)
+  }
   const [only = "", ...more] = digests
   return more.length === 0 ? only : `multi:${sha256(digests.join(",")).slice(7)}`
-}
+})

@@ -68,7 +68,10 @@ const build = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
     return yield* Effect.fail(apiError(500, "simulated engines build from an uploaded context only"))
   const archive = yield* uploadOf(call)
   if (archive.length === 0 || archive.length % 512 !== 0) return yield* Effect.fail(apiError(500, "unexpected EOF"))
+  // Other requests get a turn between two passes over a large context.
+  yield* Effect.sleep(1)
   const context = merge([layerOf(archive)])
+  yield* Effect.sleep(1)
   const name = call.query("dockerfile") || "Dockerfile"
   const found = filesIn(context).find(bytesOf(`/${name}`))
   if (found?.type !== "file") return yield* Effect.fail(apiError(500, `Cannot locate specified Dockerfile: ${name}`))

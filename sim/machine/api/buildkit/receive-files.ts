@@ -35,10 +35,7 @@ export const receiveFiles = (
 ): Effect.Effect<Folder, GrpcFailure> =>
   Effect.suspend(() => {
     const entries = new Map<string, Entry>()
-    const pending = new Map<
-      number,
-      { readonly path: string; readonly stat: Stat; readonly chunks: Array<Uint8Array> }
-    >()
+    const pending = new Map<number, { readonly path: string; readonly stat: Stat; received: string }>()
     let count = 0
     let bytes = 0
     let hasAll = false
@@ -58,7 +55,7 @@ export const receiveFiles = (
         // Another name of a file that came before.
         const same = stat.target === "" ? undefined : entries.get(`/${partsOf(bytesOf(stat.target)).join("/")}`)
         entries.set(path, same ?? file("", given))
-        if (same === undefined && stat.size > 0) pending.set(count, { path, stat, chunks: [] })
+        if (same === undefined && stat.size > 0) pending.set(count, { path, stat, received: "" })
         return same === undefined && stat.size > 0
       }
       return false
@@ -77,11 +74,10 @@ export const receiveFiles = (
         } else if (type === 2) {
           const one = pending.get(id)
           if (one === undefined) throw new Error(`invalid file request ${id}`)
-          if (data.length > 0) one.chunks.push(data)
+          if (data.length > 0) one.received += Buffer.from(data).toString("latin1")
           else {
             const before = entries.get(one.path)
-            if (before?.type === "file")
-              entries.set(one.path, { ...before, data: Buffer.concat(one.chunks).toString("latin1") })
+            if (before?.type === "file") entries.set(one.path, { ...before, data: one.received })
             pending.delete(id)
           }
         } else if (type === 3) {

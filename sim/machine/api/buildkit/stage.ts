@@ -1,12 +1,11 @@
 import * as Effect from "effect/Effect"
 import type { HistoryEntry } from "../../engine/image.ts"
 import { folder } from "../../files/entry.ts"
-import { archiveOf } from "../../files/layer-archive.ts"
 import type { BuildFailure, StageState } from "../build/build.ts"
 import { missingFolders } from "../build/copy.ts"
 import { copyStep } from "../build/copy-step.ts"
 import type { Instruction } from "../build/instruction.ts"
-import { askImages } from "../image-request.ts"
+import { askImages, sendLayer } from "../image-request.ts"
 import { loadBase } from "./base.ts"
 import type { StageBuild } from "./build.ts"
 import { mountsOf } from "./mounts.ts"
@@ -80,7 +79,7 @@ const buildStep = (build: StageBuild, built: ReadonlyMap<number, BuiltStage>, pa
       ...(parent && { parent }),
       settings: {},
       step: { created_by: key, comment: title },
-      layer: { archive: archiveOf(layer ?? new Map()).toString("base64") },
+      layer: yield* sendLayer(engine, layer ?? new Map()),
       isCache: true,
     })
     vertex.end()

@@ -65,15 +65,24 @@ function* filesOf(folder: string, name: string): Generator<ArchiveEntry> {
   }
 }
 
+/** A published tarball never changes, so each file of the index is read once. */
+const entries = new Map<string, { readonly key?: unknown; readonly integrity?: unknown }>()
+
+async function entryAt(path: string) {
+  const text = entries.has(path) ? "" : await read(path)
+  const { key, integrity } = entries.get(path) ?? parseJson(text.slice(text.lastIndexOf("\t") + 1)) ?? {}
+  if (integrity) entries.set(path, { key, integrity })
+  return { key, integrity }
+}
+
 /** The index of npm's cache has a file for each address, whose last line says where its content is. */
 async function addCached(cache: string, add: Add): Promise<void> {
   const index = join(cache, "index-v5")
   for (const { name: bucket } of await list(index)) {
     const paths = await readdir(join(index, bucket), { recursive: true }).catch(() => [])
-    for (const text of await Promise.all(
-      paths.filter(({ length }) => length > 2).map((path) => read(join(index, bucket, path))),
+    for (const { key, integrity } of await Promise.all(
+      paths.filter(({ length }) => length > 2).map((path) => entryAt(join(index, bucket, path))),
     )) {
-      const { key, integrity } = parseJson(text.slice(text.lastIndexOf("\t") + 1)) ?? {}
       const [, scope = "", name, version] = /\/(@[^/]+\/)?([^/]+)\/-\/\2-([^/]+)\.tgz$/.exec(String(key)) ?? []
       const [, algorithm, digest = ""] = /^(\w+)-(\S+)/.exec(String(integrity)) ?? []
       const place = Buffer.from(digest, "base64")

@@ -6,10 +6,7 @@ import { assetIndex } from "../assets.ts"
 import { installFile, makeFolders } from "../installed-files.ts"
 import { isPackageName, parseManifest, readLock, readManifest, textAt } from "./manifest.ts"
 import { offered } from "./offer.ts"
-import { bestVersion, isTool, type Package, Resolver } from "./resolver.ts"
-
-/** Packages that are programs of the simulation. */
-const programs = ["npm", "yarn", "pnpm", "corepack", "nodemon"]
+import { bestVersion, isBuiltIn, isTool, type Package, Resolver } from "./resolver.ts"
 
 /** The package that comes with the simulation: of the major version that is asked for, else the nearest. Its files only name the asset. */
 function bundled(name: string, range: string): Package | undefined {
@@ -44,7 +41,7 @@ export function* install(process: Process, { wanted, project, modules, commands 
   if (wanted.size > 0) makeFolders(files, modules)
   for (const [name, range] of wanted) {
     const present = readManifest(files, `${modules}/${name}`)
-    if (programs.includes(name)) installFile(files, `${commands}/${name}`, programHeader, 0o755)
+    if (isBuiltIn(name)) installFile(files, `${commands}/${name}`, programHeader, 0o755)
     else if (isTool(name)) tools.push(name)
     else if (!(present && bestVersion([present.version], range)) && !resolver.add(name)) {
       const own = bundled(name, range)

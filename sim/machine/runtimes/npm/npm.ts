@@ -11,6 +11,8 @@ const versions: Readonly<Record<string, string>> = { npm: "10.9.4", npx: "10.9.4
 /** Commands that change nothing which a simulation has. */
 const housekeeping = /^(cache|config|set|prune|audit|dedupe|fund|rebuild|update|store|fetch)$/
 
+const wordOf = (text: string): string => (/^[\w./=:@-]+$/.test(text) ? text : quoted(text))
+
 function* fail(process: Process, exitCode: number, ...lines: ReadonlyArray<string>): Run<number> {
   yield* process.write(lines.map((line) => `npm error ${line}\n`).join(""), 2)
   return exitCode
@@ -86,7 +88,7 @@ function* run(process: Process, { options, operands: [event = "", ...args] }: Co
   const usual = event === "start" && process.files.find(process.path("server.js")) ? "node server.js" : undefined
   const line = manifest.scripts.get(event) ?? usual
   if (line === undefined) return options.has("if-present") ? 0 : yield* fail(process, 1, `Missing script: "${event}"`)
-  const scripts = new Map(manifest.scripts).set(event, [line, ...args.map(quoted)].join(" "))
+  const scripts = new Map(manifest.scripts).set(event, [line, ...args.map(wordOf)].join(" "))
   return yield* runScripts(
     process,
     { ...manifest, scripts },
@@ -177,7 +179,7 @@ export const npm: Program = function* (process, args) {
     files.find(`${project}/package.json`) === undefined && (!kernel.hasAllFiles || operands.includes("build"))
   if (isUnknown) return yield* kernel.unsimulated(process, args)
   try {
-    if (command === "exec") return yield* runCommand(process, rest.map(quoted).join(" "))
+    if (command === "exec") return yield* runCommand(process, rest.map(wordOf).join(" "))
     if (command === "init")
       changeManifest(process, (json) => ({
         name: process.directory.replace(/^.*\//, ""),
@@ -209,7 +211,7 @@ export const nodemon: Program = function* (process, args) {
   const main = readManifest(process.files, process.directory)?.main
   const runner = options.get("exec") ?? options.get("x")
   const words = operands.length > 0 || runner ? operands : [main ?? "index.js"]
-  const line = [runner ?? (words[0]?.endsWith(".ts") ? "ts-node" : "node"), ...words.map(quoted)].join(" ")
+  const line = [runner ?? (words[0]?.endsWith(".ts") ? "ts-node" : "node"), ...words.map(wordOf)].join(" ")
   yield* process.write(`[nodemon] watching files is not simulated\n[nodemon] starting \`${line}\`\n`)
   const child = process.fork((own) => runCommand(own, line))
   for (const signal of [signals.INT, signals.TERM]) process.handlers.set(signal, "catch")

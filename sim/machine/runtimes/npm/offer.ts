@@ -9,7 +9,7 @@ import { pack } from "../../files/tar.ts"
 import { binary } from "../file-calls.ts"
 import { hostPackages } from "./host-packages.ts"
 import { parseSpec, readLock, readManifest, textAt } from "./manifest.ts"
-import { type PackageSource, Resolver } from "./resolver.ts"
+import { isBuiltIn, isTool, type PackageSource, Resolver } from "./resolver.ts"
 
 /** A volume of the container, so that no layer keeps the tarballs. */
 export const offerFolder = "/dev/npm"
@@ -27,9 +27,11 @@ export const offerFor = Effect.fnUntraced(function* (command: string, files: Fil
     ([, words = ""]) => words.match(/(?<=\s["']?)[\w@][^\s"']*/g) ?? [],
   )
   const wanted = new Map([...dependencies, ...devDependencies, ...specs.map(parseSpec)])
+  const needed = [...wanted.keys()].filter((name) => !isBuiltIn(name) && !isTool(name))
+  if (needed.length === 0) return ""
   const source = yield* Effect.promise(() => hostPackages(textAt(files, `${project}/package.json`)))
   const resolver = new Resolver(source, readLock(files, project), wanted)
-  for (const name of wanted.keys()) {
+  for (const name of needed) {
     resolver.add(name)
     yield* Effect.yieldNow
   }

@@ -12,6 +12,9 @@ export interface Package {
 /** The versions that there are of a package, each with how to get its tarball. */
 export type PackageSource = (name: string) => ReadonlyMap<string, () => Uint8Array>
 
+/** Packages that are programs of the simulation. */
+export const isBuiltIn = (name: string): boolean => /^(npm|yarn|pnpm|corepack|nodemon)$/.test(name)
+
 /** Compilers, bundlers and test runners: too heavy for the simulation, or native. Their commands count as not simulated. */
 export const isTool = (name: string): boolean =>
   /^(@(types|angular|angular-devkit|babel|vue|vitejs|sveltejs|testing-library|typescript-eslint|eslint)\/|@nestjs\/cli|(eslint|babel|karma|webpack|jest|ts-node)(-|$)|(react-scripts|next|nuxt|vite|vitest|typescript|tsx|esbuild|rollup|parcel|prettier|mocha|cypress|tailwindcss|sass|prisma|pm2|husky)$)/.test(
@@ -49,7 +52,7 @@ export class Resolver {
   /** Places one of the project's dependencies with all that it needs, or nothing. */
   add(name: string): boolean {
     const before = new Map(this.placed)
-    const isWhole = !isTool(name) && this.#place(name, this.#wanted.get(name) ?? "*", [])
+    const isWhole = this.#place(name, this.#wanted.get(name) ?? "*", [])
     if (!isWhole) this.placed = before
     return isWhole
   }
