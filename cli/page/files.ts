@@ -5,6 +5,7 @@ import { extname, join, normalize } from "node:path"
 const types: Readonly<Record<string, string>> = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript",
+  ".bin": "application/octet-stream",
   ".css": "text/css",
   ".json": "application/json",
   ".svg": "image/svg+xml",

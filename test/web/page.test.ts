@@ -175,6 +175,22 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await page.locator(".console[data-busy=false]").waitFor()
   })
 
+  it("runs JavaScript and Python in containers, and fetches each interpreter only then", async () => {
+    const from = asked.length
+    const page = await open()
+    const fetched = (name: string) => asked.slice(from).some((url) => url.includes(name))
+    expect(fetched(".bin")).toBe(false)
+    await type(
+      page,
+      `docker run --rm node node -e 'try { (f = () => f())() } catch (e) { console.log(e.name, 6 * 7) }'`,
+    )
+    await printed(page, "RangeError 42")
+    expect([fetched("quickjs"), fetched("micropython")]).toEqual([true, false])
+    await page.locator(".console[data-busy=false]").waitFor()
+    await type(page, `docker run --rm python python -c 'print("Python says", 6 * 7)'`)
+    await printed(page, "Python says 42")
+  })
+
   it("repeats a run of Node, message for message, and shows no other cluster when it cannot", async () => {
     const session = new LiveSession({ seed: "same", managers: 3, workers: 2, start: 1_767_225_600_000 })
     session.cluster.converge()

@@ -236,7 +236,9 @@ export class DeviceFile extends OpenFile {
     if (this.#device === "null") return ""
     const length = Math.min(max, zeros.length)
     if (this.#device !== "random") return zeros.slice(0, length)
-    return Array.from({ length }, () => String.fromCharCode(this.#random() & 255)).join("")
+    const bytes = Buffer.alloc(length)
+    for (let at = 0; at < length; at++) bytes[at] = this.#random()
+    return bytes.toString("latin1")
   }
 
   write(data: string): number {

@@ -23,7 +23,7 @@ export const copyStep = (
   state: StageState,
   { name, text, json, flags, documents }: Instruction,
   variables: Variables,
-): Effect.Effect<Copied & { readonly destination: string }, BuildFailure> =>
+): Effect.Effect<Pick<Copied, "layer"> & { readonly digest: string; readonly destination: string }, BuildFailure> =>
   Effect.gen(function* () {
     const words = (json ?? splitWords(text)).map((word) => expand(word, variables))
     const paths = words.slice(0, -1).filter((word) => !word.startsWith("<<"))
