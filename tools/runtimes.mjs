@@ -97,9 +97,10 @@ async function bundle(input, modules) {
         name: "builtins",
         resolveId(id, importer) {
           // "events/" is the package, for our module of that name. All others get our module.
-          const name = importer?.includes("node_modules")
-            ? id.replace(/\/$/, "").replace("abort-controller", "internal/web")
-            : id
+          const name =
+            importer && !importer.startsWith(source)
+              ? id.replace(/\/$/, "").replace("abort-controller", "internal/web")
+              : id
           if (id === "body-parser")
             return {
               id: importer.includes("express4") ? "packages/body-parser1" : "packages/body-parser",

@@ -89,12 +89,10 @@ export function bootKernel(
   return kernel
 }
 
-/** Its image brings no application of its own, and it is no task that mounts what only a real host would have. */
+/** Its image brings no application of its own. A stack's bare `node` may stand for one, or mount it from a real host. */
 const hasAllFiles = (container: SimulatedContainer): boolean =>
   /^(node|python|alpine|debian|ubuntu)([:@]|$)/.test(baseOf(container)) &&
-  (container.Settings !== undefined ||
-    container.Base !== undefined ||
-    !container.Request.spec.ContainerSpec?.Mounts?.length)
+  (container.Settings !== undefined || container.Base !== undefined)
 
 /** The files of a container, with all that is mounted there. */
 export function containerFiles(

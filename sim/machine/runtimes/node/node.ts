@@ -19,12 +19,12 @@ export const runJavaScript = (process: Process, what: object): Run<number> =>
 
 /** Whether the real container may have a script that this one lacks: its image is not known, or a compiler would have made it. */
 function isOutOfSight(process: Process, script: string | undefined): boolean {
-  const { files, kernel } = process
-  const entry =
-    script === undefined ? undefined : (files.find(process.path(script)) ?? files.find(process.path(`${script}.js`)))
+  const { files, kernel, env } = process
+  if (script === undefined) return !kernel.hasAllFiles && !env.has("NODE_VERSION")
+  const entry = files.find(process.path(script)) ?? files.find(process.path(`${script}.js`))
   if (entry?.type === "file") return entry.data === programHeader
   if (entry?.type === "folder" && entry.entries.size > 0) return false
-  const [output] = /^(.*\/)?(dist|build|out|\.next|\.output)(\/|$)/.exec(script ?? "") ?? []
+  const [output] = /^(.*\/)?(dist|build|out|\.next|\.output)(\/|$)/.exec(script) ?? []
   const isCompiled =
     output && (files.find(process.path(output)) || readManifest(files, process.directory)?.scripts.has("build"))
   return !kernel.hasAllFiles || Boolean(isCompiled)

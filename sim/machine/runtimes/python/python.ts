@@ -28,7 +28,8 @@ export const python: Program = function* (process, args) {
     installFile(files, `${folder}/bin/activate`, `export VIRTUAL_ENV="${folder}" PATH="${folder}/bin:$PATH"\n`)
     return 0
   }
-  const isOutOfSight = !kernel.hasAllFiles && !(mode === "script" && files.find(process.path(target)))
+  const needsNoFile = process.env.has("PYTHON_VERSION") && (mode === "c" || mode === "-" || target === "http.server")
+  const isOutOfSight = !kernel.hasAllFiles && !needsNoFile && !(mode === "script" && files.find(process.path(target)))
   if (isOutOfSight || (mode === "m" && /^(compileall|ensurepip|build)$/.test(target)))
     return yield* kernel.unsimulated(process, args)
   const setup = {

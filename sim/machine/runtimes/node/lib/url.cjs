@@ -153,6 +153,7 @@ module.exports = {
   ...{ URL, URLSearchParams, Url, parse, format },
   resolve: (from, to) =>
     new URL(to, new URL(from, "http://relative.invalid")).href.replace("http://relative.invalid", ""),
+  domainToASCII: (name) => URL.parse(`http://${name}`)?.hostname ?? "",
   fileURLToPath: (url) => decodeURIComponent(new URL(url).pathname),
   pathToFileURL: (path) =>
     new URL(`file://${require("node:path").resolve(path).replace(/[%?#]/g, encodeURIComponent)}`),
