@@ -43,7 +43,7 @@ function* cat(process: Process, { options, operands }: CommandLine): Run<number>
 function* copy(process: Process, fd: number): Run<void> {
   for (let data = yield* process.read(fd); data !== ""; data = yield* process.read(fd)) {
     yield* process.write(data)
-    yield* process.step(10)
+    yield* process.step(data.length < 4_096 ? 10 : 40)
   }
 }
 
