@@ -5,7 +5,13 @@ import * as Scope from "effect/Scope"
 import { expect, test } from "vitest"
 import { Cluster } from "../../sim/cluster/cluster.ts"
 import { servePublishedPorts } from "../../sim/interactive/published-ports.ts"
+import { file } from "../../sim/machine/files/entry.ts"
+import { pack } from "../../sim/machine/files/tar.ts"
+import { digestOf } from "../../sim/session/digest.ts"
+import { Replay } from "../../sim/session/replay.ts"
+import { Session } from "../../sim/session/session.ts"
 import { http } from "../nodes/api/http.ts"
+import { until } from "../support/eventually.ts"
 import { serveSimulation } from "../support/served-simulation.ts"
 
 async function freePort(): Promise<number> {
@@ -37,6 +43,44 @@ test("a container's port answers once it has started, though no manager is up", 
     expect(await (await fetch(`http://127.0.0.1:${port}`)).text()).toContain("Welcome to nginx!")
   } finally {
     await simulation.close()
+  }
+})
+
+test("a program that was built with a large layer answers at its port, and a replay gives the same answer", async () => {
+  const { cluster, hosts, paced, scope, close } = await serveSimulation("own program", 1)
+  try {
+    await Effect.runPromise(
+      servePublishedPorts(paced, (_, reason) => expect.unreachable(reason)).pipe(Scope.provide(scope)),
+    )
+    const api = hosts.get("worker1")?.replace("tcp:", "http:") ?? ""
+    const context = {
+      Dockerfile: 'FROM node\nCOPY . .\nCMD ["node", "server.js"]',
+      large: "x".repeat(2_500_001),
+      "server.js": `require("http").createServer(({ url }, response) => {
+        const text = [url, require("fs").statSync("large").size, Math.random(), Date.now()].join(" ")
+        console.log(text), response.end(text)
+      }).listen(80, () => console.log("up"))`,
+    }
+    const body = new Uint8Array(pack(Object.entries(context).map(([name, text]) => [name, file(text)])))
+    expect(await (await fetch(`${api}/build?t=own`, { method: "POST", body })).text()).toContain("Successfully")
+    const port = await freePort()
+    const HostConfig = { PortBindings: { "80/tcp": [{ HostPort: `${port}` }] } }
+    await http(api, "POST", "/containers/create?name=own", { body: { Image: "own", HostConfig } })
+    await http(api, "POST", "/containers/own/start")
+    const printed = ({ world }: Cluster) =>
+      world.hosts.flatMap(({ engine }) =>
+        engine.containers().flatMap(({ Id }) => engine.logs(Id, {}).map(({ data }) => data)),
+      )
+    await until(() => printed(cluster).length > 0)
+    const answer = await (await fetch(`http://127.0.0.1:${port}/path`)).text()
+    expect(answer).toMatch(/^\/path 2500001 0\.\d+ \d+$/)
+    const { options, log, moment } = paced.session
+    const again = new Session(options)
+    new Replay(again, log.entries).advance(moment)
+    expect(printed(again)).toEqual(["up\n", `${answer}\n`])
+    expect(digestOf(again)).toBe(digestOf(cluster))
+  } finally {
+    await close()
   }
 })
 
