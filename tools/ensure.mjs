@@ -50,6 +50,7 @@ function mustInstall() {
 }
 
 function mustBuild() {
+  if (process.argv.includes("--no-build")) return false
   const changed = Math.max(
     ...sources.map((folder) => newest(join(root, folder))),
     modified(join(root, "tsconfig.build.json")),
@@ -87,7 +88,8 @@ if (mustInstall() || mustBuild()) {
   await lock()
   if (mustInstall()) {
     console.error("drydock: installing packages (npm ci) ...")
-    run("npm", ["ci", "--no-audit", "--no-fund"])
+    // The options of an npm that has called this are in the environment.
+    run("npm", ["ci", "--no-audit", "--no-fund", "--include=dev", "--global=false", "--dry-run=false"])
   }
   if (mustBuild()) {
     console.error("drydock: building ...")

@@ -6,12 +6,21 @@ import { fileURLToPath } from "node:url"
 const root = fileURLToPath(new URL("..", import.meta.url))
 
 // For a git URL npm calls this twice: when it has installed the clone's packages, and when it packs the clone.
-const isCalledAgain = process.env._PACOTE_NO_PREPARE_ !== undefined && process.env.npm_package_resolved === undefined
+const isInClone = process.env._PACOTE_NO_PREPARE_ !== undefined
+const isCalledAgain = isInClone && !process.env.npm_package_resolved
+
+if (isInClone && process.env.npm_config_global === "true") {
+  // It would link the command to the temporary clone, remove that, and report success.
+  console.error('npm cannot build a git URL with --global. Use: npm install --global "./$(npm pack --silent git+URL)"')
+  process.exit(1)
+}
 
 // `npm start` and `npm test` install packages and then build only what they need.
 if (process.env.DRYDOCK_PREPARE !== "no" && !isCalledAgain) {
   const env = { ...process.env, NODE_ENV: "production" }
   for (const script of [
+    // A fresh clone has no packages, and yarn installs others than the lock file names.
+    "tools/ensure.mjs --no-build",
     "tools/build.mjs --clean",
     "tools/package/declarations.mjs",
     "tools/package/sqlite.mjs",

@@ -139,6 +139,12 @@ it("is built when it is installed from a git URL, into the same files as the rel
   await project.run(`tar -xzf ${released(".tgz")}; diff --recursive --brief package/dist node_modules/drydock/dist`)
 })
 
+it("says what works instead of a git URL with --global", async () => {
+  const project = newProject()
+  const { status, stderr } = await project.try(`npm install --global --prefix ~/.local git+file://${project.clone()}`, await sqliteMirror())
+  expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining("npm pack --silent git+URL") })
+})
+
 /** Serves the checkout's native module, so that better-sqlite3 compiles nothing and asks nobody else. Returns the variables that lead there. */
 async function sqliteMirror(): Promise<Record<string, string>> {
   const options = { cwd: join(root, "node_modules/better-sqlite3"), maxBuffer: 2 ** 26 }
