@@ -1,11 +1,15 @@
 # Drydock for CI systems, from the archive for hosts: `npm run release -- archive && docker build -t drydock .`
 ARG BASE=debian:bookworm-slim
-FROM ${BASE}
+FROM ${BASE} AS base
 
+FROM base
 ARG SOURCE_DATE_EPOCH=0
 # git reads the revision that `drydock rehearse --baseline` compares with, in checkouts that CI systems make as another user.
-# Logs, caches and the times of new files would make each build different.
+# So that two builds are the same, logs and caches go to mounts that are discarded, and new files get a fixed time.
 RUN --mount=type=bind,target=/mnt \
+    --mount=type=bind,from=base,source=/var/log,target=/var/log,rw \
+    --mount=type=bind,from=base,source=/var/cache,target=/var/cache,rw \
+    --mount=type=bind,from=base,source=/var/lib/apt/lists,target=/var/lib/apt/lists,rw \
     touch /tmp/begun \
  && apt-get update \
  && apt-get install --yes --no-install-recommends git ca-certificates \
@@ -14,7 +18,6 @@ RUN --mount=type=bind,target=/mnt \
  && tar -xzf /mnt/release/drydock-*-linux-*.tar.gz -C /opt/drydock --strip-components=1 \
  && ln -s /opt/drydock/bin/drydock /usr/local/bin/ \
  && install /mnt/packaging/entrypoint.sh /usr/local/bin/drydock-entrypoint \
- && rm -rf /var/lib/apt/lists/* /var/log/apt/* /var/log/*.log /var/cache/ldconfig/aux-cache /var/cache/apt/*.bin \
  && find /etc /opt /usr /var /work -xdev -newer /tmp/begun -exec touch --no-dereference --date "@$SOURCE_DATE_EPOCH" {} + \
  && rm /tmp/begun \
  && touch --date "@$SOURCE_DATE_EPOCH" /tmp

@@ -1,7 +1,9 @@
 // The action's inputs, which action.yml passes in the environment so that no shell reads them.
 
 /** Options of `drydock rehearse` that take a value. Each line of the input is one occurrence. */
-const values = "like as managers workers registry baseline explain seed seeds only record junit html sarif".split(" ")
+const values = "file like as managers workers registry baseline explain seed seeds only record junit html sarif".split(
+  " ",
+)
 const switches = ["offline", "no-tests", "fix", "json"]
 
 export const input = (name) => (process.env[`INPUT_${name.toUpperCase().replaceAll("-", "_")}`] ?? "").trim()
@@ -21,7 +23,6 @@ export const rehearseArguments = () => [
   ...values.flatMap((name) => lines(name).map((value) => `--${name}=${value}`)),
   ...switches.filter(isOn).map((name) => `--${name}`),
   ...(isOn("markdown") && !isOn("json") ? ["--markdown"] : []),
-  ...["--", ...lines("file")],
 ]
 
 /** The environment for child processes: a stack can read variables, and one input is a token. */

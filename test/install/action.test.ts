@@ -25,7 +25,7 @@ describe("the action", () => {
   async function run(inputs: Readonly<Record<string, string>>, ref = `v${drydockVersion}`, env = {}) {
     const context = { token: github.token, action_repository: "maker/drydock", action_ref: ref }
     const outcome = await project.try(`: >summary >outputs; ${action.runs.steps[0].run}`, {
-      ...stepEnvironment({ file: "stack.yml", managers: "1", workers: "1", ...inputs }, context),
+      ...stepEnvironment({ file: "stack.yml", managers: "1", workers: "1", offline: "true", ...inputs }, context),
       ...{ CI: "true", RUNNER_TEMP: project.home, GITHUB_ACTION_PATH: checkout, GITHUB_REPOSITORY: "user/shop" },
       ...{ GITHUB_SERVER_URL: github.url, GITHUB_API_URL: github.url, GITHUB_EVENT_PATH: "event.json" },
       ...{ GITHUB_STEP_SUMMARY: "summary", GITHUB_OUTPUT: "outputs", ...env },
@@ -67,11 +67,18 @@ describe("the action", () => {
     })
   })
 
-  it("fails for a stack that cannot be read, such as one that asks for the token", async () => {
-    project.write("curious.yml", `services:\n  web:\n    image: \${INPUT_TOKEN:?there is no token}\n`)
-    const { status, summary } = await run({ file: "curious.yml", "fail-on-problems": "false", comment: "false" })
-    expect({ status, summary }).toEqual({ status: 1, summary: expect.stringContaining("there is no token") })
+  it("fails for a stack that cannot be read", async () => {
+    const { status, summary } = await run({ file: "broken.yml", "fail-on-problems": "false", comment: "false" })
+    expect({ status, summary }).toEqual({ status: 1, summary: expect.stringContaining("did not run") })
     expect(github.comments).toEqual([])
+  })
+
+  it("keeps the token from the stack", async () => {
+    project.write(
+      "curious.yml",
+      `services:\n  web:\n    image: nginx\n    deploy:\n      replicas: 1\${INPUT_TOKEN:+ and the token}\n`,
+    )
+    expect((await run({ file: "curious.yml" })).outputs).toContain("result=problems\n")
   })
 
   it("uses the release of the commit that it is pinned to, or the one that is named", async () => {

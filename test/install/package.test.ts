@@ -141,7 +141,10 @@ it("is built when it is installed from a git URL, into the same files as the rel
 
 it("says what works instead of a git URL with --global", async () => {
   const project = newProject()
-  const { status, stderr } = await project.try(`npm install --global --prefix ~/.local git+file://${project.clone()}`, await sqliteMirror())
+  const { status, stderr } = await project.try(
+    `npm install --global --prefix ~/.local git+file://${project.clone()}`,
+    await sqliteMirror(),
+  )
   expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining("npm pack --silent git+URL") })
 })
 
