@@ -76,7 +76,7 @@ describe("the action", () => {
   it("keeps the token from the stack", async () => {
     project.write(
       "curious.yml",
-      `services:\n  web:\n    image: nginx\n    deploy:\n      replicas: 1\${INPUT_TOKEN:+ and the token}\n`,
+      `services:\n  web:\n    image: nginx\n    deploy:\n      replicas: \${INPUT_TOKEN:-1}\n`,
     )
     expect((await run({ file: "curious.yml" })).outputs).toContain("result=problems\n")
   })
