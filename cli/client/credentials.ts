@@ -5,7 +5,7 @@ import type { AuthConfig } from "../../core/registry-auth.ts"
 import type { Cli } from "../cli.ts"
 import { dockerConfig } from "./context.ts"
 
-/** What `docker login` has kept: in docker's config.json, or with the helpers that are named there. */
+/** Credentials from `docker login`: in docker's config.json, or with the helpers that are named there. */
 interface DockerConfig {
   readonly auths?: Readonly<Record<string, StoredAuth | null>> | null
   readonly credsStore?: string | null
@@ -19,7 +19,7 @@ interface StoredAuth extends AuthConfig {
 
 type User = Pick<Cli, "env" | "err">
 
-/** What was said already, by the environment that led to it: a project asks for each of its images. */
+/** Warnings that were printed already, by environment: a project asks once for each of its images. */
 const said = new WeakMap<Cli["env"], Set<string>>()
 
 function warn({ env, err }: User, text: string): void {
@@ -32,10 +32,10 @@ function warn({ env, err }: User, text: string): void {
 /** Under this name docker keeps what belongs to Docker Hub. */
 const hub = "https://index.docker.io/v1/"
 
-/** As docker names a registry in its configuration. */
+/** A registry's key in docker's configuration. */
 const keyOf = (domain: string): string => (domain === "docker.io" || domain === "index.docker.io" ? hub : domain)
 
-/** What there is for the registry with this name ("docker.io", "host:5000"), found as docker finds it. */
+/** The credentials for a registry ("docker.io", "host:5000"), found as docker finds them. */
 export function credentialsOf(cli: User, domain: string): AuthConfig | undefined {
   const registry = keyOf(domain)
   const config = readConfig(cli)
@@ -47,7 +47,7 @@ export function credentialsOf(cli: User, domain: string): AuthConfig | undefined
   return helper ? askHelper(cli, helper, registry, kept) : kept
 }
 
-/** All that there is, by registry as docker names it: for builds, which may need any of it. */
+/** The credentials of all registries, for builds, which may need any of them. */
 export function allCredentials(cli: User): Readonly<Record<string, AuthConfig>> {
   const config = readConfig(cli)
   const stored = Object.keys(config.auths ?? {})
@@ -133,10 +133,10 @@ function askHelper(cli: User, helper: string, registry: string, kept: AuthConfig
   return Object.keys(auth).length === 0 ? undefined : { ...auth, serveraddress: registry }
 }
 
-/** What a helper answers: {} if it has nothing. Undefined: it does not work, and that is said. */
+/** Runs a credential helper: {} if it has nothing; undefined, with a warning, if it fails. */
 function run(cli: User, helper: string, action: "get" | "list", input: string): Record<string, string> | undefined {
   const program = `docker-credential-${helper}`
-  // It may ask its user for a passphrase, and takes as long as that takes.
+  // No timeout: the helper may ask its user for a passphrase.
   const env = { ...process.env, ...cli.env }
   const asked = spawnSync(program, [action], { input, encoding: "utf8", env, stdio: ["pipe", "pipe", "inherit"] })
   if (asked.status !== 0 && /credentials not found/.test(asked.stdout ?? "")) return {}

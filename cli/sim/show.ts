@@ -29,7 +29,7 @@ export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
     const io = { stdout, stderr, stdin, isTTY: screen, env: cli.env, ...(!screen && { columns: 100 }) }
     const engine = { client: httpEngine(host, "drydock-sim"), remote: false }
     const showing = await startScreen({ status, hint, engine, readHistory: (ask) => fetchPast(engine.client, ask) }, io)
-    // It may have been ended before there was anything to show.
+    // The signal may have come before the screen was up.
     if (signal.aborted) showing.stop()
     else signal.addEventListener("abort", showing.stop)
     await showing.done

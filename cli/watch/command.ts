@@ -23,12 +23,12 @@ export interface WatchArgs {
   readonly tls?: TlsOptions | undefined
   readonly once: boolean
   readonly format: "text" | "svg"
-  /** Of the screen: the one to begin with, or, drawn once, the one to draw in place of the page. */
+  /** The first view of the screen or, if it is drawn once, the view to draw in place of the page. */
   readonly view: View | undefined
   readonly interval_ms: Millis
   /** A recording to show, in place of a cluster. */
   readonly replay?: string | undefined
-  /** What was then: milliseconds since a simulation began. */
+  /** The moment to show, in milliseconds since the simulation began. */
   readonly at_ms?: Millis | undefined
 }
 
@@ -55,7 +55,7 @@ async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
     return
   }
   const hint = [`DOCKER_HOST=${args.host} docker service ls`]
-  // Whoever asks to watch a cluster wants to see it as it is, settled or not.
+  // The cluster is shown at once, settled or not.
   const showing = await startScreen(
     {
       status,
@@ -112,7 +112,7 @@ async function watchRecording(path: string, args: WatchArgs, io: WatchIo): Promi
 /** A view as a picture: what a screen of this size shows. */
 const pictureSize = { columns: 100, rows: 31 }
 
-/** What is to be drawn: what is now, or an earlier moment. */
+/** The source of a picture: the present, or an earlier moment. */
 interface PictureSource {
   readonly status: ClusterStatus
   readonly snapshot?: HistorySnapshot
