@@ -1,7 +1,6 @@
 import * as Result from "effect/Result"
 import { quote } from "../core/go/quote.ts"
-import type { ConfigSpec } from "../core/model/config.ts"
-import type { SecretSpec } from "../core/model/secret.ts"
+import type { ConfigSpec, SecretSpec } from "../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import { type ConvertContext, refuse } from "./convert/context.ts"
 import { type MissingReference, type ReferenceIds, serviceWithIds } from "./convert/ids.ts"

@@ -17,7 +17,7 @@ import { StorageError } from "../../raft/storage/sqlite.ts"
 import { CliError } from "../errors.ts"
 import { writeError } from "../process.ts"
 
-/** What a supervisor sees when the daemon ended itself over something broken (EX_SOFTWARE): to be started again. */
+/** The exit code after a broken invariant (EX_SOFTWARE): a supervisor should restart the daemon. */
 const brokenExitCode = 70
 
 /** How long another manager may take to lead before this one goes. */
@@ -28,7 +28,7 @@ const shutdown_ms = 10_000
 
 /** Runs the daemon until it is stopped by a signal or fails. */
 export async function runDaemon(config: DaemonConfig): Promise<void> {
-  // Whatever this process writes is its owner's alone, unless that is said where it is written.
+  // Files are private unless they are created with another mode.
   process.umask(0o077)
   const log = makeLog({ level: config.logLevel, format: config.logFormat, write: writeError, now: Date.now })
   const failed = (error: unknown): never => {

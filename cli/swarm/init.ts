@@ -62,7 +62,7 @@ interface SwarmOf {
   }
 }
 
-/** Who types it is asked, and told what is lost; a script goes on, as with docker. */
+/** Asks for confirmation on a terminal, and says what is lost; a script goes on, as with docker. */
 async function confirmForceNewCluster(cli: Cli): Promise<boolean> {
   if (!cli.isTerminal) return true
   const { Swarm } = await cli.engine.get<SwarmOf>("/info")

@@ -1,7 +1,6 @@
 import * as Schema from "effect/Schema"
 import { schemaOf } from "../../core/go/json/schema.ts"
-import { ConfigSpec } from "../../core/model/config.ts"
-import { SecretSpec } from "../../core/model/secret.ts"
+import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import { vxlanIds } from "../../scheduler/allocator/networks.ts"
 import { leftOut } from "../../sim/rehearsal/snapshot/left-out.ts"
 import { type Snapshot, type SwarmLists, snapshotOf, snapshotText } from "../../sim/rehearsal/snapshot/snapshot.ts"

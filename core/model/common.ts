@@ -1,4 +1,4 @@
-import { always, pointer, since, struct, type TypeOf, text, texts, uint64 } from "../go/json/types.ts"
+import { always, struct, type TypeOf, text, texts, uint64 } from "../go/json/types.ts"
 
 /** Labels or driver options. */
 export type Labels = TypeOf<typeof texts>
@@ -28,14 +28,6 @@ export const driver = (from: "swarm" | "mount") => struct(`${from}.Driver`, { Na
 /** A driver and its options: volume, network, log and IPAM drivers. */
 export const Driver = driver("swarm")
 export interface Driver extends TypeOf<typeof Driver> {}
-
-/** The driver that fills in the template that a secret or config is. */
-export const templating = (kind: string) =>
-  since(
-    "1.37",
-    pointer(Driver),
-    (level) => `${kind} templating is not supported on the specified API version: ${level}`,
-  )
 
 /**
  * The response to a forwarded request, kept for a while so that the request can be repeated at the next leader without

@@ -1,7 +1,6 @@
 import * as Effect from "effect/Effect"
 import type { GoType } from "../../core/go/json/types.ts"
-import { ConfigSpec } from "../../core/model/config.ts"
-import { SecretSpec } from "../../core/model/secret.ts"
+import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { Gateway } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { parseVersion } from "./object-version.ts"

@@ -1,9 +1,8 @@
 import type { ClusterSpec } from "../../../core/model/cluster.ts"
-import type { ConfigSpec } from "../../../core/model/config.ts"
 import type { NetworkCreate } from "../../../core/model/network.ts"
 import type { Availability, NodeSpec } from "../../../core/model/node.ts"
 import type { JoinTokens, RootRotation } from "../../../core/model/root-ca.ts"
-import type { SecretSpec } from "../../../core/model/secret.ts"
+import type { ConfigSpec, SecretSpec } from "../../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { RootKeys } from "../../transport/ca/root-ca.ts"
 
