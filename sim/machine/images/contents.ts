@@ -108,7 +108,9 @@ function* releaseFiles({ id, name }: Distribution, { codeName, version }: Releas
   if (isDebian) yield ["/etc/apt/sources.list", file("")]
   if (id === "alpine") yield ["/etc/apk/repositories", file("")]
   const own = isDebian ? "/etc/apt/sources.list.d /etc/apt/apt.conf.d /var/lib/apt/lists /usr/src" : "/var/cache/apk"
-  for (const path of wordsOf(`${own} /var/opt /usr/lib /usr/share /usr/local/lib /etc/profile.d /etc/ssl/certs`))
+  for (const path of wordsOf(
+    `${own} /var/opt /usr/lib /usr/share /usr/local/lib /etc/profile.d /etc/ssl/certs /etc/ssl/private`,
+  ))
     yield [path, folder()]
   yield ["/var/tmp", folder({ mode: 0o1777 })]
 }
