@@ -38,6 +38,7 @@ export const contents: Readonly<Record<string, ReadonlyArray<Chapter>>> = {
     storage: "Storage",
     machines: "When machines fail",
     applications: "Several containers",
+    "own-program": "Your own program",
   }),
   "Swarm, hands on": chapters(lessonAddress, {
     "first-swarm": "Your first swarm",
