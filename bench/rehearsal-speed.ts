@@ -38,9 +38,13 @@ const usage =
   "data:text/javascript,process.on('exit',()=>{const{user,system}=process.cpuUsage();console.error((user+system)/1e6)})"
 const command = fileURLToPath(new URL("../cli/main.js", import.meta.url))
 const size = ["--managers", String(managers), "--workers", String(10 * apps - managers)]
-const { stdout, stderr } = spawnSync(process.execPath, ["--import", usage, command, "rehearse", "--offline", ...size, file], {
-  encoding: "utf8",
-})
+const { stdout, stderr } = spawnSync(
+  process.execPath,
+  ["--import", usage, command, "rehearse", "--offline", ...size, file],
+  {
+    encoding: "utf8",
+  },
+)
 rmSync(folder, { recursive: true })
 console.log(stdout.split("\n")[0])
 console.log(`${10 * apps} services, ${Number(stderr.trim().split("\n").at(-1)).toFixed(1)} s of CPU time`)

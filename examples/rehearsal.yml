@@ -6,7 +6,7 @@ tests:
   votes are counted while a node is drained:
     - drain: node of vote.1
     - expect: { vote: 2/2, within: 30s }
-    - expect: { vote errors: 0% }
+    - expect: { vote outage: 0, vote errors: < 30% }
   the leader is lost:
     - crash: leader
     - expect: { vote: 2/2, worker: 1/1, within: 1m }

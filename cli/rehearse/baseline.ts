@@ -15,6 +15,7 @@ export const EarlierScenarios = Schema.Struct({
     Schema.Struct({
       theme: Schema.String,
       service: Schema.String,
+      level: Schema.Literals(["problem", "note"]),
       harm_ms: Schema.Number,
       accepted: Schema.optionalKey(Schema.String),
     }),

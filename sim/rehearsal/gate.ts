@@ -41,7 +41,10 @@ export function withAcceptances(
 }
 
 /** What a baseline needs of a finding; reports of every release have it. */
-export type EarlierFinding = Pick<Finding, "theme" | "service" | "harm_ms" | "accepted">
+export interface EarlierFinding extends Pick<Finding, "theme" | "service" | "level" | "harm_ms" | "accepted"> {
+  /** A note that has one would have become a problem, had it been played. */
+  readonly proposal?: unknown
+}
 
 /** Marks the problems that the baseline has too, unless they now do twice the harm. */
 export const withBaseline = (
@@ -52,6 +55,7 @@ export const withBaseline = (
     const { noise_ms = seconds(5) } = ruleOf(one.id)
     const before = baseline.find(({ theme, service }) => theme === one.theme && service === one.service)
     if (one.level !== "problem" || before === undefined || before.accepted !== undefined) return one
+    if (before.level === "note" && before.proposal === undefined) return one
     const isWorse = one.harm_ms >= 2 * before.harm_ms && one.harm_ms > before.harm_ms + noise_ms
     return isWorse ? one : { ...one, isKnown: true }
   })

@@ -39,6 +39,7 @@ interface NodeEntry {
 interface ImageEntry {
   readonly exists?: boolean
   readonly startup?: string
+  readonly healthcheck?: true
   readonly defect?: "exits" | "hangs"
 }
 interface LoadEntry {
@@ -244,9 +245,10 @@ function settingsOf(
       (cluster.managers ?? cluster.workers ?? cluster.nodes) !== undefined && { nodes: nodesFor(cluster) }),
     ...(cluster?.like && { like: cluster.like }),
     ...(cluster?.as && { as: cluster.as }),
-    images: Object.entries(images).map(([repository, { startup, ...rest }]) => ({
+    images: Object.entries(images).map(([repository, { startup, healthcheck, ...rest }]) => ({
       repository,
       ...rest,
+      ...(healthcheck && { healthcheck: { Test: ["CMD", "true"] } }),
       ...(startup !== undefined && { startup_ms: millis(startup) }),
     })),
     loads: new Map(Object.entries(load).map(([service, entry]) => [service, loadOf(entry)])),

@@ -6,7 +6,7 @@ export const endsWithReboot: Rule<null> = {
   page: {
     title: "A planned reboot ends a service for good",
     scenario:
-      "A host is rebooted, or its Docker is restarted, and is back before the managers miss it. The container was asked to stop and ended with 0, so its task is complete, and `condition: on-failure` does not replace it.",
+      "A host is shut down in good order. The container is asked to stop and ends with 0, so its task is complete, and `condition: on-failure` does not replace it. With Docker's swarm that happens if the host stops the container before the daemon; with Drydock also if the host is back before the managers miss it.",
     remedy: "`condition: any`, which is the default.",
     example: `
 services:
@@ -14,7 +14,10 @@ services:
     image: nginx:1.27
     ports: ["8080:80"]
     deploy: { restart_policy: { condition: on-failure } }`,
-    atHome: ["sudo systemctl restart docker   # on the node of the task", "docker service ps --no-trunc try_app"],
+    atHome: [
+      "docker stop $(docker ps -qf name=try_app)   # on the node of the task",
+      "docker service ps --no-trunc try_app",
+    ],
   },
   find(subject) {
     const { service } = subject
@@ -33,7 +36,7 @@ services:
   harm: loss,
   groupBy: () => "",
   words: (_, group) => ({
-    text: `tasks of ${namesOf(group)} do not come back after a quick, planned reboot`,
+    text: `tasks of ${namesOf(group)} may not come back after a planned reboot`,
     detail: "a program that ends with 0 when it is told to stop is complete, and on-failure does not start it again",
   }),
 }

@@ -3,7 +3,7 @@ import type { ServiceProfile } from "../stack/profile.ts"
 import { downtime, edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
 import { mayOverlap, startFirst } from "./updates.ts"
 
-export const failsInUpdates: Rule<{ readonly time_ms: Millis }> = {
+export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom: boolean }> = {
   id: "fails-in-updates",
   page: {
     title: "Requests fail in every update",
@@ -31,7 +31,7 @@ services:
       level,
       key: "deploy.update_config",
       outcomes: seen.outcomes,
-      facts: { time_ms: seen.worst.failed_ms },
+      facts: { time_ms: seen.worst.failed_ms, needsRoom: service.hasReservations },
       proposal: startFirst(service) ?? oneByOne(service),
     }
   },
@@ -41,7 +41,7 @@ services:
     text: `requests to ${namesWithTimes(group)} fail in every update`,
     ...(level === "problem" &&
       group.some(({ proposal }) => proposal === undefined) && {
-        detail: "with a health check and order: start-first, old tasks stay until new ones answer",
+        detail: `with a health check and order: start-first, old tasks stay until new ones answer${group.some(({ facts }) => facts.needsRoom) ? "; first make room for one task more" : ""}`,
       }),
   }),
 }

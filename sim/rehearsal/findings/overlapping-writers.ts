@@ -1,3 +1,4 @@
+import { isProxy } from "../stack/known-images.ts"
 import { startsFirst } from "../stack/profile.ts"
 import { mostFragile, mountName } from "../stack/storage.ts"
 import type { Rule } from "./rule.ts"
@@ -31,9 +32,10 @@ volumes: { data: {} }`,
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
     if (mount.isUploads) return { level: "note", key, facts: mount.source }
-    const caveat = service.known.state
-      ? undefined
-      : "requests then fail in every update; if two may share these files, name the service under stateless instead"
+    const caveat =
+      service.known.state && !isProxy(service.container)
+        ? undefined
+        : "requests then fail in every update; if two may share these files, name the service under stateless instead"
     return { level: "problem", key, facts: mount.source, proposal: { ...stopFirst(service), caveat } }
   },
   words: ({ service, facts }) => ({

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { runOptions } from "../../../sim/rehearsal/play.ts"
 import { runTest } from "../../../sim/rehearsal/run-test.ts"
 import { opened } from "./opened.ts"
@@ -115,4 +116,10 @@ it.each([
   ["reboot: { nodes: all, down: 4 }", "write 4s"],
 ])("%s is refused", (steps, words) => {
   expect(() => failureOf(steps)).toThrow(words)
+})
+
+it("the example's tests pass", () => {
+  const example = openRehearsal("examples/rehearsal.yml")
+  const run = { ...runOptions(example, 1), loads: example.loads, calls: example.stack.calls }
+  expect(example.tests.map((test) => runTest({ ...run, test }).failure)).toEqual([undefined, undefined, undefined])
 })

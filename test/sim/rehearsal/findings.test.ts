@@ -167,6 +167,7 @@ describe("a gate", () => {
         found,
         found.map((one) => ({ ...one, ...change })),
       ).map(verdictOf)
+    expect(against({ level: "note" })).toEqual(["problem"])
     expect([{}, { harm_ms: 1_000 }, { service: "other" }, { accepted: "then" }].flatMap(against)).toEqual([
       "known",
       "problem",
@@ -174,4 +175,12 @@ describe("a gate", () => {
       "problem",
     ])
   })
+})
+
+it("a file can say that an image has a health check of its own", () => {
+  const said = ["", "x-rehearsal: { images: { a/b: { healthcheck: true } } }"]
+  expect(said.map((rest) => subjectsOf(optionsOf(app("image: a/b", rest)), [])[0]?.service.hasHealthcheck)).toEqual([
+    false,
+    true,
+  ])
 })

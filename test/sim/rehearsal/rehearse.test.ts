@@ -33,7 +33,7 @@ describe("a rehearsed stack", () => {
     expect(problems).toMatchInlineSnapshot(`
       [
         "db loses its data when its node is lost or drained",
-        "tasks of vote and worker do not come back after a quick, planned reboot",
+        "tasks of vote and worker may not come back after a planned reboot",
         "a bad release takes vote, redis, worker and db down for good: nothing rolls it back",
         "a release of vote, redis, db and result that answers nobody is taken for a good one: they have no health check",
         "requests to vote (N s) and result (N s) fail in every update",
@@ -43,7 +43,7 @@ describe("a rehearsed stack", () => {
     expect(findings[0]?.proposal?.nodeLabel).toEqual({ label: "db-data" })
     expect((await rehearsed(stackFile(mended.text))).problems).toEqual([
       "db loses its data when its node is lost or drained",
-      "tasks of worker do not come back after a quick, planned reboot",
+      "tasks of worker may not come back after a planned reboot",
       "a release of vote, db and result that answers nobody is taken for a good one: they have no health check",
       "requests to vote (N s) and result (N s) fail in every update",
     ])

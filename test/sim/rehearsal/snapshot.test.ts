@@ -6,7 +6,7 @@ import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { runOptions } from "../../../sim/rehearsal/play.ts"
 import { Rehearsal } from "../../../sim/rehearsal/rehearsal.ts"
 import { leftOut } from "../../../sim/rehearsal/snapshot/left-out.ts"
-import { othersIn, readSnapshot, snapshotOf, snapshotText } from "../../../sim/rehearsal/snapshot/snapshot.ts"
+import { othersIn, placesIn, readSnapshot, snapshotOf, snapshotText } from "../../../sim/rehearsal/snapshot/snapshot.ts"
 
 const stack = `
 services:
@@ -131,4 +131,25 @@ it("a snapshot says which release wrote it, and that of another one that cannot 
   expect(readSnapshot("drydock: 7.0.0\nnodes: 3\n")).toMatchObject({
     failure: expect.stringContaining(`drydock 7.0.0 wrote it, and this is ${drydockVersion}`),
   })
+})
+
+it("a snapshot says on which node a service with a volume runs", () => {
+  const text = "services: { db: { image: postgres, volumes: ['data:/data'] } }\nvolumes: { data: {} }"
+  const rehearsal = new Rehearsal({
+    seed: 1,
+    nodes: [{ name: "alpha", role: "manager" }],
+    stack: readStack({ text }, "shop").specs,
+  })
+  rehearsal.settle()
+  const { cluster } = rehearsal
+  const swarm = {
+    nodes: cluster.nodes(),
+    services: cluster.services(),
+    tasks: cluster.tasks("shop_db"),
+    networks: [],
+    secrets: [],
+    configs: [],
+  }
+  const snapshot = Result.getOrThrow(readSnapshot(snapshotText(snapshotOf(swarm))))
+  expect(placesIn(snapshot, readStack({ text }, "stack").specs)).toEqual(new Map([["db", ["alpha"]]]))
 })
