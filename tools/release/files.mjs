@@ -35,13 +35,11 @@ export function normalise(folder, { epoch }) {
   run("find", [folder, "-exec", "touch", "--no-dereference", `--date=@${epoch}`, "{}", "+"])
 }
 
-export const gzipOptions = ({ fast }) => ["--no-name", fast ? "--fast" : "--best"]
-
 export function tarball(folder, file, release) {
   normalise(folder, release)
   run("tar", [
     ...["--create", "--format=ustar", "--sort=name", "--owner=0", "--group=0", "--numeric-owner"],
-    `--use-compress-program=gzip ${gzipOptions(release).join(" ")}`,
+    `--use-compress-program=gzip --no-name ${release.fast ? "--fast" : "--best"}`,
     ...["--file", file, "--directory", dirname(folder), basename(folder)],
   ])
 }

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process"
 import { mkdirSync } from "node:fs"
 import { join } from "node:path"
 import { makeArchive } from "./archive.mjs"
-import { copy, gzipOptions, ReleaseError, run } from "./files.mjs"
+import { copy, ReleaseError, run, tarball } from "./files.mjs"
 
 export function makeImage(release) {
   if (spawnSync("docker", ["version"]).status !== 0) {
@@ -21,8 +21,10 @@ export function makeImage(release) {
     ...(release.base === undefined ? [] : ["--build-arg", `BASE=${release.base}`]),
     context,
   ])
-  const file = `${release.prefix}-image-${process.arch}.tar`
-  run("docker", ["save", "--output", file, name])
-  run("chmod", ["644", file])
-  run("gzip", [...gzipOptions(release), file])
+  // Packed again, since `docker save` gives its files the present time.
+  const saved = join(release.work, "saved")
+  mkdirSync(saved)
+  run("docker", ["save", "--output", `${saved}.tar`, name])
+  run("tar", ["-xf", `${saved}.tar`, "-C", saved])
+  tarball(`${saved}/.`, `${release.prefix}-image-${process.arch}.tar.gz`, release)
 }
