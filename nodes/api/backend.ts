@@ -89,6 +89,8 @@ export interface LocalView {
 export interface HostFolders {
   /** A container has one, or had. */
   areMounted: boolean
+  /** Another user has made something in the cluster, so builds get none of its owner's npm packages. */
+  hasGuests?: boolean
 }
 
 /** Marks the requests of those who may not mount folders of this machine. A client that sends it itself only says so of itself. */

@@ -68,7 +68,7 @@ export class ClusterApis {
     return {
       request: (request) => this.#paced.request(host, request),
       local: () => localViewOf(this.#paced.cluster.world, host),
-      engine: localEngineOf(this.#paced, host),
+      engine: localEngineOf(this.#paced, host, this.#hostFolders),
       hostFolders: this.#hostFolders,
       events: this.#eventsOf(host),
       logs: (selector, options) => this.#paced.logs(host, selector, options),

@@ -1,8 +1,9 @@
+import type { HostFolders } from "../../nodes/api/backend.ts"
 import type { Host } from "../cluster/host.ts"
 import type { LocalEngine } from "../machine/api/local-engine.ts"
 import { simulatedLocalEngine } from "../machine/api/simulated.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 
 /** The engine of a simulated host, behind that host's own API. */
-export const localEngineOf = (paced: PacedCluster, host: Host): LocalEngine =>
-  simulatedLocalEngine(host, (request) => paced.engineRequest(host, request))
+export const localEngineOf = (paced: PacedCluster, host: Host, hostFolders?: HostFolders): LocalEngine =>
+  simulatedLocalEngine(host, (request) => paced.engineRequest(host, request), hostFolders)

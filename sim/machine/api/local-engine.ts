@@ -1,7 +1,7 @@
 import type * as Effect from "effect/Effect"
 import type * as Stream from "effect/Stream"
 import type { Answer, ApiError } from "../../../core/errors.ts"
-import type { EmbeddedEngine, Gateway } from "../../../nodes/api/backend.ts"
+import type { EmbeddedEngine, Gateway, HostFolders } from "../../../nodes/api/backend.ts"
 import type { ContainerRequest } from "../../../nodes/engine/engine.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import type { SimulatedContainer } from "../engine/container.ts"
@@ -40,6 +40,8 @@ export interface ExecInstance {
 
 /** The simulated engine of one host, as its own API sees it. A real engine speaks for itself. */
 export interface LocalEngine extends EmbeddedEngine {
+  /** Absent: nothing is taken from this machine. */
+  readonly hostFolders: HostFolders | undefined
   readonly containers: () => ReadonlyArray<SimulatedContainer>
   readonly images: () => ReadonlyArray<SimulatedImage>
   /** What BuildKit keeps of builds, the oldest first: the image that each step has made. */

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
 import type { Answer } from "../../../core/errors.ts"
+import type { HostFolders } from "../../../nodes/api/backend.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import type { EngineClients } from "../engine/clients.ts"
 import { isUp, type SimulatedContainer } from "../engine/container.ts"
@@ -22,6 +23,7 @@ export interface EngineOwner {
 export function simulatedLocalEngine(
   owner: EngineOwner,
   request: (request: EngineRequest) => Effect.Effect<Answer<unknown>>,
+  hostFolders?: HostFolders,
 ): LocalEngine {
   const engine = (): SimulatedEngine => owner.engine
   const running = (id: string): SimulatedContainer | undefined => {
@@ -31,6 +33,7 @@ export function simulatedLocalEngine(
   const until = (condition: () => boolean) => waitFor(owner, condition)
   const exitCode = (id: string): number => engine().container(id)?.State.ExitCode ?? engine().exitCode(id) ?? 0
   const local: LocalEngine = {
+    hostFolders,
     routes: (gateway) => localEngineRoutes(gateway, local),
     endpoints: (network) => endpointsOn(local, network),
     createNetwork: (spec, now) => createNetwork(local, spec, now),

@@ -31,8 +31,10 @@ export const serveSimulatedApi: (options: SimulatedApiOptions) => Effect.Effect<
     const gateway: SimulatedGateway = {
       request: () => noSwarm,
       local: () => localView(runner, hostname, now()),
-      engine: simulatedLocalEngine(runner, (request) =>
-        Effect.callback((resume) => runner.request(request, (answer) => resume(Effect.succeed(answer)))),
+      engine: simulatedLocalEngine(
+        runner,
+        (request) => Effect.callback((resume) => runner.request(request, (answer) => resume(Effect.succeed(answer)))),
+        hostFolders,
       ),
       events,
       hostFolders,

@@ -4,10 +4,11 @@ import { connect, createServer, type Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { isOwnClient, ownerByLsof } from "../../../nodes/api/own-client.ts"
 import { readHostFolder } from "../../../sim/machine/api/host-folders.ts"
-import { unpack } from "../../../sim/machine/files/tar.ts"
+import { file } from "../../../sim/machine/files/entry.ts"
+import { pack, unpack } from "../../../sim/machine/files/tar.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-folder-"))
@@ -72,6 +73,39 @@ describe("a simulated cluster", () => {
       expect([refused.status, refused.text]).toEqual([403, expect.stringContaining("answers only its user")])
     }
     expect((await ask("GET", "/nodes")).status).toBe(200)
+  })
+
+  /** The output of a build that installs a package which only this machine has. */
+  const buildWithPrivatePackage = async () => {
+    const project = mkdtempSync(join(tmpdir(), "drydock-project-"))
+    const manifest = '{"dependencies":{"unpublished":"1"}}'
+    mkdirSync(join(project, "node_modules/unpublished"), { recursive: true })
+    writeFileSync(join(project, "package.json"), manifest)
+    writeFileSync(join(project, "node_modules/unpublished/package.json"), '{"name":"unpublished","version":"1.0.0"}')
+    const cwd = vi.spyOn(process, "cwd").mockReturnValue(project)
+    vi.stubEnv("npm_config_cache", project)
+    onTestFinished(() => {
+      cwd.mockRestore()
+      vi.unstubAllEnvs()
+      rmSync(project, { recursive: true })
+    })
+    const dockerfile = "FROM node\nWORKDIR /app\nCOPY package.json .\nRUN npm install\n"
+    const body = pack([
+      ["Dockerfile", file(dockerfile)],
+      ["package.json", file(manifest)],
+    ])
+    const headers = { "Content-Type": "application/x-tar" }
+    return (await fetch(`${host.replace("tcp:", "http:")}/build`, { method: "POST", headers, body })).text()
+  }
+
+  it.skipIf(!isRoot)("answers only its user once a build has taken that user's npm packages", async () => {
+    expect(await buildWithPrivatePackage()).toContain("added 1 package")
+    expect((await ask("GET", "/images/json", undefined, nobody)).status).toBe(403)
+  })
+
+  it.skipIf(!isRoot)("gives builds none of its user's npm packages once another user has made something", async () => {
+    await ask("POST", "/images/create?fromImage=node&tag=latest", undefined, nobody)
+    expect(await buildWithPrivatePackage()).toMatch(/NOT installed.*unpublished/)
   })
 
   /** The head of the answer to a request that wants to leave HTTP. */

@@ -115,7 +115,12 @@ export const runCommand = (
       if (made) {
         const directory = container.spec.ContainerSpec?.Dir || made.Defaults?.WorkingDir || "/"
         const archive = yield* offerFor(command, engine.files(made), bytesOf(directory))
-        yield* engine.request({ op: "extract", containerId, path: offerFolder, archive })
+        // Packages may be private: they are guarded as mounted folders are.
+        const { hostFolders } = engine
+        if (archive !== "" && hostFolders && !hostFolders.hasGuests) {
+          hostFolders.areMounted = true
+          yield* engine.request({ op: "extract", containerId, path: offerFolder, archive })
+        }
       }
       const started = yield* engine.request({ op: "start", containerId })
       if (Result.isFailure(started)) return yield* Effect.fail({ message: started.failure.message })

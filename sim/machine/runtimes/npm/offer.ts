@@ -18,7 +18,7 @@ const installation = /\b(?:(?:npm|pnpm|yarn)(?: +-\S+| +global)* +(?:install|ci|
 
 export const installsPackages = (command: string): boolean => command.search(installation) >= 0
 
-/** An archive (base64) of what a command may want to install. */
+/** An archive (base64) of what a command may want to install; empty if this computer has none of it. */
 export const offerFor = Effect.fnUntraced(function* (command: string, files: FileSystem, directory: string) {
   const [, named = "."] = /(?:\bcd|--prefix)[ =]+([^\s;&]+)/.exec(command) ?? []
   const project = named.startsWith("/") ? named : `${directory}/${named}`
@@ -37,6 +37,7 @@ export const offerFor = Effect.fnUntraced(function* (command: string, files: Fil
   }
   const placed = new Set([...resolver.placed.values()].map(({ manifest }) => `${manifest.name}@${manifest.version}`))
   const tarballs = [...resolver.tarballs].filter(([key]) => placed.has(key))
+  if (tarballs.length === 0) return ""
   return pack(
     tarballs.map(([key, data]) => [parseSpec(key).join("/"), file(Buffer.from(data).toString("latin1"))]),
   ).toString("base64")
