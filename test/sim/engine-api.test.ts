@@ -225,6 +225,13 @@ test("a container that is made by hand can be paused, renamed, limited and looke
   expect((await ask("DELETE", "/images/nginx")).status).toBe(200)
 })
 
+test("a paused container is removed by force", async () => {
+  await run({ Image: "busybox", Cmd: ["sleep", "1000d"], HostConfig: { RestartPolicy: { Name: "always" } } }, "frozen")
+  expect((await ask("POST", "/containers/frozen/pause")).status).toBe(204)
+  expect((await ask("DELETE", "/containers/frozen?force=1")).status).toBe(204)
+  expect((await ask("GET", "/containers/frozen/json")).status).toBe(404)
+})
+
 test("images and volumes are listed, and pulled or made by hand", async () => {
   expect((await ask("POST", "/images/create?fromImage=redis&tag=7")).text).toContain(
     "Downloaded newer image for redis:7",

@@ -154,7 +154,7 @@ export class ContainerRuntime {
     }
     run.manuallyStopped ||= grace_ms !== undefined
     run.isKilled ||= signalNumber(signal ?? "") === signals.KILL
-    if (run.paused && grace_ms !== undefined) this.unpause(now, id)
+    if (run.paused && (run.isKilled || grace_ms !== undefined)) this.unpause(now, id)
     this.#sendSignal(now, id, run, grace_ms ?? Number.POSITIVE_INFINITY, signal)
   }
 
