@@ -1,4 +1,15 @@
-import { type Document, isAlias, isMap, isScalar, isSeq, type Node, stringify, type YAMLMap } from "yaml"
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  type Node,
+  stringify,
+  type YAMLMap,
+  type YAMLSeq,
+} from "yaml"
 import { entryOf, parseYaml, resolved } from "./locate.ts"
 
 /** A value to be put into a stack file: under these keys, or when it is a list, added to the one that is there. */
@@ -149,29 +160,24 @@ const lines = (value: unknown, indent: number): string =>
 const flow = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", lineWidth: 0, flowCollectionPadding: true }).trimEnd()
 
+/** Adds right after the last item: a comma or a comment may stand between it and the closing bracket. */
+function addToFlow(collection: YAMLMap | YAMLSeq, items: unknown): Change {
+  const last = collection.items.at(-1)
+  const node = (isPair(last) ? (last.value ?? last.key) : last) as Node | undefined
+  const end = node ? rangeOf(node)[1] : rangeOf(collection)[0] + 1
+  return [end, end, `${node ? ", " : ""}${flow(items).slice(1, -1).trim()}`]
+}
+
 function insert(text: string, map: YAMLMap, key: string, value: unknown): Change {
   const range = rangeOf(map)
-  if (map.flow) {
-    const end = text.lastIndexOf("}", range[1] - 1)
-    const inner = flow({ [key]: value }).replace(/^\{\s*|\s*\}$/g, "")
-    const before = text.slice(0, end).trimEnd()
-    return [before.length, end, `${map.items.length > 0 && !before.endsWith(",") ? "," : ""} ${inner} `]
-  }
+  if (map.flow) return addToFlow(map, { [key]: value })
   const end = endOfNode(text, range)
   return [end, end, `\n${lines({ [key]: value }, columnOf(text, range[0]))}`]
 }
 
-function append(
-  text: string,
-  list: Node & { flow?: boolean; items: ReadonlyArray<unknown> },
-  value: ReadonlyArray<string>,
-): Change {
+function append(text: string, list: YAMLSeq, value: ReadonlyArray<string>): Change {
   const range = rangeOf(list)
-  if (list.flow) {
-    const end = text.lastIndexOf("]", range[1] - 1)
-    const inner = flow(value).replace(/^\[\s*|\s*\]$/g, "")
-    return [text.slice(0, end).trimEnd().length, end, `${list.items.length > 0 ? ", " : ""}${inner}`]
-  }
+  if (list.flow) return addToFlow(list, value)
   const end = endOfNode(text, range)
   return [end, end, `\n${lines(value, columnOf(text, range[0]))}`]
 }

@@ -60,6 +60,20 @@ services:
     expect(constraints).toEqual(["a == b", "c == d"])
   })
 
+  it.each([",", " # why", ", # why"])("adds to flow collections whose last item is followed by '%s'", (end) => {
+    const text = `services:
+  web:
+    deploy: {
+      placement: { constraints: [
+        a == b${end}
+      ] }${end}
+    }
+`
+    expect(edited(text, constraint("c == d"), replicas(2))).toBe(
+      text.replace("a == b", "a == b, c == d").replace("] }", "] }, replicas: 2"),
+    )
+  })
+
   const sharing =
     "x-deploy: &deploy\n  replicas: 1\nservices:\n  web:\n    deploy: *deploy\n  db:\n    deploy: *deploy\n"
 
@@ -94,7 +108,7 @@ services:
       db: { deploy: { replicas: 2 } },
     })
     const inner = text.replace("<<: *two", "deploy: {<<: {replicas: 2}}")
-    expect(edited(inner, replicas(3))).toContain("deploy: {<<: {replicas: 2}, replicas: 3 }")
+    expect(edited(inner, replicas(3))).toContain("deploy: {<<: {replicas: 2}, replicas: 3}")
   })
 
   it("changes nothing but what it names, in any file", () => {
