@@ -113,6 +113,8 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   const isForSwarm = flags.like !== "" || flags.managers !== undefined || flags.workers !== undefined
   if (isProjectFile(paths[0] ?? "") && !isForSwarm && sources.said.length === 0) {
     if (flags.baseline !== "") throw new CliError("--baseline is for stacks: --managers plays this file on a swarm")
+    if (flags.fix)
+      cli.err("Warning: --fix writes nothing for a project on one host: --managers plays this file on a swarm\n")
     return (await import("./project-summary.ts")).playProject(cli, paths, flags.seed)
   }
   const opened = await prepare(cli, flags, sources, (path) => readFile(path))
@@ -126,6 +128,7 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   }
   const hasTests = opened.tests.length > 0 && !flags["no-tests"]
   if (flags.only !== "" && !hasTests) throw new CliError("--only goes with --record, or with a file that has tests")
+  if (flags.fix && hasTests) cli.err("Warning: --fix writes nothing when tests are played: add --no-tests\n")
   const pool = new ThreadPool(progressOn(cli))
   try {
     return await (hasTests ? playTests : playScenarios)(invocation, opened, pool)

@@ -70,6 +70,16 @@ describe("drydock rehearse", () => {
     expect(drydock("watch", "--replay", "lost.jsonl", "--once").stdout).toContain("stack_web")
   })
 
+  it.each([
+    ["a project", stack],
+    ["tests", `${stack}x-rehearsal: { tests: { calm: [{ expect: { web: 1/1 } }] } }\n`],
+  ])("warns that --fix writes nothing for %s", (kind, text) => {
+    const file = join(mkdtempSync(join(folder, "fix-")), "compose.yaml")
+    writeFileSync(file, text)
+    expect(drydock("rehearse", "--offline", "--fix", file).stderr).toMatch(new RegExp(`--fix writes nothing .*${kind}`))
+    expect(readFileSync(file, "utf8")).toBe(text)
+  })
+
   it("reads standard input with an override, in a checkout without secrets, and writes SARIF", () => {
     const input =
       "services:\n  web: { image: 'shop/web:$TAG', env_file: .env, secrets: [key] }\nsecrets: { key: { file: ./key } }\n"
