@@ -55,5 +55,6 @@ async function run() {
 
 process.exitCode = await run().catch(({ message }) => {
   annotate("error", message)
+  if (GITHUB_OUTPUT) appendFileSync(GITHUB_OUTPUT, "result=error\n")
   return 1
 })

@@ -1,4 +1,7 @@
-import { execFileSync } from "node:child_process"
+import { execFileSync, spawnSync } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
 import type { FlagTable } from "../../../cli/args/flag.ts"
@@ -32,4 +35,12 @@ it("the action takes a value from each line of an input, whatever it looks like"
 
 it("the action refuses a switch that is neither true nor false", () => {
   expect(() => passedOn({ offline: "yes" })).toThrow("the input offline takes true or false")
+})
+
+it("the action's result is an error when it refuses an input", ({ onTestFinished }) => {
+  const folder = mkdtempSync(join(tmpdir(), "drydock-action-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const env = { ...stepEnvironment({ offline: "yes" }), GITHUB_OUTPUT: join(folder, "outputs") }
+  expect(spawnSync(process.execPath, ["packaging/action/main.mjs"], { env }).status).toBe(1)
+  expect(readFileSync(env.GITHUB_OUTPUT, "utf8")).toBe("result=error\n")
 })
