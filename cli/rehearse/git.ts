@@ -20,3 +20,10 @@ export function filesAt(revision: string, folder: string): ReadFile | undefined 
     return bytes ? Result.succeed(bytes) : Result.fail(`open ${path}: no such file or directory`)
   }
 }
+
+/** The top folder of the repository around `folder`, or that folder if there is none. */
+export const repositoryRoot = (folder: string): string =>
+  resolve(
+    folder,
+    spawnSync("git", ["rev-parse", "--show-cdup"], { cwd: folder, encoding: "utf8" }).stdout?.trim() ?? "",
+  )

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process"
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it, vi } from "vitest"
@@ -92,6 +92,16 @@ describe("drydock rehearse", () => {
       ...{ ruleId: "bad-release-stays", level: "error" },
       locations: [{ physicalLocation: { artifactLocation: { uri: "over.yml" }, region: { startLine: 4 } } }],
     })
+  })
+
+  it("names files in SARIF from the root of the repository, whichever folder it runs in", () => {
+    const root = mkdtempSync(join(folder, "repository-"))
+    const cwd = join(root, "deploy")
+    mkdirSync(cwd)
+    spawnSync("git", ["init"], { cwd: root })
+    writeFileSync(join(cwd, "stack.yml"), "services:\n  old: { image: shop/old }\n")
+    spawnSync(process.execPath, [main, "rehearse", ...small, "--sarif", "out.sarif", "stack.yml"], { cwd })
+    expect(readFileSync(join(cwd, "out.sarif"), "utf8")).toContain('"deploy/stack.yml"')
   })
 
   it("fails only on what is worse than at a git revision, or in a report", () => {

@@ -1,13 +1,14 @@
 import { relative, resolve } from "../../../core/platform/path.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { rules } from "../../../sim/rehearsal/findings/all.ts"
+import { repositoryRoot } from "../git.ts"
 import type { ReportDocument } from "./document.ts"
 import { pageOf } from "./pages.ts"
 
 /** For what no rule has found: a test, or a project on one host. */
 const other = { id: "rehearsal-failed", shortDescription: { text: "A rehearsal did not go as expected" } }
 
-/** SARIF 2.1.0, which code scanning shows at the lines of a pull request. `cwd`: what paths are relative to. */
+/** SARIF 2.1.0, which code scanning shows at the lines of a pull request. It reads paths from the repository's root. */
 export function asSarif({ items, results = items }: ReportDocument, cwd: string): string {
   const described = rules.map((rule) => ({
     id: rule.id,
@@ -15,8 +16,9 @@ export function asSarif({ items, results = items }: ReportDocument, cwd: string)
     fullDescription: { text: rule.page.scenario },
     help: { text: rule.page.remedy, markdown: pageOf(rule) },
   }))
+  const root = repositoryRoot(cwd)
   const uriOf = (file: string): string =>
-    relative(cwd, resolve(cwd, file)).split(/[/\\]/).map(encodeURIComponent).join("/")
+    relative(root, resolve(cwd, file)).split(/[/\\]/).map(encodeURIComponent).join("/")
   const found = results
     .filter(({ verdict }) => verdict !== "passed")
     .map(({ verdict, id = other.id, subject, text, details, location }) => ({
