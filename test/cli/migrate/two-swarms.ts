@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { setImmediate as turn } from "node:timers/promises"
+import { setTimeout as pause, setImmediate as turn } from "node:timers/promises"
 import * as Effect from "effect/Effect"
 import * as HttpEffect from "effect/http/HttpEffect"
 import * as Result from "effect/Result"
@@ -23,6 +23,7 @@ import { defaultStart } from "../../../sim/cluster/world.ts"
 import { ClusterApis } from "../../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../../sim/interactive/paced-cluster.ts"
 import { LiveSession } from "../../../sim/session/live-session.ts"
+import { hang_ms } from "../../support/eventually.ts"
 
 class Killed extends Error {}
 
@@ -80,7 +81,19 @@ export class TwoSwarms {
     ])
   }
 
+  /** The last run's lock may outlast it: a child that another test's thread is starting holds all sockets between its fork and its exec. */
   async run(args: ReadonlyArray<string>, other?: Command): Promise<Outcome> {
+    const end = performance.now() + hang_ms
+    let outcome = await this.#runOnce(args, other)
+    while (outcome.output.startsWith("another 'drydock migrate' is at work") && performance.now() < end) {
+      await pause(20)
+      outcome = await this.#runOnce(args, other)
+    }
+    this.killAt = Number.POSITIVE_INFINITY
+    return outcome
+  }
+
+  async #runOnce(args: ReadonlyArray<string>, other?: Command): Promise<Outcome> {
     const connect = (target: string): Engine =>
       this.#engines.get(target) ?? engineOf(() => Promise.reject(new CliError("nobody there")))
     const own: typeof declared = { ...declared, run: (cli, input) => migrate(cli, connect, input) }
@@ -110,8 +123,6 @@ export class TwoSwarms {
       if (this.writes >= this.killAt) return { exitCode: "killed", output }
       if (error instanceof CliError) return { exitCode: error.exitCode, output: output + error.message }
       throw error
-    } finally {
-      this.killAt = Number.POSITIVE_INFINITY
     }
   }
 
