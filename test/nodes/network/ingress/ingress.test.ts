@@ -12,6 +12,7 @@ import { defaultIngressLimits, type IngressLimits } from "../../../../nodes/netw
 import type { IngressTarget } from "../../../../nodes/network/ingress/routes.ts"
 import { TunnelServer } from "../../../../nodes/network/ingress/serve-tunnel.ts"
 import { until } from "../../../support/eventually.ts"
+import { isPortFree } from "../../../support/ports.ts"
 
 /** Nobody else listens here: a port that was free stays free. */
 const host = "127.43.21.9"
@@ -275,9 +276,11 @@ test("a port that is handed over is forwarded while another listens, without a g
   await ingress.handOver([{ protocol: "tcp", port, to: port, listen: true }])
   await until(() => forwarded.length > 1)
   await new Promise((resolve) => other.close(resolve))
+  await until(() => ingress.ports().some(({ listening }) => listening) || isPortFree(port, host))
   await ingress.handOver([])
   expect(ingress.ports()).toMatchObject([{ listening: true }])
   await ingress.handOver([{ protocol: "tcp", port, to: port }])
+  await until(() => isPortFree(port, host))
   expect(await listening(other, port)).toBe(port)
   expect(new Set(forwarded)).toEqual(new Set([true]))
 })
