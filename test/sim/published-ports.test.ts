@@ -1,5 +1,4 @@
-import { once } from "node:events"
-import { type AddressInfo, createServer } from "node:net"
+import { randomInt } from "node:crypto"
 import * as Effect from "effect/Effect"
 import * as Scope from "effect/Scope"
 import { expect, test } from "vitest"
@@ -12,15 +11,13 @@ import { Replay } from "../../sim/session/replay.ts"
 import { Session } from "../../sim/session/session.ts"
 import { http } from "../nodes/api/http.ts"
 import { until } from "../support/eventually.ts"
+import { isPortFree } from "../support/ports.ts"
 import { serveSimulation } from "../support/served-simulation.ts"
 
+/** Below the ports that swarms and kernels hand out, so that no other test is given it meanwhile. */
 async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1")
-  await once(server, "listening")
-  const { port } = server.address() as AddressInfo
-  server.close()
-  await once(server, "close")
-  return port
+  const port = randomInt(27_000, 29_000)
+  return (await isPortFree(port)) ? port : await freePort()
 }
 
 test("a container's port answers once it has started, though no manager is up", async () => {
