@@ -125,6 +125,9 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     yield "Drydock's routing mesh does not forward SCTP"
   const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])
   const paths = new Set(mounts.filter(({ Name = "" }) => isAnonymous(Name)).map(({ Destination }) => Destination))
+  // The spec tells of some also where the host is not reached.
+  for (const { Type, Source, Target = "" } of move.hosts.length > 0 ? mountsOf(Spec) : [])
+    if (Type === "volume" && !Source) paths.add(Target)
   if (paths.size > 0 && !input.discardAnonymousVolumes)
     yield `Swarm deletes the anonymous volume at ${[...paths].join(", ")} with the task, also if you go back. If nothing there matters: --discard-anonymous-volumes`
 }

@@ -246,6 +246,16 @@ describe("the plan", () => {
     if (remedy) expect(await site.migrate("--dry-run", remedy)).toEqual(succeeded)
   })
 
+  it("refuses an anonymous volume on a host that it does not reach", async () => {
+    const a = "volumes: [/v], deploy: { placement: { constraints: [node.hostname==node2] } }"
+    const site = new TwoSwarms({ s: stack({ a }) })
+    site.reached = ["node1"]
+    expect(await site.migrate("--dry-run")).toEqual({
+      exitCode: 1,
+      output: expect.stringContaining("anonymous volume at /v"),
+    })
+  })
+
   it("refuses hosts that are mixed up or away, and names that are misspelt", async () => {
     const site = new TwoSwarms({ small })
     const said = async (...args: ReadonlyArray<string>) => (await site.migrate(...args)).output
