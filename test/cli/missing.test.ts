@@ -4,7 +4,7 @@ import { type Group, isGroup } from "../../cli/table.ts"
 import { drydock } from "./helper.ts"
 
 /** They begin something that goes on, or touch this machine: no name of theirs is asked for. */
-const lasting = new Set(["chaos", "daemon", "down", "sim", "up", "watch"])
+const lasting = new Set(["chaos", "daemon", "down", "install-plugins", "migrate", "sim", "up", "watch"])
 
 const leaves = (group: Group, path: ReadonlyArray<string> = []): ReadonlyArray<ReadonlyArray<string>> =>
   Object.entries(group.commands).flatMap(([name, entry]) => {
