@@ -1,3 +1,4 @@
+import { humanSize } from "../../core/go/units.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -5,7 +6,6 @@ import { type ProgressMessage, progressOf } from "../client/stream.ts"
 import { command as define, exactly } from "../command.ts"
 import { CliError } from "../errors.ts"
 import { splitTag } from "../format/image.ts"
-import { progressBar } from "../format/progress-bar.ts"
 import { interruptible } from "../interruptible.ts"
 import { registryAuth } from "../service/registry-auth.ts"
 import { drawn } from "../written.ts"
@@ -91,4 +91,21 @@ function fullName(name: string): string {
   if (rest.length > 0 && (/[.:]/.test(first) || first === "localhost"))
     return first === "docker.io" && rest.length === 1 ? `docker.io/library/${rest[0]}` : name
   return rest.length === 0 ? `docker.io/library/${name}` : `docker.io/${name}`
+}
+
+const width = 50
+
+/** A progress bar like those of engines before Docker 29: "[=====>       ]  1.2MB/12MB". Empty without counts. */
+export function progressBar({
+  current = 0,
+  total = 0,
+}: {
+  readonly current?: number
+  readonly total?: number
+}): string {
+  if (current <= 0 && total <= 0) return ""
+  const done = humanSize(current).padStart(8)
+  if (total <= 0 || current > total) return done
+  const filled = Math.floor((width * current) / total)
+  return `[${"=".repeat(filled)}>${" ".repeat(width - filled)}] ${done}/${humanSize(total)}`
 }

@@ -1,5 +1,4 @@
 import { membersBeyond } from "../../core/go/json/walk.ts"
-import type {} from "../../core/model/index.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { Cli } from "../cli.ts"
 import type { UpdatedService } from "../client/types.ts"

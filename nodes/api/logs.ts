@@ -8,7 +8,6 @@ import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { Gateway } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { objectAt } from "./json.ts"
-import { logAttributes } from "./log-attributes.ts"
 import { frame, renderDetails, renderEntry } from "./log-frames.ts"
 import { ApiLevel } from "./protocol-version.ts"
 import { streamed } from "./reply.ts"
@@ -83,3 +82,17 @@ export const logOptions = Effect.fnUntraced(function* (call: Call) {
   }
   return options
 })
+
+/** What the log driver is told to add to each line: labels and variables of the container, by their names. */
+function logAttributes({ LogDriver, ContainerSpec }: TaskSpec): Readonly<Record<string, string>> {
+  const { labels = "", env = "" } = LogDriver?.Options ?? {}
+  const variables = (ContainerSpec?.Env ?? []).map((text): readonly [string, string] => {
+    const [name = ""] = text.split("=", 1)
+    return [name, text.slice(name.length + 1)]
+  })
+  const chosen = (names: string, pairs: ReadonlyArray<readonly [string, string]>) => {
+    const wanted = new Set(names.split(","))
+    return pairs.filter(([name]) => wanted.has(name))
+  }
+  return Object.fromEntries([...chosen(labels, Object.entries(ContainerSpec?.Labels ?? {})), ...chosen(env, variables)])
+}

@@ -7,9 +7,8 @@ import { joinedNetwork } from "../manager/controlapi/network-services.ts"
 import { swarmNetworks } from "../manager/controlapi/networks.ts"
 import { renderNetworkStatus } from "../manager/controlapi/render-network.ts"
 import { nameTaken } from "../manager/controlapi/validate-network.ts"
-import type { Gateway, LocalNetwork } from "./backend.ts"
+import type { Gateway, LocalEndpoint, LocalNetwork } from "./backend.ts"
 import { ask } from "./control-request.ts"
-import { renderLocalNetwork } from "./local-network.ts"
 import { ApiLevel } from "./protocol-version.ts"
 import { json, nothing } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
@@ -147,4 +146,31 @@ const remove = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   }
   yield* Effect.mapError(ask(gateway, { op: "network.remove", name }), (error) => clusterless(error, name))
   return nothing(204)
+})
+
+/** A network of the engine itself, as GET /networks shows it. */
+const renderLocalNetwork = (
+  network: LocalNetwork,
+  Containers: Readonly<Record<string, LocalEndpoint>> = {},
+): object => ({
+  Name: network.Name,
+  Id: network.Id,
+  Created: network.Created ?? "0001-01-01T00:00:00Z",
+  Scope: "local",
+  Driver: network.Driver,
+  EnableIPv4: true,
+  EnableIPv6: network.EnableIPv6 ?? false,
+  IPAM: {
+    Driver: network.IPAM?.Driver ?? "default",
+    Options: network.IPAM?.Options ?? null,
+    Config: network.IPAM?.Config ?? [],
+  },
+  Internal: network.Internal ?? false,
+  Attachable: network.Attachable ?? false,
+  Ingress: false,
+  ConfigFrom: network.ConfigFrom ?? { Network: "" },
+  ConfigOnly: network.ConfigOnly ?? false,
+  Containers,
+  Options: network.Options ?? {},
+  Labels: network.Labels ?? {},
 })

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { progressBar } from "../../cli/format/progress-bar.ts"
+import { progressBar } from "../../cli/image/pull.ts"
 
 test.each([
   [{}, ""],

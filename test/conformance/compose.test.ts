@@ -10,7 +10,7 @@ import { missingDockerd, startDockerd } from "../support/dockerd.ts"
 import { hang_ms } from "../support/eventually.ts"
 import { main as program } from "../support/watched-simulation.ts"
 import { scenarios } from "./compose/all.ts"
-import { type Answer, lines, type Scenario, type Step } from "./compose/scenario.ts"
+import { type Answer, type CommandLine, lines, type Scenario } from "./compose/scenario.ts"
 import { words } from "./docker.ts"
 import { startSimulated } from "./simulated.ts"
 
@@ -104,7 +104,7 @@ async function play({ files, steps }: Scenario, host: string, folder: string): P
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-async function take(step: Step, env: Environment, folder: string): Promise<Answer> {
+async function take(step: CommandLine, env: Environment, folder: string): Promise<Answer> {
   const [line, ...arbitrary] = typeof step === "string" ? [step] : step
   const { code, stdout, stderr } = await run(line, env, folder)
   // What is done at the same time is told in any order.

@@ -13,7 +13,7 @@ export interface Behaviour {
 }
 
 /** What an agent will report of a task. */
-export interface Step {
+export interface Transition {
   readonly at: Instant
   readonly taskId: string
   readonly from: TaskState
@@ -28,7 +28,7 @@ export class ScriptedAgents {
   /** By image. */
   readonly behaviours = new Map<string, Behaviour>()
   /** What agents will report, by task. */
-  readonly #steps = new Map<string, ReadonlyArray<Step>>()
+  readonly #steps = new Map<string, ReadonlyArray<Transition>>()
   /** Nodes whose agents do not answer. */
   readonly #dead = new Set<string>()
 
@@ -60,8 +60,8 @@ export class ScriptedAgents {
     return next
   }
 
-  takeDue(now: Instant): ReadonlyArray<Step> {
-    const due: Array<Step> = []
+  takeDue(now: Instant): ReadonlyArray<Transition> {
+    const due: Array<Transition> = []
     for (const [id, steps] of this.#steps) {
       const later = steps.filter((step) => step.at > now)
       due.push(...steps.filter((step) => step.at <= now))
@@ -71,7 +71,7 @@ export class ScriptedAgents {
     return due
   }
 
-  report(tx: Transaction, now: Instant, step: Step): void {
+  report(tx: Transaction, now: Instant, step: Transition): void {
     const task = tx.get("tasks", step.taskId)
     if (!task || task.Status.State !== step.from || this.#dead.has(task.NodeID ?? "")) return
     const stopping = stateRank(task.DesiredState) > stateRank("complete")
@@ -87,11 +87,11 @@ export class ScriptedAgents {
     })
   }
 
-  #nextStep(now: Instant, task: Task): Step | undefined {
+  #nextStep(now: Instant, task: Task): Transition | undefined {
     const { State } = task.Status
     if (task.NodeID === undefined || stateRank(State) < stateRank("assigned") || isTerminal(State)) return undefined
     const behaviour = this.behaviours.get(specOf(this.#store, task)?.ContainerSpec?.Image ?? "") ?? {}
-    const step = (after: number, to: TaskState, message: string, err?: string): Step => ({
+    const step = (after: number, to: TaskState, message: string, err?: string): Transition => ({
       at: now + after,
       taskId: task.ID,
       from: State,

@@ -1,11 +1,12 @@
+import type { FollowerStatus, RaftStatus } from "../../status.ts"
+import type { Entry, Index, MemberId, Snapshot } from "../../types.ts"
 import { type Command, define } from "../command.ts"
 import type { Member, Process } from "../member.ts"
 import { many, nothing } from "../parameter.ts"
 import { member } from "../parameters.ts"
 import type { ScriptedGroup } from "../scripted-group.ts"
 import { showInFlight } from "../scripted-network.ts"
-import { showConfiguration } from "../show.ts"
-import { showLog, showStatus } from "../show-status.ts"
+import { showConfiguration, showEntry, showMember, showSnapshot } from "../show.ts"
 
 const some = many(member, 0)
 
@@ -49,4 +50,32 @@ function each(
     const lines = one.process === undefined ? [`${one.id} is down`] : show(one, one.process)
     for (const line of lines) group.print(line)
   }
+}
+
+/** One line for a member, and one for each of its followers. */
+function showStatus(status: RaftStatus): ReadonlyArray<string> {
+  const { id, role, term, vote, leader, commit, delivered, durable, lastIndex, progress } = status
+  const following = role === "follower" ? ` of ${showMember(leader)}` : ""
+  const where = `commit ${commit} applied ${delivered} durable ${durable} last ${lastIndex}`
+  const more: string[] = []
+  if (status.snapshotIndex > 0) more.push(`snapshot ${status.snapshotIndex}`)
+  if (status.transferee !== 0) more.push(`transferring to ${status.transferee}`)
+  if (status.waitingReads > 0)
+    more.push(`${status.waitingReads} waiting ${status.waitingReads === 1 ? "read" : "reads"}`)
+  if (status.diskRefuses) more.push("disk refuses")
+  const line = `${id} is ${role}${following} in term ${term} vote ${showMember(vote)} ${where}`
+  return [[line, ...more].join(", "), ...progress.map(showFollower)]
+}
+
+function showFollower({ id, match, next, state, inflight, snapshot_bytes }: FollowerStatus): string {
+  const sent = snapshot_bytes === undefined ? "" : ` snapshot at byte ${snapshot_bytes}`
+  return `  ${id} match ${match} next ${next} ${state} inflight ${inflight}${sent}`
+}
+
+/** A log in one line; entries before the bar are committed. */
+function showLog(id: MemberId, entries: ReadonlyArray<Entry>, commit: Index, snapshot: Snapshot | undefined): string {
+  const words = snapshot === undefined ? [] : [showSnapshot(snapshot)]
+  const committed = entries.filter(({ index }) => index <= commit)
+  const others = entries.filter(({ index }) => index > commit)
+  return [`${id}:`, ...words, ...committed.map(showEntry), "|", ...others.map(showEntry)].join(" ")
 }

@@ -318,3 +318,15 @@ function startError(name: string, { code, message }: SystemError): string {
   if (code !== "ENOENT") return message.toLowerCase()
   return name.includes("/") ? `stat ${name}: no such file or directory` : "executable file not found in $PATH"
 }
+
+/** Why a program that needs no kernel does not find its user. */
+export function missingUser(
+  now: Instant,
+  container: SimulatedContainer,
+  { disks }: KernelEnvironment,
+): string | undefined {
+  const { User = "" } = container.Request.spec.ContainerSpec ?? {}
+  if (User === "") return undefined
+  const files = containerFiles(container, disks, () => now)
+  return userRefusal(container, files, User)
+}

@@ -2,12 +2,11 @@ import { type Instant, type Millis, toRfc3339 } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Health } from "../../../nodes/engine/engine.ts"
-import { bytesOf } from "../files/bytes.ts"
-import { Console } from "../kernel/console.ts"
+import type { Console } from "../kernel/console.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import { signalNumber, signals } from "../kernel/signals.ts"
 import { type ExitOutcome, restartDelay, type SimulatedContainer, shouldRestart } from "./container.ts"
-import { containerFiles, type KernelEnvironment, startProcess, userRefusal } from "./container-kernel.ts"
+import { type KernelEnvironment, missingUser } from "./container-kernel.ts"
 import type { ContainerLogs } from "./container-logs.ts"
 import { ContainerRun, type RunEvent, type RuntimeEvent } from "./container-run.ts"
 import type { Containers } from "./containers.ts"
@@ -33,9 +32,7 @@ export interface ContainerRuntimeOptions extends KernelEnvironment {
   readonly ended: (container: SimulatedContainer) => void
 }
 
-/**
- * Runs containers from start to exit: their output, health checks, reactions to signals, and the events about all that.
- */
+/** Runs containers from start to exit: their output, health checks, reactions to signals, and the events about all that. */
 export class ContainerRuntime {
   readonly #options: ContainerRuntimeOptions
   readonly #runs = new Map<string, ContainerRun>()
@@ -60,7 +57,7 @@ export class ContainerRuntime {
   start(now: Instant, container: SimulatedContainer): number | string {
     const { random, containers, outbox } = this.#options
     const run = new ContainerRun(++this.#runNumber, now, container)
-    const error = run.plain ? this.#userError(now, container) : this.#boot(now, container, run)
+    const error = run.plain ? missingUser(now, container, this.#options) : this.#boot(now, container, run)
     if (error !== undefined) return error
     this.#pid += 1 + random.int(40)
     outbox.emitContainerMessage(now, container, "start")
@@ -294,30 +291,15 @@ export class ContainerRuntime {
       const { after_ms, exitCode } = plain.ends
       this.#schedule(Math.max(since + Math.max(after_ms, 1), now), id, run, { kind: "exit", exitCode })
     }
-    if (probe)
-      this.#schedule(
-        isHealthKnown ? now + probe.interval(now - since, false) : Math.max(since + probe.interval(0, true), now),
-        id,
-        run,
-        { kind: "probe" },
-      )
+    if (probe === undefined) return
+    const due = isHealthKnown ? now + probe.interval(now - since, false) : since + probe.interval(0, true)
+    this.#schedule(Math.max(due, now), id, run, { kind: "probe" })
   }
 
   /** Why its program cannot be started. */
   #boot(now: Instant, container: SimulatedContainer, run: ContainerRun): string | undefined {
     const woken = () => this.#options.after(packet_ms, { kind: "kernel", id: container.Id, run: run.number })
     return run.boot(now, container, { ...this.#options, woken }, (at, print) => this.#print(at, container.Id, print))
-  }
-
-  /** Whether a program that needs no kernel finds its user. */
-  #userError(now: Instant, container: SimulatedContainer): string | undefined {
-    const { User = "" } = container.Request.spec.ContainerSpec ?? {}
-    if (User === "") return undefined
-    return userRefusal(
-      container,
-      containerFiles(container, this.#options.disks, () => now),
-      User,
-    )
   }
 
   #setAlarm(id: string, run: ContainerRun): void {
@@ -341,21 +323,10 @@ export class ContainerRuntime {
     if (probe === undefined) return
     probe.begin(now)
     this.#schedule(now + probe.timeout_ms, id, run, { kind: "probe-timeout" })
-    this.operate(now, id, (kernel, container) => {
-      const console = new Console({ tty: false, stdin: false, write: (_, data) => probe.write(data), signal: () => {} })
-      const process = startProcess(kernel, container, { argv: probe.argv, console, tty: false })
-      if (typeof process === "string") {
-        probe.write(bytesOf(`OCI runtime exec failed: exec failed: ${process}`))
-        probe.ended = -1
-      } else {
-        probe.process = process
-        process.onEnd = (exitCode) => {
-          probe.ended = exitCode
-          // Its result counts at once.
-          this.#schedule(kernel.now, id, run, { kind: "probe-timeout" })
-        }
-      }
-    })
+    // Its result counts at once.
+    this.operate(now, id, (kernel, container) =>
+      probe.start(kernel, container, () => this.#schedule(kernel.now, id, run, { kind: "probe-timeout" })),
+    )
     if (probe.ended === -1) this.#probed(now, id, run, -1)
   }
 

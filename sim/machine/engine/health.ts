@@ -1,8 +1,11 @@
 import { type Instant, type Millis, nanosToMillis, toRfc3339 } from "../../../core/instant.ts"
 import type { Health } from "../../../nodes/engine/engine.ts"
-import { textOf } from "../files/bytes.ts"
+import { bytesOf, textOf } from "../files/bytes.ts"
+import { Console } from "../kernel/console.ts"
+import type { Kernel } from "../kernel/kernel.ts"
 import type { Process } from "../kernel/process.ts"
 import type { SimulatedContainer } from "./container.ts"
+import { startProcess } from "./container-kernel.ts"
 
 const defaultInterval_ms = 30_000
 const defaultStartInterval_ms = 5_000
@@ -59,7 +62,23 @@ export class HealthProbe {
     this.process = undefined
   }
 
-  write(data: string): void {
+  /** Runs the command of the present round. `onEnd` is not called for one that cannot be started. */
+  start(kernel: Kernel, container: SimulatedContainer, onEnd: () => void): void {
+    const console = new Console({ tty: false, stdin: false, write: (_, data) => this.#write(data), signal: () => {} })
+    const process = startProcess(kernel, container, { argv: this.argv, console, tty: false })
+    if (typeof process === "string") {
+      this.#write(bytesOf(`OCI runtime exec failed: exec failed: ${process}`))
+      this.ended = -1
+      return
+    }
+    this.process = process
+    process.onEnd = (exitCode) => {
+      this.ended = exitCode
+      onEnd()
+    }
+  }
+
+  #write(data: string): void {
     this.#output = (this.#output + data).slice(0, output_max)
   }
 

@@ -2,6 +2,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import { partsOf } from "../files/entry.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem, User } from "../files/file-system.ts"
+import { CpuTime } from "./cpu-time.ts"
 import { DescriptorTable } from "./descriptors.ts"
 import { DeviceFile, FileHandle, type OpenFile, type OpenMode, type Sleeper, WaitQueue } from "./open-file.ts"
 import { signals } from "./signals.ts"
@@ -13,14 +14,6 @@ export type { Run }
 
 /** A program: what runs in a process, and its exit code. The first argument is the second word of the command line. */
 export type Program = (process: Process, args: ReadonlyArray<string>) => Run<number>
-
-/** Commands that a process gets done in a millisecond. */
-const commandsPerMs = 1_000
-/** The part of its time so far that a busy process runs on before it is looked at again: what never ends costs ever less. */
-const patience = 0.05
-/** The same for an interpreter, once it has computed so long without waiting. */
-const computingPatience = 0.01
-const fullSpeed_ms = 3_000
 
 /** One process of a simulated container, and the system calls of its program. Those that are not generators never wait. */
 export class Process implements Sleeper {
@@ -56,13 +49,8 @@ export class Process implements Sleeper {
   onEnd: ((exitCode: number) => void) | undefined
   /** Bytes that it holds. */
   memory = 0
-  #cpu_ms = 0
-  #cpuAtRest_ms = 0
-  /** It computes, and is not looked at until then. */
-  #busy: { readonly from: Instant; readonly end: Instant; readonly used: Millis } | undefined
+  readonly #cpu: CpuTime
   #run: Run<number> | undefined
-  #commands = 0
-  #busySince: Instant
 
   constructor(kernel: System<Process>, pid: number, parent: Process | undefined, options: ProcessOptions) {
     this.kernel = kernel
@@ -70,7 +58,7 @@ export class Process implements Sleeper {
     this.parent = parent
     this.started = kernel.now
     this.isFork = options.isFork ?? false
-    this.#busySince = kernel.now
+    this.#cpu = new CpuTime(kernel.now)
     this.argv = options.argv
     this.env = new Map(options.env)
     this.directory = options.directory
@@ -286,42 +274,32 @@ export class Process implements Sleeper {
 
   /** The program has done something that takes a little of the CPU's time. */
   *step(commands = 1): Run<void> {
-    this.#commands += commands
-    if (this.#commands < 2 * commandsPerMs) return
-    const { now } = this.kernel
-    const used = Math.max(this.#commands / commandsPerMs, Math.ceil((now - this.#busySince) * patience))
-    this.#commands = 0
-    yield* this.#use(used)
+    const used = this.#cpu.ofCommands(this.kernel.now, commands)
+    if (used !== undefined) yield* this.#use(used)
   }
 
   /** As `step`, for an interpreter, whose honest computations may take seconds. */
   compute(used_ms: Millis): Run<void> {
-    return this.#use(
-      Math.max(used_ms, Math.ceil((this.#cpu_ms - this.#cpuAtRest_ms - fullSpeed_ms) * computingPatience)),
-    )
+    return this.#use(this.#cpu.ofComputation(used_ms))
   }
 
   /** It has not been in an endless loop so far. */
   progress(): void {
-    this.#busySince = this.kernel.now
-    this.#cpuAtRest_ms = this.#cpu_ms
+    this.#cpu.rest(this.kernel.now)
   }
 
   *#use(used: Millis): Run<void> {
     const { now, cpus } = this.kernel
-    const sharers = 1 + this.kernel.processes.filter((one) => one.#busy).length
+    const sharers = 1 + this.kernel.processes.filter((one) => one.#cpu.isBusy).length
     const end = now + Math.ceil(used / Math.min(1, cpus / sharers))
-    this.#busy = { from: now, end, used }
+    this.#cpu.begin(now, end, used)
     while (this.kernel.now < end) yield end
-    this.#busy = undefined
-    this.#cpu_ms += used
+    this.#cpu.end(used)
   }
 
   /** Milliseconds of a CPU that it has used. */
   get cpu_ms(): number {
-    if (this.#busy === undefined) return this.#cpu_ms
-    const { from, end, used } = this.#busy
-    return this.#cpu_ms + (used * Math.max(0, this.kernel.clock - from)) / (end - from)
+    return this.#cpu.used_ms(this.kernel.clock)
   }
 
   /** Says how many bytes it holds by now. More than the container may have ends a process of it. */

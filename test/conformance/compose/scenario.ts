@@ -5,7 +5,7 @@ export interface Scenario {
   /** The project's. */
   readonly name: string
   readonly files: Readonly<Record<string, string>>
-  readonly steps: ReadonlyArray<Step>
+  readonly steps: ReadonlyArray<CommandLine>
   /** Where docker compose is wrong, nothing is recorded: every step must succeed, and all together print these lines. */
   readonly prints?: ReadonlyArray<string>
   /** Why a simulated engine cannot play it. */
@@ -17,7 +17,7 @@ export interface Scenario {
  * folder, which finds the command under test in $COMPOSE. A step ends with a list of patterns where more than what
  * every run has of its own is arbitrary.
  */
-export type Step = string | readonly [line: string, ...arbitrary: ReadonlyArray<RegExp>]
+export type CommandLine = string | readonly [line: string, ...arbitrary: ReadonlyArray<RegExp>]
 
 export interface Answer {
   readonly step: string
