@@ -17,7 +17,13 @@ beforeAll(async () => {
   cluster.createService({
     Name: "pet",
     TaskTemplate: {
-      ContainerSpec: { Image: "busybox", Command: ["sh", "-c", "echo hello; exec sleep 1d"], StopGracePeriod: 1e9 },
+      ContainerSpec: {
+        Image: "busybox",
+        Command: ["sh", "-c", "echo hello; exec sleep 1d"],
+        StopGracePeriod: 1e9,
+        OomScoreAdj: 7,
+        Hosts: ["192.0.2.1 far"],
+      },
       Placement: { Constraints: ["node.role==worker"] },
       RestartPolicy: { Delay: 1e9 },
     },
@@ -51,6 +57,7 @@ test("each machine shows its own containers, and looks into them", async () => {
     Id: id,
     State: { Status: "running", Running: true },
     Config: { Labels: { "com.docker.swarm.service.name": "pet" }, Tty: false },
+    HostConfig: { OomScoreAdj: 7, ExtraHosts: ["far:192.0.2.1"], Memory: 0, CapAdd: null },
   })
   expect((await ask("GET", `/containers/${id}/logs?stdout=1`)).text.slice(8)).toBe("hello\n")
 })

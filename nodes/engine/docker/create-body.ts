@@ -1,4 +1,4 @@
-import type { ContainerSpec, DnsConfig, Privileges } from "../../../core/model/container-spec.ts"
+import type { DnsConfig, Privileges } from "../../../core/model/container-spec.ts"
 import type { PortConfig } from "../../../core/model/endpoint.ts"
 import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
@@ -51,19 +51,20 @@ export function createBody({ spec, labels, hostname, ports = [] }: ContainerRequ
     StopTimeout: container.StopGracePeriod && Math.floor(container.StopGracePeriod / 1e9),
     Healthcheck: container.Healthcheck,
     ExposedPorts: ports.length === 0 ? undefined : Object.fromEntries(ports.map((port) => [portKey(port), {}])),
-    HostConfig: hostConfig(spec, container, ports, around),
+    HostConfig: taskHostConfig(spec, ports, around),
     NetworkingConfig: nonEmpty(places) && {
       EndpointsConfig: Object.fromEntries(places.map(({ network, endpoint }) => [network, endpoint])),
     },
   })
 }
 
-function hostConfig(
+/** The HostConfig of a task's container, also on simulated engines. */
+export function taskHostConfig(
   spec: TaskSpec,
-  container: ContainerSpec,
-  ports: ReadonlyArray<PortConfig>,
-  { attachments, files }: HostContext,
+  ports: ReadonlyArray<PortConfig> = [],
+  { attachments, files }: HostContext = { attachments: [], files: [] },
 ): object {
+  const container = spec.ContainerSpec ?? {}
   const security = securityOptions(container.Privileges ?? {})
   const mounts = [
     ...(container.Mounts ?? []).map((mount) => ({ Type: "bind", ...mount })),

@@ -1,7 +1,7 @@
 import { atLeast } from "../../../core/api-version.ts"
-import { memorySwapOf } from "../../../core/model/resources.ts"
 import type { LocalNetwork } from "../../../nodes/api/backend.ts"
 import { objectAt, withoutEmpty } from "../../../nodes/api/json.ts"
+import { taskHostConfig } from "../../../nodes/engine/docker/create-body.ts"
 import { hostnameOf, isUp, type SimulatedContainer, wordsOf } from "../engine/container.ts"
 import type { ImageSettings } from "../engine/image.ts"
 import { mountPoints } from "./container-mounts.ts"
@@ -96,28 +96,24 @@ function renderState(engine: LocalEngine, container: SimulatedContainer): object
   }
 }
 
+/** What an engine shows for members that a container was not given. */
+const unset = {
+  RestartPolicy: { Name: "", MaximumRetryCount: 0 },
+  AutoRemove: false,
+  ...{ CapAdd: null, CapDrop: null, Dns: null, DnsOptions: null, DnsSearch: null },
+  ...{ Memory: 0, NanoCpus: 0, PidsLimit: null },
+  ReadonlyRootfs: false,
+  Isolation: "default",
+  Init: null,
+  Mounts: [],
+}
+
 function hostConfig({ Request, Settings }: SimulatedContainer): object {
-  const { ContainerSpec = {}, Resources = {}, LogDriver } = Request.spec
-  const { Limits = {} } = Resources
+  const { LogDriver } = Request.spec
   return {
-    NetworkMode: "default",
-    RestartPolicy: { Name: "", MaximumRetryCount: 0 },
-    AutoRemove: false,
+    ...unset,
+    ...taskHostConfig(Request.spec),
     LogConfig: { Type: LogDriver?.Name ?? "json-file", Config: LogDriver?.Options ?? {} },
-    CapAdd: ContainerSpec.CapabilityAdd ?? null,
-    CapDrop: ContainerSpec.CapabilityDrop ?? null,
-    Dns: ContainerSpec.DNSConfig?.Nameservers ?? null,
-    DnsOptions: ContainerSpec.DNSConfig?.Options ?? null,
-    DnsSearch: ContainerSpec.DNSConfig?.Search ?? null,
-    ReadonlyRootfs: ContainerSpec.ReadOnly ?? false,
-    Isolation: ContainerSpec.Isolation ?? "default",
-    Memory: Limits.MemoryBytes ?? 0,
-    MemorySwap: memorySwapOf(Resources),
-    MemorySwappiness: Resources.MemorySwappiness,
-    NanoCpus: Limits.NanoCPUs ?? 0,
-    PidsLimit: Limits.Pids ?? null,
-    Init: ContainerSpec.Init ?? null,
-    Mounts: ContainerSpec.Mounts ?? [],
     ...Settings?.HostConfig,
     ...(Settings && {
       ...ownDefaults(Settings.HostConfig),
