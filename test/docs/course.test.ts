@@ -25,7 +25,10 @@ const toHere = (text: string): string =>
     (all, [there, here]) => all.replaceAll(new RegExp(`(?<=localhost:|manager1:|-p )${there}`, "g"), here),
     text,
   )
-const toPage = (text: string): string => ports.reduce((all, [there, here]) => all.replaceAll(here, there), text)
+/** Only whole numbers: an ID may have the same digits. */
+const withPort = (text: string, from: string, to: string | number): string =>
+  text.replaceAll(new RegExp(`\\b${from}\\b`, "g"), String(to))
+const toPage = (text: string): string => ports.reduce((all, [there, here]) => withPort(all, here, there), text)
 
 /** How long a step of a build took, and whether it was told of more than once, is chance. */
 const withoutTimes = (text: string): string =>
@@ -83,7 +86,7 @@ describe.runIf(installed)("the course", () => {
       for (const { command, output } of exchanges) {
         const typed = toHere(command).replaceAll(/(?<=127\.0\.0\.1:)(237\d)/g, port)
         let seen = toPage(await shell.type(typed))
-        for (const [at, here] of machines.entries()) seen = seen.replaceAll(`:${here}`, `:${2375 + at}`)
+        for (const [at, here] of machines.entries()) seen = withPort(seen, here, 2375 + at)
         if (!records) expect.soft(`$ ${command}\n${withoutTimes(seen)}`).toBe(`$ ${command}\n${withoutTimes(output)}`)
         const lines = `$ ${command.replaceAll("\n", "\n> ")}\n${seen}`.trimEnd().split("\n")
         recorded += lines.map((line) => (line === "" ? "\n" : `    ${line}\n`)).join("")

@@ -8,17 +8,23 @@ import { nodesOf, type ServiceView, servicesOf, type TaskView, tasksOf } from ".
 const kinds = ["update", "update", "update", "scale", "drain"] as const
 type Kind = (typeof kinds)[number]
 
-/** With three, one may be updated and another be on a node that is drained, and one is left. */
 const replicas = { min: 3, max: 5 }
+/** Running tasks that a service needs off the node that is drained, to be changed meanwhile: a change may stop one. */
+const spare_min = 2
 const poll_ms = 250
 const patient = { every_ms: poll_ms, patience_ms: 4 * hang_ms }
 
-/** Users who deploy: rolling updates, scalings and drains, one after the other for each service and for the nodes. */
+/**
+ * Users who deploy: rolling updates, scalings and drains, one after the other for each service and for the nodes. A drain stops
+ * all tasks of its node at once, as in Swarm, so they see to it that each service keeps a task elsewhere.
+ */
 export class Churn {
   readonly counts = new Map<Kind, number>()
   readonly #cluster: LiveCluster
   readonly #random: Random
   readonly #busy = new Set<string>()
+  /** The ID of the node that is drained, or is about to be. */
+  #leaving: string | undefined
 
   constructor(cluster: LiveCluster, random: Random) {
     this.#cluster = cluster
@@ -37,9 +43,10 @@ export class Churn {
           continue
         }
         this.#busy.add(what)
-        await (kind === "drain" ? this.#drain() : this.#change(what, kind))
+        const isDone = await (kind === "drain" ? this.#drain() : this.#change(what, kind))
         this.#busy.delete(what)
-        this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
+        if (isDone) this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1)
+        else await pause(poll_ms)
       }
     }
     await Promise.all(Array.from({ length: users }, user))
@@ -64,7 +71,10 @@ export class Churn {
     )
   }
 
-  async #change(name: string, kind: "update" | "scale"): Promise<void> {
+  /** False if the service cannot spare a task now. */
+  async #change(name: string, kind: "update" | "scale"): Promise<boolean> {
+    if (this.#leaving !== undefined && ((await this.#runningOff(this.#leaving)).get(name) ?? 0) < spare_min)
+      return false
     const { min, max } = replicas
     const wanted = this.#random.range(min, max)
     let id = ""
@@ -94,10 +104,34 @@ export class Churn {
       },
       patient,
     )
+    return true
   }
 
-  async #drain(): Promise<void> {
+  /** False if the node has all tasks of a service. */
+  async #drain(): Promise<boolean> {
     const { name } = this.#random.pick(this.#cluster.nodes) ?? { name: "" }
+    // No task comes to a paused node, so what is counted off it stays off it.
+    const id = await this.#setAvailability(name, "pause")
+    this.#leaving = id
+    const running = await eventually(
+      `the services that are changed can do without ${name}`,
+      async () => {
+        const changed = [...this.#busy]
+        const running = await this.#runningOff(id)
+        const short = changed.filter((service) => (running.get(service) ?? spare_min) < spare_min)
+        if (short.length > 0) throw new Error(`${short} cannot`)
+        return running
+      },
+      patient,
+    )
+    const isSafe = [...running.values()].every((count) => count > 0)
+    if (isSafe) await this.#empty(name)
+    this.#leaving = undefined
+    await this.#setAvailability(name, "active")
+    return isSafe
+  }
+
+  async #empty(name: string): Promise<void> {
     const [, before] = await this.#look()
     const id = await this.#setAvailability(name, "drain")
     const moved = new Set(before.filter(({ NodeID }) => NodeID === id).map(slotOf))
@@ -111,10 +145,18 @@ export class Churn {
       },
       patient,
     )
-    await this.#setAvailability(name, "active")
   }
 
-  async #setAvailability(name: string, Availability: "drain" | "active"): Promise<string> {
+  /** How many tasks of each service, by name, take requests on other nodes than this one. */
+  async #runningOff(nodeId: string): Promise<ReadonlyMap<string, number>> {
+    const [services, tasks] = await eventually("the tasks are listed", () => this.#look())
+    const serving = tasks.filter((task) => task.NodeID !== nodeId && task.DesiredState === "running" && runs(task))
+    return new Map(
+      services.map(({ ID, Spec }) => [Spec.Name, serving.filter(({ ServiceID }) => ServiceID === ID).length]),
+    )
+  }
+
+  async #setAvailability(name: string, Availability: "drain" | "pause" | "active"): Promise<string> {
     return await eventually(`${name} is to be ${Availability}`, async () => {
       const manager = this.#manager()
       const node = nodesOf(await manager.get("/nodes")).find(({ Description }) => Description.Hostname === name)
