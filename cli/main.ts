@@ -4,6 +4,12 @@ const args = process.argv.slice(2)
 if (args.length === 1 && (args[0] === "--version" || args[0] === "-v")) {
   const { drydockVersion } = await import("../core/version.ts")
   process.stdout.write(`Drydock version ${drydockVersion}\n`)
+} else if (args[0] === "compose") {
+  const { requireCached } = await import("./code-cache.ts")
+  // The cache holds the functions that its first run has called, so the most frequent commands have one each.
+  const use = ["--help", "up", "down", "run", "exec"].find((word) => args.includes(word)) ?? "other"
+  const script = requireCached(new URL("../bundle/compose.cjs", import.meta.url), `compose-${use}`)
+  process.exitCode = await (script as typeof import("./compose/main.ts")).main(args)
 } else {
   const { main } = await import("./run.ts")
   const { endWithNpm, endWithOutput, processContext } = await import("./process.ts")

@@ -1,6 +1,7 @@
 // Joins the command and the library with the packages that they use into few files, dist/bundle/ and dist/library/: a package that installs with few
 // others, and Node opens a thousand modules three times slower. Runs after the build, on dist/.
-import { writeFileSync } from "node:fs"
+import { createHash } from "node:crypto"
+import { renameSync, writeFileSync } from "node:fs"
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { rolldown } from "rolldown"
@@ -45,6 +46,37 @@ async function bundle(folder, entries, groups = []) {
   for (const { moduleIds = [] } of output) modules.push(...moduleIds)
 }
 
+/** In the place of the module that reads a schema's code from a file of its own. */
+const specSchema = {
+  name: "spec-schema",
+  load: (id) =>
+    id === `${dist}/compose/schema/compile.js`
+      ? `export const compileSchema = () => require("./compiled/spec.cjs")`
+      : undefined,
+}
+
+/** `drydock compose` once more, as one script for cli/code-cache.ts. Its first line is its digest. */
+async function composeScript(file) {
+  const build = await rolldown({
+    input: `${dist}/cli/compose/main.js`,
+    platform: "node",
+    plugins: [specSchema],
+    logLevel: "warn",
+  })
+  const { output } = await build.generate({
+    format: "cjs",
+    strict: true,
+    codeSplitting: false,
+    dynamicImportInCjs: false,
+    comments: false,
+  })
+  // One character outside ASCII would double the size of the text in memory.
+  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`
+  const code = `(function (exports, require) {${output[0].code.replace(/[\u0080-\uffff]/g, escaped)}\n})\n`
+  writeFileSync(`${file}.new`, `// ${createHash("sha256").update(code).digest("hex")}\n${code}`)
+  renameSync(`${file}.new`, file)
+}
+
 /**
  * Node takes `--env-file` for its own even after the script's name, unless `--` comes first. BusyBox's env cannot pass
  * that on, so a shell does; to Node its line is a string and a comment.
@@ -53,6 +85,7 @@ const launcher = `#!/usr/bin/env sh\n":" //; exec node -- "$0" "$@"\n`
 
 const commands = { main: "cli/main.js", worker: "sim/rehearsal/worker.js" }
 await bundle(`${dist}/bundle`, commands, shared)
+await composeScript(`${dist}/bundle/compose.cjs`)
 await bundle(`${dist}/library`, {
   sim: "sim/index.js",
   raft: "raft/index.js",

@@ -30,7 +30,9 @@ try {
     join(dockerd.folder, "compose.yaml"),
     JSON.stringify({ name: "bench", services: Object.fromEntries(services) }),
   )
-  const options = { cwd: dockerd.folder, env: { ...process.env, DOCKER_HOST: `unix://${dockerd.socketPath}` } }
+  // With this variable, which few users have, Node 20 parses all its root certificates before it runs any script.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env
+  const options = { cwd: dockerd.folder, env: { ...env, DOCKER_HOST: `unix://${dockerd.socketPath}` } }
   const runs: Array<{ readonly tool: string; readonly phase: string; readonly ms: number }> = []
   for (let pair = 0; pair <= pairs; pair++)
     for (const [tool, ...first] of pair % 2 === 0 ? tools : tools.toReversed())

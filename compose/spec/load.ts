@@ -11,13 +11,13 @@ import * as keys from "../keys/file.ts"
 import type { Key } from "../keys/key.ts"
 import { service as serviceKey } from "../keys/service.ts"
 import type { ReadFile } from "../load.ts"
-import { parseDocuments, type SourceFile } from "../parse.ts"
+import type { SourceFile } from "../parse.ts"
 import { checkProject } from "./check.ts"
 import { normaliseProject } from "./defaults.ts"
 import { resolveEnvironment, resolveLabels } from "./environment.ts"
 import { LoadFailure } from "./load-failure.ts"
 import { changeField, child, fieldsOf, has, mappingNode } from "./nodes.ts"
-import { nameIn, type ReadContext, readModel } from "./read.ts"
+import { nameIn, parsedFile, type ReadContext, readModel } from "./read.ts"
 import type { Project, Service } from "./types.ts"
 import { takeVariableValues, type VariableValues } from "./variables.ts"
 
@@ -95,7 +95,7 @@ const projectName = (input: ProjectInput): string => {
     return input.name
   }
   const documents = input.files.flatMap((file) => {
-    const parsed = parseDocuments(file, "spec")
+    const parsed = parsedFile(file)
     return Result.isSuccess(parsed) ? parsed.success : []
   })
   const written = nameIn(documents) ?? ""

@@ -62,8 +62,17 @@ const readText = (path: string, context: ReadContext, at: Node): SourceFile => {
   return { path, text: new TextDecoder().decode(read.success) }
 }
 
+const parsedFiles = new WeakMap<SourceFile, ReturnType<typeof parseDocuments>>()
+
+/** A file is looked at twice: for the project's name, which variables may use, and for the rest. */
+export function parsedFile(file: SourceFile): ReturnType<typeof parseDocuments> {
+  const parsed = parsedFiles.get(file) ?? parseDocuments(file, "spec")
+  parsedFiles.set(file, parsed)
+  return parsed
+}
+
 const documentsOf = (file: SourceFile, scope: Scope, context: ReadContext): ReadonlyArray<Document> => {
-  const parsed = parseDocuments(file, "spec")
+  const parsed = parsedFile(file)
   if (Result.isFailure(parsed)) throw new LoadFailure(parsed.failure)
   return parsed.success.map((document) => {
     const here = located(document)
