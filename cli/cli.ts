@@ -61,6 +61,8 @@ export interface Cli {
   /** Calls back on SIGINT instead of dying, until the returned function is called. */
   onInterrupt(act: () => void): () => void
   readonly signals?: Signals
+  /** Hears of each file that a stack or project is read from. */
+  readonly onRead?: (path: string, bytes: Uint8Array) => void
   /** Takes what was found, where it can be shown in more than words. */
   readonly offer?: (found: ReadonlyArray<Playable>) => void
 }

@@ -15,7 +15,7 @@ import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
 import { type Environment, isTrue } from "./environment.ts"
 import { progressFlags } from "./progress.ts"
-import { readFile } from "./read.ts"
+import { fileReader } from "./read.ts"
 import { sayRead, warn } from "./report.ts"
 
 /** Options that select the project. Like docker, they can precede the subcommand. */
@@ -62,8 +62,8 @@ const fail = (message: string): never => {
   throw new CliError(message)
 }
 
-export const readText = (path: string, shown: string): string => {
-  const read = readFile(path, shown)
+export const readText = (path: string, shown: string, cli: Pick<Cli, "onRead"> = {}): string => {
+  const read = fileReader(cli)(path, shown)
   if (Result.isFailure(read)) return fail(read.failure)
   return Result.getOrElse(decodeText(read.success), ({ at, message }) =>
     fail(`${shown}:${at.line}:${at.column}: ${message}`),
@@ -92,10 +92,10 @@ const envFilesOf = (cli: Cli, choice: ProjectChoice, directory: string): Readonl
   return isFile(own) ? [own] : []
 }
 
-const environmentOf = (env: Environment, files: ReadonlyArray<string>): Environment =>
+const environmentOf = (cli: Cli, env: Environment, files: ReadonlyArray<string>): Environment =>
   dotEnvOver(
     env,
-    files.map((path) => ({ path, text: readText(path, path) })),
+    files.map((path) => ({ path, text: readText(path, path, cli) })),
     fail,
   )
 
@@ -112,7 +112,7 @@ export interface EarlyEnvironment {
 
 export function earlyEnvironment(cli: Cli, choice: ProjectChoice): EarlyEnvironment {
   const files = envFilesOf(cli, choice, directoryOf(cli, choice, choice.files))
-  return { files, env: environmentOf({ PWD: cli.cwd, ...processEnvironment(cli) }, files) }
+  return { files, env: environmentOf(cli, { PWD: cli.cwd, ...processEnvironment(cli) }, files) }
 }
 
 const sourceOf = async (cli: Cli, path: string): Promise<SourceFile> => {
@@ -147,7 +147,7 @@ export async function readProject<T extends Pick<LoadedProject, "warnings" | "re
   const directory = directoryOf(cli, choice, paths)
   // The .env beside a file that was found elsewhere only adds what is not set yet.
   const late = envFilesOf(cli, choice, directory).filter((path) => !early.files.includes(path))
-  const env = environmentOf(early.env, late)
+  const env = environmentOf(cli, early.env, late)
   const files: Array<SourceFile> = []
   for (const path of paths) files.push(await sourceOf(cli, path))
   warn(cli, warnings)
@@ -156,7 +156,7 @@ export async function readProject<T extends Pick<LoadedProject, "warnings" | "re
     paths,
     directory,
     env,
-    readFile,
+    readFile: fileReader(cli),
     name: choice.name !== "" ? choice.name : (env.COMPOSE_PROJECT_NAME ?? ""),
     profiles: profilesOf(choice.profiles, env),
     ...choices,

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { closeSync, constants, fstatSync, openSync, readSync } from "../../core/platform/files.ts"
+import type { Cli } from "../cli.ts"
 import { messageOf } from "../errors.ts"
 
 /** No file that a stack needs is larger; what is (a device that never ends, a dump) is not read to its end. */
@@ -76,3 +77,12 @@ export const readFile = (path: string, shown: string = path): Result.Result<Uint
     if (descriptor !== undefined) closeSync(descriptor)
   }
 }
+
+/** `readFile`, of which the command's `onRead` hears. */
+export const fileReader =
+  ({ onRead }: Pick<Cli, "onRead">) =>
+  (path: string, shown?: string): Result.Result<Uint8Array, string> => {
+    const read = readFile(path, shown)
+    if (Result.isSuccess(read)) onRead?.(path, read.success)
+    return read
+  }

@@ -13,10 +13,11 @@ import { duration } from "../../sim/rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
 import type { Cli, Playable } from "../cli.ts"
 import { command as declare } from "../command.ts"
-import { readFile } from "../compose/read.ts"
+import { fileReader } from "../compose/read.ts"
 import { CliError } from "../errors.ts"
 import { drawn } from "../written.ts"
 import { type BaselineOptions, baselineOf, EarlierScenarios, EarlierTests } from "./baseline.ts"
+import { OwnFiles, withoutOutsideFiles } from "./foreign-files.ts"
 import { withHiddenValues } from "./hidden-values.ts"
 import { prepare } from "./prepare.ts"
 import { asText, hasFailed, type Played } from "./report/document.ts"
@@ -78,15 +79,12 @@ export const command = declare({
     if (flags.fix && paths.includes("-")) throw new CliError("--fix cannot write to standard input")
     if (flags.seeds === 0) throw new CliError("--seeds must be at least 1")
     const piped = paths.includes("-") ? await cli.stdin(textLengthMax) : undefined
-    const read: ReadFile = (path) => (path === "-" && piped ? Result.succeed(piped) : readFile(path))
-    const sources = await withHiddenValues(
-      cli,
-      paths.map((path) => ({ path, text: "" })),
-      async () => (paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read)),
-    )
-    const files = [...paths.map((path) => ({ path, text: "" })), ...sources.said, ...sources.stack]
-    await withHiddenValues(cli, files, async (shown, hide) => {
-      const played = await play({ cli: shown, flags, paths }, sources)
+    const own = new OwnFiles(cli.cwd, paths)
+    await withHiddenValues(cli, own, async (shown, hide) => {
+      if (piped) shown.onRead?.("-", piped)
+      const read: ReadFile = (path) => (path === "-" && piped ? Result.succeed(piped) : fileReader(shown)(path))
+      const sources = paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read)
+      const played = await play({ cli: shown, flags, paths, own }, sources)
       if (played === undefined) return
       const { document, json, text: words } = played
       for (const [file, format] of [
@@ -105,6 +103,7 @@ interface Invocation {
   readonly cli: Cli
   readonly flags: Flags
   readonly paths: ReadonlyArray<string>
+  readonly own: OwnFiles
 }
 
 /** Undefined: there is a recording, and no report. */
@@ -117,7 +116,7 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
       cli.err("Warning: --fix writes nothing for a project on one host: --managers plays this file on a swarm\n")
     return (await import("./project-summary.ts")).playProject(cli, paths, flags.seed)
   }
-  const opened = await prepare(cli, flags, sources, (path) => readFile(path))
+  const opened = await prepare(cli, flags, sources, (path) => fileReader(cli)(path))
   if (flags.record !== "") {
     // Everything else is played by threads: this one does without the simulation.
     const { recordingOf } = await import("./record.ts")
@@ -147,19 +146,20 @@ const earlier = async <Earlier>(
 
 async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, player: Player): Promise<Played> {
   const started = performance.now()
-  const { cli, flags, paths } = invocation
+  const { cli, flags, paths, own } = invocation
   const seed = flags.seed || 1
   const before = await earlier(invocation, {
     schema: EarlierScenarios,
     play: (then) => diagnose({ ...then, seed, player }),
   })
   const options = { ...opened, seed, player, baseline: before?.findings }
-  const report = await rehearse(options)
+  const { report, stack } = withoutOutsideFiles(cli, own, await rehearse(options), opened.stack)
   for (const [i, file] of report.mended.files.entries())
-    if (flags.fix && file.text !== opened.stack.files[i]?.text) write(file.path, file.text)
+    if (flags.fix && file.text !== stack.files[i]?.text) write(file.path, file.text)
   cli.offer?.(foundIn(report, opened, seed))
   const document = scenariosDocument(report, {
     ...options,
+    stack,
     name: paths.length === 0 ? flags.like : undefined,
     isFixed: flags.fix,
   })

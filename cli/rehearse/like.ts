@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { existsSync, readFileSync } from "../../core/platform/files.ts"
+import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
 import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "../../sim/rehearsal/snapshot/snapshot.ts"
 import type { Cli } from "../cli.ts"
 import type { Engine } from "../client/engine-client.ts"
@@ -20,6 +20,9 @@ export async function listSwarm(engine: Engine): Promise<SwarmLists> {
   return { nodes, networks, secrets, configs, services, tasks }
 }
 
+/** A folder may be called like a docker context. */
+export const isSnapshotFile = (name: string): boolean => existsSync(name) && !statSync(name).isDirectory()
+
 /**
  * The swarm behind a docker context or an address, with the engine that told of it, or the one that `drydock snapshot` has written into a file.
  */
@@ -27,8 +30,10 @@ export async function snapshotFrom(
   cli: Cli,
   name: string,
 ): Promise<{ readonly like: Snapshot; readonly engine?: Engine }> {
-  if (existsSync(name)) {
-    const read = readSnapshot(readFileSync(name, "utf8"))
+  if (isSnapshotFile(name)) {
+    const bytes = readFileSync(name)
+    cli.onRead?.(name, bytes)
+    const read = readSnapshot(bytes.toString("utf8"))
     if (Result.isFailure(read)) throw new CliError(`${name} is no snapshot: ${read.failure}`)
     return { like: read.success }
   }

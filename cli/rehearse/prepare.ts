@@ -1,6 +1,5 @@
 import * as Result from "effect/Result"
 import { parseImage, type ReadFile } from "../../compose/index.ts"
-import { existsSync } from "../../core/platform/files.ts"
 import type { Orchestrator } from "../../sim/cluster/failure-detector.ts"
 import {
   type OpenedRehearsal,
@@ -13,7 +12,7 @@ import type { Cli } from "../cli.ts"
 import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
 import { credentialsFor } from "../service/registry-auth.ts"
-import { snapshotFrom } from "./like.ts"
+import { isSnapshotFile, snapshotFrom } from "./like.ts"
 import { lookUpImages } from "./look-up.ts"
 
 export interface PrepareFlags {
@@ -34,7 +33,7 @@ export async function prepare(
 ): Promise<OpenedRehearsal> {
   const as = orchestratorOf(flags.as)
   const swarm = flags.like || swarmNamedIn(sources)
-  if (flags.offline && swarm !== undefined && !existsSync(swarm))
+  if (flags.offline && swarm !== undefined && !isSnapshotFile(swarm))
     throw new CliError(
       `--offline asks no swarm: write ${swarm} down with 'drydock snapshot', and give that file to --like`,
     )

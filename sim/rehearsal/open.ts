@@ -9,7 +9,7 @@ import {
   type StackSpecs,
   scope,
 } from "../../compose/index.ts"
-import { existsSync } from "../../core/platform/files.ts"
+import { existsSync, statSync } from "../../core/platform/files.ts"
 import { dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
 import type { Orchestrator } from "../cluster/failure-detector.ts"
 import { externalsOf, readWhole, StackError } from "../cluster/stack.ts"
@@ -184,8 +184,10 @@ export function swarmNamedIn({ said }: Sources): string | undefined {
   const { path = "", settings: { like } = {} } = said.findLast(({ settings }) => settings.like) ?? {}
   if (like === undefined) return undefined
   const file = resolve(dirname(path), like)
-  if (existsSync(file)) return file
+  if (existsSync(file) && statSync(file).isFile()) return file
   if (/^[\w.+-]+$/.test(like)) return like
+  // A pipe or a device may never end.
+  if (existsSync(file)) throw new StackError(`${path} wants a copy of the swarm in ${like}, which is no regular file`)
   throw new StackError(
     `${path} wants a copy of the swarm at ${JSON.stringify(like)}: addresses count on the command line alone, with --like`,
   )

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
@@ -12,9 +12,11 @@ import { drydock } from "../helper.ts"
 /** A folder with somebody else's stack, beside files that are none of its business. */
 const folder = mkdtempSync(join(tmpdir(), "drydock-strangers-"))
 const secret = "hunter2-of-this-machine"
+const random = "Zq81xVw7pL"
 const env = {
   ...process.env,
   APP_KEY: secret,
+  DATABASE_URL: `postgres://app:${random}@db/app`,
   HTTPS_PROXY: "http://127.0.0.1:1",
   DOCKER_CONFIG: folder,
   DOCKER_CONTEXT: "gone",
@@ -32,7 +34,7 @@ beforeAll(async () => {
   mustBeBuilt()
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done))
   host = `127.0.0.1:${(server.address() as AddressInfo).port}`
-  mkdirSync(join(folder, "stack"))
+  mkdirSync(join(folder, "stack", ".git"), { recursive: true })
   writeFileSync(join(folder, "secrets.txt"), `some ${secret}\n`)
   writeFileSync(join(folder, "secrets.env"), `APP_PASSWORD=${secret}\n`)
   writeFileSync(join(folder, "secrets.yml"), `users: { admin: ${secret} }\nnodes: ${secret}\n`)
@@ -96,7 +98,7 @@ it("a docker context that is not there keeps nobody from rehearsing", () => {
   expect(stdout).toContain(": 0 problems in 3 scenarios on one host")
 })
 
-it.each([["tcp://HOST"], ["HOST"], ["http://HOST"], ["unix:///var/run/docker.sock"]])(
+it.each([["tcp://HOST"], ["HOST"], ["http://HOST"], [`unix://${folder}/docker.sock`]])(
   "a file does not make anybody connect to a swarm at %s",
   async (like) => {
     const said = await rehearse(
@@ -124,6 +126,62 @@ it.each([
   const said = await rehearse(text, name)
   expect(said).toMatch(/\/it\b.*: this is not what is expected there/)
   expect(said).not.toContain(secret)
+})
+
+it.each([
+  [".env.production", "stack: .env.production\n", "stack.yml"],
+  [".git/config", "include: [.git/config]\n", "compose.yaml"],
+  ["credentials.json", `${web}    extends: { file: credentials.json, service: a }\n`, "compose.yaml"],
+  ["../my keys (old)", `${web}    env_file: ../my keys (old)\n`, "stack.yml"],
+])("nor is what stands in %s", async (file, text, name) => {
+  put(`{ key ${secret}`, file)
+  const said = await rehearse(text, name)
+  expect(said).toContain("this is not what is expected there")
+  expect(said).not.toContain(secret)
+})
+
+it("a link is what it leads to, whatever it is called", async () => {
+  symlinkSync(put(`KEY=${secret}\n`, ".env.linked"), join(folder, "stack", "linked.yml"))
+  expect(await rehearse("stack: linked.yml\n")).toMatch(/^[^\n]*linked.yml:1:1: this is not what is expected[^\n]*\n$/)
+})
+
+it.each([
+  ["the environment", "include: [it.yml]", "DATABASE_URL"],
+  ["an environment file", "include: [{ path: it.yml, env_file: ../secrets.env }]", "APP_PASSWORD"],
+  ["a variable that is made of another", "include: [{ path: it.yml, env_file: ../made.env }]", "OUTER"],
+])("an included file shows nothing of %s", async (_, text, name) => {
+  put(`INNER=${random}\nOUTER=a-\${INNER}\n`, "../made.env")
+  put(`services: { a: { image: a, scale: "\${${name}}" } }`, "it.yml")
+  const { APP_KEY: _key, ...others } = env
+  const { stderr } = await drydock(["rehearse", put(text, "compose.yaml")], {}, { env: others, cwd: folder })
+  expect(stderr).toMatch(/parsing "(a-)?\$\{\w+\}"/)
+})
+
+it("a value stays hidden where it is split, quoted or in lower case", () => {
+  const hide = hidingValues([`a: \${URL}`], { URL: `postgres://app:it's[${random}]@registry` })
+  expect(hide(`postgres: 'it'\\''s\\[${random}\\]', ${random.toLowerCase()}, no registry`)).toBe(
+    `postgres: 'it'\\''s\\[\${URL}\\]', \${URL}, no registry`,
+  )
+})
+
+it("a stack outside the repository is neither shown nor changed", () => {
+  const text = `services:\n  web:\n    image: app\n    environment: { PASSWORD: ${random}-outside }\n`
+  const outside = put(text, "../outside.yml")
+  const options = ["--offline", "--managers=1", "--workers=1", "--fix", "--json", "--html=report.html"]
+  const cwd = join(folder, "stack")
+  const argv = [main, "rehearse", ...options, put("stack: ../outside.yml\n")]
+  const { stdout, stderr } = spawnSync(process.execPath, argv, { cwd, env, encoding: "utf8" })
+  expect(stderr).toContain("outside.yml are neither shown nor written")
+  expect(stdout).toContain("bad-release-stays")
+  expect(stdout + readFileSync(join(cwd, "report.html"), "utf8")).not.toContain("-outside")
+  expect(readFileSync(outside, "utf8")).toBe(text)
+})
+
+it("a folder is no snapshot: a docker context may have its name", async () => {
+  mkdirSync(join(folder, "stack", "production"))
+  const like = (name: string) => rehearse(`${web}x-rehearsal: { cluster: { like: ${name} } }\n`)
+  expect(await like("production")).toContain('context "production"')
+  expect(await like("./production")).toContain("./production, which is no regular file")
 })
 
 it("errors in files of one's own are shown with what is wrong", async () => {
