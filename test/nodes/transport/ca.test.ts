@@ -160,25 +160,28 @@ describe("The cluster's authority", () => {
     expect([0, 0.5, 0.999999].map((random) => renewAt(identity, random))).toEqual([1500, 1650, 1799])
   })
 
-  it("signs no request that its key did not sign, none of another kind of key, and nothing that is none", async () => {
-    const root = await run(createRoot(now))
-    const { csr } = await run(createRequest)
-    const lines = csr.split("\n")
-    // Within the signature, at the end.
-    const changed = lines
-      .map((line, i) => (i === lines.length - 4 ? line.replace(/^./, (c) => (c === "A" ? "B" : "A")) : line))
-      .join("\n")
-    const rsa = execFileSync(
-      "openssl",
-      ["req", "-new", "-newkey", "rsa:2048", "-nodes", "-keyout", "/dev/null", "-subj", "/CN=x"],
-      { stdio: ["ignore", "pipe", "ignore"] },
-    ).toString()
-    for (const bad of [changed, rsa, "", "garbage", csr.slice(0, 100), swarm.nodeCertificate]) {
-      const exit = await Effect.runPromiseExit(certificate(root, { csr: bad }))
-      expect(exit._tag, bad).toBe("Failure")
-      expect(JSON.stringify(exit), bad).toContain("CertificateError")
-    }
-  })
+  withOpenssl(
+    "signs no request that its key did not sign, none of another kind of key, and nothing that is none",
+    async () => {
+      const root = await run(createRoot(now))
+      const { csr } = await run(createRequest)
+      const lines = csr.split("\n")
+      // Within the signature, at the end.
+      const changed = lines
+        .map((line, i) => (i === lines.length - 4 ? line.replace(/^./, (c) => (c === "A" ? "B" : "A")) : line))
+        .join("\n")
+      const rsa = execFileSync(
+        "openssl",
+        ["req", "-new", "-newkey", "rsa:2048", "-nodes", "-keyout", "/dev/null", "-subj", "/CN=x"],
+        { stdio: ["ignore", "pipe", "ignore"] },
+      ).toString()
+      for (const bad of [changed, rsa, "", "garbage", csr.slice(0, 100), swarm.nodeCertificate]) {
+        const exit = await Effect.runPromiseExit(certificate(root, { csr: bad }))
+        expect(exit._tag, bad).toBe("Failure")
+        expect(JSON.stringify(exit), bad).toContain("CertificateError")
+      }
+    },
+  )
 })
 
 describe("Replacing the root", () => {
