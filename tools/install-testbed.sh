@@ -7,8 +7,10 @@ umask 022
 mkdir -p "$folder"
 cd "$folder"
 
-for version in 22 24 26; do
-  [ -x "/opt/node$version/bin/node" ] || micromamba create -y -q -p "/opt/node$version" -c conda-forge "nodejs=$version" >/dev/null
+# Of Node 22 the first with SQLite, which has faults that later ones do not.
+for version in 22.13 24 26; do
+  prefix=/opt/node${version%.*}
+  [ -x "$prefix/bin/node" ] || micromamba create -y -q -p "$prefix" -c conda-forge "nodejs=$version" >/dev/null
 done
 [ -x /opt/actionlint/bin/actionlint ] || micromamba create -y -q -p /opt/actionlint -c conda-forge actionlint >/dev/null
 

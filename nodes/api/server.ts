@@ -1,4 +1,4 @@
-import { createServer, IncomingMessage, type Server } from "node:http"
+import { createServer, IncomingMessage, type RequestListener, type Server } from "node:http"
 import type { Socket } from "node:net"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as Effect from "effect/Effect"
@@ -42,6 +42,7 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
     const gateway = yield* ClusterBackend
     const simulation = Option.getOrUndefined(yield* Effect.serviceOption(SimulationBackend))
     const node = createServer({ keepAliveTimeout: 60_000 })
+    node.on("request", skipLengthCheck)
     const { answers, now } = options
     if (now) node.on("request", (_, response) => response.setHeader("Date", new Date(now()).toUTCString()))
     if (answers) node.on("request", (request) => answers(request.url ?? "/") || request.socket.destroy())
@@ -71,3 +72,11 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
     const bound = node.address()
     return { host, port: typeof bound === "object" && bound !== null ? bound.port : options.port }
   })
+
+/**
+ * Must listen before Effect's handler, which turns on Node's check of Content-Length. Early releases of Node 22 compare
+ * the header's text with a number there, and so refuse every body.
+ */
+export const skipLengthCheck: RequestListener = (_, response) => {
+  Object.defineProperty(response, "strictContentLength", { get: () => false, set: () => {} })
+}

@@ -7,6 +7,7 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { onUpgrade } from "../../api/connections.ts"
+import { skipLengthCheck } from "../../api/server.ts"
 import type { ApiHandlers } from "./handlers.ts"
 
 /** An address to listen on: `-H unix:///run/drydock.sock` or `-H tcp://127.0.0.1:2375`. */
@@ -62,6 +63,7 @@ export const listen: (
     tls && host.type === "tcp"
       ? createTlsServer({ ...limits, ...tls, minVersion: "TLSv1.2", requestCert: tls.ca !== undefined })
       : createServer(limits)
+  server.on("request", skipLengthCheck).on("checkContinue", skipLengthCheck)
   server.on("request", front.request(trust))
   server.on("checkContinue", front.checkContinue(trust))
   onUpgrade(server, front.upgrades, front.upgrade(trust))

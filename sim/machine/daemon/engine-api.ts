@@ -6,6 +6,7 @@ import * as Stream from "effect/Stream"
 import { apiError } from "../../../core/errors.ts"
 import { makeApp } from "../../../nodes/api/app.ts"
 import type { HostFolders, LocalView } from "../../../nodes/api/backend.ts"
+import { skipLengthCheck } from "../../../nodes/api/server.ts"
 import type { UnixAddress } from "../../../nodes/engine/client/client.ts"
 import type { EventLog } from "../../../nodes/engine/event-log.ts"
 import { serveUpgrades } from "../api/attach.ts"
@@ -49,7 +50,7 @@ export const serveSimulatedApi: (options: SimulatedApiOptions) => Effect.Effect<
     }
     const app = yield* makeApp({ gateway, simulation: undefined, hosts: [] })
     const handler = yield* NodeHttpServer.makeHandler(app, { scope: yield* Effect.scope })
-    const server = createServer(handler)
+    const server = createServer(skipLengthCheck).on("request", handler)
     // Only the daemon comes here, which has asked who its client is.
     serveUpgrades(server, gateway.engine, () => undefined)
     yield* Effect.acquireRelease(
