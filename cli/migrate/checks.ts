@@ -1,15 +1,15 @@
 import { isIPv4 } from "node:net"
 import * as Result from "effect/Result"
 import { readAs } from "../../core/go/json/types.ts"
-import type { Mount } from "../../core/model/container-spec.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { highestApiVersion } from "../../nodes/api/protocol-version.ts"
 import type { Service } from "../client/types.ts"
-import { eligibleNodes, isData } from "./groups.ts"
+import { eligibleNodes, isData, isOnFileServer } from "./groups.ts"
 import { type HostSurvey, serviceIdLabel } from "./hosts.ts"
-import type { Inventory } from "./inventory.ts"
+import { type Inventory, isRunning } from "./inventory.ts"
+import { noReaderHost, readerHost } from "./objects.ts"
 import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
 import { helperPrefix, isHostPort, isStopped, mountsOf, portsOf } from "./specs.ts"
 
@@ -90,6 +90,7 @@ function* objectRefusals({ inventory, plan, newSubnets }: CheckInput): Sentences
     else if (Templating && plan.secretFiles[Name] === undefined)
       yield `secret ${Name} is a template, which the swarm shows only filled in: --secret ${Name}=FILE`
   }
+  if (secrets.some(({ Spec }) => !plan.secretFiles[Spec.Name]) && !readerHost(plan.hosts, nodes)) yield noReaderHost
   for (const { Spec } of plugins) yield `${Spec.Name}: Drydock runs no engine plugins as services`
 }
 
@@ -121,6 +122,11 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     if (/\.(Node|Service|Task)\.ID|\.Task\.Name/.test(Source))
       yield `${Source} would be another volume, since IDs change`
   }
+  const bySlot = mountsOf(Spec).find(({ Source }) => Source?.includes(".Task.Slot"))
+  const slots = input.inventory.tasks.flatMap((task) => (task.ServiceID === ID && isRunning(task) && task.Slot) || [])
+  const highest = Math.max(...slots)
+  if (bySlot && highest > slots.length)
+    yield `its tasks have the slots ${slots.toSorted((a, b) => a - b).join(", ")}, and new ones count from 1, so ${bySlot.Source} would be other volumes: docker service scale ${Spec.Name}=${highest}`
   if (portsOf(service).some((port) => port.Protocol === "sctp" && !isHostPort(port)))
     yield "Drydock's routing mesh does not forward SCTP"
   const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])
@@ -132,14 +138,12 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     yield `Swarm deletes the anonymous volume at ${[...paths].join(", ")} with the task, also if you go back. If nothing there matters: --discard-anonymous-volumes`
 }
 
+const anonymousVolumesCommand = `docker ps --no-trunc -f label=${serviceIdLabel} --format '{{.Mounts}} {{.Names}}' | grep -E '[0-9a-f]{64}'`
+
 export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume)
 
 const containersOf = ({ containers }: HostSurvey, { id }: ServiceMove): HostSurvey["containers"] =>
   containers.filter(({ Labels }) => Labels?.[serviceIdLabel] === id)
-
-/** Volumes of plugins count as the host's own: some are. */
-const isOnFileServer = ({ VolumeOptions }: Mount): boolean =>
-  /^(nfs4?|cifs)$/.test(VolumeOptions?.DriverConfig?.Options?.type ?? "")
 
 /** What belongs to a host is found again only if the scheduler has no choice. */
 function* placementRefusals(
@@ -165,10 +169,13 @@ function* placementRefusals(
   yield `it has ${tie} on ${[only, ...more].join(", ")}, and its tasks could start elsewhere. Pin it${pin}, or if any host will do: --any-host ${name}`
 }
 
-function* swarmWarnings({ inventory: { swarm, networks, services }, plan, hasLogin }: CheckInput): Sentences {
+function* swarmWarnings({ inventory: { swarm, networks, services }, plan, surveys, hasLogin }: CheckInput): Sentences {
+  for (const { host, apiClients = [] } of surveys)
+    for (const name of apiClients)
+      yield `the container ${name} on ${host.name} is no task, and will see no swarm through the engine's socket. If it needs to: make it a service`
   const manual = plan.hosts.filter(({ daemon, engine }) => !daemon || !engine).map(({ name }) => name)
   if (manual.length > 0)
-    yield `${manual.join(", ")}: not reached (see --ssh and --node), so neither the daemon nor anonymous volumes are checked there. You will be told what to type. Published ports there do not answer from the old tasks' end until the new ones have them`
+    yield `${manual.join(", ")}: not reached (see --ssh and --node), so you will be told what to type. Published ports there do not answer from the old tasks' end until the new ones have them. Look there yourself at 'drydock daemon --check', and for anonymous volumes, which are DELETED with their tasks: ${anonymousVolumesCommand}`
   const ports = services.flatMap(portsOf)
   if (ports.length > 0)
     yield "clients that come to published ports at 127.0.0.1 or over IPv6 meet a gap while the old tasks stop"

@@ -1,17 +1,20 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { parse } from "yaml"
+import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { readSnapshot, type Snapshot } from "../../sim/rehearsal/snapshot/snapshot.ts"
 import { CliError } from "../errors.ts"
 import { registryAuth } from "../service/registry-auth.ts"
 import { SnapshotFiles } from "../system/snapshot.ts"
 import type { MigrationContext } from "./context.ts"
-import { eligibleNodes, isData } from "./groups.ts"
+import { eligibleNodes, isData, isOnFileServer } from "./groups.ts"
 import { readInventory, readObjects } from "./inventory.ts"
 import { readSecretFile } from "./objects.ts"
 import type { Proposal, SwarmMigration } from "./plan.ts"
-import { mountsOf, parked, translate } from "./specs.ts"
+import { mountsOf, parked, parking, translate } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
 /** No compose file has this key. */
@@ -32,7 +35,8 @@ export async function planSnapshot(
     Schema.decodeUnknownResult(SnapshotFiles)(parse(text)),
     (error) => new CliError(`this is no snapshot: ${error}`),
   )
-  const there = await readInventory(context.connect(options.target))
+  const target = context.connect(options.target)
+  const there = await readInventory(target)
   const lacks = (kind: "secrets" | "configs" | "services") => (name: string) =>
     !there[kind].some(({ Spec }) => Spec.Name === name)
   const missing: Snapshot = {
@@ -55,12 +59,25 @@ export async function planSnapshot(
       .filter((Spec) => Spec.Mode?.Replicated?.Replicas && eligibleNodes({ Spec }, there.nodes).length === 0)
       .map(({ Name, TaskTemplate }) => `${Name}: no node meets ${TaskTemplate.Placement?.Constraints?.join(", ")}`),
   ]
+  // Only a daemon knows this route.
+  const report = await target.get<HostReport>("/drydock/host").catch(() => undefined)
+  const shared = (spec: ServiceSpec): Mount | undefined =>
+    mountsOf(spec).find((mount) => isData(mount) && !mount.ReadOnly && (report?.swarmNodeId || mayBeRemote(mount)))
+  const isHeld = (spec: ServiceSpec): boolean => isJobMode(modeOf(spec)) || shared(spec) !== undefined
   const warnings = snapshot.services.flatMap((spec) => {
     if (!missing.services.includes(spec)) return [`${spec.Name} is there already, and stays as it is`]
     if (isJobMode(modeOf(spec))) return [`${spec.Name} is a job, and is kept from running until you deploy it again`]
+    const mount = shared(spec)
+    if (mount)
+      return [
+        `${spec.Name} is kept from running, since the old swarm may write to the same ${mount.Source}. Stop it there, then: docker service update --constraint-rm ${parking} ${spec.Name}`,
+      ]
     return mountsOf(spec)
       .filter(isData)
-      .map(({ Source }) => `${spec.Name}: what is in ${Source} does not come along`)
+      .map(
+        ({ Source }) =>
+          `${spec.Name}: what is in ${Source} does not come along. If both swarms see the same files, stop it in the old one first`,
+      )
   })
   const counts = (["networks", "secrets", "configs", "services"] as const).map(
     (kind) => `${kind}: ${missing[kind].length}`,
@@ -69,15 +86,18 @@ export async function planSnapshot(
     refusals,
     warnings,
     text: `To be created at ${options.target}: ${counts.join(", ")}\n`,
-    plan: () => deploy(context, missing, files, options),
+    plan: () => deploy(context, missing, files, { ...options, isHeld }),
   }
 }
+
+const mayBeRemote = (mount: Mount): boolean =>
+  isOnFileServer(mount) || (mount.VolumeOptions?.DriverConfig?.Name || "local") !== "local"
 
 async function deploy(
   context: MigrationContext,
   missing: Snapshot,
   files: typeof SnapshotFiles.Type.files,
-  options: SnapshotOptions,
+  options: SnapshotOptions & { readonly isHeld: (spec: ServiceSpec) => boolean },
 ): Promise<void> {
   const { cli } = context
   const engine = context.connect(options.target)
@@ -96,15 +116,16 @@ async function deploy(
     cli.out(`Creating service ${Spec.Name}\n`)
     const spec = translate({ Spec }, { nodes: [], networkNames: new Map() }, objects)
     const headers = options.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
-    await swarm.start(isJobMode(modeOf(spec)) ? parked(spec) : spec, headers)
+    await swarm.start(options.isHeld(spec) ? parked(spec) : spec, headers)
   }
   const ready = objects.nodes.filter(({ Status }) => Status.State === "ready")
   const lasting = missing.services.filter(
-    (spec) => !isJobMode(modeOf(spec)) && spec.TaskTemplate.RestartPolicy?.Condition !== "none",
+    (spec) => !options.isHeld(spec) && spec.TaskTemplate.RestartPolicy?.Condition !== "none",
   )
   await swarm.awaitRunning(
     lasting.map((Spec) => ({ name: Spec.Name, hosts: eligibleNodes({ Spec }, ready).map(({ ID }) => ID) })),
     context.settle_ms,
   )
-  cli.out("All services run.\n")
+  const held = missing.services.filter(options.isHeld).map(({ Name }) => Name)
+  cli.out(`All services run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
 }

@@ -1,8 +1,6 @@
 import { overlap, parseCidr } from "../../core/ip.ts"
-import { isOnNode } from "../../core/model/task-state.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
 import type { Engine } from "../client/engine-client.ts"
-import type { Swarm } from "../client/types.ts"
 import { CliError } from "../errors.ts"
 import { credentialsFor } from "../service/registry-auth.ts"
 import { type CheckInput, checkMigration } from "./checks.ts"
@@ -11,13 +9,14 @@ import { describePlan } from "./describe.ts"
 import { planGroups, type ServiceChoices } from "./groups.ts"
 import { type HostAccess, locateHosts, reasonOf, surveyHost } from "./hosts.ts"
 import { type Inventory, membershipOf, readInventory } from "./inventory.ts"
-import { isInSwarm, joinSteps, leaveSteps, originLabel } from "./membership.ts"
+import { joinSteps, leaveSteps, pauseStep } from "./membership.ts"
 import { copyObjects, readSecretFile, secretReader } from "./objects.ts"
 import type { Proposal, SwarmMigration } from "./plan.ts"
 import { simulate } from "./simulate.ts"
-import { digestOf, helperPrefix, portsOf } from "./specs.ts"
+import { portsOf } from "./specs.ts"
 import { stackSteps } from "./stack-steps.ts"
 import { SwarmClient } from "./swarm-client.ts"
+import { verifySwarms } from "./verify.ts"
 
 export interface SwarmOptions
   extends HostAccess,
@@ -119,69 +118,11 @@ export function swarmMigration(outer: MigrationContext, plan: SwarmMigration): M
         undo: () => docker.remove([secretReader]),
       },
       ...plan.groups.flatMap((group) => stackSteps(context, group)),
+      pauseStep(context),
     ],
     finalSteps: leaveSteps(context),
-    async verify(way) {
-      const old = await readInventory(docker.engine)
-      if (old.swarm.ID !== plan.clusterId)
-        throw new CliError(`${engine} is not in the swarm for which the plan was made`)
-      const isFounded = await isInSwarm(drydock.engine)
-      if (isFounded && (await drydock.engine.get<Swarm>("/swarm")).Spec.Labels?.[originLabel] !== plan.clusterId)
-        throw new CliError(`${daemon} is in a swarm that this migration has not made`)
-      if (way === "forward") verifyUnchanged(plan, old)
-      else if (way === "finish") await verifyMoved(context, old)
-      else if (isFounded) await verifyReturn(context, old)
-    },
+    verify: (way) => verifySwarms(context, way),
     daemon,
     advice: "Deploy the same stack files as before, to that address.",
   }
-}
-
-function verifyUnchanged({ groups }: SwarmMigration, { services }: Inventory): void {
-  for (const { id, name, digest } of groups.flatMap((group) => group.services)) {
-    const service = services.find(({ ID }) => ID === id)
-    if (service === undefined || digestOf(service.Spec) !== digest)
-      throw new CliError(
-        `${name} has changed in the old swarm since the plan was made (mounts, networks, ports or constraints): undo that, or go back and begin again`,
-      )
-  }
-}
-
-/** Whatever only the new swarm has would end with it. */
-async function verifyReturn({ drydock, plan }: SwarmContext, old: Inventory): Promise<void> {
-  const planned = new Set(plan.groups.flatMap(({ services }) => services.map(({ id }) => id)))
-  for (const { Spec } of await drydock.services()) {
-    if (Spec.Name.startsWith(helperPrefix)) continue
-    const twin = old.services.find((service) => service.Spec.Name === Spec.Name && planned.has(service.ID))
-    if (twin === undefined)
-      throw new CliError(`${Spec.Name} is only in the new swarm, and would be lost: remove it first`)
-    const [before, now] = [twin.Spec, Spec].map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image)
-    if (before !== now)
-      throw new CliError(
-        `${Spec.Name} has the image ${now} in the new swarm and ${before} in the old one, which may not read its data: give both the same first`,
-      )
-  }
-}
-
-/** Whatever only the old swarm has would end with it. */
-async function verifyMoved(context: SwarmContext, old: Inventory): Promise<void> {
-  const { drydock, plan } = context
-  await copyObjects(context)
-  const names = new Set((await drydock.services()).map(({ Spec }) => Spec.Name))
-  for (const {
-    ID,
-    Spec: { Name },
-  } of old.services.filter(({ Spec }) => Spec.Name !== secretReader.name)) {
-    if (!names.has(Name)) throw new CliError(`${Name} is only in the old swarm: deploy it to the new one, or remove it`)
-    if (old.tasks.some(({ ServiceID, Status }) => ServiceID === ID && isOnNode(Status.State)))
-      throw new CliError(`${Name} runs in the old swarm again: has something been deployed there? Stop it first`)
-  }
-  const added = old.nodes.find(({ ID }) => !plan.hosts.some(({ nodeId }) => nodeId === ID))
-  if (added)
-    throw new CliError(
-      `${added.Description.Hostname} has joined the old swarm since the plan was made: remove it first`,
-    )
-  await drydock.awaitRunning(
-    plan.groups.flatMap(({ services }) => services).filter(({ name, hosts }) => names.has(name) && hosts.length > 0),
-  )
 }

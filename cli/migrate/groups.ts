@@ -65,7 +65,7 @@ function connected<A>(
   return components.map((one) => one.items)
 }
 
-const isEngineSocket = ({ Source = "" }: Mount): boolean => Source.endsWith("/docker.sock")
+export const isEngineSocket = ({ Source = "" }: Pick<Mount, "Source">): boolean => Source.endsWith("/docker.sock")
 
 /** A named volume, or a path of the host that the container may write to. */
 export function isData(mount: Mount): boolean {
@@ -73,6 +73,10 @@ export function isData(mount: Mount): boolean {
   if (!Source || isEngineSocket(mount) || ["/etc/localtime", "/etc/timezone"].includes(Source)) return false
   return Type === "volume" || (Type === "bind" && !ReadOnly)
 }
+
+/** Volumes of plugins count as the host's own: some are. */
+export const isOnFileServer = ({ VolumeOptions }: Mount): boolean =>
+  /^(nfs4?|cifs)$/.test(VolumeOptions?.DriverConfig?.Options?.type ?? "")
 
 /** Where the scheduler may put its tasks, as far as constraints say. */
 export const eligibleNodes = ({ Spec }: Pick<Service, "Spec">, nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>

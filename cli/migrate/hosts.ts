@@ -6,6 +6,7 @@ import { dockerSocket, namedEndpoint } from "../client/host.ts"
 import { httpEngine } from "../client/http.ts"
 import type { ContainerSummary, Node } from "../client/types.ts"
 import { CliError, messageOf } from "../errors.ts"
+import { isEngineSocket } from "./groups.ts"
 import { membershipOf } from "./inventory.ts"
 import type { PlannedHost } from "./plan.ts"
 import { withoutAdvice } from "./run-steps.ts"
@@ -79,22 +80,29 @@ export interface HostSurvey {
   readonly problems: ReadonlyArray<string>
   /** Of running tasks. */
   readonly containers: ReadonlyArray<ContainerSummary & { readonly memory_bytes: number }>
+  /** The names of running containers that are no tasks, and mount the engine's socket. */
+  readonly apiClients?: ReadonlyArray<string>
 }
 
 export async function surveyHost(connect: Connect, host: PlannedHost): Promise<HostSurvey> {
   const failed = (problem: string): HostSurvey => ({ host, problems: [problem], containers: [] })
   let containers: HostSurvey["containers"] = []
+  let apiClients: ReadonlyArray<string> = []
   try {
     if (host.engine !== undefined) {
       const engine = connect(host.engine)
       if ((await membershipOf(engine)).NodeID !== host.nodeId)
         return failed(`${host.engine} is the engine of another host`)
-      containers = await taskContainers(engine)
+      const all = await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json")
+      containers = await withMemory(engine, all.filter(isTask))
+      apiClients = all
+        .filter((one) => !isTask(one) && one.Mounts?.some(isEngineSocket))
+        .map(({ Names: [name = ""] }) => name.slice(1))
     }
   } catch (error) {
     return failed(`its engine does not answer at ${host.engine}${reasonOf(error)}`)
   }
-  if (host.daemon === undefined) return { host, problems: [], containers }
+  if (host.daemon === undefined) return { host, problems: [], containers, apiClients }
   try {
     const daemon = connect(host.daemon)
     const report = await daemon.get<HostReport>("/drydock/host")
@@ -106,7 +114,7 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
       problems.push(`its daemon is called ${report.nodeName}: start it with --node-name ${host.name}`)
     if (host.role === "manager" && !report.canManage)
       problems.push("a manager needs SQLite: see 'drydock daemon --check'")
-    return { host, report, problems, containers }
+    return { host, report, problems, containers, apiClients }
   } catch (error) {
     return { ...failed(noDaemon(host.daemon, error)), containers }
   }
@@ -121,10 +129,14 @@ interface Stats {
   readonly memory_stats?: { readonly stats?: { readonly anon?: number; readonly rss?: number } }
 }
 
-async function taskContainers(engine: Engine): Promise<HostSurvey["containers"]> {
+const isTask = ({ Labels }: ContainerSummary): boolean => Labels?.[serviceIdLabel] !== undefined
+
+async function withMemory(
+  engine: Engine,
+  containers: ReadonlyArray<ContainerSummary>,
+): Promise<HostSurvey["containers"]> {
   const found: Array<HostSurvey["containers"][number]> = []
-  const filters = [["label", serviceIdLabel]] as const
-  for (const container of await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json", { filters })) {
+  for (const container of containers) {
     const query = { stream: false, "one-shot": true }
     // It may have ended meanwhile.
     const used = await engine.get<Stats>(at("containers", container.Id, "/stats"), { query }).catch(() => undefined)

@@ -8,7 +8,7 @@ import { ProjectMigration, SwarmMigration } from "./plan.ts"
 import type { Progress } from "./run-steps.ts"
 
 /** `done` counts the steps that follow from the plan: other steps need another format. */
-const format = 1
+const format = 2
 const schema = Schema.Struct({
   format: Schema.Literal(format),
   release: Schema.String,
@@ -19,6 +19,16 @@ const schema = Schema.Struct({
   choices: Schema.Array(Schema.String),
   plan: Schema.Union([SwarmMigration, ProjectMigration]),
 })
+
+const isOfFormat1 = Schema.is(Schema.Struct({ ...schema.fields, format: Schema.Literal(1) }))
+
+const migrations = {
+  /** A swarm's migration got one more step, before those from which there is no way back. */
+  1: (content: object): object =>
+    isOfFormat1(content)
+      ? { ...content, format: 2, done: content.done + Number(content.isFinishing && content.plan.kind === "swarm") }
+      : content,
+}
 
 /** A migration's plan and progress, in a file that holds nothing secret. */
 export class Journal implements Progress {
@@ -36,7 +46,7 @@ export class Journal implements Progress {
 
   static open(path: string): Journal | undefined {
     const found = orRefuse(() =>
-      readPrivateFile(path, { format, schema }, "docs/migrating.md tells how to go on without it"),
+      readPrivateFile(path, { format, schema, migrations }, "docs/migrating.md tells how to go on without it"),
     )
     return (
       found &&

@@ -7,8 +7,10 @@ import { CliError } from "../errors.ts"
 import type { SwarmContext } from "./context.ts"
 import { type Connect, localDaemon } from "./hosts.ts"
 import { membershipOf, read } from "./inventory.ts"
-import type { PlannedHost } from "./plan.ts"
+import { copyObjects } from "./objects.ts"
+import { type PlannedHost, runningMoves } from "./plan.ts"
 import { type MigrationStep, PermanentError, waitFor } from "./run-steps.ts"
+import { retired } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** On the new swarm: the ID of the old one. */
@@ -32,11 +34,39 @@ export function joinSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
         (await drydock.node(host.name))?.Status.State === "ready" ? undefined : `${host.name} has not joined`,
       )
       const { Labels = {}, Availability = "active" } = (await context.docker.node(host.name))?.Spec ?? {}
-      await drydock.updateNode(host.name, { Labels, Availability, Role: host.role })
+      await drydock.updateNode(host.name, (spec) => ({ ...spec, Labels, Availability, Role: host.role }))
     },
     undo: () =>
       index === 0 ? leaveSwarm(drydock.engine) : leave(context, drydock, host, host.daemon, `docker -H ${localDaemon}`),
   }))
+}
+
+/** On a node of the old swarm that was active. */
+const pausedLabel = "drydock.migrate.paused"
+
+/** Whatever is then deployed to the old swarm waits there, and does not become a second writer of a volume. */
+export function pauseStep(context: SwarmContext): MigrationStep {
+  const { docker, plan } = context
+  return {
+    title: "the old swarm starts no more tasks",
+    async run() {
+      await copyObjects(context)
+      for (const { name } of plan.hosts)
+        await docker.updateNode(name, (spec) =>
+          spec.Availability === "active"
+            ? { ...spec, Availability: "pause", Labels: { ...spec.Labels, [pausedLabel]: "true" } }
+            : spec,
+        )
+    },
+    async undo() {
+      await docker.stop(runningMoves(plan), retired)
+      for (const { name } of plan.hosts)
+        await docker.updateNode(name, (spec) => {
+          const { [pausedLabel]: isOwn, ...Labels } = spec.Labels ?? {}
+          return isOwn ? { ...spec, Labels, ...(spec.Availability === "pause" && { Availability: "active" }) } : spec
+        })
+    },
+  }
 }
 
 /** The engines leave their swarm: workers first, the manager that is asked last. */
@@ -111,7 +141,7 @@ async function leave(
   target: string | undefined,
   command: string,
 ): Promise<void> {
-  await swarm.updateNode(name, { Role: "worker" })
+  await swarm.updateNode(name, (spec) => ({ ...spec, Role: "worker" }))
   let isTold = false
   await waitFor(context, async () => {
     const node = await swarm.node(name)

@@ -5,6 +5,7 @@ import type { Secret } from "../client/types.ts"
 import { CliError, messageOf } from "../errors.ts"
 import type { SwarmContext } from "./context.ts"
 import { isRunning, readObjects, type SwarmObjects } from "./inventory.ts"
+import type { PlannedHost } from "./plan.ts"
 import { helperPrefix, networkSpec } from "./specs.ts"
 
 /** The service of the old swarm through which secrets are read. */
@@ -15,10 +16,7 @@ export async function copyObjects(context: SwarmContext): Promise<void> {
   const { docker, drydock, plan } = context
   const from = await readObjects(docker.engine)
   const to = await readObjects(drydock.engine)
-  for (const network of from.networks)
-    if (!network.Ingress && !to.networks.some(({ Name }) => Name === network.Name))
-      await drydock.engine.post("/networks/create", { body: networkSpec(network) })
-  for (const { Spec } of lacking(from.configs, to.configs)) await drydock.engine.post("/configs/create", { body: Spec })
+  await copyNetworksAndConfigs(drydock.engine, from, to)
   // One that an interruption has left.
   await docker.remove([secretReader])
   const secrets = lacking(from.secrets, to.secrets)
@@ -35,8 +33,26 @@ export async function copyObjects(context: SwarmContext): Promise<void> {
   }
 }
 
-const lacking = <A extends Pick<Secret, "Spec">>(wanted: ReadonlyArray<A>, there: ReadonlyArray<A>): ReadonlyArray<A> =>
-  wanted.filter(({ Spec }) => !there.some((one) => one.Spec.Name === Spec.Name))
+export async function copyNetworksAndConfigs(engine: Engine, from: SwarmObjects, to: SwarmObjects): Promise<void> {
+  for (const network of from.networks)
+    if (!network.Ingress && !to.networks.some(({ Name }) => Name === network.Name))
+      await engine.post("/networks/create", { body: networkSpec(network) })
+  for (const { Spec } of lacking(from.configs, to.configs)) await engine.post("/configs/create", { body: Spec })
+}
+
+/** Where the task can run through which secrets are read. */
+export const readerHost = (hosts: ReadonlyArray<PlannedHost>, nodes: SwarmObjects["nodes"]): PlannedHost | undefined =>
+  hosts.find(
+    ({ nodeId, engine }) => engine && nodes.some(({ ID, Spec }) => ID === nodeId && Spec.Availability === "active"),
+  )
+
+export const noReaderHost =
+  "secrets are read through a task, and no host that is reached is active: reach one (--ssh, --node), or name their files with --secret"
+
+export const lacking = <A extends Pick<Secret, "Spec">>(
+  wanted: ReadonlyArray<A>,
+  there: ReadonlyArray<A>,
+): ReadonlyArray<A> => wanted.filter(({ Spec }) => !there.some((one) => one.Spec.Name === Spec.Name))
 
 export function readSecretFile(path: string): Buffer {
   try {
@@ -55,11 +71,8 @@ async function startReader(
   const unreadable = secrets.find(({ Spec }) => Spec.Templating || Spec.Driver?.Name)
   if (unreadable)
     throw new CliError(`secret ${unreadable.Spec.Name} cannot be read: create it in the new swarm yourself`)
-  const host = plan.hosts.find(
-    ({ nodeId, engine }) => engine && nodes.some(({ ID, Spec }) => ID === nodeId && Spec.Availability === "active"),
-  )
-  if (host?.engine === undefined)
-    throw new CliError("secrets are read through a task, and no host that is reached is active")
+  const host = readerHost(plan.hosts, nodes)
+  if (host?.engine === undefined) throw new CliError(noReaderHost)
   const Secrets = secrets.map(({ ID, Spec }) => ({
     SecretID: ID,
     SecretName: Spec.Name,

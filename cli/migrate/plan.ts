@@ -102,3 +102,7 @@ export interface Proposal<P> extends Objections {
 }
 
 export const hasStandIn = ({ ports }: ServiceMove): boolean => ports.some(({ standIn }) => standIn !== undefined)
+
+/** The services that have tasks. */
+export const runningMoves = ({ groups }: SwarmMigration): ReadonlyArray<ServiceMove> =>
+  groups.flatMap(({ services }) => services).filter(({ order }) => order === "start-first" || order === "stop-first")

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto"
+import { namespaceLabel } from "../../compose/index.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
@@ -13,6 +14,8 @@ import type { ServiceMove } from "./plan.ts"
 export const parking = "node.labels.drydock.parked==true"
 /** On a service that was stopped for the move: how many replicas it had, or "global". It changes with them in one update, so it is never lost. */
 export const stoppedLabel = "drydock.migrate.stopped"
+/** Holds the name of a retired service's stack. */
+const stackLabel = "drydock.migrate.stack"
 /** Begins the names of services that exist only during the move. */
 export const helperPrefix = "drydock-migrate-"
 
@@ -35,15 +38,28 @@ export function stopped(given: ServiceSpec): ServiceSpec {
   return replicated ? { ...spec, Labels, Mode: { Replicated: { Replicas: 0 } } } : parked({ ...spec, Labels })
 }
 
-/** As it was before it was stopped. */
-export function resumed(spec: ServiceSpec): ServiceSpec {
-  const { [stoppedLabel]: replicas, ...Labels } = spec.Labels ?? {}
-  if (replicas === undefined) return spec
-  if (spec.Mode?.Replicated) return { ...spec, Labels, Mode: { Replicated: { Replicas: Number(replicas) } } }
-  return withConstraints(
-    { ...spec, Labels },
-    constraintsIn(spec).filter((one) => one !== parking),
-  )
+/**
+ * Stopped so that habit does not start it beside its successor: `service scale` finds no node for it, and `stack deploy` takes it
+ * for a stranger that has its name, and fails.
+ */
+export function retired(given: ServiceSpec): ServiceSpec {
+  const spec = stopped(given)
+  const { [namespaceLabel]: stack, ...others } = spec.Labels ?? {}
+  const Labels = { ...others, ...(stack !== undefined && { [stackLabel]: stack }) }
+  return spec.Mode?.Replicated ? parked({ ...spec, Labels }) : { ...spec, Labels }
+}
+
+/** As it was before it was stopped or retired. */
+export function resumed(given: ServiceSpec): ServiceSpec {
+  const { [stoppedLabel]: replicas, [stackLabel]: stack, ...others } = given.Labels ?? {}
+  if (replicas === undefined) return given
+  const spec = {
+    ...given,
+    Labels: { ...others, ...(stack !== undefined && { [namespaceLabel]: stack }) },
+    ...(given.Mode?.Replicated && { Mode: { Replicated: { Replicas: Number(replicas) } } }),
+  }
+  const constraints = constraintsIn(spec).filter((one) => one !== parking)
+  return constraintsIn(spec).includes(parking) ? withConstraints(spec, constraints) : spec
 }
 
 export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>

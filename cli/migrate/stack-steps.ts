@@ -9,7 +9,17 @@ import { networksOf, readInventory, readObjects } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
 import { hasStandIn, type ServiceMove, type StackGroup } from "./plan.ts"
 import { type MigrationStep, waitFor } from "./run-steps.ts"
-import { parked, portsOf, resumed, standIn, standInName, translate, withoutHostPorts, withPorts } from "./specs.ts"
+import {
+  parked,
+  portsOf,
+  resumed,
+  retired,
+  standIn,
+  standInName,
+  translate,
+  withoutHostPorts,
+  withPorts,
+} from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** A proxy is healthy before it knows the new tasks: Traefik asks for them so often. */
@@ -63,7 +73,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       async run() {
         await oldPortsIfServed()
         const specs = await specsOf(context, alone)
-        await docker.stop(alone)
+        await docker.stop(alone, retired)
         await awaitNoContainer(context, alone, "docker")
         await start(context, specs)
         await drydock.awaitRunning(alone)
@@ -101,7 +111,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       async run() {
         await drydock.awaitRunning(withStandIns(beside))
         await ports("taken")
-        await docker.stop(beside)
+        await docker.stop(beside, retired)
       },
       async undo() {
         await ports("lent")

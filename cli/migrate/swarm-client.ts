@@ -60,12 +60,8 @@ export class SwarmClient {
     return this.#change("services", () => this.service(name), change)
   }
 
-  updateNode(name: string, change: Partial<NodeSpec>): Promise<void> {
-    return this.#change(
-      "nodes",
-      () => this.node(name),
-      (spec) => ({ ...spec, ...change }),
-    )
+  updateNode(name: string, change: (spec: NodeSpec) => NodeSpec): Promise<void> {
+    return this.#change("nodes", () => this.node(name), change)
   }
 
   #change<S>(
@@ -83,8 +79,8 @@ export class SwarmClient {
   }
 
   /** Until the nodes have said that no task of them is left. */
-  async stop(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
-    for (const { name } of services) await this.update(name, stopped)
+  async stop(services: ReadonlyArray<Pick<Awaited, "name">>, how = stopped): Promise<void> {
+    for (const { name } of services) await this.update(name, how)
     for (const { name } of services) {
       const service = await this.service(name)
       const grace_ms = (service?.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? 0) / 1e6

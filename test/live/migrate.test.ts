@@ -79,6 +79,8 @@ describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in it
   })
 
   it("takes over a stack with its volume and secret, and keeps its network when the engine leaves", async () => {
+    expect((await site.migrate(["--settle=0s"])).output).toContain("Everything runs on Drydock")
+    await expect(site.deploy({ bank })).rejects.toThrow("name conflicts with an existing object")
     expect(await site.migrate(["--finish", "--settle=0s"])).toEqual(succeeded)
     expect(await site.docker("info", "-f", "{{.Swarm.LocalNodeState}}")).toBe("inactive")
     const sum = createHash("md5").update(password).digest("hex")

@@ -48,6 +48,7 @@ services:
         md5sum </run/secrets/password | cut -c-32 >>/data/index.html
         trap "rmdir /data/lock; exit 0" TERM
         httpd -f -p 80 -h /data & wait
+    stop_grace_period: 2m
     volumes: ["data:/data"]
     secrets: [{ source: password, mode: 0400 }]
     ports: [{ target: 80, published: ${ports.db}, mode: host }]

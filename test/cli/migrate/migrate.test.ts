@@ -1,31 +1,9 @@
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs"
-import { join } from "node:path"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { command as snapshot } from "../../../cli/system/snapshot.ts"
 import { randomRuns } from "../../support/runs.ts"
+import { bank, expectMoved, journalOf, shop, small, specsOf, succeeded } from "./stacks.ts"
 import { hostsRunning, stack, TwoSwarms } from "./two-swarms.ts"
-
-const shop = stack(
-  {
-    web: "ports: [{ target: 80, published: 8080, mode: host }], deploy: { mode: global }",
-    api: 'ports: ["8082:80"], configs: [motd], environment: [TOKEN=swordfish]',
-    seed: 'entrypoint: ["true"], deploy: { mode: replicated-job }',
-  },
-  "configs: { motd: { file: motd } }",
-)
-const bank = stack(
-  {
-    db: "volumes: [data:/data], secrets: [key], deploy: { placement: { constraints: [node.labels.disk==ssd] } }",
-    teller: "deploy: { restart_policy: { max_attempts: 3 } }",
-  },
-  "volumes: { data: {} }\nsecrets: { key: { file: key } }",
-)
-const small = stack({ web: 'ports: ["80:80"]' })
-
-const succeeded = { exitCode: 0, output: expect.not.stringMatching(/In the way|To go on/) }
-const journalOf = (site: TwoSwarms): string => join(site.folder, "drydock-migration.json")
-const specsOf = (site: TwoSwarms) => site.old.services().map(({ Spec }) => Spec)
 
 /** Notes each moment at which the volume has two writers, or a port of shop leads to no container. */
 function watch(site: TwoSwarms): ReadonlySet<string> {
@@ -43,25 +21,6 @@ function watch(site: TwoSwarms): ReadonlySet<string> {
     }
   }
   return faults
-}
-
-function expectMoved(site: TwoSwarms): void {
-  expect(
-    site.new
-      .services()
-      .map(({ Spec }) => Spec.Name)
-      .sort(),
-  ).toEqual(["bank_db", "bank_teller", "shop_api", "shop_seed", "shop_web"])
-  expect(site.new.running()).toHaveLength(5)
-  expect(hostsRunning(site.new, "bank_db")).toEqual(["node2"])
-  expect(site.new.running("bank_db").map((task) => site.new.exec(task, "cat /run/secrets/key").stdout)).toEqual([
-    "hunter2",
-  ])
-  expect(site.new.service("shop_web").Spec.EndpointSpec?.Ports).toMatchObject([
-    { PublishedPort: 8080, PublishMode: "host" },
-  ])
-  expect(site.new.tasks("shop_seed").map(({ Status }) => Status.State)).toEqual(["pending"])
-  expect([...site.handovers.values()].flat()).toEqual([])
 }
 
 describe("a migration", () => {
@@ -172,8 +131,8 @@ describe("a migration", () => {
     site.deploy("late", stack({ web: "" }))
     expect((await site.migrate("--finish")).output).toContain("late_web is only in the old swarm")
     site.old.removeService("late_web")
-    site.deploy("small", small)
-    expect((await site.migrate("--finish")).output).toContain("small_web runs in the old swarm again")
+    site.old.request({ op: "secret.create", spec: { Name: "token", Data: "eA==" } })
+    expect((await site.migrate("--finish")).output).toContain("the secret token is only in the old swarm")
     site.new.createService({ Name: "fresh", TaskTemplate: { ContainerSpec: { Image: "nginx" } } })
     expect((await site.migrate("--back")).output).toContain("fresh is only in the new swarm")
     expect((await site.migrate("--stop-first", "small_web")).output).toContain(
@@ -193,113 +152,10 @@ describe("a migration", () => {
   it("opens a journal of format 1 at the same step, and refuses a damaged one", async () => {
     const site = new TwoSwarms({})
     copyFileSync(new URL("journal-1.json", import.meta.url), journalOf(site))
-    expect((await site.run(["--dry-run"])).output).toContain("has 13 of 15 steps done")
+    expect((await site.run(["--dry-run"])).output).toContain("has 13 of 16 steps done")
+    writeFileSync(journalOf(site), readFileSync(journalOf(site), "utf8").replace('ing": false', 'ing": true'))
+    expect((await site.run(["--dry-run"])).output).toContain("has 14 of 16 steps done")
     writeFileSync(journalOf(site), "{")
     expect(await site.migrate()).toEqual({ exitCode: 1, output: expect.stringContaining("it is damaged") })
   })
-})
-
-describe("the plan", () => {
-  it.each([
-    [
-      "a volume that is not pinned",
-      "volumes: [vol:/v]",
-      "volumes: { vol: {} }",
-      /s_a: it has s_vol on node\d.*--constraint-add/,
-      "--any-host=s_a",
-    ],
-    [
-      "a host port that is not pinned",
-      "ports: [{ target: 80, published: 80, mode: host }]",
-      "",
-      /it has port 80 on/,
-      "--any-host=s_a",
-    ],
-    ["an anonymous volume", "volumes: [/v]", "", /anonymous volume at \/v/, "--discard-anonymous-volumes"],
-    [
-      "a fixed subnet",
-      "",
-      "networks: { default: { ipam: { config: [{ subnet: 10.9.0.0/24 }] } } }",
-      /fixed subnet 10.9.0.0/,
-      "--new-subnets",
-    ],
-    [
-      "a templated secret",
-      "secrets: [k]",
-      "secrets: { k: { file: k, template_driver: golang } }",
-      /s_k is a template/,
-      "--secret=s_k=k",
-    ],
-    [
-      "a service that lacks tasks",
-      "deploy: { replicas: 3, placement: { max_replicas_per_node: 1 } }",
-      "",
-      /2 of 3 tasks run/,
-      "",
-    ],
-    ["a job at work", "deploy: { mode: replicated-job }", "", /wait until the job has ended/, ""],
-  ])("refuses %s", async (_, keys, rest, reason, remedy) => {
-    const site = new TwoSwarms({ s: stack({ a: keys }, rest) })
-    writeFileSync(join(site.folder, "k"), "template")
-    expect(await site.migrate()).toEqual({ exitCode: 1, output: expect.stringMatching(reason) })
-    expect(site.writes).toBe(0)
-    if (remedy) expect(await site.migrate("--dry-run", remedy)).toEqual(succeeded)
-  })
-
-  it("refuses an anonymous volume on a host that it does not reach", async () => {
-    const a = "volumes: [/v], deploy: { placement: { constraints: [node.hostname==node2] } }"
-    const site = new TwoSwarms({ s: stack({ a }) })
-    site.reached = ["node1"]
-    expect(await site.migrate("--dry-run")).toEqual({
-      exitCode: 1,
-      output: expect.stringContaining("anonymous volume at /v"),
-    })
-  })
-
-  it("refuses hosts that are mixed up or away, and names that are misspelt", async () => {
-    const site = new TwoSwarms({ small })
-    const said = async (...args: ReadonlyArray<string>) => (await site.migrate(...args)).output
-    expect(await said("--node", "node2=old://node1")).toContain("node2: old://node1 is the engine of another host")
-    expect(await said("--node", "node2=old://node2,new://node1")).toContain("runs beside another engine")
-    expect(await said("--node", "node2=old://node2,new://none")).toContain("Start it there: drydock daemon")
-    expect(await said("--stop-first", "web")).toContain("the swarm has no service web")
-    expect(await said("--until", "big")).toContain("there is no stack big")
-    expect(site.writes).toBe(0)
-  })
-
-  it("refuses what finds no room in the simulation", async () => {
-    const reserves = (memory: string, more: string) =>
-      stack({ web: `deploy: { resources: { reservations: { memory: ${memory} } }, ${more} }` })
-    // The small ones came last and share a host. Coming first, they spread.
-    const site = new TwoSwarms({ z: reserves("7G", ""), a: reserves("3G", "replicas: 2") })
-    expect((await site.migrate()).output).toMatch(/z_web, in the simulation: no suitable node \(insufficient resources/)
-  })
-
-  it("moves stacks together that share a network", async () => {
-    const b = stack({ web: "networks: [a_default]" }, "networks: { a_default: { external: true } }")
-    const site = new TwoSwarms({ a: small, b, c: stack({ web: "" }) })
-    expect((await site.migrate("--dry-run")).output).toMatch(/1\. a, b \(together.*2\. c: no outage/s)
-  })
-})
-
-it("a snapshot is deployed elsewhere if it is complete, with secrets from files", async () => {
-  const site = new TwoSwarms({ shop, bank })
-  site.new.init("node1")
-  site.new.join("node2", "worker")
-  const deploy = async (options: ReadonlyArray<string>, ...more: ReadonlyArray<string>) => {
-    writeFileSync(
-      join(site.folder, "swarm.yml"),
-      `\ufeff${(await site.run(options, snapshot)).output.replaceAll("\n", "\r\n")}`,
-    )
-    return await site.run(["--yes", "--daemon", "new://node1", "swarm.yml", ...more])
-  }
-  expect((await deploy([])).output).toMatch(/snapshot --complete.*--secret bank_key=FILE.*bank_db: no node meets/s)
-  site.new.labelNode("node2", { disk: "ssd" })
-  writeFileSync(join(site.folder, "key"), "hunter2")
-  expect(await deploy(["--complete"], "--secret", "bank_key=key")).toEqual(succeeded)
-  expectMoved(site)
-  expect(site.new.running("shop_api").map((task) => site.new.exec(task, "echo $TOKEN; cat /motd").stdout)).toEqual([
-    "swordfish\nhunter2",
-  ])
-  expect((await deploy(["--complete"])).output).toContain("services: 0")
 })

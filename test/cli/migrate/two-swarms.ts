@@ -49,7 +49,11 @@ export class TwoSwarms {
   /** Called whenever time has passed, and with each text that is printed. */
   observe: (printed?: string) => void = () => {}
   interrupt: (() => void) | undefined
+  /** Changes answers on their way to the command. */
+  rewrite: ((text: string, url: string) => string) | undefined
   reached = names
+  /** The new swarm is not on the hosts of the old one. */
+  isElsewhere = false
   readonly #engines = new Map<string, Engine>()
 
   constructor(stacks: Readonly<Record<string, string>>) {
@@ -142,6 +146,7 @@ export class TwoSwarms {
       )
       const answer = async (request: Request): Promise<Response> => {
         const response = (await this.#daemonAnswer(host.name, request)) ?? (await app(request))
+        if (this.rewrite) return new Response(this.rewrite(await response.text(), request.url), response)
         return response.body ? new Response(await response.arrayBuffer(), response) : response
       }
       this.#engines.set(
@@ -171,7 +176,12 @@ export class TwoSwarms {
     }
     if (!request.url.endsWith("/drydock/host")) return undefined
     return Response.json({
-      ...{ nodeName, swarmNodeId: this.old.node(nodeName).ID, freeMemory_bytes: 2 ** 30, canManage: true },
+      ...{
+        nodeName,
+        swarmNodeId: this.isElsewhere ? "" : this.old.node(nodeName).ID,
+        freeMemory_bytes: 2 ** 30,
+        canManage: true,
+      },
       ...{ listenHost: "0.0.0.0", problems: [], tcpPorts: [], udpPorts: [], subnets: [] },
     } satisfies HostReport)
   }

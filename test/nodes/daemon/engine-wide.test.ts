@@ -91,7 +91,9 @@ describe("what an engine alone would answer wrong, with the daemon before it", (
     asked.length = 0
     const { body } = await http(url, "GET", `/v1.40/containers/json?${filtered({ network: ["net1"] })}`)
     expect(Array.isArray(body) && body[1]).toMatchObject(shown)
-    expect(asked.at(-1)).toMatch(/^GET \/v1\.40\/containers\/json\?.*"network":\["bridge1"\]/)
+    expect(asked.at(-1)).toMatch(/^GET \/v1\.40\/containers\/json\?.*"network":\["net1","bridge1"\]/)
+    await http(url, "GET", `/containers/json?${filtered({ network: ["own"] })}`)
+    expect(asked.at(-1)).toContain('"network":["own","own.net1"]')
   })
 
   it("a filter that is no truth is refused", async () => {

@@ -30,8 +30,12 @@ export const containerRoutes = (engine: UnixAddress): ReadonlyArray<Route> => [
 const list = Effect.fnUntraced(function* (engine: UnixAddress, call: Call) {
   const { "is-task": task, network, ...filters } = yield* fromAnswer(call.filters())
   const networks = yield* swarmNetworkIds(engine)
-  const engineId = (name: string) => [...networks].find(([, id]) => id === name)?.[0] ?? name
-  const wanted = { ...filters, ...(network && { network: network.map(engineId) }) }
+  // By ID, by name, or by the name that a bridge has where its own was taken.
+  const inEngine = (name: string) => [
+    name,
+    ...[...networks].map(([engineId, id]) => (id === name ? engineId : `${name}.${id}`)),
+  ]
+  const wanted = { ...filters, ...(network && { network: network.flatMap(inEngine) }) }
   // To the engine tasks are containers like others, but for their label. The last so many are counted among those that are wanted.
   const isTask = task && (yield* fromAnswer(wordOf({ "is-task": task }, "is-task", false)))
   const limit = yield* fromAnswer(limitOf(call))
