@@ -45,6 +45,7 @@ async function api(method, path, body) {
     signal: AbortSignal.timeout(60_000),
   })
   const text = await response.text()
-  if (!response.ok) throw new Error(`${method} ${path}: status ${response.status}`)
+  const { ok, status } = response
+  if (!ok) throw Object.assign(new Error(`${method} ${path}: status ${status}`), { status })
   return JSON.parse(text)
 }

@@ -1,9 +1,9 @@
 // The GitHub action (action.yml): gets Drydock, rehearses, and reports in the log, the run's summary and the pull request.
 import { spawnSync } from "node:child_process"
 import { randomUUID } from "node:crypto"
-import { appendFileSync, mkdtempSync, writeFileSync } from "node:fs"
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { dirname, join, resolve } from "node:path"
 import { comment } from "./comment.mjs"
 import { input, isOn, rehearseArguments, withoutInputs } from "./inputs.mjs"
 import { install } from "./install.mjs"
@@ -20,12 +20,23 @@ function log(text) {
   console.log(`::stop-commands::${token}\n${text}\n::${token}::`)
 }
 
+/** The folder to rehearse in, with the folders for reports, which a fresh checkout lacks. */
+function workingDirectory() {
+  const folder = resolve(input("working-directory"))
+  if (!existsSync(folder))
+    throw new Error(`there is no working-directory ${input("working-directory")}: has actions/checkout run?`)
+  for (const file of ["junit", "html", "sarif", "record"].map(input).filter(Boolean))
+    mkdirSync(dirname(resolve(folder, file)), { recursive: true })
+  return folder
+}
+
 async function run() {
   const [args, comments, fails] = [rehearseArguments(), isOn("comment"), isOn("fail-on-problems")]
+  const cwd = workingDirectory()
   const folder = mkdtempSync(join(RUNNER_TEMP ?? tmpdir(), "drydock-"))
   const command = await install(folder)
   const { status, stdout, stderr, error } = spawnSync(process.execPath, [command, "rehearse", ...args], {
-    cwd: input("working-directory"),
+    cwd,
     env: withoutInputs(),
     encoding: "utf8",
     maxBuffer: 2 ** 28,
@@ -43,12 +54,10 @@ async function run() {
   if (comments) {
     const subject = [GITHUB_WORKFLOW, GITHUB_JOB, ...["working-directory", "file", "like"].map(input)]
     // A pull request from a fork has a token that cannot write: that is no fault of its stack.
-    await comment(report, input("comment-key") || subject.join("\n")).catch(({ message }) =>
-      annotate(
-        "warning",
-        `No comment on the pull request (${message}). The job needs 'permissions: pull-requests: write'`,
-      ),
-    )
+    await comment(report, input("comment-key") || subject.join("\n")).catch(({ message, status }) => {
+      const remedy = [403, 404].includes(status) ? ". The job needs 'permissions: pull-requests: write'" : ""
+      annotate("warning", `No comment on the pull request (${message})${remedy}`)
+    })
   }
   return result === "error" || (result === "problems" && fails) ? 1 : 0
 }

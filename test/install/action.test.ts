@@ -35,12 +35,12 @@ describe("the action", () => {
   }
 
   it("uses the release of its tag, and reports in summary, outputs, files and a comment", async () => {
-    const { status, stdout, summary, outputs } = await run({ junit: "my $(report).xml" })
+    const { status, stdout, summary, outputs } = await run({ junit: "new/my $(report).xml" })
     expect(stdout).toContain("Using release")
     expect(status).toBe(1)
     expect(summary).toMatch(/stack\.yml.*web/s)
     expect(outputs).toContain("result=problems\n")
-    expect(await project.run("cat 'my $(report).xml'")).toContain("<testsuite")
+    expect(await project.run("cat 'new/my $(report).xml'")).toContain("<testsuite")
     expect(github.comments.map(({ body }) => body)).toEqual([expect.stringContaining(summary)])
   })
 
@@ -71,6 +71,13 @@ describe("the action", () => {
     const { status, summary } = await run({ file: "broken.yml", "fail-on-problems": "false", comment: "false" })
     expect({ status, summary }).toEqual({ status: 1, summary: expect.stringContaining("did not run") })
     expect(github.comments).toEqual([])
+  })
+
+  it("names a working directory that is not there", async () => {
+    expect(await run({ "working-directory": "deploy" })).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining("::error::there is no working-directory deploy"),
+    })
   })
 
   it("keeps the token from the stack", async () => {
