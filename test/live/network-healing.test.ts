@@ -1,3 +1,5 @@
+import { rmSync } from "node:fs"
+import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { answering } from "../../bench/live/cluster.ts"
 import { type Dockerd, missingDockerd } from "../../bench/live/dockerd.ts"
@@ -102,6 +104,13 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
   it("when an engine crashed", async () => {
     await at(1).kill()
     await at(1).start()
+    await reachAll()
+  })
+
+  it("when an engine has lost what it knew of its networks, whose bridges are still there", async () => {
+    await at(2).kill()
+    rmSync(join(at(2).folder, "data", "network"), { recursive: true })
+    await at(2).start()
     await reachAll()
   })
 

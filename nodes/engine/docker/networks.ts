@@ -180,6 +180,9 @@ export class Networks {
         if (this.#driver) yield* this.#driver.disconnect(id)
         yield* Effect.ignore(this.#docker.call({ method: "DELETE", path: `/networks/${Id}` }))
       }
+      if (this.#driver === undefined) return
+      const left = yield* this.#own({})
+      yield* this.#driver.keepBridges(new Set(left.map(({ Labels }) => bridgeName(Labels?.[networkLabel] ?? ""))))
     }).pipe(this.#one.withPermit)
   }
 

@@ -22,6 +22,7 @@ import { ContainerRules } from "./container-rules.ts"
 import { directPeers, mtuOf } from "./data-path.ts"
 import { detectFailures } from "./failure-detector.ts"
 import { type IngressNetwork, ingressPlaces, makeIngressNetwork } from "./ingress-network.ts"
+import { strayBridges } from "./overlay.ts"
 import { PendingChanges } from "./pending-changes.ts"
 import { tableName } from "./virtual-ips.ts"
 import { ownPeer, wantedHost } from "./wanted-host.ts"
@@ -71,6 +72,8 @@ export interface NetworkDriver {
   /** Joins the bridge of a network on this host to those of the other hosts. */
   readonly connect: (networkId: string, bridge: string) => Effect.Effect<void, HostNetworkError>
   readonly disconnect: (networkId: string) => Effect.Effect<void>
+  /** Removes bridges but these. An engine that has lost its data leaves them behind, with routes into their subnets. */
+  readonly keepBridges: (known: ReadonlySet<string>) => Effect.Effect<void>
   readonly started: (container: AttachedContainer) => Effect.Effect<void>
   readonly stopped: (containerId: string) => void
   /** Of those that run, on all networks. */
@@ -101,6 +104,7 @@ export const makeNetworkDriver: (options: NetworkDriverOptions) => Effect.Effect
 class HostNetworks implements NetworkDriver {
   readonly view = new NetworkView()
   readonly #options: NetworkDriverOptions
+  readonly #kernel: HostKernel
   readonly #keeper: HostKeeper
   /** The engine's bridge of each network that containers here are on, by network ID. */
   readonly #bridges = new Map<string, string>()
@@ -144,9 +148,9 @@ class HostNetworks implements NetworkDriver {
       ruled: (virtualIp) => this.#new.get(virtualIp),
     })
     this.#names = makeNameService({ answer, warn: options.warn, scope: outer })
-    const tables = [tableName, tunnelTable]
+    this.#kernel = options.kernel ?? hostKernel({ ...ingressPlaces, tables: [tableName, tunnelTable] })
     this.#keeper = new HostKeeper({
-      kernel: options.kernel ?? hostKernel({ ...ingressPlaces, tables }),
+      kernel: this.#kernel,
       restored: (changes) => {
         const more = changes.length > restored_max ? `; and ${changes.length - restored_max} more` : ""
         options.warn(`restored what somebody had changed: ${changes.slice(0, restored_max).join("; ")}${more}`)
@@ -235,6 +239,13 @@ class HostNetworks implements NetworkDriver {
       this.#options.tunnel.leave(networkId)
       return this.#keepOrWarn
     })
+
+  readonly keepBridges = (known: ReadonlySet<string>): Effect.Effect<void> =>
+    Effect.suspend(() => {
+      const lines = this.#isOwnHost ? strayBridges(this.#present, known).map((name) => `link del ${name}`) : []
+      // Most often the engine has just removed it.
+      return lines.length === 0 ? Effect.void : Effect.ignore(this.#kernel.change({ program: "ip", lines }))
+    }).pipe(this.#devices.withPermit)
 
   readonly started = (container: AttachedContainer): Effect.Effect<void> =>
     Effect.suspend(() => {

@@ -65,3 +65,7 @@ export function leftovers(have: HostState, isOn: (device: string) => boolean): W
     ...joined.map((name) => [name, "gone"] as const),
   ])
 }
+
+/** Bridges of the cluster's networks that are not among those that the engine knows. */
+export const strayBridges = (devices: HostState["devices"], known: ReadonlySet<string>): ReadonlyArray<string> =>
+  [...devices.keys()].filter((name) => enginesBridge.test(name) && !known.has(name))
