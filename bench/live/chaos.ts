@@ -58,6 +58,7 @@ async function run(): Promise<boolean> {
       ...(machines[index] && { machine: machines[index] }),
     })
     cluster = await LiveCluster.start({ managers, workers, place })
+    for (const { formed } of chosen) await formed?.(cluster)
     for (const host of hosts) host.begin()
     ok = await Promise.race([play(cluster, lan), interrupted()])
   } catch (error) {

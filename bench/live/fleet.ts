@@ -73,6 +73,7 @@ export async function startFleet({
       return { engine: `unix://${socketPath}`, ...swarm, ...all, ...(machine && { machine }) }
     }
     cluster = await LiveCluster.start({ managers, workers, place })
+    for (const { formed } of chosen) await formed?.(cluster)
     for (const host of withSetups) host.begin()
     return { lan, outside, engines, cluster, before, end }
   } catch (error) {

@@ -2,8 +2,9 @@ import { existsSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { LiveCluster } from "../../bench/live/cluster.ts"
 import { missingDockerd } from "../../bench/live/dockerd.ts"
+import { startFleet } from "../../bench/live/fleet.ts"
 import { engineDifferences, liveDifferences } from "./differences.ts"
-import { managers, startEngines, workers } from "./real/engines.ts"
+import { managers, workers } from "./real/engines.ts"
 import type { Target } from "./target.ts"
 
 const command = fileURLToPath(new URL("../../dist/cli/main.js", import.meta.url))
@@ -33,22 +34,7 @@ export const liveEngines: Target = {
   differences: engineDifferences,
   missing: () => notBuilt() ?? missingDockerd(),
   start: async () => {
-    const { engines, stop } = await startEngines()
-    const place = (index: number) => {
-      const engine = engines[index]
-      if (engine === undefined) throw new Error("too few engines")
-      return { engine: engine.host, machine: engine.machine }
-    }
-    try {
-      const cluster = await LiveCluster.start({ managers, workers, place })
-      const end = async () => {
-        await cluster.end()
-        await stop()
-      }
-      return { addresses: cluster.nodes.map(({ socketPath }) => `unix://${socketPath}`), stop: end }
-    } catch (error) {
-      await stop()
-      throw error
-    }
+    const { cluster, end } = await startFleet({ managers, workers })
+    return { addresses: cluster.nodes.map(({ socketPath }) => `unix://${socketPath}`), stop: () => end() }
   },
 }

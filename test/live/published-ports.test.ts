@@ -30,7 +30,7 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
   let fleet: Fleet
 
   beforeAll(async () => {
-    fleet = await startFleet({ managers: 1, workers: 1, setups: "tidied-rules" })
+    fleet = await startFleet({ managers: 1, workers: 1, setups: "tidied-rules,lost-disk" })
   })
 
   afterAll(() => fleet?.end())

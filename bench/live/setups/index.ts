@@ -1,5 +1,6 @@
 import { behindProxy } from "./behind-proxy.ts"
 import { containerdStore, nftablesEngine } from "./docker-29.ts"
+import { lostDisk } from "./lost-disk.ts"
 import { deadNameServer, ownDns } from "./name-servers.ts"
 import { nftFirewall } from "./nft-firewall.ts"
 import { privateRegistry } from "./private-registry.ts"
@@ -14,6 +15,7 @@ export const setups: ReadonlyArray<HostSetup> = [
   tidiedRules,
   strictSysctls,
   upgradedEngine,
+  lostDisk,
   ufw,
   nftFirewall,
   ownDns,

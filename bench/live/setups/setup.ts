@@ -1,3 +1,4 @@
+import type { LiveCluster } from "../cluster.ts"
 import type { Dockerd } from "../dockerd.ts"
 import type { Machine } from "../lan.ts"
 
@@ -29,6 +30,8 @@ export interface HostSetup {
   readonly boot?: (host: TestHost) => Promise<void>
   /** Once the engine runs, before the daemon begins. */
   readonly prepare?: (host: TestHost) => Promise<void>
+  /** Once for all hosts, when their daemons have formed a swarm. */
+  readonly formed?: (cluster: LiveCluster) => Promise<void>
   /** At any moment while tests run, again and again. No request, and no test, may suffer from it. */
   readonly disturb?: (host: TestHost) => Promise<void>
   /** Between two disturbances of a host, in milliseconds; otherwise 2 to 15 seconds. */
