@@ -3,6 +3,7 @@ import { at } from "../client/engine-client.ts"
 import { objectsOf, subscribe } from "../client/stream.ts"
 import { converse } from "../container/converse.ts"
 import { CliError } from "../errors.ts"
+import { dockerSettings } from "./environment.ts"
 import { inspectContainer, unless } from "./state.ts"
 
 export interface AttachOptions {
@@ -30,7 +31,7 @@ export async function attachTo(cli: Cli, id: string, options: AttachOptions): Pr
     stdin: isInteractive ? 1 : undefined,
     stdout: 1,
     stderr: 1,
-    detachKeys: options.detachKeys || undefined,
+    detachKeys: options.detachKeys || dockerSettings(cli).detachKeys,
   }
   const stream = await engine.hijack(at("containers", id, "/attach"), { query })
   const left = new AbortController()

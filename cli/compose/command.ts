@@ -51,6 +51,10 @@ function logicalDirectory({ cwd, env: { PWD } }: Cli): string {
 export const hidden = <A>(flag: Flag<A>): Flag<A> => ({ ...flag, hidden: true })
 
 export const timeoutFlag = { timeout: { ...int("Specify a shutdown timeout in seconds"), short: "t" } }
+export const waitFlags = {
+  wait: bool("Wait for services to be running|healthy. Implies detached mode."),
+  "wait-timeout": int("Maximum duration in seconds to wait for the project to be running|healthy"),
+}
 export const orphansFlag = { "remove-orphans": bool("Remove containers for services not defined in the Compose file") }
 
 /** `--remove-orphans` if it was given, else COMPOSE_REMOVE_ORPHANS. */

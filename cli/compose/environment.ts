@@ -22,15 +22,25 @@ export const withValues = (all: Iterable<readonly [string, string | null]>): Env
 
 export const dockerConfigFolder = ({ env }: Cli): string => env.DOCKER_CONFIG || join(env.HOME ?? "/", ".docker")
 
-/** HTTP_PROXY and its like for containers and builds, from `proxies` in docker's config.json. */
-export function proxyVariables(cli: Cli): ReadonlyArray<readonly [string, string]> {
-  // A rehearsal's engine has no address, and no proxy.
-  if (cli.host === "") return []
-  const read = Result.try(
-    (): Readonly<Record<string, Environment>> | undefined =>
-      JSON.parse(String(readFileSync(join(dockerConfigFolder(cli), "config.json"), "utf8"))).proxies,
+interface DockerSettings {
+  readonly proxies?: Readonly<Record<string, Environment>>
+  readonly psFormat?: string
+  readonly detachKeys?: string
+}
+
+/** What docker's config.json says; nothing if it cannot be read. */
+export function dockerSettings(cli: Cli): DockerSettings {
+  // A rehearsal's engine has no address, and no settings.
+  if (cli.host === "") return {}
+  const read = Result.try((): DockerSettings | null =>
+    JSON.parse(String(readFileSync(join(dockerConfigFolder(cli), "config.json"), "utf8"))),
   )
-  const proxies = Result.getOrUndefined(read)
+  return Result.getOrUndefined(read) ?? {}
+}
+
+/** HTTP_PROXY and its like for containers and builds. */
+export function proxyVariables(cli: Cli): ReadonlyArray<readonly [string, string]> {
+  const { proxies } = dockerSettings(cli)
   const own = proxies?.[cli.host] ?? proxies?.default
   return ["http", "https", "no", "ftp", "all"].flatMap((kind) => {
     const value = own?.[`${kind}Proxy`]

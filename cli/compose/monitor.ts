@@ -131,19 +131,23 @@ export class Monitor {
   }
 
   async #begin(container: ContainerSummary): Promise<void> {
-    const { history, shows } = this.#options
+    const { history, shows, printer } = this.#options
     const one = this.#track(stateOf(container))
     one.hasRun = isUp(container.State)
     if (one.hasRun) one.state = container.State === "restarting" ? "restarting" : "running"
     const inspected = shows(one.source) ? await this.#inspect(one) : undefined
     if (inspected === undefined) return
     const finished = Date.parse(inspected.State.FinishedAt)
-    if (finished > 0) one.since = ((finished + 1) / 1000).toFixed(3)
+    if (finished > 0) {
+      // The last lines of a run may reach its log after its end.
+      const logged = one.hasRun
+        ? 0
+        : await printer.endOfLog(one.source, inspected.Config.Tty === true, this.#closed.signal)
+      one.since = ((Math.max(finished, logged) + 1) / 1000).toFixed(3)
+    }
     if (history === undefined && keepsNoLog(inspected)) {
       one.isAttached = one.state !== "running"
-      one.output = this.#guard(
-        this.#options.printer.print(one.source, await this.#attach(one), inspected.Config.Tty === true, false),
-      )
+      one.output = this.#guard(printer.print(one.source, await this.#attach(one), inspected.Config.Tty === true, false))
     } else if (history || one.hasRun) this.#printRun(one, history ?? { tail: 0 })
   }
 

@@ -9,6 +9,7 @@ import { drawn } from "../written.ts"
 import { warn } from "./report.ts"
 import { unless } from "./state.ts"
 
+const newline = 0x0a
 const colours = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94]
 
 /** Cuts what is written into lines; `end` passes on an unfinished last one. */
@@ -96,6 +97,19 @@ export class LogPrinter {
     }
   }
 
+  /** When the last message in a container's log was written, in milliseconds; 0 if that is not known. */
+  async endOfLog({ id }: LogSource, isTerminal: boolean, signal: AbortSignal): Promise<number> {
+    const query = { tail: 1, stdout: 1, stderr: 1, timestamps: 1 }
+    const read = async (): Promise<number> => {
+      const chunks: Array<Buffer> = []
+      const body = this.#cli.engine.stream(at("containers", id, "/logs"), { query, signal: branchOf(signal) })
+      if (isTerminal) for await (const chunk of body) chunks.push(chunk)
+      else for await (const { data } of frames(body)) chunks.push(data)
+      return Date.parse(String(Buffer.concat(chunks)).split(" ", 1).join())
+    }
+    return (await unless([404, 409, 501], read())) || 0
+  }
+
   /** Prints a stream of logs or attach, which may have colours of its own. `isStamped`: each message begins with its time. */
   async print(source: LogSource, body: AsyncIterable<Buffer>, isTerminal: boolean, isStamped: boolean): Promise<void> {
     const writerTo = (stream: "out" | "err") => {
@@ -113,8 +127,16 @@ export class LogPrinter {
       })
     }
     const [out, err] = [writerTo("out"), writerTo("err")]
+    const unfinished = new Set<string>()
     if (isTerminal) for await (const chunk of body) out.write(chunk)
-    else for await (const { output, data } of frames(body)) (output === "stderr" ? err : out).write(data)
+    else
+      for await (const { output, data } of frames(body)) {
+        // A line that one run has left unfinished goes on with the first message of the next.
+        const text = isStamped && unfinished.has(output) ? data.subarray(data.indexOf(" ") + 1) : data
+        ;(output === "stderr" ? err : out).write(text)
+        if (data.at(-1) === newline) unfinished.delete(output)
+        else unfinished.add(output)
+      }
     out.end()
     err.end()
   }

@@ -109,6 +109,9 @@ export const requestOf = ({
   Env: [...environment].map(([name, value]) => (value === null ? name : `${name}=${value}`)),
 })
 
+/** Of a hook that fails, for its error. */
+const hookLinesKept = 10
+
 /** Runs a service's hooks in its container, one after the other. Throws CliError when one fails. */
 async function runHooks(
   cli: Cli,
@@ -118,10 +121,14 @@ async function runHooks(
   { onHookOutput }: PerformOptions,
 ): Promise<undefined> {
   for (const hook of whole.services.get(service)?.[when] ?? []) {
-    const { write, end } = lineWriter((line) => onHookOutput?.(name, line))
+    let last: ReadonlyArray<string> = []
+    const { write, end } = lineWriter((line) => {
+      last = [...last.slice(1 - hookLinesKept), line]
+      onHookOutput?.(name, line)
+    })
     const code = await runIn(withParts(cli, { out: write, err: write }), name, requestOf(hook))
     end()
-    if (code !== 0) throw new CliError(`${service} hook exited with status ${code}`)
+    if (code !== 0) throw new CliError([`${service} hook exited with status ${code}`, ...last].join("\n"))
   }
 }
 

@@ -6,7 +6,8 @@ import { existsSync, realpathSync, statSync } from "../../core/platform/files.ts
 import { relative, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
 import { at } from "../client/engine-client.ts"
-import { matcher, packFiles } from "../container/archive.ts"
+import { isFolder, matcher, packFiles } from "../container/archive.ts"
+import { isLinkIn } from "../container/copy.ts"
 import { runIn } from "../container/exec.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { bringUp, restartServices } from "./bring-up.ts"
@@ -215,10 +216,26 @@ async function sync(
   for (const { id, isRunning } of await chosenContainers(cli, opened, [service])) {
     for (let from = 0; isRunning && from < gone.length; from += removedAtOnce)
       await runIn(cli, id, { Cmd: ["rm", "-rf", ...gone.slice(from, from + removedAtOnce)] })
-    if (files.length > 0)
-      await cli.engine.put(at("containers", id, "/archive"), {
-        query: { path: "/", copyUIDGID: true },
-        body: packFiles(files, []),
-      })
+    if (files.length > 0) await putFiles(cli, id, files)
+  }
+}
+
+/** A folder that is a link in the container stays one, and its files go where it leads. */
+async function putFiles(cli: Cli, id: string, files: Parameters<typeof packFiles>[0]): Promise<void> {
+  const put = (chosen: typeof files, noOverwriteDirNonDir: boolean) =>
+    cli.engine.put(at("containers", id, "/archive"), {
+      query: { path: "/", copyUIDGID: true, noOverwriteDirNonDir },
+      body: packFiles(chosen, []),
+    })
+  try {
+    await put(files, true)
+  } catch (error) {
+    if (!/cannot overwrite/.test(messageOf(error))) throw error
+    const links = new Set<string>()
+    for (const { path, name } of files) if (isFolder(path) && (await isLinkIn(cli, id, `/${name}`))) links.add(name)
+    await put(
+      files.filter(({ name }) => !links.has(name)),
+      false,
+    )
   }
 }

@@ -1,3 +1,4 @@
+import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
 import { at } from "../client/engine-client.ts"
@@ -10,6 +11,8 @@ export interface CopyOptions {
   readonly followLink?: boolean
   /** Files keep their owners. */
   readonly keepOwners?: boolean
+  /** The archive for a container names the owners here, not root. */
+  readonly sendOwners?: boolean | undefined
 }
 
 interface PathStat {
@@ -35,13 +38,26 @@ async function statIn(cli: Cli, container: string, path: string): Promise<PathSt
   }
 }
 
+export async function isLinkIn(cli: Cli, container: string, path: string): Promise<boolean> {
+  const stat = await statIn(cli, container, path)
+  return stat !== undefined && isLink(stat)
+}
+
 /** Copies a file or folder into a container, with the rules of `docker cp`: DIR/. is what is in DIR. */
 export async function copyInto(
   cli: Cli,
   container: string,
-  { from, to, keepOwners }: CopyOptions & { readonly from: string; readonly to: string },
+  {
+    from,
+    to,
+    keepOwners,
+    sendOwners = keepOwners,
+    followLink,
+  }: CopyOptions & { readonly from: string; readonly to: string },
 ): Promise<void> {
-  const path = resolve(cli.cwd, from)
+  const named = resolve(cli.cwd, from)
+  // As for a shell, LINK/ and LINK/. are the folder.
+  const path = (followLink || /\/\.?$/.test(from)) && existsSync(named) ? String(realpathSync(named)) : named
   const isFolderHere = isFolder(path)
   let target = to.startsWith("/") ? to : `/${to}`
   let stat = await statIn(cli, container, target)
@@ -53,10 +69,10 @@ export async function copyInto(
   if (stat === undefined && target.endsWith("/") && !isFolderHere) throw new CliError("no such directory")
   if (stat !== undefined && !isInto && isFolderHere) throw new CliError("cannot copy directory")
   const isContent = isFolderHere && /(^|\/)\.$/.test(from)
-  const [folder, name] = isInto ? [target, isContent ? "" : basename(path)] : [dirname(target), basename(target)]
+  const [folder, name] = isInto ? [target, isContent ? "" : basename(named)] : [dirname(target), basename(target)]
   await cli.engine.put(at("containers", container, "/archive"), {
     query: { path: folder, noOverwriteDirNonDir: true, copyUIDGID: keepOwners ? true : undefined },
-    body: packPath(path, name, keepOwners === true),
+    body: packPath(path, name, sendOwners === true),
   })
 }
 

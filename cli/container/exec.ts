@@ -11,6 +11,7 @@ export interface ExecRequest {
   readonly WorkingDir?: string | undefined
   readonly Privileged?: boolean | undefined
   readonly Tty?: boolean
+  readonly DetachKeys?: string | undefined
 }
 
 export interface ExecOptions {

@@ -6,7 +6,7 @@ import { CliError } from "../errors.ts"
 import { alignColumns } from "./tabwriter.ts"
 
 /** A template field of a row. Functions get the template's arguments. */
-export type Field = string | boolean | null | ((name: string) => string)
+export type Field = string | number | boolean | null | ReadonlyArray<object> | ((name: string) => string)
 export type Row = Readonly<Record<string, Field>>
 
 /**

@@ -4,8 +4,10 @@ import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { httpEngine } from "../../cli/client/http.ts"
 import { processContext } from "../../cli/process.ts"
 import { main } from "../../cli/run.ts"
+import { labels } from "../../compose/engine/labels.ts"
 import { missingDockerd, startDockerd } from "../support/dockerd.ts"
 import { hang_ms } from "../support/eventually.ts"
 import { main as program } from "../support/watched-simulation.ts"
@@ -73,33 +75,44 @@ describe.each([
 
   const isSimulated = start === simulatedEngine
   const possible = scenarios.filter(({ realOnly, prints }) => !(isSimulated && realOnly) && !(recording && prints))
-  it.skipIf(skipped).concurrent.each(possible.map((scenario) => [scenario.title, scenario] as const))(
-    "%s",
-    async (title, scenario) => {
+  for (const scenario of possible.toSorted((a, b) => Number(Boolean(a.alone)) - Number(Boolean(b.alone)))) {
+    const { title, alone } = scenario
+    it(title, { skip: skipped, concurrent: alone === undefined }, async () => {
       const answers = await play(scenario, engine?.host ?? "", join(root, scenario.name))
       if (recording) expected[title] = answers
       else if (scenario.prints) {
         expect(answers.filter(({ code }) => code !== 0)).toEqual([])
         expect(answers.flatMap(({ stdout }) => stdout)).toEqual(scenario.prints)
       } else expect(answers).toEqual(expected[title])
-    },
-  )
+    })
+  }
 })
 
 /** The answers to all steps of a scenario; nothing of it is left. */
-async function play({ files, steps }: Scenario, host: string, folder: string): Promise<ReadonlyArray<Answer>> {
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true })
-    writeFileSync(join(folder, name), content)
+async function play({ name, files, steps }: Scenario, host: string, folder: string): Promise<ReadonlyArray<Answer>> {
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true })
+    writeFileSync(join(folder, path), content)
   }
   const env = { PATH: process.env.PATH, LANG: "C", TZ: "UTC", HOME: folder, DOCKER_HOST: host }
   const answers: Array<Answer> = []
   try {
-    for (const step of steps) answers.push(await take(step, env, folder))
+    for (const step of steps) {
+      answers.push(await take(step, env, folder))
+      await settle(host, name)
+    }
   } finally {
     await run("compose down --volumes --remove-orphans --timeout 0", env, folder)
   }
   return answers
+}
+
+/** An engine tells of a container's end before its list shows that. To inspect the container waits for both. */
+async function settle(host: string, project: string): Promise<void> {
+  const engine = httpEngine(host, "conformance")
+  const filters = [["label", `${labels.project}=${project}`]] as const
+  const running = await engine.get<ReadonlyArray<{ readonly Id: string }>>("/containers/json", { filters })
+  await Promise.allSettled(running.map(({ Id }) => engine.get(`/containers/${Id}/json`)))
 }
 
 type Environment = Readonly<Record<string, string | undefined>>

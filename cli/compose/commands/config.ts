@@ -13,6 +13,7 @@ import {
   projectYaml,
   variablesOf,
 } from "../../../compose/index.ts"
+import { child, fieldsOf } from "../../../compose/spec/nodes.ts"
 import type { Project, Service } from "../../../compose/spec/types.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { writeFileSync } from "../../../core/platform/files.ts"
@@ -115,9 +116,12 @@ export const config = composeCommand({
       services: listing?.[2] === false ? [] : args,
     }
     const asJson = flags.format === "json"
-    if (listing === undefined && (flags.variables || flags["no-interpolate"])) {
+    // Only the names are read, since a variable may stand for a number or a port.
+    const namesOnly = flags.services && flags["no-interpolate"]
+    if (namesOnly || (listing === undefined && (flags.variables || flags["no-interpolate"]))) {
       const model = await readProject(cli, choice, choices, loadModel)
       if (Result.isFailure(model)) return failWith(cli, model.failure, "config", asJson)
+      if (namesOnly) return cli.out(`${sortedKeys(fieldsOf(child(model.success.root, "services"))).join("\n")}\n`)
       if (flags.variables) return cli.out(variablesText(model.success.root, flags.format))
       return write(cli, flags, modelText(model.success, checkFormat(flags.format || "yaml")))
     }

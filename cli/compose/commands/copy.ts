@@ -36,7 +36,7 @@ export const cp = composeCommand({
     const all = (await allContainers(cli, project.name))
       .filter((one) => serviceOf(one) === service && (flags.all || !isOneOff(one)))
       .filter((one) => !flags.index || numberOf(one) === flags.index)
-    const options = { followLink: flags["follow-link"], keepOwners: flags.archive }
+    const options = { followLink: flags["follow-link"], keepOwners: flags.archive, sendOwners: true }
     // What comes out comes from one container, what goes in goes to all.
     const chosen = from.service === undefined ? all : all.slice(0, 1)
     if (chosen.length === 0) throw new CliError(`no container found for service ${JSON.stringify(service)}`)

@@ -4,7 +4,7 @@ import { runIn } from "../../container/exec.ts"
 import { CliError } from "../../errors.ts"
 import { attachTo } from "../attach.ts"
 import { composeCommand, hidden } from "../command.ts"
-import { assignments } from "../environment.ts"
+import { assignments, dockerSettings } from "../environment.ts"
 import { openNamed } from "../open.ts"
 import { requestOf } from "../perform.ts"
 import { containerOf, inspectContainer } from "../state.ts"
@@ -40,6 +40,7 @@ export const exec = composeCommand({
         working_dir: flags.workdir,
         privileged: flags.privileged,
       }),
+      DetachKeys: dockerSettings(cli).detachKeys,
       Tty: !flags["no-tty"] && !flags["no-TTY"] && !flags.detach && cli.isTerminal && cli.console?.isTerminal === true,
     }
     const code = await runIn(cli, Id, request, { detach: flags.detach, isInteractive: flags.interactive })

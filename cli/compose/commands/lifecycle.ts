@@ -1,4 +1,4 @@
-import { planStart, planStop } from "../../../compose/engine/plan.ts"
+import { planReadiness, planStart, planStop } from "../../../compose/engine/plan.ts"
 import { replicasOf, selectedServices, withOnly } from "../../../compose/engine/project.ts"
 import type { ProjectContainer } from "../../../compose/engine/state.ts"
 import { bool, text } from "../../args/flag.ts"
@@ -6,10 +6,11 @@ import { at } from "../../client/engine-client.ts"
 import { atLeast } from "../../command.ts"
 import { CliError } from "../../errors.ts"
 import { restartServices } from "../bring-up.ts"
-import { composeCommand, orphansFlag, removesOrphans, timeoutFlag } from "../command.ts"
+import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
 import { execute } from "../execute.ts"
 import { chosenContainers, type OpenProject, openNamed } from "../open.ts"
 import { allContainers, projectContainers, stateOf } from "../state.ts"
+import { deadlineIn } from "../wait-for.ts"
 
 /** A project that is known by its name alone has the services that have containers. */
 function checkServices({ project }: OpenProject, services: ReadonlyArray<string>): void {
@@ -18,9 +19,9 @@ function checkServices({ project }: OpenProject, services: ReadonlyArray<string>
 }
 
 export const start = composeCommand({
-  usage: "[SERVICE...]",
+  usage: "[OPTIONS] [SERVICE...]",
   arity: atLeast(0),
-  flags: {},
+  flags: waitFlags,
   examples: [["drydock compose start web", "Start the containers of a service"]],
   async run(cli, { flags, args }) {
     const opened = await openNamed(cli, flags, args)
@@ -34,7 +35,10 @@ export const start = composeCommand({
     if (containers.length === 0 && first !== undefined)
       throw new CliError(`service "${first}" has no container to start`)
     const idle = containers.filter(({ isRunning, isPaused }) => !isRunning || isPaused)
-    await execute(cli, opened, planStart(withOnly(opened.project, chosen), idle, "start"))
+    const project = withOnly(opened.project, chosen)
+    const deadline = () => deadlineIn(cli, flags["wait-timeout"])
+    await execute(cli, opened, planStart(project, idle, "start"), { deadline: deadline() })
+    if (flags.wait) await execute(cli, opened, planReadiness(project), { deadline: deadline() })
   },
 })
 

@@ -1,4 +1,5 @@
 import { labels } from "../../../compose/engine/labels.ts"
+import { GoStruct } from "../../../core/go/template/functions.ts"
 import { shownText } from "../../../core/shown-text.ts"
 import { bool, filters, format, int, list, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
@@ -13,6 +14,7 @@ import { alignColumns } from "../../format/tabwriter.ts"
 import { interruptible } from "../../interruptible.ts"
 import { drawn } from "../../written.ts"
 import { composeCommand } from "../command.ts"
+import { dockerSettings } from "../environment.ts"
 import { openNamed } from "../open.ts"
 import { allContainers, containerOf, isOneOff, isUp, nameOf, numberOf, projectContainers, serviceOf } from "../state.ts"
 
@@ -43,7 +45,8 @@ function rowOf(cli: Cli, container: ContainerSummary, isCut: boolean): Row {
     Name: nameOf(container),
     Service: serviceOf(container),
     Project: container.Labels?.[labels.project] ?? "",
-    ExitCode: /^Exited \((\d+)\)/.exec(container.Status)?.[1] ?? "0",
+    ExitCode: Number(/^Exited \((\d+)\)/.exec(container.Status)?.[1] ?? 0),
+    Publishers: publishers(container),
     Health: /\((?:health: )?(healthy|unhealthy|starting)\)$/.exec(container.Status)?.[1] ?? "",
   }
 }
@@ -51,16 +54,9 @@ function rowOf(cli: Cli, container: ContainerSummary, isCut: boolean): Row {
 const publishers = ({ Ports }: ContainerSummary) =>
   (Ports ?? [])
     .toSorted((a, b) => a.PrivatePort - b.PrivatePort)
-    .map(({ IP = "", PrivatePort, PublicPort = 0, Type }) => ({
-      ...{ URL: IP, TargetPort: PrivatePort, PublishedPort: PublicPort, Protocol: Type },
-    }))
-
-/** A line of JSON; numbers and lists are no text there. */
-function asJson(container: ContainerSummary, row: Row): string {
-  const all = { ...row, ExitCode: Number(row.ExitCode), Publishers: publishers(container) }
-  const texts = Object.entries(all).filter(([, value]) => typeof value !== "function")
-  return `${JSON.stringify(Object.fromEntries(texts.sort(([a], [b]) => (a < b ? -1 : 1))))}\n`
-}
+    .map(({ IP = "", PrivatePort, PublicPort = 0, Type }) =>
+      Object.assign(new GoStruct(), { URL: IP, TargetPort: PrivatePort, PublishedPort: PublicPort, Protocol: Type }),
+    )
 
 export const ps = composeCommand({
   usage: "[OPTIONS] [SERVICE...]",
@@ -92,10 +88,9 @@ export const ps = composeCommand({
     )
     if (flags.quiet) return cli.out(found.map(({ Id }) => `${Id}\n`).join(""))
     if (flags.services) return cli.out([...new Set(found.map(serviceOf))].map((name) => `${name}\n`).join(""))
-    if (flags.format === "json")
-      return cli.out(found.map((one) => asJson(one, rowOf(cli, one, !flags["no-trunc"]))).join(""))
     const rows = found.map((one) => rowOf(cli, one, !flags["no-trunc"]))
-    cli.out(await renderList(listing, rows, { format: flags.format, quiet: false }))
+    const format = flags.format || dockerSettings(cli).psFormat || ""
+    cli.out(await renderList(listing, rows, { format, quiet: false }))
   },
 })
 
@@ -181,7 +176,7 @@ export const port = composeCommand({
     const ports = (container.Ports ?? []).toSorted((a, b) => (a.PublicPort ?? 0) - (b.PublicPort ?? 0))
     const found = ports.find(({ PrivatePort, Type }) => PrivatePort === Number(port) && Type === protocol)
     if (found !== undefined) return cli.out(`${found.IP ?? ""}:${found.PublicPort ?? 0}\n`)
-    const known = ports.map(({ PublicPort = 0, Type }) => `${PublicPort}/${Type}`).join(", ")
+    const known = [...new Set(ports.map(({ PrivatePort, Type }) => `${PrivatePort}/${Type}`))].join(", ")
     throw new CliError(`no port ${port}/${protocol} for container ${nameOf(container)}: ${known}`)
   },
 })

@@ -6,7 +6,7 @@ import { atLeast } from "../../command.ts"
 import { CliError } from "../../errors.ts"
 import { interruptible } from "../../interruptible.ts"
 import { bringUp, createProject, upFlags } from "../bring-up.ts"
-import { composeCommand, refuseTogether, removesOrphans } from "../command.ts"
+import { composeCommand, refuseTogether, removesOrphans, waitFlags } from "../command.ts"
 import { isTrue } from "../environment.ts"
 import { execute } from "../execute.ts"
 import { runInForeground } from "../foreground.ts"
@@ -33,8 +33,7 @@ const ownFlags = {
   }),
   timeout: { ...int("Use this timeout in seconds for container shutdown"), short: "t" },
   timestamps: bool("Show timestamps"),
-  wait: bool("Wait for services to be running|healthy. Implies detached mode."),
-  "wait-timeout": int("Maximum duration in seconds to wait for the project to be running|healthy"),
+  ...waitFlags,
   watch: bool("Watch source code and rebuild/refresh containers when files are updated.", { short: "w" }),
   ...upFlags,
 }

@@ -1,5 +1,8 @@
 import { goJson } from "./go-json.ts"
 
+/** Marks an object that is printed as Go's structs are: its values in their order, without names. */
+export class GoStruct {}
+
 /** A value as Go's %v shows it; objects as Go's maps, nothing as "<no value>". */
 export function goPrint(value: unknown): string {
   if (value === undefined) return "<no value>"
@@ -7,6 +10,7 @@ export function goPrint(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(goPrint).join(" ")}]`
   if (typeof value === "number") return goNumber(value)
   if (typeof value !== "object") return String(value)
+  if (value instanceof GoStruct) return `{${Object.values(value).map(goPrint).join(" ")}}`
   const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
   return `map[${entries.map(([key, inner]) => `${key}:${goPrint(inner)}`).join(" ")}]`
 }

@@ -2,9 +2,6 @@ import { type Scenario, sleeper } from "./scenario.ts"
 
 const web = (more = "") => ({ "compose.yaml": `services: { web: { ${sleeper}${more} }, db: { ${sleeper} } }\n` })
 
-/** Somebody else ends the job in a moment. */
-const ending = "(sleep 20; docker kill wait-job-1 > /dev/null) & $COMPOSE"
-
 /** What is asked of containers that run. */
 export const commands: ReadonlyArray<Scenario> = [
   {
@@ -151,8 +148,38 @@ export const commands: ReadonlyArray<Scenario> = [
     ],
   },
   {
+    title: "a link is copied as what it leads to when told",
+    name: "cp-link",
+    files: { ...web(), "a.txt": "hello\n", "v1/b.txt": "there\n" },
+    steps: [
+      "compose up -d web",
+      "ln -s a.txt link; ln -s v1 current",
+      "compose cp -L link web:/",
+      "compose cp current/. web:/app",
+      "compose exec web cat /link /app/b.txt",
+    ],
+  },
+  {
+    title: "a file that is copied in keeps its owner",
+    name: "cp-owner",
+    realOnly: "only root can give a file away",
+    files: { ...web(), "a.txt": "" },
+    steps: ["compose up -d web", "chown 5:6 a.txt", "compose cp a.txt web:/", "compose exec web stat -c %u:%g /a.txt"],
+  },
+  {
+    title: "templates of ps see ports as a list, and the exit code as a number",
+    name: "templates",
+    files: web(", ports: ['127.0.0.1:8095:80']"),
+    steps: [
+      "compose up -d",
+      "compose ps --format '{{.Publishers}} {{json .Publishers}}'",
+      "compose ps --format '{{range .Publishers}}{{.PublishedPort}} {{end}}{{if eq .ExitCode 0}}well{{end}}'",
+    ],
+  },
+  {
     title: "events are told",
     name: "events",
+    alone: "an engine remembers only its last 256 events",
     files: web(),
     steps: [
       "compose up -d web",
@@ -165,14 +192,16 @@ export const commands: ReadonlyArray<Scenario> = [
     title: "the end of containers is waited for",
     name: "wait",
     files: {
-      "compose.yaml": `services: { job: { image: busybox:1.36, command: sh -c 'sleep 1d' }, web: { ${sleeper} } }`,
+      // Whenever the wait begins, the job runs and will end.
+      "compose.yaml": `services: { job: { image: busybox:1.36, command: sh -c 'sleep 1; exit 7', restart: always }, web: { ${sleeper} } }`,
     },
     steps: [
       "compose up -d",
-      `${ending} wait job; exit $?`,
+      "compose wait job",
+      "compose stop job",
       "compose wait job",
       "compose up -d",
-      `${ending} wait --down-project job; exit $?`,
+      "compose wait --down-project job",
       "compose ps -aq",
     ],
   },

@@ -88,11 +88,11 @@ export const containers: ReadonlyArray<Scenario> = [
     name: "networks",
     files: {
       "compose.yaml": `services:
-  web: { ${sleeper}, networks: { front: { aliases: [www] }, back: { ipv4_address: 172.31.5.9 } } }
+  web: { ${sleeper}, networks: { front: { aliases: [www] }, back: { ipv4_address: 10.231.5.9 } } }
   db: { ${sleeper}, networks: [back] }
 networks:
   front: { driver: bridge, internal: true, labels: { a: b } }
-  back: { name: own-name, ipam: { config: [{ subnet: 172.31.5.0/24 }] } }
+  back: { name: own-name, ipam: { config: [{ subnet: 10.231.5.0/24 }] } }
 `,
     },
     steps: [

@@ -3,9 +3,9 @@ import { type Scenario, sleeper } from "./scenario.ts"
 const names =
   "docker ps --all --filter label=com.docker.compose.project=$(basename $PWD) --format '{{.Names}} {{.State}}' | sort"
 /** Healthy once the file is there. */
-const checked = "healthcheck: { test: test -e /ready, interval: 200ms, retries: 3 }"
-const ready = `${sleeper.replace("sleep 1d", "sh -c 'sleep 0.5; touch /ready; exec sleep 1d'")}, ${checked}`
-const sick = `${sleeper}, ${checked}`
+const checked = (retries: number) => `healthcheck: { test: test -e /ready, interval: 200ms, retries: ${retries} }`
+const ready = `${sleeper.replace("sleep 1d", "sh -c 'sleep 0.5; touch /ready; exec sleep 1d'")}, ${checked(10_000)}`
+const sick = `${sleeper}, ${checked(3)}`
 
 /** What waits for what. */
 export const dependencies: ReadonlyArray<Scenario> = [
@@ -79,7 +79,10 @@ export const dependencies: ReadonlyArray<Scenario> = [
   {
     title: "up --wait fails when something ends",
     name: "wait-end",
-    files: { "compose.yaml": "services: { job: { image: busybox:1.36, command: sh -c 'exit 4' } }" },
+    // Without a check, a job that is slow to end would count as ready.
+    files: {
+      "compose.yaml": `services: { job: { image: busybox:1.36, command: sh -c 'exit 4', ${checked(10_000)} } }`,
+    },
     steps: ["compose up --wait"],
   },
   {

@@ -10,6 +10,8 @@ export interface Scenario {
   readonly prints?: ReadonlyArray<string>
   /** Why a simulated engine cannot play it. */
   readonly realOnly?: string
+  /** Why no other may be played on the engine meanwhile. */
+  readonly alone?: string
 }
 
 /**
