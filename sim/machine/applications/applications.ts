@@ -1,6 +1,8 @@
 import { repositoryOf } from "../engine/image-name.ts"
 import type { Application, StreamServer } from "./application.ts"
-import { mongo } from "./mongo.ts"
+import { mongo } from "./mongo/shell.ts"
+import { mongoServer } from "./mongo/wire.ts"
+import { mysqlServer } from "./mysql-wire.ts"
 import { postgresServer } from "./postgres-wire.ts"
 import { redis, redisServer } from "./redis/server.ts"
 import { registry } from "./registry.ts"
@@ -28,6 +30,9 @@ const streamServers: ReadonlyMap<string, StreamServer> = new Map([
     .split(" ")
     .map((name) => [name, redisServer] as const),
   ["postgres", postgresServer],
+  ["mongo", mongoServer],
+  ["mysql", mysqlServer],
+  ["mariadb", mysqlServer],
 ])
 
 /** The protocol of an image's application, if that is not HTTP. */

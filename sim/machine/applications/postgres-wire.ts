@@ -1,5 +1,6 @@
 import { SystemError } from "../files/error.ts"
 import type { Socket } from "../kernel/socket.ts"
+import { Fields } from "../protocols/fields.ts"
 import type { StreamHost, StreamServer } from "./application.ts"
 import type { SqlFailure } from "./sql/catalog.ts"
 import { loginError, runSql, type SqlResult } from "./sql/database.ts"
@@ -19,29 +20,6 @@ const message_max = 16 * 2 ** 20
 
 const int16 = (value: number): string => String.fromCharCode((value >> 8) & 255, value & 255)
 const int32 = (value: number): string => int16(value >> 16) + int16(value)
-
-/** The fields of a message, one after the other. */
-class Fields {
-  #left: string
-
-  constructor(data: string) {
-    this.#left = data
-  }
-
-  bytes(length: number): string {
-    const taken = this.#left.slice(0, length)
-    this.#left = this.#left.slice(length)
-    return taken
-  }
-
-  integer(length: 2 | 4): number {
-    return [...this.bytes(length)].reduce((value, byte) => (value << 8) | byte.charCodeAt(0), 0)
-  }
-
-  text(): string {
-    return this.bytes(this.#left.indexOf("\0") + 1).slice(0, -1)
-  }
-}
 
 /** One connection to a Postgres: its frontend/backend protocol 3.0, with simple and extended queries, all values as text. */
 class PostgresClient {

@@ -1,4 +1,4 @@
-import { mongoMethod } from "../applications/mongo.ts"
+import { mongoMethod } from "../applications/mongo/shell.ts"
 import type { CommandLine } from "../engine/options.ts"
 import { connectTo } from "../kernel/connect.ts"
 import type { Process, Run } from "../kernel/process.ts"

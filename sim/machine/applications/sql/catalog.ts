@@ -59,6 +59,8 @@ export interface Relation {
   readonly tag: string
   readonly columns: ReadonlyArray<Column>
   readonly rows: ReadonlyArray<Row>
+  /** The number that the first new row got. */
+  readonly insertId?: number
 }
 
 /** Each with PostgreSQL's code and words, and MySQL's; % stands for the name. */

@@ -23,6 +23,7 @@ export interface SqlResult {
   readonly tag: string
   readonly columns: ReadonlyArray<Column>
   readonly rows: ReadonlyArray<ReadonlyArray<string | null>>
+  readonly insertId?: number | undefined
 }
 
 /** The results of the statements before the first that failed, and the database that is chosen after them. */
@@ -118,8 +119,13 @@ function attempt(tokens: Tokens, session: SqlSession): SqlResult | SqlFailure {
       ? (session.dialect === "mysql" ? "01" : "ft").charAt(Number(value))
       : (value?.toString() ?? null)
   try {
-    const { tag, columns, rows } = execute(tokens, session)
-    return { tag, columns: columns.map(({ name, type }) => ({ name, type })), rows: rows.map((row) => row.map(shown)) }
+    const { tag, columns, rows, insertId } = execute(tokens, session)
+    return {
+      tag,
+      insertId,
+      columns: columns.map(({ name, type }) => ({ name, type })),
+      rows: rows.map((row) => row.map(shown)),
+    }
   } catch (error) {
     if (error instanceof RangeError) return new SqlError("unsupported", "a statement of this size").in(session.dialect)
     if (error instanceof SqlError) return error.in(session.dialect)
@@ -150,6 +156,9 @@ export function runSql(
     keep(host.files, catalogPath(host, dialect), session.catalog)
   return { results, database: session.database, ...(error && { error }) }
 }
+
+export const passwordOf = (host: SqlHost, dialect: Dialect, user: string): string | undefined =>
+  catalogOf(host, dialect).users.find(({ name }) => name === user)?.password
 
 /** Why the server does not let somebody in. */
 export function loginError(

@@ -83,6 +83,21 @@ function readAssignments(
 }
 
 function readNewRows(tokens: Tokens, session: SqlSession, table: Table): ReadonlyArray<Row> {
+  if (session.dialect === "mysql" && tokens.take("set")) {
+    const given = new Map(
+      tokens.list(() => {
+        const at = indexOf(table, tokens.name())
+        tokens.expect("=")
+        return [at, parserOf(tokens, session).read().of([])] as const
+      }),
+    )
+    return [
+      checked(
+        table,
+        table.columns.map((column, at) => (given.has(at) ? (given.get(at) ?? null) : defaultOf(column, session))),
+      ),
+    ]
+  }
   const places = tokens.sees("(") ? tokens.group(() => indexOf(table, tokens.name())) : [...table.columns.keys()]
   const readValue = () => (tokens.take("default") ? undefined : parserOf(tokens, session).read().of([]))
   const source = tokens.take("default values", "select", "values", "value")
@@ -132,7 +147,8 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
     all[at] = next
     changed.push(next)
   }
-  return commit(tokens, session, table, { tag: "INSERT 0", all, changed })
+  const insertId = Number(changed[0]?.[table.columns.findIndex(({ serial }) => serial !== undefined)] ?? 0)
+  return { ...commit(tokens, session, table, { tag: "INSERT 0", all, changed }), insertId }
 }
 
 export function update(tokens: Tokens, session: SqlSession): Relation {

@@ -1,14 +1,6 @@
-import { type Application, keep, recall, text } from "./application.ts"
-
-type Document = Readonly<Record<string, unknown>>
-
-interface Stored {
-  readonly database: string
-  readonly collection: string
-  readonly document: Document
-}
-
-const path = "/data/db/documents.json"
+import { type Application, text } from "../application.ts"
+import type { Document } from "./bson.ts"
+import { readStore, writeStore } from "./store.ts"
 
 /** It has a blank, so that no HTTP request has it. */
 export const mongoMethod = "MONGO SHELL"
@@ -29,6 +21,8 @@ function argumentsOf(source: string): ReadonlyArray<Document> | undefined {
 function shown(value: unknown): string {
   if (Array.isArray(value)) return `[ ${value.map(shown).join(", ")} ]`
   if (typeof value !== "object" || value === null) return typeof value === "string" ? `'${value}'` : String(value)
+  if ("$oid" in value) return `ObjectId('${value.$oid}')`
+  if ("$date" in value) return `ISODate('${new Date(Number(value.$date)).toJSON()}')`
   return `{ ${Object.entries(value)
     .map(([key, one]) => `${key}: ${shown(one)}`)
     .join(", ")} }`
@@ -38,13 +32,13 @@ function shown(value: unknown): string {
 export const mongo: Application = ({ method, path: database, body: command = "" }, { files, now }) => {
   if (method !== mongoMethod)
     return text("It looks like you are trying to access MongoDB over HTTP on the native driver port.\n")
-  const kept = recall(files, path)
-  const all: ReadonlyArray<Stored> = Array.isArray(kept) ? kept.filter((one) => one?.document) : []
+  const all = readStore(files)
   const own = all.filter((one) => one.database === database)
   const names = (list: ReadonlyArray<string>) => text([...new Set(list)].sort().join("\n"))
   if (/^show (dbs|databases)$/.test(command))
     return names(["admin", "config", "local", ...all.map((one) => one.database)])
-  if (command === "show collections") return names(own.map((one) => one.collection))
+  if (command === "show collections")
+    return names(own.map((one) => one.collection).filter((name) => !name.startsWith("system.")))
   const [, collection = "", verb, source = ""] =
     /^db\.(\w+)\.(\w+)\((.*?)\)(?:\.(?:pretty|toArray)\(\))?$/s.exec(command) ?? []
   const args = argumentsOf(source)
@@ -58,9 +52,9 @@ export const mongo: Application = ({ method, path: database, body: command = "" 
     case "insertMany": {
       const idOf = (at: number) =>
         Math.floor(now).toString(16).padEnd(16, "0") + (all.length + at).toString(16).padStart(8, "0")
-      keep(files, path, [
+      writeStore(files, [
         ...all,
-        ...(args ?? []).map((one, at) => ({ database, collection, document: { _id: idOf(at), ...one } })),
+        ...(args ?? []).map((one, at) => ({ database, collection, document: { _id: { $oid: idOf(at) }, ...one } })),
       ])
       return text("{ acknowledged: true }")
     }
@@ -74,9 +68,8 @@ export const mongo: Application = ({ method, path: database, body: command = "" 
     case "deleteOne":
     case "deleteMany": {
       const gone = new Set(verb === "deleteOne" ? found.slice(0, 1) : found)
-      keep(
+      writeStore(
         files,
-        path,
         all.filter((one) => !gone.has(one)),
       )
       return text(shown({ acknowledged: true, deletedCount: gone.size }))
