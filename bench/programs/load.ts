@@ -35,6 +35,17 @@ const building = (builder: string) => async () => {
   await must("build", folder).finally(() => rmSync(folder, { recursive: true }))
 }
 
+/** More than a host has room for, of memory, files and logs. */
+async function overfilling(): Promise<void> {
+  const program = `const held = [], text = () => crypto.randomUUID().repeat(400); setInterval(() => {
+    const data = text().repeat(60); if (held.length < 100) held.push(Buffer.from(data))
+    fs.writeFile("/" + held.length, data, () => console.log(text().repeat(8))) }, 10)`
+  const names = Array.from({ length: 10 }, (_, at) => `full${at}`)
+  for (const name of names) await must("run", "--detach", "--name", name, "node", "node", "-e", program)
+  await sleep(Number(process.env.FILL_MS ?? 30_000))
+  await must("rm", "--force", ...names)
+}
+
 const loads: Readonly<Record<string, () => Promise<void>>> = {
   "sh loops": running("alpine", "sh", "-c", "while :; do :; done"),
   "yes writes": running("alpine", "yes"),
@@ -44,6 +55,7 @@ const loads: Readonly<Record<string, () => Promise<void>>> = {
   "python writes": running("python", "python", "-c", "while True: print('on and on')"),
   "BuildKit, 50 MB": building("1"),
   "classic build, 50 MB": building("0"),
+  "ten programs fill memory, disk and logs": overfilling,
 }
 
 await must("run", "--rm", "alpine", "true")

@@ -7,6 +7,7 @@ import { type Entry, file, folder, partsOf, pathsTo } from "../files/entry.ts"
 import { SystemError } from "../files/error.ts"
 import { type Mount as FileMount, FileSystem, type User } from "../files/file-system.ts"
 import { FileTree } from "../files/file-tree.ts"
+import type { Quota } from "../files/quota.ts"
 import { contentsOf } from "../images/contents.ts"
 import type { Console } from "../kernel/console.ts"
 import { Kernel } from "../kernel/kernel.ts"
@@ -27,6 +28,8 @@ const processes_max = 1_000
 
 export interface KernelEnvironment {
   readonly disks: Disks
+  /** As the kernel's option. */
+  readonly heap: Quota
   /** Undefined: no network is simulated. */
   readonly sandbox?: ((container: SimulatedContainer) => NetworkSandbox | undefined) | undefined
   /** As the kernel's option. */
@@ -38,7 +41,7 @@ export interface KernelEnvironment {
 export function bootKernel(
   container: SimulatedContainer,
   now: Instant,
-  { disks, sandbox, host, woken }: KernelEnvironment,
+  { disks, heap, sandbox, host, woken }: KernelEnvironment,
   ended: (exitCode: number, outOfMemory: boolean) => void,
   age_ms = 0,
 ): Kernel {
@@ -58,6 +61,7 @@ export function bootKernel(
     hostname: hostnameOf(container),
     ulimits: container.Request.spec.ContainerSpec?.Ulimits ?? [],
     memory: limits.MemoryBytes || machine.memory,
+    heap,
     cpus: limits.NanoCPUs ? limits.NanoCPUs / 1e9 : machine.cpus,
     pids: Math.min(limits.Pids || processes_max, processes_max),
     program: (name) =>

@@ -2,6 +2,9 @@ import type { Instant } from "../../../core/instant.ts"
 import type { LogEntry } from "../../../nodes/protocol/log-entry.ts"
 import type { Print } from "./program.ts"
 
+/** Bytes of all logs of an engine. Beyond it, the largest is cut. */
+const total_max = 48 * 2 ** 20
+
 /** Logs of an engine's containers, by container. They are on disk, as with Docker's json-file driver. */
 export class ContainerLogs {
   readonly #entries = new Map<string, Array<LogEntry>>()
@@ -10,6 +13,7 @@ export class ContainerLogs {
   readonly #bytes = new Map<string, number>()
   /** Lines that have no end yet, by container and stream. */
   readonly #begun = new Map<string, string>()
+  #total = 0
 
   constructor(stored: ReadonlyMap<string, ReadonlyArray<LogEntry>> = new Map()) {
     for (const [id, entries] of stored) this.#entries.set(id, [...entries])
@@ -24,6 +28,10 @@ export class ContainerLogs {
     else this.#begun.set(key, lines.pop() ?? "")
     const added = this.#append(containerId, at, stream, lines)
     this.#rotate(containerId, bytes_max)
+    while (this.#total > total_max) {
+      const [largest, bytes] = [...this.#bytes].reduce((most, one) => (one[1] > most[1] ? one : most))
+      this.#rotate(largest, bytes - 1)
+    }
     return added
   }
 
@@ -45,10 +53,15 @@ export class ContainerLogs {
     const added = lines.map((line): LogEntry => ({ stream, at, data: line }))
     if (added.length === 0) return added
     const entries = this.#entries.get(containerId) ?? []
-    this.#bytes.set(containerId, (this.#bytes.get(containerId) ?? sizeOf(entries)) + sizeOf(added))
+    this.#count(containerId, (this.#bytes.get(containerId) ?? sizeOf(entries)) + sizeOf(added))
     for (const entry of added) entries.push(entry)
     this.#entries.set(containerId, entries)
     return added
+  }
+
+  #count(containerId: string, bytes: number): void {
+    this.#total += bytes - (this.#bytes.get(containerId) ?? 0)
+    this.#bytes.set(containerId, bytes)
   }
 
   /** A full log loses its oldest quarter at once, so that writing stays cheap. */
@@ -57,7 +70,7 @@ export class ContainerLogs {
     for (let bytes = this.#bytes.get(containerId) ?? 0; bytes > bytes_max; ) {
       const gone = entries.splice(0, Math.ceil(entries.length / 4))
       bytes -= sizeOf(gone)
-      this.#bytes.set(containerId, bytes)
+      this.#count(containerId, bytes)
       this.#dropped.set(containerId, (this.#dropped.get(containerId) ?? 0) + gone.length)
     }
   }
@@ -81,6 +94,7 @@ export class ContainerLogs {
   remove(containerId: string): void {
     this.#entries.delete(containerId)
     this.#dropped.delete(containerId)
+    this.#count(containerId, 0)
     this.#bytes.delete(containerId)
   }
 

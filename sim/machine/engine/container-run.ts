@@ -10,7 +10,7 @@ import type { ExitOutcome, SimulatedContainer } from "./container.ts"
 import { shownCommand } from "./container.ts"
 import { bootKernel, type KernelEnvironment, startProcess } from "./container-kernel.ts"
 import { type HealthProbe, probeOf } from "./health.ts"
-import { type PlainProgram, type Print, plainProgram, serverCommand } from "./program.ts"
+import { type PlainProgram, type Print, plainProgram, serverCommand, withEntrypoint } from "./program.ts"
 
 /** A scheduled event of a running container. It is dropped if the container ends before. */
 export type RuntimeEvent = RunEvent & { readonly id: string; readonly run: number }
@@ -91,7 +91,7 @@ export class ContainerRun {
       write: (stream, data) => print(kernel.now, { stream, data }),
       signal: (group, signal) => kernel.deliverTo(group, signal),
     })
-    const command = Argv.length > 0 ? Argv : this.plain ? undefined : serverCommand(container)
+    const command = Argv.length > 0 ? withEntrypoint(container) : this.plain ? undefined : serverCommand(container)
     const isServer = command === undefined
     const argv = command ?? shownCommand(container)
     if (isServer && Banner && !this.plain) console.descriptors.get(1)?.write(`${Banner}\n`)

@@ -2,7 +2,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import { type AppHost, type Application, type StreamServer, text } from "../applications/application.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
-import { Socket } from "../kernel/socket.ts"
+import { isLoopback, Socket } from "../kernel/socket.ts"
 import { applicationOf, streamServerOf } from "../tools/programs.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
 import type { ContainerRun, RuntimeEvent } from "./container-run.ts"
@@ -28,12 +28,19 @@ interface EngineParts {
 /** Where a connection to a published port seems to come from. */
 const gateway = "172.17.0.1"
 
-/** A program that a user has built, and that cannot run, does not pass for running. */
-const standIn = ({ Base, Name }: SimulatedContainer, program: string | undefined): Application | undefined =>
+/** A program that a user has built, and that cannot run, does not pass for running. Only its container's own health check passes, so that others start. */
+const standIn = (
+  { Base, Name }: SimulatedContainer,
+  program: string | undefined,
+  from: string,
+): Application | undefined =>
   Base === undefined || program === undefined
     ? undefined
     : (_, { hostname }) =>
-        text(`Hostname: ${hostname}\nName: ${Name}\n${program} is not simulated: this page stands for its answer.\n`)
+        text(
+          `${program} is not simulated, so ${Name} (${hostname}) cannot give its answer.\n`,
+          isLoopback(from) ? 200 : 501,
+        )
 
 /** The servers in an engine's containers: at which ports they accept connections, what they answer, and whom they reach. */
 export class ContainerServers {
@@ -61,10 +68,11 @@ export class ContainerServers {
   }
 
   /** What answers in a container, if an application does. */
-  answering(container: SimulatedContainer | undefined): Pick<Server, "answer"> {
+  answering(container: SimulatedContainer | undefined, from = gateway): Pick<Server, "answer"> {
     const { now, runtime } = this.#engine
     const application =
-      container && (applicationOf(baseOf(container)) ?? standIn(container, runtime.kernel(container.Id)?.standsFor))
+      container &&
+      (applicationOf(baseOf(container)) ?? standIn(container, runtime.kernel(container.Id)?.standsFor, from))
     if (container === undefined || application === undefined || !runtime.serves(now(), container.Id)) return {}
     return {
       answer: (request) => {
@@ -88,7 +96,8 @@ export class ContainerServers {
     const protocol = run?.serves(clock()) && streamServerOf(baseOf(container))
     return {
       ...names,
-      ...this.answering(container),
+      ...(container.Settings && !/whoami/.test(baseOf(container)) && { standsFor: baseOf(container) }),
+      ...this.answering(container, from),
       ...(run && protocol && { open: () => this.#open(container, run, protocol) }),
     }
   }

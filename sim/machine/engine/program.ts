@@ -108,3 +108,11 @@ function misconfiguration(container: SimulatedContainer): Refusal | undefined {
   const why = `"${missing}" must be set for htpasswd access controller`
   return missing ? { exitCode: 2, text: `panic: unable to configure authorization (htpasswd): ${why}` } : undefined
 }
+
+/** Its command line, after the entrypoint that only the table of images knows. */
+export function withEntrypoint(container: SimulatedContainer): ReadonlyArray<string> {
+  const { Argv, Defaults, Request } = container
+  const hasOwn = Request.spec.ContainerSpec?.Command?.length || Defaults?.Entrypoint?.length
+  const entrypoint = hasOwn ? undefined : contentsOf(baseOf(container)).entrypoint
+  return entrypoint ? [entrypoint, ...Argv] : Argv
+}

@@ -19,7 +19,8 @@ export interface NetworkSandbox {
 export interface Server {
   readonly hostname: string
   readonly name: string
-
+  /** The image whose server is not simulated, where somebody may expect its real answer. */
+  readonly standsFor?: string
   /** What an application says to a request. */
   readonly answer?: (request: AppRequest) => AppResponse
   /** The client's socket, where a process listens or an application has a protocol of its own. */

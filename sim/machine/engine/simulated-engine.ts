@@ -8,6 +8,7 @@ import { Disks, type StoredFiles } from "../files/disks.ts"
 import type { Folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { type Layer, layerBetween } from "../files/layer.ts"
+import { Quota } from "../files/quota.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import type { HostAccess } from "../kernel/system.ts"
 import { AgentConnection, type CommandDue } from "./agent-connection.ts"
@@ -145,6 +146,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       images: this.#images,
       registries: this.#registries,
       disks: this.#disks,
+      heap: new Quota(512 * 2 ** 20),
       logs: this.#logs,
       readers: new LogReaders(this.#logs),
       outbox: this.#outbox,

@@ -1,6 +1,7 @@
 import type { SimulatedContainer } from "../engine/container.ts"
 import { type Folder, folder } from "./entry.ts"
-import { FileTree } from "./file-tree.ts"
+import { defaultLimits, FileTree } from "./file-tree.ts"
+import { Quota } from "./quota.ts"
 
 /** What is on the disks of a machine: by container, by volume, and the host's own files. */
 export interface StoredFiles {
@@ -9,28 +10,32 @@ export interface StoredFiles {
   readonly host: Folder
 }
 
+/** Bytes that the containers of one engine may write together, to volumes too. */
+const written_max = 256 * 2 ** 20
+
 /** The writable files of an engine. A container or volume has a tree from the moment on that somebody looks at it. */
 export class Disks {
   readonly #imageFiles: (id: string) => Folder
   readonly #containers = new Map<string, FileTree>()
   readonly #volumes = new Map<string, FileTree>()
+  readonly #limits = { ...defaultLimits, quota: new Quota(written_max) }
   /** What bind mounts show. */
   readonly host: FileTree
 
   /** `imageFiles`: the files of an image, by its ID. */
   constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles) {
     this.#imageFiles = imageFiles
-    for (const [id, root] of stored?.containers ?? []) this.#containers.set(id, new FileTree(root))
-    for (const [name, root] of stored?.volumes ?? []) this.#volumes.set(name, new FileTree(root))
-    this.host = new FileTree(stored?.host ?? folder())
+    for (const [id, root] of stored?.containers ?? []) this.#containers.set(id, new FileTree(root, this.#limits))
+    for (const [name, root] of stored?.volumes ?? []) this.#volumes.set(name, new FileTree(root, this.#limits))
+    this.host = new FileTree(stored?.host ?? folder(), this.#limits)
   }
 
   container({ Id, ImageID }: Pick<SimulatedContainer, "Id" | "ImageID">): FileTree {
-    return made(this.#containers, Id, () => this.#imageFiles(ImageID))
+    return this.#made(this.#containers, Id, () => this.#imageFiles(ImageID))
   }
 
   volume(name: string): FileTree {
-    return made(this.#volumes, name, () => folder())
+    return this.#made(this.#volumes, name, () => folder())
   }
 
   /** Puts back what was there, as far as somebody still has it open. */
@@ -41,22 +46,28 @@ export class Disks {
   }
 
   removeContainer(id: string): void {
-    this.#containers.delete(id)
+    this.#remove(this.#containers, id)
   }
 
   removeVolume(name: string): void {
-    this.#volumes.delete(name)
+    this.#remove(this.#volumes, name)
   }
 
   stored(): StoredFiles {
     return { containers: snapshots(this.#containers), volumes: snapshots(this.#volumes), host: this.host.snapshot() }
   }
-}
 
-function made(trees: Map<string, FileTree>, key: string, root: () => Folder): FileTree {
-  const tree = trees.get(key) ?? new FileTree(root())
-  trees.set(key, tree)
-  return tree
+  #made(trees: Map<string, FileTree>, key: string, root: () => Folder): FileTree {
+    const tree = trees.get(key) ?? new FileTree(root(), this.#limits)
+    trees.set(key, tree)
+    return tree
+  }
+
+  #remove(trees: Map<string, FileTree>, key: string): void {
+    const tree = trees.get(key)
+    if (tree) this.#limits.quota.hold(tree, 0)
+    trees.delete(key)
+  }
 }
 
 const snapshots = (trees: ReadonlyMap<string, FileTree>): ReadonlyMap<string, Folder> =>

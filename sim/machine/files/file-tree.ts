@@ -1,15 +1,21 @@
 import type { Instant } from "../../../core/instant.ts"
 import { type Entry, type Folder, folder, partsOf } from "./entry.ts"
 import { SystemError } from "./error.ts"
+import type { Quota } from "./quota.ts"
 
 export interface TreeLimits {
   /** Bytes of all files that are written, above those that were there. */
   readonly bytes: number
   /** Entries that are made. */
   readonly entries: number
+  /** What it shares with other trees. */
+  readonly quota?: Quota
 }
 
-const defaultLimits: TreeLimits = { bytes: 64 * 2 ** 20, entries: 50_000 }
+/** What an entry takes of a quota beside its data. */
+const entry_bytes = 256
+
+export const defaultLimits: TreeLimits = { bytes: 64 * 2 ** 20, entries: 50_000 }
 
 /** A folder that nobody else has: it may be changed in place. */
 interface OwnFolder extends Folder {
@@ -60,9 +66,9 @@ export class FileTree {
     const entries = this.#entries + (before === undefined ? 1 : 0)
     const grows = bytes > this.#bytes || entries > this.#entries
     if (grows && (bytes > this.#limits.bytes || entries > this.#limits.entries)) throw new SystemError("ENOSPC")
-    this.#writable(parts.slice(0, -1), now).entries.set(name, entry)
-    this.#bytes = bytes
-    this.#entries = entries
+    const { entries: siblings } = this.#writable(parts.slice(0, -1), now)
+    if (!this.#count(bytes, entries)) throw new SystemError("ENOSPC")
+    siblings.set(name, entry)
   }
 
   /** Makes the folders above a path, also in the place of what is none. */
@@ -80,8 +86,15 @@ export class FileTree {
     const name = parts.at(-1)
     if (name === undefined || before === undefined) return
     this.#writable(parts.slice(0, -1), now).entries.delete(name)
-    this.#bytes -= sizeOf(before)
-    this.#entries -= 1
+    this.#count(this.#bytes - sizeOf(before), this.#entries - 1)
+  }
+
+  /** False: its quota has no room for that. */
+  #count(bytes: number, entries: number): boolean {
+    if (this.#limits.quota?.hold(this, Math.max(0, bytes + entries * entry_bytes)) === false) return false
+    this.#bytes = bytes
+    this.#entries = entries
+    return true
   }
 
   /** The folder at a path, made this tree's own with all above it. */

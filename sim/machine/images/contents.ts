@@ -3,12 +3,12 @@ import { type Entry, type Folder, file, folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { knownFiles, program, programHeader } from "../files/image-files.ts"
 import { merge } from "../files/layer.ts"
-import { hasUnknownPackages } from "../packages/table.ts"
+import { hasUnknownPackages, installedPackages } from "../packages/table.ts"
 import { type Distribution, distributionOfTag, distributions } from "./distributions.ts"
 import { type ImageRow, imageTable } from "./table.ts"
 
 /** What a container finds in the image of a registry. */
-export interface ImageContents extends Pick<ImageRow, "command"> {
+export interface ImageContents extends Pick<ImageRow, "command" | "entrypoint"> {
   readonly files: Folder
   /** "NAME=value", beneath those of its settings. */
   readonly env: ReadonlyArray<string>
@@ -47,7 +47,7 @@ function makeContents(reference: string): ImageContents {
   const isKnown = listed.distribution !== "unknown"
   const distribution = (isKnown && distributionOfTag(tag)) || distributions[listed.distribution ?? "debian"]
   const variant = distribution === distributions.alpine ? { ...listed, ...listed.alpine } : listed
-  const version = versionOf(tag, listed.version?.[0] ?? "")
+  const version = versionOf(tag, listed.version?.[0] ?? "", wordsOf(listed.releases))
   const [since = 0, dropped] = listed.dropped ?? []
   const isKept = (name: string): boolean => Number.parseInt(version, 10) < since || !dropped?.test(name)
   const row = { ...variant, programs: wordsOf(variant.programs).filter(isKept).join(" ") }
@@ -62,21 +62,28 @@ function makeContents(reference: string): ImageContents {
   ])
   return {
     ...(row.command && { command: row.command }),
-
+    ...(row.entrypoint && { entrypoint: row.entrypoint }),
     files,
     env: [...wordsOf(row.env), ...(row.version ? [`${row.version[1]}=${version}`] : [])],
     mayHaveUsers: (isLoose) => (isLoose ? repository !== row.distribution : !imageTable.has(repository)),
     mayHave: (name, now, isLoose) =>
-      hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && !isLoose && oftenMissing.test(name))),
+      hasUnknownPackages(now) || (row.isOpen === true && !(isKnown && !isLoose && isMissing(row, name, now))),
   }
 }
+
+/** Whether an image that may have any program does not have this one. Node's packages differ in whether they bring npm. */
+const isMissing = ({ lacks, programs }: ImageRow, name: string, files: FileSystem): boolean =>
+  oftenMissing.test(name) ||
+  (wordsOf(lacks).includes(name) && !installedPackages(files).includes("nodejs")) ||
+  wordsOf(programs).some((own) => name.length > 3 && [...own].sort().join() === [...name].sort().join() && own !== name)
 
 const isProgram = (entry: Entry | undefined): boolean => entry?.type === "file" && entry.data === programHeader
 
 /** The version that a tag begins with, in as many parts as the usual one has. */
-function versionOf(tag: string, usual: string): string {
+function versionOf(tag: string, usual: string, others: ReadonlyArray<string> = []): string {
   const [given] = /^\d+(\.\d+)*/.exec(tag) ?? []
-  if (given === undefined || usual.startsWith(`${given}.`)) return usual
+  const known = [usual, ...others].find((one) => given === undefined || one.startsWith(`${given}.`))
+  if (known !== undefined || given === undefined) return known ?? usual
   return usual
     .split(".")
     .map((_, at) => given.split(".")[at] ?? "0")

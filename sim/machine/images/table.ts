@@ -7,12 +7,16 @@ export interface ImageRow {
   readonly distribution?: keyof typeof distributions
   /** Where the tag names none, and the variable that has it. */
   readonly version?: readonly [version: string, variable: string]
+  /** The versions of tags that name only the beginning of one. */
+  readonly releases?: string
   /** In /usr/local/bin, unless they have a path. */
   readonly programs?: string
   /** Those of them that it no longer has from a major version on. */
   readonly dropped?: readonly [major: number, programs: RegExp]
   /** It gets programs in ways that are not simulated, so that whatever is called counts as there. */
   readonly isOpen?: boolean
+  /** Programs that it lacks all the same, until a package brings them. */
+  readonly lacks?: string
   /** Its tags without "slim" or "alpine" have compilers, git, curl and wget. */
   readonly hasBuildTools?: boolean
   /** "name:uid:gid:home:shell"; the end may be left out. */
@@ -24,6 +28,8 @@ export interface ImageRow {
   readonly env?: string
   /** What it runs unless its settings say it. Without it, something stands in that only accepts connections. */
   readonly command?: ReadonlyArray<string>
+  /** What stands before a container's command, where its settings have no entrypoint. */
+  readonly entrypoint?: string
   /** What differs in its Alpine variants. */
   readonly alpine?: ImageRow
 }
@@ -50,6 +56,9 @@ const service = (users: string, programs: string, more: ImageRow = {}): ImageRow
 })
 
 const shell = (distribution: keyof typeof distributions): ImageRow => ({ distribution, command: ["/bin/bash"] })
+
+const distroless = (major: number): ImageRow =>
+  service("nonroot:65532", "/nodejs/bin/node", { entrypoint: "/nodejs/bin/node", env: `NODE_VERSION=${major}.20.0` })
 
 const java = language("java javac jar keytool curl wget", "21.0.9", "JAVA_VERSION", { distribution: "ubuntu" })
 const php = language("php php-fpm apache2-foreground docker-php-ext-install curl", "8.4.15", "PHP_VERSION", {
@@ -86,11 +95,17 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
 
     node: language("node nodejs npm npx yarn corepack", "22.21.1", "NODE_VERSION", {
       hasBuildTools: true,
+      releases: "14.21.3 16.20.2 18.20.8 20.19.6 24.11.1",
+      lacks: "pip pip3",
       users: "node:1000:1000:/home/node:/bin/sh",
       folders: "/home/node",
       files: entrypoint("node"),
     }),
-    python: language("python python3 pip pip3", "3.13.9", "PYTHON_VERSION", { hasBuildTools: true }),
+    python: language("python python3 pip pip3", "3.13.9", "PYTHON_VERSION", {
+      hasBuildTools: true,
+      releases: "3.9.25 3.10.19 3.11.14 3.12.12",
+      lacks: "node npm",
+    }),
     ruby: language("ruby gem bundle rake irb", "3.4.7", "RUBY_VERSION", { hasBuildTools: true }),
     rust: language("cargo rustc rustup", "1.91.1", "RUST_VERSION", { hasBuildTools: true }),
     golang: language("go gofmt", "1.25.4", "GOLANG_VERSION", {
@@ -172,6 +187,18 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     "jenkins/jenkins": service("jenkins:1000:1000:/var/jenkins_home", "java", { folders: "/var/jenkins_home" }),
     "oven/bun": service("bun:1000:1000:/home/bun", "bun", { folders: "/home/bun" }),
     "mcr.microsoft.com/dotnet/aspnet": service("app:1654", "dotnet", { env: "APP_UID=1654" }),
+
+    ...Object.fromEntries(
+      [18, 20, 22, 24].map((major) => [`gcr.io/distroless/nodejs${major}-debian12`, distroless(major)]),
+    ),
+    "curlimages/curl": {
+      distribution: "alpine",
+      programs: "/usr/bin/curl",
+      entrypoint: "/entrypoint.sh",
+      files: {
+        "/entrypoint.sh": '#!/bin/sh\ncase "$1" in curl | sh | sleep | /*) ;; *) set -- curl "$@" ;; esac\nexec "$@"\n',
+      },
+    },
 
     "estesp/hogit": { distribution: "busybox", programs: "/hogit" },
     "progrium/stress": { distribution: "ubuntu", programs: "/usr/bin/stress" },

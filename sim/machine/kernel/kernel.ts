@@ -7,6 +7,7 @@ import type { NetworkSandbox } from "../engine/sandbox.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { programHeader } from "../files/image-files.ts"
+import type { Quota } from "../files/quota.ts"
 import { Process, type Program } from "./process.ts"
 import { defaultAction, signalNumber, signals } from "./signals.ts"
 import { PortTable } from "./socket.ts"
@@ -19,6 +20,8 @@ export interface KernelOptions {
   readonly hostname: string
   /** Bytes that its processes may hold together. */
   readonly memory: number
+  /** As `System` has it. */
+  readonly heap?: Quota
   /** How many CPUs they may use. */
   readonly cpus: number
   readonly pids: number
@@ -87,6 +90,10 @@ export class Kernel implements System<Process> {
 
   get files(): FileSystem {
     return this.#options.files
+  }
+
+  get heap(): Quota | undefined {
+    return this.#options.heap
   }
 
   get random(): Random {
@@ -292,6 +299,7 @@ export class Kernel implements System<Process> {
   exit(process: Process, exitCode: number): void {
     if (process.exitCode !== undefined) return
     this.#processes.delete(process.pid)
+    this.heap?.hold(process, 0)
     this.#endedCpu_ms += process.cpu_ms
     process.ended(exitCode)
     if (process.pid !== 1) return
@@ -303,7 +311,10 @@ export class Kernel implements System<Process> {
   halt(): void {
     const processes = [...this.#processes.values()]
     this.#processes.clear()
-    for (const process of processes) process.ended(128 + signals.KILL)
+    for (const process of processes) {
+      this.heap?.hold(process, 0)
+      process.ended(128 + signals.KILL)
+    }
     this.#ready.clear()
     this.#listening.clear()
   }

@@ -3,6 +3,7 @@ import type { Ulimit } from "../../../core/model/container-spec.ts"
 import type { Random } from "../../../core/random.ts"
 import type { NetworkSandbox } from "../engine/sandbox.ts"
 import type { FileSystem, User } from "../files/file-system.ts"
+import type { Quota } from "../files/quota.ts"
 import type { OpenFile } from "./open-file.ts"
 import type { PortTable } from "./socket.ts"
 
@@ -36,6 +37,8 @@ export interface System<P> {
   readonly cpus: number
   readonly memory: number
   readonly memoryLimit: number
+  /** What the interpreters of all containers of its host may hold together. */
+  readonly heap: Quota | undefined
   readonly processes: ReadonlyArray<P>
   /** False: the real container may have files that this one lacks, so that a missing script is nobody's mistake. */
   readonly hasAllFiles: boolean

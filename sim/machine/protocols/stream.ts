@@ -10,10 +10,11 @@ export const serverOf = (connection: Connection): Server | undefined =>
 export function respond(server: Server | undefined, request: AppRequest): AppResponse {
   if (server === undefined) return { status: 200, body: "" }
   if (server.answer) return server.answer(request)
+  const note = server.standsFor ? `${server.standsFor} is not simulated: this page stands for its answer.\n` : ""
   return {
     status: 200,
     headers: { "Content-Type": "text/plain" },
-    body: `Hostname: ${server.hostname}\nName: ${server.name}\n`,
+    body: `${note}Hostname: ${server.hostname}\nName: ${server.name}\n`,
   }
 }
 

@@ -20,6 +20,8 @@ export interface Interpreter {
 
 /** Bytes that one program may hold, however much its container may. */
 export const heap_max = 128 * 2 ** 20
+/** What an interpreter takes beside its heap. */
+const instance_bytes = 2 * 2 ** 20
 /** Simulated time for a slice of fuel: about what it takes. */
 const slice_ms = 4
 
@@ -38,10 +40,14 @@ export function* interpret(
   let interpreter: Interpreter | undefined
   function* checkMemory(): Run<void> {
     process.memory = interpreter?.memory ?? 0
-    // One that comes to our own bound is taken to want all that its container may have.
-    if (kernel.memory <= kernel.memoryLimit && process.memory <= heap_max) return
-    if (kernel.memory <= kernel.memoryLimit)
-      process.descriptors.get(2)?.write(`${process.name}: a simulated program may hold ${heap_max / 2 ** 20} MB\n`)
+    // One that comes to a bound of ours is taken to want all that its container may have.
+    const bound =
+      process.memory > heap_max
+        ? `a simulated program may hold ${heap_max / 2 ** 20} MB`
+        : kernel.heap?.hold(process, process.memory + instance_bytes) === false &&
+          `the programs of a simulated host may hold ${kernel.heap.limit / 2 ** 20} MB together`
+    if (kernel.memory <= kernel.memoryLimit && !bound) return
+    if (kernel.memory <= kernel.memoryLimit) process.descriptors.get(2)?.write(`${process.name}: ${bound}\n`)
     kernel.outOfMemory(process)
     yield undefined
   }

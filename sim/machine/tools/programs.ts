@@ -72,18 +72,24 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   if (told) return yield* told
   let first = process
   while (first.parent) first = first.parent
-  const isOwn = !ends && first.pid === 1 && !args.some(isQuestion) && !shortLived.test(name)
+  const isOwn = !ends && first.pid === 1 && !args.some(isQuestion) && !shortLived.test([name, ...args].join(" "))
   if (isOwn && servers.has(name)) return yield* server(process, args)
   yield* complain(process, `not simulated: ${isOwn ? "it runs until it is stopped" : "its work counts as done"}`)
   if (isOwn) process.kernel.standsFor = name
   return isOwn ? yield* server(process, args) : 0
 }
 
-/** Tools that entrypoints call on their way. */
-const shortLived = /^(git|jq|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg.*|update-.*)$/
+/** Command lines that are no servers: tools that entrypoints call on their way, compilers, and scripts of one line. */
+const shortLived =
+  /^(git|jq|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|tree|gcc|javac|tsc|(go|cargo|dotnet) (build|test)|(ruby|perl) -e|php -r)( |$)/
 
 /** Keys and certificates are files that say that they are none, so that what needs them finds them. */
 const openssl: Program = function* (process, args) {
+  const [, encoding, length] = /^rand -(hex|base64) (\d{1,4})$/.exec(args.join(" ")) ?? []
+  if (encoding === "hex" || encoding === "base64") {
+    const bytes = Buffer.from(Array.from({ length: Number(length) }, () => process.kernel.random.uint32()))
+    return yield* echo(process, [bytes.toString(encoding)])
+  }
   for (const [at, path] of args.entries())
     if (/^-(key)?out$/.test(args[at - 1] ?? "")) process.open(path, "write").write("not simulated\n")
   return yield* unsimulated(process, args)

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest"
+import { ContainerLogs } from "../../../sim/machine/engine/container-logs.ts"
 import { ByHand } from "./by-hand.ts"
 
 test("ping goes on until ctrl-C, and then sums up", () => {
@@ -67,4 +68,47 @@ test("a stop ends a loop of restarts, and a kill begins none", () => {
   host.send({ op: "kill", containerId: "killed", signal: "SIGKILL" })
   host.pass(600_000)
   expect(["loop", "killed"].map((name) => host.state(name)?.Status)).toEqual(["exited", "exited"])
+})
+
+test("the containers of a host share its disk, and get back what a removed one had", () => {
+  const host = new ByHand()
+  const fill = "head -c 1000000 /dev/zero > /0; for i in $(seq 59); do cp /0 /$i || break; done 2>&1"
+  const outputs = ["c1", "c2", "c3", "c4", "c5"].map((name) =>
+    host.up(name, "alpine", { Cmd: ["sleep", "inf"] }).sh(name, fill),
+  )
+  expect(outputs.map((output) => output.includes("No space left on device"))).toEqual([
+    false,
+    false,
+    false,
+    false,
+    true,
+  ])
+  host.send({ op: "kill", containerId: "c1", signal: "SIGKILL" })
+  host.pass(1_000)
+  host.send({ op: "remove", containerId: "c1", volumes: true })
+  host.pass(1_000)
+  expect(host.sh("c5", fill)).toBe("")
+})
+
+test("the programs of a host share its memory, and one that has ended gives its part back", () => {
+  const Cmd = ["node", "-e", "globalThis.held = new ArrayBuffer(110e6); setInterval(() => {}, 1e6)"]
+  const host = new ByHand()
+  for (const name of ["c1", "c2", "c3", "c4", "c5"]) host.up(name, "node", { Cmd })
+  expect(host.state("c4")?.Status).toBe("running")
+  expect(host.state("c5")).toMatchObject({ ExitCode: 137, OOMKilled: true })
+  expect(host.log("c5")).toContain("may hold 512 MB together")
+  host.send({ op: "kill", containerId: "c1", signal: "SIGKILL" })
+  host.pass(1_000)
+  expect(host.up("c6", "node", { Cmd }).state("c6")?.Status).toBe("running")
+})
+
+test("when the logs of a host are full together, the largest loses lines and a small one none", () => {
+  const logs = new ContainerLogs()
+  const write = (id: string, data: string) => logs.add(id, 0, { stream: "stdout", data }, 10 * 2 ** 20)
+  const [names, line] = [[..."abcdefgh"], `${"x".repeat(9_999)}\n`]
+  write("small", "kept\n")
+  for (const name of names) write(name, line.repeat(900))
+  const lines = names.reduce((sum, name) => sum + logs.read(name, undefined, undefined).length, 0)
+  expect((lines * line.length) / 2 ** 20).toSatisfy((size: number) => size > 40 && size < 48)
+  expect(logs.read("small", undefined, undefined)).toHaveLength(1)
 })
