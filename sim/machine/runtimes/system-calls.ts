@@ -32,7 +32,7 @@ export class SystemCalls {
   readonly #calls: ReadonlyMap<string, SystemCall>
   /** Sockets and pipes. Numbers are not used twice. */
   readonly #files = new Map<number, OpenFile>()
-  #lastDescriptor = 2
+  #lastDescriptor = 16
 
   constructor(process: Process, setup: object) {
     this.#process = process
@@ -92,7 +92,7 @@ export class SystemCalls {
     }
   }
 
-  /** Each standard stream is "pipe", "ignore" or inherited. Returns the child's ID and the parent's ends of the pipes. */
+  /** Each stream is "pipe", "ignore" or inherited; the child reads the first and the fourth. Returns the child's ID and the parent's ends of the pipes. */
   #spawn([argv, env, directory, streams]: ReadonlyArray<unknown>): unknown {
     const process = this.#process
     const words = (list: unknown) => listOf(list).map((word) => bytesOf(String(word)))
@@ -109,8 +109,9 @@ export class SystemCalls {
         if (kind === "ignore") child.setDescriptor(fd, new DeviceFile("null", () => 0))
         if (kind !== "pipe") return null
         const { reader, writer } = makePipe()
-        child.setDescriptor(fd, fd === 0 ? reader : writer)
-        return this.#add(fd === 0 ? writer : reader)
+        const reads = fd === 0 || fd === 3
+        child.setDescriptor(fd, reads ? reader : writer)
+        return this.#add(reads ? writer : reader)
       })
       return [child.pid, ...ends]
     } finally {
@@ -124,11 +125,14 @@ export class SystemCalls {
     return {
       interfaces: addresses,
       resolve: ([name]) => this.#resolve(String(name)),
-      listen: ([port, given]) => {
+      /** The workers of a cluster share a port. */
+      listen: ([port, given, isShared]) => {
         const [address = ""] = this.#resolve(String(given))
         if (address !== "0.0.0.0" && !isLoopback(address) && !addresses().some((own) => own.startsWith(`${address}/`)))
           throw new SystemError("EADDRNOTAVAIL")
-        const listener = process.kernel.ports.bind(Number(port) & 0xffff, address)
+        const { ports } = process.kernel
+        const listener =
+          (isShared ? ports.find(Number(port), address) : undefined) ?? ports.bind(Number(port) & 0xffff, address)
         return [this.#add(listener), listener.port, address]
       },
       accept: ([fd]) => {

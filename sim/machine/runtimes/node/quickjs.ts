@@ -117,7 +117,7 @@ export class QuickJs implements Interpreter {
     }
   }
 
-  /** `host("jobs")`, `host("bytecode", bytes)`, `host("script", source, file)`, or `host(systemCall, data)`. */
+  /** `host("jobs")`, `host("bytecode", bytes)`, `host("script" or "module", source, file)`, or `host(systemCall, data)`. */
   *#hostCall([first = 0, second, third]: ReadonlyArray<number>): Run<number> {
     const c = this.#c
     const request = this.#text(first)
@@ -129,18 +129,24 @@ export class QuickJs implements Interpreter {
       }
       return c.qjs_get_undefined()
     }
-    if (request === "bytecode" || request === "script")
-      return yield* this.#evaluate(data, third === undefined ? undefined : this.#bytes(third))
+    if (request === "bytecode" || request === "script" || request === "module")
+      return yield* this.#evaluate(data, third === undefined ? undefined : this.#bytes(third), request === "module")
     const result = yield* this.#host.systemCall(request, data)
     this.#vm.charge(costOf(request, data, result))
     return this.#value(result)
   }
 
   /** Source with the name of its file, or bytecode. */
-  *#evaluate(code: Uint8Array, file?: Uint8Array): Run<number> {
+  *#evaluate(code: Uint8Array, file?: Uint8Array, isModule = false): Run<number> {
     const c = this.#c
     const [at, name] = [this.#put(code), file ? this.#put(file) : 0]
-    const result = yield* this.#vm.call(file ? c.qjs_eval : c.qjs_eval_bytecode, at, code.length, name, 0)
+    const result = yield* this.#vm.call(
+      file ? c.qjs_eval : c.qjs_eval_bytecode,
+      at,
+      code.length,
+      name,
+      Number(isModule),
+    )
     c.wasm_free(at)
     c.wasm_free(name)
     return result

@@ -24,6 +24,9 @@ function bundled(name: string, range: string): Package | undefined {
   return { manifest, files: Object.entries(files).map(([path, data]) => [path, file(data)]) }
 }
 
+/** Its stand-in is taken even where the real one is at hand. */
+const isTooSlow = (name: string): boolean => name === "bcryptjs"
+
 export interface Installation {
   /** Version ranges by name. */
   readonly wanted: ReadonlyMap<string, string>
@@ -43,7 +46,7 @@ export function* install(process: Process, { wanted, project, modules, commands 
     const present = readManifest(files, `${modules}/${name}`)
     if (isBuiltIn(name)) installFile(files, `${commands}/${name}`, programHeader, 0o755)
     else if (isTool(name)) tools.push(name)
-    else if (!(present && bestVersion([present.version], range)) && !resolver.add(name)) {
+    else if (!(present && bestVersion([present.version], range)) && (isTooSlow(name) || !resolver.add(name))) {
       const own = bundled(name, range)
       if (own === undefined) missing.push(name)
       else {

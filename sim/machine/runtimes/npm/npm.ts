@@ -151,6 +151,19 @@ function* installCommand(process: Process, { options, operands }: CommandLine, i
   return 0
 }
 
+/** `npm ls`: the project's own dependencies. */
+function* listPackages(process: Process): Run<number> {
+  const { files, directory } = process
+  const { name, version, dependencies = [], devDependencies = [] } = readManifest(files, directory) ?? {}
+  const lines = [...new Map([...dependencies, ...devDependencies])].map(([one, range]) => {
+    const found = readManifest(files, `${directory}/node_modules/${one}`)
+    return found ? `+-- ${one}@${found.version}` : `+-- UNMET DEPENDENCY ${one}@${range}`
+  })
+  const title = name ? `${name}@${version} ${directory}` : directory
+  yield* process.write(`${[title, ...(lines.length > 0 ? lines : ["`-- (empty)"])].join("\n")}\n\n`)
+  return 0
+}
+
 function changeManifest(process: Process, change: (json: Readonly<Record<string, unknown>>) => object): void {
   const path = process.path("package.json")
   process.files.write(path, `${JSON.stringify(change(parseJson(textAt(process.files, path)) ?? {}), undefined, 2)}\n`)
@@ -193,7 +206,13 @@ export const npm: Program = function* (process, args) {
     if (/^run(-script)?$/.test(command)) return yield* run(process, line)
     const isScript =
       /^(start|test|stop)$/.test(command) || (name !== "npm" && readManifest(files, project)?.scripts.has(command))
-    return yield* isScript ? run(process, { options, operands }) : kernel.unsimulated(process, args)
+    if (isScript) return yield* run(process, { options, operands })
+    if (/^(ls|list)$/.test(command)) return yield* listPackages(process)
+    if (name !== "npm") return yield* kernel.unsimulated(process, args)
+    const isKnown = !readManifest(files, project)?.scripts.has(command)
+    const hint = `Unknown command: "${command}"\n\nDid you mean this?\n  npm run ${command}\n`
+    yield* process.write(isKnown ? `npm: not simulated: the command ${command}\n` : hint, 2)
+    return isKnown ? 0 : 1
   } catch (error) {
     if (!(error instanceof SystemError)) throw error
     return yield* fail(

@@ -28,7 +28,7 @@ export const bestVersion = (versions: Iterable<string>, range: string): string |
   maxSatisfying([...versions], range === "latest" ? "*" : range)
 
 /** What no program reads. */
-const isBallast = (path: string): boolean => /\.(d\.[cm]?ts|map|md)$/.test(path)
+const isBallast = (path: string): boolean => /\.([cm]?ts|map|md)$/.test(path)
 
 /** Lays packages out in node_modules: each at the top if its name is free there, else below the one that needs it. */
 export class Resolver {
@@ -82,13 +82,13 @@ export class Resolver {
   #unpack(key: string, read: () => Uint8Array): Package | undefined {
     try {
       const tarball = read()
-      const files = unpack(gunzipSync(tarball, { maxOutputLength: unpacked_max - this.#bytes })).flatMap(
-        ([path, entry]) =>
-          entry.type === "file" && !isBallast(path) ? [[path.replace(/^[^/]*\//, ""), entry] as const] : [],
+      const files = unpack(gunzipSync(tarball, { maxOutputLength: unpacked_max })).flatMap(([path, entry]) =>
+        entry.type === "file" && !isBallast(path) ? [[path.replace(/^[^/]*\//, ""), entry] as const] : [],
       )
       const manifest = parseManifest(new Map(files).get("package.json")?.data ?? "")
       if (manifest === undefined || files.some(([path]) => path === "binding.gyp")) return undefined
       for (const [, { data }] of files) this.#bytes += data.length
+      if (this.#bytes > unpacked_max) return undefined
       this.tarballs.set(key, tarball)
       return { manifest, files }
     } catch {

@@ -27,7 +27,11 @@ export const sitePackages = (process: Process): ReadonlyArray<string> =>
 const needs: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
   ["flask", ["jinja2", "markupsafe"]],
   ["jinja2", ["markupsafe"]],
+  ["mysql", ["pymysql"]],
 ])
+/** The module that a distribution brings. */
+const moduleOf = (name: string): string =>
+  name.replaceAll("-", "_").replace(/^python_|_binary$|(?<=^mysql)_connector(_python)?$/, "")
 const commands = ["flask", "gunicorn"]
 /** What only pip itself or the real Flask would use. */
 const unneeded = /^(pip|setuptools|wheel|werkzeug|itsdangerous|blinker)$/
@@ -43,7 +47,8 @@ const requirementsOf = (text: string): ReadonlyArray<string> =>
 export const pip: Program = function* (process, args) {
   const { files, kernel } = process
   const { options, operands } = parseOptions(args, [
-    ..."rctife",
+    ..."rctifew",
+    "wheel-dir",
     "requirement",
     "target",
     "prefix",
@@ -60,22 +65,40 @@ export const pip: Program = function* (process, args) {
   }
   const list = options.get("r") ?? options.get("requirement")
   const isAbsent = list !== undefined && files.find(process.path(list)) === undefined
-  if (command !== "install" || (isAbsent && !kernel.hasAllFiles)) return yield* kernel.unsimulated(process, args)
+  if (command === "list" || command === "freeze") {
+    const sites = sitePackages(process).filter((site) => files.find(site))
+    for (const [name] of sites.flatMap((site) => files.list(site)))
+      if (name.endsWith(".py"))
+        yield* process.write(`${name.slice(0, -3)}${command === "list" ? " " : "=="}0+stand.in\n`)
+    return 0
+  }
+  if ((command !== "install" && command !== "wheel") || (isAbsent && !kernel.hasAllFiles))
+    return yield* kernel.unsimulated(process, args)
   if (isAbsent) {
     yield* process.write(`ERROR: Could not open requirements file: [Errno 2] No such file or directory: '${list}'\n`, 2)
     return 1
   }
-  const wanted = [textAt(files, process.path(list ?? "")), ...named]
+  const wanted = [
+    textAt(files, process.path(list ?? "")),
+    ...named.map((word) => /(\w+)-[^/]*\.whl$/.exec(word)?.[1] ?? word),
+  ]
     .flatMap(requirementsOf)
     .map((name) => name.toLowerCase())
+  if (command === "wheel") {
+    const folder = process.path(options.get("w") ?? options.get("wheel-dir") ?? ".")
+    for (const name of wanted)
+      installFile(files, `${folder}/${name.replaceAll("-", "_")}-0-py3-none-any.whl`, "not simulated\n")
+    yield* process.write("pip: wheels are not simulated: these files only tell their names to pip install\n", 2)
+    return 0
+  }
   const modules = new Set(
-    wanted.filter((name) => !unneeded.test(name)).flatMap((name) => [name, ...(needs.get(name) ?? [])]),
+    wanted.filter((name) => !unneeded.test(name)).flatMap((name) => [name, ...(needs.get(moduleOf(name)) ?? [])]),
   )
   const prefix =
     options.get("prefix") ??
     (options.has("user") || !files.may(prefixOf(process), 2) ? userPrefix(process) : prefixOf(process))
   const site = process.path(options.get("t") ?? options.get("target") ?? siteOf(process, prefix))
-  const fileOf = (name: string) => `${name.replace(/^python-/, "").replaceAll("-", "_")}.py`
+  const fileOf = (name: string) => `${moduleOf(name)}.py`
   const had = [...modules].filter((name) => assetIndex().names.includes(`pip/${fileOf(name)}`))
   const missing = [...modules].filter((name) => !had.includes(name))
   const interpreter = files.find(`${prefix}/bin/activate`) ? `${prefix}/bin/python` : "/usr/bin/env python3"

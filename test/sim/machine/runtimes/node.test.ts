@@ -109,6 +109,8 @@ test("programs on two hosts talk the same way for the same seed, and not during 
   expect(chatter("one").heard()).toBe(first)
   expect(chatter("two").heard()).not.toContain(first.split(" ")[1])
   cluster.cut("worker1", "worker2")
+  // What was under way arrives.
+  cluster.run(100)
   const before = heard()
   cluster.run(5_000)
   expect(heard()).toBe(before)

@@ -152,3 +152,36 @@ test("Python serves a folder, and says which packages it lacks", () => {
     /NOT installed.*numpy\nTraceback.*ModuleNotFoundError: No module named 'numpy'\nnote: the simulation could not install numpy\n1\n/s,
   )
 })
+
+test("bcrypt hashes and compares without native code", () => {
+  const script =
+    'const b = require("bcrypt"); b.hash("a", 10).then(async (hash) => console.log(await b.compare("a", hash), b.compareSync("b", hash)))'
+  expect(new ByHand().up("app", "node", idle).sh("app", `npm i bcrypt > /dev/null 2>&1; node -e '${script}'`)).toBe(
+    "true false\n",
+  )
+})
+
+test("Flask keeps a signed session, flashes once, and reads its .env", () => {
+  const engine = project("python", "pip install flask flask-cors python-dotenv && flask run", {
+    ".env": "KEY='a b' ",
+    "app.py": `import os
+from dotenv import load_dotenv
+from flask import Flask, flash, render_template_string, session
+from flask_cors import CORS
+load_dotenv()
+site = Flask(__name__)
+site.secret_key = os.environ["KEY"]
+CORS(site)
+@site.route("/")
+def count():
+    session["n"] = session.get("n", 0) + 1
+    flash("visit")
+    return render_template_string("{% with all = get_flashed_messages() %}{{ all|join }}{% endwith %} {{ session.n }}")
+`,
+  })
+  const first = engine.sh("app", "curl -si localhost:5000")
+  const [cookie = ""] = /session=[^;]*/.exec(first) ?? []
+  expect(first).toContain("Access-Control-Allow-Origin: *")
+  expect(engine.sh("app", `curl -s -H 'Cookie: ${cookie}' localhost:5000`)).toBe("visit 2")
+  expect(engine.sh("app", `curl -s -H 'Cookie: ${cookie}0' localhost:5000`)).toBe("visit 1")
+})

@@ -2,7 +2,7 @@ const EventEmitter = require("node:events")
 const { Socket } = require("node:net")
 const { promisify } = require("node:util")
 const { Handle, children } = require("internal/loop")
-const { call, notSimulated, send, setup, systemError } = require("internal/system")
+const { call, send, setup, systemError } = require("internal/system")
 
 /** `(file, args, options, callback)`, of which all but the first may be left out. */
 const commandOf = ([file, ...more], defaults) => ({
@@ -12,9 +12,10 @@ const commandOf = ([file, ...more], defaults) => ({
   callback: more.find((one) => typeof one === "function"),
 })
 
-function start({ words, shell, env = process.env, cwd, stdio }) {
+function start({ words, shell, env = process.env, cwd, stdio, hasChannel }) {
   const argv = shell ? [shell === true ? "/bin/sh" : shell, "-c", words.join(" ")] : words
   const streams = [0, 1, 2].map((fd) => String((Array.isArray(stdio) ? stdio[fd] : stdio) ?? "pipe"))
+  if (hasChannel) streams.push("pipe", "pipe")
   try {
     return call("spawn", argv, Object.entries(env), cwd, streams)
   } catch ({ code }) {
@@ -38,6 +39,7 @@ class ChildProcess extends EventEmitter {
     try {
       const [pid, ...ends] = start(command)
       this.pid = pid
+      if (command.hasChannel) require("internal/channel")(this, ends.pop(), ends.pop())
       this.stdio = ends.map((fd, at) => fd && new Socket({ fd, readable: at > 0, writable: at === 0 }))
       children.set(pid, this.#handle)
       if (command.timeout) setTimeout(() => this.kill(), command.timeout).unref()
@@ -127,8 +129,12 @@ module.exports = {
       return { error, status: null }
     }
   },
-  fork() {
-    throw notSimulated("child_process.fork")
+  fork(...args) {
+    const { words, env = process.env, silent, ...more } = commandOf(args)
+    return new ChildProcess({
+      ...{ stdio: silent ? "pipe" : "inherit", ...more, hasChannel: true },
+      ...{ words: [process.argv0, ...words.map(String)], env: { ...env, NODE_CHANNEL_FD: "3" } },
+    })
   },
 }
 for (const run of [module.exports.exec, module.exports.execFile])

@@ -55,14 +55,15 @@ class Hash extends Transform {
 
 /** RFC 8018 */
 function pbkdf2Sync(password, salt, iterations, length, digest) {
-  const hmac = hmacOf(algorithmOf(digest), password)
+  const [name, secret] = [algorithmOf(digest), bufferOf(password)]
   let key = Buffer.alloc(0)
   for (let index = 1; key.length < length; index++) {
-    let last = hmac(Buffer.concat([bufferOf(salt), Buffer.from([0, 0, index >> 8, index])]))
-    const block = last
-    for (let round = 1; round < iterations; round++) {
-      last = hmac(last)
-      for (let at = 0; at < last.length; at++) block[at] ^= last[at]
+    let last = Buffer.concat([bufferOf(salt), Buffer.from([0, 0, index >> 8, index])])
+    let block
+    for (let left = iterations; left > 0; left -= 32) {
+      const both = send(Buffer.concat([secret, last]), "keyRounds", name, secret.length, left)
+      last = both.subarray(both.length / 2)
+      block = both.slice(0, last.length).map((byte, at) => byte ^ (block?.[at] ?? 0))
     }
     key = Buffer.concat([key, block])
   }
@@ -85,7 +86,17 @@ function randomUUID() {
 }
 
 const createHash = (name) => new Hash(digestOf.bind(null, algorithmOf(name)))
-const subtle = { digest: async (name, data) => createHash(name).update(data).digest().buffer }
+/** Keys are raw secrets, for HMAC and PBKDF2. */
+const subtle = {
+  digest: async (name, data) => createHash(name).update(data).digest().buffer,
+  async importKey(format, data, algorithm) {
+    if (format !== "raw") throw notSimulated(`a key in the format ${format}`)
+    return { type: "secret", algorithm, secret: Buffer.from(bufferOf(data)) }
+  },
+  sign: async (_, { algorithm, secret }, data) => hmacOf(algorithmOf(algorithm.hash), secret)(bufferOf(data)).buffer,
+  deriveBits: async ({ salt, iterations, hash }, { secret }, bits) =>
+    new Uint8Array(pbkdf2Sync(secret, salt, iterations, bits / 8, hash)).buffer,
+}
 const webcrypto = { randomUUID, subtle, getRandomValues: (array) => randomFillSync(array) }
 
 module.exports = {

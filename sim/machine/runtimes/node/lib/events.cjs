@@ -2,6 +2,11 @@ const EventEmitter = require("events/")
 
 module.exports = Object.assign(EventEmitter, {
   errorMonitor: Symbol("events.errorMonitor"),
+  getEventListeners: (emitter, name) => emitter.listeners?.(name) ?? [],
+  addAbortListener(signal, listener) {
+    signal.addEventListener("abort", listener, { once: true })
+    return { [Symbol.dispose]: () => signal.removeEventListener("abort", listener) }
+  },
   setMaxListeners(count, ...emitters) {
     for (const emitter of emitters) emitter.setMaxListeners?.(count)
   },

@@ -196,7 +196,10 @@ class ReadStream extends fileStream(Readable, "r") {
 }
 
 class WriteStream extends fileStream(Writable, "w") {
+  bytesWritten = 0
+
   _write(chunk, _, done) {
+    this.bytesWritten += chunk.length
     fs.write(this.fd, chunk, done)
   }
 }

@@ -53,7 +53,10 @@ function serve(server, socket) {
   const listeners = Object.entries({
     error() {},
     end: () => socket.end(),
-    close: closeResponse,
+    close() {
+      socket._httpMessage?.req.destroy()
+      closeResponse()
+    },
     drain: () => socket._httpMessage?.emit("drain"),
     timeout: () => socket._httpMessage?.emit("timeout", socket) || server.emit("timeout", socket) || socket.destroy(),
   })

@@ -93,8 +93,12 @@ class Module {
     if (Module.isBuiltin(name)) return builtin(name)
     const file = Module._resolveFilename(name, parent)
     if (Module._cache[file]) return Module._cache[file].exports
-    if (Module.isEsm(file, false))
-      throw nodeError("ERR_REQUIRE_ESM", `require() of ES Module ${file} is not simulated: use import`)
+    if (Module.isEsm(file, false)) {
+      const [major, minor] = setup.version.split(".").map(Number)
+      if (minor >= ({ 20: 19, 22: 12 }[major] ?? (major > 22 ? 0 : Infinity)))
+        return builtin("internal/esm").requireEsm(file)
+      throw nodeError("ERR_REQUIRE_ESM", `require() of ES Module ${file} from ${parent?.filename} not supported.`)
+    }
     if (file.endsWith(".ts") && !Module._extensions[".ts"]) throw notSimulated("TypeScript without a compiler")
     const module = new Module(file, parent)
     if (isMain) process.mainModule = Object.assign(module, { id: "." })

@@ -1,7 +1,7 @@
 const EventEmitter = require("node:events")
 const { Duplex } = require("node:stream")
 const { Handle, readers, writers } = require("internal/loop")
-const { call, callable, nodeError, notSimulated, send, systemError } = require("internal/system")
+const { call, callable, nodeError, notSimulated, send, setup, systemError } = require("internal/system")
 const { bufferOf } = require("internal/web")
 
 /** `(options)`, `(port, host)` or `(path)`, each with a callback or without. */
@@ -16,7 +16,11 @@ function addressOf(args) {
         : { port: first, host: typeof second === "string" ? second : undefined }
   const port = Number(options.port ?? 0)
   if (port !== (port & 0xffff))
-    throw nodeError("ERR_SOCKET_BAD_PORT", `Port should be >= 0 and < 65536. Received ${options.port}.`, RangeError)
+    throw nodeError(
+      "ERR_SOCKET_BAD_PORT",
+      `options.port should be >= 0 and < 65536. Received type ${typeof options.port} (${options.port}).`,
+      RangeError,
+    )
   return { ...options, port, callback: args.find((arg) => typeof arg === "function") }
 }
 
@@ -33,7 +37,17 @@ class Socket extends Duplex {
   bytesWritten = 0
 
   constructor({ fd, allowHalfOpen = false, readable, writable, signal } = {}) {
-    super({ allowHalfOpen, readable, writable, signal })
+    super({ allowHalfOpen, readable, writable })
+    const abort = () =>
+      this.destroy(
+        Object.assign(nodeError("ABORT_ERR", "The operation was aborted"), {
+          name: "AbortError",
+          cause: signal.reason,
+        }),
+      )
+    if (signal?.aborted) process.nextTick(abort)
+    signal?.addEventListener("abort", abort)
+    if (signal) this.once("close", () => signal.removeEventListener("abort", abort))
     this.#fd = fd
     // Standard input keeps a process alive only while it is read.
     if (fd === 0) this.on("pause", () => this.unref()).on("resume", () => this.ref())
@@ -161,7 +175,7 @@ class Server extends EventEmitter {
     if (callback) this.once("listening", callback)
     const address = host || "::"
     try {
-      const [fd, bound, resolved] = call("listen", port, address)
+      const [fd, bound, resolved] = call("listen", port, address, setup.isWorker)
       this.#fd = fd
       this.#address =
         address === "::" ? { address, family: "IPv6", port: bound } : { address: resolved, family: "IPv4", port: bound }

@@ -1,5 +1,5 @@
 const EventEmitter = require("node:events")
-const { now, ticks } = require("internal/loop")
+const { now, ticks, timers } = require("internal/loop")
 const { builtin } = require("internal/host")
 const { call, defineLazy, notSimulated, setup } = require("internal/system")
 
@@ -63,6 +63,7 @@ Object.assign(process, {
     const variables = builtin("packages/dotenv").parse(builtin("fs").readFileSync(path))
     for (const [name, value] of Object.entries(variables)) process.env[name] ??= value
   },
+  getActiveResourcesInfo: () => timers.map(() => "Timeout"),
   getBuiltinModule: builtin,
   binding(name) {
     throw notSimulated(`process.binding("${name}")`)

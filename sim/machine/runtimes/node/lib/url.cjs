@@ -26,13 +26,13 @@ class URLSearchParams {
     return this.#pairs.length
   }
   get(name) {
-    return this.getAll(name)[0] ?? null
+    return this.#pairs.find(([key]) => key === name)?.[1] ?? null
   }
   getAll(name) {
     return this.#pairs.flatMap(([key, value]) => (key === name ? value : []))
   }
   has(name) {
-    return this.get(name) !== null
+    return this.#pairs.some(([key]) => key === name)
   }
   append(name, value) {
     this.#pairs = [...this.#pairs, [String(name), String(value)]]
@@ -52,13 +52,13 @@ class URLSearchParams {
     return this.#pairs.values()
   }
   keys() {
-    return this.entries().map(([name]) => name)
+    return this.#pairs.values().map(([name]) => name)
   }
   values() {
-    return this.entries().map(([, value]) => value)
+    return this.#pairs.values().map(([, value]) => value)
   }
   forEach(visit) {
-    for (const [name, value] of this) visit(value, name, this)
+    for (const [name, value] of this.#pairs) visit(value, name, this)
   }
   toString() {
     return this.#pairs.map((pair) => pair.map(encode).join("=")).join("&")

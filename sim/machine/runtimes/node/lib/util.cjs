@@ -12,6 +12,7 @@ const types = {
   isArrayBufferView: ArrayBuffer.isView,
   isAnyArrayBuffer: (value) => tagOf(value).endsWith("ArrayBuffer"),
   isTypedArray: (value) => ArrayBuffer.isView(value) && tagOf(value) !== "DataView",
+  isBoxedPrimitive: (value) => Object(value) === value && /^(Number|String|Boolean|BigInt|Symbol)$/.test(tagOf(value)),
   isProxy: () => false,
 }
 
@@ -62,6 +63,7 @@ module.exports = {
         (error) => process.nextTick(callback, error),
       )
     },
+  parseArgs: (config) => require("internal/parse-args")(config),
   deprecate: (original) => original,
   debuglog: () => () => {},
   styleText: (_, text) => text,

@@ -29,7 +29,9 @@ class Zlib extends Transform {
   _flush(done) {
     this.#convert(Buffer.concat(this.#parts), done)
   }
-  flush() {}
+  flush(kind, done = kind) {
+    if (typeof done === "function") process.nextTick(done)
+  }
   close() {
     this.destroy()
   }

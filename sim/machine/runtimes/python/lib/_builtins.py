@@ -44,6 +44,7 @@ str_methods = dict(
     ljust=lambda text, width, fill=" ": text + fill * (width - len(text)),
     rjust=lambda text, width, fill=" ": fill * (width - len(text)) + text,
     isalnum=lambda text: text != "" and all(c.isalpha() or c.isdigit() for c in text),
+    swapcase=lambda text: "".join(c.lower() if c.isupper() else c.upper() for c in text),
     isnumeric=str.isdigit,
     removeprefix=lambda text, part: text[len(part) :] if text.startswith(part) else text,
     removesuffix=lambda text, part: text[: len(text) - len(part)] if text.endswith(part) else text,

@@ -17,7 +17,8 @@ def load(spec):
     module, _, name = spec.partition(":")
     sys.path.insert(0, os.path.abspath(os.path.dirname(module)))
     scope = __import__(os.path.basename(module).removesuffix(".py"), None, None, ["app"]).__dict__
-    return eval(name or ("app" if "app" in scope else "application" if "application" in scope else "create_app()"), scope)
+    found = [one for one in ("app", "application") if one in scope] + [one for one in scope if type(scope[one]).__name__ == "Flask"]
+    return eval(name or (found + ["create_app()"])[0], scope)
 
 
 def serve(application, host, port, logs=True):

@@ -1,7 +1,21 @@
-from _boot import native
+from _boot import native, send
 
-loads, _scalar = native["json"].loads, native["json"].dumps
+_load, _scalar = native["json"].loads, native["json"].dumps
 JSONDecodeError = ValueError
+
+
+def _rebuilt(value):
+    if not isinstance(value, list):
+        return value
+    if value and value[0] == {}:
+        return {value[at]: _rebuilt(value[at + 1]) for at in range(1, len(value), 2)}
+    return [_rebuilt(item) for item in value]
+
+
+def loads(text):
+    """MicroPython's dictionaries forget their order."""
+    _load(text)
+    return _rebuilt(_load(send(text.encode() if isinstance(text, str) else text, "flattenJson")))
 
 
 def _escape(code):
@@ -17,7 +31,7 @@ def dumps(value, indent=None, separators=None, sort_keys=False, default=None, en
         inner = margin + " " * (indent or 0)
         if isinstance(value, dict):
             keys = sorted(value) if sort_keys else value
-            brackets, parts = "{}", [_scalar(str(key)) + colon + encode(value[key], inner) for key in keys]
+            brackets, parts = "{}", [_scalar(key if isinstance(key, str) else _scalar(key)) + colon + encode(value[key], inner) for key in keys]
         elif isinstance(value, (list, tuple)):
             brackets, parts = "[]", [encode(item, inner) for item in value]
         elif value is None or isinstance(value, (str, int, float, bool)):

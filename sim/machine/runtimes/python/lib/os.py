@@ -51,3 +51,15 @@ def _exit(code):
 
 def system(command):
     return __import__("subprocess").run(command, shell=True).returncode << 8
+
+
+def cpu_count():
+    return 4
+
+
+def walk(top):
+    names = sorted(listdir(top))
+    folders = [one for one in names if path.isdir(path.join(top, one))]
+    yield top, folders, [one for one in names if one not in folders]
+    for folder in folders:
+        yield from walk(path.join(top, folder))

@@ -3,6 +3,7 @@ from _boot import native
 
 _re = native["re"]
 _counted = _re.compile(r"(\\.|\[[^\]]*\]|[^\\])\{(\d+)(,?)(\d*)\}")
+_uncaptured = _re.compile(r"\\.|\[[^\]]*\]|\(\?")
 
 
 def _repeat(found):
@@ -27,3 +28,14 @@ match, search, split, sub = [
 
 def fullmatch(pattern, text):
     return match("(?:" + pattern + ")$", text)
+
+
+def findall(pattern, text):
+    found, count = [], _uncaptured.sub("", pattern).count("(")
+
+    def note(one):
+        found.append(tuple(one.group(at + 1) for at in range(count)) if count > 1 else one.group(count))
+        return ""
+
+    compile(pattern).sub(note, text)
+    return found

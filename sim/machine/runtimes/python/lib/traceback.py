@@ -9,6 +9,7 @@ def format_exception(error):
     frames = [line + "\n" for line in frames if '"/usr/lib/python/_' not in line and not line.endswith((" send", " call"))]
     last = type(error).__name__ + (": " + str(error) if str(error) else "")
     last = last.replace("ImportError: no module", "ModuleNotFoundError: No module").replace("isn't defined", "is not defined")
+    last = last.replace("divide by zero", "division by zero").replace("invalid syntax for integer", "invalid literal for int()")
     return ["Traceback (most recent call last):\n"] + frames + [last + "\n"]
 
 

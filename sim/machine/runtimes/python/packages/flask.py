@@ -1,10 +1,13 @@
-"""A small stand-in for Flask: routes, blueprints, requests, responses, JSON, templates and static files."""
+"""A small stand-in for Flask: routes, blueprints, requests, responses, sessions, JSON, templates and static files."""
+import hmac
 import json
 import logging
 import os
 import signal
 import sys
 import traceback
+from base64 import b64decode, b64encode
+from hashlib import sha256
 from http import Headers, content_type, reason
 from urllib.parse import parse_qs, quote, urlencode
 
@@ -51,6 +54,7 @@ class Request:
         self.host, kind, query = self.headers.get("Host", ""), self.headers.get("Content-Type", ""), environ["QUERY_STRING"]
         self.url, self.is_json = "http://" + self.host + self.path + (query and "?" + query), "json" in kind
         self.args, self.form = MultiDict(query), MultiDict(self.data.decode() if "urlencoded" in kind else "")
+        self.values = MultiDict(query + "&" + (self.data.decode() if "urlencoded" in kind else ""))
         self.cookies = dict(pair.strip().split("=", 1) for pair in self.headers.get("Cookie", "").split(";") if "=" in pair)
 
     def get_json(self, force=False, silent=False):
@@ -58,6 +62,9 @@ class Request:
             return json.loads(self.data if self.is_json or force else "")
         except ValueError:
             return None if silent else abort(400 if self.is_json or force else 415)
+
+    def get_data(self, as_text=False):
+        return self.data.decode() if as_text else self.data
 
     json = property(get_json)
 
@@ -70,8 +77,32 @@ class Globals:
         return hasattr(self, name)
 
 
+class CurrentApp:
+    def __getattr__(self, name):
+        return getattr(request.app, name)
+
+
+class Config(dict):
+    def from_mapping(self, mapping=(), **more):
+        self.update(mapping, **more)
+
+    def from_object(self, source):
+        if isinstance(source, str):
+            module, _, name = source.partition(".")
+            source = getattr(__import__(module), name) if name else __import__(module)
+        self.update({name: getattr(source, name) for name in dir(source) if name.isupper()})
+
+
 # One request is served at a time.
-request, g = Request(), Globals()
+request, g, session, current_app = Request(), Globals(), {}, CurrentApp()
+
+
+def flash(message, category="message"):
+    session["_flashes"] = session.get("_flashes", []) + [[category, message]]
+
+
+def get_flashed_messages(with_categories=False):
+    return [tuple(pair) if with_categories else pair[1] for pair in session.pop("_flashes", [])]
 
 
 class Response:
@@ -114,6 +145,11 @@ def send_from_directory(folder, name):
     return Response(open(path, "rb").read(), mimetype=content_type(path)) if os.path.isfile(path) else abort(404)
 
 
+def send_file(path, mimetype=None):
+    path = os.path.join(request.app.root_path, path)
+    return Response(open(path, "rb").read(), mimetype=mimetype or content_type(path))
+
+
 def url_for(endpoint, **values):
     parts = {name: rule for rule, _, name, _ in request.app.rules}[endpoint].split("/")
     path = "/".join(quote(values.pop(part[1:-1].split(":")[-1])) if part[:1] == "<" else part for part in parts)
@@ -129,7 +165,10 @@ def _source(name):
 
 
 def render_template_string(_text, **values):
-    return _template(_text).render(**dict(dict(url_for=url_for, request=request, g=g, config=request.app.config), **values))
+    scope = dict(url_for=url_for, request=request, g=g, config=request.app.config, session=session)
+    for processor in request.app._processors:
+        scope.update(processor())
+    return _template(_text).render(**dict(scope, get_flashed_messages=get_flashed_messages, **values))
 
 
 def render_template(_name, **values):
@@ -169,8 +208,9 @@ class Flask(Blueprint):
     def __init__(self, name, static_folder="static", template_folder="templates", static_url_path="/static"):
         super().__init__(name)
         self.root_path = os.path.dirname(os.path.abspath(sys.argv[0] if name == "__main__" or name not in sys.modules else sys.modules[name].__file__))
-        self.template_folder, self.config, self.debug = template_folder, {}, os.getenv("FLASK_DEBUG") in ("1", "true")
+        self.template_folder, self.config, self.debug = template_folder, Config(), os.getenv("FLASK_DEBUG") in ("1", "true")
         self.logger, self._before, self._after, self._handlers = logging.getLogger(name), [], [], {}
+        self.secret_key, self._teardowns, self._processors, request.app = None, [], [], self
         self.send_static_file = lambda filename: send_from_directory(static_folder, filename)
         self.add_url_rule(static_url_path + "/<path:filename>", "static", self.send_static_file)
 
@@ -184,6 +224,34 @@ class Flask(Blueprint):
     def after_request(self, hook):
         return self._after.append(hook) or hook
 
+    def teardown_request(self, hook):
+        return self._teardowns.append(hook) or hook
+
+    teardown_appcontext = teardown_request
+
+    def context_processor(self, hook):
+        return self._processors.append(hook) or hook
+
+    def app_context(self):
+        return __import__("contextlib").suppress()
+
+    def _signed(self, data):
+        key = self.secret_key or self.config.get("SECRET_KEY") or ""
+        return key and data + "." + hmac.new(key if isinstance(key, bytes) else key.encode(), data.encode(), sha256).digest().hex()
+
+    def _open_session(self):
+        cookie = request.cookies.get("session", "")
+        data = cookie.partition(".")[0]
+        session.clear()
+        if cookie and self._signed(data) == cookie:
+            session.update(json.loads(b64decode(data)))
+        return json.dumps(session)
+
+    def _save_session(self, response):
+        if not (cookie := self._signed(b64encode(json.dumps(session).encode()).decode())):
+            raise RuntimeError("The session is unavailable because no secret key was set.")
+        response.set_cookie("session", cookie)
+
     def errorhandler(self, key):
         return lambda handler: self._handlers.setdefault(key, handler)
 
@@ -196,6 +264,8 @@ class Flask(Blueprint):
             if (values := _match(rule, request.path)) is not None:
                 if request.method.replace("HEAD", "GET") in methods:
                     return view(**values)
+                if request.method == "OPTIONS":
+                    return "", {"Allow": ", ".join(methods + ["OPTIONS"])}
                 status = 405
             elif rule == request.path + "/":
                 return redirect(rule, 308)
@@ -215,12 +285,17 @@ class Flask(Blueprint):
         request.begin(self, environ)
         for name in list(g.__dict__):
             delattr(g, name)
+        before = self._open_session()
         try:
             response = make_response(self._dispatch())
+            if json.dumps(session) != before:
+                self._save_session(response)
         except Exception as error:
             response = make_response(self._handle(error))
         for hook in self._after:
             response = hook(response)
+        for hook in self._teardowns:
+            hook(None)
         start_response("%d %s" % (response.status_code, reason(response.status_code)), response.headers.pairs)
         return [response.data]
 

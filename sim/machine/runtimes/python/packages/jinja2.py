@@ -7,6 +7,9 @@ from markupsafe import Markup, escape
 _FILTERS = dict(safe=Markup, e=escape, escape=escape, length=len, int=int, string=str, round=round, list=list, sort=sorted)
 _FILTERS.update(upper=str.upper, lower=str.lower, title=str.title, capitalize=str.capitalize, trim=str.strip, replace=str.replace)
 _FILTERS.update(
+    first=lambda items: list(items)[0],
+    last=lambda items: list(items)[-1],
+    format=lambda pattern, *values: pattern % values,
     default=lambda value, other="": other if value == "" else value,
     join=lambda items, between="": between.join(map(str, items)),
     tojson=lambda value: Markup(json.dumps(value).replace("<", "\\u003c")),
@@ -34,7 +37,8 @@ def _filter(value, name):
 def _expression(text):
     """`starts` has, for each open bracket, where the operand begins to which ".name" and "|filter" apply."""
     code, starts = "", [0]
-    text = text.replace("\n", " ").replace(" is not defined", ' == ""').replace(" is defined", ' != ""').strip()
+    text = re.sub(r"(\w+) is (not )?defined", lambda found: "%s_has('%s')" % (found.group(2) or "", found.group(1)), text)
+    text = text.replace("\n", " ").strip()
     while text:
         token = _TOKEN.match(text).group(0)
         text = text[len(token) :].lstrip()
@@ -73,6 +77,9 @@ def _statement(word, rest):
         return ("for loop, (%s) in _loop(%s):" if word == "for" else "%s = %s") % (names, _expression(value))
     if word in ("include", "extends"):
         return ("_include(%s)" if word == "include" else "_parent = %s") % _expression(rest)
+    if word == "with":
+        names, _, value = rest.partition("=")
+        return "for %s in [%s]:" % (names, _expression(value))
     if word == "block":
         return "for _ in _block(%r):" % rest
     raise NotImplementedError("the tag %s is not simulated" % word)
@@ -109,6 +116,7 @@ class Template:
 
         scope = dict(true=True, false=False, none=None, range=range, _attribute=_attribute, _filter=_filter, _loop=_loop)
         scope.update(values, _block=block, _write=output.append, _get=lambda name: scope.get(name, ""))
+        scope["_has"] = lambda name: name in scope
         scope["_show"] = lambda value: output.append(str(escape(value) if self.autoescape else value))
         scope["_include"] = lambda name: exec(self.load(name).code, scope)
         exec(self.code, scope)

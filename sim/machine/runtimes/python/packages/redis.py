@@ -16,6 +16,27 @@ def _encode(words):
     return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n" % len(word) + word + b"\r\n" for word in words)
 
 
+class _Pipeline:
+    """Its commands are sent one by one, and are no transaction."""
+
+    def __init__(self, client):
+        self._client, self._steps = client, []
+
+    def __getattr__(self, name):
+        method = getattr(self._client, name)
+        return lambda *args, **named: self._steps.append(lambda: method(*args, **named)) or self
+
+    def execute(self):
+        steps, self._steps = self._steps, []
+        return [step() for step in steps]
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        pass
+
+
 class Redis:
     """Each command has a connection of its own."""
 
@@ -60,6 +81,9 @@ class Redis:
 
     def set(self, name, value, ex=None, nx=False):
         return self.execute_command("SET", name, value, *(["EX", ex] if ex else []) + (["NX"] if nx else []))
+
+    def pipeline(self):
+        return _Pipeline(self)
 
     def incr(self, name, amount=1):
         return self.incrby(name, amount)

@@ -1,4 +1,6 @@
 // V8's stack traces and messages, which packages parse and people search for.
+const { call } = require("internal/system")
+
 const rewordings = [
   [
     /^cannot (read|set) property '(.*)' of (undefined|null)$/,
@@ -34,11 +36,31 @@ Object.assign(CallSite, {
   },
 })
 
+/**
+ * The name of what was called and is no function. The engine only knows where that name, or the last argument, begins. Undefined: it could be
+ * either.
+ */
+function calleeAt(site) {
+  const path = site?.getFileName()
+  if (!path?.startsWith("/") || call("type", path) !== "file") return undefined
+  const lines = call("readText", path).split("\n", site.getLineNumber())
+  const [line = "", column] = [lines.pop(), site.getColumnNumber() - 1]
+  let before = [...lines.slice(-5), line.slice(0, column)].join("\n").slice(-300)
+  const [called] = /^[\w$.]+(?=\()/.exec(line.slice(column)) ?? []
+  const own = called && /[\w$.]*$/.exec(before)[0] + called
+  for (const closed = /\([^()]*\)/g; closed.test(before); ) before = before.replace(closed, "<>")
+  const [, outer] = /([\w$.]+)\([^();{}]*$/.exec(before) ?? []
+  const name = own ? (/^(console\.|if$|undefined$)/.test(outer) ? own : undefined) : outer
+  return name?.startsWith(".") ? `(intermediate value)${name}` : name
+}
+
 const isShown = (site) => !site.isNative() && !/^node:internal\/(system|bootstrap)/.test(site.getFileName())
 
 Error.stackTraceLimit = 12
 Error.prepareStackTrace = (error, sites) => {
   if (typeof Error.prepareStackTrace === "function") return Error.prepareStackTrace(error, sites)
+  const callee = error.message === "not a function" && calleeAt(sites[0])
+  if (callee) error.message = `${callee} is not a function`
   for (const [pattern, text] of rewordings)
     if (pattern.test(error.message)) error.message = error.message.replace(pattern, text)
   return [Error.prototype.toString.call(error), ...sites.filter(isShown)].join("\n    at ")

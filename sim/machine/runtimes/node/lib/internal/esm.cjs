@@ -4,6 +4,7 @@ const { dirname, resolve } = require("node:path")
 const { fileURLToPath, pathToFileURL } = require("node:url")
 const { offsets } = require("internal/errors")
 const { host } = require("internal/host")
+const { takeRejection } = require("internal/loop")
 const { find, missingNote, readText } = require("internal/resolve")
 const { call, nodeError } = require("internal/system")
 
@@ -56,4 +57,24 @@ exports.importMain = (file, source) => {
   host("script", `import(${quote(file)})`, "node:internal/esm").catch((error) =>
     process._fatalException(error, "uncaughtException"),
   )
+}
+
+exports.required = new Map()
+let requests = 0
+
+/** `require` of an ES module. The engine runs modules at once unless one of them waits. */
+exports.requireEsm = (file) => {
+  const source = `import * as all from ${quote(file)}; ${self}.required.set(${quote(file)}, all)`
+  const outcome = exports.required.has(file) || host("module", source, `/[require ${++requests}]`)
+  const all = exports.required.get(file)
+  if (all === undefined)
+    throw (
+      takeRejection(outcome) ??
+      nodeError(
+        "ERR_REQUIRE_ASYNC_MODULE",
+        `require() cannot be used on an ESM graph with top-level await. Use import() instead.\n  Requiring ${file}`,
+      )
+    )
+  if ("module.exports" in all) return all["module.exports"]
+  return "default" in all ? Object.defineProperty({ ...all }, "__esModule", { value: true }) : all
 }

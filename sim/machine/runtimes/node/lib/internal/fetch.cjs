@@ -54,6 +54,11 @@ class Body {
   constructor(source, headers) {
     this.#source = source ?? null
     this.headers = new Headers(headers)
+    if (source?.[Symbol.toStringTag] === "FormData") {
+      const boundary = `----formdata-${Math.random().toString(36).slice(2)}`
+      this.#source = require("internal/form-data").multipart(source, boundary)
+      this.headers.set("content-type", `multipart/form-data; boundary=${boundary}`)
+    }
     const type =
       typeof source === "string"
         ? "text/plain"
@@ -108,7 +113,12 @@ const redirects_max = 20
 async function fetch(input, init) {
   const request = new Request(input, init)
   const { signal, redirect } = request
-  const headers = { accept: "*/*", "user-agent": "node", ...Object.fromEntries(request.headers) }
+  const headers = {
+    accept: "*/*",
+    "user-agent": "node",
+    "accept-encoding": "gzip, deflate",
+    ...Object.fromEntries(request.headers),
+  }
   let [url, method, body] = [request.url, request.method, await request.bytes()]
   for (let redirects = 0; redirects <= redirects_max; redirects++) {
     signal?.throwIfAborted()
@@ -121,7 +131,9 @@ async function fetch(input, init) {
     const { statusCode: status, statusMessage: statusText, rawHeaders } = message
     if (redirect !== "follow" || ![301, 302, 303, 307, 308].includes(status) || !message.headers.location) {
       const pairs = rawHeaders.flatMap((name, at) => (at % 2 ? [] : [[name, rawHeaders[at + 1]]]))
-      return Object.assign(new Response(message, { status, statusText, headers: pairs }), {
+      const isCompressed = /^(gzip|deflate)$/.test(message.headers["content-encoding"]) && method !== "HEAD"
+      const content = isCompressed ? message.pipe(require("node:zlib").createUnzip()) : message
+      return Object.assign(new Response(content, { status, statusText, headers: pairs }), {
         url,
         redirected: redirects > 0,
       })

@@ -9,8 +9,11 @@ const exported = {
   buffer: "Buffer",
   url: "URL URLSearchParams",
   perf_hooks: "performance",
-  "internal/web": "Event EventTarget AbortController AbortSignal TextEncoder TextDecoder Blob structuredClone",
+  "internal/web":
+    "Event CustomEvent File EventTarget AbortController AbortSignal TextEncoder TextDecoder Blob structuredClone",
   "internal/fetch": "fetch Headers Request Response",
+  "internal/form-data": "FormData",
+  "internal/intl": "Intl",
   "stream/web": "ReadableStream WritableStream TransformStream",
 }
 for (const [module, names] of Object.entries(exported))
@@ -19,13 +22,20 @@ defineLazy(globalThis, { crypto: () => builtin("crypto").webcrypto })
 globalThis.process = require("node:process")
 globalThis.console = require("node:console")
 
-// The engine has no locales: numbers are as in Node's default, en-US.
-Number.prototype.toLocaleString = function (
-  _,
-  { minimumFractionDigits: least = 0, maximumFractionDigits: most = Math.max(3, least) } = {},
-) {
-  const [whole, fraction = ""] = this.toFixed(most).split(".")
-  return [whole.replace(/\B(?=(\d{3})+$)/g, ","), fraction.replace(/0+$/, "").padEnd(least, "0")]
-    .filter(Boolean)
-    .join(".")
+const intl = () => builtin("internal/intl")
+Number.prototype.toLocaleString = function (locales, options) {
+  return intl().ask("NumberFormat", locales, options, "format", String(this))
+}
+String.prototype.localeCompare = function (other, locales, options) {
+  return intl().ask("Collator", locales, options, "compare", String(this), String(other))
+}
+for (const [name, shown] of Object.entries({ "": ["date", "time"], Date: ["date"], Time: ["time"] }))
+  Date.prototype[`toLocale${name}String`] = function (locales, options) {
+    return intl().formatDate(this, shown, locales, options)
+  }
+for (const name of ["toString", "toTimeString"]) {
+  const plain = Date.prototype[name]
+  Date.prototype[name] = function () {
+    return plain.call(this).replace(/\+0000$/, "$& (Coordinated Universal Time)")
+  }
 }

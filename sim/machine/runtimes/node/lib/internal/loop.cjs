@@ -81,7 +81,15 @@ function trackRejection(promise, reason, isHandled) {
   else rejections.set(promise, reason)
 }
 
+/** Why a promise was rejected that nobody has handled. It counts as handled then, as do those that it was rejected for. */
+function takeRejection(promise) {
+  const reason = rejections.get(promise)
+  for (const [other, its] of rejections) if (its === reason) rejections.delete(other)
+  return reason
+}
+
 module.exports = {
+  takeRejection,
   Handle,
   ticks,
   timers,

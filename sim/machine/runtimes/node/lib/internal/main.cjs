@@ -69,8 +69,20 @@ function repl() {
   })
 }
 
+/** A child of `fork` lives on for its parent's messages only while it listens to them, or is a cluster's worker. */
+function openChannel() {
+  setup.isWorker = process.env.NODE_UNIQUE_ID
+  delete process.env.NODE_CHANNEL_FD
+  delete process.env.NODE_UNIQUE_ID
+  const input = require("internal/channel")(process, 3, 4)
+  if (setup.isWorker) return void process.on("disconnect", () => process.exit(0))
+  input.unref()
+  process.on("newListener", (name) => name === "message" && input.ref())
+}
+
 function start({ script, source, prints, checks, preloads, envFiles, terminals }) {
   const module = new Module(resolve("[eval]"))
+  if (process.env.NODE_CHANNEL_FD) openChannel()
   for (const file of envFiles) process.loadEnvFile(file)
   for (const name of preloads) module.require(name)
   if (script !== undefined) {

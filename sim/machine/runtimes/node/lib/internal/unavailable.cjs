@@ -1,9 +1,13 @@
 // Modules that are not simulated. Packages load them in passing, so only their use fails.
 const { nodeError, notSimulated } = require("internal/system")
 
+function getHeapStatistics() {
+  const { heapUsed } = process.memoryUsage()
+  return { total_heap_size: heapUsed, used_heap_size: heapUsed, heap_size_limit: 128 * 2 ** 20 }
+}
+
 /** Their functions, and what can be told of them truly. */
 const modules = {
-  cluster: ["fork setupPrimary on", { isPrimary: true, isMaster: true, isWorker: false }],
   worker_threads: ["Worker MessageChannel", { isMainThread: true, threadId: 0, parentPort: null }],
   https: ["request get createServer Server", { Agent: require("node:http").Agent }],
   tls: ["connect createServer createSecureContext Server TLSSocket"],
@@ -16,7 +20,7 @@ const modules = {
   repl: ["start"],
   sqlite: ["DatabaseSync"],
   test: ["test describe it"],
-  v8: ["serialize deserialize getHeapStatistics"],
+  v8: ["serialize deserialize", { getHeapStatistics, getHeapSpaceStatistics: () => [] }],
   vm: ["Script createContext runInContext runInNewContext runInThisContext"],
 }
 

@@ -10,6 +10,13 @@ class Event {
   }
 }
 
+class CustomEvent extends Event {
+  constructor(type, { detail = null } = {}) {
+    super(type)
+    this.detail = detail
+  }
+}
+
 class EventTarget {
   #listeners = []
 
@@ -109,6 +116,13 @@ class Blob {
   }
 }
 
+class File extends Blob {
+  constructor(parts, name, options) {
+    super(parts, options)
+    this.name = String(name)
+  }
+}
+
 function clone(value, seen) {
   if (typeof value === "function") throw new DOMException(`${value.name} could not be cloned.`, "DataCloneError")
   if (typeof value !== "object" || value === null) return value
@@ -126,6 +140,8 @@ function clone(value, seen) {
 
 module.exports = {
   Event,
+  CustomEvent,
+  File,
   EventTarget,
   AbortSignal,
   AbortController,

@@ -1,0 +1,34 @@
+import type { SystemCall } from "./file-calls.ts"
+
+type Methods = Readonly<Record<string, ((...args: ReadonlyArray<unknown>) => unknown) | undefined>>
+
+const classes = [
+  "Collator",
+  "DateTimeFormat",
+  "ListFormat",
+  "NumberFormat",
+  "PluralRules",
+  "RelativeTimeFormat",
+] as const
+const methods = ["compare", "format", "formatToParts", "resolvedOptions", "select"]
+
+/** Making one takes much longer than using it. */
+let last: { readonly key: string; readonly made: Methods } | undefined
+
+/** A method of a class of `Intl`. The interpreter has no locales; this computer's own locale and time zone do not show. */
+export const intl: SystemCall = ([name, locales, options, method, args]) => {
+  const [kind, key] = [classes.find((one) => one === name), JSON.stringify([name, locales, options])]
+  if (kind === undefined || !methods.includes(String(method)) || !Array.isArray(args)) return { error: "Invalid call" }
+  try {
+    const settings = [[locales ?? [], "en-US"].flat(), { timeZone: "UTC", ...Object(options) }]
+    const made: Methods = last?.key === key ? last.made : Reflect.construct(Intl[kind], settings)
+    last = { key, made }
+    // Engines differ in the blank before "AM".
+    return {
+      value: JSON.parse(JSON.stringify(made[String(method)]?.(...args) ?? null).replace(/\u202f(?=[AP]M|")/g, " ")),
+    }
+  } catch (error) {
+    if (error instanceof RangeError || error instanceof TypeError) return { error: error.message }
+    throw error
+  }
+}
