@@ -36,6 +36,8 @@ export type Fault =
   | { readonly type: "mute-leader" }
   /** What is sent to the leader takes so long, and its own messages are lost: answers come when another one leads. */
   | { readonly type: "late-leader"; readonly late_ms: number }
+  /** The leader is cut off, and its clock all but stands for so long, as that of a suspended machine: it begins no heartbeat. */
+  | { readonly type: "stall-leader"; readonly for_ms: number }
   /** Two halves that cannot reach each other, and one member that reaches both. */
   | { readonly type: "bridge"; readonly member: MemberId }
   /** Each member reaches only its neighbours by ID. */
@@ -59,6 +61,8 @@ export type Fault =
   | { readonly type: "leader-disk"; readonly conditions: Partial<DiskConditions> }
   /** Writes at an even pace, to whoever leads. */
   | { readonly type: "load"; readonly writes: number; readonly every_ms: number }
+  /** Until all is healed, some appends have only their first entries, or none: the paper lets a leader send as few as it likes. */
+  | { readonly type: "short-appends" }
   /** The member's disk is damaged: it never starts again. */
   | { readonly type: "damage"; readonly member: MemberId; readonly damage: Damage }
 
@@ -137,6 +141,12 @@ export function inject(cluster: RaftCluster, fault: Fault): void {
         network.setLink(endpointOf(leader.id), endpointOf(id), { loss: 1 })
       }
       break
+    case "stall-leader":
+      if (leader === undefined) break
+      network.isolate(endpointOf(leader.id))
+      leader.skewClock(0.01, 0)
+      cluster.queue.after(fault.for_ms, () => leader.skewClock(1, 0))
+      break
     case "bridge": {
       const rest = others(cluster, [fault.member])
       const half = Math.ceil(rest.length / 2)
@@ -189,6 +199,9 @@ export function inject(cluster: RaftCluster, fault: Fault): void {
     case "load":
       for (let write = 0; write < fault.writes; write++)
         cluster.queue.after(write * fault.every_ms, () => cluster.propose(cluster.leader()))
+      break
+    case "short-appends":
+      for (const member of members) member.shortening = new Random(`short appends ${member.id} ${cluster.now}`)
       break
     case "damage": {
       const undetected = cluster.member(fault.member).damage(fault.damage, new Random(`damage ${cluster.now}`))

@@ -74,6 +74,8 @@ export class SimulatedMember implements MemberView {
   lost = false
   /** Whether all saves fail. */
   diskFull = false
+  /** If set, it decides which appends lose entries at their end. */
+  shortening: Random | undefined
   readonly #options: MemberOptions
   #process: Process | undefined
   #crashPoint: { readonly point: CrashPoint; passes: number } | undefined
@@ -241,7 +243,7 @@ export class SimulatedMember implements MemberView {
         this.#save(process, output)
         break
       case "send":
-        this.#options.network.send(endpointOf(this.id), endpointOf(output.to), output.message)
+        this.#options.network.send(endpointOf(this.id), endpointOf(output.to), this.#shortened(output.message))
         break
       case "committed":
         for (const entry of output.entries) {
@@ -260,6 +262,11 @@ export class SimulatedMember implements MemberView {
         break
       }
     }
+  }
+
+  #shortened(message: Message): Message {
+    if (message.type !== "append" || message.entries.length === 0 || !this.shortening?.chance(0.3)) return message
+    return { ...message, entries: message.entries.slice(0, this.shortening.int(message.entries.length)) }
   }
 
   #save(process: Process, output: SaveOutput): void {

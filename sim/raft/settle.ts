@@ -17,6 +17,7 @@ export function healCore(cluster: RaftCluster, core: ReadonlyArray<MemberId>): v
     for (const other of cluster.members) cluster.network.setLink(endpointOf(member.id), endpointOf(other.id), undefined)
     member.device.disk.conditions = goodDisk
     member.diskFull = false
+    member.shortening = undefined
     member.cancelRestart()
     member.skewClock(1, 0)
     member.resume()

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { Random } from "../../core/random.ts"
 import { type Behaviour, defaultLimits, type Limits, type Timing } from "../../raft/index.ts"
-import { drawPlan, type RaftPlan } from "../../sim/chaos/raft/plan.ts"
+import { drawBasicPlan, type RaftPlan } from "../../sim/chaos/raft/plan.ts"
 import type { Fault, TimedFault } from "../../sim/raft/fault.ts"
 
 /** A run of a Raft group without clients. */
@@ -38,7 +38,7 @@ const idsOf = (size: number) => Array.from({ length: size }, (_, i) => i + 1)
 
 /** Random faults, without membership changes. */
 export const scenario: fc.Arbitrary<Scenario> = seed.map((drawn) => {
-  const plan = drawPlan(drawn)
+  const plan = drawBasicPlan(drawn)
   const steps = plan.steps.filter(({ fault }) => fault.type !== "change")
   return scenarioOf({ ...plan, steps }, shuffled(idsOf(plan.size), drawn))
 })
@@ -47,13 +47,13 @@ export const scenario: fc.Arbitrary<Scenario> = seed.map((drawn) => {
  * Leaders that fail soon after their election, with entries that reached only some members: the conditions of figure 8.
  */
 export const churn: fc.Arbitrary<Scenario> = seed.map((drawn) => {
-  const plan = drawPlan(drawn, "churn")
+  const plan = drawBasicPlan(drawn, "churn")
   return scenarioOf(plan, idsOf(plan.size))
 })
 
 /** Random faults and membership changes. */
 export const reconfiguration: fc.Arbitrary<Scenario> = seed
-  .map((drawn) => drawPlan(drawn, "storm"))
+  .map((drawn) => drawBasicPlan(drawn, "storm"))
   .filter(({ steps }) => steps.some(({ fault }) => fault.type === "change"))
   .map((plan) => scenarioOf(plan, idsOf(plan.size + plan.spares)))
 

@@ -35,7 +35,23 @@ export interface RaftPlan {
 const keys_max = 3
 
 /** Draws the plan of a seed: size, faults, their probabilities, and clients. */
-export function drawPlan(seed: number, style?: FaultScope["style"]): RaftPlan {
+export function drawPlan(seed: number): RaftPlan {
+  const plan = drawBasicPlan(seed)
+  const random = new Random(`rare faults ${seed}`)
+  const short: ReadonlyArray<TimedFault> = random.chance(0.15) ? [{ fault: { type: "short-appends" }, run_ms: 0 }] : []
+  // Long enough for the others to elect a leader and commit.
+  const for_ms = 3 * plan.timing.election_ms_max
+  const stall: ReadonlyArray<TimedFault> = random.chance(0.1)
+    ? [
+        { fault: { type: "stall-leader", for_ms }, run_ms: for_ms },
+        { fault: { type: "heal" }, run_ms: 0 },
+      ]
+    : []
+  return { ...plan, steps: [...short, ...stall, ...plan.steps] }
+}
+
+/** A plan without the faults that a few seeds begin with. */
+export function drawBasicPlan(seed: number, style?: FaultScope["style"]): RaftPlan {
   const random = new Random(`chaos ${seed}`)
   const drawn = random.chance(0.25) ? "churn" : "storm"
   return (style ?? drawn) === "churn" ? drawChurn(seed, random) : drawStorm(seed, random)

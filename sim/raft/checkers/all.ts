@@ -1,6 +1,6 @@
 import type { Checker } from "../observation.ts"
 import { CommittedIsDurable, DurableBeforeSent, Monotonic } from "./durability.ts"
-import { ConfigurationOfTheLog, RemovedStaysRemoved, SnapshotConfiguration } from "./membership.ts"
+import { ChangeAfterCommit, ConfigurationOfTheLog, RemovedStaysRemoved, SnapshotConfiguration } from "./membership.ts"
 import {
   ElectionSafety,
   LeaderAppendOnly,
@@ -25,5 +25,6 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
   new ReadsAreLinearizable(),
   new RemovedStaysRemoved(),
   new ConfigurationOfTheLog(),
+  new ChangeAfterCommit(),
   new SnapshotConfiguration(),
 ]

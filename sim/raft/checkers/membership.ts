@@ -64,6 +64,23 @@ function isThere({ log }: MemberView, configuration: ConfigurationData, index: I
   return JSON.stringify(decodeConfiguration(entry.data).data()) === JSON.stringify(configuration)
 }
 
+/**
+ * A leader changes the members only after it has committed an entry of its term. Before, another leader's change may
+ * still win, and their majorities need not overlap.
+ */
+export class ChangeAfterCommit implements Checker {
+  readonly name = "change after a commit"
+
+  observe(event: Observation): string | undefined {
+    if (event.type !== "stepped" || event.status.role !== "leader") return undefined
+    const { log, id } = event.member
+    const { term, commit, configurationIndex } = event.status
+    if (log.entry(configurationIndex)?.term !== term || (log.entry(commit) ?? log.snapshot)?.term === term)
+      return undefined
+    return `member ${id} changes the members at ${configurationIndex}, and has committed nothing of its term ${term}`
+  }
+}
+
 /** A snapshot names the members of its own index, not those of a later entry, which may be taken back (§7). */
 export class SnapshotConfiguration implements Checker {
   readonly name = "snapshot's configuration"
