@@ -1,12 +1,9 @@
 import * as Result from "effect/Result"
+import { depth_max, expressionsIn } from "./expressions.ts"
 import type { Lookup } from "./lookup.ts"
 
 /** `invalid`: a template that cannot be parsed. `missing`: the message of a required variable. */
 export type ExpansionError = { readonly invalid: string } | { readonly missing: string }
-
-const name = "[_a-zA-Z\\u017f\\u212a][_a-zA-Z0-9\\u017f\\u212a]*"
-/** Matches a variable. Groups: an escaped dollar sign, a name, an expression in braces, or "" for an error. */
-export const pattern = `\\$(?:(\\$)|(${name})|\\{(?:(${name}(?::?[-+?][^\\n]*)?)\\}|()))`
 
 type Operator = ":?" | "?" | ":-" | "-" | ":+" | "+"
 const operators: ReadonlyArray<Operator> = [":?", "?", ":-", "-", ":+", "+"]
@@ -19,19 +16,6 @@ class Failure extends Error {
   }
 }
 
-/** Position of the first expression's closing brace. */
-export const closingBrace = (text: string): number => {
-  let open = 0
-  for (let i = 0; i < text.length; i++) {
-    if (text[i] === "}" && --open === 0) return i
-    if (text[i] === "{") {
-      open++
-      i++
-    }
-  }
-  return -1
-}
-
 /** The operator that comes first; of two that begin at one place the longer. */
 const operatorOf = (expression: string): Operator | undefined =>
   operators
@@ -41,7 +25,7 @@ const operatorOf = (expression: string): Operator | undefined =>
 
 type Unset = (variable: string) => void
 
-const expression = (text: string, lookup: Lookup, unset: Unset): string => {
+const expression = (text: string, lookup: Lookup, unset: Unset, depth: number): string => {
   const operator = operatorOf(text)
   if (operator === undefined) return plain(text, lookup, unset)
   const cut = text.indexOf(operator)
@@ -49,10 +33,10 @@ const expression = (text: string, lookup: Lookup, unset: Unset): string => {
   const rest = text.slice(cut + operator.length)
   const value = lookup(variable)
   const given = operator.startsWith(":") ? value !== undefined && value !== "" : value !== undefined
-  if (operator.endsWith("+")) return given ? expand(rest, lookup, unset) : (value ?? "")
+  if (operator.endsWith("+")) return given ? expand(rest, lookup, unset, depth + 1) : (value ?? "")
   if (given) return value ?? ""
-  if (operator.endsWith("-")) return expand(rest, lookup, unset)
-  const reason = expand(rest, lookup, unset)
+  if (operator.endsWith("-")) return expand(rest, lookup, unset, depth + 1)
+  const reason = expand(rest, lookup, unset, depth + 1)
   throw new Failure({
     missing: `required variable ${variable} is missing a value${reason === "" ? "" : `: ${reason}`}`,
   })
@@ -64,16 +48,18 @@ const plain = (variable: string, lookup: Lookup, unset: Unset): string => {
   return value ?? ""
 }
 
-const expand = (template: string, lookup: Lookup, unset: Unset): string =>
-  template.replace(new RegExp(pattern, "g"), (found: string, escaped?: string, bare?: string, braced?: string) => {
-    if (escaped !== undefined) return escaped
-    if (bare !== undefined) return plain(bare, lookup, unset)
-    if (braced === undefined) throw new Failure({ invalid: template })
-    // The pattern is greedy: what it took may hold more than one expression.
-    const end = closingBrace(found)
-    if (end < 0) throw new Failure({ invalid: template })
-    return expression(found.slice(2, end), lookup, unset) + expand(found.slice(end + 1), lookup, unset)
-  })
+const expand = (template: string, lookup: Lookup, unset: Unset, depth = 0): string => {
+  if (depth > depth_max) throw new Failure({ invalid: template })
+  let expanded = ""
+  let at = 0
+  for (const found of expressionsIn(template)) {
+    if (found.kind === "invalid") throw new Failure({ invalid: found.template })
+    expanded += template.slice(at, found.start)
+    expanded += found.kind === "dollar" ? "$" : expression(found.text, lookup, unset, depth)
+    at = found.end
+  }
+  return expanded + template.slice(at)
+}
 
 /**
  * Expands variables like the Compose Specification: `$A`, `${A}`, `${A:-b}`, `${A-b}`, `${A:?error}`, `${A?error}`,

@@ -6,6 +6,8 @@ const name = "[a-zA-Z_\\u017f\\u212a][a-zA-Z_0-9\\u017f\\u212a]*"
 const expression = `${name}(?::?[-?][^}]*)?`
 /** The operator forms are taken without braces too: `$A-rest` reaches to the next `}` or to the end. */
 const pattern = new RegExp(`\\$(?:(\\$)|(${expression})|\\{(${expression})\\}|())`, "g")
+/** For what follows the last closing brace: the search for one would begin anew at each opening one. */
+const withoutBraces = new RegExp(`\\$(?:(\\$)|(${expression}))?`, "g")
 
 const split = (text: string, operator: string): readonly [string, string] => {
   const index = text.indexOf(operator)
@@ -33,9 +35,8 @@ const evaluate = (text: string, lookup: Lookup): Result.Result<string, string> =
 export const substitute = (text: string, lookup: Lookup): Result.Result<string, string> => {
   if (!text.includes("$")) return Result.succeed(text)
   let invalid: string | undefined
-  const replaced = text.replace(pattern, (_all, escaped?: string, plain?: string, braced?: string) => {
+  const replace = (escaped: string | undefined, inner: string | undefined): string => {
     if (escaped !== undefined) return escaped
-    const inner = plain ?? braced
     if (inner === undefined) {
       invalid = text
       return ""
@@ -43,6 +44,12 @@ export const substitute = (text: string, lookup: Lookup): Result.Result<string, 
     const value = evaluate(inner, lookup)
     invalid = Result.isFailure(value) ? value.failure : undefined
     return Result.getOrElse(value, () => "")
-  })
+  }
+  const end = text.lastIndexOf("}") + 1
+  const replaced =
+    text
+      .slice(0, end)
+      .replace(pattern, (_, escaped?: string, plain?: string, braced?: string) => replace(escaped, plain ?? braced)) +
+    text.slice(end).replace(withoutBraces, (_, escaped?: string, plain?: string) => replace(escaped, plain))
   return invalid === undefined ? Result.succeed(replaced) : Result.fail(invalid)
 }

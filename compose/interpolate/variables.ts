@@ -1,5 +1,5 @@
 import type { Node } from "../document.ts"
-import { closingBrace, pattern } from "./nested.ts"
+import { depth_max, expressionsIn } from "./expressions.ts"
 
 /** A variable used in a file, with its default. */
 export interface Variable {
@@ -10,21 +10,30 @@ export interface Variable {
   readonly required: boolean
 }
 
-const variablesIn = (text: string): ReadonlyArray<Variable> =>
-  [...text.matchAll(new RegExp(pattern, "g"))].flatMap(([found, escaped, bare, braced]): ReadonlyArray<Variable> => {
-    if (escaped !== undefined) return []
-    const end = braced === undefined ? -1 : closingBrace(found)
-    const all = end < 0 ? (bare ?? braced ?? "") : found.slice(2, end)
-    const [, name = "", operator = "", rest = ""] = /^(\w*)(?::?([-+?]))?(.*)$/s.exec(all) ?? []
+function variablesIn(template: string, depth = 0): ReadonlyArray<Variable> {
+  if (depth > depth_max) return []
+  const groups: Array<ReadonlyArray<Variable>> = []
+  /** Docker lists those with an operator after the others of their line, and backwards. */
+  const held: Array<ReadonlyArray<Variable>> = []
+  let reach = 0
+  for (const found of expressionsIn(template)) {
+    while (found.start >= reach && held.length > 0) groups.push(held.pop() ?? [])
+    if (found.kind === "dollar") continue
+    const [, name = "", operator = "", rest = ""] = /^(\w*)(?::?([-+?]))?(.*)$/s.exec(found.text) ?? []
     const variable = {
       name,
       default: operator === "-" ? rest : "",
       alternate: operator === "+" ? rest : "",
       required: operator === "?",
     }
-    const after = end < 0 ? [] : variablesIn(found.slice(end + 1))
-    return [...after, variable, ...variablesIn(variable.default), ...variablesIn(variable.alternate)]
-  })
+    const group = [variable, ...variablesIn(variable.default || variable.alternate, depth + 1)]
+    if (found.kind === "variable" && found.reach !== undefined) {
+      held.push(group)
+      reach = found.reach
+    } else groups.push(group)
+  }
+  return [...groups, ...held.reverse()].flat()
+}
 
 /** All variables of a tree by name. The last occurrence wins. */
 export const variablesOf = (node: Node): ReadonlyMap<string, Variable> => {
