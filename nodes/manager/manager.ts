@@ -1,5 +1,4 @@
 import * as Result from "effect/Result"
-import { deadlineExceeded } from "../../core/errors.ts"
 import { newId } from "../../core/id.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import type { Random } from "../../core/random.ts"
@@ -19,6 +18,7 @@ import { Membership } from "./membership.ts"
 import type { ManagerOptions } from "./options.ts"
 import { compactionOf } from "./options.ts"
 import { RaftStore, type RaftStoreOutput } from "./raft-store.ts"
+import { RequestDeadlines } from "./request-deadlines.ts"
 import { RequestForwarder } from "./request-forwarder.ts"
 import {
   clientRequest,
@@ -48,8 +48,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   readonly #logs: LogSubscriptions
   /** Part of its requests' IDs, so that no process ever repeats one. */
   readonly #processId: string
-  /** When the clients' requests that have no answer yet are given up, by number; the earliest first. */
-  readonly #deadlines = new Map<number, Instant>()
+  readonly #deadlines = new RequestDeadlines()
   /** Nodes whose links have broken, until something comes from them again: should this manager lead, it knows whom it need not wait for. */
   readonly #unlinked = new Set<string>()
   #leader: Leader | undefined
@@ -103,6 +102,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "saved":
       case "save-failed":
+        this.#deadlines.saveEnded(input.type === "saved")
         this.#raft.step(now, input)
         break
       case "prepared":
@@ -117,8 +117,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "request": {
         const pending = clientRequest(now, this.#processId, input)
-        this.#deadlines.set(input.number, pending.deadline)
-        this.#submit(pending)
+        this.#deadlines.add(input.number, pending.deadline)
+        if (!this.#deadlines.isStalled(now)) this.#submit(pending)
         break
       }
       case "logs":
@@ -136,21 +136,14 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     this.#runCycles()
     this.#leader?.changeGroup(now)
     this.#executeReady()
-    for (const [number, deadline] of this.#deadlines) {
-      if (now < deadline) break
-      // The request's outcome may stay unknown for as long as there is no quorum.
-      this.#outputs.push({ type: "reply", number, answer: Result.fail(deadlineExceeded) })
-    }
-    const outputs = this.#outputs.filter((output) => output.type !== "reply" || this.#deadlines.delete(output.number))
+    const outputs = this.#deadlines.settle(now, this.#softState.leader !== none, this.#outputs)
     this.#outputs = []
     return outputs
   }
 
   nextWake(): Instant | undefined {
-    const parts = [this.#raft, this.#forwarder, this.#membership, this.#logs]
-    const [deadline] = this.#deadlines.values()
-    const own = earliest(deadline, this.#leader?.nextWake(this.#now))
-    return parts.reduce((next, part) => earliest(next, part.nextWake()), own)
+    const parts = [this.#raft, this.#forwarder, this.#membership, this.#logs, this.#deadlines]
+    return parts.reduce((next, part) => earliest(next, part.nextWake()), this.#leader?.nextWake(this.#now))
   }
 
   /** The delay of this step after its deadline. */

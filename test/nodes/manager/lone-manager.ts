@@ -18,6 +18,7 @@ export class LoneManager {
   prepares: Array<Extract<ManagerOutput, { readonly type: "prepare" }>> = []
   /** Called when something is saved, before the manager hears of it. */
   onSave: () => void = () => {}
+  isDiskFull = false
   readonly #options: Partial<ManagerOptions>
   readonly #answers = new Map<number, Answer<unknown>>()
   #requests = 0
@@ -60,6 +61,7 @@ export class LoneManager {
     for (const output of this.manager.step(this.now, input)) {
       if (output.type === "reply") this.#answers.set(output.number, output.answer)
       else if (output.type === "prepare") this.prepares.push(output)
+      else if (output.type === "save" && this.isDiskFull) this.step({ type: "save-failed", ticket: output.ticket })
       else if (output.type === "save") {
         this.disk.save(output)
         this.onSave()
