@@ -15,7 +15,11 @@ function* found(value: unknown, name: string): Generator<string> {
     for (const [field, one] of Object.entries(value)) yield* found(one, name === "files" ? "archive" : field)
 }
 
+/** Fields that a container's program reads. What `openssl rand -hex 32` prints is a key there, and no container's ID. */
+const forPrograms = /^(Env|env|Args|Command|Cmd|Entrypoint|argv|Test)$/
+
 function* inString(value: string, name: string): Generator<string> {
+  if (forPrograms.test(name)) yield* value.match(/(?<!sha256:)\b[\da-f]{64}\b/g) ?? []
   const [, variable = "", text = ""] = /^([A-Za-z_][\w.-]*)=(.*)$/s.exec(value) ?? []
   if (name === "Data") yield* secretsInText(Buffer.from(value, "base64").toString())
   else if (name === "archive" || name === "layers") yield* secretsInArchive(value, isSecretName)

@@ -18,6 +18,11 @@ const places: ReadonlyArray<RegExp> = [
   // docker login -u me -p ..., mysql -p..., redis-cli -a ..., curl -u me:...
   /(\b(?:login|mysql\w*|mariadb[\w-]*|redis-cli|sshpass)\b[^|;&\n]{0,200}?\s-[pa]\s?)([^\s-]\S*)/g,
   /(\bcurl\b[^|;&\n]{0,200}?\s(?:-u|--user)\s?[^\s:]+:)(\S+)/g,
+  // CREATE USER me PASSWORD '...', IDENTIFIED BY '...', redis-cli AUTH ...
+  /(\b(?:password|identified\s(?:with\s\w{1,40}\s)?by)\s{1,9}')([^'\n]+)/gi,
+  /(\bredis-cli\b[^|;&\n]{0,200}?\sauth\s)([^|;&\n]+)/gi,
+  // Many keys are UUIDs, whose parts are too short to look random.
+  /()(\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b)/gi,
   // The values of build arguments, in the history of an image.
   /((?:^|\s)\|\d+ )(.{0,1000}?)(?=\s\/bin\/\w+ )/g,
 ]

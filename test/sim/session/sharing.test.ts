@@ -118,6 +118,16 @@ describe("what is given to others", () => {
     expect(new Cleaner([input]).input(input)).toEqual(input)
   })
 
+  it("hides keys that look like IDs, under any name", () => {
+    const [key, uuid] = ["5e".repeat(32), "9f86d081-884c-7d65-9a2f-eaa0c55ad015"]
+    const ContainerSpec = { Image: "app", Env: [`SEED=${key}`], Args: ["--tenant", uuid] }
+    const spec = { Name: "app", TaskTemplate: { ContainerSpec } }
+    const input: Input = { type: "request", host: "manager1", request: { op: "service.create", spec } }
+    const cleaner = new Cleaner([input])
+    const shown = JSON.stringify(cleaner.input(input)) + cleaner.texts.clean(`docker service create -e SEED=${key} app`)
+    for (const part of [key, ...uuid.split("-")]) expect(shown).not.toContain(part)
+  })
+
   it("hides a secret also where nothing but its value tells", () => {
     const given: ReadonlyArray<Input> = [
       {
@@ -158,6 +168,9 @@ describe("what is given to others", () => {
       "docker config create app - <<EOF\na\nletmein\nEOF",
       "htpasswd -nb me letmein",
       "echo root:letmein | chpasswd",
+      `psql -c "CREATE USER me WITH PASSWORD 'letmein'"`,
+      "CREATE USER me IDENTIFIED WITH mysql_native_password BY 'letmein';",
+      "redis-cli -h db AUTH me letmein",
     ])
       expect(cleaner.texts.clean(line)).not.toContain("letmein")
   })
