@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import type { AuthConfig } from "../../core/registry-auth.ts"
 import type { Cli } from "../cli.ts"
+import { messageOf } from "../errors.ts"
 import { dockerConfig } from "./context.ts"
 
 /** Credentials from `docker login`: in docker's config.json, or with the helpers that are named there. */
@@ -69,11 +70,14 @@ function readConfig(cli: User): DockerConfig {
   try {
     return objectIn(readFileSync(file, "utf8"))
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
+    const [{ code }, message] = [error as NodeJS.ErrnoException, reasonOf(error)]
     if (code !== "ENOENT" && code !== "ENOTDIR") warn(cli, `WARNING: Error loading config file ${file}: ${message}\n`)
     return {}
   }
 }
+
+/** The message of `JSON.parse` quotes the text around the error, which may be a password. */
+const reasonOf = (error: unknown): string => (error instanceof SyntaxError ? "it is no valid JSON" : messageOf(error))
 
 /** DOCKER_AUTH_CONFIG is JSON like config.json, and comes first. */
 function fromEnvironment(cli: User): NonNullable<DockerConfig["auths"]> {
@@ -145,7 +149,7 @@ function run(cli: User, helper: string, action: "get" | "list", input: string): 
     if (asked.status !== 0) throw new Error(asked.stdout.trim() || `it ended with ${asked.status ?? asked.signal}`)
     return JSON.parse(asked.stdout)
   } catch (error) {
-    const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "it is not on PATH" : (error as Error).message
+    const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "it is not on PATH" : reasonOf(error)
     warn(cli, `WARNING: ${program} gives no registry passwords: ${reason}\n`)
     return undefined
   }

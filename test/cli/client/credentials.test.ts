@@ -136,6 +136,12 @@ test("DOCKER_AUTH_CONFIG comes before the file", () => {
   expect(Object.keys(allCredentials(inCi)).sort()).toEqual(["a.example", "b.example"])
 })
 
+test("the warning about a configuration has none of its text", () => {
+  const broken = user('{ "auths": { "a.example": { "password": hunter2 } } }')
+  expect(credentialsFor(broken, "a.example/app")).toBeUndefined()
+  expect(broken.said).toEqual([expect.stringMatching(/config\.json: it is no valid JSON\n$/)])
+})
+
 test("a configuration that cannot be read is told of, and one that is not there is not", () => {
   const broken = user("{")
   expect(credentialsFor(broken, "a.example/app")).toBeUndefined()
