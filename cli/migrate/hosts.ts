@@ -1,3 +1,4 @@
+import { shellWord } from "../../core/shell-word.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { parseHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
@@ -27,7 +28,9 @@ export function connector(env: Cli["env"]): Connect {
   }
 }
 
+/** A node of Docker's swarm chooses its own name, which must not pass for an address: secrets go there. */
 function contextNamed(env: Cli["env"], name: string): string | undefined {
+  if (name.includes(":")) return undefined
   try {
     return namedEndpoint(name, env).host && name
   } catch {
@@ -111,7 +114,7 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
     if ((await membershipOf(daemon)).LocalNodeState !== "inactive")
       problems.push("its daemon is in a swarm already. If a migration has begun, name its file with --state")
     if (report.nodeName !== host.name)
-      problems.push(`its daemon is called ${report.nodeName}: start it with --node-name ${host.name}`)
+      problems.push(`its daemon is called ${report.nodeName}: start it with --node-name ${shellWord(host.name)}`)
     if (host.role === "manager" && !report.canManage)
       problems.push("a manager needs SQLite: see 'drydock daemon --check'")
     return { host, report, problems, containers, apiClients }
