@@ -1,8 +1,11 @@
 import { spawnSync } from "node:child_process"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { asHtml } from "../../cli/rehearse/report/html.ts"
+import { asJunit } from "../../cli/rehearse/report/junit.ts"
 import { asMarkdown } from "../../cli/rehearse/report/markdown.ts"
 import { labelCommand } from "../../cli/rehearse/report/patch.ts"
+import { asSarif } from "../../cli/rehearse/report/sarif.ts"
 import { replayCommand, testSummary, testsDocument } from "../../cli/rehearse/report/tests.ts"
 import { terminalDisplay } from "../../cli/service/progress/display.ts"
 import { printable } from "../../cli/watch/width.ts"
@@ -106,6 +109,20 @@ describe("text of others", () => {
       expect(comment).not.toMatch(escapes)
       expect(comment.split("\n")[0]).toMatch(/^### .*: 0 of 1 tests passed$/)
       expect(comment.replace(/`+.*?`+/g, "").replaceAll("<br>", "")).not.toMatch(/[<>`]/)
+    }
+  })
+
+  it("makes no element in HTML and JUnit, and no link in SARIF", () => {
+    const documentOf = (name: string) => testsDocument([outcome(name)], name)
+    const markup = (page: string) => page.replace(/[^<>"]/g, "")
+    for (const name of [...odd, '"><script>', "</title>", "]]>"])
+      for (const format of [asHtml, asJunit]) {
+        expect(markup(format(documentOf(name)))).toBe(markup(format(documentOf("plain"))))
+        expect(format(documentOf(name))).not.toMatch(escapes)
+      }
+    for (const name of ["[a](1)", "\\[a\\](1)"]) {
+      const [{ message }] = JSON.parse(asSarif(documentOf(name), ".")).runs[0].results
+      expect(message.text.replace(/\\./g, "")).not.toMatch(/[[\]]/)
     }
   })
 

@@ -25,7 +25,7 @@ export function asSarif({ items, results = items }: ReportDocument, cwd: string)
       ruleId: id,
       level: verdict === "problem" ? "error" : verdict === "known" ? "warning" : "note",
       // Square brackets make links there.
-      message: { text: [text, ...details].join("\n").replace(/[[\]]/g, "\\$&") },
+      message: { text: [text, ...details].join("\n").replace(/[[\]\\]/g, "\\$&") },
       ...(location && {
         locations: [
           {

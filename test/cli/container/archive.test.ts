@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import tar from "tar-stream"
-import { afterAll, expect, it } from "vitest"
-import { packContext } from "../../../cli/container/archive.ts"
+import { afterAll, expect, it, onTestFinished } from "vitest"
+import { packContext, packPath } from "../../../cli/container/archive.ts"
 
 const context = mkdtempSync(join(tmpdir(), "context-"))
 afterAll(() => rmSync(context, { recursive: true }))
@@ -23,4 +23,16 @@ it.each([
     entry.resume()
   }
   expect(names).toEqual([".dockerignore", ...expected])
+})
+
+it("a link is packed as a link, without what it leads to", async () => {
+  const linking = mkdtempSync(join(tmpdir(), "linking-"))
+  onTestFinished(() => rmSync(linking, { recursive: true }))
+  symlinkSync(context, join(linking, "out"))
+  const found: Array<string> = []
+  for await (const entry of packPath(linking, "").pipe(tar.extract())) {
+    found.push(`${entry.header.type} ${entry.header.name}`)
+    entry.resume()
+  }
+  expect(found).toEqual(["symlink out"])
 })
