@@ -1,5 +1,5 @@
 import { expect } from "vitest"
-import { drawPlan, type RaftPlan } from "../../sim/chaos/raft/plan.ts"
+import { drawBasicPlan, drawPlan, type RaftPlan } from "../../sim/chaos/raft/plan.ts"
 import { play } from "../../sim/chaos/raft/run.ts"
 import type { Server } from "../../sim/chaos/raft/server.ts"
 import type { WorldOptions } from "../../sim/chaos/raft/world.ts"
@@ -17,7 +17,7 @@ export function seedsUntilFound(bug: Omit<WorldOptions, "checkers">, planOf = dr
 
 /** A seed's plan with clients that ask anybody, often, for the same: what one of them misses, another sees. */
 export const busier = (seed: number): RaftPlan => ({
-  ...drawPlan(seed),
+  ...drawBasicPlan(seed),
   clients: [1, 2, 3, 4].map((id) => ({ ...busy, id })),
 })
 
