@@ -77,6 +77,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       node: { id: options.nodeId, description: options.description },
       timing: this.#timing,
       asksForDrain: options.confirmsNetworks ?? false,
+      controllers: this.#controllers,
     }
     this.#drains = new DrainRequests(this.#timing)
     this.#connection = new Session({ ...options, timing: this.#timing }, options.now)

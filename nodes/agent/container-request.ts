@@ -14,6 +14,7 @@ import { expandPayloads } from "./template/payload.ts"
 
 /** The label by which an agent knows its containers again. */
 export const taskIdLabel = "com.docker.swarm.task.id"
+export const taskNameLabel = "com.docker.swarm.task.name"
 export const serviceIdLabel = "com.docker.swarm.service.id"
 
 /** service.slot.taskID. Where there is no slot, and for slot 0, the node stands in its place. */
@@ -47,7 +48,7 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
       "com.docker.swarm.service.name": serviceName,
       "com.docker.swarm.task": "",
       [taskIdLabel]: task.ID,
-      "com.docker.swarm.task.name": name,
+      [taskNameLabel]: name,
     },
     ...(hostname === undefined ? {} : { hostname }),
     ...(networks.length === 0 ? {} : { networks }),

@@ -1,10 +1,11 @@
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { ContainerSummary, EngineEvent, Health } from "../engine/engine.ts"
-import { taskIdLabel } from "./container-request.ts"
+import { taskIdLabel, taskNameLabel } from "./container-request.ts"
 
 /** What is known of the task's container. */
 export interface Container {
   readonly id: string
+  readonly name: string | undefined
   readonly state: "created" | "running" | "exited"
   readonly pid: number
   readonly exitCode: number
@@ -17,6 +18,7 @@ export interface Container {
 
 export const containerFrom = (found: ContainerSummary): Container => ({
   id: found.containerId,
+  name: found.labels[taskNameLabel],
   state: found.state,
   pid: found.pid ?? 0,
   exitCode: found.exitCode ?? 0,

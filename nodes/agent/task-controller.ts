@@ -16,6 +16,7 @@ import { missingReference } from "../engine/references.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { type Container, containerFrom } from "./container.ts"
 import { containerName, containerRequest, stopGrace, taskIdLabel } from "./container-request.ts"
+import { waitsForPredecessor } from "./predecessor.ts"
 import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
 
@@ -24,6 +25,7 @@ export interface ControllerOptions {
   readonly timing: AgentTiming
   /** Whether a task waits with its end until the managers say that it is drained. */
   readonly asksForDrain: boolean
+  readonly controllers: ReadonlyMap<string, TaskController>
 }
 
 /**
@@ -112,6 +114,11 @@ export class TaskController {
     return isWaiting && !this.#isDrained && this.#isOnOverlay && this.#options.asksForDrain
   }
 
+  /** The name of its container, while that is to end and still runs. */
+  get ending(): string | undefined {
+    return this.#shouldStop && this.#container?.state === "running" ? this.#container.name : undefined
+  }
+
   drained(): void {
     this.#isDrained = true
   }
@@ -152,7 +159,7 @@ export class TaskController {
         this.#pulled = true
         break
       case "create":
-        this.#container = { id: reply.containerId, state: "created", pid: 0, exitCode: 0 }
+        this.#container = { id: reply.containerId, name: this.#name, state: "created", pid: 0, exitCode: 0 }
         break
       case "start":
         this.#setContainer({ state: "running", pid: reply.pid, health: reply.health, ports: reply.ports })
@@ -264,7 +271,12 @@ export class TaskController {
 
   #start(now: Instant): EngineCommand | undefined {
     const container = this.#container
-    if (container?.state === "created") return { op: "start", containerId: container.id }
+    if (container?.state === "created") {
+      const { controllers, timing } = this.#options
+      const waits = waitsForPredecessor(this.#needAssignment().spec, this.#name, controllers)
+      if (waits) this.#retryAt = now + timing.engineRetry
+      return waits ? undefined : { op: "start", containerId: container.id }
+    }
     if (container === undefined && this.#missing !== undefined)
       return this.#fail(now, `starting container failed: ${this.#missing}`)
     if (container?.state !== "running") return this.#ended(now)

@@ -109,3 +109,21 @@ test("a task that was deleted while its node could not be reached loses its cont
   world.runUntil(() => world.container("w1", "t1") === undefined, 20_000)
   expect(world.container("w1", "t2")?.State.Status).toBe("running")
 })
+
+test.each([
+  ["told to stop", (world: SmallWorld) => world.desire("t1", "shutdown")],
+  ["deleted", (world: SmallWorld) => world.deleteTask("t1")],
+])("a task with a volume starts after the one that it replaces, which was %s while no agent was there", (_, end) => {
+  const world = runningWorld()
+  const database = runs("busybox", ["sleep", "1d"], { Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] })
+  world.addTask("t1", "w1", database)
+  world.runUntil(() => world.state("t1") === "running")
+  world.host("w1").agentDriver.stop()
+  end(world)
+  world.addTask("t2", "w1", database)
+  world.runFor(100)
+  world.restartAgent("w1")
+  const isRunning = (task: string): boolean => world.container("w1", task)?.State.Status === "running"
+  world.runUntil(() => isRunning("t2"), 60_000)
+  expect(isRunning("t1")).toBe(false)
+})
