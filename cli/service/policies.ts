@@ -42,7 +42,9 @@ export function restartPolicy(
 }
 
 /** The health check from the options; undefined if none was given. */
-export function healthcheck(flags: ServiceFlagValues): Healthcheck | undefined {
+export function healthcheck(
+  flags: Pick<ServiceFlagValues, Extract<keyof ServiceFlagValues, `health-${string}`> | "no-healthcheck">,
+): Healthcheck | undefined {
   const settings = omitEmpty({
     Test: flags["health-cmd"] === "" ? [] : ["CMD-SHELL", flags["health-cmd"]],
     Interval: flags["health-interval"],

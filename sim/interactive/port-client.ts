@@ -3,6 +3,7 @@ import * as Result from "effect/Result"
 import { randomBytes } from "../../core/platform/crypto.ts"
 import type { Host } from "../cluster/host.ts"
 import { type PublishedTask, publishedTasks } from "../cluster/published-tasks.ts"
+import type { World } from "../cluster/world.ts"
 import type { AppRequest, AppResponse } from "../machine/applications/request.ts"
 import type { SimulatedContainer } from "../machine/engine/container.ts"
 import type { EngineRequest } from "../machine/engine/engine-request.ts"
@@ -29,10 +30,14 @@ export type Target = Omit<PublishedTask<Host>, "service">
 const hasSockets = ({ host, container, target }: Target): boolean =>
   host.engine.servers.at(container, target).open !== undefined
 
-/** The container behind a port, if it takes the bytes of a connection as they are. */
-export function streamTarget({ cluster }: PacedCluster, port: number): Target | undefined {
-  const { hosts } = cluster.world
-  for (const host of hosts) {
+/** The hosts whose tasks answer at a host's ports, through the routing mesh. */
+const meshOf = ({ hosts, network }: World, at: Host | undefined): ReadonlyArray<Host> =>
+  hosts.filter((host) => !at || (at.running && at.role && (host === at || network.connected(at.name, host.name))))
+
+/** The container behind a port, if it takes the bytes of a connection as they are. Without `at`, the port may be any host's. */
+export function streamTarget({ cluster }: PacedCluster, port: number, at?: Host): Target | undefined {
+  const hosts = meshOf(cluster.world, at)
+  for (const host of at ? [at] : hosts) {
     const found = host.running && publisherOf(host.engine.containers(), port)
     if (!found) continue
     const container = host.engine.servers.published(port)
@@ -65,9 +70,10 @@ export async function fetchFrom(
   paced: PacedCluster,
   port: number,
   request: AppRequest,
+  at?: Host,
 ): Promise<AppResponse | undefined> {
-  const target = streamTarget(paced, port)
-  if (target === undefined) return Effect.runPromise(answerTo(paced, port, request))
+  const target = streamTarget(paced, port, at)
+  if (target === undefined) return Effect.runPromise(answerTo(paced, port, request, at))
   let close = () => {}
   return new Promise<AppResponse | undefined>((resolve) => {
     let received = ""
@@ -84,11 +90,16 @@ export async function fetchFrom(
 const plain = { "Content-Type": "text/plain" }
 
 /** Of a server that has no process. Undefined: nobody accepts the connection. */
-export const answerTo = Effect.fnUntraced(function* (paced: PacedCluster, port: number, request: AppRequest) {
+export const answerTo = Effect.fnUntraced(function* (
+  paced: PacedCluster,
+  port: number,
+  request: AppRequest,
+  at?: Host,
+) {
   const { cluster } = paced
-  const { hosts } = cluster.world
+  const hosts = meshOf(cluster.world, at)
   const { path } = request
-  for (const host of hosts) {
+  for (const host of at ? [at] : hosts) {
     const found = host.running && publisherOf(host.engine.containers(), port)
     if (!found) continue
     const connection = host.engine.servers.sandbox(found.container)?.connect("127.0.0.1", found.target)

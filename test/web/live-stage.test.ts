@@ -11,6 +11,7 @@ import { pictureOf } from "../../web/cluster/cluster-picture.ts"
 import { narration } from "../../web/cluster/narration.ts"
 import { Clock } from "../../web/simulation/clock.ts"
 import { type Scene, sceneOf } from "../../web/simulation/scene.ts"
+import { changedScene, SceneChanges } from "../../web/simulation/scene-changes.ts"
 import { rowsOf } from "../../web/stage/layout.ts"
 import { labelOf, type Member, sidesOf } from "../../web/stage/picture.ts"
 
@@ -59,6 +60,17 @@ it("a leader that is cut off stands beyond a gap, and is not said to lead", () =
   expect(narration(sceneIn(session))).toContain(`${session.leader()} leads term 2. ${old} is cut off`)
   session.isolate(session.leader() ?? "")
   expect(narration(sceneIn(session))).toContain("Without a majority nothing can be changed")
+})
+
+it("the page is sent only the hosts that have changed, and ends up with the whole scene", () => {
+  const session = converged()
+  const changes = new SceneChanges()
+  const first = changedScene(undefined, changes.next(sceneIn(session)) ?? {})
+  expect(changes.next(sceneIn(session))).toBeUndefined()
+  session.apply({ type: "crash", host: "worker1" })
+  const change = changes.next(sceneIn(session)) ?? {}
+  expect(change.hosts).toMatchObject(["manager1", "manager2", "manager3", { name: "worker1", isDown: true }])
+  expect(changedScene(first, change)).toEqual(sceneIn(session))
 })
 
 it("rows account for every entry, and never fold the first that is in doubt", () => {

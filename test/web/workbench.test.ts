@@ -2,6 +2,7 @@ import assert from "node:assert/strict"
 import { readdirSync, readFileSync } from "node:fs"
 import { afterAll, describe, expect, it, onTestFailed } from "vitest"
 import { Cluster } from "../../sim/index.ts"
+import { pictureOf } from "../../web/cluster/cluster-picture.ts"
 import { checkOf } from "../../web/lessons/checks.ts"
 import { afterCommand, beginStep, clusterOf, isDone, readLesson } from "../../web/lessons/lesson.ts"
 import { contents } from "../../web/page/contents.ts"
@@ -65,6 +66,19 @@ describe("a lesson", () => {
     },
   )
 
+  it("sees the entry on the losing side of a cut, also when the other side has gone on", async () => {
+    const page = await visit({})
+    const { workbench, enter, scene } = page
+    await workbench.setClock({ isHeld: true })
+    await enter("drydock machine cut $leader; docker -H $leader network create -d overlay left &")
+    const tops = () => pictureOf(scene().managers).members.map(({ log }) => log.at(-1)?.text)
+    await until(() => tops().includes("network left"))
+    expect(tops().filter((text) => text === "network left" || !text)).toHaveLength(1)
+    await workbench.setClock({ isHeld: false })
+    await until(() => holds("the winning side has a leader", page))
+    expect(holds("the losing side has a hollow entry", page)).toBe(true)
+  })
+
   it("that asks for what cannot be checked says so", () => {
     expect(() => readLesson("a", "# A\n\n## B\n\nUntil: pigs fly\n")).toThrow("this cannot be checked: pigs fly")
   })
@@ -104,18 +118,68 @@ describe("the shell", () => {
     expect(await enter("echo $? $PWD")).toBe("3 /project/a\n")
   })
 
-  it.each(["while true; do sleep 1; done", "docker events; echo after", "cat", "docker node ls; echo after"])(
-    "ends all of a line on ctrl-C: %s",
-    async (line) => {
-      const { enter, workbench, printed } = await visit({})
-      await workbench.setClock({ isPaused: true })
-      const ended = enter(`echo begun; ${line}`)
-      await until(() => printed() !== "")
-      await workbench.type("\x03")
-      expect(await ended).not.toContain("after")
-      expect(await enter("echo $?")).toContain("130\n")
-    },
-  )
+  it("has the docker commands and options that a course begins with", async () => {
+    const { enter } = await visit({ managers: 0, workers: 2 }, { "site/index.html": "Grüße\n", env: "A=1\n" })
+    const transcript = [
+      ["docker --help | grep -cE '^  (run|exec|build|cp|port) '", "5"],
+      ["sudo docker run -dq --name web -P -l a=b --cpus 0.5 --health-cmd true nginx | wc -c", "65"],
+      ["docker inspect -f '{{.Config.Labels.a}} {{.HostConfig.NanoCpus}}' web", "b 500000000"],
+      ["port=$(docker port web 80 | head -1); docker cp site/. web:/usr/share/nginx/html", ""],
+      ["until curl -s $port; do sleep 0.1; done", "Grüße"],
+      [
+        "docker cp web:/usr/share/nginx/html copy; docker cp web:/etc/hostname copy; ls copy | grep -v 50x",
+        "hostname\nindex.html",
+      ],
+      ["docker top web | grep -c 'nginx: master'; docker stats --no-stream --format '{{.Name}}'", "1\nweb"],
+      ["docker rename web old; docker pause old; docker container unpause old", "old\nold"],
+      [
+        "docker commit old mine >/dev/null; docker save mine >mine.tar; docker -H node2 load <mine.tar",
+        "Loaded image: mine:latest",
+      ],
+      ["docker --host=node2 run --rm mine cat /usr/share/nginx/html/index.html", "Grüße"],
+      ["docker network create net >/dev/null; docker network connect --alias www net old", ""],
+      ["docker run -q --rm --net net busybox wget -qO- www", "Grüße"],
+      ["B=2 docker run --rm --env-file env -e B busybox sh -c 'echo $A$B'", "12"],
+      [
+        "docker run --rm --mount src=data,dst=/d -v ./site:/s -v /own busybox cp /s/index.html /d; docker volume ls -q",
+        "data",
+      ],
+      ["docker run --rm --read-only busybox touch /x; echo $?", "touch: /x: Read-only file system\n1"],
+      ["docker run --rm busybox nothing 2>/dev/null; echo $?", "127"],
+      ["docker create --name once busybox echo again >/dev/null; docker start -a once", "again"],
+      ["docker-compose version --short >/dev/null && history | tail -1 | cut -c8-21", "docker-compose"],
+      ["nano notes >/dev/null; ls -l notes | grep -c root", "1"],
+    ] as const
+    for (const [line, printed] of transcript) expect((await enter(line)).trim(), line).toBe(printed)
+  })
+
+  it("reaches a published port at every node that is up, and a container's only at its own", async () => {
+    const { enter } = await shop()
+    const status = (address: string) => enter(`curl -sL -o /dev/null -w '%{http_code}' ${address}`)
+    await enter(
+      "docker -H worker1 run -d -p 81:80 nginx; until wget -qO- worker1:81 && curl worker3:5000; do sleep 0.1; done",
+    )
+    expect([await status("10.77.0.11:5000"), await status("worker2:81")]).toEqual(["200", "000"])
+    await enter("drydock machine crash worker3")
+    expect(await status("worker3:5000")).toBe("000")
+    expect(await enter("curl example.org")).toContain("Could not resolve host")
+  })
+
+  it.each([
+    "watch -n 0.1 docker service ls; echo after",
+    "while true; do sleep 1; done",
+    "docker events; echo after",
+    "cat",
+    "docker node ls; echo after",
+  ])("ends all of a line on ctrl-C: %s", async (line) => {
+    const { enter, workbench, printed } = await visit({})
+    await workbench.setClock({ isPaused: true })
+    const ended = enter(`echo begun; ${line}`)
+    await until(() => printed() !== "")
+    await workbench.type("\x03")
+    expect(await ended).not.toContain("after")
+    expect(await enter("echo $?")).toContain("130\n")
+  })
 
   it("gives typed lines to a program that reads them", async () => {
     const { enter, workbench, isReading } = await visit({})
@@ -131,6 +195,7 @@ describe("the shell", () => {
     const lines = ["dock", "ls | docker serv", "docker service ps shop_v", "docker service ls --q", "cat docker-"]
     expect((await Promise.all(lines.map((line) => workbench.complete(line)))).flat()).toEqual([
       "docker",
+      "docker-compose",
       "service",
       "shop_vote",
       "--quiet",

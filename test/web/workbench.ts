@@ -6,6 +6,7 @@ import type { SessionOptions } from "../../sim/session/session.ts"
 import type { Files } from "../../web/platform/files.ts"
 import { replacements } from "../../web/platform/replacements.ts"
 import type { Scene } from "../../web/simulation/scene.ts"
+import { changedScene, type SceneChange } from "../../web/simulation/scene-changes.ts"
 import type { Workbench } from "../../web/simulation/workbench.ts"
 import { Screen, textOf } from "../../web/terminal/screen.ts"
 
@@ -55,9 +56,10 @@ export async function buildWorkbench() {
   let last: Workbench | undefined
   async function visit(options: Partial<SessionOptions>, files: Files = {}): Promise<Visit> {
     last?.stop()
-    let [scene, screen, isReading] = [{} as Scene, new Screen(), false]
+    let scene: Scene | undefined
+    let [screen, isReading] = [new Screen(), false]
     const workbench = new built.Workbench((kind, notice) => {
-      if (kind === "scene") scene = { ...scene, ...(notice as Partial<Scene>) }
+      if (kind === "scene") scene = changedScene(scene, notice as SceneChange)
       if (kind === "output") screen.write(String(notice))
       if (kind === "reading") isReading = notice === true
     })
@@ -75,7 +77,7 @@ export async function buildWorkbench() {
     await workbench.setClock({ speed: 30 })
     await enter("rm -rf ./*")
     workbench.write(files)
-    return { workbench, scene: () => scene, isReading: () => isReading, printed, enter }
+    return { workbench, scene: () => scene as Scene, isReading: () => isReading, printed, enter }
   }
   const remove = () => {
     last?.stop()

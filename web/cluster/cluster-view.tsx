@@ -1,7 +1,6 @@
 import { useMemo, useState } from "preact/hooks"
 import { drydockVersion } from "../../core/version.ts"
 import { releaseNames } from "../../sim/session/run.ts"
-import type { Lesson } from "../lessons/lesson.ts"
 import { LessonPanel } from "../lessons/lesson-panel.tsx"
 import { storyAddress } from "../page/address.ts"
 import { Frame, Refusal } from "../page/frame.tsx"
@@ -17,7 +16,8 @@ import { Timeline } from "./timeline.tsx"
 import { type ClusterSource, useCluster } from "./use-cluster.ts"
 
 /** A cluster on the stage, and beside it the desk: a lesson, the terminal and the files. */
-export function ClusterView({ lesson, ...source }: ClusterSource & { readonly lesson?: Lesson | undefined }) {
+export function ClusterView(source: ClusterSource) {
+  const { lesson } = source
   const {
     client,
     commandLine,
@@ -38,7 +38,7 @@ export function ClusterView({ lesson, ...source }: ClusterSource & { readonly le
     () =>
       run && (
         <>
-          <ShareRun client={client} />
+          <ShareRun client={client} isLesson={lesson !== undefined} />
           <button type="button" onClick={startAnew}>
             Reset
           </button>

@@ -61,37 +61,46 @@ const Workers = memo(({ hosts, chosen, onChoose }: Choice & Pick<Scene, "hosts">
   const isDense = hosts.length > roomyHosts_max
   const workers = hosts.filter(({ kind }) => kind !== "manager")
   const isolated = workers.filter(({ isIsolated }) => isIsolated)
-  const card = (host: HostView) => {
-    const { name, kind, isDown, isIsolated } = host
-    const role = isDown ? "down" : isIsolated ? "cut off" : kind === "outside" ? "in no swarm" : "worker"
-    return (
-      <button
-        key={name}
-        type="button"
-        class={`host card ${isDown ? "down" : ""}`}
-        data-name={name}
-        aria-label={`${name}, ${role}, ${describeTasks(host)}`}
-        aria-pressed={name === chosen}
-        onClick={() => onChoose(name)}
-      >
-        <span>
-          {name} {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
-        </span>
-        <Tasks host={host} named_max={isDense ? 0 : 8} />
-        {host.stored?.map((line) => (
-          <span key={line} class="faint stored">
-            {line}
-          </span>
-        ))}
-      </button>
-    )
-  }
+  const card = (host: HostView) => (
+    <Card key={host.name} host={host} isDense={isDense} isChosen={host.name === chosen} onChoose={onChoose} />
+  )
   return (
     <section class={isDense ? "workers dense" : "workers"} aria-label="Machines">
       {workers.filter(({ isIsolated }) => !isIsolated).map(card)}
       {isolated.length > 0 && <i class="gap" />}
       {isolated.map(card)}
     </section>
+  )
+})
+
+interface CardProps extends Pick<Choice, "onChoose"> {
+  readonly host: HostView
+  readonly isDense: boolean
+  readonly isChosen: boolean
+}
+
+const Card = memo(({ host, isDense, isChosen, onChoose }: CardProps) => {
+  const { name, kind, isDown, isIsolated } = host
+  const role = isDown ? "down" : isIsolated ? "cut off" : kind === "outside" ? "in no swarm" : "worker"
+  return (
+    <button
+      type="button"
+      class={`host card ${isDown ? "down" : ""}`}
+      data-name={name}
+      aria-label={`${name}, ${role}, ${describeTasks(host)}`}
+      aria-pressed={isChosen}
+      onClick={() => onChoose(name)}
+    >
+      <span>
+        {name} {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
+      </span>
+      <Tasks host={host} named_max={isDense ? 0 : 8} />
+      {host.stored?.map((line) => (
+        <span key={line} class="faint stored">
+          {line}
+        </span>
+      ))}
+    </button>
   )
 })
 

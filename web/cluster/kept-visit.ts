@@ -1,6 +1,7 @@
 import type { Run } from "../../sim/session/run.ts"
 import type { Progress } from "../lessons/lesson.ts"
 import type { Files } from "../platform/files.ts"
+import type { KeptExchange } from "../terminal/command-line.ts"
 
 /** What somebody has done at one address of the page. */
 export interface Visit {
@@ -8,8 +9,10 @@ export interface Visit {
   readonly run?: Run
   /** The run began with a link that went another way here. */
   readonly isRedone?: boolean
+  readonly isPaused?: boolean
   readonly files: Files
   readonly history?: ReadonlyArray<string>
+  readonly exchanges?: ReadonlyArray<KeptExchange>
   readonly progress?: Progress
 }
 

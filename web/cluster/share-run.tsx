@@ -1,9 +1,9 @@
 import { linkLength_max } from "../../sim/session/read-link.ts"
-import { Share, type Shared } from "../page/share.tsx"
+import { Share, type Shared, sharedCode } from "../page/share.tsx"
 import type { WorkbenchClient } from "../simulation/client.ts"
 
 /** Gives a run to others: as an address, as a test, as a recording. */
-export function ShareRun({ client }: { readonly client: WorkbenchClient }) {
+export function ShareRun({ client, isLesson }: { readonly client: WorkbenchClient; readonly isLesson: boolean }) {
   const link = async (recording?: string): Promise<string> => {
     const text = await client.call("link", recording)
     if (text.length > linkLength_max)
@@ -11,6 +11,7 @@ export function ShareRun({ client }: { readonly client: WorkbenchClient }) {
     return new URL(`#${text}`, location.href).href
   }
   const more: Readonly<Record<string, () => Promise<Shared>>> = {
+    ...(isLesson && { "Show QR code of the lesson": () => sharedCode(location.href) }),
     "Copy as test": async () => ({
       copy: await client.call("copy", "passingTest"),
       notice: "Copied, with your files and secrets: a test for drydock/sim",

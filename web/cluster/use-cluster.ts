@@ -2,12 +2,13 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import type { Found } from "../../cli/cli.ts"
 import { drydockVersion } from "../../core/version.ts"
 import type { Run } from "../../sim/session/run.ts"
-import { afterCommand, type Progress } from "../lessons/lesson.ts"
+import { afterCommand, type Lesson, type Progress } from "../lessons/lesson.ts"
 import { keepOffline } from "../page/offline.ts"
 import type { Files } from "../platform/files.ts"
 import { WorkbenchClient } from "../simulation/client.ts"
 import type { Fidelity } from "../simulation/page-cluster.ts"
 import type { Scene } from "../simulation/scene.ts"
+import { changedScene } from "../simulation/scene-changes.ts"
 import { CommandLine } from "../terminal/command-line.ts"
 import { deployLine } from "./editor.tsx"
 import { keepVisit, type Visit } from "./kept-visit.ts"
@@ -18,20 +19,22 @@ export interface ClusterSource {
   readonly token?: string
   /** Whether the example is deployed first. */
   readonly deploys?: boolean
+  readonly lesson?: Lesson | undefined
 }
 
 /** A reload repeats the run. Of the quiet time after the last command, it repeats no more than this. */
 const quiet_ms_max = 10 * 60_000
 
 /** Starts a workbench for as long as the view is there, follows what it tells, and keeps the visit for a reload. */
-export function useCluster({ visit, token = "", deploys }: ClusterSource) {
+export function useCluster({ visit, token = "", deploys, lesson }: ClusterSource) {
   const [client] = useState(() => new WorkbenchClient())
-  const [commandLine] = useState(() => new CommandLine(client, visit.history))
+  const [commandLine] = useState(() => new CommandLine(client, visit.history, visit.exchanges))
   const [scene, setScene] = useState<Scene>()
   const [opened, setOpened] = useState<Fidelity | Error>()
   const [files, setFiles] = useState(visit.files)
   const [found, setFound] = useState<ReadonlyArray<Found>>([])
   const [progress, setProgress] = useState<Progress>(visit.progress ?? { at: 0 })
+  const isHeld = lesson?.steps[progress.at]?.holdsTime === true
   const kept = useRef({
     hash: location.hash,
     isWanted: true,
@@ -55,20 +58,31 @@ export function useCluster({ visit, token = "", deploys }: ClusterSource) {
       program: isRedone ? program : drydockVersion,
       from: Math.max(last, Math.min(now, last + quiet_ms_max)),
     }
-    return keepVisit(hash, { run, isRedone, files, progress, history: commandLine.history })
+    return keepVisit(hash, {
+      run,
+      isRedone,
+      isPaused: scene?.speed === 0 && !isHeld,
+      files,
+      progress,
+      history: commandLine.history,
+      exchanges: commandLine.kept,
+    })
   }
 
   useLayoutEffect(() => {
-    client.on("scene", (changed) => setScene((before) => ({ ...before, ...changed }) as Scene))
+    client.on("scene", (change) => setScene((before) => changedScene(before, change)))
     client.on("files", setFiles)
     client.on("found", setFound)
     client.on("done", ({ entries, acts }) => Object.assign(kept, { entries: [...kept.entries, ...entries], acts }))
     const open = async () => {
       void client.call("write", visit.files)
       if (!visit.run) return client.call("connect", token).then(() => setOpened("same"))
-      const fidelity = await client.call("start", visit.run)
+      const fidelity = await client.call("start", visit.run, {
+        slowsDown: true,
+        isHeld,
+        isPaused: visit.isPaused === true,
+      })
       setOpened(fidelity === "same" && visit.isRedone ? "redone" : fidelity)
-      void client.call("setClock", { slowsDown: true })
       if (deploys) await commandLine.deploy(deployLine)
       commandLine.onEnd = (line, output) => setProgress((before) => afterCommand(before, line, output))
     }

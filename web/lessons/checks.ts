@@ -1,3 +1,4 @@
+import type { ManagerView } from "../../nodes/protocol/status.ts"
 import { leaderOf, reachesMajority } from "../cluster/narration.ts"
 import type { HostView, Scene, ServiceView } from "../simulation/scene.ts"
 
@@ -23,29 +24,32 @@ const stateOf = (scene: Scene, name = ""): string | undefined =>
     .find((task) => task.name === name)?.state
 const isComplete = ({ running, wanted }: ServiceView): boolean => running === wanted && wanted > 0
 
+/** But for an entry that is on its way. */
 function logsAgree({ managers }: Scene): boolean {
-  const ends = new Set(managers.map(({ log, lastIndex }) => `${lastIndex} ${log?.at(-1)?.term}`))
-  return ends.size === 1 && managers.every(({ running, cutFrom }) => running && !cutFrom)
+  const head = leaderOf(managers)
+  return managers.every(
+    ({ running, cutFrom, log, lastIndex }) =>
+      head && running && !cutFrom && log?.at(-1)?.term === head.term && lastIndex >= head.lastIndex - 1,
+  )
+}
+
+/** Whether it reaches no majority, and its last entry is in no other log. */
+function hasLostEntry(manager: ManagerView, managers: ReadonlyArray<ManagerView>): boolean {
+  const { running, lastIndex, commit, log } = manager
+  const isCopy = (other: ManagerView): boolean =>
+    other !== manager && (other.log ?? []).some(({ index, term }) => index === lastIndex && term === log?.at(-1)?.term)
+  return running && !reachesMajority(manager, managers) && lastIndex > commit && !managers.some(isCopy)
 }
 
 /** What "Until:" in a lesson may say. */
 const sentences: ReadonlyArray<
   readonly [form: RegExp, holds: (now: Evidence, ...words: ReadonlyArray<string>) => boolean]
 > = [
-  [/^a manager leads$/, (now) => leader(now) !== undefined],
+  [/^(?:a manager leads|the winning side has a leader)$/, (now) => leader(now) !== undefined],
   [/^another manager leads$/, (now) => leader(now) !== undefined && leader(now) !== now.formerLeader],
   [/^nobody leads$/, ({ managers }) => leaderOf(managers) === undefined],
   [/^the leader is cut off$/, (now) => hostNamed(now, leaderOf(now.managers)?.name)?.isIsolated === true],
-  [
-    /^the losing side has a hollow entry$/,
-    ({ managers }) =>
-      managers.some(
-        (one) =>
-          one.running &&
-          !reachesMajority(one, managers) &&
-          one.lastIndex > Math.max(...managers.filter((other) => other !== one).map(({ lastIndex }) => lastIndex)),
-      ),
-  ],
+  [/^the losing side has a hollow entry$/, ({ managers }) => managers.some((one) => hasLostEntry(one, managers))],
   [/^all logs agree$/, logsAgree],
   [
     /^there (?:is|are) (\d+) managers?$/,

@@ -85,7 +85,7 @@ const output_max = 50_000
 
 /** Only what goes to the cluster counts: `echo` proves nothing. */
 export const afterCommand = (progress: Progress, line: string, output: string): Progress =>
-  /(^|[;&|(]|\bdo|\buntil)\s*(\w+=\S* +)*(docker|drydock|curl) /m.test(line)
+  /(^|[;&|(]|\bdo|\buntil)\s*(sudo +|\w+=\S* +)*(docker|docker-compose|drydock|curl|wget) /m.test(line)
     ? { ...progress, output: `${progress.output ?? ""}${output}`.slice(-output_max) }
     : progress
 

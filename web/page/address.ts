@@ -8,7 +8,8 @@ export type Address =
 
 export function readAddress(hash: string): Address {
   const text = hash.replace(/^#/, "")
-  const fields = new URLSearchParams(text)
+  // Slides, mail and learning platforms escape the ampersand.
+  const fields = new URLSearchParams(text.replace(/&amp;|%26/g, "&"))
   const [name, step, token] = [fields.get("story") ?? fields.get("lesson"), fields.get("step"), fields.get("live")]
   if (name !== null) return { kind: "chapter", name, ...(step !== null && { step: Number(step) }) }
   if (token !== null) return { kind: "live", token }

@@ -21,6 +21,10 @@ const notice_ms = 8_000
 
 const showModal = (dialog: HTMLDialogElement | null): void => dialog?.showModal()
 
+export const sharedCode = async (address: string): Promise<Shared> => ({
+  show: (await import("./qr-code.tsx")).qrCode(address),
+})
+
 /** Gives what is shown to others: as an address, as a code for a hall's phones, as a frame for slides. */
 export function Share({ what, link, more }: ShareProps) {
   const [{ notice, show }, setShared] = useState<Shared>({})
@@ -33,7 +37,7 @@ export function Share({ what, link, more }: ShareProps) {
       copy: await link(),
       notice: `Copied${what === "run" ? ", without secrets and files" : ""}: whoever opens it sees this ${what}`,
     }),
-    "Show QR code": async () => ({ show: (await import("./qr-code.tsx")).qrCode(await link()) }),
+    "Show QR code": async () => sharedCode(await link()),
     "Copy for slides": async () => {
       const address = Object.assign(new URL(await link()), { search: "embed" })
       const copy = `<iframe src="${address.href.replaceAll("&", "&amp;")}" title="Drydock" width="960" height="540" allow="fullscreen"></iframe>`

@@ -1,9 +1,10 @@
 import dockerignore, { type Ignore } from "@balena/dockerignore"
 import { CliError } from "../../cli/errors.ts"
 import { bytesOf } from "../../sim/machine/files/bytes.ts"
-import { file } from "../../sim/machine/files/entry.ts"
-import { pack } from "../../sim/machine/files/tar.ts"
-import { entriesBelow, entryAt } from "./files.ts"
+import { type Entry, file, partsOf } from "../../sim/machine/files/entry.ts"
+import { type ArchiveEntry, extract, pack, unpack } from "../../sim/machine/files/tar.ts"
+import { disk, entriesBelow, entryAt } from "./files.ts"
+import { basename, dirname, resolve } from "./path.ts"
 
 /** As `cli/container/archive.ts` has it, for the page's own files. */
 export async function packContext(
@@ -20,14 +21,41 @@ export async function packContext(
   return pack(content === undefined ? entries : [...entries, [name, file(bytesOf(content))]])
 }
 
+function existing(path: string): Entry {
+  const entry = entryAt(path)
+  if (entry === undefined) throw new CliError(`lstat ${path}: no such file or directory`)
+  return entry
+}
+
+export const isFolder = (path: string): boolean => existing(path).type === "folder"
+
+export const packPath = (path: string, name: string): Buffer => pack(entriesBelow(existing(path), bytesOf(name)))
+
+/** As `cli/container/unpack.ts` has it. */
+export async function unpackTo(
+  chunks: AsyncIterable<Buffer>,
+  path: string,
+  { name, isContent }: { readonly name: string; readonly isContent: boolean },
+): Promise<ReadonlyArray<string>> {
+  const parts: Buffer[] = []
+  for await (const chunk of chunks) parts.push(chunk)
+  const target = resolve(path, entryAt(path)?.type === "folder" && !isContent ? name : "")
+  if (entryAt(dirname(target))?.type !== "folder")
+    throw new CliError(`invalid output path: directory ${JSON.stringify(dirname(target))} does not exist`)
+  const entries = unpack(Buffer.concat(parts))
+  const root = partsOf(entries[0]?.[0] ?? "").length
+  const renamed = entries.map(
+    ([inner, entry]): ArchiveEntry => [[bytesOf(basename(target)), ...partsOf(inner).slice(root)].join("/"), entry],
+  )
+  extract(disk, bytesOf(dirname(target)), pack(renamed).toString("base64"))
+  return []
+}
+
 const unavailable = (): never => {
   throw new CliError("this command needs Drydock on your machine")
 }
 
-export const packPath = unavailable
-export const unpackTo = unavailable
 export const matcher = unavailable
-export const isFolder = unavailable
 export const changesIn = unavailable
 export const pathsBelow = unavailable
 export const packFiles = unavailable

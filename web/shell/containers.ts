@@ -1,116 +1,142 @@
 import * as Effect from "effect/Effect"
-import { bool, bytes, type FlagValues, list, many, text } from "../../cli/args/flag.ts"
+import { bool, type FlagValues } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { at } from "../../cli/client/engine-client.ts"
-import type { Input } from "../../cli/command.ts"
-import { interrupted } from "../../cli/errors.ts"
+import { atLeast, type Command, command, exactly, type Input } from "../../cli/command.ts"
+import { runIn } from "../../cli/container/exec.ts"
+import { start } from "../../cli/container/lifecycle.ts"
+import { CliError, interrupted } from "../../cli/errors.ts"
 import { pullImage } from "../../cli/image/pull.ts"
-import { parsePorts } from "../../core/go/ports.ts"
 import type { LocalEngine } from "../../sim/machine/api/local-engine.ts"
-import { parsed } from "./arguments.ts"
-import type { Keyboard } from "./async-program.ts"
+import type { Streams } from "./async-program.ts"
+import { containerOf, processFlags, processOf, runFlags } from "./run-flags.ts"
 
-/** `keyboard`: undefined where standard input is a pipe or a file. */
-interface Client {
-  readonly cli: Cli
-  readonly engine: LocalEngine
-  readonly keyboard: Keyboard | undefined
+/** What commands need that talk to a container as it runs. */
+export interface Attendant {
+  /** Undefined where the cluster is not simulated in the page. */
+  readonly engineOf: (cli: Cli) => LocalEngine | undefined
+  /** With a program's output as it is. */
+  readonly streams: Pick<Streams, "out" | "err" | "keyboard">
 }
 
-const processFlags = {
-  interactive: bool("Keep STDIN open even if not attached", { short: "i" }),
-  tty: bool("Allocate a pseudo-TTY", { short: "t" }),
-  detach: bool("Run in the background", { short: "d" }),
-  env: list("Set environment variables", { short: "e" }),
-  user: text("Username or UID", { short: "u" }),
-  workdir: text("Working directory inside the container", { short: "w" }),
-}
-const runFlags = {
-  ...processFlags,
-  name: text("Assign a name to the container"),
-  rm: bool("Automatically remove the container when it exits"),
-  publish: many("list", "Publish a container's port(s) to the host", parsePorts, { short: "p" }),
-  volume: list("Bind mount a volume", { short: "v" }),
-  network: text("Connect a container to a network"),
-  hostname: text("Container host name", { short: "h" }),
-  restart: text("Restart policy to apply when a container exits"),
-  entrypoint: text("Overwrite the default ENTRYPOINT of the image"),
-  init: bool("Run an init inside the container"),
-  memory: { ...bytes("Memory limit"), short: "m" },
+const startFlags = {
+  attach: bool("Show the container's output, and wait for its end", { short: "a" }),
+  interactive: bool("Attach the container's STDIN, too", { short: "i" }),
 }
 
-/** `docker run`, `create` and `exec` in the page, which talk to a container as it runs; the exit code. */
-export function containerCommand(
-  verb: "run" | "create" | "exec",
-  words: ReadonlyArray<string>,
-  client: Client,
-): Promise<number> {
-  if (verb === "exec")
-    return exec(parsed("docker exec [OPTIONS] CONTAINER COMMAND [ARG...]", words, processFlags), client)
-  return run(parsed(`docker ${verb} [OPTIONS] IMAGE [COMMAND] [ARG...]`, words, runFlags), client, verb === "run")
-}
-
-async function run({ flags, args }: Input<typeof runFlags>, client: Client, starts: boolean): Promise<number> {
-  const { cli, engine } = client
-  const [image = "", ...Cmd] = args
-  const bindings = new Map<string, ReadonlyArray<object>>()
-  for (const { ip, published = "", target, protocol } of flags.publish.flat()) {
-    const port = `${target}/${protocol}`
-    bindings.set(port, [...(bindings.get(port) ?? []), { HostIp: ip, HostPort: String(published) }])
+/** The commands that talk to a container as it runs. */
+export function attachedCommands(
+  attendant: Attendant,
+): Readonly<Record<"run" | "create" | "exec" | "attach" | "start", Command>> {
+  const creating = { usage: "[OPTIONS] IMAGE [COMMAND] [ARG...]", arity: atLeast(1), interspersed: false }
+  return {
+    create: command({
+      ...creating,
+      flags: runFlags,
+      run: async (cli, input) => cli.out(`${await create(cli, input)}\n`),
+    }),
+    run: command({
+      ...creating,
+      flags: runFlags,
+      async run(cli, input) {
+        if (!input.flags.detach) localEngine(cli, attendant)
+        const id = await create(cli, input).catch(failedToRun)
+        const begin = () => cli.engine.post(at("containers", id, "/start")).catch(failedToRun)
+        if (input.flags.detach) return begin().then(() => cli.out(`${id}\n`))
+        await join(cli, attendant, { id, begin, ...input.flags })
+      },
+    }),
+    exec: command({
+      usage: "[OPTIONS] CONTAINER COMMAND [ARG...]",
+      arity: atLeast(2),
+      interspersed: false,
+      flags: processFlags,
+      run: (cli, input) => exec(cli, attendant, input),
+    }),
+    attach: command({
+      usage: "CONTAINER",
+      arity: exactly(1),
+      flags: {},
+      async run(cli, { args: [name = ""] }) {
+        const { Id, Config, State } = await inspect(cli, name)
+        if (!State.Running) throw new CliError("cannot attach to a stopped container, start it first")
+        await join(cli, attendant, { id: Id, begin: async () => {}, tty: Config.Tty, interactive: Config.OpenStdin })
+      },
+    }),
+    start: command({
+      ...start,
+      flags: startFlags,
+      async run(cli, input) {
+        const { flags, args } = input
+        if (!flags.attach && !flags.interactive) return start.run(cli, input)
+        if (args.length > 1) throw new CliError("you cannot start and attach multiple containers at once")
+        const { Id, Config } = await inspect(cli, args[0] ?? "")
+        const begin = () => cli.engine.post(at("containers", Id, "/start"))
+        await join(cli, attendant, {
+          id: Id,
+          begin,
+          tty: Config.Tty,
+          interactive: flags.interactive && Config.OpenStdin,
+        })
+      },
+    }),
   }
-  const [policy, retries = "0"] = flags.restart.split(":")
-  const body = {
-    ...processOf(flags),
-    ...{ Image: image, Cmd, OpenStdin: flags.interactive, Hostname: flags.hostname },
-    ...(flags.entrypoint && { Entrypoint: [flags.entrypoint] }),
-    ExposedPorts: Object.fromEntries([...bindings.keys()].map((port) => [port, {}])),
-    HostConfig: {
-      ...{ AutoRemove: flags.rm, Binds: flags.volume, Memory: flags.memory },
-      ...(flags.init && { Init: true }),
-      PortBindings: Object.fromEntries(bindings),
-      RestartPolicy: { Name: policy || "no", MaximumRetryCount: Number(retries) },
-      NetworkMode: flags.network || "default",
-    },
-  }
-  const create = () =>
-    cli.engine.post<{ readonly Id: string }>("/containers/create", {
-      body,
-      ...(flags.name && { query: { name: flags.name } }),
-    })
-  const { Id } = await create().catch(async (error: unknown) => {
+}
+
+interface Inspected {
+  readonly Id: string
+  readonly Config: { readonly Tty: boolean; readonly OpenStdin: boolean }
+  readonly State: { readonly Running: boolean }
+}
+
+const inspect = (cli: Cli, name: string): Promise<Inspected> => cli.engine.get(at("containers", name, "/json"))
+
+/** With docker's exit codes. */
+function failedToRun(error: unknown): never {
+  if (!(error instanceof CliError) || error.exitCode !== 1) throw error
+  const { message } = error
+  const isMissing = /executable file not found|no such file or directory/.test(message)
+  throw new CliError(`docker: ${message}`, isMissing ? 127 : /permission denied/.test(message) ? 126 : 125)
+}
+
+function localEngine(cli: Cli, { engineOf }: Attendant): LocalEngine {
+  const engine = engineOf(cli)
+  if (engine) return engine
+  throw new CliError(`this terminal reaches no container of ${cli.host}: use --detach, or docker on your machine`)
+}
+
+async function create(cli: Cli, { flags, args }: Input<typeof runFlags>): Promise<string> {
+  const [image = ""] = args
+  const query = { name: flags.name || undefined, platform: flags.platform || undefined }
+  const body = containerOf(flags, args, cli)
+  const post = () => cli.engine.post<{ readonly Id: string }>("/containers/create", { body, query })
+  const { Id } = await post().catch(async (error: unknown) => {
     if (!/No such image/.test(String(error))) throw error
-    cli.err(`Unable to find image '${image}' locally\n`)
-    await pullImage(cli, image)
-    return create()
+    if (!flags.quiet) cli.err(`Unable to find image '${image}' locally\n`)
+    await pullImage(cli, image, flags.platform)
+    return post()
   })
-  const begin = () => cli.engine.post(at("containers", Id, "/start"))
-  if (flags.detach || !starts) {
-    if (starts) await begin()
-    cli.out(`${Id}\n`)
-    return 0
-  }
-  const ended = Effect.runPromise(engine.nextExit(Id))
-  const interrupt = () =>
-    void cli.engine.post(at("containers", Id, "/kill"), { query: { signal: "INT" } }).catch(() => {})
-  return talk({ id: Id, begin, ended, flags, interrupt }, client)
+  return Id
 }
 
-const processOf = ({ tty, env, user, workdir }: FlagValues<typeof processFlags>) => ({
-  ...{ Tty: tty, Env: env, User: user, WorkingDir: workdir, AttachStdout: true, AttachStderr: true },
-})
+/** Talks to a container's own program until that ends. */
+function join(cli: Cli, attendant: Attendant, container: Omit<Talk, "ended" | "interrupt">): Promise<void> {
+  const ended = Effect.runPromise(localEngine(cli, attendant).nextExit(container.id))
+  const interrupt = () =>
+    void cli.engine.post(at("containers", container.id, "/kill"), { query: { signal: "INT" } }).catch(() => {})
+  return talk(cli, attendant, { ...container, ended, interrupt })
+}
 
-async function exec({ flags, args }: Input<typeof processFlags>, client: Client): Promise<number> {
-  const { cli, engine } = client
+async function exec(cli: Cli, attendant: Attendant, { flags, args }: Input<typeof processFlags>): Promise<void> {
   const [name = "", ...Cmd] = args
-  const body = { ...processOf(flags), Cmd, AttachStdin: flags.interactive }
+  const request = { ...processOf(flags, cli), Cmd, Privileged: flags.privileged }
+  const engine = attendant.engineOf(cli)
+  if (engine === undefined || flags.detach) return exitWith(await runIn(cli, name, request, flags))
+  const body = { ...request, AttachStdin: flags.interactive }
   const { Id } = await cli.engine.post<{ readonly Id: string }>(at("containers", name, "/exec"), { body })
-  const start = { Detach: true, Tty: flags.tty, ConsoleSize: [24, cli.columns] }
-  const begin = () => cli.engine.post(at("exec", Id, "/start"), { body: start })
-  if (flags.detach) {
-    await begin()
-    return 0
-  }
-  const begun = begin()
+  const begun = cli.engine.post(at("exec", Id, "/start"), {
+    body: { Detach: true, Tty: flags.tty, ConsoleSize: [24, cli.columns] },
+  })
   const ended = begun
     .then(() => Effect.runPromise(engine.execEnded(Id)))
     .then(() => engine.execResult(Id)?.exitCode ?? 0)
@@ -119,33 +145,37 @@ async function exec({ flags, args }: Input<typeof processFlags>, client: Client)
   const left = new Promise<number>((resolve) => {
     interrupt = () => resolve(interrupted)
   })
-  return talk({ id: Id, begin: () => begun, ended: Promise.race([ended, left]), flags, interrupt }, client)
+  return talk(cli, attendant, { id: Id, begin: () => begun, ended: Promise.race([ended, left]), ...flags, interrupt })
 }
 
-interface Talk {
+function exitWith(exitCode: number): void {
+  if (exitCode !== 0) throw new CliError("", exitCode)
+}
+
+interface Talk extends Pick<FlagValues<typeof processFlags>, "tty" | "interactive"> {
   readonly id: string
   readonly begin: () => Promise<unknown>
   readonly ended: Promise<number>
-  readonly flags: FlagValues<typeof processFlags>
   /** What ctrl-C does. */
   readonly interrupt: () => void
 }
 
-/** Shows what a process writes, and gives it what is typed, until it ends; its exit code. */
-async function talk({ id, begin, ended, flags, interrupt }: Talk, { cli, engine, keyboard }: Client): Promise<number> {
+/** Shows what a process writes, and gives it what is typed, until it ends. Throws CliError with its exit code, unless that is 0. */
+async function talk(cli: Cli, attendant: Attendant, process: Talk): Promise<void> {
+  const { id, begin, ended, tty, interactive, interrupt } = process
+  const engine = localEngine(cli, attendant)
+  const { out, err, keyboard } = attendant.streams
   const input = (data: Buffer, ends: boolean) =>
     void Effect.runFork(engine.request({ op: "input", id, data: data.toString("latin1"), ends }))
-  const stop = engine.listen(id, ({ stream, data }) =>
-    cli[stream === "stderr" ? "err" : "out"](Buffer.from(data, "latin1")),
-  )
+  const stop = engine.listen(id, ({ stream, data }) => (stream === "stderr" ? err : out)(Buffer.from(data, "latin1")))
   const forget = cli.onInterrupt(interrupt)
   let release = () => {}
   try {
     await begin()
     await Effect.runPromise(engine.request({ op: "resize", id, rows: 24, columns: cli.columns }))
-    if (flags.interactive && flags.tty && keyboard) release = keyboard((keys) => input(Buffer.from(keys), false))
-    else if (flags.interactive) void cli.stdin().then((data) => input(data, true))
-    return await ended
+    if (interactive && tty && keyboard) release = keyboard((keys) => input(Buffer.from(keys), false))
+    else if (interactive) void cli.stdin().then((data) => input(data, true))
+    exitWith(await ended)
   } finally {
     stop()
     release()

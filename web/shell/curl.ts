@@ -1,9 +1,14 @@
-import { bool, list, text } from "../../cli/args/flag.ts"
+import { bool, type FlagValues, list, text } from "../../cli/args/flag.ts"
 import { CliError } from "../../cli/errors.ts"
+import type { AppRequest, AppResponse } from "../../sim/machine/applications/request.ts"
 import { bytesOf } from "../../sim/machine/files/bytes.ts"
+import { writeFileSync } from "../platform/files.ts"
+import { basename, resolve } from "../platform/path.ts"
 import { parsed } from "./arguments.ts"
 import type { Streams } from "./async-program.ts"
 import type { CommandedCluster } from "./docker.ts"
+
+// HTTP to the ports that the simulated cluster publishes. Nothing goes to a real network. Exit codes are curl's.
 
 const curlFlags = {
   silent: bool("Show no progress", { short: "s" }),
@@ -11,37 +16,108 @@ const curlFlags = {
   fail: bool("Fail on HTTP errors", { short: "f" }),
   include: bool("Show the response's headers", { short: "i" }),
   head: bool("Show only the headers", { short: "I" }),
+  verbose: bool("Show the request and the response's headers", { short: "v" }),
+  location: bool("Follow redirections", { short: "L" }),
   request: text("The request's method", { short: "X" }),
   header: list("A header of the request", { short: "H" }),
   data: list("Data to post", { short: "d" }),
+  output: text("Write to a file", { short: "o" }),
+  "write-out": text("Print this at the end, with %{http_code}", { short: "w" }),
+  // Answers come at once, or never.
+  "max-time": text("Ignored", { short: "m" }),
+  "connect-timeout": text("Ignored"),
 }
 
-/** HTTP to the ports that the simulated cluster publishes. Nothing goes to a real network. Exit codes are curl's. */
-export async function curl(cluster: CommandedCluster, words: ReadonlyArray<string>, { out }: Streams): Promise<number> {
-  const { flags, args } = parsed("curl [OPTIONS] URL", words, curlFlags)
-  const address = (args[0] ?? "").replace(/^(?!\w+:\/\/)/, "http://")
-  if (!URL.canParse(address)) throw new CliError("curl: (3) URL rejected: Malformed input to a URL function", 3)
-  const { hostname, port, pathname, search } = new URL(address)
-  if (hostname !== "localhost" && hostname !== "127.0.0.1")
-    throw new CliError(`curl: (6) Could not resolve host: ${hostname} (published ports are at localhost)`, 6)
-  const body = bytesOf(flags.data.join("&"))
-  const given = flags.header
+const redirections_max = 50
+
+function urlOf(address: string, base?: URL): URL {
+  const whole = base ? address : address.replace(/^(?!\w+:\/\/)/, "http://")
+  if (!URL.canParse(whole, base?.href)) throw new CliError("URL rejected: Malformed input to a URL function", 3)
+  return new URL(whole, base)
+}
+
+/** Throws CliError with curl's words and exit code. */
+async function ask(cluster: CommandedCluster, url: URL, request: Omit<AppRequest, "path">): Promise<AppResponse> {
+  const { hostname, pathname, search } = url
+  const port = Number(url.port || (url.protocol === "https:" ? 443 : 80))
+  const host = /^(127\.0\.0\.1|0\.0\.0\.0|\[::1\])$/.test(hostname) ? "localhost" : hostname
+  const response = await cluster.visit(host, port, { ...request, path: pathname + search })
+  if (response === "no such host")
+    throw new CliError(`Could not resolve host: ${hostname} (there are only localhost and the cluster's machines)`, 6)
+  if (response === undefined) throw new CliError(`Failed to connect to ${hostname} port ${port}: Connection refused`, 7)
+  return response
+}
+
+/** The same, to the end of all redirections. */
+async function follow(cluster: CommandedCluster, first: URL, request: Omit<AppRequest, "path">): Promise<AppResponse> {
+  for (let [url, count] = [first, 0]; count < redirections_max; count++) {
+    const response = await ask(cluster, url, count === 0 ? request : { method: "GET" })
+    const [, location] = Object.entries(response.headers ?? {}).find(([name]) => /^location$/i.test(name)) ?? []
+    if (location === undefined || Math.floor(response.status / 100) !== 3) return response
+    url = urlOf(location, url)
+  }
+  throw new CliError(`Maximum (${redirections_max}) redirects followed`, 47)
+}
+
+/** `path`: "-" and "" are standard output. */
+function save({ body }: AppResponse, path: string, { out, cwd }: Streams): void {
+  if (path === "" || path === "-") out(Buffer.from(body, "latin1"))
+  else if (path !== "/dev/null") writeFileSync(resolve(cwd, path), Buffer.from(body, "latin1"))
+}
+
+function requestOf({ data, header, head, request }: FlagValues<typeof curlFlags>): Omit<AppRequest, "path"> {
+  const body = bytesOf(data.join("&"))
+  const given = header
     .map((line) => line.split(/:\s*(.*)/))
     .map(([name = "", value = ""]) => [name.toLowerCase(), value])
   const headers = { ...(body && { "content-type": "application/x-www-form-urlencoded" }), ...Object.fromEntries(given) }
-  const method = flags.request || (flags.head ? "HEAD" : body ? "POST" : "GET")
-  const failure = (code: number, text: string) =>
-    new CliError(flags.silent && !flags["show-error"] ? "" : `curl: (${code}) ${text}`, code)
-  const response = await cluster.visit(Number(port || 80), { method, path: pathname + search, headers, body })
-  if (response === undefined)
-    throw failure(7, `Failed to connect to ${hostname} port ${port || 80}: Connection refused`)
-  if (flags.fail && response.status >= 400) throw failure(22, `The requested URL returned error: ${response.status}`)
-  if (flags.include || flags.head)
-    out(
-      `HTTP/1.1 ${response.status}\n${Object.entries(response.headers ?? {})
-        .map(([name, value]) => `${name}: ${value}\n`)
-        .join("")}\n`,
-    )
-  if (!flags.head) out(Buffer.from(response.body, "latin1"))
+  return { method: request || (head ? "HEAD" : body ? "POST" : "GET"), headers, body }
+}
+
+const headOf = (first: string, headers: AppResponse["headers"] = {}, mark = ""): string =>
+  [first, ...Object.entries(headers).map((pair) => pair.join(": ")), ""].map((line) => `${mark}${line}\n`).join("")
+
+export async function curl(cluster: CommandedCluster, words: ReadonlyArray<string>, streams: Streams): Promise<number> {
+  const { flags, args } = parsed("curl [OPTIONS] URL", words, curlFlags)
+  const { out, err } = streams
+  let status = 0
+  try {
+    const [url, request] = [urlOf(args[0] ?? ""), requestOf(flags)]
+    const response = await (flags.location ? follow : ask)(cluster, url, request)
+    status = response.status
+    if (flags.verbose) {
+      err(
+        headOf(`${request.method} ${url.pathname}${url.search} HTTP/1.1`, { Host: url.host, ...request.headers }, "> "),
+      )
+      err(headOf(`HTTP/1.1 ${status}`, response.headers, "< "))
+    }
+    if (flags.fail && status >= 400) throw new CliError(`The requested URL returned error: ${status}`, 22)
+    if (flags.include || flags.head) out(headOf(`HTTP/1.1 ${status}`, response.headers))
+    if (!flags.head) save(response, flags.output, streams)
+    return 0
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error
+    if (!flags.silent || flags["show-error"]) err(`curl: (${error.exitCode}) ${error.message}\n`)
+    return error.exitCode
+  } finally {
+    out(flags["write-out"].replaceAll("%{http_code}", String(status).padStart(3, "0")).replaceAll("\\n", "\n"))
+  }
+}
+
+const wgetFlags = {
+  quiet: bool("Say nothing", { short: "q" }),
+  "output-document": text("Write to this file; - is standard output", { short: "O" }),
+}
+
+export async function wget(cluster: CommandedCluster, words: ReadonlyArray<string>, streams: Streams): Promise<number> {
+  const { flags, args } = parsed("wget [OPTIONS] URL", words, wgetFlags)
+  const url = urlOf(args[0] ?? "")
+  const response = await follow(cluster, url, { method: "GET" }).catch(({ message }: Error) => {
+    throw new CliError(`wget: ${message}`)
+  })
+  if (response.status >= 400) throw new CliError(`wget: server returned error: HTTP/1.1 ${response.status}`)
+  const path = flags["output-document"] || basename(url.pathname) || "index.html"
+  save(response, path, streams)
+  if (!flags.quiet && path !== "-") streams.err(`'${path}' saved\n`)
   return 0
 }

@@ -1,14 +1,15 @@
 import type { Cli } from "../../cli/cli.ts"
 import { engineOf } from "../../cli/client/in-process.ts"
-import { CliError } from "../../cli/errors.ts"
-import { main } from "../../cli/run.ts"
+import { dispatch } from "../../cli/dispatch.ts"
+import { CliError, messageOf } from "../../cli/errors.ts"
 import { shownText } from "../../core/shown-text.ts"
 import { chdir, home } from "../platform/path.ts"
 import type { PageCluster } from "../simulation/page-cluster.ts"
 import type { Streams } from "./async-program.ts"
+import { commandsOf } from "./commands.ts"
 
 /** What commands need of a cluster, simulated or not. */
-export type CommandedCluster = Pick<PageCluster, "now" | "leader" | "engine" | "status" | "handler" | "visit">
+export type CommandedCluster = Pick<PageCluster, "now" | "leader" | "engine" | "scene" | "handler" | "visit">
 
 /** For a command that nobody types at. */
 export function unattended(write: (text: string) => void): Streams {
@@ -31,6 +32,7 @@ export async function docker(
   cluster: CommandedCluster,
   args: ReadonlyArray<string>,
   streams: Streams & Pick<Cli, "offer">,
+  program = "docker",
 ): Promise<number> {
   const hostOf = (flag: string): string =>
     /^(?:tcp:\/\/)?([^:/]*)/.exec(flag || (streams.env.DOCKER_HOST ?? ""))?.[1] ?? ""
@@ -45,26 +47,21 @@ export async function docker(
       })
     })
     const sleep = (span_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, span_ms))
-    return { ...streams, engine, host: `tcp://${name || "manager1"}:2375`, now: () => cluster.now, sleep }
+    return {
+      ...streams,
+      engine,
+      host: `tcp://${name || "manager1"}:2375`,
+      hostOption: flag,
+      now: () => cluster.now,
+      sleep,
+    }
   }
   chdir(streams.cwd)
+  const commands = commandsOf({ engineOf: ({ hostOption = "" }) => cluster.engine(hostOf(hostOption)), streams })
   try {
-    const [host, rest] = /^(-H|--host)$/.test(args[0] ?? "") ? [args[1] ?? "", args.slice(2)] : ["", args]
-    const [verb = "", ...words] = /^(container|image)$/.test(rest[0] ?? "") ? rest.slice(1) : rest
-    const engine = cluster.engine(hostOf(host))
-    if (engine && (verb === "run" || verb === "exec" || verb === "create"))
-      return await (await import("./containers.ts")).containerCommand(verb, words, {
-        cli: connect(host),
-        engine,
-        keyboard: streams.keyboard,
-      })
-    if (verb === "build" || verb === "tag" || verb === "push" || verb === "history" || verb === "diff") {
-      await (await import("./images.ts"))[verb](connect(host), words)
-      return 0
-    }
-    return await main(args, { out: streams.out, err: streams.err, connect })
+    return await dispatch(commands, args, { out: streams.out, err: streams.err, connect, program })
   } catch (error) {
-    streams.err(shownText(`${error instanceof Error ? error.message : String(error)}\n`))
-    return error instanceof CliError ? error.exitCode : 1
+    streams.err(shownText(`${messageOf(error)}\n`))
+    return 1
   }
 }

@@ -15,7 +15,7 @@ import { disk } from "../platform/files.ts"
 import { home } from "../platform/path.ts"
 import { type AsyncCommand, asyncProgram, type Keyboard } from "./async-program.ts"
 import { completions } from "./completion.ts"
-import { curl } from "./curl.ts"
+import { curl, wget } from "./curl.ts"
 import { type CommandedCluster, docker } from "./docker.ts"
 import { quoted } from "./quoted.ts"
 
@@ -31,6 +31,18 @@ const help = `This is a shell with pipes, variables, loops, files and busybox's 
 
 docker --help lists all commands. Tab completes, and ctrl-C interrupts.
 `
+
+const editor = `[ -z "$1" ] || touch "$1" && echo "This terminal has no full-screen programs: edit $1 in the files below it."`
+
+/** What tutorials have their readers type. */
+const scripts: Readonly<Record<string, string>> = {
+  sudo: 'env "$@"',
+  watch: `n=2
+while :; do case $1 in -n) n=$2; shift ;; -n*) n=\${1#-n} ;; -*) ;; *) break ;; esac; shift; done
+[ $# -gt 0 ] || { echo "Usage: watch [-n SECONDS] COMMAND" >&2; exit 1; }
+while :; do shown=$(sh -c "$*" 2>&1); clear; printf 'Every %ss: %s\\n\\n%s\\n' "$n" "$*" "$shown"; sleep "$n" || exit; done`,
+  ...{ vi: editor, vim: editor, nano: editor, code: editor },
+}
 
 /** What a shell tells besides what is printed. */
 export interface Listener {
@@ -60,6 +72,7 @@ export class Shell {
   readonly #terminal: AttendedTerminal
   /** Each line is a process of its own, so that ctrl-C ends all of it. It takes variables, functions and directory from the one before. */
   #last: Interpreter | undefined
+  readonly #history: string[] = []
   #out: (text: string) => void = () => {}
   #hearKeys: ((keys: string) => void) | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
@@ -101,6 +114,7 @@ export class Shell {
     )
     interpreter.variables.set("leader", this.#cluster.leader ?? "")
     this.#last = interpreter
+    if (line.trim() !== "") this.#history.push(line)
     this.#out = out
     Object.assign(this.#terminal, { columns, foreground: process.group })
     return new Promise((resolve) => {
@@ -127,7 +141,7 @@ export class Shell {
   }
 
   complete(line: string): Promise<ReadonlyArray<string>> {
-    return completions(line, textOf(this.#last?.process.directory ?? home), this.#cluster.status())
+    return completions(line, textOf(this.#last?.process.directory ?? home), this.#cluster)
   }
 
   #spawn(): Process {
@@ -159,28 +173,30 @@ export class Shell {
 
   #programs(): ReadonlyMap<string, Program> {
     const client =
-      (name: string): AsyncCommand =>
-      async (args, streams) => {
+      (name: string, ...first: ReadonlyArray<string>): AsyncCommand =>
+      async (rest, streams) => {
+        const args = [...first, ...rest]
         const at = this.#cluster.now
-        const exitCode = await docker(this.#cluster, args, {
-          ...streams,
-          offer: (found) => this.#listener.onFound?.(found),
-        })
+        const offer = (found: ReadonlyArray<Playable>) => this.#listener.onFound?.(found)
+        const exitCode = await docker(this.#cluster, args, { ...streams, offer }, name)
         if (exitCode === 0) this.#listener.onAct?.({ at, line: [name, ...args.map(quoted)].join(" ") })
         return exitCode
       }
     const printing =
-      (text: string): AsyncCommand =>
+      (text: () => string): AsyncCommand =>
       async (_, { out }) => {
-        out(text)
+        out(text())
         return 0
       }
     const commands: Readonly<Record<string, AsyncCommand>> = {
       docker: client("docker"),
+      "docker-compose": client("docker", "compose"),
       drydock: client("drydock"),
       curl: (args, streams) => curl(this.#cluster, args, streams),
-      help: printing(help),
-      clear: printing("\x1b[2J"),
+      wget: (args, streams) => wget(this.#cluster, args, streams),
+      help: printing(() => help),
+      history: printing(() => this.#history.map((line, i) => `${String(i + 1).padStart(5)}  ${line}\n`).join("")),
+      clear: printing(() => "\x1b[2J"),
     }
     return new Map(
       Object.entries(commands).map(([name, command]) => [name, asyncProgram(command, this.#schedule, this.#keyboard)]),
@@ -189,7 +205,11 @@ export class Shell {
 }
 
 function install(programs: ReadonlyArray<string>): void {
-  for (const folder of ["/bin", "/dev", "/tmp"]) if (!disk.find(folder)) disk.makeFolder(folder)
+  for (const folder of ["/bin", "/dev", "/etc", "/tmp"]) if (!disk.find(folder)) disk.makeFolder(folder)
   for (const name of programs) disk.put(`/bin/${name}`, file(programHeader, { mode: 0o755 }))
+  for (const [name, text] of Object.entries(scripts))
+    disk.put(`/bin/${name}`, file(`#!/bin/sh\n${text}\n`, { mode: 0o755 }))
+  disk.write("/etc/passwd", `root:x:0:0:root:${home}:/bin/sh\n`)
+  disk.write("/etc/group", "root:x:0:\n")
   for (const name of ["null", "zero", "urandom"]) disk.put(`/dev/${name}`, device(name))
 }

@@ -16,6 +16,7 @@ import type { Run } from "../../sim/session/run.ts"
 import { Diverged } from "../../sim/session/session.ts"
 import { isLoaded } from "../platform/later.ts"
 import { Clock } from "./clock.ts"
+import { EntryTexts } from "./entry-texts.ts"
 import { isMark, type Scene, sceneOf, type TaskView } from "./scene.ts"
 
 /** How a run from elsewhere went here: as where it was made, done again as another release's users did it, or another way. */
@@ -48,6 +49,7 @@ export class PageCluster {
   readonly #handlers = new WeakMap<Host, { readonly answer: Handler; readonly isWhole: boolean }>()
   readonly fidelity: Fidelity
   readonly clock: Clock
+  readonly entryTexts: EntryTexts
   /** Of each manager, when it last ran. */
   readonly #lastSeen = new Map<string, ManagerView>()
   #pump: Fiber.Fiber<never>
@@ -69,6 +71,7 @@ export class PageCluster {
     this.fidelity = repeat(this.#session, run) ? fidelity : "other"
     this.#paced = new PacedCluster(this.#session, speed, run.entries.slice(this.#session.log.entries.length))
     this.clock = new Clock(this.#paced)
+    this.entryTexts = new EntryTexts(this.#session.cluster.world)
     this.#apis = new ClusterApis(this.#paced, {
       hostOf: (host) => `tcp://${host.name}:2375`,
       open: () => Effect.void,
@@ -111,9 +114,11 @@ export class PageCluster {
     return host && this.#apis.gateway(host).engine
   }
 
-  /** Asks what is behind a published port. Undefined: nothing answers. */
-  async visit(port: number, request: AppRequest): Promise<AppResponse | undefined> {
-    return (await import("../../sim/interactive/port-client.ts")).fetchFrom(this.#paced, port, request)
+  /** Asks what is behind a published port of a host, by its name or address; "localhost" has those of all. Undefined: nothing answers. */
+  async visit(name: string, port: number, request: AppRequest): Promise<AppResponse | "no such host" | undefined> {
+    const host = this.#session.cluster.world.hosts.find((one) => one.name === name || one.addr === name)
+    if (host === undefined && name !== "localhost") return "no such host"
+    return (await import("../../sim/interactive/port-client.ts")).fetchFrom(this.#paced, port, request, host)
   }
 
   status(): ClusterStatus {
@@ -126,7 +131,7 @@ export class PageCluster {
     const { speed, isSlow, traffic } = this.clock
     const containers = new Map(world.hosts.map((host) => [host.name, containersOf(host, status.nodes.length === 0)]))
     const managers = status.managers.map((manager) => {
-      if (manager.running) this.#lastSeen.set(manager.name, manager)
+      if (manager.running) this.#lastSeen.set(manager.name, this.entryTexts.add(manager))
       // The log of a manager that is down is still on its disk.
       const { log = [], term, commit, lastIndex } = this.#lastSeen.get(manager.name) ?? manager
       return { ...manager, log, term, commit, lastIndex }

@@ -34,10 +34,6 @@ export class RemoteCluster {
     return sceneOf(this.#status)
   }
 
-  status(): ClusterStatus {
-    return this.#status
-  }
-
   /** Only the host that was asked for is reached. */
   async handler(name: string): Promise<Handler | undefined> {
     return name === "" ? handlerOf(this.#token) : undefined

@@ -9,11 +9,11 @@ import { type ClockSettings, tick_ms } from "./clock.ts"
 import { type Fidelity, PageCluster } from "./page-cluster.ts"
 import { RemoteCluster } from "./remote-cluster.ts"
 import { type Scene, sceneOf } from "./scene.ts"
+import { type SceneChange, SceneChanges } from "./scene-changes.ts"
 
 /** What the page is told without asking. */
 export interface Notices {
-  /** What has changed of the scene. */
-  readonly scene: Partial<Scene>
+  readonly scene: SceneChange
   readonly output: string
   /** Whether a program reads what is typed. */
   readonly reading: boolean
@@ -50,8 +50,7 @@ export class Workbench {
   /** The user's own cluster, and on top of it what is played. */
   readonly #seats: Seat[] = []
   #found: ReadonlyArray<Playable> = []
-  /** The parts of the scene that the page has, as JSON. */
-  readonly #told = new Map<string, string | undefined>()
+  readonly #changes = new SceneChanges()
   #toldDone = { entries: 0, acts: 0 }
   #timer: ReturnType<typeof setInterval> | undefined
 
@@ -59,10 +58,11 @@ export class Workbench {
     this.#notify = notify
   }
 
-  async start(run: Run): Promise<Fidelity> {
+  async start(run: Run, clock: ClockSettings = {}): Promise<Fidelity> {
     // What was done may need any of it.
     if (run.entries.length > 0) await loadRest()
     const cluster = await PageCluster.open(run)
+    cluster.clock.set(clock)
     this.#seats.push({ cluster, acts: [...(run.acts ?? [])] })
     this.#timer = setInterval(() => {
       this.#simulated.clock.tick()
@@ -146,7 +146,9 @@ export class Workbench {
   /** The cluster as it was. */
   async past(at: number): Promise<Scene | undefined> {
     const { Status } = (await this.#request("GET", `/drydock/sim/history?at=${at}`)) as Partial<SimulatedPast>
-    return Status && sceneOf(Status)
+    const { cluster } = this.#seat
+    const texts = cluster instanceof PageCluster ? cluster.entryTexts : undefined
+    return Status && sceneOf({ ...Status, managers: Status.managers.map((one) => texts?.add(one) ?? one) })
   }
 
   /** A link to the run so far, or to that of a recording, without what is not for others. Throws why a text is no recording. */
@@ -210,16 +212,11 @@ export class Workbench {
     return seat.shell
   }
 
-  /** Sends only what has changed: thousands of tasks need not be copied, or drawn, twenty times a second. */
   #show(trouble?: string): void {
     const { cluster, played, acts } = this.#seat
     const scene = cluster.scene()
-    const changed = Object.entries({ ...scene, speed: scene.speed, played, trouble }).filter(([key, part]) => {
-      const [before, json] = [this.#told.get(key), JSON.stringify(part)]
-      this.#told.set(key, json)
-      return json !== before
-    })
-    if (changed.length > 0) this.#notify("scene", Object.fromEntries(changed))
+    const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble })
+    if (change) this.#notify("scene", change)
     if (played || !(cluster instanceof PageCluster)) return
     const entries = cluster.entries.slice(this.#toldDone.entries)
     if (entries.length > 0 || acts.length > this.#toldDone.acts) this.#notify("done", { entries, acts })

@@ -8,6 +8,15 @@ export interface Exchange {
   readonly screen: Screen
 }
 
+/** An exchange without its colours. */
+export interface KeptExchange {
+  readonly line?: string | undefined
+  readonly text: string
+}
+
+/** Of the exchanges that a reload keeps. */
+const kept_max = { exchanges: 30, characters: 10_000 }
+
 /** What a terminal does, apart from how it looks: one command at a time, lines that were typed ahead, history and completion. */
 export class CommandLine {
   readonly #client: Pick<WorkbenchClient, "call" | "on">
@@ -24,10 +33,15 @@ export class CommandLine {
   onChange: () => void = () => {}
   onEnd: (line: string, output: string) => void = () => {}
 
-  constructor(client: Pick<WorkbenchClient, "call" | "on">, history: ReadonlyArray<string> = []) {
+  constructor(
+    client: Pick<WorkbenchClient, "call" | "on">,
+    history: ReadonlyArray<string> = [],
+    kept: ReadonlyArray<KeptExchange> = [],
+  ) {
     this.#client = client
     this.history = [...history]
-    this.#begin(undefined).write("Type docker commands here; help shows some.\n")
+    for (const { line, text } of kept) this.#begin(line).write(text)
+    if (kept.length === 0) this.#begin(undefined).write("Type docker commands here; help shows some.\n")
     client.on("output", (text) => {
       const screen = this.exchanges.at(-1)?.screen
       screen?.write(text)
@@ -38,6 +52,13 @@ export class CommandLine {
       this.isReading = isOn && this.isBusy
       this.#next()
     })
+  }
+
+  /** The last that was shown, for a reload. */
+  get kept(): ReadonlyArray<KeptExchange> {
+    return this.exchanges
+      .slice(-kept_max.exchanges)
+      .map(({ line, screen }) => ({ line, text: screen.lines.map(textOf).join("\n").slice(-kept_max.characters) }))
   }
 
   /** What is not typed, but comes from a button, is never input of a program. */

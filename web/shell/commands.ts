@@ -1,0 +1,59 @@
+import type { Command } from "../../cli/command.ts"
+import { root } from "../../cli/commands.ts"
+import { type CommandEntry, type Group, isGroup, named } from "../../cli/table.ts"
+import type { Attendant } from "./containers.ts"
+
+const nobody: Attendant = { engineOf: () => undefined, streams: { out: () => {}, err: () => {} } }
+
+const containers = () => import("./container-tools.ts")
+const images = () => import("./images.ts")
+const networks = () => import("./networks.ts")
+
+const entry = <N extends string>(
+  module: () => Promise<Readonly<Record<N, Command>>>,
+  name: N,
+  summary: string,
+): CommandEntry => ({ summary, load: () => module().then(named(name)) })
+
+/** Drydock's commands, and those that it leaves to Docker's CLI elsewhere: a page has none. */
+export function commandsOf(attendant = nobody): Group {
+  const attached = async () => (await import("./containers.ts")).attachedCommands(attendant)
+  const container = {
+    attach: entry(attached, "attach", "Attach the terminal to a running container"),
+    commit: entry(containers, "commit", "Create an image from a container's changes"),
+    cp: entry(containers, "cp", "Copy files between a container and your folders"),
+    create: entry(attached, "create", "Create a container"),
+    diff: entry(containers, "diff", "List the files that a container has changed"),
+    exec: entry(attached, "exec", "Run a command in a running container"),
+    pause: entry(containers, "pause", "Freeze the processes of containers"),
+    port: entry(containers, "port", "List a container's published ports"),
+    rename: entry(containers, "rename", "Rename a container"),
+    run: entry(attached, "run", "Create and run a container from an image"),
+    start: entry(attached, "start", "Start stopped containers"),
+    stats: entry(containers, "stats", "Show the resources that containers use"),
+    top: entry(containers, "top", "List a container's processes"),
+    unpause: entry(containers, "unpause", "Let paused containers go on"),
+  }
+  const image = {
+    build: entry(images, "build", "Build an image from a Dockerfile"),
+    history: entry(images, "history", "List the layers of an image"),
+    load: entry(images, "load", "Load images from an archive"),
+    push: entry(images, "push", "Upload an image to a registry"),
+    save: entry(images, "save", "Save an image to an archive"),
+    tag: entry(images, "tag", "Give an image another name"),
+  }
+  const network = {
+    connect: entry(networks, "connect", "Connect a container to a network"),
+    disconnect: entry(networks, "disconnect", "Disconnect a container from a network"),
+  }
+  const groups = Object.entries({ container, image, network, buildx: { build: image.build } }).map(([name, more]) => {
+    const own = root.commands[name]
+    return [name, extended(own && isGroup(own) ? own : { summary: "Build images", commands: {} }, more)]
+  })
+  return extended(root, { ...container, ...image, ...Object.fromEntries(groups) })
+}
+
+const extended = (group: Group, more: Group["commands"]): Group => ({
+  ...group,
+  commands: Object.fromEntries(Object.entries({ ...group.commands, ...more }).sort(([a], [b]) => a.localeCompare(b))),
+})

@@ -1,0 +1,140 @@
+import { bool, format, list, text } from "../../cli/args/flag.ts"
+import { at } from "../../cli/client/engine-client.ts"
+import { atLeast, type Command, command, exactly } from "../../cli/command.ts"
+import { copyFrom, copyInto } from "../../cli/container/copy.ts"
+import { usageListing, usageOf } from "../../cli/container/usage.ts"
+import { CliError, forEach } from "../../cli/errors.ts"
+import { splitTag } from "../../cli/format/image.ts"
+import { renderList } from "../../cli/format/listing.ts"
+import { alignColumns } from "../../cli/format/tabwriter.ts"
+import { interruptible } from "../../cli/interruptible.ts"
+import { drawn } from "../../cli/written.ts"
+import { shownLine } from "../../core/shown-text.ts"
+
+// Commands about containers that Drydock leaves to Docker's CLI, which a page does not have.
+
+const forEachContainer = (action: string): Command =>
+  command({
+    usage: "CONTAINER [CONTAINER...]",
+    arity: atLeast(1),
+    flags: {},
+    run: (cli, { args }) =>
+      forEach(args, (name) => cli.engine.post(at("containers", name, action)).then(() => cli.out(`${name}\n`))),
+  })
+
+export const pause = forEachContainer("/pause")
+export const unpause = forEachContainer("/unpause")
+
+export const rename = command({
+  usage: "CONTAINER NEW_NAME",
+  arity: exactly(2),
+  flags: {},
+  run: (cli, { args: [old = "", name] }) => cli.engine.post(at("containers", old, "/rename"), { query: { name } }),
+})
+
+export const diff = command({
+  usage: "CONTAINER",
+  arity: exactly(1),
+  flags: {},
+  async run(cli, { args: [name = ""] }) {
+    type Changes = ReadonlyArray<{ readonly Kind: number; readonly Path: string }> | null
+    const changes = await cli.engine.get<Changes>(at("containers", name, "/changes"))
+    for (const { Kind, Path } of changes ?? []) cli.out(`${"CAD"[Kind]} ${shownLine(Path)}\n`)
+  },
+})
+
+type Ports = Readonly<Record<string, ReadonlyArray<{ readonly HostIp: string; readonly HostPort: string }> | null>>
+
+export const port = command({
+  usage: "CONTAINER [PRIVATE_PORT[/PROTO]]",
+  arity: { min: 1, max: 2 },
+  flags: {},
+  async run(cli, { args: [name = "", only] }) {
+    const { NetworkSettings } = await cli.engine.get<{ NetworkSettings: { Ports: Ports | null } }>(
+      at("containers", name, "/json"),
+    )
+    const lines = Object.entries(NetworkSettings.Ports ?? {})
+      .filter(([own]) => only === undefined || own === only || own === `${only}/tcp`)
+      .flatMap(([own, bindings]) =>
+        (bindings ?? []).map(
+          ({ HostIp, HostPort }) =>
+            `${only ? "" : `${own} -> `}${HostIp.includes(":") ? `[${HostIp}]` : HostIp}:${HostPort}\n`,
+        ),
+      )
+    if (only && lines.length === 0) throw new CliError(`no public port '${only}' published for ${name}`)
+    cli.out(lines.join(""))
+  },
+})
+
+export const top = command({
+  usage: "CONTAINER [ps OPTIONS]",
+  arity: atLeast(1),
+  interspersed: false,
+  flags: {},
+  async run(cli, { args: [name = "", ...options] }) {
+    const { Titles, Processes } = await cli.engine.get<{ Titles: string[]; Processes: string[][] | null }>(
+      at("containers", name, "/top"),
+      { query: { ps_args: options.join(" ") || undefined } },
+    )
+    const rows = [Titles, ...(Processes ?? [])].map((cells) => `${cells.map(shownLine).join("\t")}\n`)
+    cli.out(alignColumns(rows.join(""), { minWidth: 10, padding: 3 }))
+  },
+})
+
+export const stats = command({
+  usage: "[OPTIONS] [CONTAINER...]",
+  arity: atLeast(0),
+  flags: {
+    all: bool("Show all containers, not only those that run", { short: "a" }),
+    format: format(),
+    "no-stream": bool("Print the first result, and end"),
+  },
+  run: (cli, { flags, args }) =>
+    interruptible(cli, async (signal) => {
+      const all = async () => {
+        const listed = await cli.engine.get<ReadonlyArray<{ Id: string }>>("/containers/json", {
+          query: { all: flags.all },
+        })
+        return listed.map(({ Id }) => Id)
+      }
+      for (let lines = 0; !signal.aborted; await cli.sleep(1_000)) {
+        const rows = await Promise.all((args.length > 0 ? args : await all()).map((one) => usageOf(cli, one, false)))
+        const table = await renderList(usageListing, rows, { format: flags.format, quiet: false })
+        if (lines > 0 && cli.isTerminal) cli.out(drawn(`\x1b[${lines}A\x1b[J`))
+        cli.out(table)
+        if (flags["no-stream"]) return
+        lines = table.split("\n").length - 1
+      }
+    }),
+})
+
+export const commit = command({
+  usage: "[OPTIONS] CONTAINER [REPOSITORY[:TAG]]",
+  arity: { min: 1, max: 2 },
+  flags: {
+    author: text("Author of the image", { short: "a" }),
+    change: list("Apply a Dockerfile instruction to the image", { short: "c" }),
+    message: text("Commit message", { short: "m" }),
+  },
+  async run(cli, { flags: { author, change, message }, args: [container, image = ""] }) {
+    const [repo, tag] = splitTag(image)
+    const changes = change.join("\n") || undefined
+    const query = { container, repo: repo || undefined, tag, author, comment: message, changes }
+    cli.out(`${(await cli.engine.post<{ readonly Id: string }>("/commit", { query, body: {} })).Id}\n`)
+  },
+})
+
+export const cp = command({
+  usage: "[OPTIONS] [CONTAINER:]SRC_PATH [CONTAINER:]DEST_PATH",
+  arity: exactly(2),
+  flags: { "follow-link": bool("Follow a symbolic link in SRC_PATH", { short: "L" }) },
+  async run(cli, { flags, args }) {
+    const [[, source, from = ""] = [], [, target, to = ""] = []] = args.map(
+      (place) => /^(?:([^./:][^:]*):)?(.*)$/s.exec(place) ?? [],
+    )
+    if (source && target) throw new CliError("copying between containers is not supported")
+    if (source) await copyFrom(cli, source, { from, to, followLink: flags["follow-link"] })
+    else if (target) await copyInto(cli, target, { from, to })
+    else throw new CliError("must specify at least one container source")
+  },
+})

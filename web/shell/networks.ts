@@ -1,0 +1,23 @@
+import { bool, list } from "../../cli/args/flag.ts"
+import { at } from "../../cli/client/engine-client.ts"
+import { command, exactly } from "../../cli/command.ts"
+
+// Commands about networks that Drydock leaves to Docker's CLI, which a page does not have.
+
+const both = { usage: "[OPTIONS] NETWORK CONTAINER", arity: exactly(2) }
+
+export const connect = command({
+  ...both,
+  flags: { alias: list("Give the container another name on the network") },
+  run: (cli, { flags, args: [network = "", Container] }) =>
+    cli.engine.post(at("networks", network, "/connect"), {
+      body: { Container, EndpointConfig: { Aliases: flags.alias } },
+    }),
+})
+
+export const disconnect = command({
+  ...both,
+  flags: { force: bool("Also if the container does not run", { short: "f" }) },
+  run: (cli, { flags, args: [network = "", Container] }) =>
+    cli.engine.post(at("networks", network, "/disconnect"), { body: { Container, Force: flags.force } }),
+})
