@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { perform, ScriptedGroup } from "../../raft/testing/index.ts"
 import { contents } from "../../web/page/contents.ts"
 import { arcOf, layoutOf, rowsOf } from "../../web/stage/layout.ts"
-import { copiesOf, labelOf, lastSaid, type Member } from "../../web/stage/picture.ts"
+import { copiesOf, describeMember, labelOf, lastSaid, type Member } from "../../web/stage/picture.ts"
 import { presentName, storyNamed } from "../../web/stories/library.ts"
 import { partsOf, playStory, type StoryStep } from "../../web/stories/story.ts"
 
@@ -168,6 +168,13 @@ describe.each(stories)("the story $name", ({ name, title }) => {
 it("a story that calls an entry committed too early is found out", () => {
   const script = scriptOf("membership").replace("entry 3 is not committed", "entry 3 is committed")
   expect(lies(playStory(script).steps)).toEqual(["entry 3 is committed"])
+})
+
+it("a nextIndex is not said to be next once the leader has sent its log from there", () => {
+  const pointers = playStory(scriptOf("log-repair"))
+    .steps.slice(2, 4)
+    .map((step) => describeMember(member(step, "S2") as Member).split("next index ")[1])
+  expect(pointers).toEqual(["11 then 10", "11 then 10, which fits"])
 })
 
 it("every script is in the menu", () => {

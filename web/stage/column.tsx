@@ -50,7 +50,8 @@ interface TowerProps {
 }
 
 /** A member's log, from the bottom up. Entries are filled once this member knows that they are committed. */
-export function Tower({ member: { log, lastIndex, commit, snapshot, nextIndexes = [] }, rows, mark }: TowerProps) {
+export function Tower({ member, rows, mark }: TowerProps) {
+  const { log, lastIndex, commit, snapshot, nextIndexes = [], isMatched } = member
   const rowsBelow = (index: number): number => rows.filter(({ last }) => last < index).length
   const cell = ({ first, last }: Row, at: number) => {
     if (first > lastIndex || last <= (snapshot?.index ?? 0)) return null
@@ -89,7 +90,7 @@ export function Tower({ member: { log, lastIndex, commit, snapshot, nextIndexes 
           class={i + 1 < nextIndexes.length ? "pointer" : "pointer sure"}
           style={{ "--at": rowsBelow(index) }}
         >
-          {i + 1 < nextIndexes.length ? "tried" : "next"}
+          {i + 1 < nextIndexes.length ? "tried" : isMatched ? "fits" : "next"}
         </span>
       ))}
     </span>

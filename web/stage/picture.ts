@@ -29,6 +29,8 @@ export interface Member {
   readonly cutFrom: ReadonlyArray<string>
   /** The leader's nextIndex for it, the present one last. */
   readonly nextIndexes?: ReadonlyArray<number> | undefined
+  /** The last of them has fitted: the leader has sent its log from there on. */
+  readonly isMatched?: boolean | undefined
   readonly client?: Client | undefined
 }
 
@@ -153,7 +155,7 @@ export function describeMember(member: Member): string {
     lastIndex > 0 && `log up to entry ${lastIndex}`,
     log.length > 0 && `committed up to ${commit}`,
     log.length > 0 && log.length <= 12 && `terms of its entries: ${log.map((entry) => entry.term).join(" ")}`,
-    nextIndexes && `next index ${nextIndexes.join(" then ")}`,
+    nextIndexes && `next index ${nextIndexes.join(" then ")}${member.isMatched ? ", which fits" : ""}`,
     client && `client ${client.request}: ${client.answer ?? "waits"}`,
   ]
     .filter(Boolean)

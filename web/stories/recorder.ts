@@ -3,6 +3,7 @@ import { type GroupEvent, perform, ScriptedGroup } from "../../raft/testing/inde
 import type { InFlightMessage } from "../../raft/testing/scripted-network.ts"
 import {
   type Client,
+  holds,
   type LogEntry,
   labelOf,
   type Member,
@@ -133,7 +134,10 @@ export class Recorder {
       const { name, role, commit } = member
       if (role !== "down") this.#commits.set(name, commit)
       const nextIndexes = this.#followed?.name === name ? [...this.#followed.nextIndexes] : undefined
-      return { ...member, commit: this.#commits.get(name) ?? commit, client: this.#clients.get(name), nextIndexes }
+      const client = this.#clients.get(name)
+      const entry = member.log.find(({ index }) => index === nextIndexes?.at(-1))
+      const isMatched = entry && members.some((one) => one.role === "leader" && holds(one, entry))
+      return { ...member, commit: this.#commits.get(name) ?? commit, client, nextIndexes, isMatched }
     }
     return { members: members.map(complete), quorums }
   }

@@ -79,7 +79,7 @@ export function StoryView({ name, story: { title, steps, needs }, step: first }:
       <main class={question && asksForMember ? "stage story asking" : "stage story"}>
         <p class={text.length > 150 ? "sentence long" : "sentence"} aria-live="polite">
           {verdict && <b>{verdict} </b>}
-          {text}
+          {text.replace(/\b(entry|term) (?=\d)/gi, "$1\u00a0")}
         </p>
         <div class={needs.hasClients ? "choices" : "choices in-lane"}>
           {asksForMember && <span>Choose a server, or</span>}
