@@ -2,7 +2,7 @@
 // Usage: node tools/page-tour.mjs [FOLDER] [PATTERN]. PATTERN chooses chapters by their addresses.
 import { once } from "node:events"
 import { createServer } from "node:http"
-import { chromium } from "playwright-core"
+import { startBrowser } from "../dist/bench/browser.js"
 import { serveFile } from "../dist/cli/page/files.js"
 
 const [folder = "dist/tour", pattern = ""] = process.argv.slice(2)
@@ -13,10 +13,7 @@ const server = createServer(
 )
 await once(server.listen(0, "127.0.0.1"), "listening")
 const home = `http://127.0.0.1:${server.address().port}/`
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
-  args: ["--no-sandbox"],
-})
+const browser = await startBrowser()
 const page = await browser.newPage({ reducedMotion: "reduce", serviceWorkers: "block" })
 page.setDefaultTimeout(120_000)
 
@@ -41,7 +38,7 @@ async function takePictures(name, step, steps) {
   for (const [i, size] of (isMiddle ? Object.keys(sizes) : ["laptop"]).entries()) {
     if (isMiddle) await look(size, (turn + i) % 2 ? "dark" : "light")
     await page.screenshot({
-      path: `${folder}/${size}/${name}-${String(step).padStart(2, "0")}.jpg`,
+      path: `${folder}/${size}/${name}-${String(step).padStart(2, "0")}.png`,
       fullPage: size === "phone",
     })
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) complain(`too wide for a ${size}`)

@@ -1,14 +1,12 @@
 import { existsSync } from "node:fs"
-import { type Browser, chromium } from "playwright-core"
+import { browserPath } from "../../bench/browser.ts"
 
-const executablePath = process.env.CHROMIUM ?? "/usr/bin/chromium"
+export { startBrowser } from "../../bench/browser.ts"
 
 /** Why no browser can be used here; undefined if one can. On CI it must be available. */
 export function missingBrowser(): string | undefined {
-  const reason = existsSync(executablePath) ? undefined : `the page needs Chromium (${executablePath}, or $CHROMIUM)`
+  const reason = existsSync(browserPath) ? undefined : `the page needs Chromium (${browserPath}, or $CHROMIUM)`
   if (reason !== undefined && process.env.CI === "true") throw new Error(reason)
   if (reason !== undefined) process.stderr.write(`skipped: ${reason}\n`)
   return reason
 }
-
-export const startBrowser = (): Promise<Browser> => chromium.launch({ executablePath, args: ["--no-sandbox"] })

@@ -55,6 +55,12 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     server.close()
   })
 
+  /** It waits as long as the test does, and each new cluster has the same seed. */
+  async function prepare(page: Page): Promise<void> {
+    page.setDefaultTimeout(0)
+    await page.addInitScript("Math.random = () => 0.123456789")
+  }
+
   /** A new page in the place of the last one, by default once its cluster has a leader. */
   async function open(hash = "", drawn = ".host.leader", options: BrowserContextOptions = {}): Promise<Page> {
     await closePages()
@@ -62,7 +68,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const page = await browser.newPage({ serviceWorkers: "block", reducedMotion: "reduce", permissions, ...options })
     page.on("pageerror", ({ message }) => errors.push(message))
     page.on("console", (message) => message.text().includes("Content Security Policy") && errors.push(message.text()))
-    page.setDefaultTimeout(0)
+    await prepare(page)
     await page.goto(`${address}${hash}`)
     await page.locator(drawn).first().waitFor()
     return page
@@ -83,6 +89,14 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, choice)
   }
 
+  /** Not by the notice, which goes after a while. */
+  async function copied(page: Page, choice: string): Promise<string> {
+    await page.evaluate("navigator.clipboard.writeText('')")
+    await share(page, choice)
+    await until(async () => (await clipboard(page)) !== "")
+    return clipboard(page)
+  }
+
   it("runs docker commands, and another manager leads when the leader is cut off", async () => {
     const page = await open()
     await type(page, "docker stack deploy -c docker-stack.yml shop")
@@ -98,7 +112,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
   it("runs a stack before it has loaded 400 kB", async () => {
     asked.length = 0
     const page = await browser.newPage()
-    page.setDefaultTimeout(0)
+    await prepare(page)
     await loadUntilExampleRuns(page, address)
     const bytes = asked.reduce((sum, url) => sum + statSync(`dist/web${url}.br`).size, 0)
     console.log(`${bytes} bytes in ${asked.length} files`)
@@ -109,18 +123,20 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const page = await open()
     await type(page, "docker service create --name web --detach nginx; echo kept > note; ls")
     await printed(page, "note")
+    await page.locator(".console[data-busy=false]").waitFor()
     await page.getByText("web 1/1").waitFor()
+    await click(page, "Pause")
+    await page.getByRole("button", { name: "Go on" }).waitFor()
     await page.reload()
     await page.getByText("web 1/1").waitFor()
+    await page.getByRole("button", { name: "Go on" }).waitFor()
+    await printed(page, "note")
     await type(page, "cat note")
     await printed(page, "kept")
-    await click(page, "Pause")
     await page.getByRole("slider", { name: "Moment" }).press("Home")
     await page.getByText("As it was:").waitFor()
     expect(await page.getByText("web 1/1").count()).toBe(0)
-    await share(page, "Copy run as link")
-    await page.getByText("Copied").waitFor()
-    const again = await open(new URL(await clipboard(page)).hash)
+    const again = await open(new URL(await copied(page, "Copy run as link")).hash)
     await again.getByText("web 1/1").waitFor()
   })
 
@@ -149,7 +165,8 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Close")
     await page.keyboard.press("f")
     await page.locator("header").waitFor({ state: "hidden" })
-    const slide = await open("?embed#story=election&step=3")
+    const slide = await open("?embed#story=election&amp;step=3")
+    expect(slide.url()).toBe(`${address}?embed#story=election&step=3`)
     expect(await slide.locator("header").isVisible()).toBe(false)
   })
 
@@ -226,11 +243,10 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     const findings = page.getByRole("region", { name: "Findings" }).getByRole("button")
     await findings.filter({ hasText: "db loses its data" }).click()
     await page.locator(".host.down").waitFor()
-    await page.getByText("stack_db.1 running on").nth(1).waitFor()
+    await page.getByText("stack_db 1/1").waitFor()
     await click(page, "Back to your cluster")
     await page.locator(".host.down").waitFor({ state: "detached" })
-    await share(page, "Copy as rehearsal")
-    expect(await page.locator(".notice").filter({ hasText: /[^…]$/ }).textContent()).toContain("Copied")
+    expect(await copied(page, "Copy as rehearsal")).toContain("the run of the page")
   })
 
   it("works offline after a visit to one story", async () => {
