@@ -20,6 +20,9 @@ export const EarlierScenarios = Schema.Struct({
       accepted: Schema.optionalKey(Schema.String),
     }),
   ),
+  outcomes: Schema.optionalKey(
+    Schema.Array(Schema.Struct({ services: Schema.Array(Schema.Struct({ service: Schema.String })) })),
+  ),
 })
 export const EarlierTests = Schema.Array(
   Schema.Struct({ title: Schema.String, failure: Schema.optionalKey(Schema.Unknown) }),

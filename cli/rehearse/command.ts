@@ -152,7 +152,8 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
     schema: EarlierScenarios,
     play: (then) => diagnose({ ...then, seed, player }),
   })
-  const options = { ...opened, seed, player, baseline: before?.findings }
+  const baselineServices = before?.outcomes?.[0]?.services.map(({ service }) => service)
+  const options = { ...opened, seed, player, baseline: before?.findings, baselineServices }
   const { report, stack } = withoutOutsideFiles(cli, own, await rehearse(options), opened.stack)
   for (const [i, file] of report.mended.files.entries())
     if (flags.fix && file.text !== stack.files[i]?.text) write(file.path, file.text)

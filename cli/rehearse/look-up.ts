@@ -111,7 +111,8 @@ function behavioursOf(image: string, config: ImageConfig | "missing"): ReadonlyA
     {
       // Its next releases will be like this one.
       repository: repositoryOf(image),
-      ...(Healthcheck && { healthcheck: Healthcheck }),
+      // Settings without a check tell that there is none.
+      ...(Object.keys(config).length > 0 && { healthcheck: Healthcheck ?? { Test: [] } }),
       ...(StopSignal && { stopSignal: StopSignal }),
       ...(ports.length > 0 && { ports }),
       ...(Volumes && { settings: { Volumes } }),

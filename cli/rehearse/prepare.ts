@@ -44,7 +44,7 @@ export async function prepare(
       : openRehearsal(sources, { ...flags, like, as, env: processEnvironment(cli), readFile })
   const images = read.stack.specs.services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? [])
   const found = flags.offline
-    ? { images: [], assumed: ["all images exist, and have no health check or volume of their own (--offline)"] }
+    ? { images: [], assumed: ["all images exist (--offline)"] }
     : await lookUpImages(
         images.filter((image) => !read.madeUpImages.has(image)),
         {

@@ -91,8 +91,8 @@ export interface Statement extends ReturnType<Rule["words"]> {
 export function statementsOf(findings: ReadonlyArray<Finding>): ReadonlyArray<Statement> {
   const groups = new Map<string, Statement["findings"]>()
   for (const [i, finding] of findings.entries()) {
-    const { id, facts, accepted } = finding
-    const key = JSON.stringify([id, verdictOf(finding), accepted, ruleOf(id).groupBy?.(facts) ?? i])
+    const { id, facts, accepted, isDoubtful } = finding
+    const key = JSON.stringify([id, verdictOf(finding), accepted, isDoubtful, ruleOf(id).groupBy?.(facts) ?? i])
     const group = groups.get(key)
     groups.set(key, group ? [...group, finding] : [finding])
   }

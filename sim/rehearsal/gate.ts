@@ -46,14 +46,19 @@ export interface EarlierFinding extends Pick<Finding, "theme" | "service" | "lev
   readonly proposal?: unknown
 }
 
-/** Marks the problems that the baseline has too, unless they now do twice the harm. */
+/**
+ * Marks the problems that the baseline has too, unless they now do twice the harm. What is doubtful becomes a problem where it is new to one of the
+ * baseline's `services`: the change has taken away what made it sure.
+ */
 export const withBaseline = (
   findings: ReadonlyArray<Finding>,
   baseline: ReadonlyArray<EarlierFinding>,
+  services: ReadonlyArray<string> = [],
 ): ReadonlyArray<Finding> =>
   findings.map((one) => {
     const { noise_ms = seconds(5) } = ruleOf(one.id)
     const before = baseline.find(({ theme, service }) => theme === one.theme && service === one.service)
+    if (one.isDoubtful && before === undefined && services.includes(one.service)) return { ...one, level: "problem" }
     if (one.level !== "problem" || before === undefined || before.accepted !== undefined) return one
     if (before.level === "note" && before.proposal === undefined) return one
     const isWorse = one.harm_ms >= 2 * before.harm_ms && one.harm_ms > before.harm_ms + noise_ms

@@ -1,5 +1,6 @@
 import type { Instant, Millis } from "../../core/instant.ts"
-import { isToRun, modeOf, replicasOf, type Service } from "../../core/model/index.ts"
+import { isToRun, modeOf, replicasOf, type Service, type Task } from "../../core/model/index.ts"
+import type { ClusterStore } from "../../core/store/store.ts"
 import { serviceIdLabel, taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { Endpoint } from "../../nodes/network/record.ts"
 import type { NetworkView } from "../../nodes/network/view.ts"
@@ -55,6 +56,8 @@ export class Monitor {
   /** The nodes and the tasks that the answers are about. */
   #entries: ReadonlyArray<NetworkView> = []
   #working: ReadonlyMap<string, string> = new Map()
+  /** What the managers knew last: services can fail while none of them runs. */
+  #store: ClusterStore | undefined
   #isStarting = false
   #isUndecided = false
   #containerEvents = 0
@@ -120,7 +123,8 @@ export class Monitor {
       entries.flatMap(({ view }) => view ?? []),
       working,
     )
-    const store = world.bestStore()
+    const store = world.bestStore() ?? this.#store
+    this.#store = store
     for (const service of store?.all("services") ?? []) {
       if (isJob(service.Spec)) continue
       let running = 0
@@ -128,7 +132,7 @@ export class Monitor {
       const wanted = new Set<string | undefined>()
       for (const task of store?.find("tasks", "service", service.ID) ?? []) {
         if (working.has(task.ID)) running++
-        if (isToRun(task.DesiredState)) wanted.add(task.NodeID)
+        if (isToRun(task.DesiredState) || isGivenUp(task, store)) wanted.add(task.NodeID)
       }
       const desired = modeOf(service.Spec) === "replicated" ? replicasOf(service.Spec) : wanted.size
       const answers = this.#answers.get(service.ID) ?? this.#requests(service, entries)
@@ -219,6 +223,12 @@ export class Monitor {
     else if (last.desired !== sample.desired || last.running !== sample.running || last.answered !== sample.answered)
       samples.push(sample)
   }
+}
+
+/** It has ended on a node that could run it: there a global service lacks a task until another takes its place. */
+function isGivenUp({ Status, NodeID = "" }: Task, store: ClusterStore | undefined): boolean {
+  const node = Status.State === "complete" || Status.State === "failed" ? store?.get("nodes", NodeID) : undefined
+  return node?.Status.State === "ready" && node.Spec.Availability === "active"
 }
 
 /** The nodes at which requests come in: those that are up and, while the network is cut, on the leader's side. */

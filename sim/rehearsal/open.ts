@@ -18,6 +18,7 @@ import { unknownNames } from "./file/check-names.ts"
 import { isStackFile, readSettings } from "./file/read.ts"
 import type { RehearsalSettings, RehearsalTest } from "./file/settings.ts"
 import { rules } from "./findings/all.ts"
+import { guessedNodes } from "./guessed-cluster.ts"
 import type { RehearseOptions } from "./play.ts"
 import { labelsOf, nodesOf, satisfyConstraints, withKnowableConstraints } from "./shape.ts"
 import { othersIn, placesIn, type Snapshot } from "./snapshot/snapshot.ts"
@@ -95,7 +96,10 @@ export function openRehearsal(
   const specs = fitted(checkout.specs)
   if (specs.services.length === 0) throw new StackError(`${files[0]?.path}: no service selected`)
   const isAsked = managers !== undefined || workers !== undefined
-  const made = isAsked || last.nodes === undefined ? nodesOf(managers ?? 3, workers ?? 3) : last.nodes
+  const isClusterGuessed = !isAsked && last.nodes === undefined && like === undefined
+  const guessed = isClusterGuessed ? guessedNodes(specs) : undefined
+  const made =
+    guessed?.nodes ?? (isAsked || last.nodes === undefined ? nodesOf(managers ?? 3, workers ?? 3) : last.nodes)
   const { nodes, assumed } = like ? { nodes: like.nodes, assumed: [] } : satisfyConstraints(made, specs)
   const rotated = new Map(
     [...config.secrets, ...config.configs].map(([key, { name, external }]) => [
@@ -124,7 +128,7 @@ export function openRehearsal(
   return {
     stack: { files, specs, calls, stateless, stateful, madeUp: madeUp.paths },
     nodes,
-    isClusterGuessed: !isAsked && last.nodes === undefined && like === undefined,
+    isClusterGuessed,
     ...(like && { others: fitted(othersIn(like, specs)), runsOn: placesIn(like, specs) }),
     images: all.flatMap(({ images }) => images),
     as: as ?? last.as,
@@ -134,6 +138,7 @@ export function openRehearsal(
     testFile: tested?.path ?? "",
     loads: new Map(all.flatMap(({ loads }) => [...loads])),
     assumed: [
+      ...(guessed?.assumed ?? []),
       ...assumed,
       ...withKnowableConstraints(checkout.specs).assumed,
       ...externalsAssumed(specs, config, like),

@@ -57,7 +57,9 @@ export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): v
   else if ("update" in action)
     for (const [name, change] of Object.entries(action.update)) update(stage, stage.serviceName(name), change)
   else if ("rollback" in action) {
-    const { ID, Version, Spec } = cluster.service(stage.serviceName(action.rollback))
+    const { ID, Version, Spec, UpdateStatus } = cluster.service(stage.serviceName(action.rollback))
+    if (UpdateStatus?.State?.startsWith("rollback"))
+      throw new ActionError(`${action.rollback} has been rolled back already`)
     cluster.request({ op: "service.update", name: ID, version: Version.Index, spec: Spec, rollback: true })
   } else if ("rotate" in action) rotate(stage, action.rotate)
   else if ("run" in action) runJob(stage, action.run)

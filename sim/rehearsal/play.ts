@@ -26,6 +26,8 @@ export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "recor
   /** As 2027-01-31, for acceptances with a date. */
   readonly today?: string
   readonly baseline?: ReadonlyArray<EarlierFinding> | undefined
+  /** All that the baseline's stack has. */
+  readonly baselineServices?: ReadonlyArray<string> | undefined
   /** Reads the stack anew when its files have been changed. */
   readonly read: (files: ReadonlyArray<SourceFile>) => StackSpecs
   readonly player: Player

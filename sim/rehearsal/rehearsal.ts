@@ -66,19 +66,19 @@ export class Rehearsal implements Stage {
     this.nodes = nodes
     this.images = images
     this.specs = new Map(stack.services.map((spec) => [spec.Name, spec]))
-    const checks = stack.services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Healthcheck)
+    const all = { ...stack, services: [...stack.services, ...(others?.services ?? [])] }
+    const behaviours = [...releasesOf(all, images), ...images.map(withPassingCheck)]
+    const checks = [
+      ...stack.services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Healthcheck),
+      ...behaviours.flatMap(({ healthcheck }) => (healthcheck?.Test?.length ? healthcheck : [])),
+    ]
     this.#undecided = Math.max(0, ...checks.map((check) => (check ? undecided(check) : 0)))
     this.#patience = (as === "swarm" ? swarmPatience : patience) + this.#undecided
     const lasting = stack.services.filter((spec) => !isJob(spec))
     const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
-    const all = { ...stack, services: [...stack.services, ...(others?.services ?? [])] }
     const world = {
-      ...{
-        seed: String(seed),
-        start: defaultStart,
-        images: [...releasesOf(all, images), ...images.map(withPassingCheck)],
-      },
+      ...{ seed: String(seed), start: defaultStart, images: behaviours },
       ...worldOf(nodes),
       ...(as && { orchestrator: as }),
     }

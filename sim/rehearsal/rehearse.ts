@@ -22,7 +22,7 @@ export interface Report {
 export async function rehearse(options: RehearseOptions): Promise<Report> {
   const { findings: found, outcomes, surroundings, profiles } = await diagnose(options)
   const { findings, mended } = await mend(options, surroundings, found)
-  const judged = [...withBaseline(findings, options.baseline ?? [])].sort(worstFirst)
+  const judged = [...withBaseline(findings, options.baseline ?? [], options.baselineServices)].sort(worstFirst)
   return { findings: judged, outcomes, mended, unexamined: unexamined(profiles, options) }
 }
 

@@ -72,8 +72,8 @@ export function figuresOf(service: string, traffic: Traffic, from: Instant, to: 
   const spans = spansOf(service, traffic, from, to)
   const sum = (of: (span: Span) => number): number => spans.reduce((all, span) => all + of(span), 0)
   const [total, answered] = [sum(({ weight }) => weight), sum((span) => span.weight * span.answered)]
-  const { latency_ms } = traffic.loads.get(service) ?? usual
-  const quantile = (share: number): Millis => latencyQuantile(spans, latency_ms, answered, share)
+  const { latency_ms, timeout_ms = clientTimeout } = traffic.loads.get(service) ?? usual
+  const quantile = (share: number): Millis => Math.min(timeout_ms, latencyQuantile(spans, latency_ms, answered, share))
   return {
     errors: total > 0 ? 1 - answered / total : 0,
     outage_ms: sum((span) => (span.answered === 0 ? span.length : 0)),

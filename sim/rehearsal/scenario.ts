@@ -2,8 +2,9 @@ import type { StackSpecs } from "../../compose/index.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
 import type { Action, Release } from "./action.ts"
 import { clusterName, nodesOf, type RehearsedNode, satisfyConstraints } from "./shape.ts"
-import { isProxy } from "./stack/known-images.ts"
+import { isProxy, triesAgain } from "./stack/known-images.ts"
 import { needsRoom, type ServiceProfile, startsFirst } from "./stack/profile.ts"
+import { isPhpServer } from "./stack/roles.ts"
 
 /** Something that sooner or later happens to a cluster. */
 export interface Scenario {
@@ -137,10 +138,16 @@ export function allScenarios(
 
 /** While something that they need is gone, programs end with an error: that matters to those that are not started again for ever. */
 function dependenciesLost(services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> {
-  const limited = services.filter(
-    ({ mode, spec, container }) =>
-      mode !== "job" && !isProxy(container) && spec.TaskTemplate.RestartPolicy?.MaxAttempts,
-  )
+  const isOutside = (name: string): boolean => services.every((one) => one.name !== name)
+  const limited = services
+    .filter(
+      ({ name, mode, spec, container }) =>
+        mode !== "job" &&
+        !isProxy(container) &&
+        !isPhpServer(name, container) &&
+        spec.TaskTemplate.RestartPolicy?.MaxAttempts,
+    )
+    .map(({ name, calls, container }) => ({ name, calls: triesAgain(container) ? calls.filter(isOutside) : calls }))
   return [...new Set(limited.flatMap(({ calls }) => calls))].map((name) => {
     const callers = limited.filter(({ calls }) => calls.includes(name))
     const gone = { service: name, for_ms: seconds(60) }

@@ -39,7 +39,7 @@ interface NodeEntry {
 interface ImageEntry {
   readonly exists?: boolean
   readonly startup?: string
-  readonly healthcheck?: true
+  readonly healthcheck?: boolean
   readonly defect?: "exits" | "hangs"
 }
 interface LoadEntry {
@@ -248,7 +248,7 @@ function settingsOf(
     images: Object.entries(images).map(([repository, { startup, healthcheck, ...rest }]) => ({
       repository,
       ...rest,
-      ...(healthcheck && { healthcheck: { Test: ["CMD", "true"] } }),
+      ...(healthcheck !== undefined && { healthcheck: { Test: healthcheck ? ["CMD", "true"] : [] } }),
       ...(startup !== undefined && { startup_ms: millis(startup) }),
     })),
     loads: new Map(Object.entries(load).map(([service, entry]) => [service, loadOf(entry)])),

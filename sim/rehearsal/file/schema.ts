@@ -126,7 +126,7 @@ export const settingsSchema = object("A rehearsal of a stack", {
     additionalProperties: object("What an image does", {
       exists: { type: "boolean", description: "false: no registry has it" },
       startup: { ...duration, description: "From its start until it answers (default 1s)" },
-      healthcheck: { const: true, description: "It has one of its own" },
+      healthcheck: { type: "boolean", description: "Whether it has one of its own" },
       defect: { enum: ["exits", "hangs"], description: "It exits at its start, or answers nobody" },
     }),
   },

@@ -1,4 +1,5 @@
-import { isWhole } from "../outcome.ts"
+import { isWhole, type ServiceOutcome } from "../outcome.ts"
+import type { ServiceProfile } from "../stack/profile.ts"
 import { edit, loss, type Rule, seenIn } from "./rule.ts"
 
 export const doesNotReturn: Rule<{ readonly when: string; readonly reason: string | undefined }> = {
@@ -23,7 +24,11 @@ services:
   find(subject) {
     const { service } = subject
     const kinds = ["node lost", "node drained", "network cut", "power cut", "dependency lost"] as const
-    const seen = seenIn(subject, kinds, (own) => !isWhole(own) && own.returned !== true)
+    const staysAway = (own: ServiceOutcome): boolean => !isWhole(own) && own.returned !== true
+    // Programs often end without their database, and seldom without another program.
+    const isStore = (name: string): boolean => subject.stack.every((one) => one.name !== name || keepsData(one))
+    const lasting = seenIn(subject, kinds, (own, { gone }) => staysAway(own) && (!gone || isStore(gone.service)))
+    const seen = lasting ?? seenIn(subject, ["dependency lost"], staysAway)
     if (seen === undefined) return undefined
     const { Condition, MaxAttempts } = service.spec.TaskTemplate.RestartPolicy ?? {}
     const edits = [
@@ -35,17 +40,20 @@ services:
     const { title, node, kind } = seen.scenario
     const when =
       kind === "network cut" ? "its node is cut off for a minute" : node ? title.replace(node, "its node") : title
-    return {
-      level: "problem",
-      key: "deploy.restart_policy",
-      outcomes: seen.outcomes,
-      facts: { when, reason: seen.worst.reason },
-      proposal: { edits, caveat },
-    }
+    const reason = seen.scenario.gone
+      ? "if it ends with an error meanwhile, its max_attempts are used up"
+      : seen.worst.reason
+    const found = { key: "deploy.restart_policy", outcomes: seen.outcomes, facts: { when, reason } }
+    return seen === lasting
+      ? { ...found, level: "problem", proposal: { edits, caveat } }
+      : { ...found, level: "note", isDoubtful: true }
   },
   harm: loss,
-  words: ({ service, facts: { when, reason } }) => ({
-    text: `${service} does not come back when ${when}`,
+  words: ({ service, isDoubtful, facts: { when, reason } }) => ({
+    text: `${service} ${isDoubtful ? "may" : "does"} not come back when ${when}`,
     detail: reason,
   }),
 }
+
+const keepsData = ({ name, known }: ServiceProfile): boolean =>
+  (known.state ?? "none") !== "none" || /db\b|database|postgres|sql|mongo|redis|broker|queue/i.test(name)

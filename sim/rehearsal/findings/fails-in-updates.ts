@@ -1,5 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
-import type { ServiceProfile } from "../stack/profile.ts"
+import { type ServiceProfile, startsFirst } from "../stack/profile.ts"
 import { downtime, edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
 import { mayOverlap, startFirst } from "./updates.ts"
 
@@ -27,18 +27,23 @@ services:
     if (seen === undefined || !service.isCalled) return undefined
     // What it lacks is a health check, which may be only for its owner to write.
     const level = mayOverlap(service) && !service.hasHealthcheck ? "problem" : "note"
-    return {
-      level,
+    const found = {
       key: "deploy.update_config",
       outcomes: seen.outcomes,
       facts: { time_ms: seen.worst.failed_ms, needsRoom: service.hasReservations },
-      proposal: startFirst(service) ?? oneByOne(service),
     }
+    // Where a task is left to answer, a check of the image's own would keep requests from the new one until it is ready.
+    const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
+    const isOneLeft =
+      startsFirst(service) || (Parallelism > 0 && (service.mode === "global" || Parallelism < service.replicas))
+    return service.mayHaveHealthcheck && isOneLeft
+      ? { ...found, level: "note", isDoubtful: true }
+      : { ...found, level, proposal: startFirst(service) ?? oneByOne(service) }
   },
   harm: downtime,
   groupBy: () => "",
-  words: ({ level }, group) => ({
-    text: `requests to ${namesWithTimes(group)} fail in every update`,
+  words: ({ level, isDoubtful }, group) => ({
+    text: `requests to ${namesWithTimes(group)} fail in every update${isDoubtful ? ", unless the image has a health check" : ""}`,
     ...(level === "problem" &&
       group.some(({ proposal }) => proposal === undefined) && {
         detail: `with a health check and order: start-first, old tasks stay until new ones answer${group.some(({ facts }) => facts.needsRoom) ? "; first make room for one task more" : ""}`,

@@ -50,9 +50,10 @@ volumes: { data: {} }`,
 function stayWithData({ service, stack, runsOn: [node] }: Subject, volume: string): Proposal | undefined {
   if (service.replicas !== 1 || service.mode !== "replicated") return undefined
   const namespace = service.spec.Labels?.[namespaceLabel] ?? ""
+  const volumes = [volume, ...service.data.flatMap(({ kind, source }) => (kind === "local" ? source : []))]
   // Services that share a volume have to stay together.
   const sharing = stack.filter(({ container }) =>
-    container.Mounts?.some(({ Source = "" }) => descope(namespace, Source) === volume),
+    container.Mounts?.some(({ Source = "" }) => volumes.includes(descope(namespace, Source))),
   )
   const label = `${(sharing.find(({ mode, data }) => mode !== "job" && data.length > 0) ?? service).name}-data`
   return {

@@ -9,7 +9,7 @@ export const noHealthCheck: Rule<null> = {
   page: {
     title: "A release that answers nobody is taken for a good one",
     scenario:
-      "The service is updated to a release that runs and does not answer. Without a health check, running is all that the swarm asks for, and it replaces every task.",
+      "The service is updated to a release that runs and does not answer. Without a health check, running is all that the swarm asks for, and it replaces every task. Where nobody tells whether the image has a check of its own, this is a note.",
     remedy:
       "Write a health check with a command that the image has: a missing command ends a healthy server. One is proposed only for versions of well-known images that have it. `healthcheck: { disable: true }` says that there can be none.",
     example: `
@@ -22,17 +22,19 @@ services:
   find(subject) {
     const seen = seenIn(subject, ["update"], (own, { release }) => release === "hangs" && own.fewest < own.desired)
     if (seen === undefined || subject.service.hasHealthcheck) return undefined
-    return {
-      level: "problem",
-      key: "healthcheck",
-      outcomes: seen.outcomes,
-      facts: null,
-      proposal: checked(subject.service),
-    }
+    const found = { key: "healthcheck", outcomes: seen.outcomes, facts: null }
+    return subject.service.mayHaveHealthcheck
+      ? { ...found, level: "note", isDoubtful: true }
+      : { ...found, level: "problem", proposal: checked(subject.service) }
   },
   harm: loss,
   groupBy: () => "",
-  words(_, group) {
+  words({ isDoubtful }, group) {
+    if (isDoubtful)
+      return {
+        text: `a release of ${namesOf(group)} that answers nobody is taken for a good one, unless its image has a health check`,
+        detail: "the file has none, and no registry has told; under images, healthcheck: true or false says how it is",
+      }
     const unknown = group.filter(({ proposal }) => proposal === undefined)
     return {
       text: `a release of ${namesOf(group)} that answers nobody is taken for a good one: ${group.length > 1 ? "they have" : "it has"} no health check`,

@@ -3,7 +3,7 @@ import { isWhole } from "../outcome.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { boundToNode } from "./bound-to-node.ts"
 import { edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
-import { doubtsOfDoubling, mayDouble } from "./updates.ts"
+import { doubtsOfDoubling, mayOverlap } from "./updates.ts"
 
 export const oneNode: Rule<{ readonly time_ms: Millis }> = {
   id: "one-node",
@@ -44,7 +44,11 @@ services:
 }
 
 function secondReplica(service: ServiceProfile): Proposal | undefined {
-  if (service.mode !== "replicated" || service.replicas !== 1 || !mayDouble(service)) return undefined
+  if (service.mode !== "replicated" || service.replicas !== 1 || !mayOverlap(service)) return undefined
+  // On a worker, the engine knows nothing of the swarm.
+  const { Constraints = [] } = service.spec.TaskTemplate.Placement ?? {}
+  const asksEngine = service.container.Mounts?.some(({ Source }) => Source?.endsWith("docker.sock"))
+  if (asksEngine && !Constraints.some((text) => /role\s*==\s*manager/.test(text))) return undefined
   const files = service.container.Mounts?.length ? "only if every node has the files that it mounts" : undefined
   return { edits: [edit(service, "deploy.replicas", 2)], caveat: doubtsOfDoubling(service) ?? files }
 }

@@ -31,7 +31,9 @@ volumes: { data: {} }`,
     // Replicas that share their data all the time have a finding of their own, and the order changes nothing of it.
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
-    if (mount.isUploads) return { level: "note", key, facts: mount.source }
+    // Caddy locks what it writes, so that several can share it.
+    if (mount.isUploads || /(^|\/)caddy(:|$)/.test(service.container.Image ?? ""))
+      return { level: "note", key, facts: mount.source }
     const caveat =
       service.known.state && !isProxy(service.container)
         ? undefined

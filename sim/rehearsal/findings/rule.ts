@@ -49,6 +49,8 @@ export interface Subject {
 export interface Symptom<Facts = unknown> {
   /** A problem fails the rehearsal; a note is how things are. A note whose proposal helps becomes a problem. */
   readonly level: "problem" | "note"
+  /** It is a note only because something is unknown, such as what an image has. It fails a change that brings it to a service. */
+  readonly isDoubtful?: boolean
   /** The key of the service that leads to it: "deploy.replicas". */
   readonly key: string
   readonly facts: Facts
@@ -67,7 +69,7 @@ export interface Proposal {
 }
 
 /** A finding, when its proposal has been played. */
-export interface Told<Facts> extends Pick<Symptom<Facts>, "level" | "facts" | "proposal"> {
+export interface Told<Facts> extends Pick<Symptom<Facts>, "level" | "isDoubtful" | "facts" | "proposal"> {
   readonly service: string
 }
 

@@ -26,10 +26,12 @@ services:
     )
     const mount = mostFragile(shared)
     if (mount === undefined || mode !== "replicated" || replicas < 2) return undefined
-    return { level: mount.isUploads ? "note" : "problem", key: "deploy.replicas", facts: mount.source }
+    // Members of a cluster have a folder each as long as no two meet on a node.
+    const isMeant = mount.isUploads || (known.state === "replicated" && mount.kind === "folder")
+    return { level: isMeant ? "note" : "problem", key: "deploy.replicas", facts: mount.source }
   },
   words: ({ service, facts }) => ({
     text: `all replicas of ${service} can write to ${mountName(facts)}`,
-    detail: `a database in it breaks: run one replica, or say stateless: [${service}] if they can share it`,
+    detail: `a database in it breaks: run one replica (of a cluster, one on each node), or say stateless: [${service}] if they can share it`,
   }),
 }

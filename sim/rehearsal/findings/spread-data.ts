@@ -28,6 +28,7 @@ volumes: { data: {} }`,
     const isBalanced =
       mode === "replicated" ||
       known.data !== undefined ||
+      known.state === "own" ||
       spec.EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode !== "host")
     if (mount === undefined || nodes.length < 2 || !isBalanced || known.state === "replicated") return undefined
     return { level: "problem", key: "volumes", facts: mount.source }

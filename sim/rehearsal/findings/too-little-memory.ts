@@ -31,7 +31,7 @@ services:
     }
   },
   words: ({ service, facts: { limit, why } }) => ({
-    text: `${service} is killed at its memory limit of ${limit} MiB: ${why}`,
+    text: `${service} can be killed at its memory limit of ${limit} MiB: ${why}`,
   }),
 }
 

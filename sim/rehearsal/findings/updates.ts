@@ -3,12 +3,12 @@ import type { ServiceProfile } from "../stack/profile.ts"
 import { edit, type Proposal } from "./rule.ts"
 
 /** Whether one task more can run on any cluster, even one of a single node: two must not write to one volume, or take one port or place. */
-export function mayDouble({ state, spec, replicas, hasHostPort, hasHostNetwork }: ServiceProfile): boolean {
+function mayDouble({ state, spec, replicas, hasHostPort, hasHostNetwork }: ServiceProfile): boolean {
   const places = spec.TaskTemplate.Placement?.MaxReplicas || Number.POSITIVE_INFINITY
   return state !== "stateful" && !hasHostPort && !hasHostNetwork && places > replicas
 }
 
-/** The same during an update. Whoever writes the default out has a reason. */
+/** The same, unless its owner has written the default `stop-first` out, and so has a reason. */
 export const mayOverlap = (service: ServiceProfile): boolean =>
   mayDouble(service) && service.spec.UpdateConfig?.Order !== "stop-first"
 

@@ -97,9 +97,37 @@ export const hasOwnHealthcheck = (repository: string): boolean =>
     repository,
   )
 
-/** Proxies try again while something that they call is gone; other programs may end. */
+/** Images of Docker's library, and of makers who ship none. A name without a maker may as well be somebody's own build. */
+const unchecked =
+  /^((postgres|mysql|percona|mongo(-express)?|redis|valkey\/valkey|eclipse-mosquitto|registry|couchdb|solr|nats|zookeeper|consul|vault|traefik|caddy|varnish|tomcat|php|node|python|ruby|golang|openjdk|eclipse-temurin|alpine|busybox|debian|ubuntu|phpmyadmin|drupal|joomla|matomo|mediawiki|redmine|telegraf)$|(prom|grafana|bitnami|portainer|hashicorp)\/|minio\/minio$|dpage\/pgadmin4$)/
+
+/** Whether an image is known to come without a health check. Of all others it is unknown, not absent. */
+export function lacksHealthcheck(image: string): boolean {
+  const repository = wellKnownName(image)
+  return !hasOwnHealthcheck(repository) && (images.has(repository) || unchecked.test(repository))
+}
+
+/** In a company's own registry, "nginx" may be anything. */
+const wellKnownName = (image: string): string =>
+  repositoryOf(image)
+    .replace(/^(registry\.hub\.docker\.com|public\.ecr\.aws\/docker|mirror\.gcr\.io)\/library\//, "")
+    .replace(/^(quay\.io|ghcr\.io|docker\.elastic\.co|mcr\.microsoft\.com)\//, "")
+    .replace(/^(\w+)\/\1$/, (both, name: string) => (images.has(name) ? name : both))
+
+/** Proxies never end because something that they call is gone. */
 export const isProxy = ({ Image = "" }: ContainerSpec): boolean =>
   /(^|\/)(traefik|caddy|haproxy)$/.test(repositoryOf(Image))
+
+/** Well-known servers and exporters try again while a service that they call is gone; other programs may end. */
+export function triesAgain(spec: ContainerSpec): boolean {
+  const repository = wellKnownName(spec.Image ?? "")
+  const known = knownOf(spec)
+  return (
+    /exporter|phpmyadmin|pgadmin|promtail|telegraf/.test(repository) ||
+    known.ports !== undefined ||
+    known.state === "none"
+  )
+}
 
 export const commandOf = ({ Command = [], Args = [] }: ContainerSpec): string => [...Command, ...Args].join(" ")
 
@@ -110,16 +138,19 @@ export function runsServer(spec: ContainerSpec): boolean {
 }
 
 export function knownOf(spec: ContainerSpec): KnownImage {
-  // In a company's own registry, "nginx" may be anything.
-  const repository = repositoryOf(spec.Image ?? "")
-    .replace(/^(quay\.io|ghcr\.io|docker\.elastic\.co|mcr\.microsoft\.com)\//, "")
-    .replace(/^(\w+)\/\1$/, (both, name: string) => (images.has(name) ? name : both))
+  const repository = wellKnownName(spec.Image ?? "")
   const known = images.get(repository)
   if (repository === "influxdb" && isAtLeast(spec.Image ?? "", 2)) return { ...known, data: "/var/lib/influxdb2" }
+  if (repository === "mysql" && isAtLeast(spec.Image ?? "", 8) === false && runsServer(spec))
+    return { ...known, memory_min: 128 }
   // Each would ask for certificates of its own.
   if (isProxy(spec) && /acme/i.test(commandOf(spec))) return { state: "own" }
   if (known) return runsServer(spec) ? known : {}
-  return clustered.test(repository) ? { state: "replicated" } : single.test(repository) ? { state: "own" } : {}
+  const state = clustered.test(repository) ? "replicated" : single.test(repository) ? "own" : undefined
+  // Other makers' images of a program need no less memory.
+  const program = /^bitnami(?:legacy)?\/(\w+)$/.exec(repository)?.[1] ?? ""
+  const { memory_min } = images.get(program) ?? images.get(`apache/${program}`) ?? {}
+  return { ...(state && { state }), ...(memory_min && runsServer(spec) && { memory_min }) }
 }
 
 /** Whether an image is of this version or a later one; "10.4" is the last of its line. Undefined: its tag does not tell. */

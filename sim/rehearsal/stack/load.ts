@@ -57,6 +57,7 @@ export function loadCheckout(
   const converted = convertStack(loaded.success, { namespace, readFile })
   if (Result.isFailure(converted)) throw new StackError(renderErrors(converted.failure, "deploy"))
   for (const spec of converted.success.services) checkWords(spec, files)
+  checkNetworks(converted.success, files)
   const { secrets, configs } = loaded.success.config
   const named = [...missing].map((path) => {
     const [isSecret, isConfig] = [secrets, configs].map((all) => [...all.values()].some(({ file }) => file === path))
@@ -66,6 +67,18 @@ export function loadCheckout(
   const lacking = [...named, ...Object.keys(madeUp.env).map((name) => `$${name}`)]
   const assumed = lacking.length === 0 ? [] : [`you have ${listed(lacking, "and")} when you deploy`]
   return { ...loaded.success, specs: converted.success, madeUp, assumed }
+}
+
+/** A bridge belongs to the one engine that has made it. */
+function checkNetworks({ networks, services }: StackSpecs, files: ReadonlyArray<SourceFile>): void {
+  const used = services.flatMap(({ TaskTemplate }) => TaskTemplate.Networks ?? []).map(({ Target }) => Target)
+  const bridge = networks.find(({ name, body }) => body.Driver === "bridge" && used.includes(name))
+  if (bridge === undefined) return
+  const name = descope(namespace, bridge.name)
+  const { file, position } = locatorOf(files)(["networks", name, "driver"])
+  throw new StackError(
+    `${file}:${position.line}:${position.column}: Docker's managers refuse services on network ${name}: a swarm needs driver: overlay, not bridge`,
+  )
 }
 
 /** The file format takes any word for an order, a condition or a mode. The managers' API does not, and a rehearsal does not pass through it. */

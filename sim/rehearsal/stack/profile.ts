@@ -5,7 +5,8 @@ import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../../core/m
 import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
 import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
-import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, runsServer } from "./known-images.ts"
+import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, lacksHealthcheck, runsServer } from "./known-images.ts"
+import { isOneShot, isOneShotCommand, isSingleton } from "./roles.ts"
 import { unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is said or guessed of its programs. */
@@ -41,6 +42,8 @@ export interface ServiceProfile {
   readonly unmountedData: string | undefined
   /** Or its file says that there shall be none. */
   readonly hasHealthcheck: boolean
+  /** Its file has none, and nobody tells whether its image has. */
+  readonly mayHaveHealthcheck: boolean
   /** It takes a port of its host: two of its tasks cannot run on one node. */
   readonly hasHostPort: boolean
   readonly hasHostNetwork: boolean
@@ -58,8 +61,6 @@ export const isJob = (spec: ServiceSpec): boolean =>
 
 /** Labels by which proxies find what they send requests to. */
 export const routeLabel = /^(traefik\.((http|tcp|udp)\.(routers|services)|frontend|port$)|caddy(_\d+)?(\.|$))/i
-
-const oneShot = /(\b|_)(init|migrat\w*|setup|seed|bootstrap|create\w*|backup|dump|prune|cleanup|job)(\b|_)/i
 
 export function profilesOf(
   { specs, calls, stateless = [], stateful = [] }: DescribedStack,
@@ -86,12 +87,20 @@ export function profilesOf(
       (probe ?? "NONE") !== "NONE" ||
       (known.state !== undefined && runsServer(container))
     const ends =
-      RestartPolicy?.Condition === "none"
-        ? replicasOf(spec) <= 1
-        : RestartPolicy?.Condition === "on-failure" && oneShot.test(`${name} ${commandOf(container)}`)
+      isOneShot(name, container) ||
+      (RestartPolicy?.Condition === "none" && replicasOf(spec) <= 1) ||
+      (RestartPolicy?.Condition === "on-failure" && isOneShotCommand(commandOf(container)))
+    const hasHealthcheck =
+      probe !== undefined ||
+      hasOwnHealthcheck(repositoryOf(container.Image ?? "")) ||
+      told.some(({ healthcheck }) => healthcheck?.Test?.length)
     const isStateless = stateless.includes(name)
     const hasState =
-      stateful.includes(name) || mounts.length > 0 || folders.length > 0 || (known.state ?? "none") !== "none"
+      stateful.includes(name) ||
+      mounts.length > 0 ||
+      folders.length > 0 ||
+      (known.state ?? "none") !== "none" ||
+      (replicasOf(spec) <= 1 && known.state === undefined && isSingleton(name, container))
     return {
       ...{ name, spec, container, known, isServer },
       mode:
@@ -105,11 +114,10 @@ export function profilesOf(
       calls: [...(calls.get(name) ?? []), ...outsideCalls(container, specs)],
       data: isStateless || known.state === "none" ? [] : mounts.filter(({ isData }) => isData),
       state: hasState && !isStateless ? "stateful" : isStateless || known.state === "none" ? "stateless" : "unknown",
-      unmountedData: isStateless || oneShot.test(name) ? undefined : unmountedFolder(container, folders),
-      hasHealthcheck:
-        probe !== undefined ||
-        hasOwnHealthcheck(repositoryOf(container.Image ?? "")) ||
-        told.some(({ healthcheck }) => healthcheck?.Test?.length),
+      unmountedData: isStateless || isOneShot(name, container) ? undefined : unmountedFolder(container, folders),
+      hasHealthcheck,
+      mayHaveHealthcheck:
+        !hasHealthcheck && !lacksHealthcheck(container.Image ?? "") && !told.some(({ healthcheck }) => healthcheck),
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),
       hasHostNetwork: Networks.some(({ Target }) => Target === "host"),
       hasReservations: Object.values(Resources?.Reservations ?? {}).some(Boolean),

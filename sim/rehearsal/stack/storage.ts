@@ -17,15 +17,20 @@ export interface WritableMount {
 }
 
 const system = /\.sock(et)?$|^\/(proc|sys|dev|(var\/)?run)(\/|$)|^\/etc\/(localtime|timezone|hostname|machine-id)$/
-const settings = /\.(conf|cnf|cfg|ini|ya?ml|toml|xml|properties|template)$|^(\/usr\/local)?\/etc\/|\/conf(\.d)?\/?$/
-const expendable = /(^|[/_.-])(logs?|cache|te?mp)([/_.-]|$)|\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb/
+const settings =
+  /\.(conf|cnf|cfg|ini|ya?ml|toml|xml|properties|template)$|^(\/usr\/local)?\/etc\/|\/(conf(\.d)?|certs?|ssl|tls|provisioning)\/?$/
+const expendable =
+  /(^|[/_.-])(logs?|cache|te?mp)([/_.-]|$)|\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb|\/(node_modules|vendor|\.next|staticfiles|certbot)\/?$|^(\/var)?\/run\//
 
-export const writableMounts = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<WritableMount> =>
-  Mounts.flatMap((mount) => {
+export const writableMounts = (spec: ContainerSpec, namespace: string): ReadonlyArray<WritableMount> =>
+  (spec.Mounts ?? []).flatMap((mount) => {
     const { Type, Source = "", Target = "", ReadOnly } = mount
     if (ReadOnly || Type === "tmpfs" || Type === "npipe" || system.test(Source)) return []
     const kind = kindOf(mount)
-    const isData = kind !== "anonymous" && !expendable.test(Target) && !(Type === "bind" && settings.test(Target))
+    const isCache =
+      Type !== "bind" && /(^|[_-])cache([_-]|$)/.test(descope(namespace, Source)) && knownOf(spec).data === undefined
+    const isData =
+      kind !== "anonymous" && !isCache && !expendable.test(Target) && !(Type === "bind" && settings.test(Target))
     return [{ source: descope(namespace, Source), target: Target, kind, isPerReplica: Source.includes("{{"), isData }]
   })
 
@@ -36,13 +41,17 @@ function kindOf(mount: Mount): WritableMount["kind"] {
   return localVolumes({ ContainerSpec: { Mounts: [mount] } }).length > 0 && !o.includes("addr=") ? "local" : "shared"
 }
 
-/** Of these mounts, the one that two writers most likely damage. Uploads are written once, each under its own name: sharing them is worth a note. */
+const uploads =
+  /[/_-](uploads?|media|static|assets|files|public|html|wp-content|images|photos|audios?|videos?|attachments)\/?$/
+const code = /^\/(app|code|(usr\/)?src(\/app)?|var\/www)\/?$/
+
+/** Of these mounts, the one that two writers most likely damage. Uploads are written once, each under its own name, and a program's own files are read: sharing them is worth a note. */
 export function mostFragile(
   mounts: ReadonlyArray<WritableMount>,
 ): (WritableMount & { readonly isUploads: boolean }) | undefined {
   const judged = mounts.map((mount) => ({
     ...mount,
-    isUploads: /\/(uploads?|media|static|assets|files|public|html|wp-content)\/?$/.test(mount.target),
+    isUploads: uploads.test(mount.target) || (mount.kind === "folder" && code.test(mount.target)),
   }))
   return judged.find(({ isUploads }) => !isUploads) ?? judged[0]
 }
@@ -60,8 +69,10 @@ export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: Cont
 
 /** Where a database keeps its data on its host, when that is a folder which other hosts hardly share. */
 export function boundData(spec: ContainerSpec): string | undefined {
-  const { data } = knownOf(spec)
-  const mount = spec.Mounts?.find(({ Type, Target = "" }) => Type === "bind" && Target.replace(/\/$/, "") === data)
+  const { data, state } = knownOf(spec)
+  const isData = (target: string): boolean =>
+    data === undefined ? state === "own" && /^\/(data|bitnami\/.*)$/.test(target) : target === data
+  const mount = spec.Mounts?.find(({ Type, Target = "" }) => Type === "bind" && isData(Target.replace(/\/$/, "")))
   const mayBeShared = /^\/(mnt|media|net|unset)\/|nfs|nas|gluster|gfs|ceph|efs|share|cluster/i
   return mayBeShared.test(mount?.Source ?? "") ? undefined : mount?.Source
 }

@@ -92,6 +92,7 @@ describe("a test fails that", () => {
       "web errors: < 1%",
     ],
     ["counts replicas that cannot answer", "crash: worker3, expect: { web: 4/4 }", "down for good"],
+    ["counts replicas when no manager is left to ask", "crash: all, expect: { web: 4/4 }", "was 0/4"],
     ["expects nothing of a stack that is down", "crash: worker3", "down for good"],
     [
       "has too few replicas for a moment",

@@ -11,7 +11,8 @@ import { opened } from "./opened.ts"
 
 const small = { managers: 1, workers: 2 }
 const optionsOf = (text: string, options: OpenOptions = small) => ({ ...opened(text, options), seed: 1, player })
-const app = (keys: string, rest = ""): string => `services: { app: { ${keys} } }\nvolumes: { data: {} }\n${rest}`
+const app = (keys: string, rest = ""): string =>
+  `services: { app: { ${keys} } }\nvolumes: { data: {}, cache: {} }\n${rest}`
 
 describe("every rule", () => {
   it.each(rules)("finds $id in the example of its page", async ({ id, page }) => {
@@ -48,6 +49,7 @@ it.each([
   ],
   ["image: mysql, command: mysqldump, deploy: { resources: { limits: { memory: 64M } } }", []],
   ['image: a/b, volumes: ["/srv/a:/a"], deploy: { update_config: { order: start-first } }', ["overlapping-writers"]],
+  ['image: a/b, volumes: ["cache:/a"], deploy: { update_config: { order: start-first } }', []],
   ['image: a/b, volumes: ["/srv/a:/a:ro", "/l:/var/log"], deploy: { update_config: { order: start-first } }', []],
 ])("the file alone shows of { %s }: %j", (keys, ids) => {
   expect(
@@ -114,6 +116,60 @@ it("what is in an image or on a host is unknown, not absent", async () => {
 `),
   )
   expect(findings.flatMap(({ id, service }) => (id === "does-not-start" ? service : []))).toEqual(["e"])
+})
+
+describe("whether an image has a health check", () => {
+  const levels = async (image: string, rest = "") => {
+    const text = app(`image: ${image}, ports: ["80:80"], deploy: { replicas: 2 }`, rest)
+    const { findings } = await diagnose(optionsOf(text))
+    return findings.filter(({ id }) => id === "no-health-check" || id === "fails-in-updates")
+  }
+
+  it("is unknown unless the image is well known, or somebody tells", async () => {
+    expect((await levels("ours")).map(verdictOf)).toEqual(["note", "note"])
+    expect((await levels("httpd")).map(verdictOf)).toEqual(["problem", "problem"])
+    const told = await levels("ours", "x-rehearsal: { images: { ours: { healthcheck: false } } }")
+    expect(told.map(verdictOf)).toEqual(["problem", "problem"])
+  })
+
+  it("fails a change that takes the file's check from a service, and no new service", async () => {
+    const found = await levels("ours")
+    const judged = [withBaseline(found, [], ["app"]), withBaseline(found, [], []), withBaseline(found, found, ["app"])]
+    expect(judged.map(([first]) => first?.level)).toEqual(["problem", "note", "note"])
+  })
+
+  it("hides no finding while the check has yet to pass", async () => {
+    const text = app('image: a/b, volumes: ["data:/data"]', "x-rehearsal: { images: { a/b: { healthcheck: true } } }")
+    expect((await diagnose(optionsOf(text))).findings.map(({ id }) => id)).toContain("loses-volume")
+  })
+})
+
+it("a reboot completes the task of a global service too, and hardly that of a JVM", async () => {
+  const deploy = "deploy: { mode: global, restart_policy: { condition: on-failure } }"
+  const text = `services: { web: { image: nginx, ${deploy} }, api: { image: a/b, command: java -jar a.jar, ${deploy} } }`
+  const { findings } = await diagnose(optionsOf(text))
+  const told = findings.filter(({ id }) => id === "ends-with-reboot").map((one) => `${one.service} ${one.level}`)
+  expect(told.sort()).toEqual(["api note", "web problem"])
+})
+
+it("a program is taken to end without its database, and may end without another program", async () => {
+  const limited = "ports: [80], deploy: { restart_policy: { max_attempts: 2 } }"
+  const { findings } = await diagnose(
+    optionsOf(`services:
+  db: { image: postgres }
+  api: { image: a/b, command: "serve --store postgres://pg.example.com/a", ${limited} }
+  web: { image: a/c, depends_on: [api], ${limited} }
+  php: { image: a/d, depends_on: [db], ${limited} }
+  admin: { image: adminer, depends_on: [db], ${limited} }`),
+  )
+  const told = findings.filter(({ id }) => id === "does-not-return").map((one) => `${one.service} ${one.level}`)
+  expect(told.sort()).toEqual(["api problem", "web note"])
+})
+
+it("a bridge is no network for a swarm", () => {
+  expect(() => opened(app("image: a, networks: [back]", "networks: { back: { driver: bridge } }"))).toThrow(
+    "stack.yml:3:21: Docker's managers refuse services on network back",
+  )
 })
 
 it("variables that are not set get values that fit where they stand", () => {
