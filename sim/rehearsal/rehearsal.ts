@@ -151,6 +151,7 @@ export class Rehearsal implements Stage {
   settle(isObserved = true): boolean {
     const end = this.now + settling_max
     let changedAt = this.now
+    let undecidedAt = Number.NEGATIVE_INFINITY
     let seen = ""
     const best = new Map<string, number>()
     const { world } = this.cluster
@@ -162,8 +163,11 @@ export class Rehearsal implements Stage {
       isNew = present !== known
       known = present
       const state = isNew ? this.#progress(best) : seen
+      if (this.monitor.isUndecided) undecidedAt = this.now
+      // What a check has just decided is still on its way to the managers.
+      const isUndecided = this.now - undecidedAt < shortPatience
       if (state !== seen) changedAt = this.now
-      else if (this.now - changedAt > this.#patienceNow()) break
+      else if (this.now - changedAt > this.#patienceNow(isUndecided)) break
       seen = state
     }
     this.monitor.look(true)
@@ -197,7 +201,7 @@ export class Rehearsal implements Stage {
   }
 
   /** What may still come when nothing has changed for a while depends on what the managers do not know yet. */
-  #patienceNow(): Millis {
+  #patienceNow(isUndecided: boolean): Millis {
     const { world } = this.cluster
     const store = world.leader()?.manager?.store
     if (store === undefined) return this.#patience
@@ -208,7 +212,7 @@ export class Rehearsal implements Stage {
         store.find("tasks", "service", ID).some(({ Status }) => Status.State === "preparing"),
     )
     return this.#isKnown() && !isUnderWay && !this.monitor.isStarting
-      ? this.#restartDelay + shortPatience + (this.monitor.isUndecided ? this.#undecided : 0)
+      ? this.#restartDelay + shortPatience + (isUndecided ? this.#undecided : 0)
       : this.#patience
   }
 

@@ -113,7 +113,7 @@ it("a registry that never answers, or answers nonsense, is not waited for", asyn
 it("an engine that has the image is asked first", async () => {
   const engine = { get: async () => ({ Config: { StopSignal: "SIGQUIT" } }) } as unknown as Engine
   expect(await lookUpImages(["shop/web:1"], { engine })).toEqual({
-    images: [{ repository: "shop/web", stopSignal: "SIGQUIT" }],
+    images: [{ repository: "shop/web", healthcheck: { Test: [] }, stopSignal: "SIGQUIT" }],
     assumed: [],
   })
 })

@@ -75,7 +75,8 @@ const images: ReadonlyMap<string, KnownImage> = new Map(
     "traefik/whoami": web,
     "containous/whoami": web,
     "dockersamples/examplevotingapp_vote": web,
-    "dockersamples/examplevotingapp_result": web,
+    // Its socket.io sessions need the same replica for each request.
+    "dockersamples/examplevotingapp_result": { ports: [80] },
   }),
 )
 

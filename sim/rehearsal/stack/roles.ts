@@ -19,7 +19,8 @@ const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
 /** It does one thing and ends. */
 export const isOneShot = (name: string, container: ContainerSpec): boolean => oneShot.test(namesOf(name, container))
 
-export const isOneShotCommand = (command: string): boolean => oneShot.test(command)
+/** What comes last counts: many servers migrate first. */
+export const isOneShotCommand = (command: string): boolean => oneShot.test(command.split(/&&|;/).at(-1) ?? "")
 
 /** It fetches its work itself, or ends: who starts after it sends it no requests. */
 export const takesNoRequests = (name: string, container: ContainerSpec): boolean =>
@@ -33,6 +34,7 @@ const jvm = anyOf(
 export const isJvm = (name: string, container: ContainerSpec): boolean =>
   (jvm.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   /^(\S*\/)?java /.test(commandOf(container)) ||
+  /\/actuator\//.test(container.Healthcheck?.Test?.join(" ") ?? "") ||
   (container.Env ?? []).some((pair) => /^(SPRING_|JVM_|JAVA_(TOOL_)?OPT)|=jdbc:/.test(pair))
 
 /** PHP behind a web server connects anew for each request: it has nothing that it could end without. */

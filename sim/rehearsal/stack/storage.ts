@@ -42,7 +42,7 @@ function kindOf(mount: Mount): WritableMount["kind"] {
 }
 
 const uploads =
-  /[/_-](uploads?|media|static|assets|files|public|html|wp-content|images|photos|audios?|videos?|attachments)\/?$/
+  /[/_-](uploads?|media|static|assets|files|public|html|wp-content|images|photos|audios?|videos?|attachments|certs|keys)\/?$/i
 const code = /^\/(app|code|(usr\/)?src(\/app)?|var\/www)\/?$/
 
 /** Of these mounts, the one that two writers most likely damage. Uploads are written once, each under its own name, and a program's own files are read: sharing them is worth a note. */

@@ -20,6 +20,11 @@ it.each([
   ["scheduler", "image: a/b, ports: [80]", "replicated stateful"],
   ["traces", "image: jaegertracing/all-in-one, ports: [80]", "replicated stateful"],
   ["buckets", "image: minio/mc", "job unknown"],
+  [
+    "api",
+    "image: a/b, command: sh -c 'migrate && serve', deploy: { restart_policy: { condition: on-failure } }",
+    "replicated unknown",
+  ],
   ["db_init", "image: a/b", "job unknown"],
   ["backup", "image: a/b, ports: [80]", "replicated unknown"],
 ])("%s with { %s } is %s", (name, keys, role) => {

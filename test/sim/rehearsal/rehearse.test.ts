@@ -8,8 +8,10 @@ import { player } from "../../../sim/rehearsal/job.ts"
 import { openRehearsal } from "../../../sim/rehearsal/open.ts"
 import { rehearse } from "../../../sim/rehearsal/rehearse.ts"
 import { runScenarios } from "../../../sim/rehearsal/run-scenario.ts"
+import { start } from "../../../sim/rehearsal/scenario.ts"
 import { readRecording } from "../../../sim/session/recording.ts"
 import { replayRecording } from "../../../sim/session/replay.ts"
+import { opened } from "./opened.ts"
 
 async function rehearsed(path: string) {
   const report = await rehearse({ ...openRehearsal(path), seed: 1, player })
@@ -46,7 +48,19 @@ describe("a rehearsed stack", () => {
       "tasks of worker may not come back after a planned reboot",
       "a release of vote, db and result that answers nobody is taken for a good one: they have no health check",
       "requests to vote (N s) and result (N s) fail in every update",
+      "result (N s) is down when its node is lost, until another takes over",
     ])
+  })
+
+  it("has started only when the managers have heard that its late health checks pass", () => {
+    const { nodes, stack } = opened("services: {web: {image: a/b, healthcheck: {test: probe, interval: 30s}}}", {
+      managers: 1,
+      workers: 1,
+    })
+    for (let seed = 1; seed <= 12; seed++) {
+      const [{ services } = {}] = runScenarios({ seed, nodes, stack: stack.specs, scenarios: [start] })
+      expect(services).toMatchObject([{ answered: 1 }])
+    }
   })
 
   it("hears why a service does not start", async () => {
