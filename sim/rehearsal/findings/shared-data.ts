@@ -25,7 +25,9 @@ services:
       ({ kind, isPerReplica }) => !isPerReplica && (kind === "shared" || (kind === "folder" && !hasOwnHost)),
     )
     const mount = mostFragile(shared)
-    if (mount === undefined || mode !== "replicated" || replicas < 2) return undefined
+    const isSeveral =
+      mode === "global" ? mount?.kind === "shared" && known.state === "own" : mode === "replicated" && replicas > 1
+    if (mount === undefined || !isSeveral) return undefined
     // Members of a cluster have a folder each as long as no two meet on a node.
     const isMeant = mount.isUploads || (known.state === "replicated" && mount.kind === "folder")
     return { level: isMeant ? "note" : "problem", key: "deploy.replicas", facts: mount.source }

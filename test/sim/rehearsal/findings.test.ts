@@ -12,7 +12,7 @@ import { opened } from "./opened.ts"
 const small = { managers: 1, workers: 2 }
 const optionsOf = (text: string, options: OpenOptions = small) => ({ ...opened(text, options), seed: 1, player })
 const app = (keys: string, rest = ""): string =>
-  `services: { app: { ${keys} } }\nvolumes: { data: {}, cache: {} }\n${rest}`
+  `services: { app: { ${keys} } }\nvolumes: { data: {}, cache: {}, nas: { driver: nfs } }\n${rest}`
 
 describe("every rule", () => {
   it.each(rules)("finds $id in the example of its page", async ({ id, page }) => {
@@ -49,6 +49,7 @@ it.each([
   ],
   ["image: mysql, command: mysqldump, deploy: { resources: { limits: { memory: 64M } } }", []],
   ['image: a/b, volumes: ["/srv/a:/a"], deploy: { update_config: { order: start-first } }', ["overlapping-writers"]],
+  ['image: gitea/gitea, volumes: ["nas:/data"], deploy: { mode: global }', ["shared-data"]],
   ['image: a/b, volumes: ["cache:/a"], deploy: { update_config: { order: start-first } }', []],
   ['image: a/b, volumes: ["/srv/a:/a:ro", "/l:/var/log"], deploy: { update_config: { order: start-first } }', []],
 ])("the file alone shows of { %s }: %j", (keys, ids) => {

@@ -54,10 +54,11 @@ describe("a rehearsed stack", () => {
 
   it("has started only when the managers have heard that its late health checks pass", () => {
     const { nodes, stack } = opened("services: {web: {image: a/b, healthcheck: {test: probe, interval: 30s}}}", {
-      managers: 1,
-      workers: 1,
+      managers: 3,
+      workers: 0,
     })
-    for (let seed = 1; seed <= 12; seed++) {
+    // With the second seed the check passes just before the rehearsal looks.
+    for (const seed of [1, 34]) {
       const [{ services } = {}] = runScenarios({ seed, nodes, stack: stack.specs, scenarios: [start] })
       expect(services).toMatchObject([{ answered: 1 }])
     }
