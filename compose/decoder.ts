@@ -123,7 +123,10 @@ export const struct = (fields: Readonly<Record<string, Decoder<unknown>>>): Deco
     if (isNull(node)) return undefined
     if (node.kind !== "mapping") return unconvertible(cursor, "map")
     const decoded: Record<string, unknown> = {}
+    // A service has a hundred keys, of which few are set.
+    const written = new Set([...node.fields.keys()].flatMap((name) => [name, name.toLowerCase()]))
     for (const [key, decode] of entries) {
+      if (!written.has(key)) continue
       const field = fieldOf(node, key)
       const value = field && decode(inside(cursor, key, field))
       if (value !== undefined) decoded[key] = value
