@@ -59,6 +59,11 @@ const harmless = [
   "restart",
 ]
 
+const consequences: Readonly<Record<string, string>> = {
+  "ports.host_ip": ", so the port would be open on all addresses",
+  shm_size: ": mount a volume of type tmpfs at /dev/shm, with that size",
+}
+
 export function checkProject(input: ProjectCheckInput): Objections {
   const { specs } = input.stack
   const running = input.containers.filter(({ State }) => State.Running)
@@ -72,6 +77,12 @@ export function checkProject(input: ProjectCheckInput): Objections {
     ],
     warnings: [
       "containers get other names, and what they wrote outside of volumes stays behind",
+      ...running.flatMap((container) => {
+        const name = lostName(container, specs.services)
+        return name === undefined || /[-_]\d+$/.test(name)
+          ? []
+          : `the name ${name} will not resolve any more. If a file of yours uses it, make it an alias of ${serviceOf(container)} on their network`
+      }),
       "'restart' does not count in a swarm: tasks always restart, unless deploy.restart_policy says otherwise",
       ...resting.map(
         ({ Name }) =>
@@ -95,7 +106,7 @@ function* projectRefusals({
   if (swarm?.services.some(({ Spec }) => Spec.Labels?.[namespaceLabel] === specs.namespace))
     yield `there is a stack ${specs.namespace} already`
   for (const key of ignored.unsupported.filter((key) => !harmless.includes(key)))
-    yield `a swarm has no ${key}${key === "ports.host_ip" ? ", so the port would be open on all addresses" : ""}`
+    yield `a swarm has no ${key}${consequences[key] ?? ""}`
   for (const { name, body } of specs.networks)
     if ((body.Driver || "overlay") !== "overlay")
       yield `network ${name}: remove "driver: ${body.Driver}", since services need an overlay`
@@ -133,10 +144,17 @@ function* containerRefusals(container: ProjectContainer, input: ProjectCheckInpu
     else if (!input.discardAnonymousVolumes)
       yield `${name} has an anonymous volume at ${Destination}. Mount it as the external volume ${Name}, or if nothing there matters: --discard-anonymous-volumes`
   }
-  const isAlias = spec.Name === name || spec.TaskTemplate.Networks?.some(({ Aliases }) => Aliases?.includes(name))
   const caller = services.find((other) => other !== spec && wordsOf(other).includes(name))
-  if (caller && !isAlias)
+  if (caller && lostName(container, services))
     yield `${caller.Name} names the container ${name}: make that an alias of its service on their network`
+}
+
+/** A container's name, unless its service is found by it, too. */
+function lostName(container: ProjectContainer, services: ReadonlyArray<ServiceSpec>): string | undefined {
+  const name = container.Name.slice(1)
+  const spec = services.find(({ Name }) => Name === serviceOf(container))
+  const isKept = spec?.Name === name || spec?.TaskTemplate.Networks?.some(({ Aliases }) => Aliases?.includes(name))
+  return isKept ? undefined : name
 }
 
 function isMounted(spec: ServiceSpec, source: string, target: string): boolean {

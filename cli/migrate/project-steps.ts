@@ -2,6 +2,7 @@ import { namespaceLabel } from "../../compose/index.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { at, type Engine } from "../client/engine-client.ts"
+import type { ContainerSummary } from "../client/types.ts"
 import { CliError, isNotFound } from "../errors.ts"
 import { applyStack } from "../stack/apply.ts"
 import { withParts } from "../written.ts"
@@ -10,8 +11,8 @@ import { deployCommand, projectContainers, projectStack } from "./from-project.t
 import { type ListedNetwork, read, readObjects } from "./inventory.ts"
 import { isInSwarm, leaveSwarm } from "./membership.ts"
 import type { ProjectMigration } from "./plan.ts"
-import type { ProjectContainer } from "./project-checks.ts"
-import { waitFor } from "./run-steps.ts"
+import { type ProjectContainer, serviceOf } from "./project-checks.ts"
+import { ranTwice, waitFor } from "./run-steps.ts"
 import { parked, stopped } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
@@ -60,6 +61,7 @@ export function projectMigration(outer: MigrationContext, plan: ProjectMigration
       },
     ],
     async verify(way) {
+      await stopSecondWriters(context)
       if (way === "finish") return await swarm.awaitRunning(Object.keys(plan.images).map(onThisHost))
       const ids = (await projectContainers(engine, plan.source.name)).map(({ Id }) => Id)
       if (ids.length !== plan.containers.length || plan.containers.some(({ id }) => !ids.includes(id)))
@@ -68,7 +70,7 @@ export function projectMigration(outer: MigrationContext, plan: ProjectMigration
         )
     },
     daemon: plan.daemon,
-    advice: `Deploy with: ${deployCommand(plan.source)}\nDo not run 'docker compose up' for it any more.`,
+    advice: `Deploy with: ${deployCommand(plan.source)}\nDo not use 'docker compose' for it any more.`,
   }
 }
 
@@ -85,13 +87,22 @@ async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
     // With "always" it would come back with the engine, beside its task.
     await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: { Name: "no" } } })
     await engine.post(at("containers", id, "/stop"))
-    const { NetworkSettings } = await read<ProjectContainer>(engine, at("containers", id, "/json"))
-    for (const { Name } of plan.networks.filter(({ Name }) => Name in NetworkSettings.Networks))
-      await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
   }
-  // The stack's networks need their names.
+  // The stack's networks need their names. The containers still have their IDs, so the engine refuses to start them by mistake.
   for (const { Id, Name } of await localNetworks(engine))
     if (plan.networks.some((network) => network.Name === Name)) await engine.delete(at("networks", Id))
+}
+
+/** No step leaves a container running beside its task: somebody has started it. */
+async function stopSecondWriters({ engine, plan }: ProjectContext): Promise<void> {
+  const running = await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json")
+  const twice = (await projectContainers(engine, plan.source.name)).filter(
+    (container) =>
+      container.State.Running &&
+      running.some(({ Labels }) => Labels?.["com.docker.swarm.service.name"] === serviceOf(container)),
+  )
+  for (const { Id } of twice) await engine.post(at("containers", Id, "/stop"))
+  if (twice.length > 0) throw ranTwice(twice.map(serviceOf), "as containers of compose")
 }
 
 async function startContainers(context: ProjectContext): Promise<void> {
@@ -105,10 +116,13 @@ async function startContainers(context: ProjectContext): Promise<void> {
   })
   for (const { id, isRunning, restartPolicy, aliases } of plan.containers) {
     const inspect = () => read<ProjectContainer>(engine, at("containers", id, "/json"))
-    const { NetworkSettings, Name: name } = await inspect()
-    for (const [network, Aliases] of Object.entries(aliases))
-      if (!(network in NetworkSettings.Networks))
-        await engine.post(at("networks", network, "/connect"), { body: { Container: id, EndpointConfig: { Aliases } } })
+    const { NetworkSettings, Name: name, State } = await inspect()
+    for (const { Name } of State.Running ? [] : plan.networks.filter(({ Name }) => Name in aliases)) {
+      if (Name in NetworkSettings.Networks)
+        await engine.post(at("networks", Name, "/disconnect"), { body: { Container: id, Force: true } })
+      const body = { Container: id, EndpointConfig: { Aliases: aliases[Name] } }
+      await engine.post(at("networks", Name, "/connect"), { body })
+    }
     await engine.post(at("containers", id, "/update"), { body: { RestartPolicy: restartPolicy } })
     if (!isRunning) continue
     await waitFor(context, async () => {

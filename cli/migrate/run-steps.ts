@@ -93,6 +93,11 @@ const titleOf = ({ title, stacks }: MigrationStep): string => (stacks ? `${stack
 /** Waiting longer will not help. */
 export class PermanentError extends CliError {}
 
+export const ranTwice = (services: ReadonlyArray<string>, where: string): CliError =>
+  new CliError(
+    `${services.join(", ")} RAN TWICE, also ${where}, and now only on Drydock. Look at the data, and find out what started that.`,
+  )
+
 export interface Waiting {
   readonly cli: Cli
   readonly timeout_ms: number

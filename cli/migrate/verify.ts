@@ -6,6 +6,7 @@ import { type Inventory, readInventory, readObjects } from "./inventory.ts"
 import { isInSwarm, originLabel } from "./membership.ts"
 import { copyNetworksAndConfigs, lacking, secretReader } from "./objects.ts"
 import { runningMoves, type SwarmMigration } from "./plan.ts"
+import { ranTwice } from "./run-steps.ts"
 import { digestOf, helperPrefix, isStopped, retired } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
@@ -33,8 +34,9 @@ async function stopSecondWriters({ docker, drydock, plan }: SwarmContext): Promi
     if (order === "stop-first" && (await runs(docker, name)) && (await runs(drydock, name))) twice.push({ name })
   if (twice.length === 0) return
   await docker.stop(twice, retired)
-  throw new CliError(
-    `${twice.map(({ name }) => name).join(", ")} RAN IN BOTH SWARMS, and now only in the new one. Look at the data, and find what deploys to the old swarm.`,
+  throw ranTwice(
+    twice.map(({ name }) => name),
+    "in the old swarm",
   )
 }
 

@@ -19,6 +19,7 @@ services:
     command: [sh, -c, "echo start >>/data/index.html; exec httpd -f -p 80 -h /data"]
     stop_signal: SIGKILL
     restart: always
+    container_name: notes-store
     ports: ["8090:80"]
     volumes: ["data:/data"]
 volumes:
@@ -103,16 +104,22 @@ describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in it
       project.replace("8090:80", "127.0.0.1:8090:80").replace("data: {}", "data: { name: empty }"),
     )
     expect((await migrate(other)).output).toMatch(
-      /open on all addresses.*has notes_data at \/data.*Nothing was changed/s,
+      /name notes-store will not resolve.*open on all addresses.*has notes_data at \/data.*Nothing was changed/s,
     )
     expect(await migrate(file)).toEqual(succeeded)
     expect(await starts()).toBe(2)
+    await expect(site.docker("start", "notes-store")).rejects.toThrow(/network .* not found/)
+    await site.docker("network", "disconnect", "--force", "notes_default", "notes-store")
+    await site.docker("start", "notes-store")
+    await eventually("it has written", async () => (await starts()) === 3)
+    expect((await migrate("--finish")).output).toContain("notes_store RAN TWICE")
+    expect(await site.docker("ps", "-qf", "name=notes-store")).toBe("")
     expect(await migrate("--back")).toEqual(succeeded)
-    expect(await starts()).toBe(3)
-    expect(await site.docker("inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", "notes-store-1")).toBe("always")
-    expect(await site.docker("exec", "notes-store-1", "wget", "-qO-", "http://store/")).toContain("start")
+    expect(await starts()).toBe(4)
+    expect(await site.docker("inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", "notes-store")).toBe("always")
+    expect(await site.docker("exec", "notes-store", "wget", "-qO-", "http://store/")).toContain("start")
     expect(await migrate(file, "--finish")).toEqual(succeeded)
-    expect([await starts(), await site.docker("ps", "-aqf", "name=notes-store")]).toEqual([4, ""])
+    expect([await starts(), await site.docker("ps", "-aqf", "name=notes-store")]).toEqual([5, ""])
   })
 
   it("shows the swarm to a task that mounts the engine's socket, also after its own restart", async () => {

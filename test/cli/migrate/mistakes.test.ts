@@ -30,7 +30,7 @@ describe("a database that has moved", () => {
     const { Spec } = site.old.service("bank_db")
     await site.migrate("--until", "bank")
     redeploy(site, Spec)
-    expect(await site.migrate()).toEqual({ exitCode: 1, output: expect.stringContaining("bank_db RAN IN BOTH") })
+    expect(await site.migrate()).toEqual({ exitCode: 1, output: expect.stringContaining("bank_db RAN TWICE") })
     expect([hostsRunning(site.old, "bank_db"), hostsRunning(site.new, "bank_db")]).toEqual([[], ["node2"]])
     expect(await site.migrate("--finish")).toEqual(succeeded)
   })
