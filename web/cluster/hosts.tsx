@@ -92,7 +92,8 @@ const Card = memo(({ host, isDense, isChosen, onChoose }: CardProps) => {
       onClick={() => onChoose(name)}
     >
       <span>
-        {name} {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
+        {isDense ? name.replace(/^worker(?=\d+$)/, "W") : name}{" "}
+        {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
       </span>
       <Tasks host={host} named_max={isDense ? 0 : 8} />
       {host.stored?.map((line) => (
