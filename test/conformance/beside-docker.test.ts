@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { httpEngine } from "../../cli/client/http.ts"
 import type { Task } from "../../cli/client/types.ts"
-import { processContext } from "../../cli/process.ts"
+import { type ProcessContext, processContext } from "../../cli/process.ts"
 import { main } from "../../cli/run.ts"
 import { hang_ms } from "../support/eventually.ts"
 import { acts, asOther, commands, onWorker } from "./beside-docker/commands.ts"
@@ -109,7 +109,16 @@ describe.skipIf(cannot !== undefined)(`beside docker, against ${target.name}`, (
     const keep = (stream: "stdout" | "stderr") => (text: string | Uint8Array) => {
       out[stream] += typeof text === "string" ? text : Buffer.from(text).toString("utf8")
     }
-    const context = { ...processContext, out: keep("stdout"), err: keep("stderr") }
+    const context: ProcessContext = {
+      ...processContext,
+      out: keep("stdout"),
+      err: keep("stderr"),
+      // Ages by this computer's clock, as docker tells them: on a busy one, the simulation's falls behind.
+      connect(...given) {
+        const cli = processContext.connect.apply(this, given)
+        return Object.assign(cli, { now: () => Date.now() - (cli.engine.clockOffset_ms ?? 0) })
+      },
+    }
     const code = await main(["--host", at, ...argv], context)
     return { code, stdout: asDocker(out.stdout), stderr: asDocker(out.stderr) }
   }
