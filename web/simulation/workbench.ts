@@ -42,6 +42,10 @@ const playedSpeed = 5
 /** So long before something happens it begins to be shown. */
 const before_ms = 7_000
 
+/** While more hosts than this change at once, only one in so many ticks is shown. */
+const busyHosts_min = 8
+const busyTicks = 6
+
 const wordsOf = ({ text, detail }: Found): Found => ({ text, ...(detail && { detail }) })
 
 /** All that the page can ask for: a cluster, a shell and files. It runs in a worker; `start` or `connect` comes first. */
@@ -51,6 +55,7 @@ export class Workbench {
   readonly #seats: Seat[] = []
   #found: ReadonlyArray<Playable> = []
   readonly #changes = new SceneChanges()
+  #isBusy = false
   #toldDone = { entries: 0, acts: 0 }
   #timer: ReturnType<typeof setInterval> | undefined
 
@@ -64,9 +69,11 @@ export class Workbench {
     const cluster = await PageCluster.open(run)
     cluster.clock.set(clock)
     this.#seats.push({ cluster, acts: [...(run.acts ?? [])] })
+    let ticks = 0
     this.#timer = setInterval(() => {
       this.#simulated.clock.tick()
-      this.#show()
+      // Many hosts at work are a flicker that nobody reads, and that would take all of each frame.
+      if (++ticks % busyTicks === 0 || !this.#isBusy) this.#show()
     }, tick_ms)
     this.#show()
     return cluster.fidelity
@@ -217,6 +224,7 @@ export class Workbench {
     const scene = cluster.scene()
     const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble })
     if (change) this.#notify("scene", change)
+    this.#isBusy = (change?.hosts?.filter((host) => typeof host !== "string").length ?? 0) > busyHosts_min
     if (played || !(cluster instanceof PageCluster)) return
     const entries = cluster.entries.slice(this.#toldDone.entries)
     if (entries.length > 0 || acts.length > this.#toldDone.acts) this.#notify("done", { entries, acts })
