@@ -1,4 +1,5 @@
-import { writeFileSync } from "../../core/platform/files.ts"
+import { mkdirSync, writeFileSync } from "../../core/platform/files.ts"
+import { dirname } from "../../core/platform/path.ts"
 import { CliError } from "../errors.ts"
 
 export const write = (file: string, text: string): void => save(file, text, "w")
@@ -8,11 +9,14 @@ export const writeNew = (file: string, text: string): void => save(file, text, "
 
 function save(file: string, text: string, flag: "w" | "wx"): void {
   try {
+    // A fresh checkout has no folder for reports.
+    mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, text, { flag, ...(flag === "wx" && { mode: 0o600 }) })
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
+    const { code, syscall } = error as NodeJS.ErrnoException
+    const isTaken = code === "EEXIST" && syscall !== "mkdir"
     throw new CliError(
-      code === "EEXIST" ? `${file} is there already: a recording needs a new file` : `cannot write ${file}: ${code}`,
+      isTaken ? `${file} is there already: a recording needs a new file` : `cannot write ${file}: ${code}`,
     )
   }
 }

@@ -1,9 +1,9 @@
 // The GitHub action (action.yml): gets Drydock, rehearses, and reports in the log, the run's summary and the pull request.
 import { spawnSync } from "node:child_process"
 import { randomUUID } from "node:crypto"
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs"
+import { appendFileSync, existsSync, mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { dirname, join, resolve } from "node:path"
+import { join, resolve } from "node:path"
 import { comment } from "./comment.mjs"
 import { input, isOn, rehearseArguments, withoutInputs } from "./inputs.mjs"
 import { install } from "./install.mjs"
@@ -20,13 +20,11 @@ function log(text) {
   console.log(`::stop-commands::${token}\n${text}\n::${token}::`)
 }
 
-/** The folder to rehearse in, with the folders for reports, which a fresh checkout lacks. */
+/** The folder to rehearse in. */
 function workingDirectory() {
   const folder = resolve(input("working-directory"))
   if (!existsSync(folder))
     throw new Error(`there is no working-directory ${input("working-directory")}: has actions/checkout run?`)
-  for (const file of ["junit", "html", "sarif", "record"].map(input).filter(Boolean))
-    mkdirSync(dirname(resolve(folder, file)), { recursive: true })
   return folder
 }
 

@@ -37,9 +37,9 @@ export function ownFiles(): Files {
 }
 
 export function writeOwnFile(name: string, text: string): void {
-  const path = bytesOf(resolve(home, name))
-  for (const folder of pathsTo(dirname(path))) if (!disk.find(folder)) disk.makeFolder(folder)
-  disk.write(path, bytesOf(text))
+  const path = resolve(home, name)
+  mkdirSync(dirname(path))
+  disk.write(bytesOf(path), bytesOf(text))
 }
 
 function existing(path: string, call: string): Entry {
@@ -79,6 +79,11 @@ export function readFileSync(path: string, encoding?: "utf8"): Uint8Array | stri
 export function writeFileSync(path: string, data: string | Uint8Array, options?: { readonly flag?: string }): void {
   if (options?.flag === "wx" && existsSync(path)) throw Object.assign(new Error("EEXIST"), { code: "EEXIST" })
   disk.write(pathOf(path), Buffer.from(data).toString("latin1"))
+}
+
+/** Always with the folders above it. */
+export function mkdirSync(path: string): void {
+  for (const folder of pathsTo(pathOf(path))) if (!disk.find(folder)) disk.makeFolder(folder)
 }
 
 export function openSync(path: string): number {

@@ -81,9 +81,9 @@ secrets: { b: { file: ../secrets.env } }
 networks: { c: { external: true, name: "\${APP_KEY}" } }
 `)
   const cwd = join(folder, "stack")
-  const argv = [main, "rehearse", "--html", "report.html", "--junit", "report.xml", file]
+  const argv = [main, "rehearse", "--html", "report.html", "--junit", "new/report.xml", file]
   const { stdout, stderr } = spawnSync(process.execPath, argv, { cwd, env, encoding: "utf8" })
-  const written = ["report.html", "report.xml"].map((name) => readFileSync(join(cwd, name), "utf8"))
+  const written = ["report.html", "new/report.xml"].map((name) => readFileSync(join(cwd, name), "utf8"))
   const reason = `$APP_KEY stands in the name: --registry ${host} asks for it all the same`
   expect(stdout).toContain(`all images exist (${reason})`)
   expect(stdout).toContain(`network \${APP_KEY} exists`)
