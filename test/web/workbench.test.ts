@@ -228,3 +228,9 @@ describe("what is copied", () => {
     expect(await elsewhere.enter("drydock rehearse copy.yml")).toContain("✓ the run of the page")
   })
 })
+
+it("a count of none does not pass for more than 0", async () => {
+  const { scene } = await visit({}, example)
+  const sees = (output: string) => checkOf("you see more than 0 Dogs")({ ...scene(), formerLeader: undefined, output })
+  expect(["Cats 1 : 0 Dogs", "Cats 1 : 1 Dogs", "Cats 1 : 10 Dogs"].map(sees)).toEqual([false, true, true])
+})

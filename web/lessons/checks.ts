@@ -79,6 +79,7 @@ const sentences: ReadonlyArray<
   [/^(\S+) has ended$/, (now, name) => stateOf(now, name) === "exited"],
   [/^no container is left$/, ({ hosts }) => hosts.every(({ isDown, tasks }) => !isDown && tasks.length === 0)],
   [/^you see "(.+)"$/, ({ output }, text = "") => output.includes(text)],
+  [/^you see more than 0 (\w+)$/, ({ output }, word) => new RegExp(`\\b[1-9]\\d* ${word}`).test(output)],
 ]
 
 /** The check of sentences that are joined by ", and ". Throws if nobody knows how to check one of them. */
