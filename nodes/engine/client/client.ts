@@ -128,12 +128,16 @@ async function begin(address: Address, { method = "GET", path, body, ...options 
     },
     ...(options.signal && { signal: options.signal }),
   })
+  // Aborted just as the response ends, Node stops listening to the socket before it raises the error there.
+  if (options.signal) outgoing.on("socket", (socket) => socket.off("error", ignore).on("error", ignore))
   if (body instanceof Readable) {
     body.on("error", (error) => outgoing.destroy(error))
     body.pipe(outgoing)
   } else outgoing.end(bytes)
   return outgoing
 }
+
+const ignore = (): void => {}
 
 async function accepted(message: IncomingMessage): Promise<IncomingMessage> {
   if ((message.statusCode ?? 0) >= 400) throw new StatusError(await read(message))
