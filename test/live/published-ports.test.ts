@@ -52,7 +52,14 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
   it("the first client of all is served by a task, which sees its address", async () => {
     for (let port = 6000; port < 6003; port++) {
       await swarm("service", "create", "--detach", "--quiet", "--no-resolve-image", "-p", `${port}:80`, ...mirror)
-      expect(await Promise.all([ask(0, port), ask(1, port)])).toEqual([fleet.outside.address, fleet.outside.address])
+      // The command returns before the nodes have heard of the port, and until then it is closed.
+      const answers = fleet.engines.map(async (engine, host) => {
+        await eventually("the host knows the port", async () =>
+          expect(await engine.inNamespace("nft", "list table ip drydock")).toMatch(new RegExp(`\\b${port}\\b`)),
+        )
+        return await ask(host, port)
+      })
+      expect(await Promise.all(answers)).toEqual([fleet.outside.address, fleet.outside.address])
     }
   })
 
