@@ -24,7 +24,7 @@ const maxSleep_ms = 10
 const maxCatchUp_ms = 2_000
 
 /** Longest wall-clock time for events before requests get their turn. */
-const maxTurn_ms = 15
+const maxTurn_ms = 8
 
 /** Runs a session in real time: its virtual clock follows the wall clock, `speed` times as fast. */
 export class PacedCluster {

@@ -45,13 +45,15 @@ export function* interpret(
       process.memory > heap_max
         ? `a simulated program may hold ${heap_max / 2 ** 20} MB`
         : kernel.heap?.hold(process, process.memory + instance_bytes) === false &&
-          `the programs of a simulated host may hold ${kernel.heap.limit / 2 ** 20} MB together`
+          `the programs of a simulated host may hold ${kernel.heap.limit / 2 ** 20} MB together, and less while those of other hosts hold much`
     if (kernel.memory <= kernel.memoryLimit && !bound) return
     if (kernel.memory <= kernel.memoryLimit) process.descriptors.get(2)?.write(`${process.name}: ${bound}\n`)
     kernel.outOfMemory(process)
     yield undefined
   }
   try {
+    // Loading the interpreter and compiling its core take the real computer a while each: requests get a turn between them.
+    yield* process.sleep(1)
     interpreter = start({
       now: () => kernel.now,
       *systemCall(request, data) {
@@ -63,6 +65,7 @@ export function* interpret(
         yield* process.compute(slice_ms)
       },
     })
+    yield* process.sleep(1)
     yield* interpreter.main()
     return 1
   } catch (error) {

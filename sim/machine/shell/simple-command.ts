@@ -12,18 +12,25 @@ export function* runSimple(shell: Interpreter, node: Command, final: boolean): R
   const words = yield* wordsOf(shell, node)
   yield* shell.redirected(
     node.redirects,
-    function* () {
-      if (words.length === 0) {
-        yield* trace(shell, yield* assignAll(shell, assignments))
-        shell.status = shell.substituted
-      } else if (assignments.length === 0) {
-        yield* trace(shell, words)
-        yield* call(shell, words, undefined, final)
-      } else yield* callWith(shell, assignments, words)
-    },
+    () => runWords(shell, assignments, words, final),
     words[0] === "exec" && words.length === 1,
   )
   shell.check()
+}
+
+function* runWords(
+  shell: Interpreter,
+  assignments: ReadonlyArray<Assignment>,
+  words: ReadonlyArray<string>,
+  final: boolean,
+): Run<void> {
+  if (words.length === 0) {
+    yield* trace(shell, yield* assignAll(shell, assignments))
+    shell.status = shell.substituted
+  } else if (assignments.length === 0) {
+    yield* trace(shell, words)
+    yield* call(shell, words, undefined, final)
+  } else yield* callWith(shell, assignments, words)
 }
 
 /** Builtins whose arguments may be assignments of arrays. */
