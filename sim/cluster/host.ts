@@ -21,6 +21,7 @@ import { describeHost, type HostSize } from "../machine/engine/description.ts"
 import type { EngineRequest, Reply } from "../machine/engine/engine-request.ts"
 import type { EngineFault } from "../machine/engine/fault.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
+import type { MemoryBudget } from "../machine/engine/memory-budget.ts"
 import type { Server } from "../machine/engine/sandbox.ts"
 import { type DurableEngine, SimulatedEngine } from "../machine/engine/simulated-engine.ts"
 import type { Network } from "../network/network.ts"
@@ -61,6 +62,7 @@ export interface HostEnvironment {
   readonly bestStore: () => ClusterStore | undefined
   readonly images: ReadonlyArray<ImageBehaviour>
   readonly entries: SharedEntries
+  readonly memory: MemoryBudget
   readonly trace?: Trace | undefined
 }
 
@@ -285,6 +287,7 @@ export class Host {
       hostname: this.name,
       images: this.#world.images,
       size: this.#options.size,
+      budget: this.#world.memory.share(this),
       driver: {
         now: () => this.#world.queue.now,
         wakeAfter: (delay_ms) => this.#world.queue.after(delay_ms, () => this.#running?.engine.wake()),

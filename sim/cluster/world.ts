@@ -9,6 +9,7 @@ import type { Limits, Timing } from "../../raft/index.ts"
 import { SharedEntries } from "../disk/shared-entries.ts"
 import type { HostSize } from "../machine/engine/description.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
+import { MemoryBudget } from "../machine/engine/memory-budget.ts"
 import { Network } from "../network/network.ts"
 import { EventQueue } from "../time/event-queue.ts"
 import { Trace } from "../trace.ts"
@@ -84,6 +85,7 @@ export class World {
     this.#environment = {
       images: options.images ?? [],
       entries: new SharedEntries(),
+      memory: new MemoryBudget(),
       queue: this.queue,
       network: this.network,
       trace: this.trace,
@@ -193,6 +195,7 @@ export class World {
     if (host === undefined) return
     this.#hosts.splice(this.#hosts.indexOf(host), 1)
     this.#byName.delete(name)
+    this.#environment.memory.release(host)
     this.#byAddr.delete(host.addr)
   }
 

@@ -5,6 +5,40 @@ import type { Print } from "./program.ts"
 /** Bytes of all logs of an engine. Beyond it, the largest is cut. */
 const total_max = 48 * 2 ** 20
 
+/** Bytes that the logs of several engines share. Beyond them, all logs of more than the mean size are cut. */
+export class LogBudget {
+  readonly #limit: number
+  readonly #engines = new Map<object, { readonly logs: ContainerLogs; bytes: number }>()
+  #total = 0
+
+  constructor(limit: number) {
+    this.#limit = limit
+  }
+
+  count(owner: object, logs: ContainerLogs, bytes: number): void {
+    const entry = this.#engines.get(owner) ?? { logs, bytes: 0 }
+    this.#total += bytes - entry.bytes
+    entry.bytes = bytes
+    this.#engines.set(owner, entry)
+  }
+
+  release(owner: object): void {
+    this.#total -= this.#engines.get(owner)?.bytes ?? 0
+    this.#engines.delete(owner)
+  }
+
+  /** It frees a tenth at once, so that writing stays cheap. */
+  enforce(): void {
+    if (this.#total <= this.#limit) return
+    const all = [...this.#engines.values()].map(({ logs }) => logs)
+    const count = all.reduce((sum, logs) => sum + logs.size, 0)
+    while (this.#total > 0.9 * this.#limit) {
+      const mean = this.#total / count
+      for (const logs of all) logs.cut(Math.ceil(mean) - 1)
+    }
+  }
+}
+
 /** Logs of an engine's containers, by container. They are on disk, as with Docker's json-file driver. */
 export class ContainerLogs {
   readonly #entries = new Map<string, Array<LogEntry>>()
@@ -13,10 +47,28 @@ export class ContainerLogs {
   readonly #bytes = new Map<string, number>()
   /** Lines that have no end yet, by container and stream. */
   readonly #begun = new Map<string, string>()
+  readonly #budget: { readonly logs: LogBudget; readonly owner: object } | undefined
   #total = 0
 
-  constructor(stored: ReadonlyMap<string, ReadonlyArray<LogEntry>> = new Map()) {
-    for (const [id, entries] of stored) this.#entries.set(id, [...entries])
+  constructor(
+    stored: ReadonlyMap<string, ReadonlyArray<LogEntry>> = new Map(),
+    budget?: { readonly logs: LogBudget; readonly owner: object },
+  ) {
+    this.#budget = budget
+    for (const [id, entries] of stored) {
+      this.#entries.set(id, [...entries])
+      this.#count(id, sizeOf(entries))
+    }
+  }
+
+  /** How many logs there are. */
+  get size(): number {
+    return this.#bytes.size
+  }
+
+  /** Each log of more than so many bytes loses its oldest quarter. */
+  cut(bytes_max: number): void {
+    for (const [id, bytes] of this.#bytes) if (bytes > bytes_max) this.#rotate(id, bytes - 1)
   }
 
   /** The lines that a print ends, each an entry of its own. What has no end yet waits for it. */
@@ -32,6 +84,7 @@ export class ContainerLogs {
       const [largest, bytes] = [...this.#bytes].reduce((most, one) => (one[1] > most[1] ? one : most))
       this.#rotate(largest, bytes - 1)
     }
+    this.#budget?.logs.enforce()
     return added
   }
 
@@ -53,7 +106,7 @@ export class ContainerLogs {
     const added = lines.map((line): LogEntry => ({ stream, at, data: line }))
     if (added.length === 0) return added
     const entries = this.#entries.get(containerId) ?? []
-    this.#count(containerId, (this.#bytes.get(containerId) ?? sizeOf(entries)) + sizeOf(added))
+    this.#count(containerId, (this.#bytes.get(containerId) ?? 0) + sizeOf(added))
     for (const entry of added) entries.push(entry)
     this.#entries.set(containerId, entries)
     return added
@@ -62,6 +115,7 @@ export class ContainerLogs {
   #count(containerId: string, bytes: number): void {
     this.#total += bytes - (this.#bytes.get(containerId) ?? 0)
     this.#bytes.set(containerId, bytes)
+    this.#budget?.logs.count(this.#budget.owner, this, this.#total)
   }
 
   /** A full log loses its oldest quarter at once, so that writing stays cheap. */

@@ -1,5 +1,6 @@
 import type { Instant } from "../../../core/instant.ts"
 import { type Folder, folder } from "../files/entry.ts"
+import type { Quota } from "../files/quota.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
 import type { Containers } from "./containers.ts"
 import { imageOf, type SimulatedImage } from "./image.ts"
@@ -31,9 +32,10 @@ export class ImageStore {
     engine: EngineParts,
     held: ReadonlyArray<SimulatedImage> = [],
     layers: ReadonlyArray<StoredLayer> | undefined = undefined,
+    quota?: Quota,
   ) {
     this.#engine = engine
-    this.layers = new LayerStore(layers)
+    this.layers = new LayerStore(layers, quota)
     for (const image of held) this.#put(image)
   }
 

@@ -1,6 +1,7 @@
 import { type Folder, folder } from "../files/entry.ts"
 import { type Layer, merge } from "../files/layer.ts"
 import { archiveOf } from "../files/layer-archive.ts"
+import type { Quota } from "../files/quota.ts"
 import { contentsOf } from "../images/contents.ts"
 import { catalogueLayers } from "./catalogue-image.ts"
 import { type ImageLayer, type SimulatedImage, sha256 } from "./image.ts"
@@ -12,17 +13,16 @@ export interface StoredLayer extends ImageLayer {
   readonly archive?: Buffer
 }
 
-/** Bytes of all layers that an engine keeps. */
-const stored_max = 512 * 2 ** 20
-
 /** The files of images, in layers that they share. Those of the catalogue are not kept: they follow from its images' names. */
 export class LayerStore {
   readonly #layers = new Map<string, StoredLayer>()
   /** By the ID of the image. */
   readonly #trees = new Map<string, Folder>()
+  readonly #quota: Quota | undefined
   #bytes = 0
 
-  constructor(layers: ReadonlyArray<StoredLayer> = []) {
+  constructor(layers: ReadonlyArray<StoredLayer> = [], quota?: Quota) {
+    this.#quota = quota
     this.add(layers)
   }
 
@@ -35,7 +35,8 @@ export class LayerStore {
   }
 
   hasRoomFor(layers: ReadonlyArray<StoredLayer>): boolean {
-    return layers.reduce((sum, layer) => sum + lengthOf(layer), this.#bytes) <= stored_max
+    const more = layers.reduce((sum, layer) => sum + lengthOf(layer), 0)
+    return this.#quota === undefined || more <= Math.max(0, this.#quota.left)
   }
 
   add(layers: ReadonlyArray<StoredLayer>): void {
@@ -44,6 +45,7 @@ export class LayerStore {
       this.#layers.set(layer.DiffID, layer)
       this.#bytes += lengthOf(layer)
     }
+    this.#quota?.count(this, this.#bytes)
   }
 
   /** All files of an image. */
@@ -84,6 +86,7 @@ export class LayerStore {
       this.#layers.delete(DiffID)
       this.#bytes -= lengthOf(layer)
     }
+    this.#quota?.count(this, this.#bytes)
     return freed
   }
 }

@@ -8,7 +8,6 @@ import { Disks, type StoredFiles } from "../files/disks.ts"
 import type { Folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { type Layer, layerBetween } from "../files/layer.ts"
-import { Quota } from "../files/quota.ts"
 import type { Kernel } from "../kernel/kernel.ts"
 import type { HostAccess } from "../kernel/system.ts"
 import { AgentConnection, type CommandDue } from "./agent-connection.ts"
@@ -35,6 +34,7 @@ import type { Latencies } from "./latencies.ts"
 import { LatencyModel } from "./latency-model.ts"
 import type { StoredLayer } from "./layer-store.ts"
 import { LogReaders } from "./log-readers.ts"
+import { type EngineBudget, MemoryBudget } from "./memory-budget.ts"
 import { defaultHostPath, type LocalVolume } from "./mounts.ts"
 import { type LocalNetwork, localNetworks } from "./networks.ts"
 import { type EngineOutput, Outbox } from "./outbox.ts"
@@ -78,6 +78,8 @@ export interface SimulatedEngineOptions {
   readonly hostPath?: (path: string) => boolean
   /** Of the host that it runs on. */
   readonly size?: HostSize
+  /** Default: it shares the real computer with no other engine. */
+  readonly budget?: EngineBudget
   /** What a crash left: its containers that ran are found exited with 137. */
   readonly restored?: DurableEngine
   /** The network of a container. Without it no network is simulated: what uses it succeeds, and says nothing. */
@@ -124,7 +126,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
         name === "localhost" ? this.servers.answering(this.servers.published(port)) : undefined,
     } = options
     const registryAt = (name: string, port: number) => machine(name.replace(/^127(\.\d+){3}$/, "localhost"), port)
-    const { restored } = options
+    const { restored, budget = new MemoryBudget().share(this) } = options
     const catalogue = ImageCatalogue.of(options.images)
     this.#catalogue = catalogue
     this.#registries = new RegistryClient(catalogue, registryAt)
@@ -132,11 +134,12 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       { containers: this.#containers, catalogue, outbox: this.#outbox },
       restored?.images,
       restored?.layers,
+      budget.layers,
     )
-    this.#disks = new Disks((id) => this.#images.files(id), restored?.files)
+    this.#disks = new Disks((id) => this.#images.files(id), restored?.files, budget.files)
     this.#latency = new LatencyModel(options.random, options.latencies)
     const at = toRfc3339(options.now)
-    this.#logs = new ContainerLogs(restored?.outputs)
+    this.#logs = new ContainerLogs(restored?.outputs, budget)
     const clock = options.driver?.now ?? (() => this.#now)
     // One object that all parts share, and that grows with them: a large cluster has thousands of engines.
     const base = {
@@ -146,7 +149,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
       images: this.#images,
       registries: this.#registries,
       disks: this.#disks,
-      heap: new Quota(512 * 2 ** 20),
+      heap: budget.heap,
       logs: this.#logs,
       readers: new LogReaders(this.#logs),
       outbox: this.#outbox,

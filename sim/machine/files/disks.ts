@@ -1,7 +1,7 @@
 import type { SimulatedContainer } from "../engine/container.ts"
 import { type Folder, folder } from "./entry.ts"
-import { defaultLimits, FileTree } from "./file-tree.ts"
-import { Quota } from "./quota.ts"
+import { defaultLimits, FileTree, type TreeLimits } from "./file-tree.ts"
+import type { Quota } from "./quota.ts"
 
 /** What is on the disks of a machine: by container, by volume, and the host's own files. */
 export interface StoredFiles {
@@ -10,20 +10,18 @@ export interface StoredFiles {
   readonly host: Folder
 }
 
-/** Bytes that the containers of one engine may write together, to volumes too. */
-const written_max = 256 * 2 ** 20
-
 /** The writable files of an engine. A container or volume has a tree from the moment on that somebody looks at it. */
 export class Disks {
   readonly #imageFiles: (id: string) => Folder
   readonly #containers = new Map<string, FileTree>()
   readonly #volumes = new Map<string, FileTree>()
-  readonly #limits = { ...defaultLimits, quota: new Quota(written_max) }
+  readonly #limits: TreeLimits
   /** What bind mounts show. */
   readonly host: FileTree
 
   /** `imageFiles`: the files of an image, by its ID. */
-  constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles) {
+  constructor(imageFiles: (id: string) => Folder, stored?: StoredFiles, quota?: Quota) {
+    this.#limits = quota ? { ...defaultLimits, quota } : defaultLimits
     this.#imageFiles = imageFiles
     for (const [id, root] of stored?.containers ?? []) this.#containers.set(id, new FileTree(root, this.#limits))
     for (const [name, root] of stored?.volumes ?? []) this.#volumes.set(name, new FileTree(root, this.#limits))
@@ -65,7 +63,7 @@ export class Disks {
 
   #remove(trees: Map<string, FileTree>, key: string): void {
     const tree = trees.get(key)
-    if (tree) this.#limits.quota.hold(tree, 0)
+    if (tree) this.#limits.quota?.hold(tree, 0)
     trees.delete(key)
   }
 }

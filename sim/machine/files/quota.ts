@@ -1,20 +1,44 @@
-/** Bytes that several holders share, so that a simulated host takes a bounded part of the real computer. */
+/** An owner's part of a larger quota. */
+export interface QuotaShare {
+  readonly of: Quota
+  readonly owner: object
+}
+
+/** Bytes that several holders share, so that a simulation takes a bounded part of the real computer. */
 export class Quota {
   readonly limit: number
-  readonly #held = new Map<object, number>()
+  readonly #share: QuotaShare | undefined
+  #held: Map<object, number> | undefined
   #used = 0
 
-  constructor(limit: number) {
+  /** With a share, it takes the place of the quota that its owner had before. */
+  constructor(limit: number, share?: QuotaShare) {
     this.limit = limit
+    this.#share = share
+    share?.of.hold(share.owner, 0)
+  }
+
+  /** How many more bytes may be held. */
+  get left(): number {
+    return Math.min(this.limit - this.#used, this.#share?.of.left ?? Number.POSITIVE_INFINITY)
   }
 
   /** A holder has so many bytes from now on. False: they are more than is left, and it keeps what it had. */
   hold(holder: object, bytes: number): boolean {
-    const more = bytes - (this.#held.get(holder) ?? 0)
-    if (more > 0 && this.#used + more > this.limit) return false
+    const more = bytes - (this.#held?.get(holder) ?? 0)
+    if (more > 0 && more > this.left) return false
+    this.count(holder, bytes)
+    return true
+  }
+
+  /** As `hold`, for bytes that are there already, whatever is left. */
+  count(holder: object, bytes: number): void {
+    const more = bytes - (this.#held?.get(holder) ?? 0)
+    if (more === 0) return
     this.#used += more
+    this.#held ??= new Map()
     if (bytes > 0) this.#held.set(holder, bytes)
     else this.#held.delete(holder)
-    return true
+    this.#share?.of.count(this.#share.owner, this.#used)
   }
 }

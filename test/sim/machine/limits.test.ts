@@ -1,5 +1,6 @@
 import { expect, test } from "vitest"
-import { ContainerLogs } from "../../../sim/machine/engine/container-logs.ts"
+import { ContainerLogs, LogBudget } from "../../../sim/machine/engine/container-logs.ts"
+import { MemoryBudget } from "../../../sim/machine/engine/memory-budget.ts"
 import { ByHand } from "./by-hand.ts"
 
 test("ping goes on until ctrl-C, and then sums up", () => {
@@ -111,4 +112,39 @@ test("when the logs of a host are full together, the largest loses lines and a s
   const lines = names.reduce((sum, name) => sum + logs.read(name, undefined, undefined).length, 0)
   expect((lines * line.length) / 2 ** 20).toSatisfy((size: number) => size > 40 && size < 48)
   expect(logs.read("small", undefined, undefined)).toHaveLength(1)
+})
+
+test.each([
+  ["heap", 400],
+  ["layers", 400],
+  ["files", 200],
+] as const)("hosts share the room for %s, and get back what a crashed or removed one held", (kind, megabytes) => {
+  const [budget, first, second, bytes] = [new MemoryBudget(), {}, {}, megabytes * 2 ** 20]
+  const fills = (host: object) => budget.share(host)[kind].hold({}, bytes)
+  expect([fills(first), fills(second), fills(first)]).toEqual([true, false, true])
+  budget.release(first)
+  expect(fills(second)).toBe(true)
+})
+
+test("a host writes no more than the other hosts have left", () => {
+  const budget = new MemoryBudget()
+  for (const other of [{}, {}]) budget.share(other).files.hold(other, 191 * 2 ** 20)
+  const host = new ByHand({ budget: budget.share({}) }).up("it", "alpine", { Cmd: ["sleep", "1d"] })
+  expect(host.sh("it", "head -c 1000000 /dev/zero > /a && echo fits; head -c 2000000 /dev/zero > /b")).toMatch(
+    /^fits\n.*No space left/,
+  )
+})
+
+test("when the logs of all hosts are full together, a host with a small log loses nothing", () => {
+  const budget = new LogBudget(100_000)
+  const hosts = [1, 2, 3, 4].map((lines) => ({
+    lines,
+    logs: new ContainerLogs(new Map(), { logs: budget, owner: {} }),
+  }))
+  for (let round = 0; round < 100; round++)
+    for (const { lines, logs } of hosts)
+      logs.add("it", 0, { stream: "stdout", data: lines === 1 ? "a\n" : `${"x".repeat(967)}\n`.repeat(lines) }, 1e7)
+  const [small, ...large] = hosts.map(({ logs }) => logs.read("it", undefined, undefined).length)
+  expect(small).toBe(100)
+  expect(large.reduce((sum, lines) => sum + lines)).toSatisfy((lines: number) => lines > 60 && lines < 100)
 })
