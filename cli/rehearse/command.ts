@@ -28,7 +28,7 @@ import { explanation } from "./report/pages.ts"
 import { asSarif } from "./report/sarif.ts"
 import { scenariosDocument } from "./report/scenarios.ts"
 import { testSummary, testsDocument } from "./report/tests.ts"
-import { write, writeNew } from "./write.ts"
+import { rewrite, write, writeNew } from "./write.ts"
 
 /** Whether a file is a project for one host: docker compose finds it by itself. */
 const isProjectFile = (path: string): boolean => /(^|\/)(docker-)?compose\.ya?ml$/.test(path)
@@ -156,7 +156,7 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
   const options = { ...opened, seed, player, baseline: before?.findings, baselineServices }
   const { report, stack } = withoutOutsideFiles(cli, own, await rehearse(options), opened.stack)
   for (const [i, file] of report.mended.files.entries())
-    if (flags.fix && file.text !== stack.files[i]?.text) write(file.path, file.text)
+    if (flags.fix && file.text !== stack.files[i]?.text) rewrite(file.path, file.text)
   cli.offer?.(foundIn(report, opened, seed))
   const document = scenariosDocument(report, {
     ...options,

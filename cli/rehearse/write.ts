@@ -1,13 +1,22 @@
-import { mkdirSync, writeFileSync } from "../../core/platform/files.ts"
+import { mkdirSync, readFileSync, writeFileSync } from "../../core/platform/files.ts"
 import { dirname } from "../../core/platform/path.ts"
 import { CliError } from "../errors.ts"
 
 export const write = (file: string, text: string): void => save(file, text, "w")
 
+/** Gives a file a new text, in the encoding and with the line ends that it has. */
+export function rewrite(file: string, text: string): void {
+  const before = readFileSync(file)
+  const ended = before.includes("\r") && !before.includes("\n") ? text.replaceAll("\n", "\r") : text
+  const wide = Buffer.from(`\ufeff${ended}`, "utf16le")
+  const mark = before.subarray(0, 2).toString("hex")
+  save(file, mark === "fffe" ? wide : mark === "feff" ? wide.swap16() : ended, "w")
+}
+
 /** Writes a file that is not there yet and that only its owner may read. */
 export const writeNew = (file: string, text: string): void => save(file, text, "wx")
 
-function save(file: string, text: string, flag: "w" | "wx"): void {
+function save(file: string, text: string | Uint8Array, flag: "w" | "wx"): void {
   try {
     // A fresh checkout has no folder for reports.
     mkdirSync(dirname(file), { recursive: true })

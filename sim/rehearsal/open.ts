@@ -63,7 +63,9 @@ export function readSources(paths: ReadonlyArray<string>, readFile: ReadFile = r
     const decoded = Result.flatMap(readFile(path), (bytes) =>
       Result.mapError(decodeText(bytes), ({ message }) => `${path}: ${message}`),
     )
-    const text = Result.getOrThrowWith(decoded, (why) => new StackError(why))
+    const saved = Result.getOrThrowWith(decoded, (why) => new StackError(why))
+    // The library that finds places and makes changes does not take a lone carriage return for the end of a line.
+    const text = saved.includes("\n") ? saved : saved.replaceAll("\r", "\n")
     const settings = Result.getOrThrowWith(readSettings(text, path), (errors) => new StackError(renderErrors(errors)))
     return { path, text, settings }
   }

@@ -45,6 +45,21 @@ describe("drydock rehearse", () => {
     expect(drydock("rehearse", "shop.yml")).toMatchObject({ status: 0, stderr: progress })
   })
 
+  it.each([
+    ["UTF-16 and CRLF", (text: string) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],
+    ["UTF-16, big-endian", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],
+    ["a byte order mark", (text: string) => Buffer.from(`\ufeff${text}`)],
+    ["CR", (text: string) => Buffer.from(text.replaceAll("\n", "\r"))],
+  ])("writes its changes into a file with %s as that was saved", (_, saved) => {
+    const file = join(mkdtempSync(join(folder, "fix-")), "stack.yml")
+    const before = "services:\n  app: # Küche\n    image: a/b\n"
+    writeFileSync(file, saved(before))
+    drydock("rehearse", "--offline", "--managers", "1", "--workers", "0", "--fix", file)
+    expect(readFileSync(file)).toEqual(
+      saved(`${before}    deploy:\n      update_config:\n        failure_action: rollback\n`),
+    )
+  })
+
   it("plays the tests of a file, and shows what happened in one that failed", () => {
     writeFileSync(join(folder, "web.yml"), stack)
     const tests =
