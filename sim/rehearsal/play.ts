@@ -41,11 +41,17 @@ export const runOptions = (
 
 /** Each service with these outcomes, of which the first is the stack's start. */
 export function subjectsOf(
-  { stack, images, runsOn }: RehearseOptions,
+  { stack, images, nodes, runsOn }: RehearseOptions,
   outcomes: ReadonlyArray<ScenarioOutcome>,
 ): ReadonlyArray<Subject> {
   const profiles = profilesOf(stack, images)
-  return profiles.map((service) => ({ service, stack: profiles, outcomes, runsOn: runsOn?.get(service.name) ?? [] }))
+  return profiles.map((service) => ({
+    service,
+    stack: profiles,
+    nodes,
+    outcomes,
+    runsOn: runsOn?.get(service.name) ?? [],
+  }))
 }
 
 /** The outcome of each scenario, played together where that changes nothing. */

@@ -71,6 +71,11 @@ function unexamined(
       ({ data }) => data.some(({ kind }) => kind === "folder"),
       (names) => `whether all nodes share the folders of ${names}`,
     ),
+    ...some(
+      ({ mode, calls, known, spec }) =>
+        mode !== "job" && calls.length === 0 && !known.state && Boolean(spec.TaskTemplate.RestartPolicy?.MaxAttempts),
+      (names) => `whether max_attempts of ${names} outlast a database that the file does not name`,
+    ),
     "load",
     "backups",
     ...(isClusterGuessed ? ["your own nodes (--like)"] : []),

@@ -1,5 +1,5 @@
 import type { StackSpecs } from "../../compose/index.ts"
-import { modeOf, replicasOf } from "../../core/model/index.ts"
+import { modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
 import type { Availability, Node, Role } from "../../core/model/node.ts"
 import { pluginsOf } from "../../core/model/node.ts"
 import type { ClusterRequest } from "../cluster/stack.ts"
@@ -20,6 +20,9 @@ export const nodesOf = (managers: number, workers: number): ReadonlyArray<Rehear
   ...Array.from({ length: managers }, (_, i) => ({ name: `manager${i + 1}`, role: "manager" as const })),
   ...Array.from({ length: workers }, (_, i) => ({ name: `worker${i + 1}`, role: "worker" as const })),
 ]
+
+export const isOnManagers = ({ TaskTemplate }: ServiceSpec): boolean =>
+  (TaskTemplate.Placement?.Constraints ?? []).some((text) => /^\s*node\.role\s*(==\s*manager|!=\s*worker)/i.test(text))
 
 /** The world that has these nodes. */
 export function worldOf(nodes: ReadonlyArray<RehearsedNode>) {
@@ -58,7 +61,7 @@ export function satisfyConstraints(
   const assumed = plugins.map(({ Type, Name }) => `every node has the ${Type.toLowerCase()} plugin ${Name}`)
   for (const spec of stack.services) {
     const constraints = spec.TaskTemplate.Placement?.Constraints ?? []
-    const isManagers = constraints.some((text) => /^\s*node\.role\s*(==\s*manager|!=\s*worker)/i.test(text))
+    const isManagers = isOnManagers(spec)
     const role = isManagers ? "manager" : "worker"
     const wanted = constraints.flatMap((text) => {
       const [, kind = "", label = "", value = ""] =

@@ -7,12 +7,14 @@ import { failsInUpdates } from "./fails-in-updates.ts"
 import { hasNoVolume } from "./has-no-volume.ts"
 import { losesVolume } from "./loses-volume.ts"
 import { misplacedLabels } from "./misplaced-labels.ts"
+import { needsManager } from "./needs-manager.ts"
 import { noHealthCheck } from "./no-health-check.ts"
 import { noRoute } from "./no-route.ts"
 import { oneNode } from "./one-node.ts"
 import { overlappingWriters } from "./overlapping-writers.ts"
 import type { Rule } from "./rule.ts"
 import { sharedData } from "./shared-data.ts"
+import { splitVolume } from "./split-volume.ts"
 import { spreadData } from "./spread-data.ts"
 import { staleAcceptance } from "./stale-acceptance.ts"
 import { tooLittleMemory } from "./too-little-memory.ts"
@@ -28,6 +30,8 @@ export const rules: ReadonlyArray<Rule> = [
   spreadData,
   losesVolume,
   hasNoVolume,
+  splitVolume,
+  needsManager,
   misplacedLabels,
   wrongPort,
   noRoute,

@@ -1,5 +1,4 @@
-import { commandOf } from "../stack/known-images.ts"
-import type { ServiceProfile } from "../stack/profile.ts"
+import { providersOf } from "../stack/traefik.ts"
 import { namesOf, type Rule } from "./rule.ts"
 
 export const misplacedLabels: Rule<string> = {
@@ -20,7 +19,9 @@ services:
     const [inner, outer] = [container.Labels ?? {}, spec.Labels ?? {}]
     const misplaced = Object.keys(inner).filter((key) => !Object.hasOwn(outer, key) && inner[key] !== "false")
     const [reader] = Object.entries(readers).find(([, label]) => misplaced.some((key) => label.test(key))) ?? []
-    const isMeant = reader === "Traefik" && (inner["traefik.enable"] === "false" || stack.some(readsContainers))
+    const isMeant =
+      reader === "Traefik" &&
+      (inner["traefik.enable"] === "false" || stack.some((one) => providersOf(one.container).containers))
     return reader === undefined || isMeant ? undefined : { level: "problem", key: "labels", facts: reader }
   },
   groupBy: (reader) => reader,
@@ -33,9 +34,3 @@ services:
 }
 
 const readers = { Traefik: /^traefik\./i, Caddy: /^caddy(_\d+)?(\.|$)/, "swarm-cronjob": /^swarm\.cronjob\./ }
-
-/** A Traefik that is told to watch the containers of its own node. */
-function readsContainers({ container }: ServiceProfile): boolean {
-  const options = [commandOf(container), ...(container.Env ?? [])].join(" ")
-  return /(--|TRAEFIK_)providers[._]docker(?!=false)/i.test(options) && !/swarmmode(?!=false)/i.test(options)
-}

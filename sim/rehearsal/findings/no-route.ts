@@ -1,12 +1,14 @@
+import { isAtLeast } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
-import type { Rule } from "./rule.ts"
+import { hasSwarmMode, isTraefik, providersOf } from "../stack/traefik.ts"
+import { namesOf, type Rule } from "./rule.ts"
 
 export const noRoute: Rule<string> = {
   id: "no-route",
   page: {
     title: "Traefik has no way to a service",
     scenario:
-      "In a swarm Traefik does not detect a container's port, and it reaches only tasks with which it shares a network.",
+      "In a swarm Traefik does not detect a container's port, and it reaches only tasks with which it shares a network. It reads `deploy.labels` only with `providers.swarm`, or in version 2 with `providers.docker.swarmMode`.",
     remedy:
       "Add the label `traefik.http.services.NAME.loadbalancer.server.port`, and put the service on a network of the proxy.",
     example: `
@@ -20,13 +22,30 @@ services:
     const { Labels = {}, EndpointSpec } = service.spec
     const has = (label: RegExp): boolean => Object.keys(Labels).some((key) => label.test(key))
     if (!has(/^traefik\.(http|tcp)\.routers\./i) || Labels["traefik.enable"] === "false") return undefined
+    const proxies = stack.filter(({ container }) => isTraefik(container))
+    const [blind] = proxies.map(blindnessOf)
+    if (blind !== undefined && proxies.every(blindnessOf))
+      return { level: "problem", key: "deploy.labels", facts: blind }
     if (!has(/^traefik\..*\.server\.(port|url)$/i) && !EndpointSpec?.Ports?.length)
-      return { level: "problem", key: "deploy.labels", facts: "no label names its port (loadbalancer.server.port)" }
-    const proxies = stack.filter(({ container }) => /(^|\/)traefik(:|$)/.test(container.Image ?? ""))
+      return { level: "problem", key: "deploy.labels", facts: "no label names the port (loadbalancer.server.port)" }
     const isApart = proxies.length > 0 && !proxies.flatMap(networksOf).some((one) => networksOf(service).includes(one))
     return isApart ? { level: "problem", key: "networks", facts: "they share no network" } : undefined
   },
-  words: ({ service, facts }) => ({ text: `Traefik cannot reach ${service}: ${facts}` }),
+  groupBy: (why) => why,
+  words: ({ facts }, group) => ({ text: `Traefik cannot reach ${namesOf(group)}: ${facts}` }),
+}
+
+/** Why a Traefik sees no service at all. A file of settings, if it has one, takes the place of its options. */
+function blindnessOf({ container }: ServiceProfile): string | undefined {
+  const files = [
+    ...(container.Mounts ?? []).map(({ Target }) => Target),
+    ...(container.Configs ?? []).map(({ File }) => File?.Name),
+  ]
+  if (files.some((path) => /(^|\/)traefik(\.(ya?ml|toml))?\/?$/.test(path ?? ""))) return undefined
+  if (hasSwarmMode(container) && isAtLeast(container.Image ?? "", 3))
+    return "version 3 does not start with providers.docker.swarmMode; it has providers.swarm"
+  const { services, containers } = providersOf(container)
+  return containers && !services ? "it reads the labels of containers, and no option tells it of the swarm" : undefined
 }
 
 const networksOf = ({ spec }: ServiceProfile): ReadonlyArray<string> =>

@@ -46,9 +46,8 @@ services:
 function secondReplica(service: ServiceProfile): Proposal | undefined {
   if (service.mode !== "replicated" || service.replicas !== 1 || !mayOverlap(service)) return undefined
   // On a worker, the engine knows nothing of the swarm.
-  const { Constraints = [] } = service.spec.TaskTemplate.Placement ?? {}
   const asksEngine = service.container.Mounts?.some(({ Source }) => Source?.endsWith("docker.sock"))
-  if (asksEngine && !Constraints.some((text) => /role\s*==\s*manager/.test(text))) return undefined
+  if (asksEngine && !service.isOnManagers) return undefined
   const files = service.container.Mounts?.length ? "only if every node has the files that it mounts" : undefined
   return { edits: [edit(service, "deploy.replicas", 2)], caveat: doubtsOfDoubling(service) ?? files }
 }

@@ -1,6 +1,7 @@
 import { type Millis, minutes } from "../../../core/instant.ts"
 import { isWhole, outcomeOf, type ScenarioOutcome, type ServiceOutcome } from "../outcome.ts"
 import type { Scenario } from "../scenario.ts"
+import type { RehearsedNode } from "../shape.ts"
 import type { StackEdit } from "../stack/edit.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { duration, listed } from "../words.ts"
@@ -41,6 +42,7 @@ export interface Page {
 export interface Subject {
   readonly service: ServiceProfile
   readonly stack: ReadonlyArray<ServiceProfile>
+  readonly nodes: ReadonlyArray<RehearsedNode>
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
   /** The nodes of the user's swarm on which it runs now, if `--like` tells. */
   readonly runsOn: ReadonlyArray<string>

@@ -1,6 +1,7 @@
 import { commandOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { hasOwnSettings } from "../stack/storage.ts"
+import { isTraefik } from "../stack/traefik.ts"
 import { madeUpPorts } from "../stack/variables.ts"
 import { listed } from "../words.ts"
 import type { Rule } from "./rule.ts"
@@ -61,8 +62,7 @@ services:
 function routedPorts({ spec, container }: ServiceProfile): ReadonlyArray<number> {
   const labels = Object.entries(spec.Labels ?? {})
   // Traefik wants a port even for routes that it answers itself.
-  if (/(^|\/)traefik(:|$)/.test(container.Image ?? "") || labels.some(([, value]) => value.endsWith("@internal")))
-    return []
+  if (isTraefik(container) || labels.some(([, value]) => value.endsWith("@internal"))) return []
   const named = /^traefik\.(?:.*\.loadbalancer\.server\.)?port=(\d+)$|^caddy.*=.*\{\{\s*upstreams(?: https?)? (\d+)/i
   return labels.flatMap(([key, value]) => {
     const [, traefik, caddy] = named.exec(`${key}=${value}`) ?? []

@@ -4,10 +4,11 @@ import type { ContainerSpec } from "../../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../../core/model/index.ts"
 import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
 import { repositoryOf } from "../../machine/engine/image-name.ts"
+import { isOnManagers } from "../shape.ts"
 import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
 import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, lacksHealthcheck, runsServer } from "./known-images.ts"
 import { isOneShot, isOneShotCommand, isSingleton } from "./roles.ts"
-import { unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
+import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is said or guessed of its programs. */
 export interface DescribedStack {
@@ -36,6 +37,8 @@ export interface ServiceProfile {
   readonly calls: ReadonlyArray<string>
   /** Its writable mounts that hold data. */
   readonly data: ReadonlyArray<WritableMount>
+  /** The named volumes that it reads or writes, and that are another on each node. */
+  readonly localVolumes: ReadonlyArray<string>
   /** Whether two of it may run at once. "unknown": nothing in the file is against it. */
   readonly state: "stateful" | "stateless" | "unknown"
   /** The folder in which its image keeps data, when nothing is mounted there. */
@@ -48,6 +51,7 @@ export interface ServiceProfile {
   readonly hasHostPort: boolean
   readonly hasHostNetwork: boolean
   readonly hasReservations: boolean
+  readonly isOnManagers: boolean
   /** Where its image listens by default, if that is known. */
   readonly imagePorts: ReadonlyArray<number> | undefined
 }
@@ -113,6 +117,7 @@ export function profilesOf(
       isCalled: isExposed || called.has(name),
       calls: [...(calls.get(name) ?? []), ...outsideCalls(container, specs)],
       data: isStateless || known.state === "none" ? [] : mounts.filter(({ isData }) => isData),
+      localVolumes: localVolumesOf(container, specs.namespace),
       state: hasState && !isStateless ? "stateful" : isStateless || known.state === "none" ? "stateless" : "unknown",
       unmountedData: isStateless || isOneShot(name, container) ? undefined : unmountedFolder(container, folders),
       hasHealthcheck,
@@ -121,6 +126,7 @@ export function profilesOf(
       hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),
       hasHostNetwork: Networks.some(({ Target }) => Target === "host"),
       hasReservations: Object.values(Resources?.Reservations ?? {}).some(Boolean),
+      isOnManagers: isOnManagers(spec),
       imagePorts:
         told.find((image) => image.ports)?.ports ?? (/fpm/.test(container.Image ?? "") ? undefined : known.ports),
     }

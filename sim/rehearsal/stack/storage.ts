@@ -34,6 +34,12 @@ export const writableMounts = (spec: ContainerSpec, namespace: string): Readonly
     return [{ source: descope(namespace, Source), target: Target, kind, isPerReplica: Source.includes("{{"), isData }]
   })
 
+/** Read-only ones too. */
+export const localVolumesOf = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<string> =>
+  Mounts.flatMap((mount) =>
+    mount.Type === "volume" && kindOf(mount) === "local" ? descope(namespace, mount.Source ?? "") : [],
+  )
+
 function kindOf(mount: Mount): WritableMount["kind"] {
   const { type = "", o = "" } = mount.VolumeOptions?.DriverConfig?.Options ?? {}
   if (!mount.Source || type === "tmpfs") return "anonymous"

@@ -16,7 +16,7 @@ const app = (keys: string, rest = ""): string =>
 
 describe("every rule", () => {
   it.each(rules)("finds $id in the example of its page", async ({ id, page }) => {
-    const { findings } = await diagnose(optionsOf(page.example, { managers: 3, workers: 0 }))
+    const { findings } = await diagnose(optionsOf(page.example, { managers: 3, workers: 1 }))
     const [statement] = statementsOf(findings.filter((finding) => finding.id === id))
     expect(statement?.text).toContain("app")
     expect(`${statement?.text} ${statement?.detail}`).not.toMatch(/(manager|worker)\d/)
@@ -58,6 +58,51 @@ it.each([
       .flatMap(examine)
       .map(({ id }) => id),
   ).toEqual(ids)
+})
+
+const shown = (services: string, options: OpenOptions = small): ReadonlyArray<string> =>
+  subjectsOf(optionsOf(`services:\n${services}\nvolumes: { data: {}, nas: { driver: nfs } }`, options), [])
+    .flatMap(examine)
+    .map(({ id, service }) => `${service} ${id}`)
+const on = (constraint: string): string => `deploy: { placement: { constraints: [${constraint}] } }`
+
+it.each([
+  ["data", "", "", ["web split-volume"]],
+  ["data", on("node.hostname == a"), "", ["web split-volume"]],
+  ["data", on("node.hostname == a"), on("node.hostname==a"), []],
+  ["data", on("node.role == manager"), on("node.role == manager"), []],
+  ["data", "deploy: { mode: global }", "", []],
+  ["nas", "", "", []],
+])("of volume %s, with a writer { %s } and a reader { %s }, the file shows %j", (volume, writer, reader, found) => {
+  expect(
+    shown(`  api: { image: a/b, volumes: ["${volume}:/files"], ${writer} }
+  web: { image: a/c, volumes: ["${volume}:/files:ro"], ${reader} }`),
+  ).toEqual(found)
+})
+
+describe("Traefik", () => {
+  const socket = 'volumes: ["/var/run/docker.sock:/var/run/docker.sock"]'
+  const routes = `  web: { image: a/b, deploy: { labels: [traefik.http.routers.a.rule=x, traefik.http.services.a.loadbalancer.server.port=80] } }`
+  const managers = on("node.role == manager")
+
+  it.each([
+    ["v3.1", `command: --providers.swarm, ${managers}`, []],
+    ["v3.1", "command: --providers.swarm", ["proxy needs-manager"]],
+    ["v3.1", "environment: [TRAEFIK_PROVIDERS_SWARM=true]", ["proxy needs-manager"]],
+    ["v3.1", "command: --providers.swarm.endpoint=tcp://socket:2375", []],
+    ["v3.1", `command: --providers.swarm, ${on("node.labels.edge == true")}`, []],
+    ["v2.11", `command: --providers.docker.swarmMode=true, ${managers}`, []],
+    ["v3.1", `command: --providers.docker.swarmMode=true, ${managers}`, ["web no-route"]],
+    ["v2.11", `command: --providers.docker, ${managers}`, ["web no-route"]],
+    ["v2.11", managers, []],
+  ])("%s with { %s } shows %j", (version, keys, found) => {
+    expect(shown(`  proxy: { image: "traefik:${version}", ${socket}, ${keys} }\n${routes}`)).toEqual(found)
+  })
+
+  it("needs no constraint where all nodes are managers", () => {
+    const proxy = `  proxy: { image: traefik, ${socket}, command: --providers.swarm }`
+    expect(shown(proxy, { managers: 3, workers: 0 })).toEqual([])
+  })
 })
 
 describe("advice", () => {

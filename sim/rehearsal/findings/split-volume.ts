@@ -1,0 +1,59 @@
+import type { ServiceProfile } from "../stack/profile.ts"
+import { edit, type Rule } from "./rule.ts"
+
+export const splitVolume: Rule<{ readonly volume: string; readonly writer: string }> = {
+  id: "split-volume",
+  page: {
+    title: "Services share a volume, and not a node",
+    scenario:
+      "A local volume is another one on each node. A web server, a backup or an exporter that lands on another node than the service whose files it is to read finds an empty folder.",
+    remedy: "Bind both to one node with the same constraint, or use storage that all nodes share.",
+    example: `
+services:
+  shop:
+    image: wordpress:6-fpm
+    volumes: ["site:/var/www/html"]
+    deploy: { placement: { constraints: [node.labels.shop == true] } }
+  app:
+    image: nginx:1.27
+    volumes: ["site:/usr/share/nginx/html:ro"]
+volumes: { site: {} }`,
+    atHome: [
+      "docker node update --label-add shop=true NODE",
+      "docker exec $(docker ps -qf name=try_app) ls /usr/share/nginx/html   # on another node",
+    ],
+  },
+  find({ service, stack, nodes }) {
+    const fitting = service.isOnManagers ? nodes.filter(({ role }) => role === "manager") : nodes
+    for (const volume of service.localVolumes) {
+      const writers = stack.filter(({ data }) => data.some(({ source }) => source === volume))
+      const writer = writers.find((one) => bindingOf(one).length > 0) ?? writers[0]
+      if (writer === undefined || writer === service || writer.mode === "global") continue
+      const [own, theirs] = [bindingOf(service), bindingOf(writer)]
+      // Two labels may be on one node.
+      if (own.length > 0 && theirs.length > 0) continue
+      // Where both write and neither is bound, loses-volume or spread-data tells of it.
+      if (theirs.length === 0 && writers.includes(service)) continue
+      if (service.mode === "global" || (writer.isOnManagers ? fitting : nodes).length < 2) continue
+      const edits = [edit(service, "deploy.placement.constraints", theirs)]
+      const caveat = `${service.name} then runs only where ${writer.name} does`
+      return {
+        level: "problem",
+        key: "volumes",
+        facts: { volume, writer: writer.name },
+        proposal: theirs.length > 0 && !writers.includes(service) ? { edits, caveat } : undefined,
+      }
+    }
+    return undefined
+  },
+  words: ({ service, facts: { volume, writer } }) => ({
+    text: `${service} does not see what ${writer} writes to volume ${volume}, unless they happen to run on one node`,
+    detail: "each node has its own volume of that name, and no constraint keeps the two together",
+  }),
+}
+
+/** Its constraints that may leave it one node. */
+const bindingOf = ({ spec }: ServiceProfile): ReadonlyArray<string> =>
+  (spec.TaskTemplate.Placement?.Constraints ?? []).filter((text) =>
+    /^\s*(node\.hostname|\w+\.labels)\S*\s*==/i.test(text),
+  )
