@@ -5,6 +5,8 @@ import { hasNoVolume } from "./findings/has-no-volume.ts"
 import { forGood, type Rule, type Subject, type Symptom, type Told } from "./findings/rule.ts"
 import { outcomeOf, type ScenarioOutcome } from "./outcome.ts"
 import type { Location } from "./stack/locate.ts"
+import { bindingOf } from "./stack/profile.ts"
+import { mountName } from "./stack/storage.ts"
 
 /** Something about a service that its owner should know. `--json` prints it as it is. */
 export interface Finding extends Told<unknown>, Location {
@@ -41,10 +43,11 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   // Every scenario goes badly for a service that never ran: only what the file shows counts then.
   const seen = doesNotStart.find(subject) ? { ...subject, outcomes: subject.outcomes.slice(0, 1) } : subject
   const danger = rules.find((rule) => rule.endangersData && rule.find(seen))
+  const doubt = danger ? `mend ${danger.id} first, since this replaces its tasks` : doubtOfMoving(subject)
   return rules.flatMap((rule) => {
     const symptom = rule.find(seen)
     if (symptom === undefined) return []
-    const { key, outcomes = [], ...rest } = danger && danger !== rule ? deferred(symptom, danger) : symptom
+    const { key, outcomes = [], ...rest } = doubt && danger !== rule ? deferred(symptom, doubt) : symptom
     const harm_ms = harmIn(outcomes[0], rule, service) ?? forGood
     const path = ["services", service, ...key.split(".")]
     return [
@@ -61,11 +64,20 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   })
 }
 
+/** A new task may start on another node, where a folder of the same name has other files. */
+function doubtOfMoving({ service, nodes }: Subject): string | undefined {
+  const folder = service.data.find(({ isOfOneHost }) => isOfOneHost)
+  const stays = nodes.length < 2 || service.mode === "global" || bindingOf(service).length > 0
+  return folder === undefined || stays
+    ? undefined
+    : `only if all nodes share ${mountName(folder.source)}, since this replaces its tasks`
+}
+
 /** Deploying anything but the settings of updates replaces a service's tasks, which must wait until its data is safe. */
-function deferred(symptom: Symptom, { id }: Rule): Symptom {
+function deferred(symptom: Symptom, doubt: string): Symptom {
   const { proposal } = symptom
   if (!proposal?.edits.some(({ path }) => !/^(update|rollback)_config$/.test(path[3] ?? ""))) return symptom
-  const caveat = [`mend ${id} first, since this replaces its tasks`, proposal.caveat ?? []].flat().join("; ")
+  const caveat = [doubt, proposal.caveat ?? []].flat().join("; ")
   return { ...symptom, proposal: { ...proposal, caveat } }
 }
 

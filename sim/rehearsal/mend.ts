@@ -78,16 +78,14 @@ export async function mend(
       proposal: { ...proposal, caveat: [proposal.caveat ?? [], byHand].flat().join("; ") },
     }
   })
-  const labels = findings.flatMap(({ proposal }) => {
-    const { node, label = "" } = proposal?.nodeLabel ?? {}
-    return node === undefined ? [] : [{ node, label }]
-  })
+  const homes = new Map(findings.map(({ proposal }) => [proposal?.nodeLabel?.label, proposal?.nodeLabel?.node]))
+  const labels = [...homes].flatMap(([label, node]) => (label && node ? [{ node, label }] : []))
   return { findings, mended: { files, text: files[0]?.text ?? "", labels } }
 }
 
 /**
  * Plays the changed stack: its start, the scenario that went worst for each finding, and a good release of each service, on small clusters too. Gives the
- * harm that is left of each finding that is mended without a new problem for its service.
+ * harm that is left of each finding that is mended without a new problem for a service that it changes.
  */
 async function trial(
   options: RehearseOptions,
@@ -117,7 +115,10 @@ async function trial(
       const { id, service, harm_ms } = finding
       const again = outcomes.find(({ scenario }) => scenario.title === finding.outcomes[0]?.scenario.title)
       const left = harmIn(again, ruleOf(id), service) ?? 0
-      const isBad = after.some((one) => one.service === service && (one.id === id || isNew(one)))
+      const touched = [service, ...(finding.proposal?.edits ?? []).map(({ path }) => path[1])]
+      const isBad = after.some(
+        (one) => (one.service === service && one.id === id) || (touched.includes(one.service) && isNew(one)),
+      )
       return isBad || left > harm_ms / 2 ? [] : [[finding, left]]
     }),
   )
@@ -162,7 +163,9 @@ function withLabels(
 ): ReadonlyArray<RehearsedNode> {
   const homes = new Map(
     findings.flatMap(({ proposal, service, outcomes: [worst] }) =>
-      proposal?.nodeLabel && worst ? [[proposal.nodeLabel.label, outcomeOf(worst, service)?.data?.from]] : [],
+      proposal?.nodeLabel?.service === service && worst
+        ? [[proposal.nodeLabel.label, outcomeOf(worst, service)?.data?.from]]
+        : [],
     ),
   )
   return nodes.map((node) => {

@@ -41,7 +41,7 @@ export const runOptions = (
 
 /** Each service with these outcomes, of which the first is the stack's start. */
 export function subjectsOf(
-  { stack, images, nodes, runsOn }: RehearseOptions,
+  { stack, images, nodes, runsOn = new Map() }: RehearseOptions,
   outcomes: ReadonlyArray<ScenarioOutcome>,
 ): ReadonlyArray<Subject> {
   const profiles = profilesOf(stack, images)
@@ -50,7 +50,7 @@ export function subjectsOf(
     stack: profiles,
     nodes,
     outcomes,
-    runsOn: runsOn?.get(service.name) ?? [],
+    runsOn,
   }))
 }
 

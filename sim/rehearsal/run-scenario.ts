@@ -69,7 +69,6 @@ function play(
   const { cluster, monitor } = rehearsal
   const own = rehearsal.services()
   const placed = servicesByNode(rehearsal)
-  const volumes = volumesByNode(rehearsal)
   if (scenario.steps.length > 0) {
     rehearsal.mark()
     for (const step of scenario.steps) rehearsal.do(step)
@@ -85,7 +84,7 @@ function play(
       ...(gone?.service === name && goneFor(gone.for_ms)),
     }
     const reason = isWhole(measured) ? undefined : reasonOf(rehearsal, service)
-    const data = dataLeftBehind(rehearsal, service, volumes, placed)
+    const data = dataLeftBehind(rehearsal, service, placed)
     const update = scenario.release && service.UpdateStatus?.State
     const tasks = update === "updating" ? cluster.tasks(service.Spec.Name) : []
     const waiting = tasks.find(({ Status, DesiredState }) => Status.State === "pending" && isToRun(DesiredState))
@@ -128,42 +127,22 @@ function servicesByNode(rehearsal: Rehearsal): ScenarioOutcome["placed"] {
   return placed
 }
 
-/** By volume, the nodes that have it. */
-function volumesByNode({ cluster }: Rehearsal): ReadonlyMap<string, ReadonlySet<string>> {
-  const nodes = new Map<string, Set<string>>()
-  for (const { name, engine } of cluster.world.hosts) {
-    for (const { Name } of engine.durable().volumes) nodes.set(Name, (nodes.get(Name) ?? new Set()).add(name))
-  }
-  return nodes
-}
-
+/** A volume of the same name that the new node has, such as for another service, is no help. */
 function dataLeftBehind(
   { cluster, namespace }: Rehearsal,
   { Spec }: Service,
-  before: ReadonlyMap<string, ReadonlySet<string>>,
   placed: ScenarioOutcome["placed"],
 ): ServiceOutcome["data"] {
   if (cluster.leader() === undefined) return undefined
-  const name = descope(namespace, Spec.Name)
-  const folder = boundData(Spec.TaskTemplate.ContainerSpec ?? {})
-  const home = Object.keys(placed).find((node) => placed[node]?.includes(name))
-  for (const task of cluster.running(Spec.Name)) {
-    const to = cluster.hostOf(task)
-    if (folder !== undefined && home !== undefined && to !== undefined && !placed[to]?.includes(name))
-      return { volume: folder, from: home, to }
-    for (const { source: volume, kind, isData, isPerReplica } of writableMounts(
-      Spec.TaskTemplate.ContainerSpec ?? {},
-      "",
-    )) {
-      if (kind !== "local" || !isData) continue
-      if (isPerReplica && home !== undefined && to !== undefined && !placed[to]?.includes(name))
-        return { volume: descope(namespace, volume), from: home, to }
-      const [from] = before.get(volume) ?? []
-      if (to !== undefined && from !== undefined && !before.get(volume)?.has(to))
-        return { volume: descope(namespace, volume), from, to }
-    }
-  }
-  return undefined
+  const container = Spec.TaskTemplate.ContainerSpec ?? {}
+  const volume =
+    boundData(container) ?? writableMounts(container, "").find(({ kind, isData }) => kind === "local" && isData)?.source
+  const homes = Object.keys(placed).filter((node) => placed[node]?.includes(descope(namespace, Spec.Name)))
+  const [from] = homes
+  if (volume === undefined || from === undefined) return undefined
+  const hosts = cluster.running(Spec.Name).flatMap((task) => cluster.hostOf(task) ?? [])
+  const to = hosts.find((node) => !homes.includes(node))
+  return to === undefined ? undefined : { volume: descope(namespace, volume), from, to }
 }
 
 /** Why tasks of a service do not run, in Swarm's words. */

@@ -87,7 +87,13 @@ function remedies(
   const written = new Set(
     findings.filter(isSafe).flatMap(({ proposal }) => proposal?.edits.map((edit) => JSON.stringify(edit)) ?? []),
   )
-  const lines = findings.flatMap((finding) => decisionOf(finding, written))
+  const decisions = new Map<string, readonly [Finding, ...Array<Finding>]>()
+  for (const finding of findings) {
+    const key = finding.proposal?.nodeLabel?.label ?? `${finding.id} ${finding.service}`
+    const others = decisions.get(key)
+    decisions.set(key, others ? [...others, finding] : [finding])
+  }
+  const lines = [...decisions.values()].flatMap((group) => decisionOf(group, written))
   const left = problems.flatMap(({ findings: own }) => {
     const names = own.flatMap(({ service, proposal }) => (proposal ? [] : service))
     return names.length === 0 ? [] : `${own[0].id} (${names.join(", ")})`
@@ -99,27 +105,30 @@ function remedies(
   ]
 }
 
-/** In the order in which it has to be done. `written`: the edits that are among the safe ones anyway. */
-function decisionOf({ id, service, proposal }: Finding, written: ReadonlySet<string>): ReadonlyArray<string> {
+/** One proposal of these findings, in the order in which it has to be done. `written`: the edits that are among the safe ones anyway. */
+function decisionOf(group: readonly [Finding, ...Array<Finding>], written: ReadonlySet<string>): ReadonlyArray<string> {
+  const [{ service, proposal }] = group
   if (proposal?.caveat === undefined) return []
   const { caveat, nodeLabel, edits } = proposal
   const commands = nodeLabel && [
     ...(nodeLabel.node
       ? []
-      : [`docker service ps --filter desired-state=running --format '{{.Node}}' ${shellWord(`STACK_${service}`)}`]),
+      : [
+          `docker service ps --filter desired-state=running --format '{{.Node}}' ${shellWord(`STACK_${nodeLabel.service}`)}`,
+        ]),
     labelCommand({ node: "NODE", ...nodeLabel }),
   ]
   const changes = edits
     .filter((edit) => !written.has(JSON.stringify(edit)))
     .map(({ path, value }) => {
       const [key, text] = [
-        path.slice(path[1] === service ? 2 : 0).join("."),
+        path.slice(edits.every((one) => one.path[1] === service) ? 2 : 0).join("."),
         stringify(value, { collectionStyle: "flow", lineWidth: 0 }).trim(),
       ]
       return Array.isArray(value) ? `add to ${key}: ${value.join(", ")}` : `${key}: ${text}`
     })
   return [
-    `${service} [${id}]: ${caveat}`,
+    `${group.map((one) => `${one.service} [${one.id}]`).join(", ")}: ${caveat}`,
     ...(commands ?? []).map((line) => `    $ ${line}`),
     ...changes.map((line) => `    ${line}`),
   ]

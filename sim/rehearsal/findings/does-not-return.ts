@@ -1,8 +1,13 @@
 import { isWhole, type ServiceOutcome } from "../outcome.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
+import { counted } from "../words.ts"
 import { edit, loss, type Rule, seenIn } from "./rule.ts"
 
-export const doesNotReturn: Rule<{ readonly when: string; readonly reason: string | undefined }> = {
+export const doesNotReturn: Rule<{
+  readonly when: string
+  readonly reason: string | undefined
+  readonly ifItEnds?: boolean
+}> = {
   id: "does-not-return",
   page: {
     title: "Tasks end, and nothing starts them again",
@@ -40,17 +45,17 @@ services:
     const { title, node, kind } = seen.scenario
     const when =
       kind === "network cut" ? "its node is cut off for a minute" : node ? title.replace(node, "its node") : title
-    const reason = seen.scenario.gone
-      ? "if it ends with an error meanwhile, its max_attempts are used up"
-      : seen.worst.reason
-    const found = { key: "deploy.restart_policy", outcomes: seen.outcomes, facts: { when, reason } }
+    const { gone } = seen.scenario
+    const reason = gone ? `it is given up after ${counted(MaxAttempts ?? 0, "restart")}, for good` : seen.worst.reason
+    const facts = { when, reason, ...(gone && { ifItEnds: true }) }
+    const found = { key: "deploy.restart_policy", outcomes: seen.outcomes, facts }
     return seen === lasting
       ? { ...found, level: "problem", proposal: { edits, caveat } }
       : { ...found, level: "note", isDoubtful: true }
   },
   harm: loss,
-  words: ({ service, isDoubtful, facts: { when, reason } }) => ({
-    text: `${service} ${isDoubtful ? "may" : "does"} not come back when ${when}`,
+  words: ({ service, facts: { when, reason, ifItEnds } }) => ({
+    text: `${service} does not come back ${ifItEnds ? "if it ends with errors while" : "when"} ${when}`,
     detail: reason,
   }),
 }

@@ -1,5 +1,5 @@
 import { isWhole } from "../outcome.ts"
-import { isJvm } from "../stack/roles.ts"
+import { endsWithError } from "../stack/roles.ts"
 import { edit, loss, namesOf, type Rule, seenIn } from "./rule.ts"
 
 export const endsWithReboot: Rule<null> = {
@@ -7,7 +7,7 @@ export const endsWithReboot: Rule<null> = {
   page: {
     title: "A planned reboot ends a service for good",
     scenario:
-      "A host is shut down in good order. The container is asked to stop and ends with 0, so its task is complete, and `condition: on-failure` does not replace it. That happens if the host stops the container before the daemon; with Drydock also if the host is back before the managers miss it. Otherwise the task is replaced, as is one whose program ends with another code; for a JVM, which does, this is a note.",
+      "A host is shut down in good order. The container is asked to stop and ends with 0, so its task is complete, and `condition: on-failure` does not replace it. That happens if the host stops the container before the daemon; with Drydock also if the host is back before the managers miss it. Otherwise the task is replaced, as is one whose program ends with another code; where the file shows that, as for a JVM, this is a note.",
     remedy: "`condition: any`, which is the default.",
     example: `
 services:
@@ -25,7 +25,8 @@ services:
     const seen = seenIn(subject, ["node rebooted"], (own) => !isWhole(own))
     if (seen === undefined || service.spec.TaskTemplate.RestartPolicy?.Condition !== "on-failure") return undefined
     const key = "deploy.restart_policy.condition"
-    if (isJvm(service.name, service.container)) return { level: "note", key, outcomes: seen.outcomes, facts: null }
+    if (endsWithError(service.name, service.container))
+      return { level: "note", key, outcomes: seen.outcomes, facts: null }
     const caveat = service.isServer ? undefined : "only if it is meant to run all the time"
     return {
       level: "problem",

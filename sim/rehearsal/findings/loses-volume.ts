@@ -1,5 +1,5 @@
-import { descope, namespaceLabel } from "../../../compose/index.ts"
-import { edit, forGood, type Proposal, type Rule, type Subject, seenIn } from "./rule.ts"
+import { stayWithData } from "./binding.ts"
+import { forGood, type Rule, seenIn } from "./rule.ts"
 import { spreadData } from "./spread-data.ts"
 
 export const losesVolume: Rule<string> = {
@@ -34,7 +34,7 @@ volumes: { data: {} }`,
       key: "volumes",
       outcomes: seen.outcomes,
       facts: volume,
-      proposal: stayWithData(subject, volume),
+      proposal: stayWithData(subject, subject.service),
     }
   },
   harm: ({ data }) => (data === undefined ? 0 : forGood),
@@ -45,23 +45,4 @@ volumes: { data: {} }`,
       ? `folder ${volume} stays there, unless all nodes share it`
       : `volume ${volume} stays there, and ${service} starts with an empty one on another node`,
   }),
-}
-
-function stayWithData({ service, stack, runsOn: [node] }: Subject, volume: string): Proposal | undefined {
-  if (service.replicas !== 1 || service.mode !== "replicated") return undefined
-  const namespace = service.spec.Labels?.[namespaceLabel] ?? ""
-  const volumes = [volume, ...service.data.flatMap(({ kind, source }) => (kind === "local" ? source : []))]
-  // Services that share a volume have to stay together.
-  const sharing = stack.filter(({ container }) =>
-    container.Mounts?.some(({ Source = "" }) => volumes.includes(descope(namespace, Source))),
-  )
-  const label = `${(sharing.find(({ mode, data }) => mode !== "job" && data.length > 0) ?? service).name}-data`
-  return {
-    edits: sharing
-      .filter(({ mode }) => mode !== "global")
-      .map((one) => edit(one, "deploy.placement.constraints", [`node.labels.${label} == true`])),
-    caveat:
-      "before you deploy, label the node that has the data now, and no other: without the label it stays pending, on another node it starts empty",
-    nodeLabel: { label, ...(node !== undefined && { node }) },
-  }
 }

@@ -44,8 +44,8 @@ export interface Subject {
   readonly stack: ReadonlyArray<ServiceProfile>
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly outcomes: ReadonlyArray<ScenarioOutcome>
-  /** The nodes of the user's swarm on which it runs now, if `--like` tells. */
-  readonly runsOn: ReadonlyArray<string>
+  /** By service, the nodes of the user's swarm on which it runs now, if `--like` tells. */
+  readonly runsOn: ReadonlyMap<string, ReadonlyArray<string>>
 }
 
 export interface Symptom<Facts = unknown> {
@@ -66,8 +66,8 @@ export interface Proposal {
   readonly edits: ReadonlyArray<StackEdit>
   /** What only the user can know or do. With it, `--fix` leaves the change to them. */
   readonly caveat?: string | undefined
-  /** A label that the node of the service needs first. `node`: in the user's swarm, if that is known. */
-  readonly nodeLabel?: { readonly label: string; readonly node?: string }
+  /** A label that the node of a service needs first. `node`: in the user's swarm, if that is known. */
+  readonly nodeLabel?: { readonly label: string; readonly service: string; readonly node?: string }
 }
 
 /** A finding, when its proposal has been played. */

@@ -1,4 +1,5 @@
-import type { ServiceProfile } from "../stack/profile.ts"
+import { bindingOf } from "../stack/profile.ts"
+import { stayWithData } from "./binding.ts"
 import { edit, type Rule } from "./rule.ts"
 
 export const splitVolume: Rule<{ readonly volume: string; readonly writer: string }> = {
@@ -23,7 +24,8 @@ volumes: { site: {} }`,
       "docker exec $(docker ps -qf name=try_app) ls /usr/share/nginx/html   # on another node",
     ],
   },
-  find({ service, stack, nodes }) {
+  find(subject) {
+    const { service, stack, nodes } = subject
     const fitting = service.isOnManagers ? nodes.filter(({ role }) => role === "manager") : nodes
     for (const volume of service.localVolumes) {
       const writers = stack.filter(({ data }) => data.some(({ source }) => source === volume))
@@ -41,7 +43,12 @@ volumes: { site: {} }`,
         level: "problem",
         key: "volumes",
         facts: { volume, writer: writer.name },
-        proposal: theirs.length > 0 && !writers.includes(service) ? { edits, caveat } : undefined,
+        proposal:
+          theirs.length === 0
+            ? stayWithData(subject, writer)
+            : service.data.length === 0
+              ? { edits, caveat }
+              : undefined,
       }
     }
     return undefined
@@ -51,9 +58,3 @@ volumes: { site: {} }`,
     detail: "each node has its own volume of that name, and no constraint keeps the two together",
   }),
 }
-
-/** Its constraints that may leave it one node. */
-const bindingOf = ({ spec }: ServiceProfile): ReadonlyArray<string> =>
-  (spec.TaskTemplate.Placement?.Constraints ?? []).filter((text) =>
-    /^\s*(node\.hostname|\w+\.labels)\S*\s*==/i.test(text),
-  )

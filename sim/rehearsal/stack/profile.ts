@@ -7,7 +7,7 @@ import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { isOnManagers } from "../shape.ts"
 import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
 import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, lacksHealthcheck, runsServer } from "./known-images.ts"
-import { isOneShot, isOneShotCommand, isSingleton } from "./roles.ts"
+import { isClusterMember, isOneShot, isOneShotCommand, isSingleton } from "./roles.ts"
 import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is said or guessed of its programs. */
@@ -103,6 +103,7 @@ export function profilesOf(
       stateful.includes(name) ||
       mounts.length > 0 ||
       folders.length > 0 ||
+      isClusterMember(name, container) ||
       (known.state ?? "none") !== "none" ||
       (replicasOf(spec) <= 1 && known.state === undefined && isSingleton(name, container))
     return {
@@ -136,5 +137,11 @@ export function profilesOf(
 /** Whether there may be no place for one task more. */
 export const needsRoom = ({ spec, hasHostPort, hasReservations }: ServiceProfile): boolean =>
   hasHostPort || hasReservations || Boolean(spec.TaskTemplate.Placement?.MaxReplicas)
+
+/** Its constraints that may leave it one node. */
+export const bindingOf = ({ spec }: ServiceProfile): ReadonlyArray<string> =>
+  (spec.TaskTemplate.Placement?.Constraints ?? []).filter((text) =>
+    /^\s*(node\.hostname|\w+\.labels)\S*\s*==/i.test(text),
+  )
 
 export const startsFirst = ({ spec }: ServiceProfile): boolean => spec.UpdateConfig?.Order === "start-first"

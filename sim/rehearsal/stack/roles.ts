@@ -27,21 +27,42 @@ export const takesNoRequests = (name: string, container: ContainerSpec): boolean
   isOneShot(name, container) || background.test(namesOf(name, container))
 
 const jvm = anyOf(
-  "cassandra|kafka|zookeeper|elasticsearch|opensearch|solr|jenkins|keycloak|tomcat|java|spring\\w*|jdk|jre",
+  "cassandra|kafka|zookeeper|elasticsearch|opensearch|logstash|solr|jenkins|keycloak|tomcat|java|spring\\w*|quarkus|jdk|jre|zipkin|eureka|spark|hadoop|hive|flink|trino|nifi|metabase|graylog|nexus3|activemq|wildfly",
 )
 
-/** A JVM that is told to stop ends with 143. */
-export const isJvm = (name: string, container: ContainerSpec): boolean =>
+/** Whether the file shows that it does not end with 0 when it is told to stop. */
+export const endsWithError = (name: string, container: ContainerSpec): boolean =>
+  isJvm(name, container) || isDeaf(commandOf(container))
+
+/** As the first process these have no handler, and are killed: a shell that runs a list or a loop, and programs that only wait. */
+const isDeaf = (command: string): boolean =>
+  !/\b(trap|exec|tini|dumb-init)\b/.test(command) && /(^|[\s;&])(tail -f|sleep inf\w*)\b|\bdone["'\s]*$/.test(command)
+
+/** It ends with 143. */
+const isJvm = (name: string, container: ContainerSpec): boolean =>
   (jvm.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
   /^(\S*\/)?java /.test(commandOf(container)) ||
   /\/actuator\//.test(container.Healthcheck?.Test?.join(" ") ?? "") ||
-  (container.Env ?? []).some((pair) => /^(SPRING_|JVM_|JAVA_(TOOL_)?OPT)|=jdbc:/.test(pair))
+  (container.Env ?? []).some((pair) =>
+    /^(SPRING|QUARKUS_|JVM_|\w*JAVA_(TOOL_)?OPT|LOGGING_LEVEL_(ORG|COM)_)|=jdbc:/.test(pair),
+  )
 
 /** PHP behind a web server connects anew for each request: it has nothing that it could end without. */
 export const isPhpServer = (name: string, container: ContainerSpec): boolean =>
   commandOf(container) === "" &&
   !takesNoRequests(name, container) &&
-  /php|fpm|prestashop|wordpress|drupal|joomla/.test(`${name} ${container.Image}`)
+  (/php|fpm|laravel|symfony|prestashop|wordpress|drupal|joomla/.test(`${name} ${container.Image}`) ||
+    (container.Mounts ?? []).some(({ Target = "" }) => Target.startsWith("/var/www")) ||
+    (container.Env ?? []).some((pair) => /^(PHP_|APACHE_|DB_CONNECTION=(mysql|pgsql)$)/.test(pair)))
+
+const member = anyOf(
+  "etcd|consul|raft|galera|patroni|repmgr|xtradb|sentinel|zookeeper|hazelcast|emqx|datanode|seaweedfs",
+)
+
+/** Each task has an identity, which its successor takes over: the two must not meet. */
+export const isClusterMember = (name: string, container: ContainerSpec): boolean =>
+  (member.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
+  (container.Env ?? []).some((pair) => /^\w*(NODE|BROKER|SERVER|MEMBER|MY)_?(ID|NAME)=.*\.Task\.Slot/.test(pair))
 
 /** A second one would do the work twice, or know half of what the first knows. */
 export const isSingleton = (name: string, container: ContainerSpec): boolean => singleton.test(namesOf(name, container))

@@ -14,6 +14,8 @@ export interface WritableMount {
   readonly isPerReplica: boolean
   /** False: its path says that it has settings, logs or a cache. That is enough to raise no alarm, and too little to propose a second writer. */
   readonly isData: boolean
+  /** A folder that other hosts hardly share. */
+  readonly isOfOneHost: boolean
 }
 
 const system = /\.sock(et)?$|^\/(proc|sys|dev|(var\/)?run)(\/|$)|^\/etc\/(localtime|timezone|hostname|machine-id)$/
@@ -31,7 +33,16 @@ export const writableMounts = (spec: ContainerSpec, namespace: string): Readonly
       Type !== "bind" && /(^|[_-])cache([_-]|$)/.test(descope(namespace, Source)) && knownOf(spec).data === undefined
     const isData =
       kind !== "anonymous" && !isCache && !expendable.test(Target) && !(Type === "bind" && settings.test(Target))
-    return [{ source: descope(namespace, Source), target: Target, kind, isPerReplica: Source.includes("{{"), isData }]
+    return [
+      {
+        source: descope(namespace, Source),
+        target: Target,
+        kind,
+        isPerReplica: Source.includes("{{"),
+        isData,
+        isOfOneHost: isOfOneHost(mount),
+      },
+    ]
   })
 
 /** Read-only ones too. */
@@ -78,10 +89,16 @@ export function boundData(spec: ContainerSpec): string | undefined {
   const { data, state } = knownOf(spec)
   const isData = (target: string): boolean =>
     data === undefined ? state === "own" && /^\/(data|bitnami\/.*)$/.test(target) : target === data
-  const mount = spec.Mounts?.find(({ Type, Target = "" }) => Type === "bind" && isData(Target.replace(/\/$/, "")))
-  const mayBeShared = /^\/(mnt|media|net|unset)\/|nfs|nas|gluster|gfs|ceph|efs|share|cluster/i
-  return mayBeShared.test(mount?.Source ?? "") ? undefined : mount?.Source
+  const mount = spec.Mounts?.find((one) => kindOf(one) === "folder" && isData((one.Target ?? "").replace(/\/$/, "")))
+  return mount && isOfOneHost(mount) ? mount.Source : undefined
 }
+
+const mayBeShared = /^\/(mnt|media|net|unset)\/|nfs|nas|gluster|gfs|ceph|efs|share|cluster|swarm/i
+
+/** A folder whose path does not suggest that hosts share it. */
+const isOfOneHost = (mount: Mount): boolean =>
+  kindOf(mount) === "folder" &&
+  !mayBeShared.test(mount.VolumeOptions?.DriverConfig?.Options?.device ?? mount.Source ?? "")
 
 /** The first of an image's data folders, if nothing is mounted at, above or in any of them, nor where the server is told to write. */
 export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {

@@ -127,6 +127,39 @@ describe("advice", () => {
     expect(await mended("x-rehearsal: { stateless: [app] }")).toContain("replicas: 2")
   })
 
+  it("replaces no task by itself that may then find another host's folder", async () => {
+    const caveatWith = async (folder: string) => {
+      const keys = `image: a/b, ports: [80], volumes: ["${folder}:/data"], deploy: { restart_policy: { condition: on-failure } }`
+      const { findings } = await diagnose(optionsOf(app(keys)))
+      return findings.filter(({ id }) => id === "ends-with-reboot").map(({ proposal }) => proposal?.caveat)
+    }
+    expect(await caveatWith("/srv/a")).toEqual([expect.stringContaining("only if all nodes share folder /srv/a")])
+    expect(await caveatWith("/mnt/nfs/a")).toEqual([undefined])
+  })
+
+  it.each([
+    ["", ["a b c", "a b c"]],
+    [on("node.hostname == elm"), []],
+  ])("binds services that share volumes to one node, unless one has its own place { %s }", async (keys, bound) => {
+    const text = `services:
+  a: { image: a/a, volumes: ["one:/x"] }
+  b: { image: a/b, volumes: ["one:/x:ro", "two:/y"] }
+  c: { image: a/c, volumes: ["two:/y:ro"], ${keys} }
+volumes: { one: {}, two: {} }`
+    const { findings } = await diagnose(optionsOf(text))
+    const proposals = findings.flatMap(({ id, proposal }) => (id === "loses-volume" && proposal) || [])
+    expect(proposals.map(({ edits }) => edits.map(({ path }) => path[1]).join(" "))).toEqual(bound)
+    expect(proposals.filter(({ nodeLabel }) => nodeLabel?.label !== "a-data")).toEqual([])
+  })
+
+  it("binds a database to its node when its volume is a folder of the host", async () => {
+    const text = `services: { app: { image: mariadb, volumes: ["db:/var/lib/mysql"] } }
+volumes: { db: { driver_opts: { type: none, o: bind, device: /srv/db } } }`
+    expect((await diagnose(optionsOf(text))).findings).toContainEqual(
+      expect.objectContaining({ id: "loses-volume", facts: "db" }),
+    )
+  })
+
   it("names the node of the real swarm that has the data, and replaces no task before it is labelled", async () => {
     const text = app('image: "postgres:16", ports: ["5432:5432"], volumes: ["data:/var/lib/postgresql/data"]')
     const nodes = ["ash", "elm", "oak"].map((name) => ({ name, role: "manager" as const }))
@@ -190,12 +223,12 @@ describe("whether an image has a health check", () => {
   })
 })
 
-it("a reboot completes the task of a global service too, and hardly that of a JVM", async () => {
+it("a reboot completes the task of a global service too, and hardly that of a JVM or of a loop in a shell", async () => {
   const deploy = "deploy: { mode: global, restart_policy: { condition: on-failure } }"
-  const text = `services: { web: { image: nginx, ${deploy} }, api: { image: a/b, command: java -jar a.jar, ${deploy} } }`
+  const text = `services: { web: { image: nginx, ${deploy} }, api: { image: a/b, command: java -jar a.jar, ${deploy} }, loop: { image: a/c, command: sh -c 'while :; do /run; done', ${deploy} } }`
   const { findings } = await diagnose(optionsOf(text))
   const told = findings.filter(({ id }) => id === "ends-with-reboot").map((one) => `${one.service} ${one.level}`)
-  expect(told.sort()).toEqual(["api note", "web problem"])
+  expect(told.sort()).toEqual(["api note", "loop note", "web problem"])
 })
 
 it("a program is taken to end without its database, and may end without another program", async () => {

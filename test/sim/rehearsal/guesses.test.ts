@@ -19,6 +19,8 @@ it.each([
   ["api", "image: a/b, ports: [80]", "replicated unknown"],
   ["scheduler", "image: a/b, ports: [80]", "replicated stateful"],
   ["traces", "image: jaegertracing/all-in-one, ports: [80]", "replicated stateful"],
+  ["discovery", "image: a/etcd-swarm, deploy: { replicas: 3 }", "replicated stateful"],
+  ["queue", 'image: a/b, environment: ["NODE_ID={{.Task.Slot}}"], deploy: { replicas: 3 }', "replicated stateful"],
   ["buckets", "image: minio/mc", "job unknown"],
   [
     "api",
