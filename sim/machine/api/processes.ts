@@ -19,7 +19,7 @@ export const processRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyAr
     Effect.gen(function* () {
       const container = yield* findContainer(engine, call.param("name"))
       if (!isUp(container.State)) return yield* Effect.fail(apiError(409, `container ${container.Id} is not running`))
-      return json(processesOf(engine, container))
+      return json(chosen(processesOf(engine, container), call.query("ps_args") ?? ""))
     }),
   ),
   route("GET", "/containers/:name/stats", (call) => stats(gateway, engine, call)),
@@ -27,7 +27,33 @@ export const processRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyAr
 
 const columns = ["UID", "PID", "PPID", "C", "STIME", "TTY", "TIME", "CMD"]
 
-function processesOf(engine: LocalEngine, container: SimulatedContainer): object {
+interface ProcessTable {
+  readonly Titles: ReadonlyArray<string>
+  readonly Processes: ReadonlyArray<ReadonlyArray<string>>
+}
+
+/** The column behind a name of `ps -o`, and its title. */
+const formats: ReadonlyMap<string, readonly [column: string, title: string]> = new Map([
+  ...columns.map((name) => [name.toLowerCase(), [name, name]] as const),
+  ...["args", "command", "comm"].map((name) => [name, ["CMD", "COMMAND"]] as const),
+  ["user", ["UID", "USER"]],
+])
+
+/** The columns that `ps -o` names. Other arguments change nothing. */
+function chosen(table: ProcessTable, args: string): ProcessTable {
+  const names = /(?:^|\s)-?[a-zA-Z]*o\s*(\S+)/.exec(args)?.[1]?.split(",")
+  if (names === undefined) return table
+  const cell = (row: ReadonlyArray<string>, name: string): string => {
+    const text = row[columns.indexOf(formats.get(name)?.[0] ?? "")] ?? "-"
+    return name === "comm" ? text.replace(/:? .*/s, "").replace(/.*\//, "") : text
+  }
+  return {
+    Titles: names.map((name) => formats.get(name)?.[1] ?? name.toUpperCase()),
+    Processes: table.Processes.map((row) => names.map((name) => cell(row, name))),
+  }
+}
+
+function processesOf(engine: LocalEngine, container: SimulatedContainer): ProcessTable {
   const { Pid, StartedAt } = container.State
   const two = (value: number): string => String(Math.floor(value)).padStart(2, "0")
   const row = (user: string, pid: number, parent: number, started: Instant, cpu_ms: number, command: string) => [

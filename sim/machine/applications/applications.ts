@@ -1,5 +1,7 @@
-import { repositoryOf } from "../engine/image-name.ts"
+import { originOf } from "../images/table.ts"
 import type { Application, StreamServer } from "./application.ts"
+import { elasticsearch } from "./elasticsearch.ts"
+import { memcachedServer } from "./memcached.ts"
 import { mongo } from "./mongo/shell.ts"
 import { mongoServer } from "./mongo/wire.ts"
 import { mysqlServer } from "./mysql-wire.ts"
@@ -20,6 +22,9 @@ const applications: ReadonlyMap<string, Application> = new Map<string, Applicati
   ["mariadb", sqlServer("mysql")],
   ["mongo", mongo],
   ["registry", registry],
+  ...["elasticsearch", "docker.elastic.co/elasticsearch/elasticsearch", "opensearchproject/opensearch"].map(
+    (name) => [name, elasticsearch] as const,
+  ),
   ["dockersamples/examplevotingapp_vote", vote],
   ["dockersamples/examplevotingapp_result", result],
   ["dockersamples/examplevotingapp_worker", worker],
@@ -31,13 +36,13 @@ const streamServers: ReadonlyMap<string, StreamServer> = new Map([
     .map((name) => [name, redisServer] as const),
   ["postgres", postgresServer],
   ["mongo", mongoServer],
+  ["memcached", memcachedServer],
   ["mysql", mysqlServer],
   ["mariadb", mysqlServer],
 ])
 
 /** The protocol of an image's application, if that is not HTTP. */
-export const streamServerOf = (reference: string): StreamServer | undefined =>
-  streamServers.get(repositoryOf(reference))
+export const streamServerOf = (reference: string): StreamServer | undefined => streamServers.get(originOf(reference))
 
 /** The application behind the image of a registry, if it is simulated. */
-export const applicationOf = (reference: string): Application | undefined => applications.get(repositoryOf(reference))
+export const applicationOf = (reference: string): Application | undefined => applications.get(originOf(reference))

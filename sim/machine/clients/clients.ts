@@ -3,7 +3,7 @@ import { tool } from "../tools/tool.ts"
 import { curl, wget } from "./http.ts"
 import { mongosh } from "./mongosh.ts"
 import { mysql } from "./mysql.ts"
-import { getent, nc, netstat, nslookup, ping } from "./probes.ts"
+import { dig, getent, nc, netstat, nslookup, ping, telnet } from "./probes.ts"
 import { pgIsReady, psql } from "./psql.ts"
 import { redisCli } from "./redis-cli.ts"
 
@@ -30,6 +30,8 @@ const byNames: Readonly<Record<string, Program>> = {
   "netstat ss": tool(netstat),
   "nc netcat": netcat,
   nslookup: networked(tool(nslookup)),
+  "dig host": networked(tool(dig, "tp")),
+  telnet: networked(tool(telnet)),
   ping: networked(tool(ping, "cWwisItpM")),
   wget: networked(tool(wget, valued("OTtoPUY", "output-document timeout tries header post-data user-agent"))),
   curl: networked(tool(curl, valued("oHdXmuAbceFTwxKECDrUQtyYz", curlWords))),

@@ -169,7 +169,18 @@ export function* curl(process: Process, line: CommandLine): Run<number> {
       yield* save(process, name, request.method === "HEAD" ? head : head + response.body)
     }
     const format = (optionOf(line, "w", "write-out") ?? "").replaceAll("\\n", "\n")
-    yield* process.write(format.replace(/%\{(?:http|response)_code\}/g, String(response?.status ?? "000")))
+    const status = String(response?.status ?? "000")
+    const variables: ReadonlyMap<string, string> = new Map(
+      Object.entries({
+        http_code: status,
+        response_code: status,
+        content_type: headerOf(response?.headers, "content-type") ?? "",
+        redirect_url: headerOf(response?.headers, "location") ?? "",
+        size_download: String(response?.body.length ?? 0),
+        time_total: "0.001000",
+      }),
+    )
+    yield* process.write(format.replace(/%\{(\w+)\}/g, (whole, name) => variables.get(name) ?? whole))
     return exitCode
   }
 }

@@ -19,6 +19,34 @@ export function* nslookup(process: Process, { operands: [name = ""] }: CommandLi
   return addresses ? 0 : 1
 }
 
+/** `dig` and `host`, for IPv4 addresses. */
+export function* dig(process: Process, { operands }: CommandLine): Run<number> {
+  const name = operands.find((word) => !/^([+@]|(A|IN)$)/.test(word)) ?? ""
+  const addresses = process.kernel.network?.resolve(name) ?? []
+  const lines = (start: string): string => addresses.map((address) => `${start}${address}\n`).join("")
+  if (process.name === "host") {
+    yield* process.write(lines(`${name} has address `) || `Host ${name} not found: 3(NXDOMAIN)\n`)
+    return addresses.length > 0 ? 0 : 1
+  }
+  const answer = addresses.length > 0 ? `;; ANSWER SECTION:\n${lines(`${name}.\t\t\t600\tIN\tA\t`)}\n` : ""
+  const head = `;; ->>HEADER<<- opcode: QUERY, status: ${answer ? "NOERROR" : "NXDOMAIN"}\n\n;; QUESTION SECTION:\n;${name}.\t\t\t\tIN\tA\n\n`
+  yield* process.write(
+    operands.includes("+short") ? lines("") : `${head}${answer};; SERVER: 127.0.0.11#53(127.0.0.11) (UDP)\n`,
+  )
+  return 0
+}
+
+export function* telnet(process: Process, line: CommandLine): Run<number> {
+  const [host = "", port = "23"] = line.operands
+  const connection = yield* connectTo(process, host, Number(port))
+  if (connection.address === undefined) return yield* fail(process, `telnet: bad address '${host}'`)
+  if (connection.error)
+    return yield* fail(process, `telnet: can't connect to remote host (${connection.address}): ${connection.error}`)
+  yield* process.write(`Connected to ${host}\n`)
+  yield* converse(process, openStream(connection), line, [])
+  return yield* fail(process, "Connection closed by foreign host")
+}
+
 export function* getent(process: Process, { operands: [database = "", key] }: CommandLine): Run<number> {
   const isHosts = /^a?hosts/.test(database)
   if (isHosts && process.kernel.network === undefined) return 0

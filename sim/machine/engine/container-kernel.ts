@@ -6,7 +6,7 @@ import type { Disks } from "../files/disks.ts"
 import { type Entry, file, folder, partsOf, pathsTo } from "../files/entry.ts"
 import { SystemError } from "../files/error.ts"
 import { type Mount as FileMount, FileSystem, type User } from "../files/file-system.ts"
-import { FileTree } from "../files/file-tree.ts"
+import { defaultLimits, FileTree } from "../files/file-tree.ts"
 import type { Quota } from "../files/quota.ts"
 import { contentsOf } from "../images/contents.ts"
 import type { Console } from "../kernel/console.ts"
@@ -65,7 +65,8 @@ export function bootKernel(
     cpus: limits.NanoCPUs ? limits.NanoCPUs / 1e9 : machine.cpus,
     pids: Math.min(limits.Pids || processes_max, processes_max),
     program: (name) =>
-      name === container.Defaults?.Cmd?.[0] && /^(nginx|httpd-)/.test(name) && isStandIn(container)
+      (name === container.Defaults?.Cmd?.[0] && /^(nginx|httpd-)/.test(name) && isStandIn(container)) ||
+      (name === "hello" && container.Base !== undefined && !baseOf(container).startsWith("hello-world"))
         ? other
         : (knownProgram(name) ?? other),
     // In an image that nobody knows, whatever is called is there.
@@ -153,7 +154,8 @@ function mounted(mount: Mount, container: SimulatedContainer, volumes: Array<str
     const { Mode = 0o1777, SizeBytes } = mount.TmpfsOptions ?? {}
     const size = SizeBytes ? [`size=${Math.ceil(SizeBytes / 1_024)}k`] : []
     const tmpfs = ["nosuid", "nodev", "noexec", "relatime", ...size].join(",")
-    return { path, tree: new FileTree(folder({ mode: Mode })), readOnly, tmpfs }
+    const limits = { ...defaultLimits, bytes: Math.min(defaultLimits.bytes, SizeBytes || defaultLimits.bytes) }
+    return { path, tree: new FileTree(folder({ mode: Mode }), limits), readOnly, tmpfs }
   }
   if (mount.Type === "bind") {
     const text = `/${partsOf(mount.Source ?? "").join("/")}`
@@ -258,7 +260,7 @@ export interface ProcessRequest {
 export function startProcess(kernel: Kernel, container: SimulatedContainer, request: ProcessRequest): Process | string {
   const { Defaults = {} } = container
   const spec = container.Request.spec.ContainerSpec ?? {}
-  const name = request.user || spec.User || Defaults.User || ""
+  const name = request.user || spec.User || Defaults.User || contentsOf(baseOf(container)).user || ""
   const wrong = userRefusal(container, kernel.files, name)
   if (wrong !== undefined) return wrong
   const root = { uid: 0, gid: 0, home: "/root" }

@@ -26,6 +26,7 @@ import { connect } from "./endpoints.ts"
 import type { SimulatedImage } from "./image.ts"
 import { familiarName } from "./image-name.ts"
 import type { ImageStore } from "./image-store.ts"
+import { bindMountError } from "./mount-error.ts"
 import { type LocalVolume, mountError, volumeOf } from "./mounts.ts"
 import { type LocalNetwork, networkError } from "./networks.ts"
 import type { Outbox } from "./outbox.ts"
@@ -129,6 +130,7 @@ export class ContainerLifecycle {
     this.#engine.outbox.emitNetworkMessages(now, ready, "connect")
     const pid =
       startError(container.Request.spec.ContainerSpec ?? {}, hostnameOf(container)) ??
+      (container.Settings && bindMountError(container, this.#engine.disks)) ??
       this.#engine.runtime.start(now, ready)
     if (typeof pid === "string") {
       const cannot =

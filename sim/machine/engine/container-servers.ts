@@ -2,6 +2,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 import { type AppHost, type Application, type StreamServer, text } from "../applications/application.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
+import { contentsOf } from "../images/contents.ts"
 import { isLoopback, Socket } from "../kernel/socket.ts"
 import { applicationOf, streamServerOf } from "../tools/programs.ts"
 import { baseOf, envOf, hostnameOf, type SimulatedContainer } from "./container.ts"
@@ -10,6 +11,7 @@ import type { ContainerRuntime } from "./container-runtime.ts"
 import type { Containers } from "./containers.ts"
 import type { ImageStore } from "./image-store.ts"
 import { listenerAt, localSandbox, publisherOf } from "./local-sandbox.ts"
+import { pairOf } from "./options.ts"
 import type { NetworkSandbox, Server } from "./sandbox.ts"
 
 interface EngineParts {
@@ -154,7 +156,7 @@ export class ContainerServers {
     return {
       now: clock(),
       hostname: hostnameOf(container),
-      env: envOf(container),
+      env: new Map([...contentsOf(baseOf(container)).env.map(pairOf), ...envOf(container)]),
       files: files(container),
       network: this.sandbox(container),
     }

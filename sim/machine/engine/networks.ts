@@ -168,7 +168,7 @@ export function newAddress(
   random: Random,
   wanted?: string,
 ): EndpointAddress | undefined {
-  const { Subnet = "", Gateway = "", IPRange = Subnet } = network.IPAM.Config?.[0] ?? {}
+  const { Subnet = "", Gateway: given, IPRange = Subnet } = network.IPAM.Config?.[0] ?? {}
   const named = { Network: network.Name, NetworkID: network.Id, EndpointID: newHexId(random) }
   if (Subnet === "") return { ...named, Gateway: "", IPAddress: "", IPPrefixLen: 0, MacAddress: "" }
   const [base = ""] = IPRange.split("/")
@@ -176,6 +176,7 @@ export function newAddress(
   const first = base.split(".").reduce((sum, part) => sum * 256 + Number(part), 0)
   const text = (address: number): string =>
     [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join(".")
+  const Gateway = given || text(first + 1)
   const last = 2 ** (32 - Number(IPRange.split("/")[1])) - 1
   for (let at = 1; at < Math.min(last, addresses_max); at++) {
     const IPAddress = wanted || text(first + at)

@@ -1,8 +1,8 @@
 import type { Millis } from "../../../core/instant.ts"
 import { contentsOf } from "../images/contents.ts"
+import { originOf } from "../images/table.ts"
 import { durationOf } from "../tools/duration.ts"
 import { baseOf, type SimulatedContainer, wordsOf } from "./container.ts"
-import { repositoryOf } from "./image-name.ts"
 
 /** Something that a container writes. Bytes as latin1. */
 export interface Print {
@@ -98,9 +98,23 @@ const passwords: Readonly<Record<string, readonly [wanted: RegExp, text: string]
 /** Whether a well-known server that somebody starts by hand gives up for what it was not told. */
 function misconfiguration(container: SimulatedContainer): Refusal | undefined {
   const env = [...(container.Defaults?.Env ?? []), ...(container.Request.spec.ContainerSpec?.Env ?? [])]
-  const repository = repositoryOf(baseOf(container))
+  const repository = originOf(baseOf(container))
   const [wanted, text] = passwords[repository] ?? []
   if (wanted && text && !env.some((pair) => wanted.test(pair))) return { exitCode: 1, text }
+  const has = (pattern: RegExp): boolean => env.some((pair) => pattern.test(pair))
+  if (repository === "mysql" && has(/^MYSQL_USER=root$/))
+    return {
+      exitCode: 1,
+      text: '[ERROR] [Entrypoint]: MYSQL_USER="root", MYSQL_USER and MYSQL_PASSWORD are for configuring a regular user and cannot be used for the root user',
+    }
+  if (
+    repository === "mongo" &&
+    has(/^MONGO_INITDB_ROOT_USERNAME(_FILE)?=./) !== has(/^MONGO_INITDB_ROOT_PASSWORD(_FILE)?=./)
+  )
+    return {
+      exitCode: 1,
+      text: "error: missing 'MONGO_INITDB_ROOT_USERNAME' or 'MONGO_INITDB_ROOT_PASSWORD'\n       both must be specified for a user to be created",
+    }
   if (repository !== "registry" || !env.includes("REGISTRY_AUTH=htpasswd")) return undefined
   const missing = ["realm", "path"].find(
     (key) => !env.some((pair) => pair.startsWith(`REGISTRY_AUTH_HTPASSWD_${key.toUpperCase()}=`)),

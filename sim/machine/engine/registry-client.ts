@@ -1,4 +1,6 @@
+import { editDistance } from "../../../core/edit-distance.ts"
 import type { AppRequest, AppResponse } from "../applications/request.ts"
+import { official } from "../images/official.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
 import { manifestOf, type manifestType, type SimulatedImage, sha256 } from "./image.ts"
 import { familiarName } from "./image-name.ts"
@@ -179,6 +181,14 @@ const wellKnown: ReadonlyMap<string, RegExp> = new Map([
   ["postgres", tags("[89]|1\\d")],
 ])
 
-/** Whether a registry has a tag. Unknown repositories have every tag except those starting with "nosuch". */
+const isMisspeltWord = (word: string): boolean =>
+  !/\d|^(alpine|bookworm|bullseye|latest)$/.test(word) &&
+  ["alpine", "bookworm", "bullseye", "latest"].some(
+    (known) => editDistance(word, known) <= 1 || [...word].sort().join() === [...known].sort().join(),
+  )
+
+/** Whether a registry has a tag. Other repositories have every tag except misspelt ones and those starting with "nosuch". */
 const hasSuchTag = (repository: string, tag: string): boolean =>
-  !/^no-?such/i.test(tag) && (wellKnown.get(repository)?.test(tag) ?? true)
+  !/^no-?such/i.test(tag) &&
+  !(official.has(repository) && tag.split("-").some(isMisspeltWord)) &&
+  (wellKnown.get(repository)?.test(tag) ?? true)

@@ -8,7 +8,7 @@ import { type Distribution, distributionOfTag, distributions } from "./distribut
 import { type ImageRow, imageTable } from "./table.ts"
 
 /** What a container finds in the image of a registry. */
-export interface ImageContents extends Pick<ImageRow, "command" | "entrypoint"> {
+export interface ImageContents extends Pick<ImageRow, "command" | "entrypoint" | "user"> {
   readonly files: Folder
   /** "NAME=value", beneath those of its settings. */
   readonly env: ReadonlyArray<string>
@@ -31,7 +31,8 @@ export function contentsOf(reference: string): ImageContents {
 }
 
 /** Tools whose absence people stumble over: where the distribution is known, so is whether they are there. */
-const oftenMissing = /(^|\/)(apk|apt|apt-get|yum|bash|curl|wget|ping|nc|ps|sudo|useradd|groupadd|vim|nano)$/
+const oftenMissing =
+  /(^|\/)(apk|apt|apt-get|yum|bash|curl|wget|ping|nc|ps|sudo|useradd|groupadd|vim|nano|git|gcc|g\+\+|make|jq|dig)$/
 const buildTools = "curl wget git gcc g++ make ssh unzip openssl ps top free kill pgrep pkill"
 
 const wordsOf = (list = ""): ReadonlyArray<string> => list.split(" ").filter(Boolean)
@@ -51,7 +52,10 @@ function makeContents(reference: string): ImageContents {
   const [since = 0, dropped] = listed.dropped ?? []
   const isKept = (name: string): boolean => Number.parseInt(version, 10) < since || !dropped?.test(name)
   const row = { ...variant, programs: wordsOf(variant.programs).filter(isKept).join(" ") }
-  const release = releaseOf(distribution, repository === row.distribution ? tag : tag.replace(/^[\d.]+/, ""))
+  const isOld =
+    distribution === distributions.debian && version.localeCompare(row.bookwormSince ?? "", "en", { numeric: true }) < 0
+  const named = repository === row.distribution ? tag : tag.replace(/^[\d.]+/, "")
+  const release = releaseOf(distribution, isOld && !distributionOfTag(tag) ? "bullseye" : named)
   const hasOwnUser = repository === "ubuntu" && release.version >= "23"
   const users = hasOwnUser ? "ubuntu:1000:1000:/home/ubuntu:/bin/bash" : row.users
   const files = merge([
@@ -63,6 +67,7 @@ function makeContents(reference: string): ImageContents {
   return {
     ...(row.command && { command: row.command }),
     ...(row.entrypoint && { entrypoint: row.entrypoint }),
+    ...(row.user && { user: row.user }),
     files,
     env: [...wordsOf(row.env), ...(row.version ? [`${row.version[1]}=${version}`] : [])],
     mayHaveUsers: (isLoose) => (isLoose ? repository !== row.distribution : !imageTable.has(repository)),
@@ -81,7 +86,7 @@ const isProgram = (entry: Entry | undefined): boolean => entry?.type === "file" 
 
 /** The version that a tag begins with, in as many parts as the usual one has. */
 function versionOf(tag: string, usual: string, others: ReadonlyArray<string> = []): string {
-  const [given] = /^\d+(\.\d+)*/.exec(tag) ?? []
+  const [given] = /^\d+(\.\d+)*/.exec(tag.replace(/^(.*-)?pg(?=\d)/, "")) ?? []
   const known = [usual, ...others].find((one) => given === undefined || one.startsWith(`${given}.`))
   if (known !== undefined || given === undefined) return known ?? usual
   return usual
@@ -139,6 +144,7 @@ function* accountFiles(distribution: Distribution, users = ""): Files {
 }
 
 function* ownFiles({ programs }: Distribution, row: ImageRow, hasBuildTools: boolean): Files {
+  yield ["/.dockerenv", file("", { mode: 0o755 })]
   for (const [path, names] of Object.entries(programs))
     for (const name of wordsOf(names)) yield [`${path}/${name}`, program]
   for (const name of hasBuildTools ? wordsOf(buildTools) : []) yield [`/usr/bin/${name}`, program]

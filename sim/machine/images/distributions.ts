@@ -16,8 +16,9 @@ export interface Distribution {
   readonly groups: string
 }
 
-const busybox = `${applets.join(" ")} arch netstat nsenter ifconfig clear`
-const gnu = `${coreutils} arch dash nsenter clear usermod groupmod chpasswd perl`
+const common = "shuf nice ionice run-parts mkfifo flock getopt logger comm"
+const busybox = `${applets.join(" ")} ${common} arch netstat nsenter ifconfig clear dos2unix unix2dos usleep watch crond crontab bc dc xxd cal sysctl unzip vi traceroute`
+const gnu = `${coreutils} ${common} stdbuf join arch dash nsenter clear usermod groupmod chpasswd perl`
 
 const debian: Distribution = {
   id: "debian",
@@ -51,7 +52,7 @@ export const distributions = {
     name: "",
     releases: {},
     shell: "/bin/sh",
-    programs: { "/bin": busybox, "/usr/bin": "env" },
+    programs: { "/bin": `${busybox} telnet`, "/usr/bin": "env" },
     users: "daemon:1:1:/usr/sbin bin:2 sys:3 sync:4:100 mail:8 www-data:33:33:/var/www operator:37 nobody:65534",
     groups: "adm:4 tty:5 disk:6 wheel:10 staff:50 users:100",
   },
@@ -85,6 +86,7 @@ export const distributions = {
   almalinux: redHat("almalinux", "AlmaLinux", "9"),
   oraclelinux: redHat("ol", "Oracle Linux Server", "9"),
   amazonlinux: redHat("amzn", "Amazon Linux", "2023"),
+  distroless: { ...debian, programs: {}, users: "nonroot:65532:65532:/home/nonroot nobody:65534" },
   /** Of an image that is not in the table: all that a script may look for is there. */
   unknown: { ...debian, programs: { ...debian.programs, "/bin": `${busybox} ${gnu} curl pg_isready envsubst apk` } },
 } as const satisfies Readonly<Record<string, Distribution>>
@@ -95,5 +97,6 @@ export function distributionOfTag(tag: string): Distribution | undefined {
   const { alpine, ubuntu } = distributions
   const all: ReadonlyArray<Distribution> = [debian, ubuntu]
   if (tag.includes("alpine")) return alpine
+  if (words[0] === "debug") return { ...distributions.distroless, programs: distributions.busybox.programs }
   return all.find(({ id, releases }) => words.some((word) => word === id || Object.hasOwn(releases, word)))
 }

@@ -24,10 +24,22 @@ exec "$@"
 export const nginxFiles: Readonly<Record<string, string>> = {
   "/docker-entrypoint.sh": entrypoint,
   "/docker-entrypoint.d/README": "Executable *.sh files in this folder run before nginx starts.\n",
+  "/var/cache/nginx/.keep": "",
   "/etc/nginx/mime.types": "types {\n}\n",
   "/etc/nginx/fastcgi_params": "",
   "/etc/nginx/uwsgi_params": "",
   "/etc/nginx/scgi_params": "",
+}
+
+/** The same for a server that is not root, and so has another port. */
+export const unprivilegedNginxFiles: Readonly<Record<string, string>> = {
+  ...nginxFiles,
+  "/etc/nginx/nginx.conf":
+    "events {}\nhttp {\n    client_body_temp_path /tmp/client_temp;\n    include /etc/nginx/conf.d/*.conf;\n}\n",
+  "/etc/nginx/conf.d/default.conf":
+    "server {\n    listen 8080;\n    location / {\n        root /usr/share/nginx/html;\n        index index.html;\n    }\n}\n",
+  "/usr/share/nginx/html/index.html": "<h1>Welcome to nginx!</h1>\n",
+  "/var/log/nginx/access.log": "",
 }
 
 /** What the package of a distribution brings. */

@@ -1,5 +1,6 @@
+import { repositoryOf } from "../engine/image-name.ts"
 import type { distributions } from "./distributions.ts"
-import { nginxFiles } from "./nginx-files.ts"
+import { nginxFiles, unprivilegedNginxFiles } from "./nginx-files.ts"
 
 /** What is in the images of a repository beside their distribution. Lists are words, separated by blanks. */
 export interface ImageRow {
@@ -30,6 +31,12 @@ export interface ImageRow {
   readonly command?: ReadonlyArray<string>
   /** What stands before a container's command, where its settings have no entrypoint. */
   readonly entrypoint?: string
+  /** Who runs its programs, where its settings name nobody. */
+  readonly user?: string
+  /** The repository that it is built on, whose server it has. */
+  readonly origin?: string
+  /** Its tags before this version are built on a Debian before 12. */
+  readonly bookwormSince?: string
   /** What differs in its Alpine variants. */
   readonly alpine?: ImageRow
 }
@@ -57,13 +64,18 @@ const service = (users: string, programs: string, more: ImageRow = {}): ImageRow
 
 const shell = (distribution: keyof typeof distributions): ImageRow => ({ distribution, command: ["/bin/bash"] })
 
-const distroless = (major: number): ImageRow =>
-  service("nonroot:65532", "/nodejs/bin/node", { entrypoint: "/nodejs/bin/node", env: `NODE_VERSION=${major}.20.0` })
+const distroless = (major: number): ImageRow => ({
+  distribution: "distroless",
+  programs: "/nodejs/bin/node",
+  entrypoint: "/nodejs/bin/node",
+  env: `NODE_VERSION=${major}.20.0`,
+})
 
 const java = language("java javac jar keytool curl wget", "21.0.9", "JAVA_VERSION", { distribution: "ubuntu" })
-const php = language("php php-fpm apache2-foreground docker-php-ext-install curl", "8.4.15", "PHP_VERSION", {
+const php = language("php php-fpm apache2-foreground docker-php-ext-install curl gcc make", "8.4.15", "PHP_VERSION", {
   folders: "/var/www/html /usr/local/etc/php/conf.d /etc/apache2/sites-available",
   files: { "/usr/local/etc/php/php.ini-production": "", "/usr/local/etc/php/php.ini-development": "" },
+  bookwormSince: "8.1",
   env: "PHP_INI_DIR=/usr/local/etc/php",
   alpine: { users: "www-data:82" },
 })
@@ -76,6 +88,27 @@ const mysql: ImageRow = {
   folders: "/var/lib/mysql /var/run/mysqld /etc/mysql/conf.d /docker-entrypoint-initdb.d",
   files: entrypoint("mysqld"),
   command: ["mysqld"],
+}
+
+const nginx: ImageRow = {
+  version: ["1.29.3", "NGINX_VERSION"],
+  programs: "/usr/sbin/nginx /usr/sbin/nginx-debug /usr/bin/curl /usr/bin/envsubst openssl",
+  users: "nginx:101",
+  bookwormSince: "1.25",
+  files: nginxFiles,
+  command: ["nginx"],
+}
+
+const postgres: ImageRow = {
+  version: ["17.7", "PG_VERSION"],
+  programs: "postgres psql pg_isready pg_dump pg_dumpall pg_restore pg_ctl createdb dropdb createuser gosu /bin/bash",
+  bookwormSince: "12",
+  users: "postgres:999:999:/var/lib/postgresql:/bin/bash",
+  folders: "/var/lib/postgresql /var/lib/postgresql/data /var/run/postgresql",
+  files: entrypoint("postgres"),
+  command: ["postgres"],
+  env: "PGDATA=/var/lib/postgresql/data LANG=en_US.utf8",
+  alpine: { users: "postgres:70:70:/var/lib/postgresql:/bin/sh" },
 }
 
 /** By repository. An image that is not here has every tool and every user. No image's ID depends on this table. */
@@ -95,6 +128,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
 
     node: language("node nodejs npm npx yarn corepack", "22.21.1", "NODE_VERSION", {
       hasBuildTools: true,
+      bookwormSince: "18",
       releases: "14.21.3 16.20.2 18.20.8 20.19.6 24.11.1",
       lacks: "pip pip3",
       users: "node:1000:1000:/home/node:/bin/sh",
@@ -103,13 +137,15 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     }),
     python: language("python python3 pip pip3", "3.13.9", "PYTHON_VERSION", {
       hasBuildTools: true,
+      bookwormSince: "3.7",
       releases: "3.9.25 3.10.19 3.11.14 3.12.12",
       lacks: "node npm",
     }),
-    ruby: language("ruby gem bundle rake irb", "3.4.7", "RUBY_VERSION", { hasBuildTools: true }),
-    rust: language("cargo rustc rustup", "1.91.1", "RUST_VERSION", { hasBuildTools: true }),
+    ruby: language("ruby gem bundle rake irb", "3.4.7", "RUBY_VERSION", { hasBuildTools: true, bookwormSince: "3.1" }),
+    rust: language("cargo rustc rustup", "1.91.1", "RUST_VERSION", { hasBuildTools: true, bookwormSince: "1.70" }),
     golang: language("go gofmt", "1.25.4", "GOLANG_VERSION", {
       hasBuildTools: true,
+      bookwormSince: "1.19",
       folders: "/go/src /go/bin",
       env: "GOPATH=/go",
     }),
@@ -119,13 +155,15 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     maven: { ...java, programs: `${java.programs} mvn git` },
     gradle: service("gradle:1000:1000:/home/gradle", "gradle java", { folders: "/home/gradle" }),
 
-    nginx: {
-      version: ["1.29.3", "NGINX_VERSION"],
-      programs: "/usr/sbin/nginx /usr/sbin/nginx-debug /usr/bin/curl /usr/bin/envsubst openssl",
-      users: "nginx:101",
-      folders: "/var/cache/nginx",
-      files: nginxFiles,
-      command: ["nginx"],
+    nginx,
+    "nginxinc/nginx-unprivileged": {
+      ...nginx,
+      origin: "nginx",
+      user: "nginx",
+      folders: "/var/cache/nginx /etc/nginx/conf.d",
+      files: unprivilegedNginxFiles,
+      entrypoint: "/docker-entrypoint.sh",
+      command: ["/docker-entrypoint.sh", "nginx", "-g", "daemon off;"],
     },
     httpd: {
       version: ["2.4.65", "HTTPD_VERSION"],
@@ -138,21 +176,19 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     redis: {
       version: ["8.2.3", "REDIS_VERSION"],
       programs: "redis-server redis-cli redis-sentinel redis-benchmark gosu",
+      bookwormSince: "6",
       users: "redis:999",
       folders: "/data",
       files: entrypoint("redis-server"),
       alpine: { users: "redis:999:1000" },
     },
-    postgres: {
-      version: ["17.7", "PG_VERSION"],
-      programs: "postgres psql pg_isready pg_dump pg_restore pg_ctl createdb dropdb createuser gosu /bin/bash",
-      users: "postgres:999:999:/var/lib/postgresql:/bin/bash",
-      folders: "/var/lib/postgresql /var/lib/postgresql/data /var/run/postgresql",
-      files: entrypoint("postgres"),
-      command: ["postgres"],
-      env: "PGDATA=/var/lib/postgresql/data LANG=en_US.utf8",
-      alpine: { users: "postgres:70:70:/var/lib/postgresql:/bin/sh" },
-    },
+    postgres,
+    ...Object.fromEntries(
+      ["postgis/postgis", "pgvector/pgvector", "ankane/pgvector", "timescale/timescaledb"].map((name) => [
+        name,
+        { ...postgres, origin: "postgres", entrypoint: "docker-entrypoint.sh" },
+      ]),
+    ),
     mysql,
     mariadb: {
       ...mysql,
@@ -191,12 +227,21 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     ...Object.fromEntries(
       [18, 20, 22, 24].map((major) => [`gcr.io/distroless/nodejs${major}-debian12`, distroless(major)]),
     ),
+    ...Object.fromEntries(
+      ["static", "base", "cc"]
+        .flatMap((name) => ["", "-debian11", "-debian12", "-debian13"].map((release) => name + release))
+        .map((name) => [`gcr.io/distroless/${name}`, { distribution: "distroless" } as const]),
+    ),
     "curlimages/curl": {
+      user: "curl_user",
+      users: "curl_user:100:101:/home/curl_user",
+      folders: "/home/curl_user",
       distribution: "alpine",
       programs: "/usr/bin/curl",
       entrypoint: "/entrypoint.sh",
       files: {
-        "/entrypoint.sh": '#!/bin/sh\ncase "$1" in curl | sh | sleep | /*) ;; *) set -- curl "$@" ;; esac\nexec "$@"\n',
+        "/entrypoint.sh":
+          '#!/bin/sh\ncase "$1" in -*) set -- curl "$@" ;; esac\ncommand -v "$1" > /dev/null || set -- curl "$@"\nexec "$@"\n',
       },
     },
 
@@ -207,3 +252,9 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
     "justincormack/nsenter1": { distribution: "busybox", command: ["nsenter", "-t", "1", "-m", "-u", "sh"] },
   }),
 )
+
+/** The repository whose server an image has: its own, unless it is built on an official one. */
+export function originOf(reference: string): string {
+  const repository = repositoryOf(reference)
+  return imageTable.get(repository)?.origin ?? repository
+}

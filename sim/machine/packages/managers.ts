@@ -66,6 +66,17 @@ const aptCommands =
 const selfContained =
   /^(nano|less|tree|unzip|net-tools|figlet|tini|dumb-init|gosu|stress|make|sudo|tzdata|gettext-base)$/
 
+/** Names that old tutorials have, and the releases that no longer install them. */
+const withdrawn: ReadonlyMap<string, RegExp> = new Map([
+  ["netcat", /bookworm|trixie|noble/],
+  ["python", /bookworm|trixie|jammy|noble/],
+  ["mysql-client", /buster|bullseye|bookworm|trixie/],
+])
+
+/** An image that is not known has busybox too, and may be of any release. */
+const hasNoCandidate = (files: FileSystem, name: string): boolean =>
+  !files.find("/bin/busybox") && withdrawn.get(name)?.test(files.read("/etc/os-release")) === true
+
 function* apt(process: Process, line: CommandLine): Run<number> {
   const [command = "", ...words] = line.operands
   const { files } = process
@@ -87,6 +98,8 @@ function* apt(process: Process, line: CommandLine): Run<number> {
   const isFound = (name: string) => name === anyPackage || hasSources || (files.find(lists) && isDebianPackage(name))
   const missing = names.filter((name) => !isFound(name)).map((name) => `E: Unable to locate package ${name}`)
   if (missing.length > 0) return yield* fail(process, missing.join("\n"), 100)
+  const gone = hasSources ? undefined : names.find((name) => hasNoCandidate(files, name))
+  if (gone) return yield* fail(process, `E: Package '${gone}' has no installation candidate`, 100)
   if (names.length > 0) yield* process.write(`The following NEW packages will be installed:\n  ${names.join(" ")}\n`)
   yield* process.write(`0 upgraded, ${names.length} newly installed, 0 to remove and 0 not upgraded.\n`)
   const settings = `${line.options.get("o")} ${textsIn(files, "/etc/apt/apt.conf.d")}`

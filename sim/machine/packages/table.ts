@@ -9,7 +9,7 @@ export interface Package {
 
 /** Packages that bring the program of their name, and no other that matters. */
 const plain =
-  "curl wget git vim nano jq make gcc g++ unzip zip less tree htop sudo gosu su-exec dumb-init stress stress-ng openssl " +
+  "curl wget git vim nano jq yq bc dos2unix make unzip zip less tree htop sudo gosu su-exec dumb-init stress stress-ng openssl " +
   "rsync socat strace tcpdump traceroute telnet figlet file lsof tar gzip grep sed yarn busybox tmux"
 
 /** Names of packages, their programs, and the user that they add. */
@@ -17,6 +17,10 @@ const rows: ReadonlyArray<readonly [names: string, programs: string, user?: stri
   ...plain.split(" ").map((name) => [name, name] as const),
   ["tzdata coreutils findutils apt-transport-https apt-utils linux-headers gcompat", ""],
   ["bash", "/bin/bash"],
+  ["gcc", "gcc cc"],
+  ["g++ gcc-c++", "g++ gcc cc"],
+  ["cron", "/usr/sbin/cron crontab"],
+  ["cronie dcron", "/usr/sbin/crond crontab"],
   ["tini", "tini /sbin/tini"],
   ["ca-certificates", "update-ca-certificates openssl"],
   ["iputils-ping iputils inetutils-ping", "ping /bin/ping"],

@@ -34,12 +34,13 @@ export function set(shell: Shell, args: ReadonlyArray<string>): string | number 
       shell.positional = left
       return 0
     }
-    if (!/^[-+]./.test(word)) {
+    if (!/^[-+]./s.test(word)) {
       shell.positional = [word, ...left]
       return 0
     }
     const turn = (option: string) => (word?.startsWith("-") ? shell.options.add(option) : shell.options.delete(option))
     for (const letter of word.slice(1)) {
+      if (!/[a-zA-Z]/.test(letter)) throw new ShellError(`set: illegal option -${letter}`)
       if (letter !== "o") turn(letter)
       else {
         const name = left.shift()

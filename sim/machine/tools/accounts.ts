@@ -1,6 +1,6 @@
 import type { CommandLine } from "../engine/options.ts"
 import type { FileSystem } from "../files/file-system.ts"
-import type { Process, Run } from "../kernel/process.ts"
+import type { Process, Program, Run } from "../kernel/process.ts"
 import { makeFolders } from "./copy.ts"
 import { complain, fail, hasOption, optionOf, tool } from "./tool.ts"
 import { accountsOf, groupId, groupsOf } from "./users.ts"
@@ -22,6 +22,29 @@ function join(files: FileSystem, user: string, group: string): void {
   files.write("/etc/group", lines.map((line) => (line.startsWith(`${group}:`) ? joined(line) : line)).join("\n"))
 }
 
+/** The number that these options ask for, if somebody has it. */
+function takenId(line: CommandLine, ids: ReadonlyArray<number>, ...names: ReadonlyArray<string>): string | undefined {
+  const id = optionOf(line, ...names)
+  return id !== undefined && ids.includes(Number(id)) && !hasOption(line, "o", "non-unique") ? id : undefined
+}
+
+function refuse(process: Process, kind: "UID" | "GID", id: string): Run<number> {
+  if (process.name === "useradd") return fail(process, `useradd: UID ${id} is not unique`, 4)
+  if (process.name === "groupadd") return fail(process, `groupadd: GID '${id}' already exists`, 4)
+  return fail(process, `${process.name}: ${kind.toLowerCase()} '${id}' in use`)
+}
+
+/** Debian's `adduser` and `addgroup` do not know busybox's options. Images that are not known have both kinds. */
+const withoutBusyboxOptions =
+  (program: Program): Program =>
+  (process, args) => {
+    const wrong = args.find((word) => /^-[DSHG]+$/.test(word))
+    const isDebian = process.files.find("/etc/debian_version") && !process.files.find("/bin/busybox")
+    return wrong && isDebian
+      ? fail(process, `Option ${wrong.charAt(1).toLowerCase()} is ambiguous`)
+      : program(process, args)
+  }
+
 /** busybox's `addgroup`, and `groupadd`. */
 function* addGroup(process: Process, line: CommandLine): Run<number> {
   const { files } = process
@@ -33,6 +56,8 @@ function* addGroup(process: Process, line: CommandLine): Run<number> {
     return 1
   } else {
     const gids = groups.map(({ gid }) => gid)
+    const taken = takenId(line, gids, "g", "gid")
+    if (taken && !hasOption(line, "f", "force")) return yield* refuse(process, "GID", taken)
     const gid = optionOf(line, "g", "gid") ?? free(gids, isSystem(line) ? 101 : 1_000)
     files.write("/etc/group", `${name}:x:${gid}:\n`, { append: true })
   }
@@ -59,6 +84,8 @@ function* addUser(process: Process, line: CommandLine): Run<number> {
     return 1
   }
   const uids = accounts.map(({ uid }) => uid)
+  const taken = takenId(line, uids, "u", "uid")
+  if (taken) return yield* refuse(process, "UID", taken)
   const uid = Number(optionOf(line, "u", "uid") ?? free(uids, isSystem(line) ? 100 : 1_000))
   const hasNoGroup = !isUseradd && isSystem(line) && !line.options.has("group")
   const gids = groupsOf(files).map(({ gid }) => gid)
@@ -112,9 +139,9 @@ function* modify(process: Process, line: CommandLine): Run<number> {
 const valued = ["u", "g", "G", "s", "c", "k", "uid", "gid", "groups", "shell", "gecos", "ingroup", "home", "home-dir"]
 
 export const accountTools = [
-  ["addgroup", tool(addGroup, ["g", "gid"])],
+  ["addgroup", withoutBusyboxOptions(tool(addGroup, ["g", "gid"]))],
   ["groupadd", tool(addGroup, ["g", "gid"])],
-  ["adduser", tool(addUser, [...valued, "h"])],
+  ["adduser", withoutBusyboxOptions(tool(addUser, [...valued, "h"]))],
   ["usermod", tool(modify, [...valued, "d", "l"])],
   ["groupmod", tool(modify, ["g", "gid", "n"])],
   ["useradd", tool(addUser, [...valued, "d"])],

@@ -1,6 +1,6 @@
 import type { CommandLine } from "../engine/options.ts"
 import type { Process, Run } from "../kernel/process.ts"
-import { complain } from "./tool.ts"
+import { complain, fail } from "./tool.ts"
 
 const days = "Sun Mon Tue Wed Thu Fri Sat".split(" ")
 
@@ -47,6 +47,8 @@ export function formatTime(format: string, time: number): string {
 }
 
 export function* date(process: Process, { options, operands }: CommandLine): Run<number> {
+  if (options.has("s") || options.has("set"))
+    return yield* fail(process, "date: can't set date: Operation not permitted")
   const given = options.get("d") ?? options.get("date")
   const time =
     given === undefined

@@ -31,6 +31,8 @@ function* dd(process: Process, { operands }: CommandLine): Run<number> {
   const [from, to] = [values.get("if"), values.get("of")]
   if (from) process.setDescriptor(0, process.open(from, "read"))
   if (to) process.setDescriptor(1, process.open(to, "write"))
+  // Its buffer counts against the limit of the container.
+  if (block > process.kernel.memoryLimit) yield* process.hold(block)
   let copied = 0
   while (copied < blocks * block) {
     const data = yield* process.read(0, Math.min(65_536, blocks * block - copied))

@@ -12,15 +12,18 @@ import { builtins } from "../shell/builtins.ts"
 import { interactive } from "../shell/interactive.ts"
 import { Shell } from "../shell/shell.ts"
 import { awk } from "./awk.ts"
+import { cronTools } from "./cron.ts"
 import { fileTools } from "./files.ts"
 import { grep } from "./grep.ts"
+import { helperTools } from "./helpers.ts"
 import { htpasswd } from "./htpasswd.ts"
+import { jq } from "./jq/jq.ts"
 import { loadTools } from "./load.ts"
 import { echo } from "./print.ts"
 import { sed } from "./sed.ts"
 import { systemTools } from "./system.ts"
 import { textTools } from "./text.ts"
-import { complain, tool } from "./tool.ts"
+import { complain, fail, tool } from "./tool.ts"
 import { versionText } from "./versions.ts"
 
 export { applicationOf, streamServerOf } from "../applications/applications.ts"
@@ -70,6 +73,7 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   const { name } = process
   const told = version(process, args)
   if (told) return yield* told
+  if (outputOnly.test(name)) return yield* fail(process, `${name}: not simulated: it has no output to give`)
   let first = process
   while (first.parent) first = first.parent
   const isOwn = !ends && first.pid === 1 && !args.some(isQuestion) && !shortLived.test([name, ...args].join(" "))
@@ -79,9 +83,13 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   return isOwn ? yield* server(process, args) : 0
 }
 
+/** Their output is all their work, so a script must not go on as if it had that. */
+const outputOnly =
+  /^(yq|xmllint|bc|dc|xxd|getopt|cal|column|comm|join|iconv|file|tree|lsof|nmap|traceroute|vi|vim|nano)$/
+
 /** Command lines that are no servers: tools that entrypoints call on their way, compilers, and scripts of one line. */
 const shortLived =
-  /^(git|jq|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|tree|gcc|javac|tsc|(go|cargo|dotnet) (build|test)|(ruby|perl) -e|php -r)( |$)/
+  /^(git|hello|make|logger|sysctl|mkfifo|flock|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|gcc|javac|tsc|(go|cargo|dotnet) (build|test)|(ruby|perl) -e|php -r)( |$)/
 
 /** Keys and certificates are files that say that they are none, so that what needs them finds them. */
 const openssl: Program = function* (process, args) {
@@ -142,6 +150,9 @@ const programs: ReadonlyMap<string, Program> = new Map([
   ...packageManagers,
   ...runtimePrograms,
   ...loadTools,
+  ...helperTools,
+  ...cronTools,
+  ["jq", jq],
   ["awk", awk],
   ["sed", sed],
 ])

@@ -31,6 +31,11 @@ function* run(process: Process, { options, operands }: CommandLine, scripts: Rea
       changed += text
     })
     if (options.get("i")) process.files.write(process.path(`${file}${options.get("i")}`), entry.data)
+    // The real one renames a new file to it, which cannot replace what is mounted.
+    if (process.files.mounts().some((mount) => mount.path === path)) {
+      yield* complain(process, `can't move '${file}XXXXXX' to '${file}': ${new SystemError("EBUSY").message}`)
+      return 1
+    }
     process.files.write(path, changed)
   }
   return status

@@ -173,6 +173,9 @@ const commands: Readonly<Record<string, Command>> = {
 }
 
 export const databases = 16
+/** Commands that a real Redis has. */
+const beyond =
+  /^(x(add|read.*|range|group|len|ack)|eval.*|script|geo.+|pf.+|[lhsz](pop|rem|rank|scan|move|insert|union|inter|diff|range|count).*|shutdown|monitor|acl|cluster|watch|rename|psubscribe)$/
 const arguments_max = 20_000
 
 /** Executes a command that needs no connection of its own. */
@@ -181,6 +184,7 @@ export function redisCommand([given = "", ...args]: ReadonlyArray<string>, host:
   if (name === "flushall")
     return done(Array.from({ length: databases }, (_, at) => redisCommand(["flushdb"], host, at)))
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined
+  if (command === undefined && beyond.test(name)) return { error: `ERR not simulated: ${name.toUpperCase()}` }
   if (command === undefined)
     return {
       error: `ERR unknown command '${given}', with args beginning with: ${args.map((arg) => `'${arg}' `).join("")}`,

@@ -8,6 +8,24 @@ type Words = ReadonlyArray<string>
 /** Bytes of commands that wait for their end or their turn. */
 const received_max = 16 * 2 ** 20
 
+const usualSettings: ReadonlyMap<string, string> = new Map(
+  Object.entries({ maxmemory: "0", "maxmemory-policy": "noeviction", appendonly: "no", dir: "/data", databases: "16" }),
+)
+
+/** From the server's command line, else from the file that this names. */
+function settingOf(server: StreamHost, name: string): string | undefined {
+  const argv = server.argv()
+  if (argv.includes(`--${name}`)) return argv[argv.indexOf(`--${name}`) + 1]
+  const path = argv.find((word) => /^\/\S*\.conf$/.test(word))
+  const entry = path === undefined ? undefined : server.host().files.find(path)
+  const lines = entry?.type === "file" && entry.data.includes(name) ? entry.data.split("\n") : []
+  return lines
+    .findLast((line) => line.startsWith(`${name} `))
+    ?.slice(name.length)
+    .trim()
+    .replace(/^(["'])(.*)\1$/, "$2")
+}
+
 /** One connection to a Redis: its database, password, transaction, subscriptions and blocking pop. */
 class RedisClient {
   readonly #socket: Socket
@@ -56,8 +74,7 @@ class RedisClient {
   #execute(words: Words): Reply | undefined {
     const [given = "", ...args] = words
     const [name, first = ""] = [given.toLowerCase(), ...args]
-    const argv = this.#server.argv()
-    const password = argv.includes("--requirepass") ? argv[argv.indexOf("--requirepass") + 1] : undefined
+    const password = settingOf(this.#server, "requirepass")
     if (name === "auth") return this.#authenticate(password, args.at(-1))
     if (password && !this.#isAdmitted) return { error: "NOAUTH Authentication required." }
     const queued = this.#queued
@@ -75,6 +92,12 @@ class RedisClient {
         if (!/^\d+$/.test(first) || Number(first) >= databases) return { error: "ERR DB index is out of range" }
         this.#database = Number(first)
         return ok
+      case "config":
+        if (first.toLowerCase() !== "get") return { error: `ERR not simulated: CONFIG ${first}` }
+        return args.slice(1).flatMap((key) => {
+          const value = settingOf(this.#server, key) ?? usualSettings.get(key)
+          return value === undefined ? [] : [key, value]
+        })
       case "quit":
         this.#send(ok)
         this.#socket.close()

@@ -1,4 +1,5 @@
 import type { CommandLine } from "../../engine/options.ts"
+import { SystemError } from "../../files/error.ts"
 import type { Process, Run } from "../../kernel/process.ts"
 import { signals } from "../../kernel/signals.ts"
 import { type HttpHandler, serveHttp } from "../../protocols/http.ts"
@@ -25,6 +26,19 @@ const versionOf = ({ env }: Process): string => env.get("NGINX_VERSION") ?? "1.2
 const pathOf = (process: Process, line: CommandLine): string =>
   process.path(optionOf(line, "c") ?? "/etc/nginx/nginx.conf")
 
+/** What the official image stumbles over when it is not root, or its files are read-only. Errors: ConfigError. */
+function makeTemporaryFolder({ env, files }: Process, http: Directive): void {
+  const path = named(http, "client_body_temp_path")[0]?.args[0] ?? "/var/cache/nginx/client_temp"
+  if (!env.has("NGINX_VERSION") || files.find(path)) return
+  try {
+    files.makeFolder(path)
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error
+    const number = { EACCES: 13, EROFS: 30 }[String(error.code)]
+    if (number) throw new ConfigError(`mkdir() "${path}" failed (${number}: ${error.message})`)
+  }
+}
+
 /** Undefined: it is wrong, and that is said. */
 function* configure(process: Process, line: CommandLine): Run<Configuration | undefined> {
   const reader = new ConfigReader(process.files, pathOf(process, line))
@@ -37,6 +51,7 @@ function* configure(process: Process, line: CommandLine): Run<Configuration | un
     } of descendants(http))
       if (name === "ssl_certificate" && /^\/[^$]*$/.test(path) && !process.files.find(path))
         throw new ConfigError(`cannot load certificate "${path}": No such file or directory`)
+    if (!process.kernel.isTask && !optionOf(line, "s")) makeTemporaryFolder(process, http)
     const upstreams = new Upstreams(process, http)
     for (let round = 0; !process.kernel.isTask; round++) {
       const missing = upstreams.resolve()

@@ -1,0 +1,103 @@
+import { expect, test } from "vitest"
+import { ByHand } from "./by-hand.ts"
+
+const idle = { Cmd: ["sleep", "inf"] }
+const apt = "apt-get update > /dev/null; apt-get install -y"
+
+test.each([
+  ["node:20", "useradd -u 1000 app", 4, /UID 1000 is not unique/],
+  ["node:20", "useradd -o -u 1000 app", 0, /^$/],
+  ["node:20-alpine", "addgroup -g 1000 app", 1, /gid '1000' in use/],
+  ["debian", "adduser -D app", 1, /Option d is ambiguous/],
+  ["python:3.12-slim", "git --version || gcc a.c", 127, /git: not found\n.*gcc: not found/],
+  ["python:3.12", "git --version", 0, /^git version/],
+  ["python:3.12-slim", `${apt} netcat`, 100, /'netcat' has no installation candidate/],
+  ["node:14", `${apt} netcat python`, 0, /Setting up python/],
+  ["alpine", "printf 'set -e\\r\\necho on\\r\\n' > /a; sh /a", 2, /illegal option -\r\n$/],
+  ["alpine", "printf 'echo on\\r\\n' > /a; dos2unix /a; sh /a", 0, /^on\n$/],
+  ["alpine", "sed -i s/a/b/ /etc/hosts", 1, /can't move/],
+  ["alpine", "sum=$(echo 1+2 | bc)", 1, /bc: not simulated/],
+  ["alpine", "test -f /.dockerenv && nice -n 5 seq 9 | shuf | sort | xargs", 0, /^1 2 3 4 5 6 7 8 9\n$/],
+  ["ubuntu", "shuf -i 1-10000 -n 1 -o /data.txt; cat /data.txt", 0, /^\d+\n$/],
+  ["nginx", "su nginx -s /bin/sh -c 'nginx -t'", 1, /client_temp" failed \(13: Permission denied\)/],
+])("in %s, %s ends with %i", (image, script, ExitCode, output) => {
+  const host = new ByHand().up("it", image, { Cmd: ["sh", "-c", script] })
+  expect([host.state("it")?.ExitCode, host.log("it")]).toEqual([ExitCode, expect.stringMatching(output)])
+})
+
+test.each([
+  ["nginx", { HostConfig: { ReadonlyRootfs: true } }, 1, /30: Read-only file system/],
+  ["mysql", { Env: ["MYSQL_ROOT_PASSWORD=x", "MYSQL_USER=root"] }, 1, /cannot be used for the root user/],
+  ["mongo", { Env: ["MONGO_INITDB_ROOT_USERNAME=me"] }, 1, /both must be specified/],
+  ["postgis/postgis", {}, 1, /superuser password is not specified/],
+  ["alpine", { Cmd: ["dd", "if=/dev/zero", "bs=100M"], HostConfig: { Memory: 2 ** 25 } }, 137, /^$/],
+  [
+    "alpine",
+    { Cmd: ["dd", "if=/dev/zero", "of=/t/x", "bs=1M", "count=2"], HostConfig: { Tmpfs: { "/t": "size=1m" } } },
+    1,
+    /No space left/,
+  ],
+  ["curlimages/curl", { Cmd: ["-s", "localhost"] }, 7, /^$/],
+  ["curlimages/curl", { Cmd: ["whoami"] }, 0, /^curl_user\n$/],
+])("%s with %j ends with %i", (image, body, ExitCode, output) => {
+  const host = new ByHand().up("it", image, body)
+  expect([host.state("it")?.ExitCode, host.log("it")]).toEqual([ExitCode, expect.stringMatching(output)])
+})
+
+test.each([
+  ["nginx", { HostConfig: { Binds: ["/srv/missing.conf:/etc/nginx/nginx.conf"] } }, /mount a directory onto a file/],
+  ["gcr.io/distroless/static-debian12", { Cmd: ["sh"] }, /"sh": executable file not found/],
+])("%s with %j does not start", (image, body, error) => {
+  expect(new ByHand().up("it", image, body).state("it")?.Error).toMatch(error)
+})
+
+test.each([
+  [
+    "nginxinc/nginx-unprivileged",
+    [],
+    "id -un; curl -s localhost:8080; curl -s localhost || echo closed",
+    /^nginx\n.*Welcome.*\nclosed\n$/,
+  ],
+  ["pgvector/pgvector:pg16", ["POSTGRES_PASSWORD=x"], "psql -U postgres -tAc 'select version()'", /^PostgreSQL 16/],
+  [
+    "elasticsearch:8.15.0",
+    [],
+    "curl -s localhost:9200/_cluster/health; curl -sf localhost:9200/a/_search || echo $?",
+    /"status":"green".*\n22\n$/,
+  ],
+  [
+    "memcached",
+    [],
+    "printf 'set a 0 0 1\\r\\n4\\r\\nincr a 2\\r\\nget a b\\r\\nstats\\r\\n' | nc localhost 11211",
+    /^STORED\r\n6\r\nVALUE a 0 1\r\n6\r\nEND\r\nSTAT pid/,
+  ],
+])("%s answers its usual health check", (image, Env, script, output) => {
+  expect(new ByHand().up("it", image, { Env }).sh("it", script)).toMatch(output)
+})
+
+test("redis takes its password from its configuration file", () => {
+  const host = new ByHand().up(
+    "it",
+    "redis",
+    { Cmd: ["redis-server", "/etc/redis.conf"] },
+    { "/etc/redis.conf": 'requirepass "pw"\nmaxmemory 100\n' },
+  )
+  expect(host.sh("it", "redis-cli ping; redis-cli -a pw config get maxmemory 2> /dev/null")).toMatch(
+    /^NOAUTH.*\n+maxmemory\n100\n$/,
+  )
+})
+
+test("cron runs a job in the minutes that its table names", () => {
+  const table = "*/2 * * * * date +%M\n0 0 31 2 * echo never\n"
+  const host = new ByHand().up("it", "alpine", { Cmd: ["sh", "-c", "crontab /table && crond -f"] }, { "/table": table })
+  host.pass(6 * 60_000)
+  expect(host.log("it")).toMatch(/^(\d[02468]\n){3}$/)
+})
+
+test("a network whose subnet is given has a gateway, and names in it are found by dig", () => {
+  const host = new ByHand()
+  const named = { Name: "own", Id: "own", Created: "", Scope: "local", Driver: "bridge", Options: {} } as const
+  host.send({ op: "create-network", network: { ...named, IPAM: { Config: [{ Subnet: "10.7.0.0/24" }] } } })
+  host.up("it", "nicolaka/netshoot", { ...idle, HostConfig: { NetworkMode: "own" } })
+  expect(host.sh("it", "dig +short it; ip route | head -1")).toBe("10.7.0.2\ndefault via 10.7.0.1 dev eth0 \n")
+})
