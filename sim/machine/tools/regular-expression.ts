@@ -25,7 +25,7 @@ function translated(source: string, extended: boolean): string {
       const next = source.charAt(++at)
       if (special.includes(next)) result += extended ? `\\${next}` : next
       else if (next === "<" || next === ">") result += "\\b"
-      else if (/[wWsSbB1-9nt]/.test(next)) result += `\\${next}`
+      else if (/[wWsSbB1-9ntr]/.test(next)) result += `\\${next}`
       else result += /[\\^$.*[\]/]/.test(next) ? `\\${next}` : next
     } else if (!extended && special.includes(char)) result += `\\${char}`
     else if (char === "*" && isFirst) result += "\\*"
@@ -34,7 +34,8 @@ function translated(source: string, extended: boolean): string {
       result += "\\$"
     else if (extended && char === "{" && !/^\{\d*,?\d*\}/.test(source.slice(at))) result += "\\{"
     else if (char === "]" || (char === "}" && !extended)) result += `\\${char}`
-    else result += char
+    // JavaScript's dot does not take a carriage return.
+    else result += char === "." ? "[^]" : char
   }
   return result
 }

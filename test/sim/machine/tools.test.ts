@@ -13,6 +13,7 @@ const table: ReadonlyArray<string> = [
   `${text} | sed -e '1i\\\nfirst' -e '$a\\\nlast' -e 's/x$//'; ${text} | sed 's/&/and/; s/two/[&]/'; ${text} | sed '2q'`,
   `${text} | sed ':a;N;$!ba;s/\\n/,/g'; ${text} | sed -n '$='; ${text} | sed 'n;d'; ${text} | sed '1!G;h;$!d'; ${text} | sed y/ox/0X/`,
   `${text} | sed -n 's/o/0/2p;t;s/$/ kept/p'; ${text} | sed 's/e/E/2;T;s/^/changed /'; ${text} | sed 's/[a-z]/X/2'`,
+  `printf 'a\\r\\nb\\r\\n' > f; sed 's/.$//' f; sed 's/\\r$//' f; grep -c '^a.$' f; tr -d '\\r' < f; unix2dos < f | dos2unix | od -c`,
   `${text} | awk '{print $2}'; ${text} | awk '{print $NF, NR}'; ${text} | awk -F' ' '/x/ {n += $2} END {print n}'`,
   `${text} | awk 'NR==2'; ${text} | awk '$2 > 1 {print $1 "-" $3}'; ${text} | awk '{a[$3]++} END {print a["x"], length(a)}'`,
   `awk 'BEGIN {for (i = 0; i < 3; i++) printf "%d;", i; print ""; while (j < 2) j++; print j, 1/4, 10 % 3, "a" "b"}'`,
