@@ -76,7 +76,7 @@ const open = (engine: LocalEngine, request: IncomingMessage, socket: Duplex, hea
       attachment,
       socket,
       input,
-      /^(Docker-Client|compose|Go-)/.test(request.headers["user-agent"] ?? "") ? 0 : pause_ms,
+      attachment.awaitsStart || /^(Docker-Client|compose|Go-)/.test(request.headers["user-agent"] ?? "") ? 0 : pause_ms,
     )
   }).pipe(Effect.catch((error) => Effect.sync(() => refuse(socket, error))))
 

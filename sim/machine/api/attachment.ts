@@ -24,6 +24,8 @@ export interface Attachment {
   readonly streams: ReadonlyArray<Print["stream"]>
   /** What was written before. */
   readonly before: ReadonlyArray<Print>
+  /** Nothing is written before the client has started the container. */
+  readonly awaitsStart?: boolean
   /** Run once the output is heard. */
   readonly begin: Effect.Effect<void, ApiError>
   /** Comes when there will be no more output. */
@@ -56,7 +58,7 @@ export const containerAttachment = (
   name: string,
   query: (key: string) => string | undefined,
 ): Effect.Effect<Attachment, ApiError> =>
-  Effect.map(findContainer(engine, name), ({ Id, Request, Settings }) => {
+  Effect.map(findContainer(engine, name), ({ Id, Request, Settings, State }) => {
     const { TTY = false, OpenStdin = false } = Request.spec.ContainerSpec ?? {}
     const has = (key: string): boolean => /^(1|true)$/i.test(query(key) ?? "")
     return {
@@ -66,6 +68,7 @@ export const containerAttachment = (
       detachKeys: TTY ? keysOf(query("detachKeys")) : "",
       streams: both.filter(has),
       before: has("logs") ? engine.output(Id) : [],
+      awaitsStart: State.Status === "created",
       begin: Effect.void,
       ended: has("stream") ? engine.nextExit(Id) : Effect.void,
     }
