@@ -65,10 +65,16 @@ export function parseResponse(data: string, method: string, hasEnded: boolean): 
   if (message === undefined) return undefined
   const status = Number(message.startLine[1])
   if (status === 100) return parseResponse(message.body, method, hasEnded)
-  const isEmpty = method === "HEAD" || [101, 204, 304].includes(status)
+  // What follows is the other protocol's.
+  if (status === 101) return { status, headers: message.headers, body: message.body }
+  const isEmpty = method === "HEAD" || [204, 304].includes(status)
   const body = isEmpty ? "" : bodyOf(message, hasEnded ? message.body : undefined)
   return body === undefined ? undefined : { status, headers: message.headers, body }
 }
+
+/** Whether a message asks for another protocol, or agrees to it. */
+export const isUpgrade = (headers: AppResponse["headers"]): boolean =>
+  headerOf(headers, "upgrade") !== undefined && /upgrade/i.test(headerOf(headers, "connection") ?? "")
 
 /** One message for each connection, so that no framing but its length is needed. */
 function formatHead(startLine: string, headers: AppResponse["headers"], length: number | string | undefined): string {
@@ -76,7 +82,7 @@ function formatHead(startLine: string, headers: AppResponse["headers"], length: 
     .filter(([name]) => !/^(connection|keep-alive|content-length|transfer-encoding)$/i.test(name))
     .flatMap(([name, values]) => values.split(/[\r\n]+/).map((value) => `${name}: ${value}`))
   if (length !== undefined) lines.push(`Content-Length: ${length}`)
-  return [startLine, ...lines, "Connection: close", "", ""].join("\r\n")
+  return [startLine, ...lines, `Connection: ${isUpgrade(headers) ? "upgrade" : "close"}`, "", ""].join("\r\n")
 }
 
 export function formatRequest({ method, path, headers, body = "", cookie, authorization }: AppRequest): string {
@@ -88,11 +94,12 @@ export function formatRequest({ method, path, headers, body = "", cookie, author
 
 export function formatResponse({ status, headers, body }: AppResponse, method: string): string {
   const isHead = method === "HEAD"
-  const length = (isHead && headerOf(headers, "content-length")) || body.length
+  const length = status === 101 ? undefined : (isHead && headerOf(headers, "content-length")) || body.length
   return formatHead(`HTTP/1.1 ${status} ${reasonOf(status)}`, headers, length) + (isHead ? "" : body)
 }
 
 const reasons: Readonly<Record<number, string>> = {
+  101: "Switching Protocols",
   200: "OK",
   201: "Created",
   202: "Accepted",

@@ -31,24 +31,40 @@ function* readMessage<A>(
   return undefined
 }
 
+export interface HttpResponse extends AppResponse {
+  /** The connection, if the server goes on in another protocol. */
+  readonly upgraded?: Socket
+}
+
 /** One request on an open connection. Undefined: the server closed it without a response, or `until` has come. */
 export function* httpRequest(
   process: Process,
   connection: Connection,
   request: AppRequest,
   until?: Instant,
-): Run<AppResponse | undefined> {
+): Run<HttpResponse | undefined> {
   const server = serverOf(connection)
   if (server?.open === undefined) return respond(server, request)
   const socket = process.adopt(server.open())
   socket.send(formatRequest(request))
   const response = yield* readMessage(process, socket, (data, end) => parseResponse(data, request.method, end), until)
+  if (response?.status === 101) return { ...response, upgraded: socket }
   process.close(socket)
   return response
 }
 
+/** Passes on what two sockets receive, until one of them ends. */
+function* tunnel(process: Process, ends: readonly [Socket, Socket]): Run<void> {
+  for (;;) {
+    const taken = ends.map((end) => end.take(65_536))
+    for (const [at, data] of taken.entries()) if (data) ends[1 - at]?.send(data)
+    if (taken.includes("")) return
+    yield* taken.some(Boolean) ? process.step(20) : process.poll(ends)
+  }
+}
+
 /** `worker` is the process in which it waits. Undefined closes the connection without a response. */
-export type HttpHandler = (request: AppRequest, worker: Process, remoteAddress: string) => Run<AppResponse | undefined>
+export type HttpHandler = (request: AppRequest, worker: Process, remoteAddress: string) => Run<HttpResponse | undefined>
 
 /** Serves each connection in a child process, until the process catches a signal. */
 export function* serveHttp(process: Process, listener: Listener, handle: HttpHandler): Run<void> {
@@ -61,6 +77,7 @@ export function* serveHttp(process: Process, listener: Listener, handle: HttpHan
         const request = yield* readMessage(worker, socket, parseRequest, worker.kernel.now + request_ms)
         const response = request && (yield* handle(request, worker, socket.remoteAddress))
         if (request && response) socket.send(formatResponse(response, request.method))
+        if (response?.upgraded) yield* tunnel(worker, [socket, response.upgraded])
         return 0
       })
       child.adopt(socket)

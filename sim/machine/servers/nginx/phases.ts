@@ -223,7 +223,8 @@ export class Phases {
     state.variables.set("proxy_host", url.authority)
     const set = { Host: url.authority, ...this.#headers(state.inherited("proxy_set_header")) }
     const passed = Object.entries(request.headers ?? {}).filter(
-      ([name]) => headerOf(set, name.toLowerCase()) === undefined,
+      // As the real one, it passes an upgrade on only where its configuration sets these two.
+      ([name]) => headerOf(set, name.toLowerCase()) === undefined && !/^(upgrade|connection)$/i.test(name),
     )
     const peers = this.#upstreams.next(url, isVariable)
     for (const { address, port } of peers) {
