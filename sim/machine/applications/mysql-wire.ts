@@ -12,8 +12,8 @@ import {
   readParameters,
   textRow,
 } from "./mysql-values.ts"
-import type { SqlFailure } from "./sql/catalog.ts"
-import { loginError, passwordOf, runSql, type SqlResult } from "./sql/database.ts"
+import type { SqlConnection, SqlFailure } from "./sql/catalog.ts"
+import { disconnect, loginError, passwordOf, runSql, type SqlResult } from "./sql/database.ts"
 
 const connectsWithDatabase = 0x8
 /** Also: long passwords, protocol 4.1, transactions, secure connections, several statements and results, plugins. */
@@ -42,6 +42,7 @@ class MysqlClient {
   #lastStatement = 0
   #received = ""
   #sequence = 0
+  #connection: SqlConnection = {}
   /** Undefined: it has not logged in. */
   #database: string | undefined
 
@@ -56,7 +57,7 @@ class MysqlClient {
   }
 
   take(data: string): void {
-    if (data === "") return void this.#socket.close()
+    if (data === "") return void this.#close()
     this.#received += data
     while (this.#received.length >= 4) {
       const end = 4 + new Fields(this.#received.slice(0, 3)).littleEndian(3)
@@ -74,6 +75,11 @@ class MysqlClient {
     }
   }
 
+  #close(): void {
+    disconnect(this.#server.host(), "mysql", this.#connection)
+    this.#socket.close()
+  }
+
   #admit(fields: Fields): void {
     const host = this.#server.host()
     const [flags, , user, proof] = [fields.littleEndian(4), fields.bytes(28), fields.text(), readCounted(fields)]
@@ -86,12 +92,13 @@ class MysqlClient {
       this.#socket.close()
     } else {
       this.#database = database
+      this.#connection = { user }
       this.#succeed()
     }
   }
 
   #handle(command: number, body: string): void {
-    if (command === commands.quit) this.#socket.close()
+    if (command === commands.quit) this.#close()
     else if (command === commands.use) this.#run(`use \`${body}\``, textRow)
     else if (command === commands.query) this.#run(body, textRow)
     else if (command === commands.ping || command === commands.reset) this.#succeed()
@@ -122,7 +129,14 @@ class MysqlClient {
   }
 
   #run(sql: string, formatRow: typeof binaryRow): void {
-    const { results, database, error } = runSql(this.#server.host(), "mysql", this.#database ?? "", sql)
+    const { results, database, error } = runSql(
+      this.#server.host(),
+      "mysql",
+      this.#database ?? "",
+      sql,
+      [],
+      this.#connection,
+    )
     this.#database = database
     for (const result of results)
       this.#sendResult(result, formatRow, error || result !== results.at(-1) ? autocommit | moreResults : autocommit)

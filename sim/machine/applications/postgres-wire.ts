@@ -2,8 +2,8 @@ import { SystemError } from "../files/error.ts"
 import type { Socket } from "../kernel/socket.ts"
 import { Fields } from "../protocols/fields.ts"
 import type { StreamHost, StreamServer } from "./application.ts"
-import type { SqlFailure } from "./sql/catalog.ts"
-import { loginError, runSql, type SqlResult } from "./sql/database.ts"
+import type { SqlConnection, SqlFailure } from "./sql/catalog.ts"
+import { disconnect, loginError, runSql, type SqlResult } from "./sql/database.ts"
 
 const typeIds: Readonly<Record<string, number>> = {
   bool: 16,
@@ -29,6 +29,7 @@ class PostgresClient {
   #received = ""
   #login: { readonly user: string; readonly database: string } | undefined
   #isAdmitted = false
+  #connection: SqlConnection = {}
   #portal: { sql: string; parameters: ReadonlyArray<string | null>; isDescribed: boolean } | undefined
   /** An extended query has failed: messages are skipped until Sync. */
   #skips = false
@@ -56,6 +57,11 @@ class PostgresClient {
         this.#fail({ code: "58030", message: `could not write to file: ${error.message}` }, "FATAL")
       }
     }
+    this.#close()
+  }
+
+  #close(): void {
+    disconnect(this.#server.host(), "postgres", this.#connection)
     this.#socket.close()
   }
 
@@ -73,6 +79,7 @@ class PostgresClient {
     const refusal = loginError(host, "postgres", { ...this.#login, password: type === "p" ? fields.text() : "" })
     if (refusal) return void this.#fail(refusal, "FATAL")
     this.#isAdmitted = true
+    this.#connection = { user: this.#login.user }
     this.#send("R", int32(0))
     const settings = {
       server_version: host.env.get("PG_VERSION") ?? "17.7",
@@ -88,8 +95,9 @@ class PostgresClient {
     if (type === "Q") this.#execute(fields.text(), [], true)
     if (type === "Q" || type === "S") {
       this.#skips = false
-      this.#send("Z", "I")
-    } else if (type === "X") this.#socket.close()
+      const { transaction } = this.#connection
+      this.#send("Z", transaction ? (transaction.hasFailed ? "E" : "T") : "I")
+    } else if (type === "X") this.#close()
     else if (this.#skips || type === "H") return
     else if (type === "P") {
       this.#statements.set(fields.text(), fields.text())
@@ -113,7 +121,14 @@ class PostgresClient {
   }
 
   #execute(sql: string, parameters: ReadonlyArray<string | null>, describes: boolean): void {
-    const { results, error } = runSql(this.#server.host(), "postgres", this.#login?.database ?? "", sql, parameters)
+    const { results, error } = runSql(
+      this.#server.host(),
+      "postgres",
+      this.#login?.database ?? "",
+      sql,
+      parameters,
+      this.#connection,
+    )
     for (const result of results) this.#sendResult(result, describes)
     if (error) this.#fail(error)
     else if (results.length === 0) this.#send("I")

@@ -37,11 +37,13 @@ const byNames: Readonly<Record<string, Program>> = {
   curl: networked(tool(curl, valued("oHdXmuAbceFTwxKECDrUQtyYz", curlWords))),
   "redis-cli valkey-cli": networked(tool(redisCli, valued("hpaun", "pass user"), true)),
   pg_isready: networked(tool(pgIsReady, valued("hpdUt", "host port dbname username timeout"))),
-  "psql pg_dump createdb dropdb createuser": networked(
+  "psql pg_dump pg_dumpall createdb dropdb createuser": networked(
     tool(psql, valued("hpdUcfvFPO", "host port dbname username command file set")),
   ),
   "mysql mysqladmin mysqldump mariadb mariadb-admin mariadb-dump": networked(mysql),
-  "mongosh mongo": networked(tool(mongosh, valued("up", "eval host port username password authenticationDatabase"))),
+  "mongosh mongo": networked(
+    tool(mongosh, valued("upf", "file eval host port username password authenticationDatabase")),
+  ),
 }
 
 /** Programs that use the network. */

@@ -79,7 +79,8 @@ export function* mysql(process: Process, args: ReadonlyArray<string>): Run<numbe
       )
     return error ? yield* fail(process, `ERROR ${error.code || "2013 (HY000)"}: ${error.message}`, isTyped ? 0 : 1) : 0
   }
-  return yield* given === undefined
+  const exitCode = yield* given === undefined
     ? client.each((isContinued) => (isContinued ? "    -> " : `${name}> `), run)
     : run(given)
+  return yield* client.close(exitCode)
 }

@@ -58,17 +58,27 @@ function metaStatement(text: string): string | undefined {
   if (command === "\\d" && name) return `describe ${name}`
   if (/^\\dt?$/.test(command))
     return `select 'public' as "Schema", tablename as "Name", 'table' as "Type" from pg_tables`
-  return command === "\\q" ? "" : undefined
+  return /^\\(q|(un)?restrict)$/.test(command) ? "" : undefined
 }
 
-/** Also createdb, dropdb, createuser and pg_dump. */
+function* dumpAll(process: Process, client: SqlClient): Run<number> {
+  const found = yield* client.query("select datname from pg_database where datname not like 'template_'")
+  for (const [name] of found?.results[0]?.rows ?? []) {
+    yield* client.query(`use "${name}"`)
+    yield* process.write(`${name === "postgres" ? "" : `CREATE DATABASE "${name}";\n`}\\connect ${name}\n`)
+    yield* client.dump()
+  }
+  return 0
+}
+
+/** Also createdb, dropdb, createuser, pg_dump and pg_dumpall. */
 export function* psql(process: Process, line: CommandLine): Run<number> {
   const own = { createdb: "create database", dropdb: "drop database", createuser: "create user" }[process.name]
   const lists = hasOption(line, "l", "list")
   const client = clientOf(
     process,
     line,
-    own || lists ? "postgres" : (optionOf(line, "d", "dbname") ?? line.operands[0]),
+    own || lists || process.name === "pg_dumpall" ? "postgres" : (optionOf(line, "d", "dbname") ?? line.operands[0]),
   )
   let greeting = yield* client.query("")
   if (greeting?.error?.code === "28P01" && client.login.password === "" && isTerminal(process, 0)) {
@@ -88,6 +98,7 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
     )
   }
   if (process.name === "pg_dump") return yield* client.dump()
+  if (process.name === "pg_dumpall") return yield* dumpAll(process, client)
 
   function* run(text: string, failure: number): Run<number> {
     const sql = text.startsWith("\\") ? metaStatement(text) : text
@@ -107,12 +118,13 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
   const commands = own ? [`${own} "${line.operands[0]}"`] : lists ? ["\\l"] : valuesOf(line, "c", "command")
   let exitCode = 0
   for (const command of commands) exitCode = yield* run(command, 1)
-  if (commands.length > 0) return exitCode
+  if (commands.length > 0) return yield* client.close(exitCode)
   const path = optionOf(line, "f", "file") ?? "-"
   if (path !== "-") process.setDescriptor(0, process.open(path, "read"))
   const stops = valuesOf(line, "v", "set").some((pair) => /^ON_ERROR_STOP=(1|on)$/.test(pair))
-  return yield* client.each(
+  exitCode = yield* client.each(
     (isContinued) => `${client.login.database}${isContinued ? "-" : "="}# `,
     (sql) => run(sql, stops ? 3 : 0),
   )
+  return yield* client.close(exitCode)
 }

@@ -1,4 +1,5 @@
-import { type Dialect, isNumeric } from "../applications/sql/catalog.ts"
+import { type Dialect, isNumeric, type SqlConnection } from "../applications/sql/catalog.ts"
+import { copyStart, withInserts } from "../applications/sql/copy.ts"
 import type { SqlLogin, SqlOutcome, SqlResult } from "../applications/sql/database.ts"
 import { askSql } from "../applications/sql/server.ts"
 import { splitStatements } from "../applications/sql/tokens.ts"
@@ -15,6 +16,7 @@ export class SqlClient {
   readonly host: string
   readonly port: number
   login: SqlLogin
+  #connection: SqlConnection = {}
 
   constructor(process: Process, dialect: Dialect, host: string, port: number, login: SqlLogin) {
     this.#process = process
@@ -28,16 +30,36 @@ export class SqlClient {
   *query(sql: string): Run<SqlOutcome | undefined> {
     const connection = yield* connectTo(this.#process, this.host, this.port, 10_000)
     if (connection.error) return { results: [], database: "", error: { code: "", message: connection.error } }
-    const outcome = askSql(serverOf(connection), this.#dialect, this.login, sql)
+    const outcome = askSql(serverOf(connection), this.#dialect, this.login, sql, this.#connection)
+    this.#connection = outcome?.connection ?? this.#connection
     if (outcome) this.login = { ...this.login, database: outcome.database }
     return outcome
+  }
+
+  /** Takes back what it has not committed, and passes the exit code on. */
+  *close(exitCode: number): Run<number> {
+    if (this.#connection.transaction) yield* this.query("rollback")
+    return exitCode
+  }
+
+  /** The statement for the rows that follow a COPY. */
+  *#copied(first: string): Run<string> {
+    let text = `${first}\n`
+    for (let line = yield* this.#process.readLine(); line; line = yield* this.#process.readLine()) {
+      text += line
+      yield* this.#process.hold(text.length)
+      yield* this.#process.step()
+      if (line.startsWith("\\.")) break
+    }
+    return withInserts(text)
   }
 
   /** Gives each statement of standard input to `run`, until that returns an exit code other than 0. */
   *each(prompt: (isContinued: boolean) => string, run: (sql: string) => Run<number>): Run<number> {
     for (let begun = ""; ; ) {
-      const line = yield* readCommand(this.#process, prompt(begun.trim() !== ""))
-      if (line === undefined) return yield* run(begun)
+      const typed = yield* readCommand(this.#process, prompt(begun.trim() !== ""))
+      if (typed === undefined) return yield* run(begun)
+      const line = copyStart.test(typed) ? yield* this.#copied(typed) : typed
       const isWhole = /^\\|^use \w+$/i.test(line)
       const { whole, rest } =
         isWhole || !line.includes(";")

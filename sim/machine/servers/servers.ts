@@ -1,43 +1,96 @@
+import { hasStore, writeStore } from "../applications/mongo/store.ts"
 import type { Dialect } from "../applications/sql/catalog.ts"
-import { initialise, scripts } from "../applications/sql/database.ts"
+import { createCatalog, InitScripts, scripts } from "../applications/sql/database.ts"
 import { isQuestion } from "../engine/options.ts"
-import type { Program } from "../kernel/process.ts"
+import type { Process, Program, Run } from "../kernel/process.ts"
 import { tool } from "../tools/tool.ts"
 import { httpd } from "./httpd.ts"
 import { nginx } from "./nginx/master.ts"
 import { ryuk } from "./ryuk.ts"
 import { server } from "./stand-in.ts"
 
+/** What an image's entrypoint does at the first start: its exit code. Undefined: the data folder was filled before. `begin` says that it works. */
+type FirstStart = (process: Process, begin: () => Run<void>) => Run<number | undefined>
+
+/** The server answers scripts while they run. */
+function* runScript(process: Process, argv: ReadonlyArray<string>, env = process.env): Run<number | undefined> {
+  process.kernel.listen(true)
+  yield* process.write(`running ${argv.at(-1)}\n`)
+  return yield* process.wait(process.spawn(argv, env))
+}
+
+const sqlFirstStart = (dialect: Dialect): FirstStart =>
+  function* (process, begin) {
+    const { files, now } = process.kernel
+    const host = { files, now, env: process.env }
+    if (!createCatalog(host, dialect)) return undefined
+    yield* begin()
+    const all = new InitScripts(host, dialect)
+    const env = new Map([
+      ["POSTGRES_USER", "postgres"],
+      ["POSTGRES_DB", process.env.get("POSTGRES_USER") ?? "postgres"],
+      ...process.env,
+    ])
+    for (const name of all.names) {
+      if (name.endsWith(".sh")) {
+        yield* runScript(process, ["bash", `${scripts}/${name}`], env)
+        all.isIncomplete = true
+        continue
+      }
+      const isRight = all.run(name)
+      yield* process.write(`${all.log.splice(0).join("\n")}\n`)
+      if (!isRight) return dialect === "postgres" ? 3 : 1
+    }
+    return 0
+  }
+
+const mongoFirstStart: FirstStart = function* (process, begin) {
+  const { files } = process.kernel
+  const names =
+    files.find(scripts)?.type === "folder" && !hasStore(files) ? files.list(scripts).map(([name]) => name) : []
+  if (names.length === 0) return undefined
+  writeStore(files, [])
+  yield* begin()
+  for (const path of names.map((name) => `${scripts}/${name}`)) {
+    if (path.endsWith(".sh")) yield* runScript(process, ["bash", path])
+    const exitCode =
+      path.endsWith(".js") &&
+      (yield* runScript(process, ["mongosh", "--quiet", process.env.get("MONGO_INITDB_DATABASE") || "test", path]))
+    // Any other says that something is not simulated.
+    if (exitCode === 1) return 1
+  }
+  return 0
+}
+
 /** The process of a server whose application answers. `ready`: the words in its log that test libraries wait for. */
-const daemon = (ready: string, dialect?: Dialect): Program =>
+const daemon = (ready: string, firstStart?: FirstStart): Program =>
   function* (process, args) {
     if (args.some(isQuestion)) return 0
-    const { files, now, isTask } = process.kernel
-    const first = dialect && !isTask ? initialise({ files, now, env: process.env }, dialect) : undefined
-    for (const [name] of first && files.find(scripts)?.type === "folder" ? files.list(scripts) : []) {
-      if (!name.endsWith(".sh")) continue
-      process.kernel.listen(true)
-      yield* process.write(`running ${scripts}/${name}\n`)
-      const env = new Map([
-        ["POSTGRES_USER", "postgres"],
-        ["POSTGRES_DB", process.env.get("POSTGRES_USER") ?? "postgres"],
-        ...process.env,
-      ])
-      yield* process.wait(process.spawn(["bash", `${scripts}/${name}`], env))
-    }
+    const tell = () => process.write(`${ready}\n`)
     // The real entrypoint starts a server of its own to fill the data folder, so these words come twice.
-    const lines = first ? [ready, ...first, "init process complete; ready for start up.", ready] : [ready]
-    yield* process.write(`${lines.join("\n")}\n`)
+    const exitCode = firstStart && !process.kernel.isTask ? yield* firstStart(process, tell) : undefined
+    if (exitCode) return exitCode
+    if (exitCode === 0) yield* process.write("init process complete; ready for start up.\n")
+    yield* tell()
     return yield* server(process, args)
   }
 
 export const serverPrograms: ReadonlyArray<readonly [string, Program]> = [
   ...["nginx", "nginx-debug"].map((name) => [name, tool(nginx, "cgspe")] as const),
   ...["httpd", "httpd-foreground", "apachectl", "apache2ctl"].map((name) => [name, tool(httpd, "pucrhmD")] as const),
-  ["postgres", daemon("LOG:  database system is ready to accept connections", "postgres")],
-  ["mysqld", daemon("/usr/sbin/mysqld: ready for connections.  port: 3306  MySQL Community Server - GPL.", "mysql")],
-  ["mariadbd", daemon("mariadbd: ready for connections.  port: 3306  mariadb.org binary distribution", "mysql")],
-  ["mongod", daemon('{"s":"I","c":"NETWORK","msg":"Waiting for connections","attr":{"port":27017}}')],
+  ["postgres", daemon("LOG:  database system is ready to accept connections", sqlFirstStart("postgres"))],
+  [
+    "mysqld",
+    daemon(
+      "/usr/sbin/mysqld: ready for connections.  port: 3306  MySQL Community Server - GPL.",
+      sqlFirstStart("mysql"),
+    ),
+  ],
+  [
+    "mariadbd",
+    daemon("mariadbd: ready for connections.  port: 3306  mariadb.org binary distribution", sqlFirstStart("mysql")),
+  ],
+  ["mongod", daemon('{"s":"I","c":"NETWORK","msg":"Waiting for connections","attr":{"port":27017}}', mongoFirstStart)],
   ["rabbitmq-server", daemon("Server startup complete; 3 plugins started.")],
   ["ryuk", ryuk],
 ]

@@ -70,11 +70,7 @@ test.each([
   ["mysql:8", "mysql -pwrong", "ERROR 1045 (28000): Access denied for user 'root'@'localhost' (using password: YES)\n"],
   ["mariadb:11", "healthcheck.sh --connect --innodb_initialized; echo $?", "0\n"],
   ["mongo", `echo 'db.runCommand("ping").ok' | mongosh localhost:27017/test --quiet`, "1\n"],
-  [
-    "mongo",
-    `mongosh --eval "db.a.insertMany([{n: 1}, {n: 'b'}]); db.a.countDocuments({n: 'b'})"`,
-    "{ acknowledged: true }\n1\n",
-  ],
+  ["mongo", `mongosh --eval "db.a.insertMany([{n: 1}, {n: 'b'}]); db.a.countDocuments({n: 'b'})"`, "1\n"],
   ["redis", `printf 'set a "b c"\\nincr n\\n' | redis-cli; redis-cli --no-raw mget a x`, 'OK\n1\n1) "b c"\n2) (nil)\n'],
   [
     "redis",
@@ -119,4 +115,20 @@ test("ryuk removes what has its clients' labels, ten seconds after they have gon
   expect(host.state("mine")?.Status).toBe("running")
   host.pass(11_000)
   expect(["mine", "other", "ryuk"].map((name) => host.state(name)?.Status)).toEqual([undefined, "running", "exited"])
+})
+
+test("nginx passes a WebSocket on only where its configuration sets the headers for that", () => {
+  const pass = "proxy_pass http://127.0.0.1:81;"
+  const conf = `server { location /with { ${pass} proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade; } location / { ${pass} } }`
+  const echo = String.raw`#!/bin/sh
+while read -r name value && [ -n "$value" ]; do [ $name = Upgrade: ] && asked=yes; done
+if [ -n "$asked" ]; then
+  printf 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nhello '; read -r word; echo $word
+else printf 'HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n'; fi`
+  const host = new ByHand().up("it", "nginx:alpine", {}, { "/etc/nginx/conf.d/default.conf": conf, "/echo": echo })
+  const ask = (path: string) =>
+    String.raw`(printf 'GET ${path} HTTP/1.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n'; sleep 1; echo there; sleep 1) | nc localhost 80`
+  host.sh("it", "nc -lk -p 81 -e /echo > /dev/null 2>&1 &")
+  expect(host.sh("it", ask("/with"))).toMatch(/^HTTP\/1.1 101 .*Connection: upgrade\r\n\r\nhello there\n$/s)
+  expect(host.sh("it", ask("/without"))).toMatch(/^HTTP\/1.1 400/)
 })

@@ -1,7 +1,13 @@
 import { readFileSync } from "node:fs"
 import fc from "fast-check"
 import { expect, test } from "vitest"
-import { initialise, loginError, runSql, type SqlHost } from "../../../sim/machine/applications/sql/database.ts"
+import {
+  disconnect,
+  initialise,
+  loginError,
+  runSql,
+  type SqlHost,
+} from "../../../sim/machine/applications/sql/database.ts"
 import { FileSystem } from "../../../sim/machine/files/file-system.ts"
 import { FileTree } from "../../../sim/machine/files/file-tree.ts"
 
@@ -11,20 +17,22 @@ const hostWith = (env: Record<string, string> = {}): SqlHost => ({
 })
 
 /** Statements, each with what `psql -A -P footer=off -v VERBOSITY=sqlstate -c` printed. */
-const recorded = readFileSync("test/sim/machine/fixtures/postgres-15.txt", "utf8")
-const statements = recorded.match(/(?<=^> ).*/gm) ?? []
+const recordings = ["postgres-15.txt", "postgres-15-transactions.txt"]
+const read = (name: string): string => readFileSync(`test/sim/machine/fixtures/${name}`, "utf8")
+const statementsIn = (name: string): ReadonlyArray<string> => read(name).match(/(?<=^> ).*/gm) ?? []
+const statements = recordings.flatMap(statementsIn)
 
-test("statements give the rows, tags and error codes that PostgreSQL 15 gave", () => {
-  const host = hostWith()
-  const lines = statements.flatMap((sql) => {
-    const { results, error } = runSql(host, "postgres", "postgres", sql)
+test.each(recordings)("the statements of %s give the rows, tags and error codes that PostgreSQL 15 gave", (name) => {
+  const [host, connection] = [hostWith(), { user: "postgres" }]
+  const lines = statementsIn(name).flatMap((sql) => {
+    const { results, error } = runSql(host, "postgres", "postgres", sql, [], connection)
     const printed = results.flatMap(({ tag, columns, rows }) => [
       ...(columns.length > 0 ? [columns.map(({ name }) => name), ...rows].map((row) => row.join("|")) : []),
       ...(tag.startsWith("SELECT") ? [] : [tag]),
     ])
     return [`> ${sql}`, ...printed, ...(error ? [`ERROR:  ${error.code}`] : [])]
   })
-  expect(`${lines.join("\n")}\n`).toBe(recorded)
+  expect(`${lines.join("\n")}\n`).toBe(read(name))
 })
 
 test("a statement that lacks some of its words has a result or an error", () => {
@@ -54,4 +62,23 @@ test("variables and scripts count only for a data folder that is empty", () => {
     (password) => loginError(again, "mysql", { user: "root", password, database: "shop" })?.code,
   )
   expect(codes).toEqual([undefined, "1045 (28000)"])
+})
+
+test("a client that goes takes its open transaction with it, and leaves what others wrote meanwhile", () => {
+  const [host, leaving] = [hostWith({ MYSQL_DATABASE: "shop" }), {}]
+  const run = (sql: string, connection = {}) => runSql(host, "mysql", "shop", sql, [], connection)
+  run("create table t (a int)")
+  run("set autocommit = 0; insert into t values (1); commit; insert into t values (2)", leaving)
+  run("insert into t values (2), (3)")
+  disconnect(host, "mysql", leaving)
+  expect(run("select a from t").results[0]?.rows.join()).toBe("1,2,3")
+})
+
+test("a dump of MySQL may have a table before the one that it refers to", () => {
+  const host = hostWith({ MYSQL_DATABASE: "shop" })
+  const dump = `/*!40014 SET @OLD_FOREIGN_KEY_CHECKS=@@FOREIGN_KEY_CHECKS, FOREIGN_KEY_CHECKS=0 */;
+    CREATE TABLE a (b int, CONSTRAINT k FOREIGN KEY (b) REFERENCES b (id)); INSERT INTO a VALUES (1);
+    CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (1);
+    /*!40014 SET FOREIGN_KEY_CHECKS=@OLD_FOREIGN_KEY_CHECKS */;`
+  expect(runSql(host, "mysql", "shop", `${dump} DELETE FROM b`).error?.code).toBe("1451 (23000)")
 })

@@ -1,3 +1,4 @@
+import { SystemError } from "../../files/error.ts"
 import type { AppHost } from "../application.ts"
 import { type Document, documentOf, listOf, MongoError, notSimulated } from "./bson.ts"
 import { afterStage, isSame, matches, projected, sorted, updated, valueAt } from "./query.ts"
@@ -128,6 +129,12 @@ const commands: ReadonlyMap<string, Command> = new Map(
       ]
       return aggregate(collection, { pipeline, $db }, host)
     },
+    createUser(_, { createUser: user, pwd, $db }, host) {
+      const users = new Collection(host, String($db), "system.users")
+      if (users.find({ user }).length > 0) throw new MongoError(51_003, `User "${user}@${$db}" already exists`)
+      users.save([...users.documents, { user, pwd }])
+      return {}
+    },
     count: (collection, { query }) => ({ n: collection.find(query).length }),
     insert(collection, { documents }) {
       collection.save([...collection.documents, ...listOf(documents).map(documentOf)])
@@ -171,6 +178,24 @@ const commands: ReadonlyMap<string, Command> = new Map(
     }),
   }),
 )
+
+/** Of a user that `createUser` has made. */
+export function passwordOf(host: AppHost, database: string, user: string): string | undefined {
+  const [found] = new Collection(host, database, "system.users").find({ user })
+  return found && String(found.pwd)
+}
+
+/** The reply to a command, or to its failure. */
+export function replyOf(run: () => Document): Document {
+  try {
+    return { ...run(), ok: 1 }
+  } catch (error) {
+    // A full disk, a document that is too deep, a wrong pattern.
+    const isOther = error instanceof SystemError || error instanceof RangeError || error instanceof SyntaxError
+    if (!(error instanceof MongoError || isOther)) throw error
+    return { ok: 0, errmsg: error.message, code: error instanceof MongoError ? error.code : 8 }
+  }
+}
 
 /** A command on documents, which its first member names. Errors: MongoError. */
 export function runCommand(host: AppHost, request: Document): Document {

@@ -17,3 +17,5 @@ export function readStore(files: FileSystem): ReadonlyArray<Stored> {
 }
 
 export const writeStore = (files: FileSystem, all: ReadonlyArray<Stored>): void => keep(files, path, all)
+
+export const hasStore = (files: FileSystem): boolean => files.find(path) !== undefined

@@ -1,10 +1,9 @@
-import { SystemError } from "../../files/error.ts"
 import type { Socket } from "../../kernel/socket.ts"
 import { Fields } from "../../protocols/fields.ts"
 import { hash, hmac, keyRounds } from "../../protocols/hmac.ts"
 import type { StreamHost, StreamServer } from "../application.ts"
 import { type Document, documentOf, formatDocument, int32, MongoError, readDocument } from "./bson.ts"
-import { runCommand } from "./commands.ts"
+import { passwordOf, replyOf, runCommand } from "./commands.ts"
 
 const opcodes = { reply: 1, query: 2_004, message: 2_013 }
 const message_max = 16 * 2 ** 20
@@ -37,13 +36,14 @@ function commandOf(opcode: number, body: string): Document {
   return command
 }
 
-/** One connection to a MongoDB. Its only user is the one of the image's variables, in the database admin. */
+/** One connection to a MongoDB. Whoever has logged in may do everything. */
 class MongoClient {
   readonly #socket: Socket
   readonly #server: StreamHost
   #received = ""
   /** What SCRAM (RFC 5802) has exchanged so far. */
   #exchanged = ""
+  #password = ""
   #isAdmitted = false
 
   constructor(socket: Socket, server: StreamHost) {
@@ -63,24 +63,13 @@ class MongoClient {
         )
       if (length < 16 || length > message_max) break
       if (this.#received.length < length) return
-      const reply = formatDocument(this.#attempt(opcode, this.#received.slice(16, length)))
+      const reply = formatDocument(replyOf(() => this.#answer(commandOf(opcode, this.#received.slice(16, length)))))
       this.#received = this.#received.slice(length)
       const [kind, start] =
         opcode === opcodes.query ? [opcodes.reply, `${"\0".repeat(16)}${int32(1)}`] : [opcodes.message, "\0".repeat(5)]
       this.#socket.send([16 + start.length + reply.length, 0, id, kind].map(int32).join("") + start + reply)
     }
     this.#socket.close()
-  }
-
-  #attempt(opcode: number, body: string): Document {
-    try {
-      return { ...this.#answer(commandOf(opcode, body)), ok: 1 }
-    } catch (error) {
-      // A full disk, a document that is too deep, a wrong pattern.
-      const isOther = error instanceof SystemError || error instanceof RangeError || error instanceof SyntaxError
-      if (!(error instanceof MongoError || isOther)) throw error
-      return { ok: 0, errmsg: error.message, code: error instanceof MongoError ? error.code : 8 }
-    }
   }
 
   #answer(request: Document): Document {
@@ -106,13 +95,16 @@ class MongoClient {
 
   #authenticate(message: string, database: unknown): string {
     const [, bare, user, nonce] = /^n,,(n=(.*),r=(.*))$/.exec(message) ?? []
-    if (bare && user === this.#setting("USERNAME") && database === "admin") {
+    const isRoot = user === this.#setting("USERNAME") && database === "admin"
+    const known = user && (isRoot ? this.#setting("PASSWORD") : passwordOf(this.#server.host(), String(database), user))
+    if (known) {
+      this.#password = known
       const challenge = `r=${nonce}simulated,s=${salt.toString("base64")},i=${iterations}`
       this.#exchanged = `${bare},${challenge}`
       return challenge
     }
     const [final, proof] = message.split(",p=")
-    const password = Buffer.from(this.#setting("PASSWORD") ?? "", "latin1")
+    const password = Buffer.from(this.#password, "latin1")
     const salted = keyRounds("sha256", password, Buffer.concat([salt, Uint8Array.of(0, 0, 0, 1)]), iterations).subarray(
       0,
       32,

@@ -22,8 +22,18 @@ export interface TableColumn extends Column {
   default?: string
 }
 
+export interface ForeignKey {
+  readonly name: string
+  readonly columns: ReadonlyArray<string>
+  readonly table: string
+  /** None: that table's primary key. */
+  readonly targets: ReadonlyArray<string>
+  readonly onDelete?: "cascade" | "set null"
+}
+
 export interface Table {
   readonly name: string
+  references?: ReadonlyArray<ForeignKey>
   readonly columns: Array<TableColumn>
   /** Sets of columns that are unique. */
   readonly keys: Array<{ readonly name: string; readonly columns: ReadonlyArray<string> }>
@@ -42,8 +52,37 @@ export interface Catalog {
   databases: ReadonlyArray<Database>
 }
 
+/** What a statement of a transaction did to a table. */
+export interface TableChange {
+  readonly database: string
+  readonly name: string
+  /** The whole table, if the statement changed more than rows; null: there was none. */
+  readonly before?: Table | null
+  readonly added: ReadonlyArray<Row>
+  readonly removed: ReadonlyArray<Row>
+}
+
+export interface Transaction {
+  readonly changes: Array<TableChange>
+  /** Each with how many changes there were. */
+  readonly savepoints: Array<readonly [name: string, changes: number]>
+  /** In PostgreSQL, nothing but its end is taken after an error. */
+  hasFailed?: boolean
+}
+
+/** What a server remembers of a client between statements, as plain JSON. */
+export interface SqlConnection {
+  readonly user?: string
+  transaction?: Transaction | undefined
+  /** MySQL's `SET autocommit = 0`. */
+  beginsItself?: boolean
+  /** MySQL's `SET foreign_key_checks = 0`. */
+  skipsForeignKeys?: boolean
+}
+
 /** What a statement works with. */
 export interface SqlSession {
+  readonly connection: SqlConnection
   readonly dialect: Dialect
   readonly catalog: Catalog
   readonly parameters: ReadonlyArray<string | null>
@@ -79,6 +118,20 @@ const errors = {
     "1062 (23000)",
     "Duplicate entry for key '%'",
   ],
+  noParent: [
+    "23503",
+    'insert or update on table violates foreign key constraint "%"',
+    "1452 (23000)",
+    "Cannot add or update a child row: a foreign key constraint fails (%)",
+  ],
+  hasChild: [
+    "23503",
+    'update or delete on table violates foreign key constraint "%"',
+    "1451 (23000)",
+    "Cannot delete or update a parent row: a foreign key constraint fails (%)",
+  ],
+  aborted: ["25P02", "current transaction is aborted, commands ignored until end of transaction block", "", ""],
+  noSavepoint: ["3B001", 'savepoint "%" does not exist', "1305 (42000)", "SAVEPOINT % does not exist"],
   required: [
     "23502",
     'null value in column "%" violates not-null constraint',
@@ -163,4 +216,11 @@ export function compare(a: Value, b: Value, type: ColumnType): number {
   const [x, y] = [a, b].map((value) => cast(value, isNumeric(type) ? "float8" : type))
   if (x === y) return 0
   return y === null || y === undefined || (x !== null && x !== undefined && x < y) ? -1 : 1
+}
+
+/** The place of a column. Errors: SqlError. */
+export function indexOf({ columns }: Table, name: string): number {
+  const at = columns.findIndex((one) => one.name.toLowerCase() === name.toLowerCase())
+  if (at < 0) throw new SqlError("noColumn", name)
+  return at
 }

@@ -1,16 +1,19 @@
+import { SystemError } from "../../files/error.ts"
 import type { FileSystem } from "../../files/file-system.ts"
 import { keep, recall } from "../application.ts"
 import {
   type Catalog,
   type Column,
   type Dialect,
+  type SqlConnection,
   SqlError,
   type SqlFailure,
   type SqlSession,
   type Value,
 } from "./catalog.ts"
-import { execute } from "./statements.ts"
+import { withInserts } from "./copy.ts"
 import { splitStatements, Tokens } from "./tokens.ts"
+import { executeInTransaction } from "./transactions.ts"
 
 /** The container of a database server. All its data is in one file of its data folder, so that a volume keeps it. */
 export interface SqlHost {
@@ -30,6 +33,7 @@ export interface SqlResult {
 export interface SqlOutcome {
   readonly results: ReadonlyArray<SqlResult>
   readonly database: string
+  readonly connection?: SqlConnection
   readonly error?: SqlFailure
 }
 
@@ -55,35 +59,83 @@ function settingOf({ env, files }: SqlHost, dialect: Dialect, name: string): str
 
 export const scripts = "/docker-entrypoint-initdb.d"
 
-/**
- * Fills an empty data folder as the image's entrypoint does: the user and the database of the variables, then the SQL scripts. Returns lines for
- * the log; undefined if it was filled before. A statement that fails is passed over, as it may only be beyond the simulation.
- */
-export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<string> | undefined {
-  if (host.files.find(catalogPath(host, dialect))) return undefined
+/** The database in which scripts begin. */
+const ownDatabase = (host: SqlHost, dialect: Dialect): string =>
+  dialect === "mysql"
+    ? (settingOf(host, dialect, "DATABASE") ?? "")
+    : (settingOf(host, dialect, "DB") ?? settingOf(host, dialect, "USER") ?? "postgres")
+
+/** Fills an empty data folder with the user and the database of the variables. False: it was filled before. */
+export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
+  if (host.files.find(catalogPath(host, dialect))) return false
   const setting = (name: string) => settingOf(host, dialect, name)
   const isMysql = dialect === "mysql"
   const user = { name: setting("USER") ?? (isMysql ? "" : "postgres"), password: setting("PASSWORD") ?? "" }
   const root = isMysql ? [{ name: "root", password: setting("ROOT_PASSWORD") ?? "" }] : []
-  const own = isMysql ? (setting("DATABASE") ?? "") : (setting("DB") ?? user.name)
+  const own = ownDatabase(host, dialect)
   const system = isMysql
     ? ["information_schema", "mysql", "performance_schema", "sys"]
     : ["postgres", "template0", "template1"]
   const databases = [...new Set([...system, own])].filter(Boolean).map((name) => ({ name, tables: [] }))
   const catalog: Catalog = { format: 1, users: [...root, user].filter(({ name }) => name), databases }
-  const log: Array<string> = []
-  for (const [name, entry] of host.files.find(scripts)?.type === "folder" ? host.files.list(scripts) : []) {
-    const isSql = entry.type === "file" && name.endsWith(".sql")
-    if (!name.endsWith(".sh")) log.push(`${isSql ? "running" : "not simulated:"} ${scripts}/${name}`)
-    const session = sessionOf(host, dialect, catalog, own)
-    const text = isSql ? host.files.read(`${scripts}/${name}`).replace(/^\xef\xbb\xbf/, "") : ""
-    for (const tokens of statementsOf(text.replace(/^\\c(?:onnect)? +([^\s;]+)/gm, "use $1;"), dialect)) {
-      const result = attempt(tokens, session)
-      if ("code" in result) log.push(`${name}: ERROR:  ${result.message}`)
-    }
-  }
   keep(host.files, catalogPath(host, dialect), catalog)
-  return log
+  return true
+}
+
+/** Errors that a real server has too, unless something before them was not simulated. */
+const certain = /^(42P0[147]|3D000|2350[35]|1146|1050|1007|104[69]|1062|145[12])/
+
+/** The scripts of a first start, one after the other. */
+export class InitScripts {
+  readonly log: Array<string> = []
+  /** Something was passed over, so that later errors may be the simulation's own. */
+  isIncomplete = false
+  readonly #host: SqlHost
+  readonly #dialect: Dialect
+
+  constructor(host: SqlHost, dialect: Dialect) {
+    this.#host = host
+    this.#dialect = dialect
+  }
+
+  get names(): ReadonlyArray<string> {
+    const { files } = this.#host
+    return files.find(scripts)?.type === "folder" ? files.list(scripts).map(([name]) => name) : []
+  }
+
+  /** False: a statement is wrong, which ends the real entrypoint. One that may only be beyond the simulation is passed over. */
+  run(name: string): boolean {
+    const [host, dialect, path] = [this.#host, this.#dialect, `${scripts}/${name}`]
+    const isSql = host.files.find(path)?.type === "file" && name.endsWith(".sql")
+    this.log.push(`${isSql ? "running" : "not simulated:"} ${path}`)
+    this.isIncomplete ||= /\.(sh|sql\.\w+)$/.test(name)
+    const text = withInserts(isSql ? host.files.read(path).replace(/^\xef\xbb\xbf/, "") : "")
+    const session = sessionOf(host, dialect, catalogOf(host, dialect), ownDatabase(host, dialect), {})
+    const plain = text.replace(/^\\c(?:onnect)? +([^\s;]+)/gm, "use $1;").replace(/^\\(un)?restrict .*/gm, "")
+    let isRight = true
+    for (const sql of statementsOf(plain, dialect)) {
+      session.work = 0
+      const result = attempt(sql, session)
+      this.isIncomplete ||= /^CREATE (EXTENSION|SCHEMA)/.test(Object(result).tag) && dialect === "postgres"
+      if (result === undefined || !("code" in result)) continue
+      this.log.push(`${name}: ERROR:  ${result.message}`)
+      isRight = this.isIncomplete || !certain.test(result.code)
+      if (!isRight) break
+      this.isIncomplete = true
+      session.connection.transaction = undefined
+    }
+    keep(host.files, catalogPath(host, dialect), session.catalog)
+    return isRight
+  }
+}
+
+/** Fills an empty data folder for a server without a process, whatever fails. Returns lines for the log; undefined if it was filled before. */
+export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<string> | undefined {
+  if (!createCatalog(host, dialect)) return undefined
+  const all = new InitScripts(host, dialect)
+  all.isIncomplete = true
+  for (const name of all.names) all.run(name)
+  return all.log
 }
 
 const isCatalog = (value: unknown): value is Catalog => Object(value).format === 1
@@ -99,27 +151,45 @@ function sessionOf(
   dialect: Dialect,
   catalog: Catalog,
   database: string,
+  connection: SqlConnection,
   parameters: SqlSession["parameters"] = [],
 ): SqlSession {
   const version =
     dialect === "mysql"
       ? (env.get("MYSQL_VERSION") ?? env.get("MARIADB_VERSION") ?? "8.0.44")
       : `PostgreSQL ${env.get("PG_VERSION") ?? "17.7"} (simulated)`
-  return { dialect, catalog, database, parameters, now, version, work: 0 }
+  return { connection, dialect, catalog, database, parameters, now, version, work: 0 }
 }
 
-function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<Tokens> {
+function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
   const { whole, rest } = splitStatements(sql, dialect)
-  return [...whole, rest].map((text) => new Tokens(text, dialect)).filter(({ next }) => next)
+  return [...whole, rest]
 }
 
-function attempt(tokens: Tokens, session: SqlSession): SqlResult | SqlFailure {
+/** MySQL's settings of a connection, which its dumps have in comments. */
+function readSettings(sql: string, connection: SqlConnection): void {
+  if (!/(^\s*|\n|\/\*!\d+ +)set\s/i.test(sql.slice(0, 2_000))) return
+  const isOff = (name: string): boolean | undefined => {
+    const [, value] = new RegExp(`\\b${name} *= *(\\S)`, "i").exec(sql) ?? []
+    return value === undefined ? undefined : value === "0"
+  }
+  connection.skipsForeignKeys = isOff("foreign_key_checks") ?? connection.skipsForeignKeys ?? false
+  const beginsItself = isOff("autocommit")
+  if (beginsItself === false && connection.beginsItself) connection.transaction = undefined
+  connection.beginsItself = beginsItself ?? connection.beginsItself ?? false
+}
+
+/** Undefined: there is nothing but comments. */
+function attempt(sql: string, session: SqlSession): SqlResult | SqlFailure | undefined {
+  if (session.dialect === "mysql") readSettings(sql, session.connection)
+  const tokens = new Tokens(sql, session.dialect)
+  if (tokens.next === undefined) return undefined
   const shown = (value: Value): string | null =>
     typeof value === "boolean"
       ? (session.dialect === "mysql" ? "01" : "ft").charAt(Number(value))
       : (value?.toString() ?? null)
   try {
-    const { tag, columns, rows, insertId } = execute(tokens, session)
+    const { tag, columns, rows, insertId } = executeInTransaction(tokens, session)
     return {
       tag,
       insertId,
@@ -140,21 +210,32 @@ export function runSql(
   database: string,
   sql: string,
   parameters: SqlSession["parameters"] = [],
+  connection: SqlConnection = {},
 ): SqlOutcome {
-  const session = sessionOf(host, dialect, catalogOf(host, dialect), database, parameters)
+  const session = sessionOf(host, dialect, catalogOf(host, dialect), database, connection, parameters)
   const results: Array<SqlResult> = []
   let error: SqlFailure | undefined
-  for (const tokens of statementsOf(sql, dialect)) {
-    const result = attempt(tokens, session)
+  for (const statement of statementsOf(sql, dialect)) {
+    const result = attempt(statement, session)
+    if (result === undefined) continue
     if ("code" in result) {
       error = result
       break
     }
     results.push(result)
   }
-  if (results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag)))
+  if (results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag)) || /\bsetval\b/i.test(sql))
     keep(host.files, catalogPath(host, dialect), session.catalog)
-  return { results, database: session.database, ...(error && { error }) }
+  return { results, connection, database: session.database, ...(error && { error }) }
+}
+
+/** A client has gone: what it has not committed is taken back, if the disk has room for that. */
+export function disconnect(host: SqlHost, dialect: Dialect, connection: SqlConnection): void {
+  try {
+    if (connection.transaction?.changes.length) runSql(host, dialect, "", "rollback", [], connection)
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error
+  }
 }
 
 export const passwordOf = (host: SqlHost, dialect: Dialect, user: string): string | undefined =>

@@ -206,10 +206,12 @@ export class ExpressionParser {
       return make("bool", () => length > 0, "exists")
     }
     if (tokens.take("case")) return this.#cases(tokens.sees("when") ? make("bool", () => true) : this.read())
+    if (tokens.take("@ @ version")) return this.#call("version")
+    tokens.take("pg_catalog .")
     if (!tokens.seesName) throw tokens.error()
     const name = tokens.name()
     if (tokens.take(".")) return this.#column(tokens.name(), name)
-    return tokens.sees("(") || /^current_(date|timestamp)$/i.test(name)
+    return tokens.sees("(") || /^current_(date|timestamp|user|schema)$/i.test(name)
       ? this.#call(name.toLowerCase())
       : this.#column(name)
   }

@@ -1,6 +1,6 @@
 import { createHash } from "../../../../core/platform/crypto.ts"
 import { textOf } from "../../files/bytes.ts"
-import { type ColumnType, compare, type Row, type SqlSession, type Value } from "./catalog.ts"
+import { type ColumnType, compare, databaseOf, type Row, type SqlSession, type Value } from "./catalog.ts"
 
 /** Without a type, it has that of its first argument. */
 type SqlFunction<Context> = readonly [run: (values: Row, context: Context) => Value, type?: ColumnType]
@@ -33,11 +33,31 @@ function uuid(_: Row, session: SqlSession): string {
   return hex.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5")
 }
 
+const unqualified = (name: Value | undefined): string => String(name).replace(/^.*\.|"/g, "")
+
+/** A sequence is known by the usual name that its column gives it. */
+function setSequence([sequence, value = null, isCalled]: Row, session: SqlSession): Value {
+  for (const { name, columns } of databaseOf(session).tables)
+    for (const column of columns)
+      if (unqualified(sequence) === `${name}_${column.name}_seq`)
+        column.serial = Number(value) - Number(isCalled === false)
+  return value
+}
+
 const byNames: Readonly<Record<string, SqlFunction<SqlSession>>> = {
   "now current_timestamp": [(_, session) => timeOf(session), "timestamp"],
   "current_date curdate": [(_, session) => timeOf(session).slice(0, 10), "text"],
   "current_database database": [(_, { database }) => database || null, "text"],
   version: [(_, { version }) => version, "text"],
+  "current_user user": [(_, { connection }) => connection.user ?? null, "text"],
+  current_schema: [() => "public", "text"],
+  to_regclass: [
+    ([name], session) => databaseOf(session).tables.find((one) => one.name === unqualified(name))?.name ?? null,
+    "text",
+  ],
+  set_config: [([, value = null]) => value, "text"],
+  setval: [setSequence, "int8"],
+  nullif: [([a = null, b]) => (a === b ? null : a)],
   pg_is_in_recovery: [() => false, "bool"],
   "gen_random_uuid uuid_generate_v4 uuid": [uuid, "text"],
   "coalesce ifnull": [(values) => values.find((one) => one !== null) ?? null],

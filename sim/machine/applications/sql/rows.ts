@@ -1,5 +1,6 @@
 import {
   cast,
+  indexOf,
   type Relation,
   type Row,
   SqlError,
@@ -10,14 +11,9 @@ import {
   type Value,
 } from "./catalog.ts"
 import type { ScopeColumn } from "./expression.ts"
+import { withReferences } from "./foreign-keys.ts"
 import { parserOf, readOutputs, readTable, scopeOf, select } from "./select.ts"
 import { Tokens } from "./tokens.ts"
-
-function indexOf({ columns }: Table, name: string): number {
-  const at = columns.findIndex((one) => one.name.toLowerCase() === name.toLowerCase())
-  if (at < 0) throw new SqlError("noColumn", name)
-  return at
-}
 
 export function defaultOf(column: TableColumn, session: SqlSession): Value {
   if (column.serial !== undefined) return ++column.serial
@@ -57,7 +53,7 @@ function commit(
     seen.add(key)
   }
   const rows = columns.length > 0 ? changed.map((row) => columns.map(({ of }) => of([row]))) : []
-  table.rows = all
+  for (const [one, next] of withReferences(session, table, all, tag === "DELETE" ? [] : changed)) one.rows = next
   return { tag: `${tag} ${changed.length}`, columns, rows }
 }
 

@@ -10,6 +10,7 @@ import {
   type Table,
 } from "./catalog.ts"
 import { columnAt, type Expression, ExpressionParser, type ScopeColumn } from "./expression.ts"
+import { systemTables } from "./system-tables.ts"
 import type { Tokens } from "./tokens.ts"
 
 export const parserOf = (
@@ -49,11 +50,12 @@ export const listing = (column: string, items: ReadonlyArray<{ readonly name: st
 })
 
 function readSource(tokens: Tokens, session: SqlSession): Table {
-  if (tokens.take("pg_database")) return listing("datname", session.catalog.databases)
-  if (tokens.take("pg_roles")) return listing("rolname", session.catalog.users)
-  if (tokens.take("pg_tables")) return listing("tablename", databaseOf(session).tables)
+  tokens.take("pg_catalog .")
+  const system = systemTables[tokens.take(...Object.keys(systemTables)) ?? ""]
+  if (system) return system(session)
   const next = tokens.next?.value ?? ""
-  if (/^(pg_|information_schema$|generate_series$|\()/.test(next)) throw new SqlError("unsupported", `FROM ${next}`)
+  if (/^(pg_|(information|performance)_schema$|mysql$|\()/.test(next) || tokens.sees(`${next} (`))
+    throw new SqlError("unsupported", `FROM ${next}`)
   return readTable(tokens, session)
 }
 

@@ -1,6 +1,6 @@
 import type { Server } from "../../engine/sandbox.ts"
 import { type Application, text } from "../application.ts"
-import type { Dialect } from "./catalog.ts"
+import type { Dialect, SqlConnection } from "./catalog.ts"
 import { loginError, runSql, type SqlLogin, type SqlOutcome } from "./database.ts"
 
 /** It has a blank, so that no HTTP request has it. */
@@ -11,9 +11,11 @@ export const sqlServer =
   (dialect: Dialect): Application =>
   ({ method, path: database, headers = {}, body = "" }, host) => {
     if (method !== methodOf(dialect)) return text("", 400)
-    const { user = "", password } = headers
+    const { user = "", password, connection = "{}" } = headers
     const error = loginError(host, dialect, { user, password, database })
-    const outcome: SqlOutcome = error ? { results: [], database, error } : runSql(host, dialect, database, body)
+    const outcome: SqlOutcome = error
+      ? { results: [], database, error }
+      : runSql(host, dialect, database, body, [], { ...JSON.parse(connection), user })
     return { status: 200, headers: { dialect }, body: JSON.stringify(outcome) }
   }
 
@@ -23,8 +25,9 @@ export function askSql(
   dialect: Dialect,
   { user, password, database }: SqlLogin,
   sql: string,
+  connection: SqlConnection = {},
 ): SqlOutcome | undefined {
-  const headers = { user, ...(password !== undefined && { password }) }
+  const headers = { user, connection: JSON.stringify(connection), ...(password !== undefined && { password }) }
   const response = server?.answer?.({ method: methodOf(dialect), path: database, headers, body: sql })
   return response?.headers?.dialect === dialect ? JSON.parse(response.body) : undefined
 }

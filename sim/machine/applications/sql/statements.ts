@@ -1,100 +1,8 @@
-import {
-  databaseOf,
-  type Relation,
-  SqlError,
-  type SqlSession,
-  type Table,
-  type TableColumn,
-  typeNamed,
-  type Value,
-} from "./catalog.ts"
-import { defaultOf, deleteRows, insert, update } from "./rows.ts"
-import { listing, parserOf, readTable, readTableName, select } from "./select.ts"
+import { databaseOf, type Relation, SqlError, type SqlSession, type TableColumn, type Value } from "./catalog.ts"
+import { deleteRows, insert, update } from "./rows.ts"
+import { listing, readTable, select } from "./select.ts"
+import { alterTable, createTable, createUniqueIndex, dropTable } from "./tables.ts"
 import type { Tokens } from "./tokens.ts"
-
-function addKey(table: Table, kind: string, columns: ReadonlyArray<string>): void {
-  table.keys.push({ name: `${table.name}_${kind === "unique" ? `${columns.join("_")}_key` : "pkey"}`, columns })
-}
-
-/** A column or a constraint. Foreign keys and checks are taken, and not enforced. */
-function readDefinition(tokens: Tokens, session: SqlSession, table: Table): void {
-  if (tokens.take("constraint")) tokens.name()
-  const key = tokens.take("primary key", "unique")
-  if (key) {
-    tokens.skipTo("(")
-    addKey(
-      table,
-      key,
-      tokens.group(() => tokens.name()),
-    )
-  }
-  const isIndex = session.dialect === "mysql" && tokens.take("key", "index", "fulltext")
-  if (key || isIndex || tokens.take("foreign key", "check")) tokens.skipTo(",", ")")
-  else table.columns.push(readColumn(tokens, session, table))
-}
-
-function readColumn(tokens: Tokens, session: SqlSession, table: Table): TableColumn {
-  const [name, type] = [tokens.name(), tokens.name().toLowerCase()]
-  const column: TableColumn = { name, type: typeNamed(type), ...(type.endsWith("serial") && { serial: 0 }) }
-  const parser = parserOf(tokens, session)
-  if (column.type === "numeric" && tokens.sees("(")) column.scale = Number(tokens.group(parser.read)[1]?.of([]) ?? 0)
-  while (tokens.next && !tokens.sees(",") && !tokens.sees(")")) {
-    const word = tokens.take(
-      "primary key",
-      "unique",
-      "not null",
-      "auto_increment",
-      "as identity",
-      "by default",
-      "default",
-    )
-    const start = tokens.at
-    if (word === undefined) tokens.skip()
-    if (word === "primary key" || word === "unique") addKey(table, word, [name])
-    if (word === "primary key" || word === "not null") column.isRequired = true
-    if (word === "auto_increment" || word === "as identity") column.serial = 0
-    if (word === "as identity" && tokens.take("( start with")) {
-      column.serial = Number(parser.operand().of([])) - 1
-      tokens.skipTo(")")
-      tokens.expect(")")
-    }
-    if (word === "default" && parser.operand()) column.default = tokens.since(start)
-  }
-  return column
-}
-
-function createTable(tokens: Tokens, session: SqlSession): undefined {
-  const mayExist = tokens.take("if not exists")
-  const { database, name, table: found } = readTableName(tokens, session)
-  if (found && !mayExist) throw new SqlError("hasTable", name)
-  const table: Table = { name, columns: [], keys: [], rows: [] }
-  tokens.group(() => readDefinition(tokens, session, table))
-  if (!found) database.tables = [...database.tables, table]
-}
-
-function alterTable(tokens: Tokens, session: SqlSession): undefined {
-  tokens.take("only")
-  const table = readTable(tokens, session)
-  if (tokens.take("owner to")) return
-  tokens.list(() => {
-    if (!tokens.take("add column", "add")) throw new SqlError("unsupported", "ALTER TABLE without ADD")
-    const isThere = tokens.take("if not exists") && table.columns.some(({ name }) => name === tokens.next?.value)
-    if (isThere) tokens.skipTo(",")
-    else readDefinition(tokens, session, table)
-    table.rows = table.rows.map((row) => [
-      ...row,
-      ...table.columns.slice(row.length).map((one) => defaultOf(one, session)),
-    ])
-  })
-}
-
-function dropTable(tokens: Tokens, session: SqlSession): undefined {
-  const mayLack = tokens.take("if exists")
-  for (const { database, name, table } of tokens.list(() => readTableName(tokens, session))) {
-    if (!table && !mayLack) throw new SqlError("noTable", name)
-    database.tables = database.tables.filter((one) => one !== table)
-  }
-}
 
 function createDatabase(tokens: Tokens, { catalog }: SqlSession): undefined {
   const [mayExist, name] = [tokens.take("if not exists"), tokens.name()]
@@ -147,7 +55,14 @@ function dump(_: Tokens, session: SqlSession): Relation {
     ]
       .filter(Boolean)
       .join(" ")
-  const rows = databaseOf(session).tables.flatMap(({ name, columns, keys, rows }) => {
+  const { tables } = databaseOf(session)
+  const names = (all: ReadonlyArray<string>): string => (all.length > 0 ? `(${all.map(quoted).join(", ")})` : "")
+  const foreignKeys = tables.flatMap(({ name, references = [] }) =>
+    references.map((key) => [
+      `ALTER TABLE ${quoted(name)} ADD CONSTRAINT ${quoted(key.name)} FOREIGN KEY ${names(key.columns)} REFERENCES ${quoted(key.table)} ${names(key.targets)} ON DELETE ${key.onDelete?.toUpperCase() ?? "NO ACTION"}`,
+    ]),
+  )
+  const rows = tables.flatMap(({ name, columns, keys, rows }) => {
     const constraints = keys.map(
       (key) => `${key.name.endsWith("_pkey") ? "PRIMARY KEY" : "UNIQUE"} (${key.columns.map(quoted).join(", ")})`,
     )
@@ -156,7 +71,7 @@ function dump(_: Tokens, session: SqlSession): Relation {
       ...rows.map((row) => [`INSERT INTO ${quoted(name)} VALUES (${row.map(literal).join(", ")})`]),
     ]
   })
-  return { ...listing("Statement", []), rows }
+  return { ...listing("Statement", []), rows: [...rows, ...foreignKeys] }
 }
 
 /** By their first words. Those that give nothing take any options after what they read. */
@@ -168,6 +83,8 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "create table": createTable,
   "alter table": alterTable,
   "drop table": dropTable,
+  "create unique index": createUniqueIndex,
+  "show server_version": (_, { version }) => listing("server_version", [{ name: /[\d.]+/.exec(version)?.[0] ?? "" }]),
   "create database": createDatabase,
   "create schema": (tokens, session) => (session.dialect === "mysql" ? createDatabase(tokens, session) : undefined),
   "drop database": dropDatabase,
@@ -189,12 +106,12 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   },
 }
 
-/** Every user may do everything, and each statement is committed at once. */
+/** Every user may do everything, and a column of a type of its own takes any text. */
 const withoutEffect =
-  "begin,start transaction,commit,set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,create unique index,create extension".split(
+  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,drop index,create extension,create type,alter type,create sequence,alter sequence".split(
     ",",
   )
-const unsupported = "create alter drop show rollback savepoint copy explain do call replace listen".split(" ")
+const unsupported = "create alter drop show with copy explain do call replace listen".split(" ")
 
 /** Errors: SqlError. */
 export function execute(tokens: Tokens, session: SqlSession): Relation {
@@ -206,6 +123,6 @@ export function execute(tokens: Tokens, session: SqlSession): Relation {
   }
   const relation = statements[words]?.(tokens, session)
   if (relation && tokens.next) throw tokens.error()
-  const tag = words.toUpperCase().replace("USER", "ROLE").replace("TRUNCATE", "TRUNCATE TABLE")
+  const tag = words.toUpperCase().replace("USER", "ROLE").replace("UNIQUE ", "").replace("TRUNCATE", "TRUNCATE TABLE")
   return relation ?? { tag, columns: [], rows: [] }
 }

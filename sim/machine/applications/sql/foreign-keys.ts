@@ -1,0 +1,57 @@
+import { type ForeignKey, indexOf, type Row, SqlError, type SqlSession, spend, type Table } from "./catalog.ts"
+
+/** Undefined: a column is null, and so refers to nothing. */
+function keyOf(table: Table, columns: ReadonlyArray<string>, row: Row): string | undefined {
+  const values = columns.map((column) => row[indexOf(table, column)])
+  return values.includes(null) ? undefined : values.join("\0")
+}
+
+const targetsOf = (parent: Table, { targets }: ForeignKey): ReadonlyArray<string> =>
+  targets.length > 0 ? targets : (parent.keys.find(({ name }) => name.endsWith("_pkey"))?.columns ?? [])
+
+/**
+ * The rows that tables have once `table` has `rows`, with what cascades from that. `changed`: those that were inserted or updated; none for a
+ * deletion. Errors: SqlError, if a row would refer to one that is not there.
+ */
+export function withReferences(
+  session: SqlSession,
+  table: Table,
+  rows: ReadonlyArray<Row>,
+  changed: ReadonlyArray<Row>,
+): ReadonlyMap<Table, ReadonlyArray<Row>> {
+  const next = new Map([[table, rows]])
+  const tables = session.catalog.databases.find((one) => one.tables.includes(table))?.tables
+  if (tables === undefined || session.connection.skipsForeignKeys) return next
+  const rowsOf = (one: Table): ReadonlyArray<Row> => next.get(one) ?? one.rows
+  const keysIn = (parent: Table, key: ForeignKey, all: ReadonlyArray<Row>): ReadonlySet<string | undefined> => {
+    spend(session, all.length)
+    return new Set([undefined, ...all.map((row) => keyOf(parent, targetsOf(parent, key), row))])
+  }
+  for (const key of changed.length > 0 ? (table.references ?? []) : []) {
+    const parent = tables.find(({ name }) => name === key.table)
+    const known = parent && keysIn(parent, key, rowsOf(parent))
+    if (known && changed.some((row) => !known.has(keyOf(table, key.columns, row))))
+      throw new SqlError("noParent", key.name)
+  }
+  const parents = rows.length - changed.length < table.rows.length ? [table] : []
+  for (const parent of parents)
+    for (const child of tables)
+      for (const key of child.references?.filter((one) => one.table === parent.name) ?? []) {
+        const [before, after] = [keysIn(parent, key, parent.rows), keysIn(parent, key, rowsOf(parent))]
+        const isOrphan = (row: Row): boolean => {
+          const value = keyOf(child, key.columns, row)
+          return before.has(value) && !after.has(value)
+        }
+        if (!rowsOf(child).some(isOrphan)) continue
+        if (key.onDelete === undefined || changed.length > 0) throw new SqlError("hasChild", key.name)
+        const places = key.columns.map((column) => indexOf(child, column))
+        const mended = (row: Row): ReadonlyArray<Row> =>
+          key.onDelete === "cascade" ? [] : [row.map((value, at) => (places.includes(at) ? null : value))]
+        next.set(
+          child,
+          rowsOf(child).flatMap((row) => (isOrphan(row) ? mended(row) : [row])),
+        )
+        parents.push(child)
+      }
+  return next
+}

@@ -1,0 +1,56 @@
+import { readFileSync } from "node:fs"
+import { expect, test } from "vitest"
+import { ByHand } from "./by-hand.ts"
+
+const passwords = { Env: ["POSTGRES_PASSWORD=x", "PGUSER=postgres", "MYSQL_ROOT_PASSWORD=x"] }
+const started = (image: string, scripts: Readonly<Record<string, string>>): ByHand =>
+  new ByHand().up(
+    "it",
+    image,
+    passwords,
+    Object.fromEntries(Object.entries(scripts).map(([name, text]) => [`/docker-entrypoint-initdb.d/${name}`, text])),
+  )
+
+test.each([
+  ["postgres", { "a.sql": "insert into nosuch values (1);" }, 3],
+  ["mysql", { "a.sql": "create table t (a int);" }, 1],
+  ["mongo", { "a.js": "db.t.insertOne({ a: nosuch })" }, 1],
+])("%s ends at the wrong script %j", (image, scripts, ExitCode) => {
+  expect(started(image, scripts).state("it")).toMatchObject({ Status: "exited", ExitCode })
+})
+
+test.each([
+  ["postgres", { "a.sql": "create view v as select 1; select * from v;" }],
+  ["mongo", { "a.js": "db.createView('v', 't', [])" }],
+])("%s goes on after %j, which is beyond the simulation", (image, scripts) => {
+  const host = started(image, scripts)
+  expect([host.state("it")?.Status, host.log("it")]).toEqual(["running", expect.stringContaining("not simulated")])
+})
+
+test("scripts run in the order of their names, whatever their kind", () => {
+  const host = started("postgres", { "1.sh": "psql -c 'create table t (a int)'", "2.sql": "insert into t values (7)" })
+  expect(host.sh("it", "psql -Atc 'select * from t'")).toBe("7\n")
+})
+
+test("what pg_dump 15 wrote is restored with its rows, sequences and keys, as an init script and by psql", () => {
+  const host = started("postgres", {
+    "dump.sql": readFileSync("test/sim/machine/fixtures/postgres-15-dump.sql", "utf8"),
+  })
+  const restore = "createdb copy; psql -q -v ON_ERROR_STOP=1 copy < /docker-entrypoint-initdb.d/dump.sql > /dev/null"
+  const check = `psql -qAt $db -c "insert into u (name) values ('c')" -c "select id, name from u" -c "delete from u"`
+  expect(host.log("it")).not.toContain("ERROR")
+  expect(host.sh("it", `${restore}; for db in postgres copy; do ${check}; done`)).toMatch(
+    /^(1\|it's\ta;\n2\|b\n3\|c\nERROR: .*"o_u_fkey"\n){2}$/,
+  )
+})
+
+test("mongo runs its JavaScript, and mongosh finds what that made", () => {
+  const script = `db = db.getSiblingDB("shop")
+db.createUser({ user: "app", pwd: "pw", roles: ["readWrite"] })
+for (const n of [1, 2, 3]) db.items.insertOne({ _id: n, name: "\xc3\xa9" + n, at: new Date(0) })`
+  const host = started("mongo", { "a.js": script })
+  const find = "db.items.find({ _id: { $gt: 1 } }, { at: 0 }).sort({ _id: -1 }).limit(1)"
+  expect(host.sh("it", `mongosh shop --eval '${find}'; printf 'use shop\nshow collections\n' | mongosh`)).toBe(
+    "[ { _id: 3, name: '\xc3\xa93' } ]\nswitched to db shop\nitems\n",
+  )
+})
