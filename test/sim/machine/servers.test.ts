@@ -130,5 +130,5 @@ else printf 'HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n'; fi`
     String.raw`(printf 'GET ${path} HTTP/1.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n'; sleep 1; echo there; sleep 1) | nc localhost 80`
   host.sh("it", "nc -lk -p 81 -e /echo > /dev/null 2>&1 &")
   expect(host.sh("it", ask("/with"))).toMatch(/^HTTP\/1.1 101 .*Connection: upgrade\r\n\r\nhello there\n$/s)
-  expect(host.sh("it", ask("/without"))).toMatch(/^HTTP\/1.1 400/)
+  expect(host.sh("it", ask("/other"))).toMatch(/^HTTP\/1.1 400/)
 })
