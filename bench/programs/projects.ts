@@ -1,5 +1,7 @@
 // Brings compose projects up on a simulated host, and shows what their published ports answer: npm run bench:projects -- FOLDER...
-import { basename } from "node:path"
+// A folder's file `requests` names more to ask, one a line: POST :3000/items {"name":"milk"}. With LOGS=1 the end of each log is shown.
+import { existsSync, readFileSync } from "node:fs"
+import { basename, join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { startSimulation } from "./simulation.ts"
 
@@ -14,10 +16,26 @@ interface Container {
 const { url, docker, stop } = await startSimulation()
 const oneLine = (text: string): string => text.replace(/[^!-~]+/g, " ").trim()
 
-const answerAt = (port: number): Promise<string> =>
-  fetch(`http://127.0.0.1:${port}`, { redirect: "manual", signal: AbortSignal.timeout(20_000) })
-    .then(async (response) => `${response.status} ${oneLine(await response.text()).slice(0, 120)}`)
+function answerTo(request: string): Promise<string> {
+  const [, method = "GET", place, body = null] = /^(?:(\w+) )?(\S+)(?: (.+))?/.exec(request) ?? []
+  const type = body?.startsWith("{") ? "application/json" : "application/x-www-form-urlencoded"
+  const headers = body === null ? {} : { "Content-Type": type }
+  return fetch(`http://127.0.0.1${place}`, {
+    method,
+    body,
+    headers,
+    redirect: "manual",
+    signal: AbortSignal.timeout(20_000),
+  })
+    .then(async (response) => `${response.status} ${oneLine(await response.text()).slice(0, 160)}`)
     .catch(() => "no HTTP")
+}
+
+const logOf = async (id: string, tail = "all"): Promise<string> =>
+  (await (await fetch(`${url}/containers/${id}/logs?stdout=1&stderr=1&tail=${tail}`)).text()).replace(
+    /[^\n]\0{3}.{4}/gs,
+    "",
+  )
 
 const folders = process.argv.slice(2)
 let count = 0
@@ -35,15 +53,22 @@ for (const folder of folders) {
   count += Number(isUp)
   console.log(`${isUp ? "up  " : "DOWN"} ${basename(folder)} ${ok ? "" : oneLine(output).slice(-400)}`)
   for (const { Id, Names, Status } of failed) {
-    const log = await (await fetch(`${url}/containers/${Id}/logs?stdout=1&stderr=1`)).text()
+    const log = await logOf(Id)
     console.log(`     ${Names[0]} ${Status}: ${oneLine(/\w*Error.*\n.*/.exec(log)?.[0] ?? log.slice(-200))}`)
   }
   const ports = containers.flatMap(({ Ports }) =>
     Ports.flatMap(({ PublicPort, Type }) => (Type === "tcp" && PublicPort) || []),
   )
-  for (const port of new Set(ports)) console.log(`     :${port} ${await answerAt(port)}`)
+  const list = join(folder, "requests")
+  const requests = existsSync(list) ? readFileSync(list, "utf8").match(/.+/g) : undefined
+  for (const request of requests ?? new Set(ports.map((port) => `:${port}`)))
+    console.log(`     ${request} -> ${await answerTo(request)}`)
+  if (process.env.LOGS)
+    for (const { Id, Names } of containers)
+      console.log(`     ${Names[0]} | ${oneLine(await logOf(Id, "12")).slice(-600)}`)
   await Promise.all(containers.map(({ Id }) => fetch(`${url}/containers/${Id}?force=1&v=1`, { method: "DELETE" })))
-  await fetch(`${url}/networks/prune`, { method: "POST" })
+  // A host has room for the images of a few projects.
+  for (const what of ["system", "volume"]) await docker([what, "prune", "--force", "--all"])
 }
 console.log(`${count} of ${folders.length} came up`)
 stop()

@@ -32,6 +32,7 @@ import { hostConfigError, hostConfigWarnings } from "./host-config-error.ts"
 import { readHostFolder } from "./host-folders.ts"
 import { removeLink, withLinks } from "./links.ts"
 import type { LocalEngine } from "./local-engine.ts"
+import { providePackages } from "./mounted-packages.ts"
 import { isOwnPlatform } from "./platform.ts"
 
 /** /containers of a simulated host: those of its tasks, and those that somebody makes by hand. */
@@ -158,6 +159,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const labels = { ...engine.image(String(body.Image))?.Settings.Labels, ...asked.labels }
   const whole = { ...asked, labels, ...(owner && { hostname: hostnameOf(owner) }) }
   yield* engine.request({ op: "create", containerId, container: whole, settings, files })
+  if (!isGuest) yield* providePackages(engine, containerId)
   return json({ Id: containerId, Warnings: hostConfigWarnings(host) }, 201)
 })
 

@@ -1,6 +1,7 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fstatSync,
   lstatSync,
   openSync,
@@ -31,7 +32,9 @@ export function readHostFolder(path: string): string | undefined {
     if (entries.length >= entries_max) return
     if (stats.isSymbolicLink()) entries.push([name, symlink(bytesOf(readlinkSync(from)), given)])
     else if (stats.isDirectory()) {
-      const children = readdirSync(from).sort()
+      // A project's packages would use up all room: see mounted-packages.ts.
+      const children =
+        name.endsWith("/node_modules") && existsSync(join(from, "../package.json")) ? [] : readdirSync(from).sort()
       entries.push([name, folder(given)])
       for (const child of children)
         try {

@@ -4,7 +4,7 @@ import { reasonOf } from "../protocols/http-message.ts"
 import { asset, assetIndex } from "./assets.ts"
 import { binary, type SystemCall } from "./file-calls.ts"
 import { intl } from "./intl.ts"
-import { rewriteDictDisplays } from "./python/dict-displays.ts"
+import { rewritePython } from "./python/rewrite.ts"
 
 const oneOf = <A>(value: unknown, known: ReadonlyArray<A>): A => {
   const found = known.find((one) => one === value)
@@ -53,7 +53,7 @@ export const libraryCalls: Readonly<Record<string, SystemCall>> = {
         (token) => flatTokens[token] ?? (token.startsWith("{") ? "[{}]" : token),
       ),
     ),
-  rewritePython: (_, source) => binary(rewriteDictDisplays(source)),
+  rewritePython: (_, source) => binary(rewritePython(source)),
   /** The parts of a URL, after one of them was set. */
   url: ([text, base, part, value]) => {
     try {

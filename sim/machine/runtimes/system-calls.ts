@@ -9,6 +9,8 @@ import { Terminal } from "../kernel/terminal.ts"
 import { openStream } from "../protocols/stream.ts"
 import { binary, fileCalls, type SystemCall } from "./file-calls.ts"
 import { libraryCalls } from "./library-calls.ts"
+import { scryptMix } from "./scrypt.ts"
+import { sqliteCalls } from "./sqlite-calls.ts"
 
 /** Thrown through the interpreter when its program calls `exit`. */
 export class Exit extends Error {
@@ -26,7 +28,7 @@ const connectErrors = { open: "ENETUNREACH", refused: "ECONNREFUSED", unreachabl
 
 const listOf = (value: unknown): ReadonlyArray<unknown> => (Array.isArray(value) ? value : [])
 
-/** All that a user's program can do: its own container's files, processes and network. Only `poll` and `print` wait. */
+/** All that a user's program can do: its own container's files, processes and network. Only `poll`, `print` and `scrypt` wait. */
 export class SystemCalls {
   readonly #process: Process
   readonly #calls: ReadonlyMap<string, SystemCall>
@@ -37,7 +39,13 @@ export class SystemCalls {
   constructor(process: Process, setup: object) {
     this.#process = process
     this.#calls = new Map(
-      Object.entries({ ...libraryCalls, ...fileCalls(process), ...this.#processCalls(setup), ...this.#streamCalls() }),
+      Object.entries({
+        ...libraryCalls,
+        ...fileCalls(process),
+        ...sqliteCalls(process),
+        ...this.#processCalls(setup),
+        ...this.#streamCalls(),
+      }),
     )
   }
 
@@ -48,6 +56,7 @@ export class SystemCalls {
       const [name, ...args] = listOf(JSON.parse(request))
       let result: unknown
       if (name === "poll") result = yield* this.#poll(args)
+      else if (name === "scrypt") result = yield* scryptMix(this.#process, Number(args[0]), data)
       else if (name === "print") yield* this.#process.write(data, Number(args[0]))
       else result = this.#calls.get(String(name))?.(args, data)
       // Killed by its own signal.

@@ -74,6 +74,10 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   const told = version(process, args)
   if (told) return yield* told
   if (outputOnly.test(name)) return yield* fail(process, `${name}: not simulated: it has no output to give`)
+  if (testRunners.test([name, ...args].join(" "))) {
+    yield* complain(process, `not simulated: NO test has run${ends ? ", and the build goes on" : ""}`)
+    return ends ? 0 : 1
+  }
   let first = process
   while (first.parent) first = first.parent
   const isOwn = !ends && first.pid === 1 && !args.some(isQuestion) && !shortLived.test([name, ...args].join(" "))
@@ -83,13 +87,17 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   return isOwn ? yield* server(process, args) : 0
 }
 
+/** Outside a build they fail: nobody is to take their silence for tests that have passed. */
+const testRunners =
+  /^(jest|vitest|mocha|nyc|karma|cypress|playwright|pytest|rspec|phpunit|(go|cargo|dotnet|mvnw?|gradlew?|ng|react-scripts) test|python3? -m (pytest|unittest))( |$)/
+
 /** Their output is all their work, so a script must not go on as if it had that. */
 const outputOnly =
   /^(yq|xmllint|bc|dc|xxd|getopt|cal|column|comm|join|iconv|file|tree|lsof|nmap|traceroute|vi|vim|nano)$/
 
 /** Command lines that are no servers: tools that entrypoints call on their way, compilers, and scripts of one line. */
 const shortLived =
-  /^(git|hello|make|logger|sysctl|mkfifo|flock|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|gcc|javac|tsc|(go|cargo|dotnet) (build|test)|(ruby|perl) -e|php -r)( |$)/
+  /^(git|hello|make|logger|sysctl|mkfifo|flock|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|gcc|javac|tsc|(go|cargo|dotnet) build|(ruby|perl) -e|php -r)( |$)/
 
 /** Keys and certificates are files that say that they are none, so that what needs them finds them. */
 const openssl: Program = function* (process, args) {

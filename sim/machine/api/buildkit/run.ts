@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { cleanPath } from "../../../../core/go/path.ts"
 import { sha256 } from "../../engine/image.ts"
 import { bytesOf, textOf } from "../../files/bytes.ts"
 import { type Entry, type Folder, file, folder, partsOf } from "../../files/entry.ts"
@@ -7,7 +8,6 @@ import type { Layer } from "../../files/layer.ts"
 import { archiveOf } from "../../files/layer-archive.ts"
 import type { BuildFailure, StageState } from "../build/build.ts"
 import { filesIn, missingFolders } from "../build/copy.ts"
-import type { Instruction } from "../build/instruction.ts"
 import { runCommand } from "../build/run-step.ts"
 import type { StageBuild } from "./build.ts"
 import { SecretRequest, SecretResponse } from "./messages.ts"
@@ -31,10 +31,14 @@ export const mountedFiles = (
   build: StageBuild,
   stages: ReadonlyArray<StageState>,
   image: string,
-  instruction: Instruction,
+  { instruction, settings }: BuildStep,
 ): Effect.Effect<Mounted, BuildFailure> =>
   Effect.gen(function* () {
-    const mounts = mountsOf(instruction)
+    const mounts = mountsOf(instruction).map((mount) =>
+      /^[^/]/.test(mount.target)
+        ? { ...mount, target: cleanPath(`/${settings.WorkingDir ?? ""}/${mount.target}`) }
+        : mount,
+    )
     const files = new Map<string, Entry>()
     const bound = new Map<string, Entry>()
     const env: Array<string> = []

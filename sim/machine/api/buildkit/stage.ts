@@ -61,7 +61,7 @@ const buildStep = (build: StageBuild, built: ReadonlyMap<number, BuiltStage>, pa
     const { instruction, settings, title, variables } = step
     const stages = yield* sourcesOf(build, built, instruction)
     const isRun = instruction.name === "RUN"
-    const mounted = isRun ? yield* mountedFiles(build, stages, parent, instruction) : undefined
+    const mounted = isRun ? yield* mountedFiles(build, stages, parent, step) : undefined
     const copied = isRun ? undefined : yield* copiedFiles(build, stages, parent, step)
     const content = copied?.digest ?? mounted?.digest
     const environment = isRun ? [commandOf(instruction, settings), [...variables], settings.User] : []

@@ -34,7 +34,7 @@ export const node: Program = function* (process, args) {
   const words = [...(process.env.get("NODE_OPTIONS")?.match(/\S+/g) ?? []), ...args]
   const { options, operands } = parseOptions(
     words,
-    [..."erC", "eval", "require", "import", "env-file", "input-type"],
+    [..."erC", "eval", "require", "import", "loader", "experimental-loader", "env-file", "input-type"],
     true,
   )
   const given = (...names: ReadonlyArray<string>) => names.flatMap((name) => options.get(name) ?? []).map(textOf)
@@ -45,11 +45,14 @@ export const node: Program = function* (process, args) {
   const rest = operands.map(textOf)
   const prints = given("p", "print").length > 0
   const source = given("e", "eval")[0] ?? (prints ? rest.shift() : undefined)
-  const script = source === undefined && rest[0] !== "-" ? rest.shift() : undefined
-  if (given("h", "help", "test").length > 0 || isOutOfSight(process, script && operands[0]))
+  const tests = options.has("test")
+  const script = source === undefined && rest[0] !== "-" && !tests ? rest.shift() : undefined
+  if (given("h", "help").length > 0 || isOutOfSight(process, script && operands[0]))
     return yield* process.kernel.unsimulated(process, args)
   const more = {
-    preloads: given("r", "require", "import"),
+    preloads: given("r", "require", "import", "loader", "experimental-loader"),
+    types: ["transform", "strip"].find((kind) => options.has(`experimental-${kind}-types`)),
+    tests,
     envFiles: given("env-file"),
     checks: given("c", "check").length > 0,
   }

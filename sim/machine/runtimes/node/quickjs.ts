@@ -36,6 +36,8 @@ export class QuickJs implements Interpreter {
   readonly #vm: Coroutine<Exports>
   readonly #c: Exports
   #hooks = 0
+  /** Until `lib/internal/context.cjs` has to see each. */
+  #runsAllJobs = true
   /** Room for results that are passed by pointer. */
   #scratch = 0
 
@@ -117,13 +119,14 @@ export class QuickJs implements Interpreter {
     }
   }
 
-  /** `host("jobs")`, `host("bytecode", bytes)`, `host("script" or "module", source, file)`, or `host(systemCall, data)`. */
+  /** `host("jobs")`, `host("job")`, `host("stop jobs")`, `host("bytecode", bytes)`, `host("script" or "module", source, file)`, or `host(systemCall, data)`. */
   *#hostCall([first = 0, second, third]: ReadonlyArray<number>): Run<number> {
     const c = this.#c
     const request = this.#text(first)
     const data = second === undefined ? new Uint8Array() : this.#bytes(second)
-    if (request === "jobs") {
-      while (c.qjs_is_job_pending()) {
+    if (request === "stop jobs") this.#runsAllJobs = false
+    if (/^(jobs?|stop jobs)$/.test(request)) {
+      for (let more = request !== "stop jobs"; more && c.qjs_is_job_pending(); more = this.#runsAllJobs) {
         this.#vm.charge(100)
         if ((yield* this.#vm.call(c.qjs_execute_pending_job)) < 0) return c.qjs_throw(c.qjs_get_exception())
       }

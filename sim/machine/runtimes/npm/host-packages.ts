@@ -19,8 +19,7 @@ const folders_max = 500
 
 /** The packages on this computer: in npm's cache, and in the node_modules of the project with this package.json. The page has none. */
 export async function hostPackages(manifest: string): Promise<PackageSource> {
-  const found = new Map<string, Map<string, () => Uint8Array>>()
-  const add: Add = (name, version, get) => found.set(name, (found.get(name) ?? new Map()).set(version, get))
+  const { add, source } = collection()
   const { DRYDOCK_HOST_PACKAGES, npm_config_cache, NPM_CONFIG_CACHE, LOCALAPPDATA } = process.env
   if (DRYDOCK_HOST_PACKAGES !== "0") {
     const project = manifest && (await findProject(manifest))
@@ -29,7 +28,22 @@ export async function hostPackages(manifest: string): Promise<PackageSource> {
       npm_config_cache ?? NPM_CONFIG_CACHE ?? (LOCALAPPDATA ? join(LOCALAPPDATA, "npm-cache") : join(homedir(), ".npm"))
     await addCached(join(cache, "_cacache"), add)
   }
-  return (name) => found.get(name) ?? new Map()
+  return source
+}
+
+/** The packages in the node_modules of a folder. */
+export async function installedPackages(project: string): Promise<PackageSource> {
+  const { add, source } = collection()
+  await addInstalled(join(project, "node_modules"), add)
+  return source
+}
+
+function collection(): { readonly add: Add; readonly source: PackageSource } {
+  const found = new Map<string, Map<string, () => Uint8Array>>()
+  return {
+    add: (name, version, get) => found.set(name, (found.get(name) ?? new Map()).set(version, get)),
+    source: (name) => found.get(name) ?? new Map(),
+  }
 }
 
 /** A client sends its build context, and not where that is. */

@@ -1,31 +1,40 @@
-import { file } from "../../files/entry.ts"
+import { type Entry, file, symlink } from "../../files/entry.ts"
 import { programHeader } from "../../files/image-files.ts"
-import { placeOf } from "../../files/tar.ts"
+import { type ArchiveEntry, placeOf } from "../../files/tar.ts"
 import type { Process, Run } from "../../kernel/process.ts"
-import { assetIndex } from "../assets.ts"
 import { installFile, makeFolders } from "../installed-files.ts"
-import { isPackageName, parseManifest, readLock, readManifest, textAt } from "./manifest.ts"
-import { offered } from "./offer.ts"
-import { bestVersion, isBuiltIn, isTool, type Package, Resolver } from "./resolver.ts"
+import { bundled, isBuiltIn, isTool, replaced } from "./bundled.ts"
+import { isPackageName, readLock, readManifest, textAt } from "./manifest.ts"
+import { bestVersion, type Package, Resolver } from "./resolver.ts"
+import { offered } from "./tarballs.ts"
 
-/** The package that comes with the simulation: of the major version that is asked for, else the nearest. Its files only name the asset. */
-function bundled(name: string, range: string): Package | undefined {
-  const all = assetIndex().packages.filter((one) => one.name === name)
-  const major = Number(/^[\^~=v]*(\d+)/.exec(range)?.[1] ?? Number.POSITIVE_INFINITY)
-  const found = all.find(({ version }) => Number.parseInt(version, 10) >= major) ?? all.at(-1)
-  const text = JSON.stringify({ name, version: found?.version })
-  const manifest = parseManifest(text)
-  if (found === undefined || manifest === undefined) return undefined
-  const files = {
-    "package.json": text,
-    "index.js": `module.exports = process.getBuiltinModule("${found.asset}")\n`,
-    ...(name === "dotenv" && { "config.js": 'require("./index.js").config()\n' }),
-  }
-  return { manifest, files: Object.entries(files).map(([path, data]) => [path, file(data)]) }
+/** Where a dependency comes from. */
+type Origin = "host" | "simulation" | "built in" | "tool" | "nowhere"
+
+/** Places a dependency from this computer, or else the simulation's own. */
+export function place(resolver: Resolver, name: string, range: string): Origin {
+  if (isBuiltIn(name)) return "built in"
+  if (isTool(name)) return "tool"
+  if (!replaced.has(name) && resolver.add(name)) return "host"
+  const own = bundled(name, range)
+  if (own === undefined) return "nowhere"
+  resolver.placed.set(name, own)
+  // What express brings along, and programs use without asking for it.
+  const parser = name === "express" && bundled("body-parser", own.manifest.version.startsWith("4.") ? "1" : "*")
+  if (parser && !resolver.placed.has("body-parser")) resolver.placed.set("body-parser", parser)
+  return "simulation"
 }
 
-/** Its stand-in is taken even where the real one is at hand. */
-const isTooSlow = (name: string): boolean => name === "bcryptjs"
+/** The files of a package, by their paths within node_modules, and the links of its commands in `.bin`. */
+export function* entriesOf(folder: string, { manifest, files }: Package): Generator<ArchiveEntry> {
+  const scripts = new Set([...manifest.bin.values()].map(placeOf))
+  for (const [path, entry] of files)
+    if (entry.type === "file" && placeOf(path))
+      yield [folder + placeOf(path), file(entry.data, { mode: scripts.has(placeOf(path)) ? 0o755 : 0o644 })]
+  for (const [name, script] of folder === manifest.name ? manifest.bin : [])
+    if (isPackageName(name) && files.some(([path]) => placeOf(path) === placeOf(script)))
+      yield [`.bin/${name}`, symlink(`../${folder}${placeOf(script)}`)]
+}
 
 export interface Installation {
   /** Version ranges by name. */
@@ -36,66 +45,52 @@ export interface Installation {
   readonly commands: string
 }
 
+const notes: ReadonlyArray<readonly [Origin, string]> = [
+  ["simulation", "notice the simulation's own are taken for"],
+  ["tool", "warn NOT installed, as build tools are not simulated"],
+  [
+    "nowhere",
+    'warn NOT installed, as the simulation has no registry and no native code (run "npm install" on this computer first)',
+  ],
+]
+
 /** Installs what can be had, and says what cannot. Errors: those of writing. */
-export function* install(process: Process, { wanted, project, modules, commands }: Installation): Run<void> {
+export function* install(process: Process, installation: Installation): Run<void> {
+  const { wanted, project, modules, commands } = installation
   const { files } = process
   const resolver = new Resolver(offered(files), readLock(files, project), wanted)
-  const [substitutes, tools, missing]: [Array<string>, Array<string>, Array<string>] = [[], [], []]
+  const origins = new Map<string, Origin>()
   if (wanted.size > 0) makeFolders(files, modules)
   for (const [name, range] of wanted) {
     const present = readManifest(files, `${modules}/${name}`)
     if (isBuiltIn(name)) installFile(files, `${commands}/${name}`, programHeader, 0o755)
-    else if (isTool(name)) tools.push(name)
-    else if (!(present && bestVersion([present.version], range)) && (isTooSlow(name) || !resolver.add(name))) {
-      const own = bundled(name, range)
-      if (own === undefined) missing.push(name)
-      else {
-        resolver.placed.set(name, own)
-        substitutes.push(`${name}@${own.manifest.version}`)
-      }
-    }
+    else if (replaced.has(name) || !(present && bestVersion([present.version], range)))
+      origins.set(name, place(resolver, name, range))
     yield* process.sleep(1)
   }
-  // What express 4 brings along, and programs use without asking for it.
-  const parser =
-    substitutes.some((one) => one.startsWith("express@")) &&
-    !resolver.placed.has("body-parser") &&
-    bundled("body-parser", wanted.get("express")?.includes("4.") ? "1" : "*")
-  if (parser) resolver.placed.set("body-parser", parser)
   for (const [folder, one] of resolver.placed) {
-    write(process, one, `${modules}/${folder}`, folder === one.manifest.name ? commands : undefined)
+    for (const [path, entry] of entriesOf(folder, one)) write(process, installation, path, entry)
     yield* process.sleep(1)
   }
-  const list = `${modules}/.not-installed`
-  if (missing.length + tools.length > 0)
-    files.write(list, `${textAt(files, list)}${[...missing, ...tools].join("\n")}\n`)
-  const notes = [
-    [substitutes, "notice not on this computer, so the simulation's own are taken"],
-    [tools, "warn NOT installed, as build tools are not simulated"],
-    [
-      missing,
-      'warn NOT installed, as the simulation has no registry and no native code (run "npm install" on this computer first)',
-    ],
-  ] as const
-  for (const [names, note] of notes) if (names.length > 0) yield* process.write(`npm ${note}: ${names.join(", ")}\n`, 2)
+  const from = (...kinds: ReadonlyArray<Origin>) =>
+    [...origins].flatMap(([name, origin]) => (kinds.includes(origin) ? name : []))
+  const [list, lacking] = [`${modules}/.not-installed`, from("nowhere", "tool")]
+  if (lacking.length > 0) files.write(list, `${textAt(files, list)}${lacking.join("\n")}\n`)
+  for (const [origin, note] of notes) {
+    const names = from(origin).map((name) =>
+      origin === "simulation" ? `${name}@${resolver.placed.get(name)?.manifest.version}` : name,
+    )
+    if (names.length > 0) yield* process.write(`npm ${note}: ${names.join(", ")}\n`, 2)
+  }
   const { size } = resolver.placed
   yield* process.write(`\nadded ${size} package${size === 1 ? "" : "s"}\n`)
 }
 
-function write(
-  { files }: Process,
-  { manifest, files: entries }: Package,
-  folder: string,
-  commands: string | undefined,
-): void {
-  for (const [path, entry] of entries)
-    if (entry.type === "file" && placeOf(path)) installFile(files, folder + placeOf(path), entry.data)
-  for (const [name, script] of commands === undefined ? [] : manifest.bin) {
-    const [link, target] = [`${commands}/${name}`, folder + placeOf(script)]
-    if (commands === undefined || !isPackageName(name) || files.find(link, false) || !files.find(target)) continue
-    files.change(target, { mode: 0o755 })
-    makeFolders(files, commands)
-    // Relative, so that node_modules may be moved.
-    files.link(link, commands.endsWith("/.bin") ? `../${manifest.name}${placeOf(script)}` : target)
-  }
+function write({ files }: Process, { modules, commands }: Installation, path: string, entry: Entry): void {
+  if (entry.type === "file") installFile(files, `${modules}/${path}`, entry.data, entry.mode)
+  const link = path.replace(".bin", commands)
+  if (entry.type !== "symlink" || files.find(link, false)) return
+  makeFolders(files, commands)
+  // Relative where it can be, so that node_modules may be moved.
+  files.link(link, commands.endsWith("/.bin") ? entry.target : entry.target.replace("..", modules))
 }

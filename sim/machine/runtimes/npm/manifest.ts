@@ -9,6 +9,8 @@ export interface Manifest {
   readonly bin: ReadonlyMap<string, string>
   /** Version ranges by name, with the peers that it needs. */
   readonly dependencies: ReadonlyMap<string, string>
+  /** Those of its dependencies that yarn and older releases of npm leave to the project. */
+  readonly peers: ReadonlySet<string>
   readonly devDependencies: ReadonlyMap<string, string>
 }
 
@@ -38,6 +40,7 @@ export function parseManifest(text: string): Manifest | undefined {
     scripts: new Map(textsOf(json.scripts)),
     bin: new Map(bin ? [[name.replace(/^.*\//, ""), bin]] : textsOf(json.bin)),
     dependencies: new Map([...peers, ...textsOf(json.dependencies)]),
+    peers: new Set(peers.flatMap(([peer]) => (fieldsOf(json.dependencies)[peer] === undefined ? peer : []))),
     devDependencies: new Map(textsOf(json.devDependencies)),
   }
 }

@@ -226,13 +226,34 @@ export const npm: Program = function* (process, args) {
 
 /** It starts the program once, and outlives it. No file changes under it: folders of this computer are copied when a container is made. */
 export const nodemon: Program = function* (process, args) {
-  const { options, operands } = parseOptions(args, [..."wiexdr", "watch", "ignore", "ext", "exec", "delay", "config"])
+  const { options, operands } = parseOptions(args, [
+    ..."wiexdr",
+    "watch",
+    "ignore",
+    "ext",
+    "exec",
+    "delay",
+    "config",
+    "require",
+    "env-file",
+    "signal",
+  ])
   const main = readManifest(process.files, process.directory)?.main
-  const runner = options.get("exec") ?? options.get("x")
+  const json = (name: string) => parseJson(textAt(process.files, process.path(name)))
+  const config = json(options.get("config") ?? "nodemon.json") ?? fieldsOf(json("package.json")?.nodemonConfig)
+  const runner = options.get("exec") ?? options.get("x") ?? (typeof config.exec === "string" ? config.exec : undefined)
   const words = operands.length > 0 || runner ? operands : [main ?? "index.js"]
-  const line = [runner ?? (words[0]?.endsWith(".ts") ? "ts-node" : "node"), ...words.map(wordOf)].join(" ")
+  const preloads = ["r", "require", "env-file"].flatMap((name) => {
+    const value = options.get(name)
+    return value === undefined ? [] : `--${name === "r" ? "require" : name}=${value}`
+  })
+  const variables = Object.entries(fieldsOf(config.env)).map(([name, value]) => [name, String(value)])
+  const line = [
+    runner ?? (words[0]?.endsWith(".ts") ? "ts-node" : "node"),
+    ...[...preloads, ...words].map(wordOf),
+  ].join(" ")
   yield* process.write(`[nodemon] watching files is not simulated\n[nodemon] starting \`${line}\`\n`)
-  const child = process.fork((own) => runCommand(own, line))
+  const child = process.fork((own) => runCommand(own, line, Object.fromEntries(variables)))
   for (const signal of [signals.INT, signals.TERM]) process.handlers.set(signal, "catch")
   const isStopped = (yield* process.wait(child, true)) === undefined
   if (!isStopped)

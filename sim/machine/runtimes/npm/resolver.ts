@@ -12,15 +12,6 @@ export interface Package {
 /** The versions that there are of a package, each with how to get its tarball. */
 export type PackageSource = (name: string) => ReadonlyMap<string, () => Uint8Array>
 
-/** Packages that are programs of the simulation. */
-export const isBuiltIn = (name: string): boolean => /^(npm|yarn|pnpm|corepack|nodemon)$/.test(name)
-
-/** Compilers, bundlers and test runners: too heavy for the simulation, or native. Their commands count as not simulated. */
-export const isTool = (name: string): boolean =>
-  /^(@(types|angular|angular-devkit|babel|vue|vitejs|sveltejs|testing-library|typescript-eslint|eslint)\/|@nestjs\/cli|(eslint|babel|karma|webpack|jest|ts-node)(-|$)|(react-scripts|next|nuxt|vite|vitest|typescript|tsx|esbuild|rollup|parcel|prettier|mocha|cypress|tailwindcss|sass|prisma|pm2|husky)$)/.test(
-    name,
-  )
-
 /** Bytes of all packages of one installation, unpacked. */
 const unpacked_max = 48 * 2 ** 20
 
@@ -67,7 +58,11 @@ export class Resolver {
     const isFree = visible === undefined && bestVersion([found.manifest.version], this.#wanted.get(name) ?? range)
     const above = isFree ? [] : parent
     this.placed.set(folderOf(above), found)
-    return [...found.manifest.dependencies].every(([next, wanted]) => this.#place(next, wanted, [...above, name]))
+    const { dependencies, peers } = found.manifest
+    return [...dependencies].every(
+      ([next, wanted]) =>
+        (peers.has(next) && this.#open(next, wanted) === undefined) || this.#place(next, wanted, [...above, name]),
+    )
   }
 
   #open(name: string, range: string): Package | undefined {

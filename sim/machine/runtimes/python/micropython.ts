@@ -40,6 +40,7 @@ export class MicroPython implements Interpreter {
   #result: Uint8Array = new Uint8Array()
   /** The stack pointers of suspended `invoke` calls, the outermost last. */
   #invocations: Array<number> = []
+  #runsProgram = false
   #slices = 0
   #probe = (): void => {}
 
@@ -62,6 +63,7 @@ export class MicroPython implements Interpreter {
   }
 
   main(): Run<number> {
+    this.#runsProgram = true
     return this.#run("main()")
   }
 
@@ -119,7 +121,8 @@ export class MicroPython implements Interpreter {
   }
 
   *#preempted(locals: Uint8Array): Run<void> {
-    if (this.#block !== 0 && ++this.#slices >= this.memory / 2 ** 21) {
+    // The calls of the build end, and collect by themselves: one collection within another would never end.
+    if (this.#runsProgram && ++this.#slices >= this.memory / 2 ** 21) {
       this.#slices = 0
       this.#collect(locals)
     }

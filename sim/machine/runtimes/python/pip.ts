@@ -25,16 +25,18 @@ export const sitePackages = (process: Process): ReadonlyArray<string> =>
 
 /** What stand-ins bring along, and which have a command. */
 const needs: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
-  ["flask", ["jinja2", "markupsafe"]],
+  ["flask", ["jinja2", "markupsafe", "werkzeug"]],
   ["jinja2", ["markupsafe"]],
   ["mysql", ["pymysql"]],
+  ["pymongo", ["bson"]],
+  ["flask_pymongo", ["pymongo", "bson"]],
 ])
 /** The module that a distribution brings. */
 const moduleOf = (name: string): string =>
   name.replaceAll("-", "_").replace(/^python_|_binary$|(?<=^mysql)_connector(_python)?$/, "")
 const commands = ["flask", "gunicorn"]
 /** What only pip itself or the real Flask would use. */
-const unneeded = /^(pip|setuptools|wheel|werkzeug|itsdangerous|blinker)$/
+const unneeded = /^(pip|setuptools|wheel|itsdangerous|blinker|dnspython)$/
 
 /** The names in a requirements file, which PowerShell writes in UTF-16. */
 const requirementsOf = (text: string): ReadonlyArray<string> =>

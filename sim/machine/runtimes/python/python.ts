@@ -30,10 +30,13 @@ export const python: Program = function* (process, args) {
   }
   const needsNoFile = process.env.has("PYTHON_VERSION") && (mode === "c" || mode === "-" || target === "http.server")
   const isOutOfSight = !kernel.hasAllFiles && !needsNoFile && !(mode === "script" && files.find(process.path(target)))
-  if (isOutOfSight || (mode === "m" && /^(compileall|ensurepip|build)$/.test(target)))
+  if (isOutOfSight || (mode === "m" && /^(compileall|ensurepip|build|pytest|unittest)$/.test(target)))
     return yield* kernel.unsimulated(process, args)
   const setup = {
     mode,
+    unbuffered: args
+      .slice(0, at < 0 ? undefined : at + Number(mode !== "script"))
+      .some((word) => /^-[a-zA-Z]*u/.test(word)),
     target: textOf(target),
     args: rest.map(textOf),
     version: versionOf(process),

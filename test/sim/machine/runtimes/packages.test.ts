@@ -185,3 +185,39 @@ def count():
   expect(engine.sh("app", `curl -s -H 'Cookie: ${cookie}' localhost:5000`)).toBe("visit 2")
   expect(engine.sh("app", `curl -s -H 'Cookie: ${cookie}0' localhost:5000`)).toBe("visit 1")
 })
+
+test("what psycopg2 has not committed is lost", () => {
+  const engine = project("python", "pip install psycopg2-binary; sleep inf", {
+    "a.py": `import psycopg2
+connect = lambda: psycopg2.connect(host="db", user="postgres", password="secret")
+with connect() as db:
+    db.cursor().execute("create table t (n int); insert into t values (1)")
+db.cursor().execute("insert into t values (2)")
+db.close()`,
+  })
+  expect(engine.sh("app", "python a.py") + engine.sh("db", "psql -U postgres -Atc 'select n from t'")).toBe("1\n")
+})
+
+test("PyMongo logs in, stores and finds", () => {
+  const Env = ["MONGO_INITDB_ROOT_USERNAME=root", "MONGO_INITDB_ROOT_PASSWORD=secret"]
+  const engine = new ByHand().up("db", "mongo", { Env })
+  const source = `import sys
+from bson.objectid import ObjectId
+from pymongo import MongoClient
+todos = MongoClient("mongodb://root:%s@${engine.state("db")?.Addresses?.[0]?.IPAddress}/" % sys.argv[1]).shop.todos
+first = todos.insert_many([{"n": n, "tags": [1.5, None]} for n in (1, 2)]).inserted_ids[0]
+print(todos.update_one({"_id": ObjectId(str(first))}, {"$inc": {"n": 5}}).modified_count, list(todos.find({}, {"_id": 0}).sort("n", -1)))`
+  engine.up("app", "python", idle, { "/app/a.py": source })
+  expect(engine.sh("app", "pip install pymongo > /dev/null; python a.py secret")).toBe(
+    "1 [{'n': 6, 'tags': [1.5, None]}, {'n': 2, 'tags': [1.5, None]}]\n",
+  )
+  expect(engine.sh("app", "python a.py wrong")).toContain("OperationFailure: Authentication failed.")
+})
+
+test.for([
+  ["python a.py", ""],
+  ["python -u a.py", "begun\n"],
+  ["PYTHONUNBUFFERED=1 python a.py", "begun\n"],
+] as const)("what Python prints reaches the log at once only if it is asked to: %s", ([command, log]) => {
+  expect(project("python", command, { "a.py": 'import time\nprint("begun")\ntime.sleep(99)' }).log("app")).toBe(log)
+})

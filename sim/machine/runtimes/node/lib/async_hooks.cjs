@@ -1,22 +1,49 @@
+const context = require("internal/context")
 const { notSimulated } = require("internal/system")
 
 exports.AsyncResource = class AsyncResource {
-  static bind = (run) => run
+  #context = context.current
+
+  static bind = (run) => context.bound(run)
   bind(run) {
-    return run
+    return context.bound(run, this.#context)
   }
   runInAsyncScope(run, self, ...args) {
-    return run.apply(self, args)
+    return this.bind(run).apply(self, args)
   }
   emitDestroy() {
     return this
   }
 }
 
-/** The engine has no hooks into `await`: a store would get lost, or be another request's. */
 exports.AsyncLocalStorage = class AsyncLocalStorage {
-  getStore() {}
-  run() {
-    throw notSimulated("AsyncLocalStorage")
+  static bind = (run) => context.bound(run)
+  static snapshot = () => context.bound((run, ...args) => run(...args))
+
+  #with(store) {
+    context.track()
+    return new Map(context.current).set(this, store)
+  }
+  getStore() {
+    return context.current.get(this)
+  }
+  run(store, run, ...args) {
+    return context.bound(run, this.#with(store))(...args)
+  }
+  exit(run, ...args) {
+    return this.run(undefined, run, ...args)
+  }
+  enterWith(store) {
+    context.switchTo(this.#with(store))
+  }
+  disable() {
+    this.enterWith(undefined)
   }
 }
+
+exports.createHook = () => ({
+  enable() {
+    throw notSimulated("async_hooks.createHook")
+  },
+  disable() {},
+})

@@ -70,6 +70,18 @@ function pbkdf2Sync(password, salt, iterations, length, digest) {
   return key.subarray(0, length)
 }
 
+/** RFC 7914 */
+function scryptSync(password, salt, length, options = {}) {
+  const { cost = options.N ?? 16_384, blockSize = options.r ?? 8, parallelization = options.p ?? 1 } = options
+  const size = 128 * blockSize
+  if (cost < 2 || (cost & (cost - 1)) !== 0)
+    throw nodeError("ERR_CRYPTO_INVALID_SCRYPT_PARAMS", "Invalid scrypt params", RangeError)
+  if (cost * size > 2 ** 25) throw notSimulated("scrypt with more than 32 MB")
+  const blocks = pbkdf2Sync(password, salt, 1, size * parallelization, "sha256")
+  for (let at = 0; at < blocks.length; at += size) blocks.set(send(blocks.subarray(at, at + size), "scrypt", cost), at)
+  return pbkdf2Sync(password, blocks, 1, length, "sha256")
+}
+
 /** All randomness follows from the simulation's seed. */
 function randomFillSync(array, offset = 0, length = array.byteLength - offset) {
   for (let at = 0; at < length; at += 65_536) bufferOf(array).set(call("random", length - at), offset + at)
@@ -111,6 +123,9 @@ module.exports = {
     pbkdf2: withCallback(pbkdf2Sync),
     constants: {},
   },
+  ...{ scryptSync, scrypt: withCallback(scryptSync) },
+  createCipheriv: (...args) => new (require("internal/aes"))(true, ...args),
+  createDecipheriv: (...args) => new (require("internal/aes"))(false, ...args),
   getHashes: () => Object.keys(blockSizes),
   hash: (name, data, encoding = "hex") => createHash(name).update(data).digest(encoding),
   createHmac: (name, key) => new Hash(hmacOf(algorithmOf(name), key)),
@@ -126,7 +141,7 @@ module.exports = {
 }
 
 const missing =
-  "createCipheriv createDecipheriv createSign createVerify createPrivateKey createPublicKey generateKeyPair generateKeyPairSync scrypt scryptSync sign verify"
+  "createSign createVerify createPrivateKey createPublicKey generateKeyPair generateKeyPairSync sign verify"
 for (const name of missing.split(" "))
   module.exports[name] = () => {
     throw notSimulated(`crypto.${name}`)

@@ -1,6 +1,6 @@
 const { dirname, join, resolve } = require("node:path")
 const { Readable, Writable } = require("node:stream")
-const { call, nodeError, notSimulated, send, systemError, withCallback } = require("internal/system")
+const { call, nodeError, send, systemError, withCallback } = require("internal/system")
 const { bufferOf } = require("internal/web")
 
 const kinds = {
@@ -211,10 +211,9 @@ const fs = {
   exists: (path, callback) => void setImmediate(callback, existsSync(path)),
   createReadStream: (...args) => new ReadStream(...args),
   createWriteStream: (...args) => new WriteStream(...args),
-  watch() {
-    throw notSimulated("fs.watch")
-  },
 }
+for (const name of ["watch", "watchFile", "unwatchFile"])
+  fs[name] = (...args) => require("internal/watch")[name](...args)
 for (const [name, operation] of Object.entries(operations)) {
   fs[`${name}Sync`] = operation
   fs[name] = withCallback(operation)

@@ -2,7 +2,7 @@
 const { dirname, extname } = require("node:path")
 const { offsets, wrapper } = require("internal/errors")
 const { builtin, host } = require("internal/host")
-const { find, manifestOf, missingNote, readJson, readText, scopeOf, searchPaths } = require("internal/resolve")
+const { find, hooks, manifestOf, missingNote, readJson, readText, scopeOf, searchPaths } = require("internal/resolve")
 const { call, nodeError, notSimulated, setup } = require("internal/system")
 
 const builtinModules =
@@ -14,13 +14,19 @@ const builtinModules =
 /** Files by the folder and the name that they were asked for with. */
 const resolved = new Map()
 
+/** `minors`: the first release of each major one that has something. All later major ones have it. */
+function isAtLeast(minors) {
+  const [major, minor] = setup.version.split(".").map(Number)
+  return minor >= (minors[major] ?? (major > Math.max(...Object.keys(minors)) ? 0 : Infinity))
+}
+
 class Module {
   static Module = Module
   static builtinModules = builtinModules
   static _cache = Object.create(null)
   static _nodeModulePaths = searchPaths
   static _extensions = {
-    ".js": (module, file) => module._compile(readText(file), file),
+    ".js": (module, file) => module._compile(Module.sourceOf(file), file),
     ".json": (module, file) => {
       module.exports = readJson(file)
     },
@@ -46,6 +52,19 @@ class Module {
   static createRequire = (from) =>
     requireOf(new Module(String(from).startsWith("file:") ? builtin("url").fileURLToPath(from) : from))
 
+  static runMain(script = process.argv[1]) {
+    const file = Module._resolveFilename(script)
+    return Module.isEsm(file) ? builtin("internal/esm").importMain(file) : Module._load(file, null, true)
+  }
+
+  /** Without its types, if it is TypeScript and something removes them. */
+  static sourceOf(file) {
+    if (hooks.translate) return hooks.translate(readText(file), file)
+    const isStripped = /\.[cm]?ts$/.test(file) && (setup.types || isAtLeast({ 22: 18, 23: 6 }))
+    if (!isStripped) return readText(file)
+    return builtin("internal/typescript").stripTypes(readText(file), file, setup.types === "transform")
+  }
+
   static compile(source, file) {
     offsets.set(file, wrapper.length)
     try {
@@ -68,9 +87,9 @@ class Module {
 
   /** From release 20 on, Node looks at the syntax where nothing says what a file is. */
   static isEsm(file, looks = Number.parseInt(setup.version, 10) >= 20) {
-    if (/\.(mjs|cjs|json|node)$/.test(file)) return file.endsWith(".mjs")
+    if (/\.([mc][jt]s|json|node)$/.test(file)) return /\.m.s$/.test(file)
     const type = manifestOf(scopeOf(file))?.type
-    return type ? type === "module" : looks && Module.hasEsmSyntax(readText(file))
+    return type ? type === "module" : looks && Module.hasEsmSyntax(Module.sourceOf(file))
   }
 
   static _resolveFilename(name, parent) {
@@ -78,7 +97,7 @@ class Module {
     const key = `${parent?.path}\0${name}`
     if (resolved.has(key)) return resolved.get(key)
     const from = parent?.filename ?? "/"
-    const file = find(name, from, false, Object.keys(Module._extensions))
+    const file = find(name, from, false, Object.keys(Module._extensions)) ?? hooks.find?.(name, from)
     if (file) return resolved.set(key, call("realpath", file)).get(key)
     const requireStack = []
     for (let module = parent; module; module = module.parent) requireStack.push(module.filename)
@@ -94,12 +113,9 @@ class Module {
     const file = Module._resolveFilename(name, parent)
     if (Module._cache[file]) return Module._cache[file].exports
     if (Module.isEsm(file, false)) {
-      const [major, minor] = setup.version.split(".").map(Number)
-      if (minor >= ({ 20: 19, 22: 12 }[major] ?? (major > 22 ? 0 : Infinity)))
-        return builtin("internal/esm").requireEsm(file)
+      if (isAtLeast({ 20: 19, 22: 12 })) return builtin("internal/esm").requireEsm(file)
       throw nodeError("ERR_REQUIRE_ESM", `require() of ES Module ${file} from ${parent?.filename} not supported.`)
     }
-    if (file.endsWith(".ts") && !Module._extensions[".ts"]) throw notSimulated("TypeScript without a compiler")
     const module = new Module(file, parent)
     if (isMain) process.mainModule = Object.assign(module, { id: "." })
     if (!offsets.has(file)) call("progress")

@@ -1,4 +1,5 @@
 const EventEmitter = require("node:events")
+const { bound } = require("internal/context")
 const { now, ticks, timers } = require("internal/loop")
 const { builtin } = require("internal/host")
 const { call, defineLazy, notSimulated, setup } = require("internal/system")
@@ -39,7 +40,7 @@ Object.assign(process, {
   umask: () => 0o022,
   ...{ getuid: () => setup.uid, geteuid: () => setup.uid, getgid: () => setup.gid, getegid: () => setup.gid },
   uptime: () => (now() - setup.started) / 1e3,
-  nextTick: (callback, ...args) => void ticks.push(() => callback(...args)),
+  nextTick: (callback, ...args) => void ticks.push(bound(() => callback(...args))),
   cpuUsage: (before) => ({ user: call("usage").cpu_ms * 1e3 - (before?.user ?? 0), system: 0 }),
   memoryUsage() {
     const { memory } = call("usage")

@@ -53,7 +53,7 @@ class Sources:
             source = call("asset", "python/" + path[len(LIBRARY) :])
         else:
             source = call("readFile", path)
-        return io.BytesIO(source if path.endswith("/_builtins.py") else send(source, "rewritePython"))
+        return io.BytesIO(source if path in (LIBRARY + "_builtins.py", LIBRARY + "_language.py") else send(source, "rewritePython"))
 
 
 vfs.umount("/")
@@ -65,4 +65,5 @@ sys.modules["_boot"] = __import__("__main__")
 setup = {}
 
 import _builtins
+import _language
 from _main import main

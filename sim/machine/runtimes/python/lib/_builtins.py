@@ -12,7 +12,7 @@ def word(address):
 
 
 def dict_of(items):
-    """See dict-displays.ts."""
+    """See rewrite.ts."""
     result = {}
     # The bit `is_ordered` of its map, as an OrderedDict has it.
     uctypes.bytearray_at(id(result) + 4, 1)[0] |= 4
@@ -24,7 +24,12 @@ def dict_of(items):
     return result
 
 
-builtins.__dict_of__ = dict_of
+def replace_methods(kind, **methods):
+    """Built-in types cannot be changed from Python: the slot that points to their methods is overwritten. The caller keeps the result alive."""
+    methods = dict(kind.__dict__, **methods)
+    slot = next(at for at in range(id(kind), id(kind) + 80, 4) if word(at) == id(kind.__dict__))
+    uctypes.bytearray_at(slot, 4)[:] = struct.pack("I", id(methods))
+    return methods
 
 
 def title(text):
@@ -36,8 +41,8 @@ def zfill(text, width):
     return sign + text[len(sign) :].rjust(width - len(sign), "0")
 
 
-str_methods = dict(
-    str.__dict__,
+str_methods = replace_methods(
+    str,
     title=title,
     zfill=zfill,
     capitalize=lambda text: text[:1].upper() + text[1:].lower(),
@@ -49,9 +54,6 @@ str_methods = dict(
     removeprefix=lambda text, part: text[len(part) :] if text.startswith(part) else text,
     removesuffix=lambda text, part: text[: len(text) - len(part)] if text.endswith(part) else text,
 )
-# Built-in types cannot be changed from Python: the slot that points to the methods of `str` is overwritten.
-slot = next(at for at in range(id(str), id(str) + 80, 4) if word(at) == id(str.__dict__))
-uctypes.bytearray_at(slot, 4)[:] = struct.pack("I", id(str_methods))
 
 unstable_sorted = sorted
 
@@ -171,12 +173,8 @@ def open_file(path, mode="r", *_, **__):
     return File(mode, more, lambda data: send(data, "writeFile", path, "append"))
 
 
-def print_to(*values, sep=" ", end="\n", file=None, flush=False):
-    (file or __import__("sys").stdout).write(sep.join(map(str, values)) + end)
-
-
 def read_line(prompt=""):
-    print(prompt, end="")
+    print(prompt, end="", flush=True)
     line = __import__("sys").stdin.readline()
     if not line:
         raise EOFError("EOF when reading a line")
@@ -185,12 +183,10 @@ def read_line(prompt=""):
 
 for name, value in dict(
     open=open_file,
-    print=print_to,
     input=read_line,
     sorted=stable_sorted,
     exit=__import__("sys").exit,
     quit=__import__("sys").exit,
-    format=lambda value, spec="": ("{:" + spec + "}").format(value),
     vars=lambda value: value.__dict__,
     IOError=OSError,
     ModuleNotFoundError=ImportError,

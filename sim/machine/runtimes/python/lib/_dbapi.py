@@ -41,6 +41,7 @@ class Cursor(_Context):
             sql %= {name: literal(value) for name, value in values.items()}
         elif values is not None:
             sql %= tuple(map(literal, values if isinstance(values, (list, tuple)) else [values]))
+        self.connection.begin()
         columns, rows, self.rowcount, self.lastrowid = self.connection.query(sql)
         self.description = [column + (None,) * 5 for column in columns] or None
         rows = [[text if text is None else converters[kind](text) for (_, kind), text in zip(columns, row)] for row in rows]
@@ -65,9 +66,8 @@ class Cursor(_Context):
 
 
 class Connection(_Context):
-    """Each statement is committed at once, as the simulated servers have no transactions."""
-
     escaped = "'"
+    autocommit = _is_in_transaction = False
 
     def __init__(self, host, port, as_dicts):
         try:
@@ -98,11 +98,20 @@ class Connection(_Context):
     def is_connected(self):
         return not self.closed
 
+    def begin(self):
+        if not (self.autocommit or self._is_in_transaction):
+            self.query("BEGIN")
+            self._is_in_transaction = True
+
+    def _end(self, statement):
+        self._is_in_transaction = False
+        self.query(statement)
+
     def commit(self):
-        pass
+        self._end("COMMIT")
 
     def rollback(self):
-        self.query("ROLLBACK")
+        self._end("ROLLBACK")
 
     def close(self):
         self.closed = True

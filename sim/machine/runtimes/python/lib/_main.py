@@ -91,10 +91,13 @@ def main():
     own = [os.path.abspath(path) for path in os.getenv("PYTHONPATH", "").split(":") if path]
     sys.path[:] = [os.getcwd()] + own + sys.path + setup["sites"]
     signal.signal(signal.SIGINT, signal.default_int_handler)
+    sys.stdout.is_buffered = not (setup["unbuffered"] or os.getenv("PYTHONUNBUFFERED") or setup["terminals"][1])
     code = 0
     for step in (lambda: run(setup["mode"], setup["target"]), atexit._run):
         try:
             step()
         except BaseException as error:
+            sys.__stdout__.flush()
             code = report(error)
+    sys.__stdout__.flush()
     call("exit", code)

@@ -11,9 +11,31 @@ def _read():
     return data
 
 
+class Output(File):
+    """As in CPython, what goes to no terminal waits until there is enough of it: the reason for PYTHONUNBUFFERED in Dockerfiles."""
+
+    def __init__(self):
+        super().__init__("w", put=self._put)
+        self.is_buffered, self._waiting = False, b""
+
+    def _put(self, data):
+        self._waiting += data
+        if not self.is_buffered or len(self._waiting) >= 8192:
+            self.flush()
+
+    def flush(self):
+        data, self._waiting = self._waiting, b""
+        if data:
+            send(data, "print", 1)
+
+    def reconfigure(self, line_buffering=False, write_through=False, **_):
+        self.is_buffered = self.is_buffered and not (line_buffering or write_through)
+
+
 stdin = File("r", _read)
-stdout = File("w", put=lambda data: send(data, "print", 1))
+stdout = Output()
 stderr = File("w", put=lambda data: send(data, "print", 2))
+__stdout__ = stdout
 path = __import__("sys").path
 platform = "linux"
 executable = "/usr/local/bin/python"

@@ -17,3 +17,15 @@ class new:
 
 
 md5, sha1, sha256, sha512 = [lambda data=b"", name=name: new(name, data) for name in ("md5", "sha1", "sha256", "sha512")]
+
+
+def pbkdf2_hmac(name, password, salt, iterations, dklen=None):
+    """RFC 8018"""
+    size, key = len(new(name).digest()), b""
+    while len(key) < (dklen or size):
+        last, block = salt + (len(key) // size + 1).to_bytes(4, "big"), 0
+        for left in range(iterations, 0, -32):
+            both = send(password + last, "keyRounds", name, len(password), left)
+            last, block = both[size:], block ^ int.from_bytes(both[:size], "big")
+        key += block.to_bytes(size, "big")
+    return key[: dklen or size]

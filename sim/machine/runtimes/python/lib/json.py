@@ -36,6 +36,8 @@ def dumps(value, indent=None, separators=None, sort_keys=False, default=None, en
             brackets, parts = "[]", [encode(item, inner) for item in value]
         elif value is None or isinstance(value, (str, int, float, bool)):
             return _scalar(value)
+        elif getattr(value, "_is_its_value", False):
+            return _scalar(value.value)
         elif default:
             return encode(default(value), margin)
         else:

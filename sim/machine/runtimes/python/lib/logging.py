@@ -45,6 +45,7 @@ class Logger(_Filter):
         for handler in self.handlers + (root.handlers if self.propagate else []) or [StreamHandler()]:
             if level >= max(self.level or root.level, handler.level):
                 handler.stream.write(handler.formatter.format(record) + "\n")
+                handler.stream.flush()
 
 
 root = Logger("root")

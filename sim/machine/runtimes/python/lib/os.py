@@ -37,6 +37,25 @@ def uname():
     return result("Linux", setup["hostname"], "6.8.0", "", "x86_64")
 
 
+O_RDONLY = 0
+_opened = {}
+
+
+def _open(file, flags=O_RDONLY):
+    if flags != O_RDONLY:
+        raise NotImplementedError("os.open for writing is not simulated")
+    fd = max(_opened, default=1024) + 1
+    _opened[fd] = urandom if file in ("/dev/urandom", "/dev/random") else __import__("builtins").open(file, "rb").read
+    return fd
+
+
+open, close = _open, _opened.pop
+
+
+def read(fd, size):
+    return _opened[fd](size)
+
+
 def urandom(size):
     return call("random", size)
 

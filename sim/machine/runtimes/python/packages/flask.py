@@ -12,15 +12,8 @@ from http import Headers, content_type, reason
 from urllib.parse import parse_qs, quote, urlencode
 
 from _wsgi import load, option, serve
+from werkzeug import HTTPException, abort
 
-
-class HTTPException(Exception):
-    code = property(lambda self: self.args[0])
-    description = property(lambda self: self.args[1])
-
-
-def abort(code, description=""):
-    raise HTTPException(code, description)
 
 
 class MultiDict:
@@ -116,9 +109,19 @@ class Response:
         self.headers.add("Set-Cookie", "%s=%s; %sPath=%s" % (key, value, "" if max_age is None else "Max-Age=%d; " % max_age, path))
 
 
+def _plain(value):
+    if hasattr(value, "__dataclass_fields__"):
+        return __import__("dataclasses").asdict(value)
+    if hasattr(value, "strftime"):
+        return value.strftime("%a, %d %b %Y %H:%M:%S GMT")
+    if type(value).__name__ == "UUID":
+        return str(value)
+    raise TypeError("Object of type %s is not JSON serializable" % type(value).__name__)
+
+
 def jsonify(*args, **fields):
     layout = dict(indent=2) if request.app.debug else dict(separators=(",", ":"))
-    text = json.dumps(args[0] if len(args) == 1 else args or fields, sort_keys=True, **layout)
+    text = json.dumps(args[0] if len(args) == 1 else args or fields, sort_keys=True, default=_plain, **layout)
     return Response(text + "\n", mimetype="application/json")
 
 
@@ -303,7 +306,7 @@ class Flask(Blueprint):
         host, port, self.debug = host or "127.0.0.1", port or 5000, debug or self.debug
         if self.debug:
             signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-        print(" * Serving Flask app %r\n * Debug mode: %s" % (self.name, "on" if self.debug else "off"))
+        print(" * Serving Flask app %r\n * Debug mode: %s" % (self.name, "on" if self.debug else "off"), flush=True)
         print(" * Running on http://%s:%s" % (host, port), file=sys.stderr)
         try:
             serve(self, host, port)

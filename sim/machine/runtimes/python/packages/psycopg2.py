@@ -12,6 +12,9 @@ _KINDS = {16: "bool", 20: "int", 23: "int", 114: "json", 701: "float", 1114: "ti
 
 
 class _Postgres(Connection):
+    def __exit__(self, kind, *_):
+        self.rollback() if kind else self.commit()
+
     def send(self, kind, body):
         self._socket.send(kind + struct.pack(">I", len(body) + 4) + body)
 

@@ -31,6 +31,9 @@ def _texts(data, count):
 class _Mysql(Connection):
     escaped = "\\'"
 
+    def __exit__(self, *_):
+        self.close()
+
     def send(self, number, body):
         self._socket.send(struct.pack("<I", len(body) | number << 24) + body)
 
@@ -56,8 +59,9 @@ class _Mysql(Connection):
         return columns, rows, len(rows), None
 
 
-def connect(host=None, user="root", password="", database=None, port=3306, passwd="", db=None, cursorclass=None, **_):
+def connect(host=None, user="root", password="", database=None, port=3306, passwd="", db=None, cursorclass=None, autocommit=False, **_):
     connection = _Mysql(host, port, cursorclass)
+    connection.autocommit = autocommit
     greeting = connection.packet().partition(b"\0")[2]
     once = sha1((password or passwd or "").encode()).digest()
     mask = sha1(greeting[4:12] + greeting[31:43] + sha1(once).digest()).digest()

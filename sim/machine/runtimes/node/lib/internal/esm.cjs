@@ -5,7 +5,7 @@ const { fileURLToPath, pathToFileURL } = require("node:url")
 const { offsets } = require("internal/errors")
 const { host } = require("internal/host")
 const { takeRejection } = require("internal/loop")
-const { find, missingNote, readText } = require("internal/resolve")
+const { find, hooks, missingNote } = require("internal/resolve")
 const { call, nodeError } = require("internal/system")
 
 const quote = JSON.stringify
@@ -17,7 +17,7 @@ let main
 exports.resolveImport = (given, from) => {
   if (Module.isBuiltin(given) || sources.has(given)) return given
   const [name, parent] = [given.startsWith("file:") ? fileURLToPath(given) : given, resolve(from)]
-  const file = find(name, parent, true, [".js", ".json"])
+  const file = find(name, parent, true, [".js", ".json"]) ?? hooks.find?.(name, parent)
   if (file) return call("realpath", file)
   const what = /^[./]/.test(name) ? `module '${resolve(dirname(parent), name)}'` : `package '${name}'`
   throw nodeError("ERR_MODULE_NOT_FOUND", `Cannot find ${what} imported from ${parent}${missingNote(name, parent)}`)
@@ -45,7 +45,7 @@ exports.meta = (file) => ({
 exports.loadImport = (file) => {
   if (!sources.has(file) && (Module.isBuiltin(file) || !Module.isEsm(file))) return facade(file)
   call("progress")
-  const source = (sources.get(file) ?? readText(file)).replace(/^#!/, "//")
+  const source = (sources.get(file) ?? Module.sourceOf(file)).replace(/^#!/, "//")
   const prefix = source.includes("import.meta") ? `Object.assign(import.meta, ${self}.meta(${quote(file)}));` : ""
   offsets.set(file, prefix.length)
   return prefix + source

@@ -1,5 +1,5 @@
 // The event loop, with Node's phases: timers, poll, immediates; and after each callback ticks and promise jobs.
-const { host } = require("internal/host")
+const context = require("internal/context")
 const { call } = require("internal/system")
 
 const { now } = Date
@@ -11,7 +11,7 @@ class Handle {
   #isReferenced = true
 
   constructor(run) {
-    this.run = run
+    this.run = context.bound(run)
   }
   ref() {
     this.#isReferenced = true
@@ -47,7 +47,7 @@ function turn(act, ...args) {
   guarded(act, ...args)
   for (;;) {
     while (ticks.length > 0) for (const tick of ticks.splice(0)) guarded(tick)
-    if (!guarded(host, "jobs") || ticks.length > 0) continue
+    if (!guarded(context.runJobs) || ticks.length > 0) continue
     if (rejections.size === 0) return
     for (const [promise, reason] of rejections) {
       rejections.delete(promise)

@@ -80,15 +80,16 @@ function openChannel() {
   process.on("newListener", (name) => name === "message" && input.ref())
 }
 
-function start({ script, source, prints, checks, preloads, envFiles, terminals }) {
+function start({ script, source, prints, checks, tests, args, preloads, envFiles, terminals }) {
   const module = new Module(resolve("[eval]"))
   if (process.env.NODE_CHANNEL_FD) openChannel()
   for (const file of envFiles) process.loadEnvFile(file)
   for (const name of preloads) module.require(name)
+  if (tests) return require("internal/test-files")(args)
   if (script !== undefined) {
+    if (!checks) return Module.runMain(resolve(script))
     const file = Module._resolveFilename(resolve(script))
-    if (checks) return Module.isEsm(file) || Module.compile(call("readText", file), file)
-    return Module.isEsm(file) ? importMain(file) : Module._load(file, null, true)
+    return Module.isEsm(file) || Module.compile(call("readText", file), file)
   }
   exposeModules(module)
   if (source === undefined && terminals[0]) return repl()

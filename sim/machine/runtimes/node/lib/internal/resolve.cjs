@@ -78,4 +78,7 @@ function missingNote(name, parent) {
   return `\nThe simulation has no registry and could not install ${packageOf(name)}. Run "npm install" in the project on your own computer, then build again with --no-cache.`
 }
 
-module.exports = { find, manifestOf, scopeOf, searchPaths, readJson, readText, missingNote }
+/** What a runner of TypeScript adds: `find` is asked for names that have no file, `translate` gets each module's source. */
+const hooks = { find: undefined, translate: undefined }
+
+module.exports = { hooks, find, manifestOf, scopeOf, searchPaths, readJson, readText, missingNote }

@@ -18,10 +18,7 @@ const modules = {
   inspector: ["open Session", { url() {} }],
   punycode: ["toASCII toUnicode"],
   repl: ["start"],
-  sqlite: ["DatabaseSync"],
-  test: ["test describe it"],
   v8: ["serialize deserialize", { getHeapStatistics, getHeapSpaceStatistics: () => [] }],
-  vm: ["Script createContext runInContext runInNewContext runInThisContext"],
 }
 
 module.exports = (name) => {

@@ -1,0 +1,1 @@
+module.exports = require("packages/ts-node@10")
