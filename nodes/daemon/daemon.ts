@@ -180,6 +180,7 @@ export const startDaemon: (
         const manager = live?.node.manager
         if (output.type === "applied" && manager) storeWatch.observe(manager.store.bytes)
       },
+      observeMessage: (from, envelope) => status.hear(from, envelope),
       observeAgent: (output) => {
         const nodeId = live?.node.identity?.nodeId
         const view = live?.node.agent?.view

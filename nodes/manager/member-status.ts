@@ -1,5 +1,6 @@
 import type { Instant } from "../../core/instant.ts"
 import type { FollowerView, LogEntryView, ManagerView } from "../protocol/status.ts"
+import { entryText } from "./entry-text.ts"
 import type { Manager } from "./manager.ts"
 
 /** The number of log entries in a status: as many as fit on a screen. */
@@ -11,6 +12,22 @@ type MemberView = Pick<
   "role" | "term" | "vote" | "commit" | "applied" | "lastIndex" | "followers" | "log" | "timer" | "votes" | "sent"
 >
 
+/** What each manager told last: an entry is decoded once. */
+const toldLogs = new WeakMap<Manager, ReadonlyArray<LogEntryView>>()
+
+function logOf(manager: Manager): ReadonlyArray<LogEntryView> {
+  const told = toldLogs.get(manager) ?? []
+  const log = manager.tail(shownEntries).map((entry): LogEntryView => {
+    const { index, term, kind, data } = entry
+    const known = told[index - (told[0]?.index ?? 0)]
+    if (known?.term === term) return known
+    const text = entryText(entry, manager.store)
+    return { index, term, kind: kind === "command" && data.length === 0 ? "empty" : kind, bytes: data.length, text }
+  })
+  toldLogs.set(manager, log)
+  return log
+}
+
 /** `now`: on the manager's own clock. */
 export function memberView(manager: Manager, now: Instant): MemberView {
   const status = manager.status()
@@ -19,19 +36,11 @@ export function memberView(manager: Manager, now: Instant): MemberView {
   const followers = progress.map(
     ({ id, match, silent_ms, inflight }): FollowerView => ({ id, match, silent_ms, inflight }),
   )
-  const log = manager.tail(shownEntries).map(
-    ({ index, term, kind, data }): LogEntryView => ({
-      index,
-      term,
-      kind: kind === "command" && data.length === 0 ? "empty" : kind,
-      bytes: data.length,
-    }),
-  )
   const isCandidate = role === "candidate" || role === "pre-candidate"
   return {
     ...{ role, term, vote, commit, applied: delivered, lastIndex },
     ...(role === "leader" && { followers }),
-    log,
+    log: logOf(manager),
     ...(timer !== undefined && {
       timer: { left_ms: Math.max(0, Math.min(timer - now, timer_ms_max)), of_ms: timer_ms_max },
     }),

@@ -135,8 +135,10 @@ export class NodeRuntime {
     if (isForAgent(envelope)) this.#agent?.input({ type: "message", from, message: envelope.message })
     else if (envelope.kind === "redirect")
       this.#agent?.input({ type: "redirect", from: from.id, redirect: envelope.redirect })
-    else if (this.#manager) this.#manager.input({ type: "message", from, envelope })
-    else if (envelope.kind === "agent" && envelope.message.type === "register") this.#redirect(from)
+    else if (this.#manager) {
+      this.#platform.observeMessage?.(from.id, envelope)
+      this.#manager.input({ type: "message", from, envelope })
+    } else if (envelope.kind === "agent" && envelope.message.type === "register") this.#redirect(from)
   }
 
   /**

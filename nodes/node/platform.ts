@@ -41,6 +41,8 @@ export interface Platform {
   readonly raftTiming?: Partial<Timing>
   /** Observers for metrics, logs and events. */
   readonly observeManager?: (output: ManagerOutput) => void
+  /** What arrives for the manager. `from` is a node's ID. */
+  readonly observeMessage?: (from: string, envelope: Envelope) => void
   readonly observeAgent?: (output: AgentOutput) => void
   /** Why this host can be no manager, and what helps. Absent, or undefined, where it can. */
   readonly cannotManage?: () => string | undefined

@@ -11,6 +11,8 @@ export interface ClusterStatus {
   readonly managers: ReadonlyArray<ManagerView>
   /** Simulation only: what the managers have on its way to each other, the first to arrive first. */
   readonly messages?: ReadonlyArray<MessageView>
+  /** The last votes and entries between managers, newest last. A real manager knows those that it has sent or got. */
+  readonly said?: ReadonlyArray<SaidView>
   readonly nodes: ReadonlyArray<Node>
   readonly services: ReadonlyArray<Service>
   readonly tasks: ReadonlyArray<Task>
@@ -88,6 +90,21 @@ export interface MessageView {
   readonly text: string
 }
 
+/** A message of Raft that was sent. */
+export interface SaidView {
+  /** Counts from the start of the process that tells of it. */
+  readonly number: number
+  readonly from: string
+  readonly to: string
+  readonly type: string
+  readonly term: number
+  /** The terms of the entries that it carries. */
+  readonly entries: ReadonlyArray<number>
+  readonly isRefusal: boolean
+  /** Simulation only: it ends at a cut. */
+  readonly isLost?: boolean
+}
+
 /** What a leader knows of a member. `id` is its Raft ID; `match` the last index that it has confirmed. */
 export interface FollowerView {
   readonly id: number
@@ -103,6 +120,8 @@ export interface LogEntryView {
   /** "empty": with which a leader begins its term. */
   readonly kind: "command" | "configuration" | "empty"
   readonly bytes: number
+  /** What it is about: "network left", "vote.1 running". */
+  readonly text?: string
 }
 
 /** One line: what happened, at which log index where it came from the log. */

@@ -9,6 +9,7 @@ import type {
   TimeChange,
 } from "../../nodes/api/backend.ts"
 import { EventLog } from "../../nodes/engine/event-log.ts"
+import { Said } from "../../nodes/protocol/said.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { faultInputs, faultNames, faults, isFaultName } from "../cluster/faults.ts"
 import type { Host } from "../cluster/host.ts"
@@ -40,6 +41,7 @@ export class ClusterApis {
   readonly #listener: ApiListener
   readonly #past: PastClusters
   readonly #events = new Map<Host, EventLog>()
+  readonly #said = new Said()
   /** Of all hosts: images and volumes go from one to the other. */
   readonly #hostFolders: HostFolders = { areMounted: false }
 
@@ -50,6 +52,10 @@ export class ClusterApis {
     world.listen((host, message) => this.#eventsOf(host).add(message))
     world.observe((host, output) => {
       if (output.type === "applied") this.#eventsOf(host).applied(world.now, output.index, output.changes)
+      if (output.type !== "send" || output.envelope.kind !== "raft") return
+      const to = world.host(output.to)
+      if (to?.running)
+        this.#said.add(host.name, to.name, output.envelope.message, !world.network.connected(host.name, to.name))
     })
     this.#past = new PastClusters(paced, listener.hostOf)
   }
@@ -90,7 +96,7 @@ export class ClusterApis {
   simulation(): Simulation {
     const { cluster } = this.#paced
     return {
-      status: () => this.status(),
+      status: () => ({ ...this.status(), said: this.#said.messages }),
       machines: () => cluster.world.hosts.map((host) => this.#machine(host)),
       crash: (name) => this.#onMachine("crash", name, (host) => host.running),
       stop: (name) => this.#onMachine("stop", name, (host) => host.running),

@@ -1,7 +1,10 @@
+import * as Effect from "effect/Effect"
 import fc from "fast-check"
 import { expect, it } from "vitest"
+import type { ManagerView } from "../../nodes/protocol/status.ts"
 import type { Input } from "../../sim/cluster/input.ts"
 import { statusOf } from "../../sim/cluster/status.ts"
+import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
@@ -10,6 +13,7 @@ import { Session } from "../../sim/session/session.ts"
 import { pictureOf } from "../../web/cluster/cluster-picture.ts"
 import { narration } from "../../web/cluster/narration.ts"
 import { Clock } from "../../web/simulation/clock.ts"
+import { RemoteStage } from "../../web/simulation/remote-stage.ts"
 import { type Scene, sceneOf } from "../../web/simulation/scene.ts"
 import { changedScene, SceneChanges } from "../../web/simulation/scene-changes.ts"
 import { rowsOf } from "../../web/stage/layout.ts"
@@ -73,15 +77,45 @@ it("the page is sent only the hosts that have changed, and ends up with the whol
   expect(changedScene(first, change)).toEqual(sceneIn(session))
 })
 
+it("a cluster elsewhere shows an election's messages kind by kind, and what its entries are about", () => {
+  const session = converged()
+  const nowhere = { hostOf: () => undefined, open: () => Effect.void, close: () => Effect.void }
+  const { status } = new ClusterApis(new PacedCluster(session, 0), nowhere).simulation()
+  const stage = new RemoteStage()
+  const flying = () => [...new Set(stage.next(status()).traffic?.flying.map(labelOf))].join()
+  expect(flying()).toBe("")
+  const old = session.leader() ?? ""
+  session.apply({ type: "crash", host: old })
+  session.run(5_000)
+  expect(Array.from({ length: 6 }, flying)).toEqual(["would you?", "I would", "vote?", "yes", "1 entry", ""])
+  const { members } = pictureOf(stage.next(status()).managers)
+  expect(members.find(({ role }) => role === "leader")?.log.map(({ text }) => text)).toContain("new term")
+  expect(members.find(({ name }) => name === old)?.log.length).toBeGreaterThan(0)
+})
+
+it("of a real leader's followers it shows what they have confirmed, and no more", () => {
+  const { world, journal } = converged()
+  const status = statusOf(world, journal, world.leader(), { speed: 1, hostOf: () => undefined })
+  const managers = status.managers.map((one, i): ManagerView => {
+    const { name, nodeId, role, lastIndex } = one
+    const unknown = { term: 0, vote: 0, commit: 0, applied: 0, partial: true } as const
+    return role === "leader" ? one : { name, nodeId, role, running: true, lastIndex: lastIndex - i, ...unknown }
+  })
+  const { members } = pictureOf(new RemoteStage().next({ ...status, managers }).managers)
+  expect(members.map(({ term, log }) => [term, log.at(-1)?.index])).toEqual(
+    managers.map(({ lastIndex }) => [1, lastIndex]),
+  )
+})
+
 it("rows account for every entry, and never fold the first that is in doubt", () => {
   const member = fc.tuple(fc.nat(40), fc.nat(8)).map(([commit, unsure]): Member => {
     const log = Array.from({ length: commit + unsure }, (_, i) => ({ index: i + 1, term: 1 }))
     return { name: "", role: "follower", cutFrom: [], log, commit, lastIndex: log.length }
   })
   fc.assert(
-    fc.property(fc.array(member, { minLength: 1, maxLength: 5 }), (members) => {
-      const rows = rowsOf(members, 5)
-      expect(rows.length).toBeLessThanOrEqual(5)
+    fc.property(fc.array(member, { minLength: 1, maxLength: 5 }), fc.integer({ min: 4, max: 6 }), (members, count) => {
+      const rows = rowsOf(members, count)
+      expect(rows.length).toBeLessThanOrEqual(count)
       expect([...rows.map(({ first }) => first - 1), Math.max(...members.map(({ lastIndex }) => lastIndex))]).toEqual([
         0,
         ...rows.map(({ last }) => last),

@@ -137,18 +137,18 @@ describe.each(stories)("the story $name", ({ name, title }) => {
   })
 
   it.each([
-    { width: 343, height: 370, rem: 14 },
-    { width: 1_322, height: 510, rem: 16.1 },
-    { width: 3_717, height: 1_450, rem: 45.4 },
+    { width: 343, height: 370, rem: 14, least: 11 },
+    { width: 1_322, height: 510, rem: 16.1, least: 15.4 },
+    { width: 3_717, height: 1_450, rem: 45.4, least: 43.2 },
   ])("fits a board of $width by $height, with every entry and no label on another", (space) => {
     for (const { end, frames, text } of steps) {
       const layout = layoutOf(end.members, space, needs)
       const { top, head, words, row, foot, column } = layout.sizes
       expect(top + head + words + needs.rows * row + foot).toBeLessThan(space.height + 1)
       expect(Math.max(...layout.centres.values()) + column / 2).toBeLessThan(space.width + 1)
-      expect(rowsOf(end.members, needs.rows).filter(({ first, last }) => first < last)).toEqual([])
+      expect(rowsOf(end.members, layout.rows).filter(({ first, last }) => first < last)).toEqual([])
       const messages = frames.flatMap(({ message }) => message ?? [])
-      const em = (layout.isNarrow ? 0.8 : 1.05) * space.rem
+      const em = layout.sizes.label
       const labels = lastSaid(messages).map((one) => {
         const { x, y } = arcOf(one, messages, layout)
         const half =

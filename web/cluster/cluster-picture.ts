@@ -5,13 +5,13 @@ import { leaderOf, reachedBy } from "./narration.ts"
 /** A cluster's managers as the stage draws them. */
 export function pictureOf(managers: ReadonlyArray<ManagerView>): Picture {
   const memberOf = (manager: ManagerView): Member => {
-    const { name, running, role, term, partial, log = [], lastIndex, commit, votes, timer, cutFrom = [] } = manager
+    const { name, running, role, term, log = [], lastIndex, commit, votes, timer, cutFrom = [] } = manager
     // Each heartbeat draws a new timeout. Rings that twitch seven times a second would explain nothing.
     const hearsLeader = role === "follower" && leaderOf(reachedBy(manager, managers)) !== undefined
     return {
       name,
       role: running ? (role === "stopped" ? "outside" : role) : "down",
-      term: partial || term === 0 ? undefined : term,
+      term: term === 0 ? undefined : term,
       timer: hearsLeader ? 1 : timer && role !== "leader" ? timer.left_ms / timer.of_ms : 0,
       ...{ log, lastIndex, commit, votes, cutFrom },
     }

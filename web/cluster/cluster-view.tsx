@@ -91,7 +91,7 @@ export function ClusterView(source: ClusterSource) {
   }
   return (
     <Frame title={title} tools={tools}>
-      <main class={scene.managers.length > 0 ? "cluster" : "cluster no-swarm"}>
+      <main class={`cluster ${scene.managers.length > 0 ? "" : "no-swarm"} ${lesson ? "taught" : ""}`}>
         <section class="stage" aria-label="The cluster">
           {warning && (
             <p class="panel warning" role="alert">
@@ -115,7 +115,8 @@ export function ClusterView(source: ClusterSource) {
               progress={progress}
               onGo={setProgress}
               onCommand={enter}
-              onHold={(isHeld) => client.call("setClock", { isHeld })}
+              commandLine={commandLine}
+              onClock={(settings) => client.call("setClock", settings)}
             />
           )}
           <Terminal commandLine={commandLine} isPaused={present.speed === 0} />

@@ -15,7 +15,7 @@ interface EditorProps {
 export function Editor({ files, isOpen, onEdit, onCommand }: EditorProps) {
   const names = Object.keys(files)
   const [chosen, choose] = useState("")
-  const name = names.includes(chosen) ? chosen : (names[0] ?? stackFile)
+  const name = names.includes(chosen) ? chosen : (names.find((one) => !one.startsWith(".")) ?? stackFile)
   return (
     <details class="panel editor" open={isOpen}>
       <summary>{names.length > 1 ? "Files" : name}</summary>

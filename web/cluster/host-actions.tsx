@@ -11,8 +11,8 @@ interface HostActionsProps {
 export function HostActions({ name, scene, onCommand }: HostActionsProps) {
   const host = scene.hosts.find((one) => one.name === name)
   const isReal = scene.speed === undefined
-  if (host === undefined)
-    return <p class="actions faint">Choose a machine to {isReal ? "drain" : "crash, cut off or drain"}.</p>
+  const offered = isReal ? "drain" : scene.managers.length > 0 ? "crash, cut off or drain" : "crash or cut off"
+  if (host === undefined) return <p class="actions faint">Choose a machine to {offered}.</p>
   const isCut =
     scene.hosts.some(({ isIsolated }) => isIsolated) || scene.managers.some(({ cutFrom = [] }) => cutFrom.length > 0)
   const isNode = host.kind !== "outside"

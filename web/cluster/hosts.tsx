@@ -3,14 +3,11 @@ import type { HostView, Scene, ServiceView } from "../simulation/scene.ts"
 import { Board } from "../stage/board.tsx"
 import { noTraffic, type Picture } from "../stage/picture.ts"
 import { pictureOf } from "./cluster-picture.ts"
+import { Crowd } from "./crowd.tsx"
+import { type Choice, describeHost, describeTasks, roleOf } from "./host-words.ts"
 
-interface Choice {
-  readonly chosen: string | undefined
-  readonly onChoose: (name: string) => void
-}
-
-/** With more hosts than this, cards are small and count their tasks. */
-const roomyHosts_max = 15
+/** More cards than this are a crowd. */
+const cards_max = 10
 
 /** Managers as columns, all other hosts as cards, and what runs on them as chips. */
 export const Hosts = ({
@@ -24,19 +21,25 @@ export const Hosts = ({
   </>
 )
 
+/** How many of a host's chips fit into two lines of a column. */
+function chipsIn({ tasks, availability }: HostView, width: number): number {
+  const longest = Math.max(0, ...tasks.map(({ name }) => shortName(name).length))
+  return (availability === "active" ? 2 : 1) * Math.max(1, Math.floor((0.88 * width) / (0.58 * longest + 1.3)))
+}
+
 const Managers = memo(
   ({
     hosts,
     traffic = noTraffic,
     ...rest
   }: Choice & { readonly picture: Picture; readonly hosts: Scene["hosts"]; readonly traffic: Scene["traffic"] }) => {
-    const detailsOf = (name: string) => {
+    const detailsOf = (name: string, width: number) => {
       const host = hosts.find((one) => one.name === name)
       return (
         host && {
           note: name,
           description: describeTasks(host),
-          foot: <Tasks host={host} named_max={rest.picture.members.length > 3 ? 2 : 4} />,
+          foot: <Tasks host={host} named_max={chipsIn(host, width)} isTerse={width < 8} />,
         }
       )
     }
@@ -58,14 +61,15 @@ const Managers = memo(
 )
 
 const Workers = memo(({ hosts, chosen, onChoose }: Choice & Pick<Scene, "hosts">) => {
-  const isDense = hosts.length > roomyHosts_max
   const workers = hosts.filter(({ kind }) => kind !== "manager")
+  if (workers.length > cards_max) return <Crowd hosts={workers} chosen={chosen} onChoose={onChoose} />
   const isolated = workers.filter(({ isIsolated }) => isIsolated)
+  const named_max = workers.length === hosts.length ? 12 : workers.length > 5 ? 2 : 4
   const card = (host: HostView) => (
-    <Card key={host.name} host={host} isDense={isDense} isChosen={host.name === chosen} onChoose={onChoose} />
+    <Card key={host.name} host={host} named_max={named_max} isChosen={host.name === chosen} onChoose={onChoose} />
   )
   return (
-    <section class={isDense ? "workers dense" : "workers"} aria-label="Machines">
+    <section class="workers" aria-label="Machines">
       {workers.filter(({ isIsolated }) => !isIsolated).map(card)}
       {isolated.length > 0 && <i class="gap" />}
       {isolated.map(card)}
@@ -75,27 +79,26 @@ const Workers = memo(({ hosts, chosen, onChoose }: Choice & Pick<Scene, "hosts">
 
 interface CardProps extends Pick<Choice, "onChoose"> {
   readonly host: HostView
-  readonly isDense: boolean
+  readonly named_max: number
   readonly isChosen: boolean
 }
 
-const Card = memo(({ host, isDense, isChosen, onChoose }: CardProps) => {
-  const { name, kind, isDown, isIsolated } = host
-  const role = isDown ? "down" : isIsolated ? "cut off" : kind === "outside" ? "in no swarm" : "worker"
+const Card = memo(({ host, named_max, isChosen, onChoose }: CardProps) => {
+  const { name, isDown } = host
+  const role = roleOf(host)
   return (
     <button
       type="button"
       class={`host card ${isDown ? "down" : ""}`}
       data-name={name}
-      aria-label={`${name}, ${role}, ${describeTasks(host)}`}
+      title={describeHost(host)}
       aria-pressed={isChosen}
       onClick={() => onChoose(name)}
     >
       <span>
-        {isDense ? name.replace(/^worker(?=\d+$)/, "W") : name}{" "}
-        {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
+        {name} {!name.startsWith(role) && <span class="faint card-role">{role}</span>}
       </span>
-      <Tasks host={host} named_max={isDense ? 0 : 8} />
+      <Tasks host={host} named_max={named_max} />
       {host.stored?.map((line) => (
         <span key={line} class="faint stored">
           {line}
@@ -108,19 +111,18 @@ const Card = memo(({ host, isDense, isChosen, onChoose }: CardProps) => {
 /** "shop_vote.1" is "vote.1". */
 const shortName = (name: string): string => name.replace(/^[^_.]*_(?=.*\.\d+$)/, "")
 
-function describeTasks({ tasks, availability }: HostView): string {
-  const told =
-    tasks.length === 0 || tasks.length > 5
-      ? [`${tasks.length} tasks`]
-      : tasks.map(({ name, state }) => `${name} ${state}`)
-  return [...(availability === "active" ? [] : [availability]), ...told].join(", ")
+interface TasksProps {
+  readonly host: HostView
+  readonly named_max: number
+  /** Counts have no word. */
+  readonly isTerse?: boolean
 }
 
 /** Filled while they run. More than `named_max` are counted. */
-function Tasks({ host: { tasks, availability }, named_max }: { readonly host: HostView; readonly named_max: number }) {
+function Tasks({ host: { tasks, availability }, named_max, isTerse }: TasksProps) {
   const running = tasks.filter(({ state }) => state === "running").length
   const count = (number: number, state: string) =>
-    number > 0 ? [{ id: state, name: `${number}${named_max > 0 ? ` ${state}` : ""}`, state }] : []
+    number > 0 ? [{ id: state, name: `${number}${isTerse ? "" : ` ${state}`}`, state }] : []
   const chips =
     tasks.length <= named_max ? tasks : [...count(running, "running"), ...count(tasks.length - running, "waiting")]
   return (

@@ -19,9 +19,9 @@ export interface Visit {
 /** In the tab's own storage, which goes with the tab: a run has its secrets. The number is that of the format. */
 const keyOf = (hash: string): string => `drydock visit 1 ${location.pathname}${hash}`
 
-export function keptVisit(): Visit | undefined {
+export function keptVisit(hash: string): Visit | undefined {
   try {
-    return (JSON.parse(sessionStorage.getItem(keyOf(location.hash)) ?? "null") as Visit | null) ?? undefined
+    return (JSON.parse(sessionStorage.getItem(keyOf(hash)) ?? "null") as Visit | null) ?? undefined
   } catch {
     return undefined
   }

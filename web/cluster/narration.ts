@@ -36,8 +36,9 @@ export function narration(scene: Scene): string {
   const deposed = managers.find((manager) => manager.role === "leader" && manager !== leader)
   if (leader && deposed)
     return `${leader.name} leads term ${leader.term}. ${deposed.name} still believes that it leads, but can commit nothing.`
-  // A real follower tells who leads, but only its own term.
-  if (leader) return `${leader.name} leads${leader.partial ? "" : ` term ${leader.term}`}. ${concernOf(leader, scene)}`
+  // A real follower may know who leads, and nothing more of it.
+  if (leader)
+    return `${leader.name} leads${leader.term === 0 ? "" : ` term ${leader.term}`}. ${concernOf(leader, scene)}`
   const candidate = able.find(({ role }) => role === "candidate")
   if (candidate)
     return `${candidate.name} asks for votes in term ${candidate.term}. It needs ${Math.floor(managers.length / 2) + 1}, with its own.`
@@ -64,5 +65,5 @@ function concernOf(leader: ManagerView, { managers, hosts, services, speed, isSl
     ? `${loss}, and the others go on without it.`
     : managers.length === 1
       ? "It is the only manager, and a majority by itself."
-      : "Its heartbeats keep the rings of the others full, so nobody calls an election."
+      : "Its heartbeats fill the rings, so nobody calls an election."
 }

@@ -1,5 +1,5 @@
 import { linkLength_max } from "../../sim/session/read-link.ts"
-import { Share, type Shared, sharedCode } from "../page/share.tsx"
+import { frameOf, Share, type Shared, sharedCode } from "../page/share.tsx"
 import type { WorkbenchClient } from "../simulation/client.ts"
 
 /** Gives a run to others: as an address, as a test, as a recording. */
@@ -11,7 +11,13 @@ export function ShareRun({ client, isLesson }: { readonly client: WorkbenchClien
     return new URL(`#${text}`, location.href).href
   }
   const more: Readonly<Record<string, () => Promise<Shared>>> = {
-    ...(isLesson && { "Show QR code of the lesson": () => sharedCode(location.href) }),
+    ...(isLesson && {
+      "Show QR code of the lesson": () => sharedCode(location.href),
+      "Copy lesson for slides": async () => ({
+        copy: frameOf(location.href),
+        notice: "Copied: a frame with this step of the lesson",
+      }),
+    }),
     "Copy as test": async () => ({
       copy: await client.call("copy", "passingTest"),
       notice: "Copied, with your files and secrets: a test for drydock/sim",

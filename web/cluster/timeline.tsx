@@ -1,4 +1,4 @@
-import { useRef, useState } from "preact/hooks"
+import { useEffect, useRef, useState } from "preact/hooks"
 import { useKeys } from "../page/frame.tsx"
 import type { WorkbenchClient } from "../simulation/client.ts"
 import type { Scene } from "../simulation/scene.ts"
@@ -16,6 +16,20 @@ const speeds = [0.01, 0.1, 0.5, 1, 2, 5, 20]
 const signOf = (text: string): string =>
   / leads /.test(text) ? "★" : /crashed|stopped|removed/.test(text) ? "✕" : / cut/.test(text) ? "‖" : "+"
 
+const isElection = (text: string): boolean => signOf(text) === "★"
+
+/** Marks that would cover each other are one, at the first of their moments. Elections have a line of their own. */
+function apart(marks: Scene["marks"], distance_ms: number): Scene["marks"] {
+  const shown: Array<Scene["marks"][number]> = []
+  for (const mark of marks) {
+    const i = shown.findLastIndex(({ text }) => isElection(text) === isElection(mark.text))
+    const before = shown[i]
+    if (before && mark.at - before.at < distance_ms) shown[i] = { ...before, text: `${before.text}\n${mark.text}` }
+    else shown.push(mark)
+  }
+  return shown
+}
+
 /** The clock: pause, step, speed, and back to any moment that was. */
 export function Timeline({ present, past, client, onPast }: TimelineProps) {
   const [speed, setSpeed] = useState("auto")
@@ -27,6 +41,16 @@ export function Timeline({ present, past, client, onPast }: TimelineProps) {
   const seconds = `${(shown / 1_000).toFixed(past || isPaused || present.isSlow ? 2 : 0)} s`
   // The track doubles when it is full, so that its marks stand still.
   const span = 60_000 * 2 ** Math.max(0, Math.ceil(Math.log2((now - started) / 60_000)))
+  /** For marks, which are about as wide as the track is high. */
+  const [places, setPlaces] = useState(10)
+  const track = useRef<HTMLDivElement>(null)
+  useEffect(() => {
+    const observer = new ResizeObserver(
+      ([seen]) => seen && setPlaces(Math.max(1, seen.contentRect.width / seen.contentRect.height - 2)),
+    )
+    if (track.current) observer.observe(track.current)
+    return () => observer.disconnect()
+  }, [])
   const goTo = async (at = now) => {
     seeking.at = at < now ? at : undefined
     if (seeking.at === undefined) onPast(undefined)
@@ -69,7 +93,7 @@ export function Timeline({ present, past, client, onPast }: TimelineProps) {
           </option>
         ))}
       </select>
-      <div class="track">
+      <div class="track" ref={track}>
         <input
           type="range"
           aria-label="Moment"
@@ -80,12 +104,12 @@ export function Timeline({ present, past, client, onPast }: TimelineProps) {
           value={shown - (shown % 250)}
           onInput={({ currentTarget }) => void goTo(started + Number(currentTarget.value))}
         />
-        {marks.map(({ at, text }, i) => (
+        {apart(marks, span / places).map(({ at, text }, i) => (
           <button
             key={i}
             type="button"
             tabIndex={-1}
-            class={signOf(text) === "★" ? "mark" : "mark below"}
+            class={isElection(text) ? "mark" : "mark below"}
             title={text}
             aria-label={text}
             style={{ "--at": (at - started) / span }}

@@ -14,6 +14,8 @@ import { deployLine } from "./editor.tsx"
 import { keepVisit, type Visit } from "./kept-visit.ts"
 
 export interface ClusterSource {
+  /** The address under which the visit is kept. */
+  readonly hash: string
   readonly visit: Visit
   /** Of a cluster that runs elsewhere. */
   readonly token?: string
@@ -26,7 +28,7 @@ export interface ClusterSource {
 const quiet_ms_max = 10 * 60_000
 
 /** Starts a workbench for as long as the view is there, follows what it tells, and keeps the visit for a reload. */
-export function useCluster({ visit, token = "", deploys, lesson }: ClusterSource) {
+export function useCluster({ hash, visit, token = "", deploys, lesson }: ClusterSource) {
   const [client] = useState(() => new WorkbenchClient())
   const [commandLine] = useState(() => new CommandLine(client, visit.history, visit.exchanges))
   const [scene, setScene] = useState<Scene>()
@@ -36,7 +38,6 @@ export function useCluster({ visit, token = "", deploys, lesson }: ClusterSource
   const [progress, setProgress] = useState<Progress>(visit.progress ?? { at: 0 })
   const isHeld = lesson?.steps[progress.at]?.holdsTime === true
   const kept = useRef({
-    hash: location.hash,
     isWanted: true,
     now: 0,
     entries: [] as Run["entries"],
@@ -46,7 +47,7 @@ export function useCluster({ visit, token = "", deploys, lesson }: ClusterSource
 
   const keep = useRef((): boolean => true)
   keep.current = () => {
-    const { hash, isWanted, now, entries, acts } = kept
+    const { isWanted, now, entries, acts } = kept
     const isRedone = opened === "redone"
     if (!visit.run || !isWanted || !(isRedone || opened === "same")) return true
     const { options, program = "" } = visit.run
@@ -87,12 +88,12 @@ export function useCluster({ visit, token = "", deploys, lesson }: ClusterSource
       commandLine.onEnd = (line, output) => setProgress((before) => afterCommand(before, line, output))
     }
     open().catch(setOpened)
-    window.onpagehide = () => keep.current()
+    window.onpagehide = window.onhashchange = () => keep.current()
     // The browser asks before a run is lost that is too large to be kept.
     window.onbeforeunload = (event) => void (keep.current() || event.preventDefault())
     return () => {
       keep.current()
-      window.onpagehide = window.onbeforeunload = null
+      window.onpagehide = window.onhashchange = window.onbeforeunload = null
       client.end()
     }
   }, [])
@@ -111,7 +112,8 @@ export function useCluster({ visit, token = "", deploys, lesson }: ClusterSource
   }
   const startAnew = () => {
     kept.isWanted = false
-    keepVisit(kept.hash, undefined)
+    keepVisit(hash, undefined)
+    if (lesson) history.replaceState(null, "", hash)
     location.reload()
   }
   return { client, commandLine, scene, opened, setOpened, files, edit, found, progress, setProgress, startAnew }

@@ -1,6 +1,9 @@
-import { useLayoutEffect } from "preact/hooks"
+import { useEffect, useLayoutEffect } from "preact/hooks"
+import { lessonAddress } from "../page/address.ts"
 import { following } from "../page/contents.ts"
+import type { ClockSettings } from "../simulation/clock.ts"
 import type { Scene } from "../simulation/scene.ts"
+import type { CommandLine } from "../terminal/command-line.ts"
 import { beginStep, isDone, type Lesson, type Progress } from "./lesson.ts"
 
 interface LessonPanelProps {
@@ -9,16 +12,34 @@ interface LessonPanelProps {
   readonly progress: Progress
   readonly onGo: (progress: Progress) => void
   readonly onCommand: (line: string) => void
-  readonly onHold: (isHeld: boolean) => void
+  readonly commandLine: CommandLine
+  readonly onClock: (settings: ClockSettings) => void
 }
 
+/** The pace of the steps that the page does by itself. */
+const catchingUpSpeed = 10
+
 /** A step of a lesson. It says "done" for as long as what it asks for is so. */
-export function LessonPanel({ lesson: { name, steps }, scene, progress, onGo, onCommand, onHold }: LessonPanelProps) {
-  const { at } = progress
+export function LessonPanel(props: LessonPanelProps) {
+  const { lesson, scene, progress, commandLine, onGo, onCommand, onClock } = props
+  const { name, steps } = lesson
+  const { at, goal = at } = progress
   const step = steps[at]
-  useLayoutEffect(() => void onHold(step?.holdsTime === true), [step])
+  const done = step !== undefined && isDone(step, scene, progress)
+  const isBehind = at < goal
+  useLayoutEffect(() => void onClock({ isHeld: step?.holdsTime === true }), [step])
+  useLayoutEffect(() => history.replaceState(null, "", lessonAddress(name, goal + 1)), [goal])
+  useLayoutEffect(() => {
+    if (isBehind) onClock({ speed: catchingUpSpeed, isPaused: false })
+    return () => void (isBehind && onClock({ speed: 1 }))
+  }, [isBehind])
+  useEffect(() => {
+    if (isBehind && !done) for (const line of step?.commands ?? []) commandLine.enter(line)
+  }, [step])
+  useEffect(() => {
+    if (isBehind && done && !commandLine.isBusy) onGo({ ...beginStep(at + 1, scene), goal })
+  })
   if (step === undefined) return null
-  const done = isDone(step, scene, progress)
   const next = following(name)
   return (
     <section class="panel lesson" aria-label="Lesson">
@@ -45,9 +66,10 @@ export function LessonPanel({ lesson: { name, steps }, scene, progress, onGo, on
         ))}
       </div>
       <div class="buttons">
-        <span class={done ? "until done" : "until"} role="status">
-          {done ? "Done: " : "Until "}
-          {step.until}
+        <span class={done && !isBehind ? "until done" : "until"} role="status">
+          {isBehind
+            ? `The page does what comes before step ${goal + 1} …`
+            : `${done ? "Done:" : "Until"} ${step.until}`}
         </span>
         <button type="button" disabled={at === 0} onClick={() => onGo(beginStep(at - 1, scene, true))}>
           Back
@@ -57,7 +79,11 @@ export function LessonPanel({ lesson: { name, steps }, scene, progress, onGo, on
             Next
           </button>
         ) : (
-          <a class={done ? "button main" : "button"} href={next?.address ?? location.pathname} title={next?.title}>
+          <a
+            class={done ? "button onward main" : "button onward"}
+            href={next?.address ?? location.pathname}
+            title={next?.title}
+          >
             {next ? "Next lesson" : "Finish"}
           </a>
         )}

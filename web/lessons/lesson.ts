@@ -35,6 +35,8 @@ export interface Progress {
   readonly output?: string
   /** The step before was left undone. */
   readonly hasSkipped?: boolean
+  /** A link has asked for this later step. The page does those before it by itself. */
+  readonly goal?: number
 }
 
 export const clusterOf = (lesson?: Lesson): { readonly managers: number; readonly workers: number } =>
@@ -80,6 +82,10 @@ export const beginStep = (at: number, { managers }: Scene, hasSkipped = false): 
   formerLeader: leaderOf(managers)?.name,
   hasSkipped,
 })
+
+/** Where a learner is whose link names a step. */
+export const progressTo = (at: number, before: Progress = { at: 0 }): Progress =>
+  at > before.at ? { ...before, goal: at } : at === before.at ? before : { at, hasSkipped: true }
 
 const output_max = 50_000
 

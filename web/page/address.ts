@@ -17,4 +17,4 @@ export function readAddress(hash: string): Address {
 }
 
 export const storyAddress = (name: string, step?: number): string => `#story=${name}${step ? `&step=${step}` : ""}`
-export const lessonAddress = (name: string): string => `#lesson=${name}`
+export const lessonAddress = (name: string, step?: number): string => `#lesson=${name}${step ? `&step=${step}` : ""}`

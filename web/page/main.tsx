@@ -4,10 +4,11 @@ import { readLink } from "../../sim/session/read-link.ts"
 import type { Run } from "../../sim/session/run.ts"
 import { ClusterView } from "../cluster/cluster-view.tsx"
 import { stackFile } from "../cluster/editor.tsx"
-import { keptVisit } from "../cluster/kept-visit.ts"
-import { clusterOf, type Lesson, readLesson } from "../lessons/lesson.ts"
+import { keptVisit, type Visit } from "../cluster/kept-visit.ts"
+import { clusterOf, type Lesson, progressTo, readLesson } from "../lessons/lesson.ts"
+import type { Story } from "../stories/story.ts"
 import { StoryView } from "../stories/story-view.tsx"
-import { type Address, readAddress } from "./address.ts"
+import { type Address, lessonAddress, readAddress } from "./address.ts"
 import { Refusal } from "./frame.tsx"
 import { keepOffline } from "./offline.ts"
 import "./page.css"
@@ -17,40 +18,55 @@ import "../terminal/terminal.css"
 
 const lessons = import.meta.glob<string>("../lessons/texts/*.md", { query: "?raw", import: "default" })
 
+interface Simulated {
+  readonly lesson?: Lesson
+  /** From 1. */
+  readonly step?: number | undefined
+  readonly given?: Run
+}
+
 /** What this tab did at this address before, or else the given run, or else a new one. */
-function simulated(lesson?: Lesson, given?: Run): VNode {
+function simulated({ lesson, step, given }: Simulated = {}): VNode {
   const options = { seed: Math.random().toString(36).slice(2, 8), start: Date.now(), ...clusterOf(lesson) }
-  const visit = keptVisit() ?? {
+  // All steps of a lesson are one visit.
+  const hash = lesson ? lessonAddress(lesson.name) : location.hash
+  const visit: Visit = keptVisit(hash) ?? {
     run: given ?? { options, entries: [] },
     files: { ...lesson?.files, [stackFile]: votingApp },
   }
   return (
     <ClusterView
-      visit={visit}
+      hash={hash}
+      visit={step ? { ...visit, progress: progressTo(step - 1, visit.progress) } : visit}
       lesson={lesson}
       deploys={!given && !lesson?.machines && visit.run?.entries.length === 0}
     />
   )
 }
 
+const missingStep = ({ title, steps }: Lesson | Story, step = 1): VNode | undefined =>
+  steps[step - 1] ? undefined : (
+    <Refusal reason={`"${title}" has steps 1 to ${steps.length}, and this link names another.`} />
+  )
+
 async function viewOf(address: Address): Promise<VNode> {
   if (address.kind === "new") return simulated()
   if (address.kind === "live")
-    return <ClusterView visit={{ files: { [stackFile]: votingApp } }} token={address.token} />
+    return <ClusterView hash={location.hash} visit={{ files: { [stackFile]: votingApp } }} token={address.token} />
   if (address.kind === "run") {
     const run = await readLink(address.link)
-    return typeof run === "string" ? <Refusal reason={run} /> : simulated(undefined, run)
+    return typeof run === "string" ? <Refusal reason={run} /> : simulated({ given: run })
   }
   const text = await lessons[`../lessons/texts/${address.name}.md`]?.()
-  if (text) return simulated(readLesson(address.name, text))
+  const { step } = address
+  const lesson = text === undefined ? undefined : readLesson(address.name, text)
+  if (lesson) return missingStep(lesson, step) ?? simulated({ lesson, step })
   const { presentName, storyNamed } = await import("../stories/library.ts")
   const name = presentName(address.name)
   const story = await storyNamed(name)
   if (story === undefined) return <Refusal reason={`There is no story or lesson called "${name.slice(0, 40)}".`} />
-  if (address.step !== undefined && story.steps[address.step - 1] === undefined)
-    return <Refusal reason={`"${story.title}" has steps 1 to ${story.steps.length}, and this link names another.`} />
   keepOffline()
-  return <StoryView name={name} story={story} step={address.step} />
+  return missingStep(story, step) ?? <StoryView name={name} story={story} step={step} />
 }
 
 let visits = 0

@@ -25,6 +25,12 @@ export const sharedCode = async (address: string): Promise<Shared> => ({
   show: (await import("./qr-code.tsx")).qrCode(address),
 })
 
+/** For slides. */
+export function frameOf(address: string): string {
+  const { href } = Object.assign(new URL(address), { search: "embed" })
+  return `<iframe src="${href.replaceAll("&", "&amp;")}" title="Drydock" width="960" height="540" allow="fullscreen"></iframe>`
+}
+
 /** Gives what is shown to others: as an address, as a code for a hall's phones, as a frame for slides. */
 export function Share({ what, link, more }: ShareProps) {
   const [{ notice, show }, setShared] = useState<Shared>({})
@@ -38,11 +44,7 @@ export function Share({ what, link, more }: ShareProps) {
       notice: `Copied${what === "run" ? ", without secrets and files" : ""}: whoever opens it sees this ${what}`,
     }),
     "Show QR code": async () => sharedCode(await link()),
-    "Copy for slides": async () => {
-      const address = Object.assign(new URL(await link()), { search: "embed" })
-      const copy = `<iframe src="${address.href.replaceAll("&", "&amp;")}" title="Drydock" width="960" height="540" allow="fullscreen"></iframe>`
-      return { copy, notice: "Copied: a frame with the stage alone" }
-    },
+    "Copy for slides": async () => ({ copy: frameOf(await link()), notice: "Copied: a frame with the stage alone" }),
     ...more,
   }
   const choose = async (make: () => Promise<Shared>) => {

@@ -1,8 +1,9 @@
 import * as Effect from "effect/Effect"
 import type { Instant } from "../../core/instant.ts"
+import { matters, messageOf } from "../../nodes/protocol/said.ts"
 import type { World } from "../../sim/cluster/world.ts"
 import type { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
-import { type Message, messageOf, noTraffic, type Traffic } from "../stage/picture.ts"
+import { type Message, noTraffic, type Traffic } from "../stage/picture.ts"
 
 /** How often `tick` is called. */
 export const tick_ms = 50
@@ -73,6 +74,12 @@ export class Clock {
     return isPaused || isHeld ? 0 : speed
   }
 
+  /** As it was before a reload: no time passes. */
+  restore(settings: ClockSettings): void {
+    this.#settings = { ...this.#settings, ...settings }
+    this.set({})
+  }
+
   set(settings: ClockSettings): void {
     const beginsHold = settings.isHeld === true && !this.#settings.isHeld
     this.#settings = { ...this.#settings, ...settings }
@@ -120,7 +127,11 @@ export class Clock {
       const packet = next?.at === queue.nextAt ? next.message : undefined
       if (next && packet?.kind === "envelope" && packet.envelope.kind === "raft" && !this.#shown.has(packet)) {
         const message = messageOf(next.from, next.to, packet.envelope.message)
-        if (matters(message) && this.#world.host(next.to)?.running && network.connected(next.from, next.to)) {
+        if (
+          matters(packet.envelope.message) &&
+          this.#world.host(next.to)?.running &&
+          network.connected(next.from, next.to)
+        ) {
           this.#shown.add(packet)
           this.#fly([message], this.traffic.said)
           return true
@@ -132,9 +143,6 @@ export class Clock {
     return false
   }
 }
-
-const matters = ({ type, entries = [] }: Message): boolean =>
-  /vote|timeout-now|append-reply/.test(type) || entries.length > 0
 
 const isWriting = ({ managers }: World): boolean =>
   managers.flatMap(({ manager }) => manager?.status() ?? []).some(({ delivered, lastIndex }) => delivered < lastIndex)

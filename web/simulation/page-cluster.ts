@@ -3,7 +3,7 @@ import * as Fiber from "effect/Fiber"
 import type { Handler } from "../../cli/client/request.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
-import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Host } from "../../sim/cluster/host.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
@@ -16,7 +16,7 @@ import type { Run } from "../../sim/session/run.ts"
 import { Diverged } from "../../sim/session/session.ts"
 import { isLoaded } from "../platform/later.ts"
 import { Clock } from "./clock.ts"
-import { EntryTexts } from "./entry-texts.ts"
+import { LastSeen } from "./last-seen.ts"
 import { isMark, type Scene, sceneOf, type TaskView } from "./scene.ts"
 
 /** How a run from elsewhere went here: as where it was made, done again as another release's users did it, or another way. */
@@ -49,9 +49,7 @@ export class PageCluster {
   readonly #handlers = new WeakMap<Host, { readonly answer: Handler; readonly isWhole: boolean }>()
   readonly fidelity: Fidelity
   readonly clock: Clock
-  readonly entryTexts: EntryTexts
-  /** Of each manager, when it last ran. */
-  readonly #lastSeen = new Map<string, ManagerView>()
+  readonly #lastSeen = new LastSeen()
   #pump: Fiber.Fiber<never>
 
   /** The same for a run from elsewhere: what was done in another release is done again. */
@@ -71,7 +69,6 @@ export class PageCluster {
     this.fidelity = repeat(this.#session, run) ? fidelity : "other"
     this.#paced = new PacedCluster(this.#session, speed, run.entries.slice(this.#session.log.entries.length))
     this.clock = new Clock(this.#paced)
-    this.entryTexts = new EntryTexts(this.#session.cluster.world)
     this.#apis = new ClusterApis(this.#paced, {
       hostOf: (host) => `tcp://${host.name}:2375`,
       open: () => Effect.void,
@@ -130,19 +127,13 @@ export class PageCluster {
     const status = this.status()
     const { speed, isSlow, traffic } = this.clock
     const containers = new Map(world.hosts.map((host) => [host.name, containersOf(host, status.nodes.length === 0)]))
-    const managers = status.managers.map((manager) => {
-      if (manager.running) this.#lastSeen.set(manager.name, this.entryTexts.add(manager))
-      // The log of a manager that is down is still on its disk.
-      const { log = [], term, commit, lastIndex } = this.#lastSeen.get(manager.name) ?? manager
-      return { ...manager, log, term, commit, lastIndex }
-    })
     const scene = sceneOf(status, containers)
     return {
       ...scene,
       hosts: scene.hosts.map((view) =>
         view.kind === "outside" ? { ...view, stored: storedOn(world.host(view.name)) } : view,
       ),
-      managers,
+      managers: this.#lastSeen.complete(status.managers),
       speed,
       isSlow,
       traffic,
@@ -187,7 +178,7 @@ const storedOn = (host: Host | undefined): ReadonlyArray<string> => [
   ...(host?.engine.images() ?? []).flatMap(({ References }) =>
     References.map((tag) => `image ${tag.replace(/:latest$/, "")}`),
   ),
-  ...(host?.engine.volumes() ?? []).map(({ Name }) => `volume ${Name.slice(0, 24)}`),
+  ...(host?.engine.volumes() ?? []).map(({ Name }) => `volume ${Name.replace(/^([0-9a-f]{12})[0-9a-f]{52}$/, "$1")}`),
 ]
 
 /** `withTasks`: no manager is there to tell of them. */

@@ -1,16 +1,20 @@
 import type { Handler } from "../../cli/client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
-import { type Scene, sceneOf } from "./scene.ts"
+import { RemoteStage } from "./remote-stage.ts"
+import type { Scene } from "./scene.ts"
 
 /** A cluster that runs elsewhere. This page's server passes requests on to its API. */
 export class RemoteCluster {
   readonly #token: string
+  readonly #stage = new RemoteStage()
   #status: ClusterStatus
+  #scene: Scene
 
   private constructor(token: string, status: ClusterStatus) {
     this.#token = token
     this.#status = status
+    this.#scene = this.#stage.next(status)
   }
 
   static async connect(token: string): Promise<RemoteCluster> {
@@ -27,11 +31,12 @@ export class RemoteCluster {
 
   async refresh(): Promise<ClusterStatus> {
     this.#status = await statusOf(handlerOf(this.#token))
+    this.#scene = this.#stage.next(this.#status)
     return this.#status
   }
 
   scene(): Scene {
-    return sceneOf(this.#status)
+    return this.#scene
   }
 
   /** Only the host that was asked for is reached. */

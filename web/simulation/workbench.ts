@@ -8,6 +8,7 @@ import type { Shell } from "../shell/shell.ts"
 import { type ClockSettings, tick_ms } from "./clock.ts"
 import { type Fidelity, PageCluster } from "./page-cluster.ts"
 import { RemoteCluster } from "./remote-cluster.ts"
+import { poll_ms } from "./remote-stage.ts"
 import { type Scene, sceneOf } from "./scene.ts"
 import { type SceneChange, SceneChanges } from "./scene-changes.ts"
 
@@ -35,8 +36,6 @@ interface Seat {
   readonly played?: Found
 }
 
-/** How often a cluster elsewhere is asked. */
-const poll_ms = 500
 /** What was found is often a matter of half a minute. */
 const playedSpeed = 5
 /** So long before something happens it begins to be shown. */
@@ -67,7 +66,7 @@ export class Workbench {
     // What was done may need any of it.
     if (run.entries.length > 0) await loadRest()
     const cluster = await PageCluster.open(run)
-    cluster.clock.set(clock)
+    cluster.clock.restore(clock)
     this.#seats.push({ cluster, acts: [...(run.acts ?? [])] })
     let ticks = 0
     this.#timer = setInterval(() => {
@@ -153,9 +152,7 @@ export class Workbench {
   /** The cluster as it was. */
   async past(at: number): Promise<Scene | undefined> {
     const { Status } = (await this.#request("GET", `/drydock/sim/history?at=${at}`)) as Partial<SimulatedPast>
-    const { cluster } = this.#seat
-    const texts = cluster instanceof PageCluster ? cluster.entryTexts : undefined
-    return Status && sceneOf({ ...Status, managers: Status.managers.map((one) => texts?.add(one) ?? one) })
+    return Status && sceneOf(Status)
   }
 
   /** A link to the run so far, or to that of a recording, without what is not for others. Throws why a text is no recording. */

@@ -1,5 +1,5 @@
 import { termClass } from "./column.tsx"
-import { arcOf, type Layout } from "./layout.ts"
+import { arcOf, type Layout, uncovered } from "./layout.ts"
 import { arcKey, isReply, labelOf, lastSaid, type Message, type Traffic } from "./picture.ts"
 
 export function Arcs({ traffic, layout }: { readonly traffic: Traffic; readonly layout: Layout }) {
@@ -9,6 +9,11 @@ export function Arcs({ traffic, layout }: { readonly traffic: Traffic; readonly 
   const sideOf = (message: Message) =>
     message.isLost ? (arc(message).x > (layout.centres.get(message.from) ?? 0) ? "before" : "behind") : ""
   const resting = lastSaid(said).filter((message) => !flying.map(arcKey).includes(arcKey(message)))
+  // A story's arcs are laid out in advance. A cluster's come as they come.
+  const labelled =
+    coming.length > 0
+      ? resting
+      : uncovered([...resting, ...flying], arc, 1.1 * layout.sizes.label).filter((one) => resting.includes(one))
   return (
     <div class="arcs" aria-hidden="true">
       <svg aria-hidden="true">
@@ -19,7 +24,7 @@ export function Arcs({ traffic, layout }: { readonly traffic: Traffic; readonly 
           <path key={arcKey(message)} d={arc(message).path} marker-end="url(#arrow)" />
         ))}
       </svg>
-      {resting.map((message) => (
+      {labelled.map((message) => (
         <span
           key={arcKey(message)}
           class={`message ${sideOf(message)}`}

@@ -23,9 +23,12 @@ interface BoardProps {
   /** Makes the members buttons. */
   readonly onChoose?: ((name: string) => void) | undefined
   readonly chosen?: string | undefined
-  readonly detailsOf?: (name: string) => HostDetails | undefined
+  /** `width`: of its column, in its letters' size. */
+  readonly detailsOf?: (name: string, width: number) => HostDetails | undefined
   readonly children?: ComponentChildren
 }
+
+const lettersOf = (element: Element): number => Number.parseFloat(getComputedStyle(element).fontSize)
 
 /** Members as columns with their logs as towers, so that an entry's copies are a row; messages fly above them. */
 export function Board({ children, ...props }: BoardProps) {
@@ -35,8 +38,8 @@ export function Board({ children, ...props }: BoardProps) {
     const board = element.current
     if (!board) return
     const measure = () => {
-      const rem = Number.parseFloat(getComputedStyle(board).fontSize)
-      setSpace({ width: board.clientWidth, height: board.clientHeight, rem })
+      const [rem, least] = [lettersOf(document.documentElement), lettersOf(board)]
+      setSpace({ width: board.clientWidth, height: board.clientHeight, rem, least })
     }
     const observer = new ResizeObserver(measure)
     observer.observe(board)
@@ -51,20 +54,30 @@ export function Board({ children, ...props }: BoardProps) {
   )
 }
 
+const indexOf = (first: number, last: number, isNarrow: boolean): string =>
+  first < last
+    ? isNarrow || first > 999
+      ? "…"
+      : `${first}–${last}`
+    : isNarrow || first > 99
+      ? `${first}`
+      : `entry ${first}`
+
 const quorumNames = ["old", "new"]
 
 function Members(props: BoardProps & { readonly space: Space }) {
   const { picture, needs, traffic, mark, motion_ms, onChoose, chosen, detailsOf, space } = props
   const { members, quorums } = picture
   const layout = layoutOf(members, space, needs)
-  const rows = rowsOf(members, needs.rows)
+  const rows = rowsOf(members, layout.rows)
   const sizes = Object.fromEntries(Object.entries(layout.sizes).map(([name, size]) => [`--${name}`, `${size}px`]))
   // A majority of copies does not make an entry sure: that is the point of figure 8.
   const isMarkSure = mark && members.some((member) => holds(member, mark) && member.commit >= mark.index)
+  const isTight = layout.sizes.column < 7.5 * space.least
   const isJoint = quorums.length > 1
   const column = (member: Member) => {
     const { name, role, term, client } = member
-    const details = detailsOf?.(name)
+    const details = detailsOf?.(name, layout.sizes.column / layout.sizes.text)
     const label = [describeMember(member), ...(details ? [details.description] : [])].join(", ")
     const note = isJoint ? quorumNames.filter((_, i) => quorums[i]?.includes(name)).join("+") : details?.note
     return (
@@ -77,12 +90,13 @@ function Members(props: BoardProps & { readonly space: Space }) {
         <div class="column" role="img" aria-label={label} aria-hidden={onChoose !== undefined}>
           {client && (
             <span class={client.answer ? "client sure" : "client"}>
-              <span>client: {client.request}</span> <b>{client.answer ?? "waits"}</b>
+              <span>{client.request ? `client: ${client.request}` : "client"}</span>{" "}
+              {client.request && <b>{client.answer ?? "waits"}</b>}
             </span>
           )}
           <Head member={member} />
           <Words member={member} note={note} />
-          <Tower member={member} rows={rows} mark={mark} />
+          <Tower member={member} rows={rows} mark={mark} isTerse={layout.sizes.column < 6 * layout.sizes.text} />
           <span class="foot">{details?.foot}</span>
         </div>
         {onChoose && (
@@ -93,12 +107,12 @@ function Members(props: BoardProps & { readonly space: Space }) {
   }
   return (
     <div
-      class={`members ${layout.isNarrow ? "narrow" : ""} ${motion_ms === 0 ? "still" : ""}`}
-      style={{ ...sizes, "--rows": needs.rows, "--motion": `${motion_ms}ms` }}
+      class={`members ${layout.isNarrow ? "narrow" : ""} ${isTight ? "tight" : ""} ${motion_ms === 0 ? "still" : ""}`}
+      style={{ ...sizes, "--rows": layout.rows, "--motion": `${motion_ms}ms` }}
     >
       {rows.map(({ first, last }, at) => (
         <span key={at} class="index" style={{ "--at": at }} aria-hidden="true">
-          {first < last ? `${first}–${last}` : layout.isNarrow ? first : `entry ${first}`}
+          {indexOf(first, last, layout.isNarrow)}
         </span>
       ))}
       {layout.gaps.map((x, i) => (

@@ -47,19 +47,22 @@ interface TowerProps {
   readonly member: Member
   readonly rows: ReadonlyArray<Row>
   readonly mark: LogEntry | undefined
+  /** There is no room for a word beside a count. */
+  readonly isTerse: boolean
 }
 
 /** A member's log, from the bottom up. Entries are filled once this member knows that they are committed. */
-export function Tower({ member, rows, mark }: TowerProps) {
+export function Tower({ member, rows, mark, isTerse }: TowerProps) {
   const { log, lastIndex, commit, snapshot, nextIndexes = [], isMatched } = member
   const rowsBelow = (index: number): number => rows.filter(({ last }) => last < index).length
   const cell = ({ first, last }: Row, at: number) => {
     if (first > lastIndex || last <= (snapshot?.index ?? 0)) return null
     const entry = first === last ? log.find(({ index }) => index === first) : undefined
+    const count = Math.min(last, lastIndex) - first + 1
     if (entry === undefined)
       return (
         <span key={`folded ${at}`} class="entry folded" style={{ "--at": at }}>
-          {first === last ? "has it" : `${Math.min(last, lastIndex) - first + 1} ${at === 0 ? "older" : "more"}`}
+          {first === last ? "has it" : isTerse ? `+${count}` : `${count} ${at === 0 ? "older" : "more"}`}
         </span>
       )
     const { index, term, text } = entry

@@ -1,4 +1,4 @@
-import { type Member, type Message, sidesOf } from "./picture.ts"
+import { labelOf, type Member, type Message, sidesOf } from "./picture.ts"
 
 /** A row of the towers: one entry, or several that are folded into one. */
 export interface Row {
@@ -6,7 +6,7 @@ export interface Row {
   readonly last: number
 }
 
-/** At most `count` rows (5 or more, if any are to be folded) for all entries, lowest first. The first uncommitted entry is never folded. */
+/** At most `count` rows (4 or more, if any are to be folded) for all entries, lowest first. The first uncommitted entry is never folded. */
 export function rowsOf(members: ReadonlyArray<Member>, count: number): ReadonlyArray<Row> {
   const top = Math.max(0, ...members.map(({ lastIndex }) => lastIndex))
   const newest = (length: number): ReadonlyArray<Row> =>
@@ -27,6 +27,8 @@ export interface Space {
   readonly width: number
   readonly height: number
   readonly rem: number
+  /** The smallest letters that can be read. */
+  readonly least: number
 }
 
 /** What a board keeps room for, so that nothing jumps while a story goes on. */
@@ -41,8 +43,10 @@ export interface Needs {
 /** In pixels, from the board's upper left corner. */
 export interface Layout {
   readonly sizes: Readonly<
-    Record<"column" | "head" | "text" | "words" | "row" | "foot" | "top" | "lane" | "margin", number>
+    Record<"column" | "head" | "text" | "label" | "words" | "row" | "foot" | "top" | "lane" | "margin", number>
   >
+  /** As many as are needed, or as can be read. */
+  readonly rows: number
   readonly centres: ReadonlyMap<string, number>
   readonly gaps: ReadonlyArray<number>
   /** How high the highest arc is. */
@@ -50,26 +54,32 @@ export interface Layout {
   readonly isNarrow: boolean
 }
 
-export function layoutOf(members: ReadonlyArray<Member>, { width, height, rem }: Space, needs: Needs): Layout {
+export function layoutOf(members: ReadonlyArray<Member>, space: Space, needs: Needs): Layout {
+  const { width, height, rem, least } = space
   const sides = sidesOf(members)
-  const isNarrow = width < 36 * rem
-  const axis = isNarrow ? (needs.hasTasks ? 2.4 : 1.4) * rem : 5 * rem
+  const isNarrow = width < Math.max(34 * rem, 13.5 * rem + 5.2 * least * members.length)
+  const axis = isNarrow ? (needs.hasTasks ? 3.4 : 1.8) * least : 5 * rem
   const gap = isNarrow ? 1.3 * rem : 3.5 * rem
   const allGaps = gap * (sides.length - 1)
-  const column = Math.min((width - (isNarrow ? 1 : 2) * axis - allGaps) / members.length, 16 * rem)
+  const widthBeside = (axes: number): number => (width - axes * axis - allGaps) / members.length
+  // A cluster counts no copies on the right, and takes that room where its words need it.
+  const wanted = needs.hasTasks ? Math.min(widthBeside(1), 12.5 * rem) : 0
+  const column = Math.min(Math.max(widthBeside(isNarrow ? 1 : 2), wanted), 16 * rem)
   const margin = Math.max(axis, (width - column * members.length - allGaps) / 2)
   const isCrowded = needs.rows > 6 || needs.hasTasks
-  const text = Math.max(9, Math.min((isCrowded ? 1 : 1.25) * rem, column / 5.2, height / 19))
+  const text = Math.max(least, Math.min((isCrowded ? 1 : 1.25) * rem, column / 5.2, height / 19))
   const words = (needs.lines * 1.3 + 0.5) * text
   const foot = needs.hasTasks ? 3.6 * text : 0.5 * text
   const client = needs.hasClients ? (isNarrow ? 3.4 : 2.4) * rem : 0
   // Lane, head and rows share the rest as 2.2 : 1.7 : 1 each; many rows get less.
-  const rowShare = Math.min(1, (needs.hasTasks ? 4 : 6.5) / needs.rows)
   const free = height - words - foot - client
-  const unit = free / (3.9 + needs.rows * rowShare)
-  const head = Math.min(1.7 * unit, 0.8 * column, 8 * rem)
-  const row = Math.min(unit * rowShare, 0.9 * column, 4.6 * rem)
-  const above = free - head - needs.rows * row
+  const row_min = (needs.hasTasks ? 1.5 : 1.3) * least
+  const rows = Math.min(needs.rows, Math.max(4, Math.floor((free - 6 * least) / row_min)))
+  const rowShare = Math.min(1, (needs.hasTasks ? 4 : 6.5) / rows)
+  const unit = free / (3.9 + rows * rowShare)
+  const row = Math.max(row_min, Math.min(unit * rowShare, 0.9 * column, 4.6 * rem))
+  const head = Math.min(1.7 * unit, 0.44 * (free - rows * row), 0.8 * column, 8 * rem)
+  const above = free - head - rows * row
   const lane = Math.min(above, 11 * rem)
   const centres = new Map<string, number>()
   const gaps: number[] = []
@@ -80,8 +90,32 @@ export function layoutOf(members: ReadonlyArray<Member>, { width, height, rem }:
     x += side.length * column + gap
   }
   const top = client + lane + (above - lane) / 2
-  const sizes = { column, head, text, words, row, foot, top, lane: lane + client, margin }
-  return { sizes, centres, gaps, arc: lane - 1.2 * rem, isNarrow }
+  const sizes = {
+    column,
+    head,
+    text,
+    label: isNarrow ? least : 1.05 * rem,
+    words,
+    row,
+    foot,
+    top,
+    lane: lane + client,
+    margin,
+  }
+  return { sizes, rows, centres, gaps, arc: lane - 1.2 * rem, isNarrow }
+}
+
+/** Of labels that would cover each other, the last. `em`: the size of their letters. */
+export function uncovered(
+  messages: ReadonlyArray<Message>,
+  arc: (message: Message) => Arc,
+  em: number,
+): ReadonlyArray<Message> {
+  const half = (one: Message): number =>
+    (one.entries?.length ? 0.9 * Math.min(4, one.entries.length) : 0.3 * labelOf(one).length + 0.7) * em
+  const covers = (a: Message, b: Message): boolean =>
+    Math.abs(arc(a).x - arc(b).x) < half(a) + half(b) && Math.abs(arc(a).y - arc(b).y) < 1.45 * em
+  return messages.filter((one, i) => !messages.slice(i + 1).some((later) => covers(one, later)))
 }
 
 export interface Arc {

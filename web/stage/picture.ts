@@ -1,5 +1,3 @@
-import type { Message as RaftMessage } from "../../raft/index.ts"
-
 /** A Raft group at one moment, as the stage draws it. Stories and clusters both come down to this. */
 export interface Picture {
   readonly members: ReadonlyArray<Member>
@@ -41,7 +39,7 @@ export interface LogEntry {
 }
 
 export interface Client {
-  /** "x=1", or "x?" for a read. */
+  /** "x=1", or "x?" for a read. Empty: it asks nothing now. */
   readonly request: string
   /** Undefined: it waits. */
   readonly answer?: string
@@ -59,15 +57,6 @@ export interface Message {
   /** It ends at a cut. */
   readonly isLost?: boolean
 }
-
-export const messageOf = (from: string, to: string, message: RaftMessage): Message => ({
-  from,
-  to,
-  type: message.type,
-  term: message.term,
-  entries: message.type === "append" ? message.entries.map(({ term }) => term) : [],
-  isRefusal: ("granted" in message && !message.granted) || ("accepted" in message && !message.accepted),
-})
 
 /** Messages on the stage. */
 export interface Traffic {
@@ -144,19 +133,22 @@ export const copiesOf = (
 /** All that a member's column shows, for those who do not see it. */
 export function describeMember(member: Member): string {
   const { name, role, term, votedFor, votes, log, lastIndex, commit, snapshot, cutFrom, nextIndexes, client } = member
+  const { timer = 0 } = member
   return [
     name,
     role,
     term !== undefined && `term ${term}`,
     votedFor && `voted for ${votedFor}`,
     votes && `${votes.granted} of ${votes.needed} votes`,
+    timer > 0 && timer < 1 && `ring ${Math.round(100 * timer)} % full`,
     cutFrom.length > 0 && `cut off from ${cutFrom.join(" and ")}`,
     snapshot && `snapshot up to entry ${snapshot.index}`,
     lastIndex > 0 && `log up to entry ${lastIndex}`,
     log.length > 0 && `committed up to ${commit}`,
     log.length > 0 && log.length <= 12 && `terms of its entries: ${log.map((entry) => entry.term).join(" ")}`,
+    log.at(-1)?.text && `last entry: ${log.at(-1)?.text}`,
     nextIndexes && `next index ${nextIndexes.join(" then ")}${member.isMatched ? ", which fits" : ""}`,
-    client && `client ${client.request}: ${client.answer ?? "waits"}`,
+    client && (client.request ? `client ${client.request}: ${client.answer ?? "waits"}` : "has a client"),
   ]
     .filter(Boolean)
     .join(", ")

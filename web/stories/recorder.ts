@@ -1,3 +1,4 @@
+import { messageOf } from "../../nodes/protocol/said.ts"
 import type { RaftOutput } from "../../raft/index.ts"
 import { type GroupEvent, perform, ScriptedGroup } from "../../raft/testing/index.ts"
 import type { InFlightMessage } from "../../raft/testing/scripted-network.ts"
@@ -8,7 +9,6 @@ import {
   labelOf,
   type Member,
   type Message,
-  messageOf,
   type Picture,
 } from "../stage/picture.ts"
 import { lastWrite, leaderIn, nameOf, pictureOf } from "./group-picture.ts"
@@ -19,6 +19,14 @@ export interface Frame {
   /** Time passes until a timer ends. */
   readonly isWaiting?: boolean
   readonly picture: Picture
+}
+
+/** What a step shows besides the members, by their names. */
+interface Shown {
+  /** Its nextIndex. */
+  readonly followed?: string | undefined
+  /** A client stands there, although it asks nothing. */
+  readonly visited?: string | undefined
 }
 
 /** Runs commands on real Raft members, and takes a picture after each message and each timer. */
@@ -42,11 +50,12 @@ export class Recorder {
     return this.#last
   }
 
-  /** The frames of some commands; none of what is done `quietly`. `followed`: whose nextIndex is shown. Throws what a command refuses. */
-  record(commands: ReadonlyArray<ReadonlyArray<string>>, followed?: string): ReadonlyArray<Frame> {
+  /** The frames of some commands; none of what is done `quietly`. Throws what a command refuses. */
+  record(commands: ReadonlyArray<ReadonlyArray<string>>, { followed, visited }: Shown = {}): ReadonlyArray<Frame> {
     this.#frames = []
     if (followed !== this.#followed?.name) this.#followed = followed ? { name: followed, nextIndexes: [] } : undefined
-    for (const [name, { answer }] of this.#clients) if (answer) this.#clients.delete(name)
+    for (const [name, { request, answer }] of this.#clients) if (answer || request === "") this.#clients.delete(name)
+    if (visited) this.#clients.set(visited, { request: "" })
     for (const words of commands) {
       this.#follow()
       this.#ask(words)
@@ -69,7 +78,7 @@ export class Recorder {
 
   #answer(name: string, answer: string): void {
     const client = this.#clients.get(name)
-    if (client && !client.answer) this.#clients.set(name, { request: client.request, answer })
+    if (client?.request && !client.answer) this.#clients.set(name, { request: client.request, answer })
   }
 
   #see(event: GroupEvent): void {

@@ -1,4 +1,4 @@
-import { useEffect, useLayoutEffect, useState } from "preact/hooks"
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks"
 import { storyAddress } from "../page/address.ts"
 import { following } from "../page/contents.ts"
 import { Frame as PageFrame, useKeys } from "../page/frame.tsx"
@@ -57,6 +57,14 @@ export function StoryView({ name, story: { title, steps, needs }, step: first }:
   }, [position])
   useLayoutEffect(() => history.replaceState(null, "", storyAddress(name, at + 1)), [name, at])
 
+  // The button of an answer goes with its question, and the last step has no Next: the focus goes to the way on.
+  const main = useRef<HTMLElement>(null)
+  const hadFocus = main.current?.contains(document.activeElement) === true
+  useLayoutEffect(() => {
+    if (hadFocus && document.activeElement?.matches("body, :disabled"))
+      main.current?.querySelector<HTMLElement>(".timeline > .main")?.focus()
+  })
+
   const jump = (to: number) => setPosition({ at: Math.max(0, to), frame: atRest })
   const forward = (judged?: string) => {
     if (moving) setPosition({ at, frame: atRest, verdict })
@@ -76,7 +84,7 @@ export function StoryView({ name, story: { title, steps, needs }, step: first }:
 
   return (
     <PageFrame title={title} tools={<Share what="step" link={async () => location.href} />}>
-      <main class={question && asksForMember ? "stage story asking" : "stage story"}>
+      <main ref={main} class={question && asksForMember ? "stage story asking" : "stage story"}>
         <p class={text.length > 150 ? "sentence long" : "sentence"} aria-live="polite">
           {verdict && <b>{verdict} </b>}
           {text.replace(/\b(entry|term) (?=\d)/gi, "$1\u00a0")}

@@ -28,7 +28,7 @@ export interface Question {
 
 /** Figure 7 has so many; longer logs are folded. */
 const rows_max = 12
-const keyed = /^(Choices|Answer|Mark|Next): (.*)$/
+const keyed = /^(Choices|Answer|Mark|Next|Client): (.*)$/
 
 /** The scripts that a story consists of: after a line `# ---` it begins anew, with another group. */
 export const partsOf = (text: string): ReadonlyArray<ReadonlyArray<Block>> =>
@@ -69,7 +69,7 @@ function stepsOf(blocks: ReadonlyArray<Block>, title: string): ReadonlyArray<Sto
     const before = recorder.picture
     const frames = recorder.record(
       commands.map(({ words }) => words),
-      values("Next")[0],
+      { followed: values("Next")[0], visited: values("Client")[0] },
     )
     const end = recorder.picture
     const previous = steps.at(-1)

@@ -8,6 +8,8 @@ import type { Manager } from "../../manager/manager.ts"
 import { memberView } from "../../manager/member-status.ts"
 import { eventsOf } from "../../manager/watch/store-events.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
+import type { Envelope } from "../../protocol/envelope.ts"
+import { Said } from "../../protocol/said.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../protocol/status.ts"
 import { withoutCredentials } from "../../protocol/without-credentials.ts"
 
@@ -21,6 +23,8 @@ export class LiveStatus {
   readonly #node: () => SwarmNode | undefined
   #events: Array<StatusEvent> = []
   #index = 0
+  /** Between nodes' IDs. */
+  readonly #said = new Said()
 
   /** `name`: this host's. */
   constructor(name: string, now: () => Instant, node: () => SwarmNode | undefined) {
@@ -29,7 +33,14 @@ export class LiveStatus {
     this.#node = node
   }
 
+  /** What has arrived for this node's manager. */
+  hear(from: string, envelope: Envelope): void {
+    if (envelope.kind === "raft") this.#said.add(from, this.#nodeId, envelope.message)
+  }
+
   observe(output: ManagerOutput): void {
+    if (output.type === "send" && output.envelope.kind === "raft")
+      this.#said.add(this.#nodeId, output.to, output.envelope.message)
     const at = this.#now()
     const store = this.#node()?.manager?.store
     const host = (id: string) => store?.get("nodes", id)?.Description.Hostname || id
@@ -53,9 +64,11 @@ export class LiveStatus {
       }
       const { store } = manager
       const nodes = [...store.all("nodes")]
+      const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
       return Effect.succeed({
         now: this.#now(),
-        managers: managerViews(manager, nodes, node.identity?.nodeId ?? "", this.#now()),
+        managers: managerViews(manager, nodes, this.#nodeId, this.#now()),
+        said: this.#said.messages.map((one) => ({ ...one, from: host(one.from), to: host(one.to) })),
         nodes,
         services: Array.from(store.all("services"), withoutCredentials),
         tasks: [...store.all("tasks")],
@@ -63,6 +76,10 @@ export class LiveStatus {
         index: store.index,
       })
     })
+  }
+
+  get #nodeId(): string {
+    return this.#node()?.identity?.nodeId ?? ""
   }
 
   #add(events: ReadonlyArray<StatusEvent>): void {

@@ -38,6 +38,7 @@ export interface LiveNodeOptions {
   /** The host belongs to no swarm any more. */
   readonly onLeave: () => void
   readonly observeManager: (output: ManagerOutput) => void
+  readonly observeMessage?: Platform["observeMessage"]
   readonly observeAgent: (output: AgentOutput) => void
   readonly networksApplied?: Platform["networksApplied"]
   /** The node cannot go on: its disk refuses, or an invariant is broken. */
@@ -119,6 +120,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
         options.observeManager(output)
         if (output.type === "applied" && output.changes.some(({ table }) => table === "clusters")) links.cutRemoved()
       },
+      observeMessage: (from, envelope) => options.observeMessage?.(from, envelope),
       observeAgent: options.observeAgent,
       cannotManage: () => {
         const lacking = missingSqlite()

@@ -37,6 +37,17 @@ it("a manager shows the cluster, its own member and what it knows of the others"
   expect(seen.events.some(({ kind, index }) => kind === "node" && index !== undefined)).toBe(true)
 })
 
+it("each manager tells what its entries are about, and the messages that it has sent and got", async () => {
+  await engine(0).post("/configs/create", { body: { Name: "motd", Data: btoa("hello") } })
+  for (const at of [0, 1]) {
+    const texts = async () => (await status(at)).managers.flatMap(({ log = [] }) => log.map(({ text }) => text))
+    await until(async () => (await texts()).includes("config motd"))
+    const said = async () => (await status(at)).said?.map(({ from, to, type }) => `${from} ${to} ${type}`) ?? []
+    await until(async () => (await said()).includes("machine1 machine0 append-reply"))
+    expect(await said()).toContain("machine0 machine1 append")
+  }
+})
+
 it("shows nobody the registry passwords that services are pulled with", async () => {
   const headers = { "X-Registry-Auth": encodeAuth({ username: "ann", password: "hunter2" }) }
   const spec = (Image: string) => ({ Name: "web", TaskTemplate: { ContainerSpec: { Image } } })
