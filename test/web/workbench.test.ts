@@ -2,6 +2,7 @@ import assert from "node:assert/strict"
 import { readdirSync, readFileSync } from "node:fs"
 import { afterAll, describe, expect, it, onTestFailed } from "vitest"
 import { Cluster } from "../../sim/index.ts"
+import { readLink } from "../../sim/session/read-link.ts"
 import { pictureOf } from "../../web/cluster/cluster-picture.ts"
 import { checkOf } from "../../web/lessons/checks.ts"
 import { afterCommand, beginStep, clusterOf, isDone, readLesson } from "../../web/lessons/lesson.ts"
@@ -147,6 +148,17 @@ describe("the shell", () => {
       ["docker run --rm --read-only busybox touch /x; echo $?", "touch: /x: Read-only file system\n1"],
       ["docker run --rm busybox nothing 2>/dev/null; echo $?", "127"],
       ["docker create --name once busybox echo again >/dev/null; docker start -a once", "again"],
+      ["docker run --rm --pull never --ulimit nofile=99 --log-opt max-size=1m busybox echo on", "on"],
+      ["docker update --restart always old; docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' old", "old\nalways"],
+      ["docker export old | docker import - flat >/dev/null; docker history -q flat | wc -l", "1"],
+      ["docker system df --format '{{.Type}} {{.TotalCount}} {{.Active}}' | grep Containers", "Containers 2 1"],
+      ["docker builder prune -f", "Total reclaimed space: 0B"],
+      ["docker search --format '{{.Name}} {{.IsOfficial}}' redis", "redis [OK]"],
+      [
+        "docker plugin install --alias ssh vieux/sshfs >/dev/null; docker plugin ls --format '{{.Name}} {{.Enabled}}'",
+        "ssh:latest true",
+      ],
+      ["docker plugin disable ssh; docker plugin rm ssh; docker plugin ls -q", "ssh\nssh"],
       ["docker-compose version --short >/dev/null && history | tail -1 | cut -c8-21", "docker-compose"],
       ["nano notes >/dev/null; ls -l notes | grep -c root", "1"],
     ] as const
@@ -179,6 +191,22 @@ describe("the shell", () => {
     await workbench.type("\x03")
     expect(await ended).not.toContain("after")
     expect(await enter("echo $?")).toContain("130\n")
+  })
+
+  it("asks for a login, keeps it as docker does, and shares no password", async () => {
+    const { enter, workbench, printed } = await visit({})
+    const ended = enter("docker login -u me ghcr.io")
+    await until(() => printed().includes("Password: "))
+    await workbench.type("tomato\n")
+    expect(await ended).toMatch(/^(?!.*tomato).*Login Succeeded/s)
+    expect(await enter("cat ~/.docker/config.json")).toContain(btoa("me:tomato"))
+    await enter("docker -H worker1 login -u me -p tomato; docker -H worker1 pull ghcr.io/me/app")
+    const shared = JSON.stringify(await readLink(await workbench.link()))
+    expect(shared).toContain("ghcr.io/me/app")
+    expect(shared).not.toContain("tomato")
+    expect(
+      await enter("docker logout ghcr.io >/dev/null; grep -c '\"auth\"' ~/.docker/config.json; rm -r ~/.docker"),
+    ).toBe("1\n")
   })
 
   it("gives typed lines to a program that reads them", async () => {

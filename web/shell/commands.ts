@@ -8,6 +8,8 @@ const nobody: Attendant = { engineOf: () => undefined, streams: { out: () => {},
 const containers = () => import("./container-tools.ts")
 const images = () => import("./images.ts")
 const networks = () => import("./networks.ts")
+const plugins = () => import("./plugins.ts")
+const registries = () => import("./registries.ts")
 
 const entry = <N extends string>(
   module: () => Promise<Readonly<Record<N, Command>>>,
@@ -25,6 +27,7 @@ export function commandsOf(attendant = nobody): Group {
     create: entry(attached, "create", "Create a container"),
     diff: entry(containers, "diff", "List the files that a container has changed"),
     exec: entry(attached, "exec", "Run a command in a running container"),
+    export: entry(images, "exportFiles", "Write a container's files to an archive"),
     pause: entry(containers, "pause", "Freeze the processes of containers"),
     port: entry(containers, "port", "List a container's published ports"),
     rename: entry(containers, "rename", "Rename a container"),
@@ -33,10 +36,12 @@ export function commandsOf(attendant = nobody): Group {
     stats: entry(containers, "stats", "Show the resources that containers use"),
     top: entry(containers, "top", "List a container's processes"),
     unpause: entry(containers, "unpause", "Let paused containers go on"),
+    update: entry(containers, "update", "Change the limits or the restart policy of containers"),
   }
   const image = {
     build: entry(images, "build", "Build an image from a Dockerfile"),
     history: entry(images, "history", "List the layers of an image"),
+    import: entry(images, "importFiles", "Make an image of the files in an archive"),
     load: entry(images, "load", "Load images from an archive"),
     push: entry(images, "push", "Upload an image to a registry"),
     save: entry(images, "save", "Save an image to an archive"),
@@ -46,11 +51,32 @@ export function commandsOf(attendant = nobody): Group {
     connect: entry(networks, "connect", "Connect a container to a network"),
     disconnect: entry(networks, "disconnect", "Disconnect a container from a network"),
   }
-  const groups = Object.entries({ container, image, network, buildx: { build: image.build } }).map(([name, more]) => {
+  const plugin = {
+    disable: entry(plugins, "disable", "Disable a plugin"),
+    enable: entry(plugins, "enable", "Enable a plugin"),
+    inspect: entry(plugins, "inspect", "Show all about plugins"),
+    install: entry(plugins, "install", "Install a plugin"),
+    ls: entry(plugins, "ls", "List plugins"),
+    rm: entry(plugins, "rm", "Remove plugins"),
+    set: entry(plugins, "set", "Change a plugin's settings"),
+  }
+  const system = { df: entry(() => import("./disk-usage.ts"), "df", "Show how much of the disk is used") }
+  const logins = async () => (await registries()).loginCommands(attendant)
+  const prune = entry(images, "pruneCache", "Remove build cache")
+  const builder = { summary: "Build images", commands: { build: image.build, prune } }
+  const others = {
+    builder,
+    buildx: builder,
+    login: entry(logins, "login", "Log in to a registry"),
+    logout: entry(logins, "logout", "Log out of a registry"),
+    plugin: { summary: "Manage plugins", commands: plugin },
+    search: entry(registries, "search", "Search for images"),
+  }
+  const groups = Object.entries({ container, image, network, system }).map(([name, more]) => {
     const own = root.commands[name]
-    return [name, extended(own && isGroup(own) ? own : { summary: "Build images", commands: {} }, more)]
+    return [name, extended(own && isGroup(own) ? own : { summary: name, commands: {} }, more)]
   })
-  return extended(root, { ...container, ...image, ...Object.fromEntries(groups) })
+  return extended(root, { ...container, ...image, ...others, ...Object.fromEntries(groups) })
 }
 
 const extended = (group: Group, more: Group["commands"]): Group => ({

@@ -10,6 +10,7 @@ import { alignColumns } from "../../cli/format/tabwriter.ts"
 import { interruptible } from "../../cli/interruptible.ts"
 import { drawn } from "../../cli/written.ts"
 import { shownLine } from "../../core/shown-text.ts"
+import { restartPolicyOf, runFlags } from "./run-flags.ts"
 
 // Commands about containers that Drydock leaves to Docker's CLI, which a page does not have.
 
@@ -30,6 +31,28 @@ export const rename = command({
   arity: exactly(2),
   flags: {},
   run: (cli, { args: [old = "", name] }) => cli.engine.post(at("containers", old, "/rename"), { query: { name } }),
+})
+
+export const update = command({
+  usage: "[OPTIONS] CONTAINER [CONTAINER...]",
+  arity: atLeast(1),
+  flags: {
+    cpus: runFlags.cpus,
+    memory: runFlags.memory,
+    "memory-swap": runFlags["memory-swap"],
+    restart: runFlags.restart,
+  },
+  async run(cli, { flags, args }) {
+    const body = {
+      ...{ NanoCpus: flags.cpus, Memory: flags.memory, MemorySwap: flags["memory-swap"] },
+      RestartPolicy: flags.restart ? restartPolicyOf(flags.restart) : undefined,
+    }
+    if (Object.values(body).every((value) => value === undefined))
+      throw new CliError("you must provide one or more flags when using this command")
+    await forEach(args, (name) =>
+      cli.engine.post(at("containers", name, "/update"), { body }).then(() => cli.out(`${name}\n`)),
+    )
+  },
 })
 
 export const diff = command({

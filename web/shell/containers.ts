@@ -110,8 +110,10 @@ async function create(cli: Cli, { flags, args }: Input<typeof runFlags>): Promis
   const query = { name: flags.name || undefined, platform: flags.platform || undefined }
   const body = containerOf(flags, args, cli)
   const post = () => cli.engine.post<{ readonly Id: string }>("/containers/create", { body, query })
+  if (!/^(always|missing|never)$/.test(flags.pull)) throw new CliError(`invalid pull option: '${flags.pull}'`)
+  if (flags.pull === "always") await pullImage(cli, image, flags.platform)
   const { Id } = await post().catch(async (error: unknown) => {
-    if (!/No such image/.test(String(error))) throw error
+    if (flags.pull === "never" || !/No such image/.test(String(error))) throw error
     if (!flags.quiet) cli.err(`Unable to find image '${image}' locally\n`)
     await pullImage(cli, image, flags.platform)
     return post()

@@ -1,11 +1,13 @@
-import { bool, labels, list, text } from "../../cli/args/flag.ts"
+import { bool, format, labels, list, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
 import type { StreamOptions } from "../../cli/client/engine-client.ts"
+import { at } from "../../cli/client/engine-client.ts"
 import { progressOf } from "../../cli/client/stream.ts"
 import { command, exactly, noArgs } from "../../cli/command.ts"
+import { confirmed } from "../../cli/confirm.ts"
 import { CliError } from "../../cli/errors.ts"
 import { splitTag } from "../../cli/format/image.ts"
-import { alignColumns } from "../../cli/format/tabwriter.ts"
+import { renderList } from "../../cli/format/listing.ts"
 import { imagePath } from "../../cli/image/path.ts"
 import { interruptible } from "../../cli/interruptible.ts"
 import { toMap } from "../../cli/service/options/key-value.ts"
@@ -13,11 +15,12 @@ import { humanSize } from "../../core/go/units.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { packContext } from "../platform/archive.ts"
 import { readFileSync, writeFileSync } from "../platform/files.ts"
+import { registryAuth, registryConfig } from "../platform/registry-auth.ts"
 
 // Commands about images and their layers that Drydock leaves to Docker's CLI, which a page does not have.
 
 /** Posts a request, and prints how it goes. */
-const follow = (cli: Cli, path: string, options: Omit<StreamOptions, "signal">): Promise<void> =>
+export const follow = (cli: Cli, path: string, options: Omit<StreamOptions, "signal">): Promise<void> =>
   interruptible(cli, async (signal) => {
     const messages = progressOf(cli.engine.stream(path, { ...options, method: "POST", signal }))
     for await (const { id, status, stream = "" } of messages)
@@ -29,6 +32,12 @@ function addName(cli: Cli, image: string, name: string): Promise<void> {
   return cli.engine.post(imagePath(image, "/tag"), { query: { repo, tag } })
 }
 
+function pushImage(cli: Cli, image: string): Promise<void> {
+  const [name, tag = "latest"] = splitTag(image)
+  const headers = { "X-Registry-Auth": btoa("{}"), ...registryAuth(cli, name) }
+  return follow(cli, imagePath(name, "/push"), { query: { tag }, headers })
+}
+
 export const build = command({
   usage: "[OPTIONS] PATH",
   arity: exactly(1),
@@ -36,9 +45,13 @@ export const build = command({
     "build-arg": list("Set build-time variables"),
     file: text("Name of the Dockerfile", { short: "f" }),
     label: labels("Set metadata for the image"),
+    load: { ...bool("Ignored"), hidden: true },
     "no-cache": bool("Do not use cache when building the image"),
+    platform: text("Platform of the image"),
     progress: { ...text("Ignored"), hidden: true },
     pull: bool("Pull the base images anew"),
+    push: bool("Push the image when it is built"),
+    rm: { ...bool("Ignored"), hidden: true },
     quiet: bool("Print only the image's ID", { short: "q" }),
     tag: list("Name of the image", { short: "t" }),
     target: text("Set the target build stage to build"),
@@ -50,11 +63,19 @@ export const build = command({
       ...(flags.file && { content: String(flags.file === "-" ? await cli.stdin() : readFileSync(flags.file, "utf8")) }),
     })
     const query = {
-      ...{ t: name || undefined, target: flags.target, nocache: flags["no-cache"], pull: flags.pull, q: flags.quiet },
+      ...{
+        t: name || undefined,
+        platform: flags.platform || undefined,
+        target: flags.target,
+        nocache: flags["no-cache"],
+        pull: flags.pull,
+        q: flags.quiet,
+      },
       ...{ buildargs: JSON.stringify(toMap(flags["build-arg"])), labels: JSON.stringify(toMap(flags.label)) },
     }
-    await follow(cli, "/build", { query, body })
+    await follow(cli, "/build", { query, body, headers: registryConfig() })
     for (const other of otherNames) await addName(cli, name, other)
+    for (const one of flags.push ? flags.tag : []) await pushImage(cli, one)
   },
 })
 
@@ -69,40 +90,76 @@ export const push = command({
   usage: "NAME[:TAG]",
   arity: exactly(1),
   flags: {},
-  run(cli, { args: [image = ""] }) {
-    const [name, tag = "latest"] = splitTag(image)
-    return follow(cli, imagePath(name, "/push"), { query: { tag }, headers: { "X-Registry-Auth": btoa("{}") } })
-  },
+  run: (cli, { args: [image = ""] }) => pushImage(cli, image),
 })
 
 export const history = command({
   usage: "[OPTIONS] IMAGE",
   arity: exactly(1),
-  flags: { "no-trunc": bool("Don't truncate output") },
+  flags: {
+    format: format(),
+    "no-trunc": bool("Don't truncate output"),
+    quiet: bool("Only show image IDs", { short: "q" }),
+  },
   async run(cli, { flags, args: [name = ""] }) {
     const layers = await cli.engine.get<ReadonlyArray<{ Id: string; CreatedBy: string; Size: number }>>(
       imagePath(name, "/history"),
     )
-    const rows = layers.map(({ Id, CreatedBy, Size }) => {
-      const by = shownLine(CreatedBy).slice(0, flags["no-trunc"] ? undefined : 45)
-      return `${Id.replace("sha256:", "").slice(0, 12)}\t${by}\t${humanSize(Size, 3)}\n`
-    })
-    cli.out(alignColumns(`IMAGE\tCREATED BY\tSIZE\n${rows.join("")}`, { minWidth: 10, padding: 3 }))
+    const rows = layers.map(({ Id, CreatedBy, Size }) => ({
+      ID: Id.replace("sha256:", "").slice(0, 12),
+      CreatedBy: shownLine(CreatedBy).slice(0, flags["no-trunc"] ? undefined : 45),
+      Size: humanSize(Size, 3),
+    }))
+    const headers = { ID: "IMAGE", CreatedBy: "CREATED BY", Size: "SIZE" }
+    cli.out(await renderList({ type: "*image.historyContext", headers, columns: Object.keys(headers) }, rows, flags))
   },
 })
+
+const output = text("Write to a file, instead of STDOUT", { short: "o" })
+
+async function download(cli: Cli, path: string, file: string, query: StreamOptions["query"] = {}): Promise<void> {
+  if (file === "" && cli.isTerminal) throw new CliError("an archive is not for a terminal: use -o, or redirect it")
+  const chunks: Buffer[] = []
+  await interruptible(cli, async (signal) => {
+    for await (const chunk of cli.engine.stream(path, { query, signal })) chunks.push(chunk)
+  })
+  if (file === "") cli.out(Buffer.concat(chunks))
+  else writeFileSync(file, Buffer.concat(chunks))
+}
 
 export const save = command({
   usage: "[OPTIONS] IMAGE",
   arity: exactly(1),
-  flags: { output: text("Write to a file, instead of STDOUT", { short: "o" }) },
-  async run(cli, { flags: { output }, args: [names] }) {
-    if (output === "" && cli.isTerminal) throw new CliError("an archive is not for a terminal: use -o, or redirect it")
-    const chunks: Buffer[] = []
-    await interruptible(cli, async (signal) => {
-      for await (const chunk of cli.engine.stream("/images/get", { query: { names }, signal })) chunks.push(chunk)
-    })
-    if (output === "") cli.out(Buffer.concat(chunks))
-    else writeFileSync(output, Buffer.concat(chunks))
+  flags: { output },
+  run: (cli, { flags, args: [names] }) => download(cli, "/images/get", flags.output, { names }),
+})
+
+export const exportFiles = command({
+  usage: "[OPTIONS] CONTAINER",
+  arity: exactly(1),
+  flags: { output },
+  run: (cli, { flags, args: [name = ""] }) => download(cli, at("containers", name, "/export"), flags.output),
+})
+
+export const importFiles = command({
+  usage: "FILE|- [REPOSITORY[:TAG]]",
+  arity: { min: 1, max: 2 },
+  flags: {},
+  async run(cli, { args: [file = "", name = ""] }) {
+    const [repo, tag] = splitTag(name)
+    const body = file === "-" ? await cli.stdin() : readFileSync(file)
+    await follow(cli, "/images/create", { query: { fromSrc: "-", repo: repo || undefined, tag }, body })
+  },
+})
+
+export const pruneCache = command({
+  usage: "[OPTIONS]",
+  arity: noArgs,
+  flags: { all: bool("Remove all unused build cache", { short: "a" }), force: bool("Do not ask", { short: "f" }) },
+  async run(cli, { flags: { all, force } }) {
+    if (!force && !(await confirmed(cli, `WARNING! This will remove all ${all ? "" : "dangling "}build cache.`))) return
+    const { SpaceReclaimed } = await cli.engine.post<{ SpaceReclaimed: number }>("/build/prune", { query: { all } })
+    cli.out(`Total reclaimed space: ${humanSize(SpaceReclaimed)}\n`)
   },
 })
 

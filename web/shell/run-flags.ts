@@ -1,5 +1,6 @@
 import { bool, bytes, cpus, type FlagValues, int, labels, list, many, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
+import { CliError } from "../../cli/errors.ts"
 import { serviceFlags } from "../../cli/service/flags.ts"
 import { mergeEnv } from "../../cli/service/options/environment.ts"
 import { cut, omitEmpty, toMap } from "../../cli/service/options/key-value.ts"
@@ -26,6 +27,7 @@ export const runFlags = {
   "cap-add": serviceFlags["cap-add"],
   "cap-drop": serviceFlags["cap-drop"],
   cpus: cpus("Number of CPUs"),
+  dns: list("Set custom DNS servers"),
   entrypoint: text("Overwrite the default ENTRYPOINT of the image"),
   expose: many("list", "Expose a port or a range of ports", parsePorts),
   "health-cmd": serviceFlags["health-cmd"],
@@ -38,7 +40,10 @@ export const runFlags = {
   init: bool("Run an init inside the container"),
   label: labels("Set meta data on a container", { short: "l" }),
   link: list("Add a link to another container"),
+  "log-driver": text("Logging driver for the container"),
+  "log-opt": list("Log driver options"),
   memory: { ...bytes("Memory limit"), short: "m" },
+  "memory-swap": bytes("Limit of memory and swap together"),
   mount: many("mount", "Attach a filesystem mount to the container", parseMount),
   name: text("Assign a name to the container"),
   net: { ...text("The same as --network"), hidden: true },
@@ -50,13 +55,18 @@ export const runFlags = {
   platform: text("Platform of the image"),
   publish: many("list", "Publish a container's port(s) to the host", parsePorts, { short: "p" }),
   "publish-all": bool("Publish all exposed ports to free ports", { short: "P" }),
+  pull: text('When the image is pulled: "always", "missing" or "never"', { initial: "missing" }),
   quiet: bool("Do not tell of pulling", { short: "q" }),
   "read-only": bool("Mount the container's root filesystem as read only"),
   restart: text("Restart policy to apply when a container exits"),
   rm: bool("Automatically remove the container when it exits"),
+  "security-opt": list("Security options"),
+  "shm-size": bytes("Size of /dev/shm"),
   "stop-signal": text("Signal to stop the container"),
   "stop-timeout": int("Seconds to wait before killing the container"),
+  sysctl: list("Set kernel parameters"),
   tmpfs: list("Mount a tmpfs directory"),
+  ulimit: list("Set a limit (name=soft[:hard])"),
   volume: list("Bind mount a volume", { short: "v" }),
   "volumes-from": list("Mount the volumes of another container"),
 }
@@ -66,6 +76,17 @@ export const processOf = (flags: FlagValues<typeof processFlags>, { env }: Cli):
   ...{ Tty: flags.tty, User: flags.user, WorkingDir: flags.workdir, AttachStdout: true, AttachStderr: true },
   Env: mergeEnv(flags["env-file"], flags.env, env),
 })
+
+export function restartPolicyOf(option: string): object {
+  const [Name, retries = "0"] = option.split(":")
+  return { Name, MaximumRetryCount: Number(retries) }
+}
+
+function ulimitOf(option: string): object {
+  const [, Name, soft, hard = soft] = /^(\w+)=(-?\d+)(?::(-?\d+))?$/.exec(option) ?? []
+  if (Name === undefined) throw new CliError(`invalid ulimit argument: ${option}`)
+  return { Name, Soft: Number(soft), Hard: Number(hard) }
+}
 
 /** The body of POST /containers/create. */
 export function containerOf(
@@ -79,7 +100,6 @@ export function containerOf(
     bindings.set(port, [...(bindings.get(port) ?? []), { HostIp: ip, HostPort: String(published) }])
   }
   const exposed = [...flags.publish, ...flags.expose].flat().map(({ target, protocol }) => `${target}/${protocol}`)
-  const [policy, retries = "0"] = flags.restart.split(":")
   const network = flags.network || flags.net || "default"
   const binds = flags.volume.filter((one) => one.includes(":"))
   const anonymous = flags.volume.filter((one) => !one.includes(":"))
@@ -99,12 +119,20 @@ export function containerOf(
       ...omitEmpty({
         ...{ CapAdd: flags["cap-add"], CapDrop: flags["cap-drop"], ExtraHosts: flags["add-host"], PidMode: flags.pid },
         ...{ Links: flags.link, Mounts: flags.mount, VolumesFrom: flags["volumes-from"] },
+        ...{
+          Dns: flags.dns,
+          SecurityOpt: flags["security-opt"],
+          Sysctls: toMap(flags.sysctl),
+          Ulimits: flags.ulimit.map(ulimitOf),
+        },
         Tmpfs: Object.fromEntries(flags.tmpfs.map((one) => cut(one, ":"))),
       }),
+      ...{ MemorySwap: flags["memory-swap"], ShmSize: flags["shm-size"] },
+      LogConfig: { Type: flags["log-driver"], Config: toMap(flags["log-opt"]) },
       ...(flags.init && { Init: true }),
       Binds: binds.map((bind) => bind.replace(/^\.[^:]*/, (path) => resolve(path))),
       PortBindings: Object.fromEntries(bindings),
-      RestartPolicy: { Name: policy || "no", MaximumRetryCount: Number(retries) },
+      RestartPolicy: restartPolicyOf(flags.restart || "no"),
       NetworkMode: network,
     },
   }

@@ -179,7 +179,9 @@ export class Shell {
         const at = this.#cluster.now
         const offer = (found: ReadonlyArray<Playable>) => this.#listener.onFound?.(found)
         const exitCode = await docker(this.#cluster, args, { ...streams, offer }, name)
-        if (exitCode === 0) this.#listener.onAct?.({ at, line: [name, ...args.map(quoted)].join(" ") })
+        // A login changes nothing in the cluster, and its line may have a password.
+        const isLogin = /^(-\S+( \S+)? )*login\b/.test(args.join(" "))
+        if (exitCode === 0 && !isLogin) this.#listener.onAct?.({ at, line: [name, ...args.map(quoted)].join(" ") })
         return exitCode
       }
     const printing =
