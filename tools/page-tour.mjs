@@ -1,9 +1,10 @@
-// Plays every story and lesson of the built page to its end in Chromium, by typing and clicking, and takes pictures.
+// Plays every story and lesson of the built page to its end in Chromium, by typing and clicking, takes pictures, and tells what cannot be read.
 // Usage: node tools/page-tour.mjs [FOLDER] [PATTERN]. PATTERN chooses chapters by their addresses.
 import { once } from "node:events"
 import { createServer } from "node:http"
 import { startBrowser } from "../dist/bench/browser.js"
 import { serveFile } from "../dist/cli/page/files.js"
+import { faultsOfPage } from "./page-faults.mjs"
 
 const [folder = "dist/tour", pattern = ""] = process.argv.slice(2)
 const sizes = { laptop: [1366, 768], phone: [360, 740], projector: [1024, 768], wall: [3840, 2160] }
@@ -30,27 +31,26 @@ async function look(size, colorScheme) {
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
 }
 
-/** Of each step on a laptop; of the middle one at all sizes, light and dark in turn. */
+/** At every size, light and dark in turn, and with what cannot be read in it. */
 let turn = 0
-async function takePictures(name, step, steps) {
-  const isMiddle = step === Math.floor(steps / 2) + 1
-  if (isMiddle) turn++
-  for (const [i, size] of (isMiddle ? Object.keys(sizes) : ["laptop"]).entries()) {
-    if (isMiddle) await look(size, (turn + i) % 2 ? "dark" : "light")
+async function takePictures(name, step) {
+  turn++
+  for (const [i, size] of Object.keys(sizes).entries()) {
+    await look(size, (turn + i) % 2 ? "dark" : "light")
+    for (const fault of await page.evaluate(faultsOfPage)) complain(`${size}: ${fault}`)
     await page.screenshot({
       path: `${folder}/${size}/${name}-${String(step).padStart(2, "0")}.png`,
       fullPage: size === "phone",
     })
-    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) complain(`too wide for a ${size}`)
   }
-  if (isMiddle) await look("laptop", "light")
+  await look("laptop", "light")
 }
 
 async function playStory(name) {
   const steps = await page.locator(".track button").count()
   for (let step = 1; step <= steps; step++) {
     await page.waitForURL(`**&step=${step}`)
-    await takePictures(name, step, steps)
+    await takePictures(name, step)
     if (step < steps) await page.locator(".choices button, .timeline .main").first().click()
   }
 }
@@ -68,7 +68,7 @@ async function playLesson(name) {
       .catch(async () => {
         throw new Error(`step ${step} is not done:\n${await page.getByRole("log").innerText()}`)
       })
-    await takePictures(name, step, steps)
+    await takePictures(name, step)
     if (step < steps) await page.getByRole("button", { name: "Next" }).click()
   }
 }

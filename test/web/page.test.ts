@@ -10,6 +10,8 @@ import { serveFile } from "../../cli/page/files.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import { runToLink } from "../../sim/session/run-link.ts"
+import { faultsOfPage } from "../../tools/page-faults.mjs"
+import { contents } from "../../web/page/contents.ts"
 import { missingBrowser, startBrowser } from "../support/browser.ts"
 import { until } from "../support/eventually.ts"
 
@@ -19,6 +21,11 @@ const firstBytes_max = 400_000
 /** As docs/page.md has it. */
 const policy = "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'"
 const subfolder = "/course/raft"
+const screens = [
+  { width: 360, height: 740, colorScheme: "light" },
+  { width: 1_024, height: 768, colorScheme: "dark" },
+  { width: 1_366, height: 640, colorScheme: "light" },
+] as const
 
 describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict content policy", () => {
   let browser: Browser
@@ -97,6 +104,74 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     return clipboard(page)
   }
 
+  async function lookAt(page: Page, { width, height, colorScheme }: (typeof screens)[number]): Promise<void> {
+    await page.setViewportSize({ width, height })
+    await page.emulateMedia({ colorScheme })
+    await page.evaluate("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))")
+  }
+
+  it("has no letters that are small, faint, cut off or covered in any step of a story", async () => {
+    const page = await open("#story=none", ".refusal")
+    const stories = Object.values(contents)
+      .flat()
+      .filter(({ address }) => address.startsWith("#story="))
+    // The browser ignores a page that changes its address hundreds of times in a few seconds.
+    await page.evaluate("history.replaceState = () => {}")
+    const faults: string[] = []
+    for (const screen of screens) {
+      await lookAt(page, screen)
+      for (const { address, title } of stories) {
+        // Without a pause between steps, the browser paints only the last.
+        const found = await page.evaluate<string[]>(`(async () => {
+          location.hash = "${address}"
+          while (document.querySelector("h1").textContent !== ${JSON.stringify(title)}) await new Promise((resolve) => setTimeout(resolve))
+          const found = []
+          for (const button of document.querySelectorAll(".track button")) {
+            button.click()
+            for (let turns = 0; turns < 5; turns++) await null
+            const faults = button.ariaCurrent === "step" ? (${faultsOfPage})() : ["it is not shown"]
+            found.push(...faults.map((fault) => button.ariaLabel + ": " + fault))
+          }
+          return found
+        })()`)
+        faults.push(...found.map((fault) => `${screen.width} px, ${address}, ${fault}`))
+      }
+    }
+    expect(faults).toEqual([])
+  })
+
+  it("has none either beside the terminal with 100 nodes, which the keyboard goes through", async () => {
+    const options = { seed: "many", managers: 3, workers: 97, start: 1_767_225_600_000 }
+    const page = await open(`#${await runToLink({ options, entries: [] })}`)
+    await click(page, "Pause")
+    await page.getByRole("button", { name: "Go on" }).waitFor()
+    await page.getByRole("button", { name: "worker1:" }).press("ArrowRight")
+    await page.keyboard.press("Enter")
+    await page.getByRole("region", { name: "worker2" }).waitFor()
+    for (const screen of screens) {
+      await lookAt(page, screen)
+      expect(await page.evaluate(faultsOfPage)).toEqual([])
+    }
+  })
+
+  it("opens a lesson at a step, also in a slide, and holds its clock over a reload", async () => {
+    const page = await open("?embed#lesson=partition&step=3", ".lesson")
+    await page.getByRole("heading", { name: "3 of 6" }).waitFor()
+    await page.locator(".lesson .command").click()
+    const state = async () => {
+      await page.locator(".until.done").waitFor()
+      await page.getByRole("button", { name: "Go on" }).waitFor()
+      return page.locator(".leader .entry:not(.sure), .timeline output").allTextContents()
+    }
+    const before = await state()
+    expect(before).toContain("1network left")
+    await page.reload()
+    expect(await state()).toEqual(before)
+    await click(page, "Next")
+    await page.locator(".until.done").waitFor()
+    expect(page.url()).toBe(`${address}?embed#lesson=partition&step=4`)
+  })
+
   it("runs docker commands, and another manager leads when the leader is cut off", async () => {
     const page = await open()
     await type(page, "docker stack deploy -c docker-stack.yml shop")
@@ -153,8 +228,10 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
 
   it("tells how Raft elects a leader, by keyboard, with an address for each step", async () => {
     const page = await open("#lesson=election", ".choices button", { reducedMotion: "no-preference" })
+    await page.getByRole("button", { name: /^S1, .*ring \d+ % full/ }).focus()
     await page.keyboard.press("2")
     await page.getByText("Right.").waitFor()
+    await page.locator(".timeline .main:focus").waitFor()
     await page.locator(".host.candidate").waitFor()
     await click(page, "Step 2 of 8")
     await page.keyboard.press("ArrowRight")
@@ -224,6 +301,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       [await runToLink({ options, entries: late }), "went another way"],
       ["story=paxos", "no story"],
       ["story=election&step=99", "has steps 1 to"],
+      ["lesson=partition&step=0", "has steps 1 to"],
       ["live=00", "cannot be shown"],
       [await runToLink({ options, entries: log.entries, end: { ...end, digest: "0" } }), "went another way"],
     ] as const
