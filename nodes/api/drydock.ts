@@ -4,10 +4,11 @@ import * as Schema from "effect/Schema"
 import { type Answer, refuse } from "../../core/errors.ts"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { texts } from "../../core/go/json/types.ts"
+import type { ClusterStatus } from "../protocol/status.ts"
 import type { Gateway, PastMoment, Simulation } from "./backend.ts"
 import { decodeWith } from "./decode.ts"
 import { json, nothing } from "./reply.ts"
-import { fromAnswer, type Route, route } from "./route.ts"
+import { type Call, fromAnswer, type Route, route } from "./route.ts"
 
 const decodeCut = decodeWith(Schema.Struct({ A: Schema.String, B: Schema.optionalKey(Schema.String) }))
 
@@ -42,14 +43,18 @@ function pastMoment(at: string | undefined, event: string | undefined): Answer<P
   return Result.succeed(at === undefined ? { event: value } : { at: value })
 }
 
+/** The last messages are only for who asks: a recording, and the past, have none. */
+const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
+  said && call.flag("said") ? { ...status, said } : status
+
 /** /drydock/status of a manager that is not simulated. */
 export const statusRoutes = (status: NonNullable<Gateway["status"]>): ReadonlyArray<Route> => [
-  route("GET", "/drydock/status", () => Effect.map(status(), (now) => json(now))),
+  route("GET", "/drydock/status", (call) => Effect.map(status(), (now) => json(asked(now, call)))),
 ]
 
 /** /drydock/*: seeing a simulated cluster whole, and breaking it. */
 export const drydockRoutes = (simulation: Simulation): ReadonlyArray<Route> => [
-  route("GET", "/drydock/status", () => Effect.sync(() => json(simulation.status()))),
+  route("GET", "/drydock/status", (call) => Effect.sync(() => json(asked(simulation.status(), call)))),
   route("GET", "/drydock/machines", () => Effect.sync(() => json(simulation.machines()))),
   route("POST", "/drydock/machines", (call) =>
     Effect.gen(function* () {

@@ -11,7 +11,7 @@ export interface ClusterStatus {
   readonly managers: ReadonlyArray<ManagerView>
   /** Simulation only: what the managers have on its way to each other, the first to arrive first. */
   readonly messages?: ReadonlyArray<MessageView>
-  /** The last votes and entries between managers, newest last. A real manager knows those that it has sent or got. */
+  /** With `?said=1`: the last votes and entries between managers, newest last. A real manager knows only its own. */
   readonly said?: ReadonlyArray<SaidView>
   readonly nodes: ReadonlyArray<Node>
   readonly services: ReadonlyArray<Service>

@@ -34,7 +34,7 @@ async function simulation(log?: SessionLog) {
   }
 }
 
-const withoutEvents = ({ events: _, said: __, ...status }: ClusterStatus) => status
+const withoutEvents = ({ events: _, ...status }: ClusterStatus) => status
 
 describe("the past of a simulated cluster", () => {
   let sim: Awaited<ReturnType<typeof simulation>>

@@ -62,7 +62,7 @@ const handlerOf =
   }
 
 async function statusOf(handler: Handler): Promise<ClusterStatus> {
-  const response = await handler(new Request("/drydock/status"))
+  const response = await handler(new Request("/drydock/status?said=1"))
   if (!response.ok) throw new Error(`the cluster answers ${response.status}`)
   return (await response.json()) as ClusterStatus
 }

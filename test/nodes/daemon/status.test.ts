@@ -11,7 +11,7 @@ beforeAll(() => world.start())
 afterAll(() => world.end())
 
 const engine = (at: number) => httpEngine(world.machines[at]?.host ?? "", "test")
-const status = (at: number) => engine(at).get<ClusterStatus>("/drydock/status")
+const status = (at: number) => engine(at).get<ClusterStatus>("/drydock/status", { query: { said: 1 } })
 
 it("a machine without a swarm has no cluster to show", async () => {
   await expect(status(0)).rejects.toThrow("This node is not a swarm manager.")
