@@ -1,4 +1,3 @@
-import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import { bytesOf } from "../files/bytes.ts"
 import { textAt } from "../runtimes/npm/manifest.ts"
@@ -29,7 +28,7 @@ export const providePackages = Effect.fnUntraced(function* (engine: LocalEngine,
       const isHidden = Mounts.some((other) => other.Target?.replace(/\/$/, "") === `${Target}${folder}/node_modules`)
       if (!isHidden && !folder.includes("..") && files.find(modules, false)?.type === "folder")
         // Node finds packages above a project, too.
-        yield* extract(ReadOnly ? "/" : Target + folder, yield* installedIn(join(Source, folder), files, project))
+        yield* extract(ReadOnly ? "/" : Target + folder, yield* installedIn(Source + folder, files, project))
     }
   }
   const words = made.Argv.join(" ")
