@@ -82,3 +82,15 @@ test("a dump of MySQL may have a table before the one that it refers to", () => 
     /*!40014 SET FOREIGN_KEY_CHECKS=@OLD_FOREIGN_KEY_CHECKS */;`
   expect(runSql(host, "mysql", "shop", `${dump} DELETE FROM b`).error?.code).toBe("1451 (23000)")
 })
+
+test("Sequelize is told the indexes of a table, and that there are no special types", () => {
+  const rowsOf = (dialect: "mysql" | "postgres", sql: string) => {
+    const host = hostWith({ MYSQL_DATABASE: "shop", POSTGRES_DB: "shop" })
+    return runSql(host, dialect, "shop", `create table a (n int, id int primary key); ${sql}`).results[1]?.rows
+  }
+  const indexes =
+    "SELECT i.relname AS name, ix.indisprimary AS primary FROM pg_class t WHERE t.relname = 'a' ORDER BY 1"
+  expect(rowsOf("mysql", "SHOW INDEX FROM `a`")).toEqual([["a", "0", "PRIMARY", "1", "id"]])
+  expect(rowsOf("postgres", indexes)).toEqual([expect.arrayContaining(["a_pkey", "t", "2", "{id}"])])
+  expect(rowsOf("postgres", "WITH ranges AS (SELECT pg_range.rngtypid FROM pg_range) SELECT 1")).toEqual([])
+})

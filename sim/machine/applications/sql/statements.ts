@@ -1,4 +1,5 @@
 import { databaseOf, type Relation, SqlError, type SqlSession, type TableColumn, type Value } from "./catalog.ts"
+import { catalogIndexes, catalogTypes, showIndex } from "./indexes.ts"
 import { deleteRows, insert, update } from "./rows.ts"
 import { listing, readTable, select } from "./select.ts"
 import { alterTable, createTable, createUniqueIndex, dropTable } from "./tables.ts"
@@ -76,6 +77,8 @@ function dump(_: Tokens, session: SqlSession): Relation {
 
 /** By their first words. Those that give nothing take any options after what they read. */
 const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) => Relation | undefined>> = {
+  "select i . relname as name , ix . indisprimary": catalogIndexes,
+  "with ranges as ( select pg_range": catalogTypes,
   select,
   insert,
   update,
@@ -94,6 +97,7 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "alter role": setUser,
   describe,
   desc: describe,
+  "show index from": showIndex,
   "show dump": dump,
   "show databases": (_, { catalog }) => listing("Database", catalog.databases),
   "show tables": (_, session) => listing(`Tables_in_${session.database}`, databaseOf(session).tables),

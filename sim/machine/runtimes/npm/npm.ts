@@ -9,7 +9,7 @@ import { fieldsOf, type Manifest, parseJson, parseSpec, readLock, readManifest, 
 
 const versions: Readonly<Record<string, string>> = { npm: "10.9.4", npx: "10.9.4", yarn: "1.22.22", pnpm: "10.24.0" }
 /** Commands that change nothing which a simulation has. */
-const housekeeping = /^(cache|config|set|prune|audit|dedupe|fund|rebuild|update|store|fetch)$/
+const housekeeping = /^(cache|config|set|audit|dedupe|fund|rebuild|update|store|fetch)$/
 
 const wordOf = (text: string): string => (/^[\w./=:@-]+$/.test(text) ? text : quoted(text))
 
@@ -203,6 +203,13 @@ export const npm: Program = function* (process, args) {
     if (command === "init" || housekeeping.test(command)) return 0
     process.chdir(project)
     if (/^(install|i|add|ci)$/.test(command)) return yield* installCommand(process, line, command === "ci")
+    // It also adds what is missing.
+    if (command === "prune")
+      return yield* installCommand(
+        process,
+        { options: new Map([...options, ["ignore-scripts", ""]]), operands: [] },
+        false,
+      )
     if (/^run(-script)?$/.test(command)) return yield* run(process, line)
     const isScript =
       /^(start|test|stop)$/.test(command) || (name !== "npm" && readManifest(files, project)?.scripts.has(command))

@@ -15,7 +15,7 @@ import { Resolver } from "./resolver.ts"
 
 export { cacheFolder, offerFolder } from "./tarballs.ts"
 
-const installation = /\b(?:(?:npm|pnpm|yarn)(?: +-\S+| +global)* +(?:install|ci|i|add)|yarn)\b([^&|;\n]*)/g
+const installation = /\b(?:(?:npm|pnpm|yarn)(?: +-\S+| +global)* +(?:install|ci|i|add|prune)|yarn)\b([^&|;\n]*)/g
 
 export const installsPackages = (command: string): boolean => command.search(installation) >= 0
 

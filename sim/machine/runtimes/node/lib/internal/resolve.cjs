@@ -75,7 +75,7 @@ function find(name, parent, isImport, extensions) {
 function missingNote(name, parent) {
   const lists = searchPaths(dirname(parent)).map((folder) => `${folder}/.not-installed`)
   if (!lists.some((list) => isFile(list) && readText(list).split("\n").includes(packageOf(name)))) return ""
-  return `\nThe simulation has no registry and could not install ${packageOf(name)}. Run "npm install" in the project on your own computer, then build again with --no-cache.`
+  return `\nThe simulation has no registry and could not install ${packageOf(name)}. Run "npm install" in the project on your own computer, then build again with --no-cache. Native code, build tools and what is beyond 48 MB are never installed.`
 }
 
 /** What a runner of TypeScript adds: `find` is asked for names that have no file, `translate` gets each module's source. */
