@@ -6,7 +6,9 @@ import { forGood, type Rule, type Subject, type Symptom, type Told } from "./fin
 import { outcomeOf, type ScenarioOutcome } from "./outcome.ts"
 import type { Location } from "./stack/locate.ts"
 import { bindingOf } from "./stack/profile.ts"
-import { mountName } from "./stack/storage.ts"
+import { isStore } from "./stack/roles.ts"
+import { mountName, readsHostFiles } from "./stack/storage.ts"
+import { unsetFolder } from "./stack/variables.ts"
 
 /** Something about a service that its owner should know. `--json` prints it as it is. */
 export interface Finding extends Told<unknown>, Location {
@@ -43,7 +45,7 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   // Every scenario goes badly for a service that never ran: only what the file shows counts then.
   const seen = doesNotStart.find(subject) ? { ...subject, outcomes: subject.outcomes.slice(0, 1) } : subject
   const danger = rules.find((rule) => rule.endangersData && rule.find(seen))
-  const doubt = danger ? `mend ${danger.id} first, since this replaces its tasks` : doubtOfMoving(subject)
+  const doubt = danger ? `mend ${danger.id} first, since this replaces its tasks` : doubtOfReplacing(subject)
   return rules.flatMap((rule) => {
     const symptom = rule.find(seen)
     if (symptom === undefined) return []
@@ -64,13 +66,16 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   })
 }
 
-/** A new task may start on another node, where a folder of the same name has other files. */
-function doubtOfMoving({ service, nodes }: Subject): string | undefined {
-  const folder = service.data.find(({ isOfOneHost }) => isOfOneHost)
-  const stays = nodes.length < 2 || service.mode === "global" || bindingOf(service).length > 0
-  return folder === undefined || stays
-    ? undefined
-    : `only if all nodes share ${mountName(folder.source)}, since this replaces its tasks`
+/** A new task may have less than the old one: another host's folders, or nothing of what was in its container. */
+function doubtOfReplacing({ service, nodes }: Subject): string | undefined {
+  const { data, known, mode, state, container, name } = service
+  const mayMove = nodes.length > 1 && mode !== "global" && bindingOf(service).length === 0
+  const folder = data.find(({ isOfOneHost, source }) => isOfOneHost || source.startsWith(unsetFolder))
+  const holds = state !== "stateless" && ((known.state ?? "none") !== "none" || isStore(name, container))
+  if (mayMove && folder) return `only if all nodes share ${mountName(folder.source)}, since this replaces its tasks`
+  if (holds && data.length === 0)
+    return "only if it may lose what it holds: it has no volume, and this replaces its tasks"
+  return mayMove && readsHostFiles(container) ? "only if every node has the files that it mounts" : undefined
 }
 
 /** Deploying anything but the settings of updates replaces a service's tasks, which must wait until its data is safe. */

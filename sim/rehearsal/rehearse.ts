@@ -6,7 +6,8 @@ import type { ScenarioOutcome } from "./outcome.ts"
 import { playAll, type RehearseOptions, runOptions, subjectsOf } from "./play.ts"
 import { allScenarios, start, tightUpdates } from "./scenario.ts"
 import { locatorOf } from "./stack/locate.ts"
-import { profilesOf, type ServiceProfile } from "./stack/profile.ts"
+import { bindingOf, profilesOf, type ServiceProfile } from "./stack/profile.ts"
+import { readsHostFiles } from "./stack/storage.ts"
 import { listed } from "./words.ts"
 
 export interface Report {
@@ -44,7 +45,7 @@ export async function diagnose(options: RehearseOptions) {
   const found = subjectsOf(options, outcomes)
     .flatMap(examine)
     // Nobody is blamed for a setting that was made up.
-    .filter(({ path }) => !(path[2] === "deploy" && stack.madeUp?.has(path.join("."))))
+    .filter(({ path }) => !((path[2] === "deploy" || path[2] === "networks") && stack.madeUp?.has(path.join("."))))
     .map((finding) => ({ ...finding, ...locate(finding.path) }))
   return { findings: withAcceptances(found, accept, today), outcomes, surroundings, profiles }
 }
@@ -70,6 +71,11 @@ function unexamined(
     ...some(
       ({ data }) => data.some(({ kind }) => kind === "folder"),
       (names) => `whether all nodes share the folders of ${names}`,
+    ),
+    ...some(
+      (one) =>
+        readsHostFiles(one.container) && bindingOf(one).length === 0 && one.data.every(({ kind }) => kind !== "folder"),
+      (names) => `whether all nodes have the paths mounted in ${names} (a task is rejected where one is missing)`,
     ),
     ...some(
       ({ mode, calls, known, spec }) =>

@@ -26,17 +26,15 @@ services:
     )
     if (seen === undefined) return undefined
     const { running, desired } = seen.worst
-    return {
-      level: "problem",
-      key: "deploy.update_config",
-      outcomes: seen.outcomes,
-      facts: { running, desired },
-      proposal: rollback(subject.service),
-    }
+    const found = { key: "deploy.update_config", outcomes: seen.outcomes, facts: { running, desired } }
+    // A task that is done within seconds counts as failed: a rollback would take a job's good release back.
+    return subject.service.mayBeJob
+      ? { ...found, level: "note", isDoubtful: true }
+      : { ...found, level: "problem", proposal: rollback(subject.service) }
   },
   harm: loss,
   groupBy: () => "",
-  words(_, group) {
+  words({ isDoubtful }, group) {
     const down = group.filter(({ facts }) => facts.running === 0)
     const short = group.flatMap(({ service, facts: { running, desired } }) =>
       running > 0 ? [`${service} with ${running} of ${desired} replicas`] : [],
@@ -45,6 +43,9 @@ services:
       ...(down.length > 0 ? [`takes ${namesOf(down)} down for good`] : []),
       ...(short.length > 0 ? [`leaves ${listed(short, "and")}`] : []),
     ]
-    return { text: `a bad release ${harms.join(", and ")}: nothing rolls it back` }
+    return {
+      text: `a bad release ${harms.join(", and ")}: nothing rolls it back`,
+      ...(isDoubtful && { detail: "failure_action: rollback helps, unless it is meant to end" }),
+    }
   },
 }

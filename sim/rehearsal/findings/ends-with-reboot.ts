@@ -27,6 +27,7 @@ services:
     const key = "deploy.restart_policy.condition"
     if (endsWithError(service.name, service.container))
       return { level: "note", key, outcomes: seen.outcomes, facts: null }
+    if (service.mayBeJob) return { level: "note", isDoubtful: true, key, outcomes: seen.outcomes, facts: null }
     const caveat = service.isServer ? undefined : "only if it is meant to run all the time"
     return {
       level: "problem",
@@ -38,8 +39,8 @@ services:
   },
   harm: loss,
   groupBy: () => "",
-  words: (_, group) => ({
-    text: `tasks of ${namesOf(group)} may not come back after a planned reboot`,
+  words: ({ isDoubtful }, group) => ({
+    text: `tasks of ${namesOf(group)} may not come back after a planned reboot${isDoubtful ? ", which matters unless they are meant to end" : ""}`,
     detail:
       "if the managers hear that it has ended with 0, the task is complete, and on-failure does not start it again; if they miss the node or the container first, it is replaced",
   }),

@@ -48,6 +48,5 @@ function secondReplica(service: ServiceProfile): Proposal | undefined {
   // On a worker, the engine knows nothing of the swarm.
   const asksEngine = service.container.Mounts?.some(({ Source }) => Source?.endsWith("docker.sock"))
   if (asksEngine && !service.isOnManagers) return undefined
-  const files = service.container.Mounts?.length ? "only if every node has the files that it mounts" : undefined
-  return { edits: [edit(service, "deploy.replicas", 2)], caveat: doubtsOfDoubling(service) ?? files }
+  return { edits: [edit(service, "deploy.replicas", 2)], caveat: doubtsOfDoubling(service) }
 }

@@ -31,13 +31,11 @@ volumes: { data: {} }`,
     // Replicas that share their data all the time have a finding of their own, and the order changes nothing of it.
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
-    // Caddy locks what it writes, so that several can share it.
-    if (mount.isUploads || /(^|\/)caddy(:|$)/.test(service.container.Image ?? ""))
-      return { level: "note", key, facts: mount.source }
-    const caveat =
-      service.known.state && !isProxy(service.container)
-        ? undefined
-        : "requests then fail in every update; if two may share these files, name the service under stateless instead"
+    // Proxies write certificates, every few months.
+    if (mount.isUploads || isProxy(service.container)) return { level: "note", key, facts: mount.source }
+    const caveat = service.known.state
+      ? undefined
+      : "requests then fail in every update; if two may share these files, name the service under stateless instead"
     return { level: "problem", key, facts: mount.source, proposal: { ...stopFirst(service), caveat } }
   },
   words: ({ service, facts }) => ({

@@ -1,6 +1,8 @@
 import { mostFragile, mountName } from "../stack/storage.ts"
 import type { Rule } from "./rule.ts"
 
+const dataPath = /data|\bdb\b|sql|stor(e|age)|state|\/lib\/|\/config\/?$|\/home\/?$/i
+
 export const sharedData: Rule<string> = {
   id: "shared-data",
   page: {
@@ -30,7 +32,9 @@ services:
     if (mount === undefined || !isSeveral) return undefined
     // Members of a cluster have a folder each as long as no two meet on a node.
     const isMeant = mount.isUploads || (known.state === "replicated" && mount.kind === "folder")
-    return { level: isMeant ? "note" : "problem", key: "deploy.replicas", facts: mount.source }
+    // The same path on several hosts is as often a copy of code or settings.
+    const isVague = mount.kind === "folder" && !known.state && !dataPath.test(`${mount.source} ${mount.target}`)
+    return { level: isMeant || isVague ? "note" : "problem", key: "deploy.replicas", facts: mount.source }
   },
   words: ({ service, facts }) => ({
     text: `all replicas of ${service} can write to ${mountName(facts)}`,

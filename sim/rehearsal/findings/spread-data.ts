@@ -1,3 +1,4 @@
+import { boundData, mountName } from "../stack/storage.ts"
 import type { Rule } from "./rule.ts"
 
 export const spreadData: Rule<string> = {
@@ -21,8 +22,11 @@ volumes: { data: {} }`,
       "docker run --rm -v try_data:/data busybox ls /data/upload      # on the other",
     ],
   },
-  find({ service: { name, mode, known, data, spec }, outcomes: [started] }) {
-    const mount = data.find(({ kind, isPerReplica }) => kind === "local" && !isPerReplica)
+  find({ service: { name, mode, known, data, spec, container }, outcomes: [started] }) {
+    const folder = mode === "global" && known.data !== undefined ? boundData(container) : undefined
+    const mount = data.find(
+      ({ kind, source, isPerReplica }) => (kind === "local" || source === folder) && !isPerReplica,
+    )
     const nodes = Object.values(started?.placed ?? {}).filter((services) => services.includes(name))
     // An agent on every node is meant to keep what concerns its node.
     const isBalanced =
@@ -35,7 +39,7 @@ volumes: { data: {} }`,
   },
   endangersData: true,
   words: ({ service, facts }) => ({
-    text: `the data of ${service} is spread over its nodes, and lost with them: each has its own volume ${facts}`,
+    text: `the data of ${service} is spread over its nodes, and lost with them: each has its own ${mountName(facts)}`,
     detail: "no change of this file alone mends it: the data has to move to storage that all nodes share",
   }),
 }

@@ -8,6 +8,8 @@ export interface KnownImage {
   readonly state?: "none" | "own" | "replicated"
   /** Where it keeps data that must outlive a container. */
   readonly data?: string
+  /** A mount above that folder is hidden by the image's own anonymous volume, and one below it is not used. */
+  readonly needsExactMount?: boolean
   /** Where it listens unless it is told otherwise. */
   readonly ports?: ReadonlyArray<number>
   /** MiB. With less and its default settings, it is killed at its start or under light load. Far below what its makers recommend. */
@@ -19,6 +21,7 @@ export interface KnownImage {
 const postgres: KnownImage = {
   state: "own",
   data: "/var/lib/postgresql/data",
+  needsExactMount: true,
   ports: [5432],
   memory_min: 32,
   startup_ms: seconds(2),
@@ -34,7 +37,7 @@ const images: ReadonlyMap<string, KnownImage> = new Map(
     "timescale/timescaledb": postgres,
     mysql: { state: "own", data: "/var/lib/mysql", ports: [3306], memory_min: 300, startup_ms: seconds(8) },
     mariadb: { state: "own", data: "/var/lib/mysql", ports: [3306], memory_min: 80, startup_ms: seconds(5) },
-    mongo: { state: "own", data: "/data/db", ports: [27017], memory_min: 100 },
+    mongo: { state: "own", data: "/data/db", needsExactMount: true, ports: [27017], memory_min: 100 },
     influxdb: { state: "own", data: "/var/lib/influxdb" },
     neo4j: { state: "own", data: "/data" },
     "mssql/server": { state: "own", data: "/var/opt/mssql", memory_min: 1_900 },
@@ -119,12 +122,13 @@ const wellKnownName = (image: string): string =>
 export const isProxy = ({ Image = "" }: ContainerSpec): boolean =>
   /(^|\/)(traefik|caddy|haproxy)$/.test(repositoryOf(Image))
 
-/** Well-known servers and exporters try again while a service that they call is gone; other programs may end. */
+/** Well-known servers and exporters, and commands that wait, try again while a service that they call is gone; other programs may end. */
 export function triesAgain(spec: ContainerSpec): boolean {
   const repository = wellKnownName(spec.Image ?? "")
   const known = knownOf(spec)
   return (
     /exporter|phpmyadmin|pgadmin|promtail|telegraf/.test(repository) ||
+    /\b(celery|wait-for\S*|dockerize|until)\b|\bsleep\b.*\bdone\b/s.test(commandOf(spec)) ||
     known.ports !== undefined ||
     known.state === "none"
   )
@@ -142,6 +146,7 @@ export function knownOf(spec: ContainerSpec): KnownImage {
   const repository = wellKnownName(spec.Image ?? "")
   const known = images.get(repository)
   if (repository === "influxdb" && isAtLeast(spec.Image ?? "", 2)) return { ...known, data: "/var/lib/influxdb2" }
+  if (known === postgres && runsServer(spec)) return { ...known, ...postgresFolder(repository, spec.Image ?? "") }
   if (repository === "mysql" && isAtLeast(spec.Image ?? "", 8) === false && runsServer(spec))
     return { ...known, memory_min: 128 }
   // Each would ask for certificates of its own.
@@ -152,6 +157,16 @@ export function knownOf(spec: ContainerSpec): KnownImage {
   const program = /^bitnami(?:legacy)?\/(\w+)$/.exec(repository)?.[1] ?? ""
   const { memory_min } = images.get(program) ?? images.get(`apache/${program}`) ?? {}
   return { ...(state && { state }), ...(memory_min && runsServer(spec) && { memory_min }) }
+}
+
+/** Version 18 has moved its volume one folder up. Where the tag does not tell the version, either mount counts. */
+function postgresFolder(repository: string, image: string): KnownImage {
+  const [, major] =
+    (repository === "postgres" ? /:(\d+)\b/ : /[:-]pg(\d+)\b|postgis:(\d+)-/)
+      .exec(familiarName(image))
+      ?.filter(Boolean) ?? []
+  if (major === undefined) return { needsExactMount: false }
+  return Number(major) >= 18 ? { data: "/var/lib/postgresql" } : {}
 }
 
 /** Whether an image is of this version or a later one; "10.4" is the last of its line. Undefined: its tag does not tell. */

@@ -7,7 +7,7 @@ import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { isOnManagers } from "../shape.ts"
 import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
 import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, lacksHealthcheck, runsServer } from "./known-images.ts"
-import { isClusterMember, isOneShot, isOneShotCommand, isSingleton } from "./roles.ts"
+import { isClusterMember, isConsole, isDaemon, isOneShot, isOneShotCommand, isSingleton, isStore } from "./roles.ts"
 import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is said or guessed of its programs. */
@@ -31,6 +31,8 @@ export interface ServiceProfile {
   readonly replicas: number
   /** It is surely meant to run all the time: it has ports, a route, a health check, or others have its address. */
   readonly isServer: boolean
+  /** It is written as jobs are, with one task and `on-failure`, and nothing says that it is none. */
+  readonly mayBeJob: boolean
   /** Somebody sends requests to it: it publishes ports, a proxy finds it by its labels, or another service calls it. */
   readonly isCalled: boolean
   /** What it calls, in the stack and outside. */
@@ -105,7 +107,9 @@ export function profilesOf(
       folders.length > 0 ||
       isClusterMember(name, container) ||
       (known.state ?? "none") !== "none" ||
-      (replicasOf(spec) <= 1 && known.state === undefined && isSingleton(name, container))
+      (replicasOf(spec) <= 1 &&
+        known.state === undefined &&
+        (isSingleton(name, container) || isStore(name, container) || isConsole(name, container)))
     return {
       ...{ name, spec, container, known, isServer },
       mode:
@@ -115,6 +119,11 @@ export function profilesOf(
             ? "global"
             : "replicated",
       replicas: replicasOf(spec),
+      mayBeJob:
+        RestartPolicy?.Condition === "on-failure" &&
+        modeOf(spec) === "replicated" &&
+        replicasOf(spec) <= 1 &&
+        !(isServer || called.has(name) || isDaemon(name, container) || isConsole(name, container)),
       isCalled: isExposed || called.has(name),
       calls: [...(calls.get(name) ?? []), ...outsideCalls(container, specs)],
       data: isStateless || known.state === "none" ? [] : mounts.filter(({ isData }) => isData),

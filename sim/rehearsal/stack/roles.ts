@@ -6,11 +6,21 @@ import { commandOf } from "./known-images.ts"
 const anyOf = (words: string): RegExp => new RegExp(`(\\b|_)(${words})(\\b|_|\\d)`, "i")
 
 const oneShot = anyOf(
-  "init\\w*|migrat\\w*|setup|seed\\w*|bootstrap|create\\w*|provision\\w*|backup|dump|restore|prune|cleanup|job|collectstatic|flyway|liquibase|certbot|mc",
+  "init\\w*|migrat\\w*|setup|seed\\w*|bootstrap|create\\w*|provision\\w*|backup|dump|restore|prune|cleanup|job|(run)?once|oneshot|collectstatic|flyway|liquibase|certbot|mc",
 )
 const background = anyOf("\\w*workers?|consumer|celery|sidekiq|horizon|beat|cron\\w*|scheduler|promtail|filebeat")
 const singleton = anyOf(
   "beat|cron\\w*|scheduler|\\w*scaler|bot|master|primary|leader|namenode|sentinel|all-in-one|zipkin|mail(hog|pit|dev|catcher)|eureka|hub|vpn|tailscale|wireguard|node.exporter|cadvisor|standalone",
+)
+
+/** Pages for a stack's operators. */
+const consoles = anyOf(
+  "visualizer|viz|adminer|pgadmin4?|phpmyadmin|mongo-express|redis.?(insight|commander)|dozzle|flower|kafdrop|akhq|kafka.ui|karma|unsee|swagger.ui|swarmpit|portainer|cerebro|kibana",
+)
+const store =
+  /(^|[ _-])(db|database|postgres(ql)?|mysql|mariadb|mongo(db)?|redis|valkey|rabbitmq|broker|kafka|loki|tempo|prometheus|grafana|elasticsearch|minio|pgadmin|keycloak|jaeger|zipkin)[_-]?\d*( |$)/i
+const daemon = anyOf(
+  "\\w*exporter|agent|bot|service|svc|server|api|app|web|backend|frontend|proxy|gateway|daemon|listener|watch\\w*|queue|\\w*scaler|tunnel|cloudflared",
 )
 
 const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
@@ -18,6 +28,18 @@ const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
 
 /** It does one thing and ends. */
 export const isOneShot = (name: string, container: ContainerSpec): boolean => oneShot.test(namesOf(name, container))
+
+/** Its names say that it waits for work. */
+export const isDaemon = (name: string, container: ContainerSpec): boolean =>
+  daemon.test(namesOf(name, container)) ||
+  background.test(`${namesOf(name, container)} ${commandOf(container)}`) ||
+  /\b(serve\w*|start|watch|listen|[gu]\w*corn)\b/.test(commandOf(container))
+
+/** It holds what others have given it. */
+export const isStore = (name: string, container: ContainerSpec): boolean => store.test(namesOf(name, container))
+
+/** Nobody misses it for some seconds, and a second one would not know who is logged in. */
+export const isConsole = (name: string, container: ContainerSpec): boolean => consoles.test(namesOf(name, container))
 
 /** What comes last counts: many servers migrate first. */
 export const isOneShotCommand = (command: string): boolean => oneShot.test(command.split(/&&|;/).at(-1) ?? "")
@@ -27,7 +49,7 @@ export const takesNoRequests = (name: string, container: ContainerSpec): boolean
   isOneShot(name, container) || background.test(namesOf(name, container))
 
 const jvm = anyOf(
-  "cassandra|kafka|zookeeper|elasticsearch|opensearch|logstash|solr|jenkins|keycloak|tomcat|java|spring\\w*|quarkus|jdk|jre|zipkin|eureka|spark|hadoop|hive|flink|trino|nifi|metabase|graylog|nexus3|activemq|wildfly",
+  "cassandra|kafka|zookeeper|elasticsearch|opensearch|logstash|solr|jenkins|keycloak|tomcat|java|spring\\w*|quarkus|jdk|jre|zipkin|eureka|spark|hadoop|hive|flink|trino|nifi|metabase|graylog|nexus3|activemq|wildfly|pulsar",
 )
 
 /** Whether the file shows that it does not end with 0 when it is told to stop. */

@@ -2,6 +2,7 @@ import { descope } from "../../../compose/index.ts"
 import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts"
 import { localVolumes } from "../../../scheduler/explain/volumes.ts"
 import { commandOf, knownOf } from "./known-images.ts"
+import { unsetFolder } from "./variables.ts"
 
 /** A mount that a service can write to. */
 export interface WritableMount {
@@ -45,6 +46,16 @@ export const writableMounts = (spec: ContainerSpec, namespace: string): Readonly
     ]
   })
 
+/** It mounts paths that not every host has by itself. */
+export const readsHostFiles = ({ Mounts = [] }: ContainerSpec): boolean =>
+  Mounts.some(
+    ({ Type, Source = "" }) =>
+      Type === "bind" &&
+      !system.test(Source) &&
+      !mayBeShared.test(Source) &&
+      !/^\/(var\/(log|lib\/docker).*)?$/.test(Source),
+  )
+
 /** Read-only ones too. */
 export const localVolumesOf = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<string> =>
   Mounts.flatMap((mount) =>
@@ -74,7 +85,8 @@ export function mostFragile(
 }
 
 /** "volume uploads", "folder /srv/db". */
-export const mountName = (source: string): string => `${source.startsWith("/") ? "folder" : "volume"} ${source}`
+export const mountName = (source: string): string =>
+  `${source.startsWith("/") ? "folder" : "volume"} ${source.replace(unsetFolder, () => "$")}`
 
 /** Whether files from outside the image may change what its server does. */
 export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: ContainerSpec): boolean =>
@@ -106,9 +118,12 @@ export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<stri
   const mounts = writableMounts(spec, "").filter(({ isData }) => isData)
   const isMounted = mounts.some(({ target }) => {
     const path = target.replace(/\/$/, "")
-    return (
-      told.includes(path) || hasOwnSettings(spec) || folders.some((one) => one.startsWith(path) || path.startsWith(one))
-    )
+    const covers = (one: string): boolean =>
+      one === path ||
+      (knownOf(spec).needsExactMount
+        ? /^\/\d+(\/docker)?$/.test(path.replace(one, ""))
+        : one.startsWith(path) || path.startsWith(one))
+    return told.includes(path) || hasOwnSettings(spec) || folders.some(covers)
   })
   return isMounted || spec.Mounts?.some(({ Type, Target = "" }) => Type === "tmpfs" && folders.includes(Target))
     ? undefined

@@ -42,6 +42,9 @@ export function namedByEnvironment(
 /** Ports from here on stand for variables that are not set. */
 export const madeUpPorts = 64_000
 
+/** Paths that stand for variables that are not set begin so. */
+export const unsetFolder = "/unset/"
+
 /** What fits for a variable, by the keys and the text around it, in which it is "§". The first that matches anywhere counts. */
 const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index: number) => string]> = [
   [
@@ -68,9 +71,27 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
   [/\.constraints=\s*node\.role/, () => "manager"],
   [/\.image=.*@§$/, () => `sha256:${"0".repeat(64)}`],
   [/\.image=.*@sha256:§$/, () => "0".repeat(64)],
-  [/\.volumes(\.source|\.target)?=([^:]*:)?§|\.(file|env_file|device)=§/, (name) => `/unset/${name}`],
+  [/\.volumes(\.source|\.target)?=([^:]*:)?§|\.(file|env_file|device)=§/, (name) => `${unsetFolder}${name}`],
   [/./, (name) => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")],
 ]
+
+/** For a variable that names a network, secret or config of a service: the declared one whose name is most like its own. */
+function declaredFor(
+  name: string,
+  places: ReadonlyArray<string>,
+  documents: ReadonlyArray<Document>,
+): string | undefined {
+  const [, kind] = places.flatMap(
+    (one) => /^services\.[^=]+\.(networks|secrets|configs)(?:\.source)?=§$/.exec(one) ?? [],
+  )
+  if (kind === undefined) return undefined
+  const keys = documents.flatMap(({ root }) => {
+    const section = root.kind === "mapping" ? root.fields.get(kind)?.node : undefined
+    return section?.kind === "mapping" ? [...section.fields.keys()] : []
+  })
+  const plain = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, "")
+  return keys.find((key) => plain(name).includes(plain(key))) ?? keys[0] ?? "default"
+}
 
 /** Where any text will do, the empty one too. */
 const free = /^x-|\.(environment|labels|command|entrypoint|test|options|build)(\.|$)/
@@ -94,7 +115,7 @@ export function madeUpVariables(
   }
   const madeUp = [...places].map(([name, own], i) => {
     const [, value] = values.find(([place]) => own.some((one) => place.test(one))) ?? []
-    return [name, value?.(name, i) ?? ""]
+    return [name, declaredFor(name, own, documents) ?? value?.(name, i) ?? ""]
   })
   return { env: Object.fromEntries(madeUp), paths }
 }

@@ -134,6 +134,7 @@ describe("advice", () => {
       return findings.filter(({ id }) => id === "ends-with-reboot").map(({ proposal }) => proposal?.caveat)
     }
     expect(await caveatWith("/srv/a")).toEqual([expect.stringContaining("only if all nodes share folder /srv/a")])
+    expect(await caveatWith("$DIR")).toEqual([expect.stringContaining("only if all nodes share folder $DIR")])
     expect(await caveatWith("/mnt/nfs/a")).toEqual([undefined])
   })
 
@@ -150,6 +151,21 @@ volumes: { one: {}, two: {} }`
     const proposals = findings.flatMap(({ id, proposal }) => (id === "loses-volume" && proposal) || [])
     expect(proposals.map(({ edits }) => edits.map(({ path }) => path[1]).join(" "))).toEqual(bound)
     expect(proposals.filter(({ nodeLabel }) => nodeLabel?.label !== "a-data")).toEqual([])
+  })
+
+  it("replaces no queue by itself that has no volume, unless its owner calls it stateless", async () => {
+    const mended = async (rest: string) =>
+      (await rehearse(optionsOf(app("image: redis, ports: [6379]", rest)))).mended.text
+    expect(await mended("")).not.toContain("healthcheck")
+    expect(await mended("x-rehearsal: { stateless: [app] }")).toContain("healthcheck")
+  })
+
+  it("has no rollback and no endless restarts for what may be a job", async () => {
+    const keys = "image: a/b, deploy: { restart_policy: { condition: on-failure } }"
+    const { findings } = await diagnose(optionsOf(`services: { report: { ${keys} }, worker: { ${keys} } }`))
+    expect(
+      findings.filter(({ level, proposal }) => level === "problem" || proposal).map(({ service }) => service),
+    ).toEqual(["worker", "worker"])
   })
 
   it("binds a database to its node when its volume is a folder of the host", async () => {

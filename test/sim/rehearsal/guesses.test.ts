@@ -21,6 +21,8 @@ it.each([
   ["traces", "image: jaegertracing/all-in-one, ports: [80]", "replicated stateful"],
   ["discovery", "image: a/etcd-swarm, deploy: { replicas: 3 }", "replicated stateful"],
   ["queue", 'image: a/b, environment: ["NODE_ID={{.Task.Slot}}"], deploy: { replicas: 3 }', "replicated stateful"],
+  ["sql", "image: adminer, ports: [80]", "replicated stateful"],
+  ["runonce", "image: a/b", "job unknown"],
   ["buckets", "image: minio/mc", "job unknown"],
   [
     "api",
@@ -32,6 +34,32 @@ it.each([
 ])("%s with { %s } is %s", (name, keys, role) => {
   const [profile] = profilesOf(opened(`services: { ${name}: { ${keys} } }`).stack)
   expect(`${profile?.mode} ${profile?.state}`).toBe(role)
+})
+
+it.each([
+  ["postgres:16", "/var/lib/postgresql/data", undefined],
+  ["postgres:16", "/var/lib/postgresql", "/var/lib/postgresql/data"],
+  ["postgres:18-alpine", "/var/lib/postgresql", undefined],
+  ["postgres:18", "/var/lib/postgresql/18/docker", undefined],
+  ["postgres:18", "/var/lib/postgresql/data", "/var/lib/postgresql"],
+  ["pgvector/pgvector:pg17", "/var/lib/postgresql", "/var/lib/postgresql/data"],
+  ["postgres", "/var/lib/postgresql", undefined],
+  ["postgres", "/var/lib/postgresql/data", undefined],
+  ["mongo:7", "/data", "/data/db"],
+  ["grafana/grafana", "/var/lib", undefined],
+])("%s with a volume at %s has none for %s", (image, target, folder) => {
+  const text = `services: { db: { image: "${image}", volumes: ["db:${target}"] } }\nvolumes: { db: {} }`
+  expect(profilesOf(opened(text).stack)[0]?.unmountedData).toBe(folder)
+})
+
+it("a variable that names a service's network or secret stands for a declared one", () => {
+  const { stack } = opened(`services: { app: { image: a/b, networks: [$PROXY_NETWORK], secrets: [$KEY] } }
+networks: { back: {}, proxy: {} }
+secrets: { token: { external: true } }`)
+  expect(stack.specs.services[0]?.TaskTemplate).toMatchObject({
+    Networks: [{ Target: "stack_proxy" }],
+    ContainerSpec: { Secrets: [{ SecretName: "token" }] },
+  })
 })
 
 it.each([

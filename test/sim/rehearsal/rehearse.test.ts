@@ -42,11 +42,11 @@ describe("a rehearsed stack", () => {
         "result (N s) is down when its node is lost, until another takes over",
       ]
     `)
-    expect(findings[0]?.proposal?.nodeLabel).toEqual({ label: "db-data" })
+    expect(findings[0]?.proposal?.nodeLabel).toEqual({ label: "db-data", service: "db" })
     expect((await rehearsed(stackFile(mended.text))).problems).toEqual([
       "db loses its data when its node is lost or drained",
       "tasks of worker may not come back after a planned reboot",
-      "a release of vote, db and result that answers nobody is taken for a good one: they have no health check",
+      "a release of vote, redis, db and result that answers nobody is taken for a good one: they have no health check",
       "requests to vote (N s) and result (N s) fail in every update",
       "result (N s) is down when its node is lost, until another takes over",
     ])
