@@ -3,6 +3,7 @@ import { catalogueImage } from "./catalogue-image.ts"
 import type { SimulatedImage } from "./image.ts"
 import { type ImageBehaviour, wellKnownImages } from "./image-behaviour.ts"
 import { familiarName, repositoryOf } from "./image-name.ts"
+import { remember } from "./remember.ts"
 
 const catalogues = new WeakMap<ReadonlyArray<ImageBehaviour>, ImageCatalogue>()
 const none: ReadonlyArray<ImageBehaviour> = []
@@ -12,6 +13,7 @@ const remembered_max = 500
 export class ImageCatalogue {
   readonly #known: ReadonlyMap<string, ImageBehaviour>
   readonly #images = new Map<string, SimulatedImage>()
+  readonly #misspelt = new Map<string, boolean>()
   readonly #behaviours = new WeakMap<SimulatedImage, ImageBehaviour>()
 
   /** `images`: those whose behaviour is to differ from what is known. */
@@ -45,8 +47,12 @@ export class ImageCatalogue {
 
   /** Whether somebody meant an official image, and typed another name: "ngnix". */
   isMisspelt(repository: string): boolean {
-    const official = [...this.#known.keys()].filter((name) => /^[a-z]{5,}$/.test(name))
-    return !this.#known.has(repository) && repository !== "mono" && closestMatch(repository, official) !== undefined
+    if (this.#known.has(repository) || repository === "mono") return false
+    if (!this.#misspelt.has(repository)) {
+      const official = [...this.#known.keys()].filter((name) => /^[a-z]{5,}$/.test(name))
+      remember(this.#misspelt, repository, closestMatch(repository, official) !== undefined)
+    }
+    return this.#misspelt.get(repository) === true
   }
 
   /** The image of a reference, as a registry has it. */

@@ -4,6 +4,7 @@ import { official } from "../images/official.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
 import { manifestOf, type manifestType, type SimulatedImage, sha256 } from "./image.ts"
 import { familiarName } from "./image-name.ts"
+import { remember } from "./remember.ts"
 
 interface Machine {
   readonly answer?: ((request: AppRequest) => AppResponse) | undefined
@@ -188,7 +189,16 @@ const isMisspeltWord = (word: string): boolean =>
   )
 
 /** Whether a registry has a tag. Other repositories have every tag except misspelt ones and those starting with "nosuch". */
-const hasSuchTag = (repository: string, tag: string): boolean =>
+const isTagOf = (repository: string, tag: string): boolean =>
   !/^no-?such/i.test(tag) &&
   !(official.has(repository) && tag.split("-").some(isMisspeltWord)) &&
   (wellKnown.get(repository)?.test(tag) ?? true)
+
+const verdicts = new Map<string, boolean>()
+
+/** Remembered, as each task of a large cluster asks again. */
+function hasSuchTag(repository: string, tag: string): boolean {
+  const key = `${repository}:${tag}`
+  if (!verdicts.has(key)) remember(verdicts, key, isTagOf(repository, tag))
+  return verdicts.get(key) === true
+}
