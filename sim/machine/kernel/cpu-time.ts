@@ -3,7 +3,7 @@ import type { Instant, Millis } from "../../../core/instant.ts"
 /** Commands that a process gets done in a millisecond. */
 const commandsPerMs = 1_000
 /** The part of its time so far that a busy process runs on before it is looked at again: what never ends costs ever less. */
-const patience = 0.05
+const patience = 0.025
 /** The same for an interpreter, once it has computed so long without waiting. */
 const computingPatience = 0.01
 const fullSpeed_ms = 3_000
@@ -34,7 +34,7 @@ export class CpuTime {
   /** The charge for commands. Undefined: too few have come together yet. */
   ofCommands(now: Instant, commands: number): Millis | undefined {
     this.#commands += commands
-    if (this.#commands < 2 * commandsPerMs) return undefined
+    if (this.#commands < commandsPerMs) return undefined
     const used = Math.max(this.#commands / commandsPerMs, Math.ceil((now - this.#busySince) * patience))
     this.#commands = 0
     return used
