@@ -118,6 +118,7 @@ function* releaseFiles({ id, name }: Distribution, { codeName, version }: Releas
   yield ["/etc/alpine-release", id === "alpine" ? file(`${version}\n`) : undefined]
   if (id !== "ubuntu") yield ["/etc/debian_version", isDebian ? file(`${version}\n`) : undefined]
   if (isDebian) yield ["/etc/apt/sources.list", file("")]
+  if (id === "alpine") yield ["/etc/crontabs/root", file("")]
   if (id === "alpine") yield ["/etc/apk/repositories", file("")]
   const own = isDebian ? "/etc/apt/sources.list.d /etc/apt/apt.conf.d /var/lib/apt/lists /usr/src" : "/var/cache/apk"
   for (const path of wordsOf(
@@ -151,6 +152,8 @@ function* ownFiles({ programs }: Distribution, row: ImageRow, hasBuildTools: boo
   for (const name of wordsOf(row.programs)) yield [name.startsWith("/") ? name : `/usr/local/bin/${name}`, program]
   const { uid, gid } = accountOf(wordsOf(row.users)[0] ?? "")
   for (const path of wordsOf(row.folders)) yield [path, folder({ uid, gid })]
-  for (const [path, text] of Object.entries(row.files ?? {}))
-    yield [path, file(text, { mode: text.startsWith("#!") ? 0o755 : 0o644 })]
+  for (const [path, text] of Object.entries(row.files ?? {})) {
+    const isOwned = wordsOf(row.folders).some((own) => path.startsWith(`${own}/`))
+    yield [path, file(text, { mode: text.startsWith("#!") ? 0o755 : 0o644, ...(isOwned && { uid, gid }) })]
+  }
 }

@@ -17,8 +17,8 @@ export interface Distribution {
 }
 
 const common = "shuf nice ionice run-parts mkfifo flock getopt logger comm"
-const busybox = `${applets.join(" ")} ${common} arch netstat nsenter ifconfig clear dos2unix unix2dos usleep watch crond crontab bc dc xxd cal sysctl unzip vi traceroute`
-const gnu = `${coreutils} ${common} stdbuf join arch dash nsenter clear usermod groupmod chpasswd perl`
+const busybox = `${applets.join(" ")} ${common} arch netstat nsenter ifconfig clear dos2unix unix2dos usleep watch crond crontab bc dc xxd cal sysctl unzip vi traceroute deluser delgroup passwd route`
+const gnu = `${coreutils} ${common} stdbuf join arch dash nsenter clear usermod groupmod userdel groupdel passwd chpasswd localedef perl`
 
 const debian: Distribution = {
   id: "debian",
@@ -28,7 +28,7 @@ const debian: Distribution = {
   programs: {
     "/bin": `${gnu} apt-get`,
     "/usr/bin": `${gnu} apt apt-get apt-cache apt-key apt-mark dpkg debconf-set-selections update-alternatives`,
-    "/usr/sbin": "adduser addgroup useradd groupadd dpkg-reconfigure ldconfig service",
+    "/usr/sbin": "adduser addgroup deluser delgroup useradd groupadd dpkg-reconfigure ldconfig service",
   },
   users:
     "daemon:1:1:/usr/sbin bin:2 sys:3 sync:4:65534 games:5:60 man:6:12 lp:7 mail:8 news:9 uucp:10 proxy:13 " +

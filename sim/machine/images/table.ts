@@ -22,7 +22,7 @@ export interface ImageRow {
   readonly hasBuildTools?: boolean
   /** "name:uid:gid:home:shell"; the end may be left out. */
   readonly users?: string
-  /** They belong to the first of `users`. */
+  /** They belong to the first of `users`, as do the `files` in them. */
   readonly folders?: string
   /** By path. What begins with "#!" is executable. */
   readonly files?: Readonly<Record<string, string>>
@@ -74,7 +74,16 @@ const distroless = (major: number): ImageRow => ({
 const java = language("java javac jar keytool curl wget", "21.0.9", "JAVA_VERSION", { distribution: "ubuntu" })
 const php = language("php php-fpm apache2-foreground docker-php-ext-install curl gcc make", "8.4.15", "PHP_VERSION", {
   folders: "/var/www/html /usr/local/etc/php/conf.d /etc/apache2/sites-available",
-  files: { "/usr/local/etc/php/php.ini-production": "", "/usr/local/etc/php/php.ini-development": "" },
+  files: Object.fromEntries(
+    [
+      ...["php/php.ini-production", "php/php.ini-development", "php-fpm.d/www.conf"].map(
+        (name) => `/usr/local/etc/${name}`,
+      ),
+      ...["apache2.conf", "ports.conf", "sites-available/000-default.conf", "conf-available/docker-php.conf"].map(
+        (name) => `/etc/apache2/${name}`,
+      ),
+    ].map((path) => [path, ""]),
+  ),
   bookwormSince: "8.1",
   env: "PHP_INI_DIR=/usr/local/etc/php",
   alpine: { users: "www-data:82" },
@@ -160,7 +169,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       ...nginx,
       origin: "nginx",
       user: "nginx",
-      folders: "/var/cache/nginx /etc/nginx/conf.d",
+      folders: "/var/cache/nginx /etc/nginx /etc/nginx/conf.d",
       files: unprivilegedNginxFiles,
       entrypoint: "/docker-entrypoint.sh",
       command: ["/docker-entrypoint.sh", "nginx", "-g", "daemon off;"],
@@ -245,6 +254,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       },
     },
 
+    "jpetazzo/clock": { distribution: "busybox", command: ["/bin/sh", "-c", "while date; do sleep 1; done"] },
     "estesp/hogit": { distribution: "busybox", programs: "/hogit" },
     "progrium/stress": { distribution: "ubuntu", programs: "/usr/bin/stress" },
     "polinux/stress": { distribution: "alpine", programs: "stress bash" },

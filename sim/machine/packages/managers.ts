@@ -9,7 +9,7 @@ import { dirname } from "../tools/paths.ts"
 import { fail, hasOption, tool } from "../tools/tool.ts"
 import { accountsOf, groupsOf } from "../tools/users.ts"
 import { isDebianPackage, isOtherPackage } from "./names.ts"
-import { installedPackages, installedPath, packageOf } from "./table.ts"
+import { installedPackages, installedPath, packageFiles, packageOf } from "./table.ts"
 
 function putNew(process: Process, path: string, entry: Entry): void {
   if (process.files.find(path) !== undefined) return
@@ -23,6 +23,10 @@ const pathsOf = (name: string): ReadonlyArray<string> =>
 function install(process: Process, name: string): void {
   const { files } = process
   for (const path of pathsOf(name)) putNew(process, path, program)
+  for (const path of packageFiles.get(name) ?? []) {
+    if (path.endsWith("/")) makeFolders(process, path.slice(0, -1))
+    else putNew(process, path, file(""))
+  }
   putNew(process, installedPath, file(""))
   files.write(installedPath, `${name}\n`, { append: true })
   const user = packageOf(name)?.user

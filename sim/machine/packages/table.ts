@@ -31,7 +31,7 @@ const rows: ReadonlyArray<readonly [names: string, programs: string, user?: stri
   ["psmisc", "killall pstree"],
   ["dnsutils bind-tools bind-utils bind9-dnsutils", "nslookup dig host"],
   ["gettext gettext-base gettext-envsubst envsubst", "envsubst"],
-  ["shadow shadow-utils passwd", "useradd groupadd usermod groupmod"],
+  ["shadow shadow-utils passwd", "useradd groupadd usermod groupmod userdel groupdel"],
   ["util-linux", "nsenter"],
   ["busybox-extras", "httpd telnet"],
   ["gnupg gnupg2", "gpg"],
@@ -59,6 +59,50 @@ export const packageTable: ReadonlyMap<string, Package> = new Map(
     names.split(" ").map((name) => [name, { programs: programs.split(" ").filter(Boolean), user }] as const),
   ),
 )
+
+const zones = (area: string, cities: string): ReadonlyArray<string> =>
+  cities.split(" ").map((city) => `/usr/share/zoneinfo/${area}${city}`)
+
+/** Files that Dockerfiles copy or edit after they have installed a package. They are empty; what ends with a slash is a folder. */
+export const packageFiles: ReadonlyMap<string, ReadonlyArray<string>> = new Map<string, ReadonlyArray<string>>([
+  [
+    "tzdata",
+    [
+      ...zones("", "UTC GMT Etc/UTC"),
+      ...zones("Africa/", "Cairo Johannesburg Lagos Nairobi"),
+      ...zones(
+        "America/",
+        "Argentina/Buenos_Aires Bogota Chicago Denver Lima Los_Angeles Mexico_City New_York Santiago Sao_Paulo Toronto Vancouver",
+      ),
+      ...zones(
+        "Asia/",
+        "Bangkok Dhaka Dubai Ho_Chi_Minh Hong_Kong Jakarta Jerusalem Karachi Kolkata Manila Seoul Shanghai Singapore Taipei Tehran Tokyo",
+      ),
+      ...zones("Australia/", "Melbourne Sydney"),
+      ...zones(
+        "Europe/",
+        "Amsterdam Berlin Brussels Dublin Helsinki Istanbul Kyiv Lisbon London Madrid Moscow Oslo Paris Prague Rome Stockholm Vienna Warsaw Zurich",
+      ),
+      ...zones("Pacific/", "Auckland"),
+    ],
+  ],
+  ["locales", ["/etc/locale.gen", "/etc/default/locale"]],
+  ["cron", ["/etc/cron.d/", "/etc/cron.daily/", "/etc/crontab", "/var/spool/cron/crontabs/"]],
+  ["sudo", ["/etc/sudoers", "/etc/sudoers.d/"]],
+  ["ca-certificates", ["/etc/ssl/certs/ca-certificates.crt", "/usr/local/share/ca-certificates/"]],
+  ["supervisor", ["/etc/supervisor/supervisord.conf", "/etc/supervisor/conf.d/", "/var/log/supervisor/"]],
+  [
+    "apache2",
+    [
+      "/etc/apache2/apache2.conf",
+      "/etc/apache2/httpd.conf",
+      "/etc/apache2/ports.conf",
+      "/etc/apache2/sites-available/000-default.conf",
+      "/var/www/html/",
+    ],
+  ],
+  ...["openssh", "openssh-server"].map((name) => [name, ["/etc/ssh/sshd_config", "/etc/pam.d/sshd"]] as const),
+])
 
 /** Undefined: what it brings is not known. */
 export const packageOf = (name: string): Package | undefined =>

@@ -1,13 +1,13 @@
 import { SystemError } from "../files/error.ts"
 import type { Process, Run } from "../kernel/process.ts"
 import { signalNames, signalNumber } from "../kernel/signals.ts"
-import { echo, printf } from "../tools/print.ts"
+import { echo, formatted, printf } from "../tools/print.ts"
 import { Exit, LoopExit, Return, ShellError } from "./control.ts"
 import { arithmeticOf, evaluateIn } from "./expansion.ts"
 import { kill, wait } from "./jobs.ts"
 import { command, source, type } from "./lookup.ts"
 import { quoted } from "./quote.ts"
-import { read } from "./read.ts"
+import { mapfile, read } from "./read.ts"
 import { declare, getopts, set, written } from "./settings.ts"
 import type { Builtin, Shell } from "./shell.ts"
 import { testWords } from "./test.ts"
@@ -103,7 +103,15 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ["true", simple(() => 0)],
   ["false", simple(() => 1)],
   ["echo", tool(echo)],
-  ["printf", tool(printf)],
+  [
+    "printf",
+    function* (shell, args) {
+      const [option, name = "", format = "", ...values] = args
+      if (option !== "-v" || !shell.bash) return yield* printf(shell.process, args)
+      shell.set(name, formatted(format, values).text)
+      return 0
+    },
+  ],
   ["test", test],
   [
     "[",
@@ -118,6 +126,8 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ["declare", declare("any")],
   ["typeset", declare("any")],
   ["read", read],
+  ["mapfile", mapfile],
+  ["readarray", mapfile],
   ["trap", simple(trap)],
   ["wait", wait],
   ["kill", (shell, args) => kill(shell.process, args, shell)],

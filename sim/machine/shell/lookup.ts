@@ -20,7 +20,8 @@ const reserved = new Set("if then else elif fi for while until do done case esac
 
 export function* type(shell: Shell, names: ReadonlyArray<string>, brief: boolean): Run<number> {
   let status = 0
-  for (const name of names) {
+  const tellsKind = shell.bash && names[0] === "-t"
+  for (const name of names.slice(Number(tellsKind))) {
     const what = reserved.has(name)
       ? "a shell keyword"
       : shell.functions.has(name)
@@ -38,8 +39,9 @@ export function* type(shell: Shell, names: ReadonlyArray<string>, brief: boolean
     }
     if (what === undefined && path === undefined) {
       status = shell.bash ? 1 : 127
-      if (!brief) yield* shell.process.write(`${name}: not found\n`, 2)
-    } else yield* shell.process.write(brief ? `${path ?? name}\n` : `${name} is ${what ?? path}\n`)
+      if (!brief && !tellsKind) yield* shell.process.write(`${name}: not found\n`, 2)
+    } else if (tellsKind) yield* shell.process.write(`${what?.replace(/.* /, "") ?? "file"}\n`)
+    else yield* shell.process.write(brief ? `${path ?? name}\n` : `${name} is ${what ?? path}\n`)
   }
   return status
 }

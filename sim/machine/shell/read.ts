@@ -12,6 +12,7 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
     false,
     "\n",
   ]
+  let list: string | undefined
   const left = [...args]
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
     if (!word.startsWith("-")) {
@@ -28,7 +29,7 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
         else if (letter === "t") until = process.kernel.now + Number(value) * 1_000
         else if (letter === "n") limit = Number(value)
         else if (letter === "d") delimiter = value.slice(0, 1) || "\0"
-        else if (letter === "a") names.push(value)
+        else if (letter === "a") list = value
         break
       }
     }
@@ -55,7 +56,8 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
   if (text.endsWith(delimiter)) text = text.slice(0, -1)
   if (names.length === 0) names.push("REPLY")
   const ifs = shell.get("IFS") ?? " \t\n"
-  assignFields(shell, names, text, ifs, raw)
+  if (list === undefined) assignFields(shell, names, text, ifs, raw)
+  else setList(shell, list, fieldsOf(text, ifs))
   return ended ? 1 : 0
 }
 
@@ -85,4 +87,25 @@ function assignFields(shell: Shell, names: ReadonlyArray<string>, text: string, 
     if (at < text.length && ifs.includes(text.charAt(at)) && !blanks.includes(text.charAt(at))) at++
     skip()
   }
+}
+
+/** Blanks among the separators count once, however many there are. */
+function fieldsOf(text: string, ifs: string): ReadonlyArray<string> {
+  const set = (chars: string): string => `[${chars.replace(/[\\\]^-]/g, "\\$&")}]`
+  const [blanks, others] = [set(ifs.replace(/\S/g, "")), set(ifs.replace(/\s/g, ""))]
+  const fields = text
+    .replace(new RegExp(`^${blanks}+`), "")
+    .split(new RegExp(`${blanks}*${others}${blanks}*|${blanks}+`))
+  return fields.at(-1) === "" ? fields.slice(0, -1) : fields
+}
+
+const setList = (shell: Shell, name: string, values: ReadonlyArray<string>): void =>
+  shell.variables.set(name, new Map(values.map((value, at) => [String(at), value])))
+
+/** bash's `mapfile` and `readarray`, with -t. */
+export function* mapfile(shell: Shell, args: ReadonlyArray<string>): Run<number> {
+  const lines = (yield* shell.process.readAll()).match(/[^\n]*\n|[^\n]+/g) ?? []
+  const name = args.find((word) => !word.startsWith("-")) ?? "MAPFILE"
+  setList(shell, name, args.includes("-t") ? lines.map((line) => line.replace(/\n$/, "")) : lines)
+  return 0
 }

@@ -136,12 +136,38 @@ function* modify(process: Process, line: CommandLine): Run<number> {
   return 0
 }
 
+/** `userdel` and `deluser` take the user's own group too; `groupdel` and `delgroup` a group. */
+function* remove(process: Process, line: CommandLine): Run<number> {
+  const { files } = process
+  const [name = "", group] = line.operands
+  const isUser = process.name.includes("user")
+  const account = accountsOf(files).find((one) => one.name === name)
+  if (isUser || group ? !account : groupId(files, name) === undefined)
+    return yield* fail(process, `${process.name}: ${isUser ? "user" : "group"} '${name}' does not exist`, 6)
+  const change = (path: string, row: (fields: Array<string>) => ReadonlyArray<string> | undefined): void => {
+    const rows = files.read(path).split("\n").filter(Boolean)
+    files.write(path, rows.map((one) => row(one.split(":"))?.join(":").concat("\n") ?? "").join(""))
+  }
+  change("/etc/group", (fields) => {
+    if (group === undefined && fields[0] === name) return undefined
+    const members = fields[3]?.split(",").filter((one) => one !== name || (group ?? fields[0]) !== fields[0])
+    return [...fields.slice(0, 3), members?.join(",") ?? ""]
+  })
+  if (!isUser || group !== undefined) return 0
+  change("/etc/passwd", (fields) => (fields[0] === name ? undefined : fields))
+  const home = account?.home ?? ""
+  if (hasOption(line, "r", "remove", "remove-home") && home.startsWith("/home/"))
+    yield* process.wait(process.spawn(["rm", "-rf", home]))
+  return 0
+}
+
 const valued = ["u", "g", "G", "s", "c", "k", "uid", "gid", "groups", "shell", "gecos", "ingroup", "home", "home-dir"]
 
 export const accountTools = [
   ["addgroup", withoutBusyboxOptions(tool(addGroup, ["g", "gid"]))],
   ["groupadd", tool(addGroup, ["g", "gid"])],
   ["adduser", withoutBusyboxOptions(tool(addUser, [...valued, "h"]))],
+  ...["userdel", "deluser", "groupdel", "delgroup"].map((name) => [name, tool(remove)] as const),
   ["usermod", tool(modify, [...valued, "d", "l"])],
   ["groupmod", tool(modify, ["g", "gid", "n"])],
   ["useradd", tool(addUser, [...valued, "d"])],

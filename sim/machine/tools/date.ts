@@ -41,29 +41,43 @@ export function formatTime(format: string, time: number): string {
     "%": () => "%",
   }
   return format.replace(
-    /%-?([a-zA-Z%])/g,
-    (all, letter: string) => parts[letter]?.().replace(all.startsWith("%-") ? /^0(?=.)/ : /(?!)/, "") ?? all,
+    /%(?:-|(\d)(?=N))?([a-zA-Z%])/g,
+    (all, digits: string | undefined, letter: string) =>
+      parts[letter]?.()
+        .slice(0, Number(digits) || undefined)
+        .replace(all.startsWith("%-") ? /^0(?=.)/ : /(?!)/, "") ?? all,
   )
 }
 
+const units_s: Readonly<Record<string, number>> = { second: 1, minute: 60, hour: 3_600, day: 86_400, week: 604_800 }
+
+/** An instant, seconds after "@", or a distance from now: "+1 day", "2 hours ago". */
+function timeOf(text: string, now: number): number {
+  if (text.startsWith("@")) return Number(text.slice(1)) * 1_000
+  const distance = { now: "0 day", today: "0 day", yesterday: "-1 day", tomorrow: "1 day" }[text] ?? text
+  const [, count, unit = "", ago] = /^([-+]?\d+) ?(second|minute|hour|day|week)s?( ago)?$/.exec(distance) ?? []
+  if (count === undefined) return Date.parse(`${text.replace(" ", "T").replace(/Z$/, "")}Z`)
+  return now + Number(count) * (units_s[unit] ?? 0) * (ago ? -1_000 : 1_000)
+}
+
 export function* date(process: Process, { options, operands }: CommandLine): Run<number> {
-  if (options.has("s") || options.has("set"))
+  const iso = process.argv.find((word) => /^(-u?I|--iso-8601)/.test(word))
+  if (iso === undefined && (options.has("s") || options.has("set")))
     return yield* fail(process, "date: can't set date: Operation not permitted")
-  const given = options.get("d") ?? options.get("date")
-  const time =
-    given === undefined
-      ? process.kernel.now
-      : given.startsWith("@")
-        ? Number(given.slice(1)) * 1_000
-        : Date.parse(`${given.replace(" ", "T")}Z`)
+  // The word after -I is no list of options.
+  const given =
+    iso?.startsWith("--") === false && options.get("d") === "s" ? undefined : (options.get("d") ?? options.get("date"))
+  const time = timeOf(given ?? "now", process.kernel.now)
   if (Number.isNaN(time)) {
     yield* complain(process, `invalid date '${given}'`)
     return 1
   }
   const plain = options.has("R")
     ? "%a, %d %b %Y %H:%M:%S +0000"
-    : options.has("I")
-      ? "%Y-%m-%d"
+    : iso
+      ? /(I|=)s/.test(iso)
+        ? "%FT%T+00:00"
+        : "%F"
       : "%a %b %e %H:%M:%S UTC %Y"
   yield* process.write(`${formatTime(operands[0]?.replace(/^\+/, "") ?? plain, time)}\n`)
   return 0

@@ -17,9 +17,11 @@ export function* grep(process: Process, { options, operands }: CommandLine): Run
   const sources = patterns.map((pattern) =>
     fixed
       ? pattern.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")
-      : extended
-        ? extendedExpression(pattern)
-        : basicExpression(pattern),
+      : options.has("P")
+        ? pattern.replace(/^(.*)\\K/, "(?<=$1)")
+        : extended
+          ? extendedExpression(pattern)
+          : basicExpression(pattern),
   )
   const whole = options.has("x") ? ["^(?:", ")$"] : options.has("w") ? ["(?<!\\w)(?:", ")(?!\\w)"] : ["", ""]
   let expression: RegExp

@@ -19,6 +19,7 @@ import { helperTools } from "./helpers.ts"
 import { htpasswd } from "./htpasswd.ts"
 import { jq } from "./jq/jq.ts"
 import { loadTools } from "./load.ts"
+import { withShortOptions } from "./long-options.ts"
 import { echo } from "./print.ts"
 import { sed } from "./sed.ts"
 import { systemTools } from "./system.ts"
@@ -93,11 +94,11 @@ const testRunners =
 
 /** Their output is all their work, so a script must not go on as if it had that. */
 const outputOnly =
-  /^(yq|xmllint|bc|dc|xxd|getopt|cal|column|comm|join|iconv|file|tree|lsof|nmap|traceroute|vi|vim|nano)$/
+  /^(yq|xmllint|bc|dc|xxd|getopt|cal|column|comm|join|iconv|file|tree|lsof|nmap|route|traceroute|vi|vim|nano)$/
 
 /** Command lines that are no servers: tools that entrypoints call on their way, compilers, and scripts of one line. */
 const shortLived =
-  /^(git|hello|make|logger|sysctl|mkfifo|flock|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|gcc|javac|tsc|(go|cargo|dotnet) build|(ruby|perl) -e|php -r)( |$)/
+  /^(git|hello|passwd|localedef|make|logger|sysctl|mkfifo|flock|gpg|openssl|chpasswd|ldconfig|service|unzip|ssh-keygen|a2en\w+|dpkg\S*|update-\S*|ab|figlet|cowsay|gcc|javac|tsc|(go|cargo|dotnet) build|(ruby|perl) -e|php -r)( |$)/
 
 /** Keys and certificates are files that say that they are none, so that what needs them finds them. */
 const openssl: Program = function* (process, args) {
@@ -168,7 +169,7 @@ const programs: ReadonlyMap<string, Program> = new Map([
 /** The program of this name, when it is simulated. */
 export function knownProgram(name: string): Program | undefined {
   const program = programs.get(name)
-  return program && ((process, args) => version(process, args) ?? program(process, args))
+  return program && ((process, args) => version(process, args) ?? program(process, withShortOptions(name, args)))
 }
 
 /** Undefined: the arguments do not ask for the version. */

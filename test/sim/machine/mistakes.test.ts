@@ -7,6 +7,15 @@ const apt = "apt-get update > /dev/null; apt-get install -y"
 test.each([
   ["node:20", "useradd -u 1000 app", 4, /UID 1000 is not unique/],
   ["node:20", "useradd -o -u 1000 app", 0, /^$/],
+  [
+    "node:20",
+    "userdel -r node && useradd -u 1000 app && id app; ls /home",
+    0,
+    /^uid=1000\(app\) gid=1000\(app\) \S+\n$/,
+  ],
+  ["node:20-alpine", "deluser node && addgroup -g 1000 app", 0, /^$/],
+  ["alpine", "apk add tzdata > /dev/null; cp /usr/share/zoneinfo/Asia/Tokyo /etc/localtime", 0, /^$/],
+  ["nginxinc/nginx-unprivileged", "sed -i s/8080/8081/ /etc/nginx/conf.d/default.conf", 0, /^$/],
   ["node:20-alpine", "addgroup -g 1000 app", 1, /gid '1000' in use/],
   ["debian", "adduser -D app", 1, /Option d is ambiguous/],
   ["python:3.12-slim", "git --version || gcc a.c", 127, /git: not found\n.*gcc: not found/],
