@@ -1,9 +1,9 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 
 /** Commands that a process gets done in a millisecond. */
-const commandsPerMs = 1_000
+const commandsPerMs = 500
 /** The part of its time so far that a busy process runs on before it is looked at again: what never ends costs ever less. */
-const patience = 0.025
+const patience = 0.0125
 /** The same for an interpreter, once it has computed so long without waiting. */
 const computingPatience = 0.01
 const fullSpeed_ms = 3_000
