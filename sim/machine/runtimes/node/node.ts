@@ -42,6 +42,8 @@ export const node: Program = function* (process, args) {
     yield* process.write(`v${versionOf(process)}\n`)
     return 0
   }
+  // Command line tools ask before they start. There are none.
+  if (options.has("v8-options")) return 0
   const rest = operands.map(textOf)
   const prints = given("p", "print").length > 0
   const source = given("e", "eval")[0] ?? (prints ? rest.shift() : undefined)

@@ -103,6 +103,11 @@ test("nodemon and pm2 start what their configurations name", () => {
   expect(sh("timeout 2 node_modules/.bin/pm2-runtime start ecosystem.config.js --env production")).toContain("by pm2")
 })
 
+test("a tool that asks for the options of V8 is not kept waiting", () => {
+  const script = 'child_process.execFile(process.execPath, ["--v8-options"], (error) => console.log(error))'
+  expect(project({})(`timeout 5 node -e '${script}'`)).toBe("null\n")
+})
+
 test("fs.watch tells of a file that another process makes and changes", () => {
   const sh = project({ "a.js": 'require("fs").watch(".", console.log)' })
   expect(sh("timeout 4 node a.js & sleep 1; echo > b; sleep 1; echo more > b; wait")).toBe("rename b\nchange b\n")
