@@ -16,7 +16,11 @@ export type Slot = readonly [Task, ...ReadonlyArray<Task>]
 export function updatableTasksInSlot(reader: Reader, service: Service, tasks: ReadonlyArray<Task>): Slot | undefined {
   const [first, ...others] = tasks.filter(isDesiredRunning)
   if (first) return [first, ...others]
-  if (service.UpdateStatus?.State === "rollback_started") return undefined
+  return service.UpdateStatus?.State === "rollback_started" ? undefined : givenUp(reader, tasks)
+}
+
+/** Of a slot in which nothing should run, the last task, if its restart policy leaves it ended. */
+export function givenUp(reader: Reader, tasks: ReadonlyArray<Task>): Slot | undefined {
   const latest = latestOf(tasks)
   if (!latest || latest.DesiredState === "remove" || mayRestart(reader, latest)) return undefined
   return [latest]

@@ -6,7 +6,7 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import type { CycleInput } from "../../loop.ts"
 import { isDesiredRunning, newTask, setDesiredState, slotOrNodeOf } from "../../tasks.ts"
 import { mayGetTask } from "../nodes.ts"
-import { type Slot, updatableTasksInSlot } from "../slots.ts"
+import { givenUp, type Slot, updatableTasksInSlot } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { isTaskDirty } from "./dirty.ts"
 
@@ -37,7 +37,9 @@ export interface SlotContext {
 /** Starts to update a slot (swarmkit manager/orchestrator/update/updater.go worker). */
 export function startSlot(context: SlotContext, slot: string): SlotUpdate {
   const { tx } = context.turn
-  const updatable = updatableTasksInSlot(tx, context.service, tx.find("tasks", "slot", slot))
+  const tasks = tx.find("tasks", "slot", slot)
+  // The last task may have been given up since the rollback began, when free slots were filled.
+  const updatable = updatableTasksInSlot(tx, context.service, tasks) ?? givenUp(tx, tasks)
   if (!updatable || !isOpenTo(context, updatable)) return { phase: "done" }
   const right = updatable.filter((task) => isDesiredRunning(task) && !isTaskDirty(tx, context.service, task))
   const existing = right.find((task) => task.DesiredState === "running") ?? right[0]

@@ -315,6 +315,25 @@ describe("an update whose tasks fail", () => {
     expect(world.service(id).UpdateStatus?.State).toBe("rollback_completed")
   })
 
+  it.each([
+    ["replicated", {}],
+    ["global", { Mode: { Global: {} } }],
+  ])("rolls back a slot of a %s service that uses up its attempts while it waits for its turn", (_, mode) => {
+    const [world, id] = deployed(
+      3,
+      { Parallelism: 0 },
+      { ...mode, RollbackConfig: { Parallelism: 1, Delay: ms(10_000) } },
+    )
+    const RestartPolicy = { Delay: ms(1_000), MaxAttempts: 1 }
+    world.update(id, (spec) => ({ ...spec, TaskTemplate: { ContainerSpec: { Image: "bad" }, RestartPolicy } }))
+    // Each has failed once, and waits for its last attempt.
+    world.run(900)
+    world.rollback(id)
+    world.run(60_000)
+    expect(versions(world, id)).toEqual([1, 1, 1])
+    expect(world.service(id).UpdateStatus?.State).toBe("rollback_completed")
+  })
+
   it("leaves a slot empty when the old task fails as well, if the spec that it went back to restarts nothing", () => {
     const never = { ContainerSpec: { Image: "app:1" }, RestartPolicy: { Condition: "none" } } as const
     const config = { FailureAction: "rollback", Order: "start-first" } as const
