@@ -9,6 +9,7 @@ import { bindingOf } from "./stack/profile.ts"
 import { isStore } from "./stack/roles.ts"
 import { mountName, readsHostFiles } from "./stack/storage.ts"
 import { unsetFolder } from "./stack/variables.ts"
+import { listed } from "./words.ts"
 
 /** Something about a service that its owner should know. `--json` prints it as it is. */
 export interface Finding extends Told<unknown>, Location {
@@ -44,12 +45,16 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
   const service = subject.service.name
   // Every scenario goes badly for a service that never ran: only what the file shows counts then.
   const seen = doesNotStart.find(subject) ? { ...subject, outcomes: subject.outcomes.slice(0, 1) } : subject
-  const danger = rules.find((rule) => rule.endangersData && rule.find(seen))
-  const doubt = danger ? `mend ${danger.id} first, since this replaces its tasks` : doubtOfReplacing(subject)
+  const dangers = rules.filter((rule) => rule.endangersData && rule.find(seen))
+  const ids = listed(
+    dangers.map(({ id }) => id),
+    "and",
+  )
+  const doubt = dangers.length > 0 ? `mend ${ids} first, since this replaces its tasks` : doubtOfReplacing(subject)
   return rules.flatMap((rule) => {
     const symptom = rule.find(seen)
     if (symptom === undefined) return []
-    const { key, outcomes = [], ...rest } = doubt && danger !== rule ? deferred(symptom, doubt) : symptom
+    const { key, outcomes = [], ...rest } = doubt && !dangers.includes(rule) ? deferred(symptom, doubt) : symptom
     const harm_ms = harmIn(outcomes[0], rule, service) ?? forGood
     const path = ["services", service, ...key.split(".")]
     return [
@@ -82,6 +87,7 @@ function doubtOfReplacing({ service, nodes }: Subject): string | undefined {
 function deferred(symptom: Symptom, doubt: string): Symptom {
   const { proposal } = symptom
   if (!proposal?.edits.some(({ path }) => !/^(update|rollback)_config$/.test(path[3] ?? ""))) return symptom
+  if (proposal.caveat?.includes(doubt.replace("only if ", ""))) return symptom
   const caveat = [doubt, proposal.caveat ?? []].flat().join("; ")
   return { ...symptom, proposal: { ...proposal, caveat } }
 }

@@ -1,5 +1,6 @@
 import { badReleaseStays } from "./bad-release-stays.ts"
 import { boundToNode } from "./bound-to-node.ts"
+import { changesName } from "./changes-name.ts"
 import { doesNotReturn } from "./does-not-return.ts"
 import { doesNotStart } from "./does-not-start.ts"
 import { endsWithReboot } from "./ends-with-reboot.ts"
@@ -30,6 +31,7 @@ export const rules: ReadonlyArray<Rule> = [
   spreadData,
   losesVolume,
   hasNoVolume,
+  changesName,
   splitVolume,
   needsManager,
   misplacedLabels,

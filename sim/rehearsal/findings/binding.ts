@@ -18,7 +18,7 @@ export function stayWithData({ stack, runsOn }: Subject, service: ServiceProfile
   const caveats = [
     "before you deploy, label the node that has the data now, and no other: without the label it stays pending, on another node it starts empty",
     ...(writers.length > 1
-      ? [`if ${listed(writers, "and")} run on several nodes, first copy their files to that one`]
+      ? [`if ${listed(writers, "and")} run on several nodes, first merge their files on that one`]
       : []),
     ...(together.length > 1 ? [...places].map((text) => `the node has to fit ${text}`) : []),
   ]

@@ -1,5 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import { type ServiceProfile, startsFirst } from "../stack/profile.ts"
+import { mayPause } from "../stack/roles.ts"
 import { downtime, edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
 import { mayOverlap, startFirst } from "./updates.ts"
 
@@ -32,6 +33,7 @@ services:
       outcomes: seen.outcomes,
       facts: { time_ms: seen.worst.failed_ms, needsRoom: service.hasReservations },
     }
+    if (mayPause(service.name, service.container)) return { ...found, level: "note" }
     // Where a task is left to answer, a check of the image's own would keep requests from the new one until it is ready.
     const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
     const isOneLeft =

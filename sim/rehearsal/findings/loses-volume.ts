@@ -1,4 +1,5 @@
 import { stayWithData } from "./binding.ts"
+import { hasNoVolume } from "./has-no-volume.ts"
 import { forGood, type Rule, seenIn } from "./rule.ts"
 import { spreadData } from "./spread-data.ts"
 
@@ -28,7 +29,8 @@ volumes: { data: {} }`,
       data.some(({ source }) => source === own.data?.volume),
     )
     const volume = seen?.worst.data?.volume
-    if (seen === undefined || volume === undefined || spreadData.find(subject)) return undefined
+    if (seen === undefined || volume === undefined || spreadData.find(subject) || hasNoVolume.find(subject))
+      return undefined
     return {
       level: "problem",
       key: "volumes",

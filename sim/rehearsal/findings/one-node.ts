@@ -1,6 +1,7 @@
 import { type Millis, minutes } from "../../../core/instant.ts"
 import { isWhole } from "../outcome.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
+import { mayPause } from "../stack/roles.ts"
 import { boundToNode } from "./bound-to-node.ts"
 import { edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
 import { doubtsOfDoubling, mayOverlap } from "./updates.ts"
@@ -31,7 +32,7 @@ services:
       key: "deploy.replicas",
       outcomes: seen.outcomes,
       facts: { time_ms: seen.worst.outage_ms },
-      proposal: secondReplica(service),
+      proposal: mayPause(service.name, service.container) ? undefined : secondReplica(service),
     }
   },
   harm: ({ outage_ms }) => outage_ms,

@@ -24,15 +24,18 @@ volumes: { data: {} }`,
       "docker service logs try_app",
     ],
   },
-  find({ service }) {
+  find({ service, stack }) {
     const mount = mostFragile(service.data)
     const isInRollback = service.spec.RollbackConfig?.Order === "start-first"
     if (mount === undefined || service.mode === "job" || !(startsFirst(service) || isInRollback)) return undefined
     // Replicas that share their data all the time have a finding of their own, and the order changes nothing of it.
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
+    const writers = stack.filter(({ data }) => data.some(({ source }) => source === mount.source))
+    const isMeantForSeveral = writers.length > 1 && !service.known.state
     // Proxies write certificates, every few months.
-    if (mount.isUploads || isProxy(service.container)) return { level: "note", key, facts: mount.source }
+    if (mount.isUploads || isMeantForSeveral || isProxy(service.container))
+      return { level: "note", key, facts: mount.source }
     const caveat = service.known.state
       ? undefined
       : "requests then fail in every update; if two may share these files, name the service under stateless instead"

@@ -23,6 +23,10 @@ const daemon = anyOf(
   "\\w*exporter|agent|bot|service|svc|server|api|app|web|backend|frontend|proxy|gateway|daemon|listener|watch\\w*|queue|\\w*scaler|tunnel|cloudflared",
 )
 
+/** Their senders buffer and try again. */
+const collector = anyOf("otel\\w*|opentelemetry|collector|fluent\\w*|logstash|vector|alloy|telegraf|statsd")
+const trial = anyOf("dev|develop|development|staging|stage|test|sandbox|preview")
+
 const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
   `${name} ${repositoryOf(Image).split("/").at(-1)}`
 
@@ -37,6 +41,10 @@ export const isDaemon = (name: string, container: ContainerSpec): boolean =>
 
 /** It holds what others have given it. */
 export const isStore = (name: string, container: ContainerSpec): boolean => store.test(namesOf(name, container))
+
+/** Whether its names say that a gap of some seconds troubles nobody. */
+export const mayPause = (name: string, container: ContainerSpec): boolean =>
+  trial.test(name) || [collector, background].some((words) => words.test(namesOf(name, container)))
 
 /** Nobody misses it for some seconds, and a second one would not know who is logged in. */
 export const isConsole = (name: string, container: ContainerSpec): boolean => consoles.test(namesOf(name, container))

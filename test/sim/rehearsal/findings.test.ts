@@ -47,6 +47,8 @@ it.each([
     "image: a/b, environment: [JAVA_OPTS=-Xmx1g], deploy: { resources: { limits: { memory: 512M } } }",
     ["too-little-memory"],
   ],
+  ['image: rabbitmq, volumes: ["data:/var/lib/rabbitmq"]', ["changes-name"]],
+  ['image: rabbitmq, hostname: queue, volumes: ["data:/var/lib/rabbitmq"]', []],
   ["image: mysql, command: mysqldump, deploy: { resources: { limits: { memory: 64M } } }", []],
   ['image: a/b, volumes: ["/srv/a:/a"], deploy: { update_config: { order: start-first } }', ["overlapping-writers"]],
   ['image: gitea/gitea, volumes: ["nas:/data"], deploy: { mode: global }', ["shared-data"]],
@@ -166,6 +168,26 @@ volumes: { one: {}, two: {} }`
     expect(
       findings.filter(({ level, proposal }) => level === "problem" || proposal).map(({ service }) => service),
     ).toEqual(["worker", "worker"])
+  })
+
+  it("lets no task start first on a node that may lack its files", async () => {
+    const { mended } = await rehearse(optionsOf(app(`${web}, volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]`)))
+    expect(mended.text).toContain("rollback")
+    expect(mended.text).not.toContain("start-first")
+  })
+
+  it("binds no node for a volume that is mounted beside the data", async () => {
+    const { findings } = await diagnose(optionsOf(app('image: "mongo:7", volumes: ["data:/bitnami/mongodb"]')))
+    expect(findings.map(({ id }) => id).filter((id) => id.includes("volume"))).toEqual(["has-no-volume"])
+  })
+
+  it("asks for no second task of what nobody misses for some seconds", async () => {
+    const { findings } = await diagnose(
+      optionsOf("services: { order-consumer: { image: a/b, ports: [80] } }", { managers: 3, workers: 0 }),
+    )
+    expect(findings.filter(({ level, proposal }) => level === "problem" || proposal).map(({ id }) => id)).toEqual([
+      "bad-release-stays",
+    ])
   })
 
   it("binds a database to its node when its volume is a folder of the host", async () => {
