@@ -77,6 +77,23 @@ it("the page is sent only the hosts that have changed, and ends up with the whol
   expect(changedScene(first, change)).toEqual(sceneIn(session))
 })
 
+it("many changed hosts reach the page in parts, and none is left out", () => {
+  const scene = sceneIn(converged())
+  const crowd = (isDown: boolean): Scene => ({
+    ...scene,
+    hosts: scene.hosts
+      .slice(-1)
+      .flatMap((host) => Array.from({ length: 50 }, (_, i) => ({ ...host, name: `w${i}`, isDown }))),
+  })
+  const changes = new SceneChanges()
+  let shown = changedScene(undefined, changes.next(crowd(false)) ?? {})
+  const down = Array.from({ length: 3 }, () => {
+    shown = changedScene(shown, changes.next(crowd(true)) ?? {})
+    return shown.hosts.filter(({ isDown }) => isDown).length
+  })
+  expect(down).toEqual([20, 40, 50])
+})
+
 it("a cluster elsewhere shows an election's messages kind by kind, and what its entries are about", () => {
   const session = converged()
   const nowhere = { hostOf: () => undefined, open: () => Effect.void, close: () => Effect.void }

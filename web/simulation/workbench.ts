@@ -43,7 +43,7 @@ const before_ms = 7_000
 
 /** While more hosts than this change at once, only one in so many ticks is shown. */
 const busyHosts_min = 8
-const busyTicks = 6
+const busyTicks = 3
 
 const wordsOf = ({ text, detail }: Found): Found => ({ text, ...(detail && { detail }) })
 
