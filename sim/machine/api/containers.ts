@@ -24,7 +24,7 @@ import { containerFilterError, containerMatches, renderListed } from "./containe
 import { containerLogs } from "./container-logs.ts"
 import { withVolumesFrom } from "./container-mounts.ts"
 import { containerName } from "./container-name.ts"
-import { limitsOf, readCreateBody } from "./create-body.ts"
+import { lacksCommand, limitsOf, readCreateBody } from "./create-body.ts"
 import { endpointError } from "./endpoint-error.ts"
 import { resize } from "./exec.ts"
 import { findContainer } from "./find.ts"
@@ -137,6 +137,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const error = engine.createError(asked)
   if (error)
     return yield* Effect.fail(apiError(/^No such image/.test(error) ? 404 : /^Conflict/.test(error) ? 409 : 400, error))
+  if (lacksCommand(body)) return yield* Effect.fail(apiError(400, "no command specified"))
   const isGuest = call.header(guestHeader) !== undefined
   // Sockets are only named: what is behind them is simulated.
   if (isGuest && mountsOf(asked).some(({ Type, Source }) => Type === "bind" && !Source?.endsWith(".sock"))) {

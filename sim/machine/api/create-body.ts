@@ -56,6 +56,10 @@ export function readCreateBody(name: string, body: Json, imagePorts: ReadonlyArr
   }
 }
 
+/** `--entrypoint ''` takes the image's command away too. */
+export const lacksCommand = (config: Json): boolean =>
+  texts(config, "Entrypoint").length === 1 && texts(config, "Entrypoint")[0] === "" && texts(config, "Cmd").length === 0
+
 function specOf(config: Json, host: Json): ContainerSpec {
   const entrypoint = texts(config, "Entrypoint").filter((word) => word !== "")
   const command = texts(config, "Cmd")

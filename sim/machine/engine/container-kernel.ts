@@ -13,7 +13,7 @@ import type { Console } from "../kernel/console.ts"
 import { Kernel } from "../kernel/kernel.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
 import type { HostAccess } from "../kernel/system.ts"
-import { systemMounts } from "../kernel/system-files.ts"
+import { cgroupMount, systemMounts } from "../kernel/system-files.ts"
 import { knownProgram, unsimulated } from "../tools/programs.ts"
 import { groupId, userError, userOf } from "../tools/users.ts"
 import { capabilitiesOf } from "./capabilities.ts"
@@ -48,16 +48,19 @@ export function bootKernel(
   const limits = container.Request.spec.Resources?.Limits ?? {}
   const other: Program = (process, args) => unsimulated(process, args, container.Settings?.IsBuildStep)
   const exposed = Object.keys(container.Defaults?.ExposedPorts ?? {}).map((port) => Number.parseInt(port, 10))
+  // `docker update` changes those of the kernel.
+  const limitsNow = () => ({
+    ...((limits.MemoryBytes || kernel.memoryLimit !== machine.memory) && { memory: kernel.memoryLimit }),
+    ...((limits.NanoCPUs || kernel.cpus !== machine.cpus) && { cpus: kernel.cpus }),
+  })
   const kernel: Kernel = new Kernel({
     now,
     // A sequence of its own: whoever looks into a container changes nothing else.
     random: new Random(`${container.Id} ${now}`),
-    files: containerFiles(
-      container,
-      disks,
-      () => kernel.now,
-      systemMounts(() => kernel),
-    ),
+    files: containerFiles(container, disks, () => kernel.now, [
+      ...systemMounts(() => kernel),
+      cgroupMount(() => kernel, limitsNow),
+    ]),
     hostname: hostnameOf(container),
     ulimits: container.Request.spec.ContainerSpec?.Ulimits ?? [],
     memory: limits.MemoryBytes || machine.memory,

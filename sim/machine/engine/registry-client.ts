@@ -188,9 +188,14 @@ const isMisspeltWord = (word: string): boolean =>
     (known) => editDistance(word, known) <= 1 || [...word].sort().join() === [...known].sort().join(),
   )
 
+/** Versions that are decades away, even for a project that begins to number by the year. */
+const farVersion =
+  /^((node|python|golang|ruby|rust|php|mysql|mariadb|mongo|rabbitmq|memcached):([6-9]\d|\d{3})|python:3\.[5-9]\d)([.-]|$)/
+
 /** Whether a registry has a tag. Other repositories have every tag except misspelt ones and those starting with "nosuch". */
 const isTagOf = (repository: string, tag: string): boolean =>
   !/^no-?such/i.test(tag) &&
+  !farVersion.test(`${repository}:${tag}`) &&
   !(official.has(repository) && tag.split("-").some(isMisspeltWord)) &&
   (wellKnown.get(repository)?.test(tag) ?? true)
 

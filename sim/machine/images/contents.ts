@@ -3,7 +3,7 @@ import { type Entry, type Folder, file, folder } from "../files/entry.ts"
 import type { FileSystem } from "../files/file-system.ts"
 import { knownFiles, program, programHeader } from "../files/image-files.ts"
 import { merge } from "../files/layer.ts"
-import { hasUnknownPackages, installedPackages } from "../packages/table.ts"
+import { hasUnknownPackages, installedPackages, releasePath } from "../packages/table.ts"
 import { type Distribution, distributionOfTag, distributions } from "./distributions.ts"
 import { type ImageRow, imageTable } from "./table.ts"
 
@@ -56,12 +56,17 @@ function makeContents(reference: string): ImageContents {
     distribution === distributions.debian && version.localeCompare(row.bookwormSince ?? "", "en", { numeric: true }) < 0
   const named = repository === row.distribution ? tag : tag.replace(/^[\d.]+/, "")
   const release = releaseOf(distribution, isOld && !distributionOfTag(tag) ? "bullseye" : named)
+  // A tag such as 3.9 moves on to new releases; 3.9.7 stays on that of its day.
+  const parts = (text: string): number => text.replace(/-.*/, "").split(".").length
+  const movesOn = !/\d/.test(tag) || (!isOld && !!row.bookwormSince && parts(tag) <= parts(row.bookwormSince))
+  const isSure = isKnown && (movesOn || repository === row.distribution || tag.includes(release.codeName))
   const hasOwnUser = repository === "ubuntu" && release.version >= "23"
   const users = hasOwnUser ? "ubuntu:1000:1000:/home/ubuntu:/bin/bash" : row.users
   const files = merge([
     // Which programs there are is for the table to say.
     ...knownFiles(reference).layers.map((layer) => new Map([...layer].filter(([, entry]) => !isProgram(entry)))),
     new Map([...releaseFiles(distribution, release), ...accountFiles(distribution, users)]),
+    new Map(isSure && /debian|ubuntu/.test(distribution.id) ? [[releasePath, file(release.codeName)]] : []),
     new Map(ownFiles(distribution, row, row.hasBuildTools === true && !/slim|alpine/.test(tag))),
   ])
   return {

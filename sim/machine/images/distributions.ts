@@ -70,7 +70,8 @@ export const distributions = {
     users:
       "bin:1 daemon:2 lp:4:7 sync:5:0 shutdown:6:0 halt:7:0 mail:8:12 news:9:13 uucp:10:14 cron:16 ftp:21 sshd:22 " +
       "games:35 ntp:123 guest:405:100 nobody:65534:65534:/",
-    groups: "sys:3 adm:4 tty:5 disk:6 wheel:10 audio:18 video:27 www-data:82 users:100 ping:999 nogroup:65533",
+    groups:
+      "sys:3 adm:4 tty:5 disk:6 wheel:10 audio:18 dialout:20 video:27 www-data:82 users:100 ping:999 nogroup:65533",
   },
   debian,
   ubuntu: {

@@ -72,22 +72,27 @@ const distroless = (major: number): ImageRow => ({
 })
 
 const java = language("java javac jar keytool curl wget", "21.0.9", "JAVA_VERSION", { distribution: "ubuntu" })
-const php = language("php php-fpm apache2-foreground docker-php-ext-install curl gcc make", "8.4.15", "PHP_VERSION", {
-  folders: "/var/www/html /usr/local/etc/php/conf.d /etc/apache2/sites-available",
-  files: Object.fromEntries(
-    [
-      ...["php/php.ini-production", "php/php.ini-development", "php-fpm.d/www.conf"].map(
-        (name) => `/usr/local/etc/${name}`,
-      ),
-      ...["apache2.conf", "ports.conf", "sites-available/000-default.conf", "conf-available/docker-php.conf"].map(
-        (name) => `/etc/apache2/${name}`,
-      ),
-    ].map((path) => [path, ""]),
-  ),
-  bookwormSince: "8.1",
-  env: "PHP_INI_DIR=/usr/local/etc/php",
-  alpine: { users: "www-data:82" },
-})
+const php = language(
+  "php php-fpm apache2-foreground docker-php-ext-install curl gcc g++ make",
+  "8.4.15",
+  "PHP_VERSION",
+  {
+    folders: "/var/www/html /usr/local/etc/php/conf.d /etc/apache2/sites-available",
+    files: Object.fromEntries(
+      [
+        ...["php/php.ini-production", "php/php.ini-development", "php-fpm.d/www.conf"].map(
+          (name) => `/usr/local/etc/${name}`,
+        ),
+        ...["apache2.conf", "ports.conf", "sites-available/000-default.conf", "conf-available/docker-php.conf"].map(
+          (name) => `/etc/apache2/${name}`,
+        ),
+      ].map((path) => [path, ""]),
+    ),
+    bookwormSince: "8.1",
+    env: "PHP_INI_DIR=/usr/local/etc/php",
+    alpine: { users: "www-data:82" },
+  },
+)
 
 const mysql: ImageRow = {
   distribution: "oraclelinux",
@@ -151,7 +156,7 @@ export const imageTable: ReadonlyMap<string, ImageRow> = new Map(
       lacks: "node npm",
     }),
     ruby: language("ruby gem bundle rake irb", "3.4.7", "RUBY_VERSION", { hasBuildTools: true, bookwormSince: "3.1" }),
-    rust: language("cargo rustc rustup", "1.91.1", "RUST_VERSION", { hasBuildTools: true, bookwormSince: "1.70" }),
+    rust: language("cargo rustc rustup gcc", "1.91.1", "RUST_VERSION", { hasBuildTools: true, bookwormSince: "1.70" }),
     golang: language("go gofmt", "1.25.4", "GOLANG_VERSION", {
       hasBuildTools: true,
       bookwormSince: "1.19",

@@ -40,7 +40,32 @@ export function systemMounts(kernel: () => Kernel): ReadonlyArray<Mount> {
   ]
 }
 
+/** A container's control group, of version 2. `limits`: those that it has now. */
+export function cgroupMount(kernel: () => Kernel, limits: () => { memory?: number; cpus?: number }): Mount {
+  let shown: { readonly key: string; readonly tree: FileTree } | undefined
+  return {
+    path: "/sys/fs",
+    readOnly: true,
+    get tree() {
+      const { memory, cpus } = limits()
+      const values = Object.entries({
+        "cgroup.controllers": "cpu memory pids",
+        "cpu.max": `${cpus ? Math.round(cpus * 100_000) : "max"} 100000`,
+        "memory.current": Math.round(kernel().memory),
+        "memory.max": memory ?? "max",
+        "pids.current": kernel().processes.length,
+      })
+      const key = values.join()
+      if (shown?.key === key) return shown.tree
+      const group = folder({}, new Map(values.map(([name, one]) => [name, file(`${one}\n`)])))
+      shown = { key, tree: new FileTree(folder({}, new Map([["cgroup", group]]))) }
+      return shown.tree
+    },
+  }
+}
+
 function mountLine({ path, readOnly, tmpfs }: Mount): string {
+  if (path === "/sys/fs") return "cgroup /sys/fs/cgroup cgroup2 ro,relatime 0 0\n"
   const type = path === "/" ? "overlay" : path === "/proc" ? "proc" : tmpfs === undefined ? "ext4" : "tmpfs"
   const options = [readOnly && type !== "proc" ? "ro" : "rw", tmpfs || "relatime"].join(",")
   return `${type === "ext4" ? "/dev/sda1" : type} ${path} ${type} ${options} 0 0\n`

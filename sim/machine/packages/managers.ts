@@ -9,7 +9,7 @@ import { dirname } from "../tools/paths.ts"
 import { fail, hasOption, tool } from "../tools/tool.ts"
 import { accountsOf, groupsOf } from "../tools/users.ts"
 import { isDebianPackage, isOtherPackage } from "./names.ts"
-import { installedPackages, installedPath, packageFiles, packageOf } from "./table.ts"
+import { installedPackages, installedPath, packageFiles, packageOf, releasePath } from "./table.ts"
 
 function putNew(process: Process, path: string, entry: Entry): void {
   if (process.files.find(path) !== undefined) return
@@ -77,9 +77,8 @@ const withdrawn: ReadonlyMap<string, RegExp> = new Map([
   ["mysql-client", /buster|bullseye|bookworm|trixie/],
 ])
 
-/** An image that is not known has busybox too, and may be of any release. */
 const hasNoCandidate = (files: FileSystem, name: string): boolean =>
-  !files.find("/bin/busybox") && withdrawn.get(name)?.test(files.read("/etc/os-release")) === true
+  files.find(releasePath) !== undefined && withdrawn.get(name)?.test(files.read(releasePath)) === true
 
 function* apt(process: Process, line: CommandLine): Run<number> {
   const [command = "", ...words] = line.operands

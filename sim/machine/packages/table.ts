@@ -110,6 +110,9 @@ export const packageOf = (name: string): Package | undefined =>
   packageTable.get(name.replace(/-?\d+(?=$|-)/, "")) ??
   (/^lib(?!reoffice|.*-(bin|tools|utils)$)|^fonts?-|-dev(el)?$/.test(name) ? { programs: [] } : undefined)
 
+/** Has the code name of an image's release, where that is sure. */
+export const releasePath = "/var/lib/package-release"
+
 /** Has the name of each package that was installed, on a line of its own. */
 export const installedPath = "/var/lib/installed-packages"
 

@@ -44,6 +44,10 @@ const sqlFirstStart = (dialect: Dialect): FirstStart =>
     return 0
   }
 
+/** What the real mongosh has, and the stand-in stumbles over as if it were a mistake. */
+const beyondMongosh =
+  /\b(UUID|Timestamp|BinData|HexData|DBRef|Long|Int32|Decimal128|M(in|ax)Key|sleep|cat|_getEnv|tojson|\w+Telemetry|version|passwordPrompt)\(|\b(rs|sh|EJSON|Long|Decimal128|ObjectId)\.\w|\.(hasNext|next|toHexString|getTimestamp|equals|size|itcount|batchSize|hint|collation|explain)\(/
+
 const mongoFirstStart: FirstStart = function* (process, begin) {
   const { files } = process.kernel
   const names =
@@ -51,13 +55,18 @@ const mongoFirstStart: FirstStart = function* (process, begin) {
   if (names.length === 0) return undefined
   writeStore(files, [])
   yield* begin()
+  let isIncomplete = false
   for (const path of names.map((name) => `${scripts}/${name}`)) {
     if (path.endsWith(".sh")) yield* runScript(process, ["bash", path])
     const exitCode =
       path.endsWith(".js") &&
       (yield* runScript(process, ["mongosh", "--quiet", process.env.get("MONGO_INITDB_DATABASE") || "test", path]))
-    // Any other says that something is not simulated.
-    if (exitCode === 1) return 1
+    // Any exit code but 1 says that something is not simulated.
+    const isBeyond =
+      exitCode && (exitCode !== 1 || files.find(path)?.type !== "file" || beyondMongosh.test(files.read(path)))
+    isIncomplete ||= path.endsWith(".sh") || Boolean(isBeyond)
+    if (exitCode && !isIncomplete) return 1
+    if (exitCode === 1) yield* process.write(`the rest of ${path} is passed over: it may be not simulated\n`)
   }
   return 0
 }

@@ -7,13 +7,19 @@ import { accountsOf, groupId, groupsOf } from "./users.ts"
 
 const nobody = 65_534
 
-function free(taken: ReadonlyArray<number>, from: number): number {
+function free(taken: ReadonlyArray<number>, from: number, step = 1): number {
   let number = from
-  while (taken.includes(number)) number++
+  while (taken.includes(number)) number += step
   return number
 }
 
 const isSystem = (line: CommandLine): boolean => hasOption(line, "S", "r", "system")
+
+/** `useradd` and `groupadd` count the system's numbers downwards; the others upwards from `first`. */
+function nextId({ name }: Process, line: CommandLine, taken: ReadonlyArray<number>, first: number): number {
+  if (!isSystem(line)) return free(taken, 1_000)
+  return name.endsWith("add") ? free(taken, 999, -1) : free(taken, first)
+}
 
 /** Puts a user into a group, too. */
 function join(files: FileSystem, user: string, group: string): void {
@@ -58,7 +64,7 @@ function* addGroup(process: Process, line: CommandLine): Run<number> {
     const gids = groups.map(({ gid }) => gid)
     const taken = takenId(line, gids, "g", "gid")
     if (taken && !hasOption(line, "f", "force")) return yield* refuse(process, "GID", taken)
-    const gid = optionOf(line, "g", "gid") ?? free(gids, isSystem(line) ? 101 : 1_000)
+    const gid = optionOf(line, "g", "gid") ?? nextId(process, line, gids, 101)
     files.write("/etc/group", `${name}:x:${gid}:\n`, { append: true })
   }
   return 0
@@ -86,10 +92,11 @@ function* addUser(process: Process, line: CommandLine): Run<number> {
   const uids = accounts.map(({ uid }) => uid)
   const taken = takenId(line, uids, "u", "uid")
   if (taken) return yield* refuse(process, "UID", taken)
-  const uid = Number(optionOf(line, "u", "uid") ?? free(uids, isSystem(line) ? 100 : 1_000))
+  const uid = Number(optionOf(line, "u", "uid") ?? nextId(process, line, uids, 100))
   const hasNoGroup = !isUseradd && isSystem(line) && !line.options.has("group")
   const gids = groupsOf(files).map(({ gid }) => gid)
-  const gid = (own && groupId(files, own)) || (hasNoGroup ? nobody : free(gids, uid))
+  const gid =
+    (own && groupId(files, own)) || (hasNoGroup ? nobody : free(gids, uid, isUseradd && isSystem(line) ? -1 : 1))
   if (!own && !hasNoGroup) files.write("/etc/group", `${name}:x:${gid}:\n`, { append: true })
   const home = optionOf(line, "h", "d", "home", "home-dir") ?? `/home/${name}`
   const shell = optionOf(line, "s", "shell") ?? (isSystem(line) ? "/sbin/nologin" : "/bin/sh")
@@ -142,7 +149,9 @@ function* remove(process: Process, line: CommandLine): Run<number> {
   const [name = "", group] = line.operands
   const isUser = process.name.includes("user")
   const account = accountsOf(files).find((one) => one.name === name)
-  if (isUser || group ? !account : groupId(files, name) === undefined)
+  // Images that are not known may have anybody, and those on Ubuntu its user.
+  const mayBeThere = files.find("/usr/bin/apt") && (name === "ubuntu" || files.find("/bin/busybox"))
+  if (!mayBeThere && (isUser || group ? !account : groupId(files, name) === undefined))
     return yield* fail(process, `${process.name}: ${isUser ? "user" : "group"} '${name}' does not exist`, 6)
   const change = (path: string, row: (fields: Array<string>) => ReadonlyArray<string> | undefined): void => {
     const rows = files.read(path).split("\n").filter(Boolean)

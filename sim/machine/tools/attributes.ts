@@ -12,10 +12,12 @@ function changedMode(text: string, entry: Entry): number {
   if (/^[0-7]+$/.test(text)) return Number.parseInt(text, 8)
   let { mode } = entry
   for (const part of text.split(",")) {
-    const [, who = "", operator = "", letters = ""] = /^([ugoa]*)([-+=])([rwxXst]*)$/.exec(part) ?? []
+    const [, who = "", operator = "", letters = ""] = /^([ugoa]*)([-+=])([rwxXst]*|[ugo])$/.exec(part) ?? []
     if (operator === "") throw new SystemError("EINVAL")
     const isRunnable = entry.type === "folder" || (mode & 0o111) !== 0
+    const copied = /[ugo]/.test(letters) ? (mode >> (6 - 3 * "ugo".indexOf(letters))) & 7 : 0
     const bits =
+      copied |
       (letters.includes("r") ? 4 : 0) |
       (letters.includes("w") ? 2 : 0) |
       (letters.includes("x") || (letters.includes("X") && isRunnable) ? 1 : 0)

@@ -144,7 +144,7 @@ export const fileTools: ReadonlyMap<string, Program> = new Map([
     written((process, { options, operands }) => {
       const show = (value: number): string => (options.has("h") ? humanSize(value * 1_024) : String(value)).padStart(10)
       const name = `Filesystem           ${options.has("h") ? "     Size" : "1K-blocks"}      Used Available Use% Mounted on\n`
-      const mounts = process.files.mounts().filter(({ path }) => path !== "/proc")
+      const mounts = process.files.mounts().filter(({ path }) => path !== "/proc" && path !== "/sys/fs")
       const holder = (path: string) =>
         mounts.findLast((one) => one.path === "/" || path === one.path || path.startsWith(`${one.path}/`))
       const shown = operands.length > 0 ? operands.flatMap((one) => holder(process.path(one)) ?? []) : mounts

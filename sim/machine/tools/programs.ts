@@ -3,6 +3,7 @@ import { clients } from "../clients/clients.ts"
 import { wellKnownImages } from "../engine/image-behaviour.ts"
 import { isQuestion } from "../engine/options.ts"
 import { applets } from "../files/image-files.ts"
+import { Sink } from "../kernel/open-file.ts"
 import type { Process, Program, Run } from "../kernel/process.ts"
 import { packageManagers } from "../packages/managers.ts"
 import { runtimePrograms } from "../runtimes/programs.ts"
@@ -74,7 +75,10 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
   const { name } = process
   const told = version(process, args)
   if (told) return yield* told
-  if (outputOnly.test(name)) return yield* fail(process, `${name}: not simulated: it has no output to give`)
+  // Nothing depends on what a build only shows.
+  const isShown = ends && process.descriptors.get(1) instanceof Sink
+  if (outputOnly.test(name) && !args.some(isQuestion) && !isShown)
+    return yield* fail(process, `${name}: not simulated: it has no output to give`)
   if (testRunners.test([name, ...args].join(" "))) {
     yield* complain(process, `not simulated: NO test has run${ends ? ", and the build goes on" : ""}`)
     return ends ? 0 : 1
@@ -90,7 +94,7 @@ export const unsimulated = function* (process: Process, args: ReadonlyArray<stri
 
 /** Outside a build they fail: nobody is to take their silence for tests that have passed. */
 const testRunners =
-  /^(jest|vitest|mocha|nyc|karma|cypress|playwright|pytest|rspec|phpunit|(go|cargo|dotnet|mvnw?|gradlew?|ng|react-scripts) test|python3? -m (pytest|unittest))( |$)/
+  /^(jest|vitest|mocha|nyc|karma|cypress run|playwright test|pytest|rspec|phpunit|(go|cargo|dotnet|mvnw?|gradlew?|ng|react-scripts) test|python3? -m (pytest|unittest))( |$)/
 
 /** Their output is all their work, so a script must not go on as if it had that. */
 const outputOnly =

@@ -22,9 +22,71 @@ test.each([
 test.each([
   ["postgres", { "a.sql": "create view v as select 1; select * from v;" }],
   ["mongo", { "a.js": "db.createView('v', 't', [])" }],
+  ["mongo", { "a.js": "db.t.insertOne({ a: UUID() })" }],
 ])("%s goes on after %j, which is beyond the simulation", (image, scripts) => {
   const host = started(image, scripts)
   expect([host.state("it")?.Status, host.log("it")]).toEqual(["running", expect.stringContaining("not simulated")])
+})
+
+const child = "create table c (p int, foreign key (p) references p (id)"
+
+test.each([
+  [
+    "mysql",
+    "/*!40000 DROP DATABASE IF EXISTS `d`*/;\nCREATE DATABASE /*!32312 IF NOT EXISTS*/ `d` /*!40100 DEFAULT CHARACTER SET utf8 */; use d; create table c (p int); insert into c select 1 from dual",
+    "1",
+  ],
+  ["mysql", "update mysql.user set host = '%'; create table c (p int); insert into c values (1)", "1"],
+  [
+    "mysql",
+    `create table p (id int auto_increment primary key) auto_increment=100; ${child}); insert into p values (null); insert into c values (100)`,
+    "100",
+  ],
+  [
+    "mysql",
+    `SET SQL_MODE = "NO_AUTO_VALUE_ON_ZERO"; create table c (p int auto_increment primary key); insert into c values (0), (1)`,
+    "0\n1",
+  ],
+  [
+    "mysql",
+    `create table p (id char(2) primary key); ${child.replace("int", "char(2)")}); insert into p values ('US'); insert into c values ('us')`,
+    "us",
+  ],
+  ["mysql", `${"-- licence\n".repeat(300)}SET FOREIGN_KEY_CHECKS=OFF; ${child}); insert into c values (1)`, "1"],
+  [
+    "postgres",
+    `create table p (id int primary key); ${child} match simple on update cascade); insert into p values (1); insert into c values (1); update p set id = 2`,
+    "2",
+  ],
+  [
+    "postgres",
+    `create table p (id serial primary key); ${child}); alter sequence p_id_seq restart with 50; insert into p default values; insert into c values (50)`,
+    "50",
+  ],
+  [
+    "postgres",
+    `create table p (id serial primary key); ${child}); ${"truncate p restart identity cascade; insert into p default values; insert into c values (1);".repeat(2)}`,
+    "1",
+  ],
+  [
+    "postgres",
+    `create table p (id int primary key); ${child}); set session_replication_role = replica; insert into c values (1)`,
+    "1",
+  ],
+  [
+    "postgres",
+    `create table p (id int primary key); ${child}); insert into p select generate_series(1, 3); insert into c values (3)`,
+    "3",
+  ],
+  ["postgres", `create table p as select 1 as id; ${child}); insert into c values (1)`, "1"],
+])("%s takes a script that is right, and keeps its rows (%#)", (image, script, rows) => {
+  const host = new ByHand().up(
+    "it",
+    image,
+    { Env: [...passwords.Env, "MYSQL_DATABASE=d"] },
+    { "/docker-entrypoint-initdb.d/a.sql": script },
+  )
+  expect(host.sh("it", `${image === "mysql" ? "mysql -px d -Ne" : "psql -Atc"} 'select p from c'`)).toBe(`${rows}\n`)
 })
 
 test("scripts run in the order of their names, whatever their kind", () => {

@@ -15,6 +15,12 @@ test.each(recorded.map((text) => text.split(/\n(.*)/s)))("jq %s does what jq 1.6
 test.each([
   ["jq -nc --arg a 1 --argjson b 2 '{$a, $b}'", '{"a":"1","b":2}\n', 0],
   ["echo 1 2 | jq -s add; echo a | jq -R .; A=b jq -nr env.A", '3\n"a"\nb\n', 0],
+  ["jq -nc --arg a 1 '$ARGS.named | walk(if . == \"1\" then 2 else . end)'", '{"a":2}\n', 0],
+  [
+    `jq -nc '"v12" | [capture("(?<n>[0-9]+)"), index("2"), IN("a"), ([5, 6] | index(6), @json)]'`,
+    '[{"n":"12"},2,false,1,"[5,6]"]\n',
+    0,
+  ],
   ["echo '<html>' | jq .", "", 2],
   ["jq -n '[range(1e9)]'", "", 5],
   ["jq -n 'def again: again; again'", "", 5],

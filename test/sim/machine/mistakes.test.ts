@@ -1,4 +1,5 @@
 import { expect, test } from "vitest"
+import { readCreateBody } from "../../../sim/machine/api/create-body.ts"
 import { ByHand } from "./by-hand.ts"
 
 const idle = { Cmd: ["sleep", "inf"] }
@@ -22,6 +23,14 @@ test.each([
   ["python:3.12", "git --version", 0, /^git version/],
   ["python:3.12-slim", `${apt} netcat`, 100, /'netcat' has no installation candidate/],
   ["node:14", `${apt} netcat python`, 0, /Setting up python/],
+  ["python:3.9.7-slim", `${apt} netcat`, 0, /Setting up netcat/],
+  ["mongo:4.4", `${apt} netcat`, 0, /Setting up netcat/],
+  ["rust:slim", "gcc --version", 0, /^gcc/],
+  ["eclipse-temurin:21", "userdel -r ubuntu", 0, /^$/],
+  ["debian", "userdel nosuch", 6, /does not exist/],
+  ["debian", "groupadd -r a && useradd -r -g a a && groupadd -g 101 b && id a", 0, /^uid=999\(a\) gid=999/],
+  ["alpine", "mkdir -m 705 /a && chmod g=u /a && stat -c %a /a", 0, /^775\n$/],
+  ["alpine", "cd /sys/fs/cgroup; cat memory.max cpu.max", 0, /^max\nmax 100000\n$/],
   ["alpine", "printf 'set -e\\r\\necho on\\r\\n' > /a; sh /a", 2, /illegal option -\r\n$/],
   ["alpine", "printf 'echo on\\r\\n' > /a; dos2unix /a; sh /a", 0, /^on\n$/],
   ["alpine", "sed -i s/a/b/ /etc/hosts", 1, /can't move/],
@@ -45,6 +54,12 @@ test.each([
     { Cmd: ["dd", "if=/dev/zero", "of=/t/x", "bs=1M", "count=2"], HostConfig: { Tmpfs: { "/t": "size=1m" } } },
     1,
     /No space left/,
+  ],
+  [
+    "alpine",
+    { Cmd: ["sh", "-c", "cat /sys/fs/cgroup/*.max"], HostConfig: { Memory: 2 ** 26, NanoCpus: 5e8 } },
+    0,
+    /^50000 100000\n67108864\n$/,
   ],
   ["curlimages/curl", { Cmd: ["-s", "localhost"] }, 7, /^$/],
   ["curlimages/curl", { Cmd: ["whoami"] }, 0, /^curl_user\n$/],
@@ -82,6 +97,26 @@ test.each([
   ],
 ])("%s answers its usual health check", (image, Env, script, output) => {
   expect(new ByHand().up("it", image, { Env }).sh("it", script)).toMatch(output)
+})
+
+test("only versions that are decades away are not found", () => {
+  const { engine } = new ByHand()
+  const names = ["node:99", "node:26-alpine", "python:3.99-slim", "python:3.15", "mysql:26.7", "me/node:99"]
+  expect(names.filter((name) => engine.pullError(name) !== undefined)).toEqual(["node:99", "python:3.99-slim"])
+})
+
+test("a build goes on after a tool whose output is only shown, and not after one whose output is used", () => {
+  const host = new ByHand()
+  const { settings, container } = readCreateBody(
+    "it",
+    { Image: "alpine", Cmd: ["sh", "-c", "cal && echo on && a=$(cal)"] },
+    [],
+  )
+  host.send({ op: "pull", image: "alpine" })
+  host.send({ op: "create", containerId: "it", container, settings: { ...settings, IsBuildStep: true } })
+  host.send({ op: "start", containerId: "it" })
+  host.pass(3_000)
+  expect([host.state("it")?.ExitCode, host.log("it")]).toEqual([1, expect.stringContaining("\non\n")])
 })
 
 test("redis takes its password from its configuration file", () => {

@@ -29,6 +29,7 @@ export interface ForeignKey {
   /** None: that table's primary key. */
   readonly targets: ReadonlyArray<string>
   readonly onDelete?: "cascade" | "set null"
+  readonly onUpdate?: "cascade" | "set null"
 }
 
 export interface Table {
@@ -78,6 +79,10 @@ export interface SqlConnection {
   beginsItself?: boolean
   /** MySQL's `SET foreign_key_checks = 0`. */
   skipsForeignKeys?: boolean
+  /** Foreign keys cascade, and refuse nothing. */
+  toleratesOrphans?: boolean
+  /** MySQL's NO_AUTO_VALUE_ON_ZERO. */
+  keepsZero?: boolean
 }
 
 /** What a statement works with. */

@@ -85,6 +85,22 @@ export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
 /** Errors that a real server has too, unless something before them was not simulated. */
 const certain = /^(42P0[147]|3D000|2350[35]|1146|1050|1007|104[69]|1062|145[12])/
 
+/** Statements that are taken, but after which keys, numbers or tables may differ from a real server's. */
+const approximate: Readonly<Record<Dialect, RegExp>> = {
+  postgres:
+    /^(create (extension|schema|sequence|database .*template)|drop (index|table .*cascade)|(create|alter) .*(increment|restart|set default on|on delete set default|identity \(.* start|start \d)|alter sequence .*start|alter table .*drop constraint|set .*session_replication_role|select .*setval)/,
+  mysql: /^(drop index|alter table .*drop (constraint|foreign key)|set .*auto_increment|create table .*myisam)/,
+}
+
+function isApproximate(sql: string, dialect: Dialect): boolean {
+  // Numbers of this length are rounded; MySQL's dumps have views and triggers in comments.
+  if (/[(,]\s*'?\d{16}|\/\*!5000[13] /.test(sql)) return true
+  if (/^\s*insert\b/i.test(sql)) return false
+  const tokens = new Tokens(sql, dialect)
+  tokens.skipTo()
+  return approximate[dialect].test(tokens.since(0).toLowerCase())
+}
+
 /** The scripts of a first start, one after the other. */
 export class InitScripts {
   readonly log: Array<string> = []
@@ -115,8 +131,10 @@ export class InitScripts {
     let isRight = true
     for (const sql of statementsOf(plain, dialect)) {
       session.work = 0
+      this.isIncomplete ||= isApproximate(sql, dialect)
+      // What refers to something that was passed over is not lost with it.
+      session.connection.toleratesOrphans = this.isIncomplete
       const result = attempt(sql, session)
-      this.isIncomplete ||= /^CREATE (EXTENSION|SCHEMA)/.test(Object(result).tag) && dialect === "postgres"
       if (result === undefined || !("code" in result)) continue
       this.log.push(`${name}: ERROR:  ${result.message}`)
       isRight = this.isIncomplete || !certain.test(result.code)
@@ -168,10 +186,11 @@ function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
 
 /** MySQL's settings of a connection, which its dumps have in comments. */
 function readSettings(sql: string, connection: SqlConnection): void {
-  if (!/(^\s*|\n|\/\*!\d+ +)set\s/i.test(sql.slice(0, 2_000))) return
+  if (!/^[ \t]*set\s|\/\*!\d+ +set\s/im.test(sql.slice(0, 20_000))) return
+  if (/sql_mode *=/i.test(sql)) connection.keepsZero = /no_auto_value_on_zero/i.test(sql)
   const isOff = (name: string): boolean | undefined => {
-    const [, value] = new RegExp(`\\b${name} *= *(\\S)`, "i").exec(sql) ?? []
-    return value === undefined ? undefined : value === "0"
+    const [, value] = new RegExp(`\\b${name} *= *(\\S+)`, "i").exec(sql) ?? []
+    return value === undefined ? undefined : /^'?(0|off|false)/i.test(value)
   }
   connection.skipsForeignKeys = isOff("foreign_key_checks") ?? connection.skipsForeignKeys ?? false
   const beginsItself = isOff("autocommit")
@@ -179,10 +198,13 @@ function readSettings(sql: string, connection: SqlConnection): void {
   connection.beginsItself = beginsItself ?? connection.beginsItself ?? false
 }
 
+/** What mysqldump writes in comments that a server executes, and that makes a difference here. */
+const conditional = /(?<=database )\/\*!\d+ (if not exists) ?\*\/|^\/\*!\d+ (drop database if exists \S+?) ?\*\/$/gim
+
 /** Undefined: there is nothing but comments. */
 function attempt(sql: string, session: SqlSession): SqlResult | SqlFailure | undefined {
   if (session.dialect === "mysql") readSettings(sql, session.connection)
-  const tokens = new Tokens(sql, session.dialect)
+  const tokens = new Tokens(session.dialect === "mysql" ? sql.replace(conditional, "$1$2") : sql, session.dialect)
   if (tokens.next === undefined) return undefined
   const shown = (value: Value): string | null =>
     typeof value === "boolean"

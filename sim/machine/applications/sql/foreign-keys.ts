@@ -1,9 +1,10 @@
 import { type ForeignKey, indexOf, type Row, SqlError, type SqlSession, spend, type Table } from "./catalog.ts"
 
-/** Undefined: a column is null, and so refers to nothing. */
-function keyOf(table: Table, columns: ReadonlyArray<string>, row: Row): string | undefined {
+/** Undefined: a column is null, and so refers to nothing. MySQL's usual collations ignore case. */
+function keyIn({ dialect }: SqlSession, table: Table, columns: ReadonlyArray<string>, row: Row): string | undefined {
   const values = columns.map((column) => row[indexOf(table, column)])
-  return values.includes(null) ? undefined : values.join("\0")
+  if (values.includes(null)) return undefined
+  return dialect === "mysql" ? values.join("\0").toLowerCase() : values.join("\0")
 }
 
 const targetsOf = (parent: Table, { targets }: ForeignKey): ReadonlyArray<string> =>
@@ -22,12 +23,14 @@ export function withReferences(
   const next = new Map([[table, rows]])
   const tables = session.catalog.databases.find((one) => one.tables.includes(table))?.tables
   if (tables === undefined || session.connection.skipsForeignKeys) return next
+  const isStrict = !session.connection.toleratesOrphans
+  const keyOf = keyIn.bind(undefined, session)
   const rowsOf = (one: Table): ReadonlyArray<Row> => next.get(one) ?? one.rows
   const keysIn = (parent: Table, key: ForeignKey, all: ReadonlyArray<Row>): ReadonlySet<string | undefined> => {
     spend(session, all.length)
     return new Set([undefined, ...all.map((row) => keyOf(parent, targetsOf(parent, key), row))])
   }
-  for (const key of changed.length > 0 ? (table.references ?? []) : []) {
+  for (const key of changed.length > 0 && isStrict ? (table.references ?? []) : []) {
     const parent = tables.find(({ name }) => name === key.table)
     const known = parent && keysIn(parent, key, rowsOf(parent))
     if (known && changed.some((row) => !known.has(keyOf(table, key.columns, row))))
@@ -43,10 +46,19 @@ export function withReferences(
           return before.has(value) && !after.has(value)
         }
         if (!rowsOf(child).some(isOrphan)) continue
-        if (key.onDelete === undefined || changed.length > 0) throw new SqlError("hasChild", key.name)
+        const action = changed.length > 0 ? key.onUpdate : key.onDelete
+        if (action === undefined && isStrict) throw new SqlError("hasChild", key.name)
+        if (action === undefined) continue
         const places = key.columns.map((column) => indexOf(child, column))
-        const mended = (row: Row): ReadonlyArray<Row> =>
-          key.onDelete === "cascade" ? [] : [row.map((value, at) => (places.includes(at) ? null : value))]
+        const targets = targetsOf(parent, key)
+        // An update leaves rows in their places.
+        const successors = new Map(parent.rows.map((row, at) => [keyOf(parent, targets, row), rowsOf(parent)[at]]))
+        const mended = (row: Row): ReadonlyArray<Row> => {
+          if (action === "cascade" && changed.length === 0) return []
+          const successor = action === "cascade" ? successors.get(keyOf(child, key.columns, row)) : undefined
+          const valueAt = (at: number) => successor?.[indexOf(parent, targets[places.indexOf(at)] ?? "")] ?? null
+          return [row.map((value, at) => (places.includes(at) ? valueAt(at) : value))]
+        }
         next.set(
           child,
           rowsOf(child).flatMap((row) => (isOrphan(row) ? mended(row) : [row])),

@@ -36,7 +36,7 @@ function uuid(_: Row, session: SqlSession): string {
 const unqualified = (name: Value | undefined): string => String(name).replace(/^.*\.|"/g, "")
 
 /** A sequence is known by the usual name that its column gives it. */
-function setSequence([sequence, value = null, isCalled]: Row, session: SqlSession): Value {
+export function setSequence([sequence, value = null, isCalled]: Row, session: SqlSession): Value {
   for (const { name, columns } of databaseOf(session).tables)
     for (const column of columns)
       if (unqualified(sequence) === `${name}_${column.name}_seq`)

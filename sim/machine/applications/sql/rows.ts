@@ -111,7 +111,8 @@ function readNewRows(tokens: Tokens, session: SqlSession, table: Table): Readonl
       // AUTO_INCREMENT follows the numbers that are given; a sequence does not.
       const follows = session.dialect === "mysql" && column.serial !== undefined
       if (follows) column.serial = Math.max(column.serial ?? 0, Number(value) || 0)
-      return value === undefined || (follows && !value) ? defaultOf(column, session) : value
+      const isEmpty = value === null || (!value && !session.connection.keepsZero)
+      return value === undefined || (follows && isEmpty) ? defaultOf(column, session) : value
     })
     return checked(table, row)
   })

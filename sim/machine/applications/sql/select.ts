@@ -35,8 +35,12 @@ export function readTableName(
 }
 
 export function readTable(tokens: Tokens, session: SqlSession): Table {
+  tokens.take(session.dialect === "mysql" ? "ignore" : "only")
   const { database, name, table } = readTableName(tokens, session)
   if (table) return table
+  const isServers =
+    session.dialect === "mysql" ? /^(mysql|sys|\w+_schema)$/.test(database.name) : name.startsWith("pg_")
+  if (isServers) throw new SqlError("unsupported", `the server's own table ${name}`)
   throw new SqlError("noTable", session.dialect === "mysql" ? `${database.name}.${name}` : name)
 }
 
@@ -50,6 +54,7 @@ export const listing = (column: string, items: ReadonlyArray<{ readonly name: st
 })
 
 function readSource(tokens: Tokens, session: SqlSession): Table {
+  if (session.dialect === "mysql" && tokens.take("dual")) return { name: "dual", keys: [], columns: [], rows: [[]] }
   tokens.take("pg_catalog .")
   const system = systemTables[tokens.take(...Object.keys(systemTables)) ?? ""]
   if (system) return system(session)

@@ -2,7 +2,7 @@ import { databaseOf, type Relation, SqlError, type SqlSession, type TableColumn,
 import { catalogIndexes, catalogTypes, showIndex } from "./indexes.ts"
 import { deleteRows, insert, update } from "./rows.ts"
 import { listing, readTable, select } from "./select.ts"
-import { alterTable, createTable, createUniqueIndex, dropTable } from "./tables.ts"
+import { alterSequence, alterTable, createTable, createUniqueIndex, dropTable, truncate } from "./tables.ts"
 import type { Tokens } from "./tokens.ts"
 
 function createDatabase(tokens: Tokens, { catalog }: SqlSession): undefined {
@@ -60,7 +60,7 @@ function dump(_: Tokens, session: SqlSession): Relation {
   const names = (all: ReadonlyArray<string>): string => (all.length > 0 ? `(${all.map(quoted).join(", ")})` : "")
   const foreignKeys = tables.flatMap(({ name, references = [] }) =>
     references.map((key) => [
-      `ALTER TABLE ${quoted(name)} ADD CONSTRAINT ${quoted(key.name)} FOREIGN KEY ${names(key.columns)} REFERENCES ${quoted(key.table)} ${names(key.targets)} ON DELETE ${key.onDelete?.toUpperCase() ?? "NO ACTION"}`,
+      `ALTER TABLE ${quoted(name)} ADD CONSTRAINT ${quoted(key.name)} FOREIGN KEY ${names(key.columns)} REFERENCES ${quoted(key.table)} ${names(key.targets)} ON DELETE ${key.onDelete?.toUpperCase() ?? "NO ACTION"}${key.onUpdate ? ` ON UPDATE ${key.onUpdate.toUpperCase()}` : ""}`,
     ]),
   )
   const rows = tables.flatMap(({ name, columns, keys, rows }) => {
@@ -101,10 +101,8 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "show dump": dump,
   "show databases": (_, { catalog }) => listing("Database", catalog.databases),
   "show tables": (_, session) => listing(`Tables_in_${session.database}`, databaseOf(session).tables),
-  truncate(tokens, session): undefined {
-    tokens.take("table")
-    for (const table of tokens.list(() => readTable(tokens, session))) table.rows = []
-  },
+  truncate,
+  "alter sequence": alterSequence,
   use(tokens, session): undefined {
     session.database = databaseOf(session, tokens.name()).name
   },
@@ -112,7 +110,7 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
 
 /** Every user may do everything, and a column of a type of its own takes any text. */
 const withoutEffect =
-  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,drop index,create extension,create type,alter type,create sequence,alter sequence".split(
+  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,drop index,create extension,create type,alter type,create sequence".split(
     ",",
   )
 const unsupported = "create alter drop show with copy explain do call replace listen".split(" ")

@@ -1,5 +1,6 @@
 import {
   cast,
+  databaseOf,
   type ForeignKey,
   indexOf,
   SqlError,
@@ -8,6 +9,7 @@ import {
   type TableColumn,
   typeNamed,
 } from "./catalog.ts"
+import { setSequence } from "./functions.ts"
 import { defaultOf } from "./rows.ts"
 import { parserOf, readTable, readTableName } from "./select.ts"
 import type { Tokens } from "./tokens.ts"
@@ -25,7 +27,8 @@ function readReference(
   name?: string,
 ): void {
   const parent = readTableName(tokens, session)
-  const isChecked = !session.connection.skipsForeignKeys && parent.name !== table.name
+  const { skipsForeignKeys, toleratesOrphans } = session.connection
+  const isChecked = !skipsForeignKeys && !toleratesOrphans && parent.name !== table.name
   if (isChecked && !parent.table) throw new SqlError("noTable", parent.name)
   const targets = tokens.sees("(") ? tokens.group(() => tokens.name()) : []
   let key: ForeignKey = {
@@ -34,9 +37,11 @@ function readReference(
     table: parent.name,
     targets,
   }
+  tokens.take("match simple", "match full")
   for (let event = tokens.take("on delete", "on update"); event; event = tokens.take("on delete", "on update")) {
     const action = tokens.take("cascade", "set null", "set default", "restrict", "no action")
-    if (event === "on delete" && (action === "cascade" || action === "set null")) key = { ...key, onDelete: action }
+    if (action === "cascade" || action === "set null")
+      key = { ...key, [event === "on delete" ? "onDelete" : "onUpdate"]: action }
   }
   if (!tokens.take("deferrable")) table.references = [...(table.references ?? []), key]
 }
@@ -104,12 +109,21 @@ function readColumn(tokens: Tokens, session: SqlSession, table: Table): TableCol
   return column
 }
 
+/** What follows the table option AUTO_INCREMENT: the next number. */
+function readNextNumber(tokens: Tokens, { columns }: Table): void {
+  tokens.take("=")
+  const last = Number(tokens.next?.value) - 1 || 0
+  for (const column of columns) if (column.serial !== undefined) column.serial = Math.max(column.serial, last)
+}
+
 export function createTable(tokens: Tokens, session: SqlSession): undefined {
   const mayExist = tokens.take("if not exists")
   const { database, name, table: found } = readTableName(tokens, session)
   if (found && !mayExist) throw new SqlError("hasTable", name)
   const table: Table = { name, columns: [], keys: [], rows: [] }
   tokens.group(() => readDefinition(tokens, session, table))
+  tokens.skipTo("auto_increment")
+  if (tokens.take("auto_increment")) readNextNumber(tokens, table)
   if (!found) database.tables = [...database.tables, table]
 }
 
@@ -172,6 +186,7 @@ export function alterTable(tokens: Tokens, session: SqlSession): undefined {
     else if (change.startsWith("alter")) alterColumn(tokens, session, table, indexOf(table, tokens.name()))
     else if (change.startsWith("modify"))
       replaceColumn(table, indexOf(table, named), readColumn(tokens, session, table))
+    else if (change === "auto_increment") readNextNumber(tokens, table)
     tokens.skipTo(",")
     table.rows = table.rows.map((row) => [
       ...row,
@@ -202,4 +217,24 @@ export function dropTable(tokens: Tokens, session: SqlSession): undefined {
     if (!table && !mayLack) throw new SqlError("noTable", name)
     database.tables = database.tables.filter((one) => one !== table)
   }
+}
+
+export function truncate(tokens: Tokens, session: SqlSession): undefined {
+  tokens.take("table")
+  const emptied = new Set(tokens.list(() => readTable(tokens, session)))
+  const restarts = tokens.take("restart identity", "continue identity") === "restart identity"
+  const others = tokens.take("cascade") ? databaseOf(session).tables : []
+  for (const table of emptied) {
+    table.rows = []
+    if (restarts || session.dialect === "mysql") for (const column of table.columns) column.serial &&= 0
+    for (const child of others) if (child.references?.some((key) => key.table === table.name)) emptied.add(child)
+  }
+}
+
+/** Only RESTART has an effect. */
+export function alterSequence(tokens: Tokens, session: SqlSession): undefined {
+  tokens.take("if exists")
+  const { name } = readTableName(tokens, session)
+  tokens.skipTo("restart")
+  if (tokens.take("restart with", "restart")) setSequence([name, Number(tokens.next?.value) || 1, false], session)
 }

@@ -72,6 +72,10 @@ const plain: Readonly<Record<string, (value: Json, first: Json, second: Json, th
   "join/1": (value, separator) => cells(membersOf(value), asText).join(text(separator)),
   "test/2": (value, source, flags) => pattern(source, flags).test(text(value)),
   "sub/3": (value, source, by, flags) => text(value).replace(pattern(source, flags), () => text(by)),
+  "_capture/1": (value, source) => {
+    const found = pattern(source, null).exec(text(value))
+    return found && new Map(Object.entries(found.groups ?? {}).map(([name, one]) => [name, one ?? null]))
+  },
   "setpath/2": (value, path, member) => withMember(value, membersOf(path), member),
   "delpaths/1": (value, paths) =>
     membersOf(paths)
@@ -80,6 +84,7 @@ const plain: Readonly<Record<string, (value: Json, first: Json, second: Json, th
   "error/1": (_, reason) => {
     throw new JqError(reason)
   },
+  "@json/0": (value) => format(value),
   "@csv/0": (row) => cells(row, (cell) => `"${cell.replaceAll('"', '""')}"`).join(","),
   "@tsv/0": (row) => cells(row, (cell) => cell.replace(/[\t\n\r\\]/g, (one) => format(one).slice(1, -1))).join("\t"),
   "@sh/0": (row) => cells(row, (cell) => `'${cell.replaceAll("'", "'\\''")}'`, "null").join(" "),
@@ -157,5 +162,9 @@ def rtrimstr($end): if type == "string" and endswith($end) then .[:length - ($en
 def test(source): test(source; "");
 def sub(source; by): sub(source; by; "");
 def gsub(source; by): sub(source; by; "g");
+def capture(source): _capture(source) | values;
+def index($part): if type == "string" then (if contains($part) then split($part)[0] | length else null end) else . as $all | [range(length) | select($all[.] == $part)][0] end;
+def IN(f): . as $one | [f] | any(. == $one);
+def walk(f): if type == "object" or type == "array" then map_values(walk(f)) else . end | f;
 def env: $ENV;
 `

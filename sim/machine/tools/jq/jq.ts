@@ -37,6 +37,14 @@ function* run(process: Process, args: ReadonlyArray<string>): Run<number> {
     ["now/0", process.kernel.now / 1_000],
   ])
   const line = parseOptions(withoutVariables(args, variables), ["f", "from-file", "indent"])
+  const named = [...variables].slice(2).map(([name, value]) => [name.slice(1), value] as const)
+  variables.set(
+    "$ARGS",
+    new Map<string, Json>([
+      ["positional", []],
+      ["named", new Map(named)],
+    ]),
+  )
   const has = (...names: ReadonlyArray<string>): boolean => hasOption(line, ...names)
   const script = optionOf(line, "f", "from-file")
   const [source = ".", ...files] = script ? [process.files.read(process.path(script)), ...line.operands] : line.operands

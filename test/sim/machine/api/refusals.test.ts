@@ -1,5 +1,6 @@
 import { expect, test } from "vitest"
 import { parseDockerfile } from "../../../../sim/machine/api/build/dockerfile.ts"
+import { lacksCommand } from "../../../../sim/machine/api/create-body.ts"
 import { hostConfigError } from "../../../../sim/machine/api/host-config-error.ts"
 
 /** As a real engine says it. */
@@ -31,4 +32,9 @@ test.each([
   ["RUN --network=nosuch true", 'invalid network mode "nosuch"'],
 ])("a Dockerfile with %s is refused", (line, why) => {
   expect(parseDockerfile(`FROM busybox\n${line}\n`)).toBe(`dockerfile parse error on line 2: ${why}`)
+})
+
+test("an entrypoint that is emptied needs a command, and an empty list does not", () => {
+  const bodies = [{ Entrypoint: [""] }, { Entrypoint: [""], Cmd: ["sh"] }, { Entrypoint: [] }, {}]
+  expect(bodies.map(lacksCommand)).toEqual([true, false, false, false])
 })
