@@ -54,6 +54,14 @@ function fits(services: ReadonlyArray<ServiceSpec>, workers: number, size: Size)
     const alike = services.filter((other) => constraintsOf(other).join() === own.join())
     const isPinned = own.some((text) => /^node\.(hostname|id|labels\.[^!]*)==/.test(text))
     const nodes = own.length === 0 ? all : workers
+    // The engine refuses a limit of more CPUs than it has.
+    if ((spec.TaskTemplate.Resources?.Limits?.NanoCPUs ?? 0) > size.NanoCPUs) return false
+    // A task that may run anywhere can be there first.
+    const guests = own.some((text) => /^node\.(hostname|id)==/.test(text))
+      ? services.filter((other) => constraintsOf(other).length === 0)
+      : []
+    if (guests.some((guest) => resources.some((one) => reserved(spec, one) + reserved(guest, one) > size[one])))
+      return false
     return isBound
       ? each > 0 && hasRoom(alike, isPinned ? 1 : managers)
       : tasksOf(spec) <= each * nodes && hasRoom(alike, isPinned ? Math.max(1, ...alike.map(tasksOf)) : nodes)

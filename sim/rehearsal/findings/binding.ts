@@ -1,6 +1,7 @@
 // The change that keeps services with their data: a label on the node that has it, and a constraint.
 import { descope, namespaceLabel } from "../../../compose/index.ts"
 import { bindingOf, type ServiceProfile } from "../stack/profile.ts"
+import { readsHostFiles } from "../stack/storage.ts"
 import { listed } from "../words.ts"
 import { edit, type Proposal, type Subject } from "./rule.ts"
 
@@ -20,6 +21,9 @@ export function stayWithData({ stack, runsOn }: Subject, service: ServiceProfile
     ...(writers.length > 1
       ? [`if ${listed(writers, "and")} run on several nodes, first merge their files on that one`]
       : []),
+    ...together.flatMap((one) =>
+      together.length > 1 && readsHostFiles(one.container) ? `the node needs the files that ${one.name} mounts` : [],
+    ),
     ...(together.length > 1 ? [...places].map((text) => `the node has to fit ${text}`) : []),
   ]
   return {

@@ -1,6 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
 import { type ServiceProfile, startsFirst } from "../stack/profile.ts"
-import { mayPause } from "../stack/roles.ts"
 import { downtime, edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
 import { mayOverlap, startFirst } from "./updates.ts"
 
@@ -11,7 +10,7 @@ export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom
     scenario:
       "The service is updated to a good release. The old task stops before the new one starts, or the new one gets requests before it answers.",
     remedy:
-      "A health check and `order: start-first`. Where two tasks must not run side by side, the gap is the price of that, and this is a note.",
+      "A health check and `order: start-first`. Where two tasks must not run side by side, the gap is the price of that, and this is a note; so it is where nothing shows that users wait for its answers.",
     example: `
 services:
   app:
@@ -33,7 +32,7 @@ services:
       outcomes: seen.outcomes,
       facts: { time_ms: seen.worst.failed_ms, needsRoom: service.hasReservations },
     }
-    if (mayPause(service.name, service.container)) return { ...found, level: "note" }
+    if (!service.servesUsers) return { ...found, level: "note" }
     // Where a task is left to answer, a check of the image's own would keep requests from the new one until it is ready.
     const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
     const isOneLeft =

@@ -31,8 +31,10 @@ volumes: { data: {} }`,
     const volume = seen?.worst.data?.volume
     if (seen === undefined || volume === undefined || spreadData.find(subject) || hasNoVolume.find(subject))
       return undefined
+    const { known, replicas } = subject.service
     return {
-      level: "problem",
+      // The other members of a cluster fill a new one.
+      level: known.state === "replicated" && replicas > 2 ? "note" : "problem",
       key: "volumes",
       outcomes: seen.outcomes,
       facts: volume,

@@ -1,7 +1,7 @@
 import { providersOf } from "../stack/traefik.ts"
 import { namesOf, type Rule } from "./rule.ts"
 
-export const misplacedLabels: Rule<string> = {
+export const misplacedLabels: Rule<{ readonly reader: string; readonly isPublished: boolean }> = {
   id: "misplaced-labels",
   page: {
     title: "Labels are where nobody reads them",
@@ -22,11 +22,13 @@ services:
     const isMeant =
       reader === "Traefik" &&
       (inner["traefik.enable"] === "false" || stack.some((one) => providersOf(one.container).containers))
-    return reader === undefined || isMeant ? undefined : { level: "problem", key: "labels", facts: reader }
+    return reader === undefined || isMeant
+      ? undefined
+      : { level: "problem", key: "labels", facts: { reader, isPublished: Boolean(spec.EndpointSpec?.Ports?.length) } }
   },
-  groupBy: (reader) => reader,
-  words: ({ facts: reader }, group) => ({
-    text: `${reader === "swarm-cronjob" ? "nothing starts" : "nobody can reach"} ${namesOf(group)}: ${reader} reads deploy.labels in a swarm, not labels`,
+  groupBy: (facts) => JSON.stringify(facts),
+  words: ({ facts: { reader, isPublished } }, group) => ({
+    text: `${reader === "swarm-cronjob" ? "nothing starts" : "nobody can reach"} ${namesOf(group)}${reader === "swarm-cronjob" || !isPublished ? "" : " through the proxy"}: ${reader} reads deploy.labels in a swarm, not labels`,
     ...(reader !== "swarm-cronjob" && {
       detail: "a proxy that is set to read labels of containers sees only those on its own node",
     }),

@@ -1,7 +1,6 @@
 import { type Millis, minutes } from "../../../core/instant.ts"
 import { isWhole } from "../outcome.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
-import { mayPause } from "../stack/roles.ts"
 import { boundToNode } from "./bound-to-node.ts"
 import { edit, namesWithTimes, noticed, type Proposal, type Rule, seenIn } from "./rule.ts"
 import { doubtsOfDoubling, mayOverlap } from "./updates.ts"
@@ -12,7 +11,8 @@ export const oneNode: Rule<{ readonly time_ms: Millis }> = {
     title: "A service is down until another node takes over",
     scenario:
       "The node of its only task is lost. The managers wait for its heartbeats before they start the task elsewhere.",
-    remedy: "A second replica, if the service has no state. With state this is a note.",
+    remedy:
+      "A second replica, if the service has no state. With state this is a note, and so it is where nothing shows that users wait for its answers.",
     example: `
 services:
   app:
@@ -32,7 +32,7 @@ services:
       key: "deploy.replicas",
       outcomes: seen.outcomes,
       facts: { time_ms: seen.worst.outage_ms },
-      proposal: mayPause(service.name, service.container) ? undefined : secondReplica(service),
+      ...(service.servesUsers && { proposal: secondReplica(service) }),
     }
   },
   harm: ({ outage_ms }) => outage_ms,

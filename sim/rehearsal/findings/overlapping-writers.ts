@@ -1,3 +1,4 @@
+import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { isProxy } from "../stack/known-images.ts"
 import { startsFirst } from "../stack/profile.ts"
 import { mostFragile, mountName } from "../stack/storage.ts"
@@ -32,7 +33,8 @@ volumes: { data: {} }`,
     if (service.replicas > 1 && !mount.isPerReplica && service.known.state === undefined) return undefined
     const key = `deploy.${startsFirst(service) ? "update" : "rollback"}_config.order`
     const writers = stack.filter(({ data }) => data.some(({ source }) => source === mount.source))
-    const isMeantForSeveral = writers.length > 1 && !service.known.state
+    const isMeantForSeveral =
+      (writers.length > 1 && !service.known.state) || repositoryOf(service.container.Image ?? "") === "registry"
     // Proxies write certificates, every few months.
     if (mount.isUploads || isMeantForSeveral || isProxy(service.container))
       return { level: "note", key, facts: mount.source }

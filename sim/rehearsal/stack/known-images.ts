@@ -108,6 +108,8 @@ const unchecked =
 /** Whether an image is known to come without a health check. Of all others it is unknown, not absent. */
 export function lacksHealthcheck(image: string): boolean {
   const repository = wellKnownName(image)
+  // Its releases had one until 2019.
+  if (repository === "minio/minio" && /:RELEASE\.201/.test(image)) return false
   return !hasOwnHealthcheck(repository) && (images.has(repository) || unchecked.test(repository))
 }
 

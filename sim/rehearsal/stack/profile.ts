@@ -7,7 +7,17 @@ import { repositoryOf } from "../../machine/engine/image-name.ts"
 import { isOnManagers } from "../shape.ts"
 import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
 import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, lacksHealthcheck, runsServer } from "./known-images.ts"
-import { isClusterMember, isConsole, isDaemon, isOneShot, isOneShotCommand, isSingleton, isStore } from "./roles.ts"
+import {
+  isApplication,
+  isClusterMember,
+  isConsole,
+  isDaemon,
+  isOneShot,
+  isOneShotCommand,
+  isSingleton,
+  isStore,
+  mayPause,
+} from "./roles.ts"
 import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
 
 /** A stack, and what is said or guessed of its programs. */
@@ -35,6 +45,8 @@ export interface ServiceProfile {
   readonly mayBeJob: boolean
   /** Somebody sends requests to it: it publishes ports, a proxy finds it by its labels, or another service calls it. */
   readonly isCalled: boolean
+  /** Users are known to wait for its answers: it has a route or a web server's port, or is called and named like a part of an application. */
+  readonly servesUsers: boolean
   /** What it calls, in the stack and outside. */
   readonly calls: ReadonlyArray<string>
   /** Its writable mounts that hold data. */
@@ -125,6 +137,13 @@ export function profilesOf(
         replicasOf(spec) <= 1 &&
         !(isServer || called.has(name) || isDaemon(name, container) || isConsole(name, container)),
       isCalled: isExposed || called.has(name),
+      servesUsers:
+        !mayPause(name, container) &&
+        (labels.some((key) => routeLabel.test(key)) ||
+          ports.some(({ TargetPort, PublishedPort }) =>
+            [TargetPort, PublishedPort].some((port) => port === 80 || port === 443),
+          ) ||
+          ((isExposed || called.has(name)) && (replicasOf(spec) > 1 || isApplication(name, container)))),
       calls: [...(calls.get(name) ?? []), ...outsideCalls(container, specs)],
       data: isStateless || known.state === "none" ? [] : mounts.filter(({ isData }) => isData),
       localVolumes: localVolumesOf(container, specs.namespace),

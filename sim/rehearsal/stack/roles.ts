@@ -23,8 +23,13 @@ const daemon = anyOf(
   "\\w*exporter|agent|bot|service|svc|server|api|app|web|backend|frontend|proxy|gateway|daemon|listener|watch\\w*|queue|\\w*scaler|tunnel|cloudflared",
 )
 
-/** Their senders buffer and try again. */
-const collector = anyOf("otel\\w*|opentelemetry|collector|fluent\\w*|logstash|vector|alloy|telegraf|statsd")
+/** Their senders buffer and try again, and who polls them misses one sample. */
+const collector = anyOf(
+  "\\w*exporter|agent\\d?|otel\\w*|opentelemetry|collector|fluent\\w*|logstash|vector|alloy|telegraf|statsd",
+)
+const application = anyOf(
+  "\\w*api|\\w*app|web|website|site|www|back(end)?|front(end)?|client|ui|server|service|svc|gateway|proxy|nginx|shop|auth\\w*",
+)
 const trial = anyOf("dev|develop|development|staging|stage|test|sandbox|preview")
 
 const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
@@ -41,6 +46,10 @@ export const isDaemon = (name: string, container: ContainerSpec): boolean =>
 
 /** It holds what others have given it. */
 export const isStore = (name: string, container: ContainerSpec): boolean => store.test(namesOf(name, container))
+
+/** Its names are those of an application's own parts. */
+export const isApplication = (name: string, container: ContainerSpec): boolean =>
+  application.test(namesOf(name, container))
 
 /** Whether its names say that a gap of some seconds troubles nobody. */
 export const mayPause = (name: string, container: ContainerSpec): boolean =>

@@ -65,6 +65,8 @@ const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index
   [/\.(delay|interval|timeout|monitor|window|\w+_period|retries)=/, () => "5"],
   [/\.(replicas|parallelism|soft|hard)=/, () => "1"],
   [/\.(external|attachable|internal|read_only|tty|stdin_open|disable)=/, () => "false"],
+  // These names have 64 characters at most.
+  [/^(secrets|configs)\.[^=]*\.name=(?!§$)/, (_, i) => `v${i}`],
   [/\.subnet=§$/, (_, i) => `10.200.${i % 256}.0/24`],
   [/^networks\..*\.driver=/, () => "overlay"],
   [/\.constraints=§$/, () => "node.platform.os == linux"],

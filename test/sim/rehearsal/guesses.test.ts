@@ -52,6 +52,24 @@ it.each([
   expect(profilesOf(opened(text).stack)[0]?.unmountedData).toBe(folder)
 })
 
+it.each([
+  ["tiles", 'ports: ["80:8080"]', true],
+  ["tiles", "deploy: { labels: [traefik.http.routers.a.rule=x] }", true],
+  ["orders-api", "ports: [8080]", true],
+  ["tiles", "ports: [8080], deploy: { replicas: 2 }", true],
+  ["listener", "ports: [8080]", false],
+  ["redis_exporter", 'ports: ["80:9121"]', false],
+  ["api-staging", 'ports: ["80:8080"]', false],
+])("whether users wait for %s with { %s }: %s", (name, keys, serves) => {
+  expect(profilesOf(opened(`services: { ${name}: { image: a/b, ${keys} } }`).stack)[0]?.servesUsers).toBe(serves)
+})
+
+it("variables in the name of a secret leave it short enough for the managers", () => {
+  const { stack } = opened(`services: { app: { image: a/b, secrets: [key] } }
+secrets: { key: { file: key, name: "\${CI_PROJECT_PATH_SLUG}_\${CI_COMMIT_SHORT_SHA}_\${CI_PIPELINE_ID}_key" } }`)
+  expect(stack.specs.services[0]?.TaskTemplate.ContainerSpec?.Secrets?.[0]?.SecretName).toMatch(/^(v\d_){3}key$/)
+})
+
 it("a variable that names a service's network or secret stands for a declared one", () => {
   const { stack } = opened(`services: { app: { image: a/b, networks: [$PROXY_NETWORK], secrets: [$KEY] } }
 networks: { back: {}, proxy: {} }
@@ -67,6 +85,7 @@ it.each([
   ["replicas: 8, placement: { max_replicas_per_node: 1 }", "5 workers", []],
   ["replicas: 5, placement: { max_replicas_per_node: 1, constraints: [node.role == worker] }", "5 workers", []],
   ["resources: { reservations: { memory: 24G } }", "3 workers", ["nodes have 16 CPUs and 32 GiB"]],
+  ['resources: { limits: { cpus: "6" } }', "3 workers", ["nodes have 8 CPUs and 16 GiB"]],
   ["resources: { reservations: { memory: 900G } }", "3 workers", []],
 ])("a stack with { %s } is taken to be for %s", (keys, workers, sizes) => {
   const { nodes, assumed } = opened(`services: { app: { image: a/b, deploy: { ${keys} } } }`)

@@ -1,0 +1,120 @@
+import { describe, expect, it } from "vitest"
+import { statementsOf } from "../../../sim/rehearsal/finding.ts"
+import type { OpenOptions } from "../../../sim/rehearsal/open.ts"
+import { diagnose, rehearse } from "../../../sim/rehearsal/rehearse.ts"
+import { app, on, opened, optionsOf, small } from "./opened.ts"
+
+describe("advice", () => {
+  const web = 'image: nginx, ports: ["80:80"]'
+
+  it.each([
+    ["a folder that it can write to", app(`${web}, volumes: ["/srv/a:/a"]`)],
+    ["one place on each node", app(`${web}, deploy: { placement: { max_replicas_per_node: 1 } }`)],
+    ["a port of its host", app("image: nginx, ports: [{ target: 80, published: 80, mode: host }]")],
+    ["its owner's word", app(web, "x-rehearsal: { stateful: [app] }")],
+  ])("has no second task for a service with %s", async (_, text) => {
+    const { findings } = await diagnose(optionsOf(text))
+    const proposed = JSON.stringify(findings.map(({ proposal }) => proposal))
+    expect(proposed).toContain("rollback")
+    expect(proposed).not.toMatch(/start-first|replicas/)
+  })
+
+  it("writes a second replica of an unknown image only once its owner calls it stateless", async () => {
+    const mended = async (rest: string) =>
+      (await rehearse(optionsOf(app('image: a/b, ports: ["80:80"]', rest), { managers: 3, workers: 0 }))).mended.text
+    expect(await mended("")).not.toMatch(/start-first|replicas/)
+    expect(await mended("x-rehearsal: { stateless: [app] }")).toContain("replicas: 2")
+  })
+
+  it("replaces no task by itself that may then find another host's folder", async () => {
+    const caveatWith = async (folder: string) => {
+      const keys = `image: a/b, ports: [80], volumes: ["${folder}:/data"], deploy: { restart_policy: { condition: on-failure } }`
+      const { findings } = await diagnose(optionsOf(app(keys)))
+      return findings.filter(({ id }) => id === "ends-with-reboot").map(({ proposal }) => proposal?.caveat)
+    }
+    expect(await caveatWith("/srv/a")).toEqual([expect.stringContaining("only if all nodes share folder /srv/a")])
+    expect(await caveatWith("$DIR")).toEqual([expect.stringContaining("only if all nodes share folder $DIR")])
+    expect(await caveatWith("/mnt/nfs/a")).toEqual([undefined])
+  })
+
+  it.each([
+    ["", ["a b c", "a b c"]],
+    [on("node.hostname == elm"), []],
+  ])("binds services that share volumes to one node, unless one has its own place { %s }", async (keys, bound) => {
+    const text = `services:
+  a: { image: a/a, volumes: ["one:/x"] }
+  b: { image: a/b, volumes: ["one:/x:ro", "two:/y"] }
+  c: { image: a/c, volumes: ["two:/y:ro"], ${keys} }
+volumes: { one: {}, two: {} }`
+    const { findings } = await diagnose(optionsOf(text))
+    const proposals = findings.flatMap(({ id, proposal }) => (id === "loses-volume" && proposal) || [])
+    expect(proposals.map(({ edits }) => edits.map(({ path }) => path[1]).join(" "))).toEqual(bound)
+    expect(proposals.filter(({ nodeLabel }) => nodeLabel?.label !== "a-data")).toEqual([])
+  })
+
+  it("replaces no queue by itself that has no volume, unless its owner calls it stateless", async () => {
+    const mended = async (rest: string) =>
+      (await rehearse(optionsOf(app("image: redis, ports: [6379]", rest)))).mended.text
+    expect(await mended("")).not.toContain("healthcheck")
+    expect(await mended("x-rehearsal: { stateless: [app] }")).toContain("healthcheck")
+  })
+
+  it("has no rollback and no endless restarts for what may be a job", async () => {
+    const keys = "image: a/b, deploy: { restart_policy: { condition: on-failure } }"
+    const { findings } = await diagnose(optionsOf(`services: { report: { ${keys} }, worker: { ${keys} } }`))
+    expect(
+      findings.filter(({ level, proposal }) => level === "problem" || proposal).map(({ service }) => service),
+    ).toEqual(["worker", "worker"])
+  })
+
+  it("lets no task start first on a node that may lack its files", async () => {
+    const { mended } = await rehearse(optionsOf(app(`${web}, volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]`)))
+    expect(mended.text).toContain("rollback")
+    expect(mended.text).not.toContain("start-first")
+  })
+
+  it("binds no node for a volume that is mounted beside the data", async () => {
+    const { findings } = await diagnose(optionsOf(app('image: "mongo:7", volumes: ["data:/bitnami/mongodb"]')))
+    expect(findings.map(({ id }) => id).filter((id) => id.includes("volume"))).toEqual(["has-no-volume"])
+  })
+
+  it("asks for no second task of what nobody misses for some seconds", async () => {
+    const { findings } = await diagnose(
+      optionsOf("services: { order-consumer: { image: a/b, ports: [80] } }", { managers: 3, workers: 0 }),
+    )
+    expect(findings.filter(({ level, proposal }) => level === "problem" || proposal).map(({ id }) => id)).toEqual([
+      "bad-release-stays",
+    ])
+  })
+
+  it("binds a database to its node when its volume is a folder of the host", async () => {
+    const text = `services: { app: { image: mariadb, volumes: ["db:/var/lib/mysql"] } }
+volumes: { db: { driver_opts: { type: none, o: bind, device: /srv/db } } }`
+    expect((await diagnose(optionsOf(text))).findings).toContainEqual(
+      expect.objectContaining({ id: "loses-volume", facts: "db" }),
+    )
+  })
+
+  it("names the node of the real swarm that has the data, and replaces no task before it is labelled", async () => {
+    const text = app('image: "postgres:16", ports: ["5432:5432"], volumes: ["data:/var/lib/postgresql/data"]')
+    const nodes = ["ash", "elm", "oak"].map((name) => ({ name, role: "manager" as const }))
+    const like = { nodes, networks: [], secrets: [], configs: [], services: opened(text).stack.specs.services }
+    for (const node of ["ash", "oak"]) {
+      const { mended } = await rehearse(optionsOf(text, { like: { ...like, places: { stack_app: [node] } } }))
+      expect(mended.labels).toEqual([{ node, label: "app-data" }])
+      expect(mended.text).not.toMatch(/constraints|healthcheck/)
+    }
+  })
+
+  it("tells of an update that hangs on a smaller cluster, unless the cluster is known", async () => {
+    const text = app(
+      "image: a/b, deploy: { replicas: 2, placement: { max_replicas_per_node: 1 }, update_config: { order: start-first } }",
+    )
+    const told = async (options: OpenOptions) =>
+      statementsOf((await diagnose(optionsOf(text, options))).findings)
+        .map((one) => one.text)
+        .join()
+    expect(await told({})).toContain("waits forever on 1 manager and 1 worker")
+    expect(await told(small)).not.toContain("waits forever")
+  })
+})
