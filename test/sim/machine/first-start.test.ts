@@ -36,6 +36,11 @@ test.each([
     "/*!40000 DROP DATABASE IF EXISTS `d`*/;\nCREATE DATABASE /*!32312 IF NOT EXISTS*/ `d` /*!40100 DEFAULT CHARACTER SET utf8 */; use d; create table c (p int); insert into c select 1 from dual",
     "1",
   ],
+  [
+    "mysql",
+    "DROP SCHEMA IF EXISTS d; CREATE SCHEMA d; create table c (p float, UNIQUE INDEX u (p ASC) VISIBLE); insert into c values (.5)",
+    "0.5",
+  ],
   ["mysql", "update mysql.user set host = '%'; create table c (p int); insert into c values (1)", "1"],
   [
     "mysql",

@@ -91,6 +91,10 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "create database": createDatabase,
   "create schema": (tokens, session) => (session.dialect === "mysql" ? createDatabase(tokens, session) : undefined),
   "drop database": dropDatabase,
+  "drop schema"(tokens, session): undefined {
+    if (session.dialect === "postgres") throw new SqlError("unsupported", "DROP SCHEMA")
+    dropDatabase(tokens, session)
+  },
   "create user": setUser,
   "create role": setUser,
   "alter user": setUser,

@@ -63,7 +63,12 @@ function readDefinition(tokens: Tokens, session: SqlSession, table: Table): void
     addKey(
       table,
       key,
-      tokens.group(() => tokens.name()),
+      tokens.group(() => {
+        const column = tokens.name()
+        // An order, or the length of a prefix.
+        tokens.skipTo(",", ")")
+        return column
+      }),
     )
   }
   const isForeign = tokens.take("foreign key")

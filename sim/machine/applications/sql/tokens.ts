@@ -8,7 +8,7 @@ export interface Token {
   readonly source: string
 }
 
-const common = String.raw`--.*|\/\*[^]*?(?:\*\/|$)|\d+\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
+const common = String.raw`--.*|\/\*[^]*?(?:\*\/|$)|\d+\.\d+|(?<=[\s(,=-])\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
 const patterns: Readonly<Record<Dialect, RegExp>> = {
   postgres: new RegExp(String.raw`(?:'[^']*')+|"[^"]*"|(\$[a-z_]*\$)[^]*?\1|${common}`, "g"),
   mysql: new RegExp(String.raw`(?:'(?:[^'\\]|\\.)*')+|"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|#.*|${common}`, "g"),
