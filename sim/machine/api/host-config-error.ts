@@ -57,6 +57,8 @@ const checks: ReadonlyArray<(host: Json, machine: Machine, config: Json) => stri
     return wrong && `invalid mode: ${wrong}`
   },
   (host, { find }) => {
+    // On a network that somebody has made, a link is a name that is looked up when it is used.
+    if (!/^(|default|bridge|none)$/.test(text(host, "NetworkMode"))) return undefined
     const missing = linksOf(host.Links)
       .map(({ name }) => name)
       .find((name) => !find(name))

@@ -1,5 +1,6 @@
 import type { Program } from "../kernel/process.ts"
 import { tool } from "../tools/tool.ts"
+import { dockerize } from "./dockerize.ts"
 import { curl, wget } from "./http.ts"
 import { mongosh } from "./mongosh.ts"
 import { mysql } from "./mysql.ts"
@@ -26,6 +27,7 @@ const curlWords =
   "retry-delay retry-max-time write-out unix-socket cacert proto noproxy"
 
 const byNames: Readonly<Record<string, Program>> = {
+  dockerize,
   getent: tool(getent),
   "netstat ss": tool(netstat),
   "nc netcat": netcat,

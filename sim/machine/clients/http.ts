@@ -7,12 +7,10 @@ import { httpRequest } from "../protocols/http.ts"
 import { headerOf, reasonOf } from "../protocols/http-message.ts"
 import { parseUrl, type Url } from "../protocols/url.ts"
 import { fail, hasOption, optionOf, readInputs, secondsOf, valuesOf } from "../tools/tool.ts"
+import { downloadOf } from "./downloads.ts"
 
 /** Ports of servers that speak something else than HTTP. */
 const otherProtocols: ReadonlySet<number> = new Set([3306, 5432, 5672, 6379, 27017])
-
-/** Hosts outside the simulation answer with nothing, but for this script, which later steps of many builds rely on. */
-const nodeSource = "echo deb nodesource > /etc/apt/sources.list.d/nodesource.list\n"
 
 interface Exchange {
   readonly url: Url
@@ -32,7 +30,8 @@ function* exchange(process: Process, url: Url, request: Omit<AppRequest, "path">
   const connection = yield* connectTo(process, url.host, url.port, limits.connect_ms)
   if (connection.error || otherProtocols.has(url.port))
     return { url, connection, isLate: connection.state === "silent" }
-  if (/nodesource\.com$/.test(url.host)) return { url, connection, response: { status: 200, body: nodeSource } }
+  const body = downloadOf(url)
+  if (body) return { url, connection, response: { status: 200, body } }
   const headers = { ...(!headerOf(request.headers, "host") && { Host: url.authority }), ...request.headers }
   const response = yield* httpRequest(
     process,

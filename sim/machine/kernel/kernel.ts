@@ -71,6 +71,7 @@ export class Kernel implements System<Process> {
   #lastPid = 0
   #outOfMemory = false
   /** Since when. */
+  serverPort: number | undefined
   readonly #listening = new Map<number | true, Instant>()
   now: Instant
   /** The time at which somebody looks from outside. */
@@ -113,7 +114,8 @@ export class Kernel implements System<Process> {
   }
 
   get listeningPorts(): System<Process>["listeningPorts"] {
-    const ports = new Set(this.listens(this.now, true) ? this.#options.server?.ports : [])
+    const known = this.serverPort ? [this.serverPort] : this.#options.server?.ports
+    const ports = new Set(this.listens(this.now, true) ? known : [])
     return [...this.ports.list(), ...[...ports].map((port) => ({ address: "0.0.0.0", port }))]
   }
 

@@ -62,6 +62,10 @@ export function* interpret(
       },
       *preempted() {
         yield* checkMemory()
+        if (calls.credit_ms > 0) {
+          calls.credit_ms -= slice_ms
+          process.progress()
+        }
         yield* process.compute(slice_ms)
       },
     })

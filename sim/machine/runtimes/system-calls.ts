@@ -24,6 +24,8 @@ export class Exit extends Error {
 
 const descriptors_max = 1_024
 const read_max = 65_536
+const [moduleCredit_ms, credit_max_ms] = [40, 30_000]
+
 const connectErrors = { open: "ENETUNREACH", refused: "ECONNREFUSED", unreachable: "EHOSTUNREACH", silent: "ETIMEDOUT" }
 
 const listOf = (value: unknown): ReadonlyArray<unknown> => (Array.isArray(value) ? value : [])
@@ -35,6 +37,8 @@ export class SystemCalls {
   /** Sockets and pipes. Numbers are not used twice. */
   readonly #files = new Map<number, OpenFile>()
   #lastDescriptor = 16
+  /** How much longer it may compute before it is taken for an endless loop: a program of many modules has much to set up. */
+  credit_ms = 0
 
   constructor(process: Process, setup: object) {
     this.#process = process
@@ -91,7 +95,10 @@ export class SystemCalls {
       random: ([length]) =>
         Uint8Array.from({ length: Math.min(Number(length), read_max) }, () => kernel.random.uint32()),
       /** It is loading its modules, which is no endless loop. */
-      progress: () => process.progress(),
+      progress: () => {
+        this.credit_ms = Math.min(this.credit_ms + moduleCredit_ms, credit_max_ms)
+        process.progress()
+      },
       signal: ([signal, isCaught]) =>
         void (isCaught ? process.handlers.set(Number(signal), "catch") : process.handlers.delete(Number(signal))),
       /** Takes a SIGINT that has come while it computes. */

@@ -72,7 +72,7 @@ const mongoFirstStart: FirstStart = function* (process, begin) {
 }
 
 /** The process of a server whose application answers. `ready`: the words in its log that test libraries wait for. */
-const daemon = (ready: string, firstStart?: FirstStart): Program =>
+const daemon = (ready: string, firstStart?: FirstStart, port?: number): Program =>
   function* (process, args) {
     if (args.some(isQuestion)) return 0
     const tell = () => process.write(`${ready}\n`)
@@ -80,9 +80,16 @@ const daemon = (ready: string, firstStart?: FirstStart): Program =>
     const exitCode = firstStart && !process.kernel.isTask ? yield* firstStart(process, tell) : undefined
     if (exitCode) return exitCode
     if (exitCode === 0) yield* process.write("init process complete; ready for start up.\n")
+    process.kernel.serverPort = port
     yield* tell()
     return yield* server(process, args)
   }
+
+const mongod: Program = (process, args) => {
+  const port = Number(/(?:^| )--port[= ](\d+)/.exec(args.join(" "))?.[1]) || undefined
+  const ready = `{"s":"I","c":"NETWORK","msg":"Waiting for connections","attr":{"port":${port ?? 27017}}}`
+  return daemon(ready, mongoFirstStart, port)(process, args)
+}
 
 export const serverPrograms: ReadonlyArray<readonly [string, Program]> = [
   ...["nginx", "nginx-debug"].map((name) => [name, tool(nginx, "cgspe")] as const),
@@ -99,7 +106,7 @@ export const serverPrograms: ReadonlyArray<readonly [string, Program]> = [
     "mariadbd",
     daemon("mariadbd: ready for connections.  port: 3306  mariadb.org binary distribution", sqlFirstStart("mysql")),
   ],
-  ["mongod", daemon('{"s":"I","c":"NETWORK","msg":"Waiting for connections","attr":{"port":27017}}', mongoFirstStart)],
+  ["mongod", mongod],
   ["rabbitmq-server", daemon("Server startup complete; 3 plugins started.")],
   ["ryuk", ryuk],
 ]

@@ -121,3 +121,9 @@ for (const n of [1, 2, 3]) db.items.insertOne({ _id: n, name: "\xc3\xa9" + n, at
     "[ { _id: 3, name: '\xc3\xa93' } ]\nswitched to db shop\nitems\n",
   )
 })
+
+test("mongod listens at the port that it is told, and at no other", () => {
+  const engine = new ByHand().up("db", "mongo", { Cmd: ["mongod", "--port", "27018"] })
+  expect(engine.sh("db", "mongosh --quiet --port 27018 --eval 'db.runCommand({ ping: 1 }).ok'")).toBe("1\n")
+  expect(engine.sh("db", "mongosh --quiet --eval 1")).toContain("Connection refused")
+})

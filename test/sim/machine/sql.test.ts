@@ -94,3 +94,11 @@ test("Sequelize is told the indexes of a table, and that there are no special ty
   expect(rowsOf("postgres", indexes)).toEqual([expect.arrayContaining(["a_pkey", "t", "2", "{id}"])])
   expect(rowsOf("postgres", "WITH ranges AS (SELECT pg_range.rngtypid FROM pg_range) SELECT 1")).toEqual([])
 })
+
+test("two minus signs before a number are no comment in MySQL, and a count is divided by a fraction exactly", () => {
+  const host = hostWith({ MYSQL_DATABASE: "shop" })
+  const sql =
+    "create table t (n int); insert into t values (1), (2), (3); update t set n=n--10 where n=1; select n from t"
+  expect(runSql(host, "mysql", "shop", sql).results.at(-1)?.rows.join()).toBe("11,2,3")
+  expect(runSql(hostWith(), "postgres", "postgres", "select count(*) / 2.5").results[0]?.rows.join()).toBe("0.4")
+})

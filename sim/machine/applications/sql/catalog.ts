@@ -93,6 +93,8 @@ export interface SqlSession {
   readonly parameters: ReadonlyArray<string | null>
   readonly now: number
   readonly version: string
+  /** MySQL's dialect stands for SQLite's, which divides whole numbers and has references as PostgreSQL does. */
+  readonly isSqlite?: boolean
   database: string
   /** Rows that it has looked at, and IDs that it has made. */
   work: number

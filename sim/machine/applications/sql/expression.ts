@@ -29,7 +29,7 @@ export const columnAt = ({ name, type }: Column, at: number): Expression =>
 
 /** A text takes the type of what it meets, as a literal or a parameter does. */
 const commonType = (a: Column, b: Column): ColumnType =>
-  a.type === "text" || (a.type === "int4" && b.type !== "text") ? b.type : a.type
+  a.type === "text" || (a.type.startsWith("int") && b.type !== "text" && b.type !== "int4") ? b.type : a.type
 
 type Operator = (a: NonNullable<Value>, b: NonNullable<Value>, type: ColumnType) => Value
 
@@ -125,7 +125,7 @@ export class ExpressionParser {
   #chain(symbols: ReadonlyArray<string>, part: () => Expression): Expression {
     let left = part()
     for (let symbol = this.#tokens.take(...symbols); symbol; symbol = this.#tokens.take(...symbols)) {
-      const isExact = symbol === "/" && this.#session.dialect === "mysql"
+      const isExact = symbol === "/" && this.#session.dialect === "mysql" && !this.#session.isSqlite
       left = binary(symbol, isExact ? { ...left, type: "numeric" } : left, part())
     }
     return left

@@ -97,7 +97,7 @@ function readColumn(tokens: Tokens, session: SqlSession, table: Table): TableCol
       "as identity",
       "by default",
       "default",
-      ...(session.dialect === "postgres" ? ["references"] : []),
+      ...(session.dialect === "postgres" || session.isSqlite ? ["references"] : []),
     )
     if (word === "references") readReference(tokens, session, table, [name])
     if (word === undefined) tokens.skip()

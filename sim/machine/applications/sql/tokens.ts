@@ -8,10 +8,14 @@ export interface Token {
   readonly source: string
 }
 
-const common = String.raw`--.*|\/\*[^]*?(?:\*\/|$)|\d+\.\d+|(?<=[\s(,=-])\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
+const common = String.raw`\/\*[^]*?(?:\*\/|$)|\d+\.\d+|(?<=[\s(,=-])\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
 const patterns: Readonly<Record<Dialect, RegExp>> = {
-  postgres: new RegExp(String.raw`(?:'[^']*')+|"[^"]*"|(\$[a-z_]*\$)[^]*?\1|${common}`, "g"),
-  mysql: new RegExp(String.raw`(?:'(?:[^'\\]|\\.)*')+|"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|#.*|${common}`, "g"),
+  postgres: new RegExp(String.raw`(?:'[^']*')+|"[^"]*"|(\$[a-z_]*\$)[^]*?\1|--.*|${common}`, "g"),
+  // Drivers write `n-?` with a negative value as `n--1`, which is no comment there.
+  mysql: new RegExp(
+    String.raw`(?:'(?:[^'\\]|\\.)*')+|"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|#.*|--(?!\d).*|${common}`,
+    "g",
+  ),
 }
 
 function tokenOf(source: string, dialect: Dialect): Token {

@@ -48,6 +48,7 @@ const isOperand = (token = ""): boolean => /[\w)\]}"']$/.test(token) && !isBlank
 /** Takes `a.b(c)[d]` from the end of the tokens. */
 function takeOperand(before: Array<string>): string {
   let text = ""
+  if (before.at(-1) === " ") before.pop()
   while (isOperand(before.at(-1)) || before.at(-1) === ".") text = before.pop() + text
   return text
 }
@@ -75,17 +76,29 @@ function bracketed(
     : undefined
 }
 
-const classes = /^((?:[ \t]*@.*\n)*)([ \t]*)class (\w+)(?:\((.*)\))?:(?=.*\n((?:(?:\2[ \t].*|[ \t]*)\n)*.*))/gm
+/** Texts of several lines come first, so that what is in them is taken for no class. */
+const classes =
+  /#.*|"""[\s\S]*?"""|'''[\s\S]*?'''|"(?:\\.|[^\\"\n])*"|'(?:\\.|[^\\'\n])*'|^((?:[ \t]*@(?:[\w.]+\(\n[^()]*\))?.*\n)*)([ \t]*)class (\w+)(?:\((.*)\))?:(?=.*\n((?:(?:\2[ \t].*|[ \t]*(?:#.*)?)\n)*.*))/gm
 
 const withMembers = (source: string): string =>
-  source.replace(classes, (whole, decorators: string, indent: string, name: string, bases = "", body: string) => {
+  source.replace(classes, (whole, decorators: string, indent: string, name?: string, bases = "", body = "") => {
     const isEnum = /Enum\b/.test(bases)
-    if (!isEnum && !/@(dataclasses\.)?dataclass\b/.test(decorators) && !/\bNamedTuple\b/.test(bases)) return whole
-    const plain = body.replace(/""".*?"""/gs, "pass")
+    if (!name || (!isEnum && !/@(dataclasses\.)?dataclass\b/.test(decorators) && !/\bNamedTuple\b/.test(bases)))
+      return whole
+    const plain: string = body.replace(/("""|''').*?\1/gs, "pass")
     const own = /^[ \t]+(?=[^\s#])/m.exec(plain)?.[0]
-    const members = plain.matchAll(new RegExp(`^${own}(\\w+) *${isEnum ? "=" : ":(?!.*ClassVar)"}`, "gm"))
+    const members = plain.matchAll(
+      new RegExp(`^${own}(?!(?:else|try|except|finally)\\b)(\\w+) *${isEnum ? "=" : ":(?!.*ClassVar)"}`, "gm"),
+    )
     return `${decorators}${indent}class ${name}(${bases.trim() ? `${bases}, ` : ""}"${[...members].map(([, one]) => one).join(" ")}"):`
   })
+
+/** In a field of an f-string, only a slice with a step is rewritten. */
+const withSlices = (text: string): string =>
+  text.replace(
+    /(?<!\{)\{([^{}]*\[[^[\]{}:]*:[^[\]{}:]*:[^[\]{}:]*\][^{}]*)\}/g,
+    (_, field) => `{${rewritePython(field)}}`,
+  )
 
 /** Bytes as latin1. */
 export function rewritePython(given: string): string {
@@ -99,7 +112,7 @@ export function rewritePython(given: string): string {
       const isPair = ["()", "[]", "{}"].includes(bracket + token)
       const after = source.slice(index + 1, index + 9)
       before.push((isPair && bracketed(before, bracket, inner, after)) || bracket + inner.join("") + token)
-    } else open.at(-1)?.push(token)
+    } else open.at(-1)?.push(/^["']/.test(token) && open.at(-1)?.at(-1) === "f" ? withSlices(token) : token)
   }
   return open.flat().join("")
 }

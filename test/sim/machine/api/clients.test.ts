@@ -98,3 +98,17 @@ test("who waits for a container that removes itself gets its exit code", async (
   await post("/containers/gone/kill")
   expect(await waiting.json()).toEqual({ StatusCode: 137 })
 })
+
+test("on a network of its own, a container may have a link to one that is not there yet", async () => {
+  await post("/networks/create", { Name: "early" })
+  const create = (NetworkMode: string) =>
+    post("/containers/create", { Image: "alpine", HostConfig: { NetworkMode, Links: ["later:later"] } })
+  expect((await create("early")).status).toBe(201)
+  expect((await create("bridge")).text).toContain("could not get container for later")
+})
+
+test("dockerize is unpacked from its release, and waits for a server or gives up", async () => {
+  const script = `wget -qO- https://github.com/a/dockerize/releases/download/v0.6.1/dockerize-alpine-linux-amd64-v0.6.1.tar.gz | tar xzf - -C /usr/local/bin
+    for port in 6379 1; do dockerize -wait tcp://db:$port -timeout=50ms echo reached 2> /dev/null; echo $?; done`
+  expect(await run("waits", script, { HostConfig: { Links: ["db"] } })).toBe("reached\n0\n1\n")
+})

@@ -123,3 +123,21 @@ test("the locale and the time zone of this computer do not show", () => {
   else process.env.TZ = zone
   expect(printed).toBe("1/1/1970, 12:00:00 AM|1/1/1970, 12:00:00 AM|12:00:00 AM|0|1,234.5|-1\n")
 })
+
+test("npm prune adds what is missing, and runs no script", () => {
+  const sh = project({ "package.json": { dependencies: { cors: "2" }, scripts: { postinstall: "touch ran" } } })
+  expect(sh("npm prune > /dev/null 2>&1; ls ran 2> /dev/null; node -p 'typeof require(`cors`)'")).toBe("function\n")
+})
+
+test("better-sqlite3 follows foreign keys, and refuses a BLOB instead of storing something else", () => {
+  const sh = project({
+    "package.json": { dependencies: { "better-sqlite3": "*" } },
+    "a.js": `const db = require("better-sqlite3")(":memory:")
+      db.exec("create table a (id integer primary key); create table b (a integer references a)")
+      for (const value of [7, Buffer.from("x")]) try { db.prepare("insert into b values (?)").run(value) } catch ({ message }) { console.log(message) }
+      console.log(db.prepare("select 7 / ? as n").get(2).n, db.pragma("table_info(b)")[0].name)`,
+  })
+  expect(sh("npm install > /dev/null 2>&1; node a.js")).toMatch(
+    /^FOREIGN KEY constraint failed\nnot simulated: BLOBs.*\n3.5 a\n$/,
+  )
+})

@@ -91,6 +91,7 @@ class Test {
     const { parent, options, name } = this
     if (parent.parent && !parent.hasChildren) console.log(`${parent.indent}▶ ${parent.name}`)
     parent.hasChildren = true
+    if (parent.options.isSuite && parent.errors.length > 0) this.hasFailed = true
     const api = {
       ...{ name, assert, mock: mocks(), diagnostic: (text) => console.log(`${this.indent}ℹ ${text}`) },
       ...Object.fromEntries(Object.entries(this.hooks).map(([kind, list]) => [kind, (hook) => void list.push(hook)])),

@@ -2,8 +2,8 @@ const { callable } = require("internal/system")
 
 module.exports = callable(
   class Database extends require("node:sqlite").DatabaseSync {
-    pragma() {
-      return []
+    pragma(text) {
+      return this.prepare(`pragma ${text}`).all()
     }
 
     transaction(run) {

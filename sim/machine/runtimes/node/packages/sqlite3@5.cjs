@@ -63,7 +63,7 @@ class Database extends EventEmitter {
     super()
     this.filename = filename
     const open = () => {
-      this.#database = new DatabaseSync(filename)
+      this.#database = new DatabaseSync(filename, { enableForeignKeyConstraints: false })
       this.emit("open")
     }
     later(this, more.find(isFunction), open, "SQLITE_CANTOPEN")

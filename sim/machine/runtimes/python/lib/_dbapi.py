@@ -84,7 +84,8 @@ class Connection(_Context):
 
     def literal(self, value):
         if value is None or isinstance(value, (bool, int, float)):
-            return "NULL" if value is None else str(value)
+            # After a minus sign, a negative number must not begin a comment.
+            return "NULL" if value is None else str(value).replace("-", " -", 1) if value < 0 else str(value)
         if isinstance(value, tuple):
             return "(%s)" % ", ".join(map(self.literal, value))
         text = str(value)

@@ -22,17 +22,24 @@ def pairs(source):
 
 
 plain_class, plain_repr, plain_format, plain_round = __build_class__, repr, str.format, round
+plain_classmethod = classmethod
 
 
 def build_class(body, name, *bases):
-    """A base may have `_finish`, which makes something else of the class."""
+    """A base may have `_finish`, which makes something else of the class. That is what its class methods get."""
     if not (bases and isinstance(bases[-1], str)):
         return plain_class(body, name, *bases)
     names, bases = bases[-1].split(), bases[:-1]
     finishing = [base for base in bases if hasattr(base, "_finish")]
-    made = plain_class(body, name, *(finishing or bases))
+    if finishing:
+        builtins.classmethod = lambda method: staticmethod(lambda *values, **named: method(made, *values, **named))
+    try:
+        made = plain_class(body, name, *(finishing or bases))
+    finally:
+        builtins.classmethod = plain_classmethod
     made._declared = names
-    return finishing[0]._finish(made, bases) if finishing else made
+    made = finishing[0]._finish(made, bases) if finishing else made
+    return made
 
 
 def shown(value):
@@ -88,11 +95,12 @@ def format_text(template, *values, **named):
             at = template.index("}", at) + 1
         name, _, spec = template[start + 1 : at - 1].partition(":")
         name, _, conversion = name.partition("!")
-        name, *attributes = name.split(".")
+        name, *attributes = name.replace("[", ".[").split(".")
         value = values[int(name) if name else count] if name == "" or name.isdigit() else named[name]
         count += name == ""
         for attribute in attributes:
-            value = getattr(value, attribute)
+            key = attribute[1:-1]
+            value = value[int(key) if key.isdigit() else key] if attribute[0] == "[" else getattr(value, attribute)
         if "{" in spec:
             spec, count = plain_format(spec, *values[count:], **named), count + spec.count("{}")
         parts.append(formatted(shown(value) if conversion == "r" else text_of(value) if conversion else value, spec))
@@ -103,14 +111,15 @@ def sort(items, key=None, reverse=False):
     items[:] = stable_sorted(items, key, reverse)
 
 
-def rounded(number, digits=None):
+def rounded(number, ndigits=None):
     """By its exact value: 2.675 is a little less."""
-    if digits is None:
+    if ndigits is None:
         return plain_round(number)
-    return float("%.*f" % (digits, number)) if isinstance(number, float) and 0 <= digits < 16 else plain_round(number, digits)
+    return float("%.*f" % (ndigits, number)) if isinstance(number, float) and 0 <= ndigits < 16 else plain_round(number, ndigits)
 
 
-def print_to(*values, sep=" ", end="\n", file=None, flush=False):
+def print_to(*values, sep=None, end=None, file=None, flush=False):
+    sep, end = " " if sep is None else sep, "\n" if end is None else end
     file = file or __import__("sys").stdout
     file.write(sep.join([text_of(value) for value in values]) + end)
     if flush:

@@ -57,6 +57,8 @@ def dataclass(kind=None, frozen=False, order=False, **_):
         given = kind.__dict__.get(name, MISSING)
         found[name] = given if isinstance(given, Field) else Field(given)
         found[name].name = name
+        if found[name].default is not MISSING:
+            setattr(kind, name, found[name].default)
     made = dict(__init__=_initialise, __repr__=_show, __eq__=lambda a, b: type(a) is type(b) and _key(a) == _key(b))
     if frozen:
         made.update(__setattr__=_refuse, __hash__=lambda self: hash(_key(self)))

@@ -84,6 +84,9 @@ class IntEnum(Enum):
     def __int__(self):
         return self.value
 
+    def __bool__(self):
+        return self.value != 0
+
 
 for _name, _operate in dict(
     lt=lambda a, b: a < b, le=lambda a, b: a <= b, gt=lambda a, b: a > b, ge=lambda a, b: a >= b, add=lambda a, b: a + b, sub=lambda a, b: a - b
@@ -98,4 +101,12 @@ def unique(enumeration):
 
 
 _isinstance = isinstance
-builtins.isinstance = lambda value, kind: _isinstance(value, kind._kind if type(kind) is _Enumeration else kind)
+
+
+def _is_instance(value, kind):
+    if type(kind) is tuple:
+        return any([_is_instance(value, one) for one in kind])
+    return _isinstance(value, kind._kind if type(kind) is _Enumeration else kind)
+
+
+builtins.isinstance = _is_instance

@@ -23,16 +23,23 @@ class Row:
         return iter(self._values)
 
 
+def plain(value):
+    if isinstance(value, (bytes, bytearray)):
+        raise OperationalError("not simulated: BLOBs in SQLite")
+    return value if value is None or isinstance(value, (float, bool)) else {"whole": value} if isinstance(value, int) else str(value)
+
+
 class Cursor(_dbapi.Cursor):
     def execute(self, sql, values=()):
         own = self.connection
-        if own.isolation_level is not None and sql.lstrip()[:6].lower() in ("insert", "update", "delete"):
+        if own.isolation_level is not None and sql.lstrip()[:6].lower() in ("insert", "update", "delete", "replac"):
             own._run("begin")
-        plain = lambda value: value if value is None or isinstance(value, (int, float, bool)) else str(value)
         result = own._run(sql, {name: plain(value) for name, value in values.items()} if isinstance(values, dict) else list(map(plain, values)))
         self.description = [(name,) + (None,) * 6 for name in result["columns"]] or None
         self.rowcount, self.lastrowid = -1 if self.description else result["changes"], result.get("insertId")
-        self._rows = [own.row_factory(self, tuple(row)) if own.row_factory else tuple(row) for row in result["rows"]]
+        reals = result.get("reals")
+        rows = [tuple([float(value) if reals and reals[at] and value is not None else value for at, value in enumerate(row)]) for row in result["rows"]]
+        self._rows = [own.row_factory(self, row) if own.row_factory else row for row in rows]
         return self
 
     def executescript(self, sql):
@@ -40,7 +47,7 @@ class Cursor(_dbapi.Cursor):
 
 
 class Connection:
-    _count = 0
+    _count, _is_closed = 0, False
 
     def __init__(self, database, isolation_level="", **_):
         Connection._count += 1
@@ -53,9 +60,11 @@ class Connection:
             raise OperationalError("unable to open database file")
 
     def _run(self, sql, values=()):
-        result = call("sqlite", self._id, self._path, sql, values)
+        if self._is_closed:
+            raise ProgrammingError("Cannot operate on a closed database.")
+        result = call("sqlite", self._id, self._path, sql, values, True)
         if error := result.get("error"):
-            raise (IntegrityError if "constraint failed" in error else OperationalError)(error)
+            raise (IntegrityError if "constraint failed" in error else ProgrammingError if "binding" in error else OperationalError)(error)
         return result
 
     def cursor(self):
@@ -72,7 +81,10 @@ class Connection:
     def rollback(self):
         self._run("rollback")
 
-    close = rollback
+    def close(self):
+        if not self._is_closed:
+            self.rollback()
+        self._is_closed = True
 
     def __enter__(self):
         return self
