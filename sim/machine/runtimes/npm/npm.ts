@@ -124,7 +124,10 @@ function* installCommand(process: Process, { options, operands }: CommandLine, i
     return 0
   }
   const manifest = readManifest(files, project)
-  if (manifest === undefined && named.size === 0) return yield* withoutManifest(process)
+  // The npm of older images finds nothing to do.
+  const isLenient = !isClean && Number.parseInt(env.get("NODE_VERSION") ?? "", 10) < 16
+  if (manifest === undefined && named.size === 0)
+    return isLenient && !files.find(process.path("package.json")) ? 0 : yield* withoutManifest(process)
   const refusal = isClean && manifest && lockError(process, manifest)
   if (refusal) return yield* fail(process, 1, "code EUSAGE", refusal)
   const isProduction =

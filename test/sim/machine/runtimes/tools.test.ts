@@ -141,3 +141,8 @@ test("better-sqlite3 follows foreign keys, and refuses a BLOB instead of storing
     /^FOREIGN KEY constraint failed\nnot simulated: BLOBs.*\n3.5 a\n$/,
   )
 })
+
+test("npm install without a package.json fails, but in the images before Node 16", () => {
+  const codes = ["node:15", "node:22"].map((image) => project({ a: "" }, image)("npm install 2> /dev/null; echo $?"))
+  expect(codes).toEqual(["0\n", "254\n"])
+})
