@@ -112,8 +112,11 @@ export class ClusterBackend extends Context.Service<
     /** The logs of tasks, wherever they run; an error ends them. Whoever takes slowly slows down who writes. */
     readonly logs: (selector: LogSelector, options: LogOptions) => Stream.Stream<LogLines, ApiError>
     readonly swarm: SwarmBackend
-    /** The cluster as this manager knows it; a simulation shows its own instead. Absent: nobody shows it. */
-    readonly status?: () => Effect.Effect<ClusterStatus, ApiError>
+    /**
+     * The cluster as this manager knows it; a simulation shows its own instead. Absent: nobody shows it.
+     * `withSaid`: with its last messages, and what its entries are about.
+     */
+    readonly status?: (withSaid?: boolean) => Effect.Effect<ClusterStatus, ApiError>
     /** The digest ("sha256:...") that a registry has for an image. Absent: no registry can be reached. */
     readonly digest?: (image: string) => Effect.Effect<string, ApiError>
   }

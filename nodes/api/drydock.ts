@@ -49,7 +49,7 @@ const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
 
 /** /drydock/status of a manager that is not simulated. */
 export const statusRoutes = (status: NonNullable<Gateway["status"]>): ReadonlyArray<Route> => [
-  route("GET", "/drydock/status", (call) => Effect.map(status(), (now) => json(asked(now, call)))),
+  route("GET", "/drydock/status", (call) => Effect.map(status(call.flag("said")), (now) => json(now))),
 ]
 
 /** /drydock/*: seeing a simulated cluster whole, and breaking it. */

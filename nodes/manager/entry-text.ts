@@ -1,4 +1,5 @@
-import { type Change, decodeChangeSet } from "../../core/store/change.ts"
+import { NewerDataError } from "../../core/format.ts"
+import { type Change, type ChangeSet, decodeChangeSet } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { TableName } from "../../core/store/tables.ts"
 import type { Entry } from "../../raft/index.ts"
@@ -21,12 +22,23 @@ function describe(change: Change, store: ClusterStore): string {
   return "Spec" in change.object && "Name" in change.object.Spec ? `${noun} ${change.object.Spec.Name}` : noun
 }
 
+/** A follower's log can have entries of a later release's leader before it applies them. */
+function changesIn(data: Uint8Array): ChangeSet | undefined {
+  try {
+    return decodeChangeSet(data)
+  } catch (error) {
+    if (error instanceof NewerDataError) return undefined
+    throw error
+  }
+}
+
 /** What an entry is about, in a word or two: "network left", "vote.1 running", "tasks". */
 export function entryText({ kind, data }: Entry, store: ClusterStore): string {
   if (kind === "configuration") return "members"
   if (data.length === 0) return "new term"
   if (data.length > decodedBytes_max) return "many changes"
-  const changes = decodeChangeSet(data)
+  const changes = changesIn(data)
+  if (changes === undefined) return "newer release"
   const [first, second] = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
   if (first === undefined) return "settings"
   return first.table === second?.table ? first.table : describe(first, store)

@@ -1,4 +1,5 @@
 import type { Instant } from "../../core/instant.ts"
+import type { Entry } from "../../raft/index.ts"
 import type { FollowerView, LogEntryView, ManagerView } from "../protocol/status.ts"
 import { entryText } from "./entry-text.ts"
 import type { Manager } from "./manager.ts"
@@ -7,7 +8,7 @@ import type { Manager } from "./manager.ts"
 const shownEntries = 30
 
 /** The part of a manager's view that comes from its Raft member. */
-type MemberView = Pick<
+export type MemberView = Pick<
   ManagerView,
   "role" | "term" | "vote" | "commit" | "applied" | "lastIndex" | "followers" | "log" | "timer" | "votes" | "sent"
 >
@@ -15,21 +16,25 @@ type MemberView = Pick<
 /** What each manager told last: an entry is decoded once. */
 const toldLogs = new WeakMap<Manager, ReadonlyArray<LogEntryView>>()
 
-function logOf(manager: Manager): ReadonlyArray<LogEntryView> {
+const entryView = ({ index, term, kind, data }: Entry): LogEntryView => ({
+  index,
+  term,
+  kind: kind === "command" && data.length === 0 ? "empty" : kind,
+  bytes: data.length,
+})
+
+function logWithTexts(manager: Manager): ReadonlyArray<LogEntryView> {
   const told = toldLogs.get(manager) ?? []
   const log = manager.tail(shownEntries).map((entry): LogEntryView => {
-    const { index, term, kind, data } = entry
-    const known = told[index - (told[0]?.index ?? 0)]
-    if (known?.term === term) return known
-    const text = entryText(entry, manager.store)
-    return { index, term, kind: kind === "command" && data.length === 0 ? "empty" : kind, bytes: data.length, text }
+    const known = told[entry.index - (told[0]?.index ?? 0)]
+    return known?.term === entry.term ? known : { ...entryView(entry), text: entryText(entry, manager.store) }
   })
   toldLogs.set(manager, log)
   return log
 }
 
-/** `now`: on the manager's own clock. */
-export function memberView(manager: Manager, now: Instant): MemberView {
+/** `now`: on the manager's own clock. `withTexts`: entries are decoded, to tell what they are about. */
+export function memberView(manager: Manager, now: Instant, withTexts = true): MemberView {
   const status = manager.status()
   const { role, term, vote, commit, delivered, lastIndex, progress, voters, votes, timer, timer_ms_max } = status
   const { appendsSent, entriesSent, heartbeatsSent, chunksSent } = manager.metrics()
@@ -40,7 +45,7 @@ export function memberView(manager: Manager, now: Instant): MemberView {
   return {
     ...{ role, term, vote, commit, applied: delivered, lastIndex },
     ...(role === "leader" && { followers }),
-    log: logOf(manager),
+    log: withTexts ? logWithTexts(manager) : manager.tail(shownEntries).map(entryView),
     ...(timer !== undefined && {
       timer: { left_ms: Math.max(0, Math.min(timer - now, timer_ms_max)), of_ms: timer_ms_max },
     }),

@@ -44,7 +44,7 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
     request: (request) => ask(node, request),
     local: () => localView(options),
     events,
-    status: () => options.status.status(),
+    status: (withSaid) => options.status.status(withSaid),
     logs: (selector, logOptions) =>
       logStream((tell) => Effect.sync(() => node.control.readLogs(selector, logOptions, tell))),
     swarm: {

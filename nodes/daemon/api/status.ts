@@ -5,7 +5,7 @@ import { limits } from "../../../core/limits.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { ManagerOutput } from "../../manager/io.ts"
 import type { Manager } from "../../manager/manager.ts"
-import { memberView } from "../../manager/member-status.ts"
+import { type MemberView, memberView } from "../../manager/member-status.ts"
 import { eventsOf } from "../../manager/watch/store-events.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
@@ -15,6 +15,8 @@ import { withoutCredentials } from "../../protocol/without-credentials.ts"
 
 /** How many events an answer tells; a client that looks often enough misses none. */
 const events_max = 200
+/** So long after somebody has asked for messages, they are noted. */
+const noted_ms = 60_000
 
 /** The status of a real swarm from a manager's view: its store, and its own Raft member. */
 export class LiveStatus {
@@ -25,6 +27,8 @@ export class LiveStatus {
   #index = 0
   /** Between nodes' IDs. */
   readonly #said = new Said()
+  /** Until when messages are noted. Undefined while nobody asks for them. */
+  #saidUntil: Instant | undefined
 
   /** `name`: this host's. */
   constructor(name: string, now: () => Instant, node: () => SwarmNode | undefined) {
@@ -35,13 +39,14 @@ export class LiveStatus {
 
   /** What has arrived for this node's manager. */
   hear(from: string, envelope: Envelope): void {
-    if (envelope.kind === "raft") this.#said.add(from, this.#nodeId, envelope.message)
+    if (this.#saidUntil !== undefined && envelope.kind === "raft") this.#said.add(from, this.#nodeId, envelope.message)
   }
 
   observe(output: ManagerOutput): void {
-    if (output.type === "send" && output.envelope.kind === "raft")
-      this.#said.add(this.#nodeId, output.to, output.envelope.message)
     const at = this.#now()
+    if (this.#saidUntil !== undefined && at > this.#saidUntil) this.#saidUntil = undefined
+    if (this.#saidUntil !== undefined && output.type === "send" && output.envelope.kind === "raft")
+      this.#said.add(this.#nodeId, output.to, output.envelope.message)
     const store = this.#node()?.manager?.store
     const host = (id: string) => store?.get("nodes", id)?.Description.Hostname || id
     if (output.type === "role" && output.role === "leader") {
@@ -54,7 +59,7 @@ export class LiveStatus {
     this.#add(eventsOf(at, output.index, output.changes, names))
   }
 
-  status(): Effect.Effect<ClusterStatus, ApiError> {
+  status(withSaid = false): Effect.Effect<ClusterStatus, ApiError> {
     return Effect.suspend(() => {
       const node = this.#node()
       const manager = node?.manager
@@ -65,10 +70,13 @@ export class LiveStatus {
       const { store } = manager
       const nodes = [...store.all("nodes")]
       const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
+      if (withSaid) this.#saidUntil = this.#now() + noted_ms
       return Effect.succeed({
         now: this.#now(),
-        managers: managerViews(manager, nodes, this.#nodeId, this.#now()),
-        said: this.#said.messages.map((one) => ({ ...one, from: host(one.from), to: host(one.to) })),
+        managers: managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#now(), withSaid)),
+        ...(withSaid && {
+          said: this.#said.messages.map((one) => ({ ...one, from: host(one.from), to: host(one.to) })),
+        }),
         nodes,
         services: Array.from(store.all("services"), withoutCredentials),
         tasks: [...store.all("tasks")],
@@ -93,9 +101,8 @@ function managerViews(
   manager: Manager,
   nodes: ReadonlyArray<Node>,
   own: string,
-  now: Instant,
+  self: MemberView,
 ): ReadonlyArray<ManagerView> {
-  const self = memberView(manager, now)
   const leader = manager.leaderId
   return nodes.flatMap((node): ReadonlyArray<ManagerView> => {
     const { ID, Description, ManagerStatus } = node

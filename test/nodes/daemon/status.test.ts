@@ -37,7 +37,14 @@ it("a manager shows the cluster, its own member and what it knows of the others"
   expect(seen.events.some(({ kind, index }) => kind === "node" && index !== undefined)).toBe(true)
 })
 
+it("a manager notes no messages and decodes no entries until somebody asks for them", async () => {
+  await until(() => world.machines[1]?.daemon.node.manager !== undefined)
+  expect(JSON.stringify(await engine(0).get("/drydock/status"))).not.toMatch(/"said"|"new term"/)
+  expect((await status(1)).said).toEqual([])
+})
+
 it("each manager tells what its entries are about, and the messages that it has sent and got", async () => {
+  await Promise.all([status(0), status(1)])
   await engine(0).post("/configs/create", { body: { Name: "motd", Data: btoa("hello") } })
   for (const at of [0, 1]) {
     const texts = async () => (await status(at)).managers.flatMap(({ log = [] }) => log.map(({ text }) => text))
@@ -46,6 +53,13 @@ it("each manager tells what its entries are about, and the messages that it has 
     await until(async () => (await said()).includes("machine1 machine0 append-reply"))
     expect(await said()).toContain("machine0 machine1 append")
   }
+})
+
+it("names a secret's entry, and shows nobody what is in it", async () => {
+  await engine(0).post("/secrets/create", { body: { Name: "key", Data: btoa("tomato") } })
+  const shown = JSON.stringify(await status(0))
+  expect(shown).toContain("secret key")
+  expect(shown).not.toMatch(new RegExp(`tomato|${btoa("tomato")}|SWMTKN|PRIVATE KEY`))
 })
 
 it("shows nobody the registry passwords that services are pulled with", async () => {
