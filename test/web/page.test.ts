@@ -154,7 +154,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     }
   })
 
-  it("opens a lesson at a step, also in a slide, and holds its clock over a reload", async () => {
+  it("opens a lesson at a step, also in a slide, holds its clock over a reload, and begins anew for another slide", async () => {
     const page = await open("?embed#lesson=partition&step=3", ".lesson")
     await page.getByRole("heading", { name: "3 of 6" }).waitFor()
     await page.locator(".lesson .command").click()
@@ -170,6 +170,9 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Next")
     await page.locator(".until.done").waitFor()
     expect(page.url()).toBe(`${address}?embed#lesson=partition&step=4`)
+    await page.goto(`${address}?embed#lesson=partition&step=1`)
+    await page.getByRole("heading", { name: "1 of 6" }).waitFor()
+    expect(await page.getByRole("log").innerText()).not.toContain("machine cut")
   })
 
   it("runs docker commands, and another manager leads when the leader is cut off", async () => {

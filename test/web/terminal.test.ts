@@ -2,6 +2,7 @@ import xterm from "@xterm/headless"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { isUnfinished } from "../../web/terminal/continuation.ts"
+import { withPrevious } from "../../web/terminal/history-expansion.ts"
 import { lines_max, Screen, textOf } from "../../web/terminal/screen.ts"
 
 function screenOf(parts: Iterable<string>): Screen {
@@ -75,4 +76,10 @@ it.each([
   "until ls; do sleep 1; done | cat",
 ])("%j is whole", (text) => {
   expect(isUnfinished(text)).toBe(false)
+})
+
+it("!! stands for the line before, except in quotes and here-documents", () => {
+  expect(withPrevious("sudo !! | wc -l; echo $(!!)", "ls $&")).toBe("sudo ls $& | wc -l; echo $(ls $&)")
+  for (const line of ["echo 'hi!!' \"it's!!\" \\!!", "cat <<END\nif (!!a) b()\nEND"])
+    expect(withPrevious(line, "ls")).toBe(line)
 })

@@ -5,7 +5,7 @@ import { Cluster } from "../../sim/index.ts"
 import { readLink } from "../../sim/session/read-link.ts"
 import { pictureOf } from "../../web/cluster/cluster-picture.ts"
 import { checkOf } from "../../web/lessons/checks.ts"
-import { afterCommand, beginStep, clusterOf, isDone, readLesson } from "../../web/lessons/lesson.ts"
+import { afterCommand, beginStep, clusterOf, goesOnAt, isDone, readLesson } from "../../web/lessons/lesson.ts"
 import { contents } from "../../web/page/contents.ts"
 import { until } from "../support/eventually.ts"
 import { buildWorkbench, type Visit } from "./workbench.ts"
@@ -101,6 +101,12 @@ describe("a lesson", () => {
   })
 })
 
+it("a link goes on with a lesson's visit only where no command has to be done on top of it", () => {
+  expect([undefined, 1, 2, 3].map((at) => goesOnAt(at, { at: 2, goal: 2 }))).toEqual([true, true, true, false])
+  expect([1, 2].map((at) => goesOnAt(at, { at: 2 }, true))).toEqual([false, true])
+  expect([undefined, 4].map((at) => goesOnAt(at, { at: 2, goal: 4 }))).toEqual([false, false])
+})
+
 describe("the shell", () => {
   it("has pipes, lists, variables, redirections and files, also for docker", async () => {
     const { enter } = await visit({})
@@ -152,6 +158,8 @@ describe("the shell", () => {
       ["docker update --restart always old; docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' old", "old\nalways"],
       ["docker export old | docker import - flat >/dev/null; docker history -q flat | wc -l", "1"],
       ["docker system df --format '{{.Type}} {{.TotalCount}} {{.Active}}' | grep Containers", "Containers 2 1"],
+      ["docker context show; docker context ls -q", "default\ndefault"],
+      ["DOCKER_HOST=node2 docker context ls | grep -o '^default \\*\\|tcp.*5'", "default *\ntcp://node2:2375"],
       ["docker builder prune -f", "Total reclaimed space: 0B"],
       ["docker search --format '{{.Name}} {{.IsOfficial}}' redis", "redis [OK]"],
       [

@@ -87,6 +87,13 @@ export const beginStep = (at: number, { managers }: Scene, hasSkipped = false): 
 export const progressTo = (at: number, before: Progress = { at: 0 }): Progress =>
   at > before.at ? { ...before, goal: at } : at === before.at ? before : { at, hasSkipped: true }
 
+/**
+ * Whether a visit goes on at the step that a link names. Commands need the cluster that the lesson has made for them, so the page does
+ * steps only from the beginning. A learner may look back at an earlier step, but a slide shows that step's cluster.
+ */
+export const goesOnAt = (at: number | undefined, before: Progress = { at: 0 }, isSlide = false): boolean =>
+  (before.goal ?? 0) <= before.at && (at === undefined || at === before.at || (at < before.at && !isSlide))
+
 const output_max = 50_000
 
 /** Only what goes to the cluster counts: `echo` proves nothing. */

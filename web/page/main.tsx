@@ -5,7 +5,7 @@ import type { Run } from "../../sim/session/run.ts"
 import { ClusterView } from "../cluster/cluster-view.tsx"
 import { stackFile } from "../cluster/editor.tsx"
 import { keptVisit, type Visit } from "../cluster/kept-visit.ts"
-import { clusterOf, type Lesson, progressTo, readLesson } from "../lessons/lesson.ts"
+import { clusterOf, goesOnAt, type Lesson, progressTo, readLesson } from "../lessons/lesson.ts"
 import type { Story } from "../stories/story.ts"
 import { StoryView } from "../stories/story-view.tsx"
 import { type Address, lessonAddress, readAddress } from "./address.ts"
@@ -16,6 +16,7 @@ import "../stage/stage.css"
 import "../cluster/cluster.css"
 import "../terminal/terminal.css"
 
+const query = new URLSearchParams(location.search)
 const lessons = import.meta.glob<string>("../lessons/texts/*.md", { query: "?raw", import: "default" })
 
 interface Simulated {
@@ -30,10 +31,11 @@ function simulated({ lesson, step, given }: Simulated = {}): VNode {
   const options = { seed: Math.random().toString(36).slice(2, 8), start: Date.now(), ...clusterOf(lesson) }
   // All steps of a lesson are one visit.
   const hash = lesson ? lessonAddress(lesson.name) : location.hash
-  const visit: Visit = keptVisit(hash) ?? {
-    run: given ?? { options, entries: [] },
-    files: { ...lesson?.files, [stackFile]: votingApp },
-  }
+  const kept = keptVisit(hash)
+  const visit: Visit =
+    kept && goesOnAt(step && step - 1, kept.progress, query.has("embed"))
+      ? kept
+      : { run: given ?? { options, entries: [] }, files: { ...lesson?.files, [stackFile]: votingApp } }
   return (
     <ClusterView
       hash={hash}
@@ -80,7 +82,6 @@ async function show(): Promise<void> {
   if (app && visit === visits) render(<Fragment key={visit}>{view}</Fragment>, app)
 }
 
-const query = new URLSearchParams(location.search)
 document.documentElement.classList.toggle("embedded", query.has("embed"))
 document.documentElement.style.colorScheme = ["light", "dark"].find((theme) => theme === query.get("theme")) ?? ""
 addEventListener("hashchange", show)

@@ -6,6 +6,7 @@ import type { Attendant } from "./containers.ts"
 const nobody: Attendant = { engineOf: () => undefined, streams: { out: () => {}, err: () => {} } }
 
 const containers = () => import("./container-tools.ts")
+const contexts = () => import("./contexts.ts")
 const images = () => import("./images.ts")
 const networks = () => import("./networks.ts")
 const plugins = () => import("./plugins.ts")
@@ -60,6 +61,10 @@ export function commandsOf(attendant = nobody): Group {
     rm: entry(plugins, "rm", "Remove plugins"),
     set: entry(plugins, "set", "Change a plugin's settings"),
   }
+  const context = {
+    ls: entry(contexts, "ls", "List contexts"),
+    show: entry(contexts, "show", "Print the name of the current context"),
+  }
   const system = { df: entry(() => import("./disk-usage.ts"), "df", "Show how much of the disk is used") }
   const logins = async () => (await registries()).loginCommands(attendant)
   const prune = entry(images, "pruneCache", "Remove build cache")
@@ -67,6 +72,7 @@ export function commandsOf(attendant = nobody): Group {
   const others = {
     builder,
     buildx: builder,
+    context: { summary: "Show which host commands go to", commands: context },
     login: entry(logins, "login", "Log in to a registry"),
     logout: entry(logins, "logout", "Log out of a registry"),
     plugin: { summary: "Manage plugins", commands: plugin },

@@ -1,4 +1,5 @@
 import type { WorkbenchClient } from "../simulation/client.ts"
+import { withPrevious } from "./history-expansion.ts"
 import { lines_max, Screen, textOf } from "./screen.ts"
 
 /** A line that was entered, and what it has printed. */
@@ -21,6 +22,8 @@ const kept_max = { exchanges: 30, characters: 10_000 }
 export class CommandLine {
   readonly #client: Pick<WorkbenchClient, "call" | "on">
   #count = 0
+  /** What `!!` stands for. */
+  #previous: string | undefined
   exchanges: ReadonlyArray<Exchange> = []
   /** Entered while a command ran. */
   ahead: Array<{ readonly line: string; readonly isTyped: boolean }> = []
@@ -40,6 +43,7 @@ export class CommandLine {
   ) {
     this.#client = client
     this.history = [...history]
+    this.#previous = history[0]
     for (const { line, text } of kept) this.#begin(line).write(text)
     if (kept.length === 0) this.#begin(undefined).write("Type docker commands here; help shows some.\n")
     client.on("output", (text) => {
@@ -109,8 +113,15 @@ export class CommandLine {
       this.ahead = this.ahead.filter(({ isTyped }) => !isTyped)
     }
     const line = this.isBusy ? undefined : this.ahead.shift()?.line
-    if (line !== undefined) void this.#run(line, () => this.#client.call("enter", line, this.columns))
+    if (line !== undefined) this.#start(line)
     this.onChange()
+  }
+
+  #start(typed: string): void {
+    const line = withPrevious(typed, this.#previous)
+    if (this.history.includes(typed)) this.history[this.history.indexOf(typed)] = line
+    if (line.trim() !== "") this.#previous = line
+    void this.#run(line, () => this.#client.call("enter", line, this.columns))
   }
 
   async #run(line: string, call: () => Promise<number>): Promise<void> {
