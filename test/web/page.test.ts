@@ -330,13 +330,13 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(await copied(page, "Copy as rehearsal")).toContain("the run of the page")
   })
 
-  it("works offline after a visit to one story", async () => {
+  it("works offline after a visit to one story, with the learner's own program too", async () => {
     const page = await open("#story=why", ".host", { serviceWorkers: "allow" })
     await until(() => page.evaluate<boolean>("navigator.serviceWorker.controller !== null"))
     isOffline = true
     await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache")
-    await page.goto(`${address}index.html#lesson=images`)
-    await page.locator(".command").click()
-    await page.locator(".until.done").waitFor()
+    await page.goto(`${address}index.html#lesson=own-program&step=3`)
+    await page.getByRole("heading", { name: "3 of 5" }).waitFor()
+    await printed(page, "Hello")
   })
 })

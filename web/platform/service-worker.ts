@@ -28,8 +28,7 @@ function serve(worker: Scope, version: string, assets: ReadonlyArray<string>): v
     if (!page.ok) throw new Error(`index.html: ${page.status}`)
     await cache.put(scope, new Response(page.body, page))
     // A few at a time, which leaves connections for what the page needs now.
-    const needed = assets.filter((name) => !name.endsWith(".bin"))
-    for (let at = 0; at < needed.length; at += 4) await cache.addAll(needed.slice(at, at + 4))
+    for (let at = 0; at < assets.length; at += 4) await cache.addAll(assets.slice(at, at + 4))
   }
   const activate = async () => {
     for (const name of await caches.keys())
@@ -39,7 +38,7 @@ function serve(worker: Scope, version: string, assets: ReadonlyArray<string>): v
   // A hall's network more often hangs than fails.
   const newestPage = (request: Request) =>
     fetch(request, { signal: AbortSignal.timeout(3_000) }).catch(async () => (await cached(scope)) ?? fetch(request))
-  // The interpreters of users' programs are kept once a program has needed them.
+  // The page can be of a newer build than this worker.
   const fetchAndKeep = async (request: Request) => {
     const response = await fetch(request)
     if (response.ok) await (await caches.open(cacheName)).put(request.url, response.clone())
