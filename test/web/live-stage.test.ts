@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import fc from "fast-check"
-import { expect, it } from "vitest"
+import { expect, it, vi } from "vitest"
 import type { ManagerView } from "../../nodes/protocol/status.ts"
 import type { Input } from "../../sim/cluster/input.ts"
 import { statusOf } from "../../sim/cluster/status.ts"
@@ -13,6 +13,7 @@ import { Session } from "../../sim/session/session.ts"
 import { pictureOf } from "../../web/cluster/cluster-picture.ts"
 import { narration } from "../../web/cluster/narration.ts"
 import { Clock } from "../../web/simulation/clock.ts"
+import { PageCluster } from "../../web/simulation/page-cluster.ts"
 import { RemoteStage } from "../../web/simulation/remote-stage.ts"
 import { type Scene, sceneOf } from "../../web/simulation/scene.ts"
 import { changedScene, SceneChanges } from "../../web/simulation/scene-changes.ts"
@@ -142,4 +143,16 @@ it("rows account for every entry, and never fold the first that is in doubt", ()
     }),
     { seed: 1 },
   )
+})
+
+it("a clock that stood still before a reload has not moved, however long the page takes to open", async () => {
+  const options = { seed: "held", managers: 3, workers: 0, start: 1_767_225_600_000 }
+  const from = options.start + 5_000
+  let wall = Date.now()
+  const slow = vi.spyOn(Date, "now").mockImplementation(() => (wall += 50))
+  const cluster = await PageCluster.open({ options, entries: [], from }, { isHeld: true }).finally(() =>
+    slow.mockRestore(),
+  )
+  cluster.suspend()
+  expect([cluster.now, cluster.clock.speed]).toEqual([from, 0])
 })

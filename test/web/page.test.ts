@@ -31,11 +31,13 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
   let browser: Browser
   let address: string
   let isOffline = false
+  let lacksInterpreters = false
   const asked: string[] = []
   const errors: string[] = []
   const server = createServer((request, response) => {
     const { url = "" } = request
     if (isOffline || !url.startsWith(subfolder)) return void request.socket.destroy()
+    if (lacksInterpreters && url.endsWith(".bin")) return void response.writeHead(404).end()
     request.url = url.slice(subfolder.length)
     asked.push(request.url.replace(/^\/$/, "/index.html"))
     response.setHeader("Content-Security-Policy", policy)
@@ -53,7 +55,7 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
 
   afterEach(async () => {
     await closePages()
-    isOffline = false
+    isOffline = lacksInterpreters = false
     expect(errors.splice(0)).toEqual([])
   })
 
@@ -328,6 +330,13 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Back to your cluster")
     await page.locator(".host.down").waitFor({ state: "detached" })
     expect(await copied(page, "Copy as rehearsal")).toContain("the run of the page")
+  })
+
+  it("says so when an interpreter cannot be fetched", async () => {
+    lacksInterpreters = true
+    const page = await open("#lesson=containers", ".lesson")
+    await type(page, "docker run -d node:22 node -e 'setTimeout(() => {}, 1)'")
+    await page.getByRole("alert").getByText("cannot be loaded: 404. Reload the page").waitFor()
   })
 
   it("works offline after a visit to one story, with the learner's own program too", async () => {

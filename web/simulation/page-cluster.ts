@@ -1,6 +1,8 @@
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import type { Handler } from "../../cli/client/request.ts"
+import { messageOf } from "../../cli/errors.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
@@ -15,7 +17,7 @@ import { Replay } from "../../sim/session/replay.ts"
 import type { Run } from "../../sim/session/run.ts"
 import { Diverged } from "../../sim/session/session.ts"
 import { isLoaded } from "../platform/later.ts"
-import { Clock } from "./clock.ts"
+import { Clock, type ClockSettings } from "./clock.ts"
 import { LastSeen } from "./last-seen.ts"
 import { isMark, type Scene, sceneOf, type TaskView } from "./scene.ts"
 
@@ -53,28 +55,37 @@ export class PageCluster {
   #pump: Fiber.Fiber<never>
 
   /** The same for a run from elsewhere: what was done in another release is done again. */
-  static async open(run: Run): Promise<PageCluster> {
-    const cluster = new PageCluster(run)
+  static async open(run: Run, clock: ClockSettings = {}): Promise<PageCluster> {
+    const cluster = new PageCluster(run, 1, "same", clock)
     if (cluster.fidelity === "same" || run.program === drydockVersion || run.from !== undefined) return cluster
     const { redone } = await import("../../sim/session/older-release.ts")
     const again = redone(run)
     if (again === undefined) return cluster
     cluster.suspend()
-    return new PageCluster(again, 1, "redone")
+    return new PageCluster(again, 1, "redone", clock)
   }
 
   /** Repeats what was done in the run, and goes on from there. */
-  constructor(run: Run, speed = 1, fidelity: Fidelity = "same") {
+  constructor(run: Run, speed = 1, fidelity: Fidelity = "same", clock: ClockSettings = {}) {
     this.#session = new LiveSession(run.options)
     this.fidelity = repeat(this.#session, run) ? fidelity : "other"
     this.#paced = new PacedCluster(this.#session, speed, run.entries.slice(this.#session.log.entries.length))
     this.clock = new Clock(this.#paced)
+    // Before any time has passed: a clock that stood still stays where it was.
+    this.clock.restore(clock)
     this.#apis = new ClusterApis(this.#paced, {
       hostOf: (host) => `tcp://${host.name}:2375`,
       open: () => Effect.void,
       close: () => Effect.void,
     })
     this.#pump = Effect.runFork(this.#paced.pump)
+  }
+
+  /** Why time has stopped for good, as when an interpreter could not be fetched. */
+  get trouble(): string | undefined {
+    const exit = this.#pump.pollUnsafe()
+    if (exit?._tag !== "Failure" || !Cause.hasDies(exit.cause)) return undefined
+    return `${messageOf(Cause.squash(exit.cause)).replace(/\.$/, "")}. Reload the page to go on.`
   }
 
   /** Stands still until it is resumed. */

@@ -65,8 +65,7 @@ export class Workbench {
   async start(run: Run, clock: ClockSettings = {}): Promise<Fidelity> {
     // What was done may need any of it.
     if (run.entries.length > 0) await loadRest()
-    const cluster = await PageCluster.open(run)
-    cluster.clock.restore(clock)
+    const cluster = await PageCluster.open(run, clock)
     this.#seats.push({ cluster, acts: [...(run.acts ?? [])] })
     let ticks = 0
     this.#timer = setInterval(() => {
@@ -216,8 +215,9 @@ export class Workbench {
     return seat.shell
   }
 
-  #show(trouble?: string): void {
+  #show(failure?: string): void {
     const { cluster, played, acts } = this.#seat
+    const trouble = cluster instanceof PageCluster ? cluster.trouble : failure
     const scene = cluster.scene()
     const change = this.#changes.next({ ...scene, speed: scene.speed, played, trouble })
     if (change) this.#notify("scene", change)
