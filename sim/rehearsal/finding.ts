@@ -4,11 +4,11 @@ import { doesNotStart } from "./findings/does-not-start.ts"
 import { hasNoVolume } from "./findings/has-no-volume.ts"
 import { forGood, type Rule, type Subject, type Symptom, type Told } from "./findings/rule.ts"
 import { outcomeOf, type ScenarioOutcome } from "./outcome.ts"
+import type { StackEdit } from "./stack/edit.ts"
 import type { Location } from "./stack/locate.ts"
 import { bindingOf } from "./stack/profile.ts"
 import { isStore } from "./stack/roles.ts"
 import { mountName, readsHostFiles } from "./stack/storage.ts"
-import { unsetFolder } from "./stack/variables.ts"
 import { listed } from "./words.ts"
 
 /** Something about a service that its owner should know. `--json` prints it as it is. */
@@ -75,18 +75,24 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
 function doubtOfReplacing({ service, nodes }: Subject): string | undefined {
   const { data, known, mode, state, container, name } = service
   const mayMove = nodes.length > 1 && mode !== "global" && bindingOf(service).length === 0
-  const folder = data.find(({ isOfOneHost, source }) => isOfOneHost || source.startsWith(unsetFolder))
+  const folders = data
+    .filter(({ kind, isOnNetwork }) => kind === "folder" && !isOnNetwork)
+    .map(({ source }) => mountName(source))
   const holds = state !== "stateless" && ((known.state ?? "none") !== "none" || isStore(name, container))
-  if (mayMove && folder) return `only if all nodes share ${mountName(folder.source)}, since this replaces its tasks`
+  if (mayMove && folders.length > 0)
+    return `only if all nodes share ${listed(folders, "and")}, since this replaces its tasks`
   if (holds && data.length === 0)
     return "only if it may lose what it holds: it has no volume, and this replaces its tasks"
   return mayMove && readsHostFiles(container) ? "only if every node has the files that it mounts" : undefined
 }
 
-/** Deploying anything but the settings of updates replaces a service's tasks, which must wait until its data is safe. */
+/** Deploying anything but the settings of updates replaces a service's tasks. */
+export const replacesTasks = ({ path }: StackEdit): boolean => !/^(update|rollback)_config$/.test(path[3] ?? "")
+
+/** Such a change must wait until the service's data is safe. */
 function deferred(symptom: Symptom, doubt: string): Symptom {
   const { proposal } = symptom
-  if (!proposal?.edits.some(({ path }) => !/^(update|rollback)_config$/.test(path[3] ?? ""))) return symptom
+  if (!proposal?.edits.some(replacesTasks)) return symptom
   if (proposal.caveat?.includes(doubt.replace("only if ", ""))) return symptom
   const caveat = [doubt, proposal.caveat ?? []].flat().join("; ")
   return { ...symptom, proposal: { ...proposal, caveat } }

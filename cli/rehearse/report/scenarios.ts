@@ -1,12 +1,12 @@
 import { stringify } from "yaml"
 import { shellWord } from "../../../core/shell-word.ts"
-import { type Finding, type Statement, statementsOf } from "../../../sim/rehearsal/finding.ts"
+import { type Finding, replacesTasks, type Statement, statementsOf } from "../../../sim/rehearsal/finding.ts"
 import { noticed } from "../../../sim/rehearsal/findings/rule.ts"
 import type { OpenedRehearsal } from "../../../sim/rehearsal/open.ts"
 import { outcomeOf, type ServiceOutcome } from "../../../sim/rehearsal/outcome.ts"
 import type { Report } from "../../../sim/rehearsal/rehearse.ts"
 import { clusterName } from "../../../sim/rehearsal/shape.ts"
-import { counted, duration } from "../../../sim/rehearsal/words.ts"
+import { counted, duration, listed } from "../../../sim/rehearsal/words.ts"
 import type { Case, Cell, Item, ReportDocument, Section } from "./document.ts"
 import { labelCommand, patchLines, shortPatch } from "./patch.ts"
 
@@ -80,6 +80,12 @@ function remedies(
       return lines.length > 0 && stack.files.length > 1 ? [`--- ${path}`, ...lines] : lines
     })
   const share = `${whole} of ${counted(problems.length, "problem")}${partly > 0 ? `, and ${partly} in part` : ""}`
+  const replaced = new Set(
+    findings.filter((one) => isSafe(one) && one.proposal?.edits.some(replacesTasks)).map(({ service }) => service),
+  )
+  const restart: Section = {
+    text: `Deploying them replaces the tasks of ${listed([...replaced], "and")}, as any update does: what they keep outside volumes is lost.`,
+  }
   const safe: Section = {
     text: `These changes mend ${share}; ${isFixed ? "they are written" : "--fix writes them"}:`,
     code: { language: "diff", lines: patch(patchLines), short: patch(shortPatch) },
@@ -100,6 +106,7 @@ function remedies(
   })
   return [
     ...(whole + partly > 0 ? [safe] : []),
+    ...(replaced.size > 0 ? [restart] : []),
     ...(lines.length > 0 ? [{ text: "For you to decide:", code: { language: "text" as const, lines } }] : []),
     ...(left.length > 0 ? [{ text: `Nothing here mends ${left.join(", ")}: see drydock rehearse --explain ID` }] : []),
   ]

@@ -53,6 +53,7 @@ volumes: { site: {} }`,
     }
     return undefined
   },
+  endangersData: true,
   words: ({ service, facts: { volume, writer } }) => ({
     text: `${service} does not see what ${writer} writes to volume ${volume}, unless they happen to run on one node`,
     detail: "each node has its own volume of that name, and no constraint keeps the two together",

@@ -10,6 +10,8 @@ export interface KnownImage {
   readonly data?: string
   /** A mount above that folder is hidden by the image's own anonymous volume, and one below it is not used. */
   readonly needsExactMount?: boolean
+  /** Its files of settings cannot name another folder. */
+  readonly hasFixedData?: true
   /** Where it listens unless it is told otherwise. */
   readonly ports?: ReadonlyArray<number>
   /** MiB. With less and its default settings, it is killed at its start or under light load. Far below what its makers recommend. */
@@ -60,7 +62,8 @@ const images: ReadonlyMap<string, KnownImage> = new Map(
     nextcloud: { data: "/var/www/html", ports: [80] },
     ghost: { state: "own", data: "/var/lib/ghost/content", ports: [2368], memory_min: 100 },
     "grafana/grafana": { state: "own", data: "/var/lib/grafana", ports: [3000] },
-    "prom/prometheus": { state: "own", data: "/prometheus", ports: [9090] },
+    "prom/prometheus": { state: "own", data: "/prometheus", hasFixedData: true, ports: [9090] },
+    "bitnami/prometheus": { state: "own", data: "/opt/bitnami/prometheus/data", hasFixedData: true, ports: [9090] },
     "louislam/uptime-kuma": { state: "own", data: "/app/data", ports: [3001] },
     "vaultwarden/server": { state: "own", data: "/data", ports: [80, 3012] },
     "portainer/portainer-ce": { state: "own", data: "/data", ports: [8000, 9000, 9443] },

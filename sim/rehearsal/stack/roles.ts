@@ -6,7 +6,7 @@ import { commandOf } from "./known-images.ts"
 const anyOf = (words: string): RegExp => new RegExp(`(\\b|_)(${words})(\\b|_|\\d)`, "i")
 
 const oneShot = anyOf(
-  "init\\w*|migrat\\w*|setup|seed\\w*|bootstrap|create\\w*|provision\\w*|backup|dump|restore|prune|cleanup|job|(run)?once|oneshot|collectstatic|flyway|liquibase|certbot|mc",
+  "init\\w*|migrat\\w*|setup|seed\\w*|bootstrap|create\\w*|provision\\w*|backup|dump|restore|prune|cleanup|job|(run)?once|oneshot|collectstatic|flyway|liquibase|certbot|mc|cli",
 )
 const background = anyOf("\\w*workers?|consumer|celery|sidekiq|horizon|beat|cron\\w*|scheduler|promtail|filebeat")
 const singleton = anyOf(

@@ -17,6 +17,8 @@ export interface WritableMount {
   readonly isData: boolean
   /** A folder that other hosts hardly share. */
   readonly isOfOneHost: boolean
+  /** Its path names a network file system. */
+  readonly isOnNetwork: boolean
 }
 
 const system = /\.sock(et)?$|^\/(proc|sys|dev|(var\/)?run)(\/|$)|^\/etc\/(localtime|timezone|hostname|machine-id)$/
@@ -42,6 +44,7 @@ export const writableMounts = (spec: ContainerSpec, namespace: string): Readonly
         isPerReplica: Source.includes("{{"),
         isData,
         isOfOneHost: isOfOneHost(mount),
+        isOnNetwork: network.test(pathOf(mount)),
       },
     ]
   })
@@ -96,21 +99,27 @@ export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: Cont
     ({ Source = "", Target = "" }) => !system.test(Source) && (settings.test(Target) || /config/.test(Target)),
   )
 
+/** Whatever the image is called. */
+const databaseFolder = /^\/(var\/lib\/(postgresql(\/data)?|mysql)|data\/db)$/
+
 /** Where a database keeps its data on its host, when that is a folder which other hosts hardly share. */
 export function boundData(spec: ContainerSpec): string | undefined {
   const { data, state } = knownOf(spec)
   const isData = (target: string): boolean =>
-    data === undefined ? state === "own" && /^\/(data|bitnami\/.*)$/.test(target) : target === data
+    target === data ||
+    databaseFolder.test(target) ||
+    (data === undefined && state === "own" && /^\/(data|bitnami\/.*)$/.test(target))
   const mount = spec.Mounts?.find((one) => kindOf(one) === "folder" && isData((one.Target ?? "").replace(/\/$/, "")))
   return mount && isOfOneHost(mount) ? mount.Source : undefined
 }
 
-const mayBeShared = /^\/(mnt|media|net|unset)\/|nfs|nas|gluster|gfs|ceph|efs|share|cluster|swarm/i
+const network = /nfs|\bnas\b|gluster|gfs|ceph|\befs\b|cifs|smb/i
+const mayBeShared = new RegExp(`^/(mnt|media|net|unset)/|share|cluster|swarm|${network.source}`, "i")
+
+const pathOf = ({ Source = "", VolumeOptions }: Mount): string => VolumeOptions?.DriverConfig?.Options?.device ?? Source
 
 /** A folder whose path does not suggest that hosts share it. */
-const isOfOneHost = (mount: Mount): boolean =>
-  kindOf(mount) === "folder" &&
-  !mayBeShared.test(mount.VolumeOptions?.DriverConfig?.Options?.device ?? mount.Source ?? "")
+const isOfOneHost = (mount: Mount): boolean => kindOf(mount) === "folder" && !mayBeShared.test(pathOf(mount))
 
 /** The first of an image's data folders, if nothing is mounted at, above or in any of them, nor where the server is told to write. */
 export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {
@@ -123,7 +132,7 @@ export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<stri
       (knownOf(spec).needsExactMount
         ? /^\/\d+(\/docker)?$/.test(path.replace(one, ""))
         : one.startsWith(path) || path.startsWith(one))
-    return told.includes(path) || hasOwnSettings(spec) || folders.some(covers)
+    return told.includes(path) || (hasOwnSettings(spec) && !knownOf(spec).hasFixedData) || folders.some(covers)
   })
   return isMounted || spec.Mounts?.some(({ Type, Target = "" }) => Type === "tmpfs" && folders.includes(Target))
     ? undefined

@@ -34,6 +34,9 @@ describe("advice", () => {
     }
     expect(await caveatWith("/srv/a")).toEqual([expect.stringContaining("only if all nodes share folder /srv/a")])
     expect(await caveatWith("$DIR")).toEqual([expect.stringContaining("only if all nodes share folder $DIR")])
+    expect(await caveatWith("/mnt/disk2")).toEqual([
+      expect.stringContaining("only if all nodes share folder /mnt/disk2"),
+    ])
     expect(await caveatWith("/mnt/nfs/a")).toEqual([undefined])
   })
 
@@ -87,8 +90,8 @@ volumes: { one: {}, two: {} }`
     ])
   })
 
-  it("binds a database to its node when its volume is a folder of the host", async () => {
-    const text = `services: { app: { image: mariadb, volumes: ["db:/var/lib/mysql"] } }
+  it("binds a database to its node when its volume is a folder of the host, whatever its image is called", async () => {
+    const text = `services: { app: { image: ours, volumes: ["db:/var/lib/mysql"] } }
 volumes: { db: { driver_opts: { type: none, o: bind, device: /srv/db } } }`
     expect((await diagnose(optionsOf(text))).findings).toContainEqual(
       expect.objectContaining({ id: "loses-volume", facts: "db" }),

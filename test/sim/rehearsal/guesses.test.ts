@@ -46,6 +46,7 @@ it.each([
   ["postgres", "/var/lib/postgresql", undefined],
   ["postgres", "/var/lib/postgresql/data", undefined],
   ["mongo:7", "/data", "/data/db"],
+  ["bitnami/prometheus", "/prometheus", "/opt/bitnami/prometheus/data"],
   ["grafana/grafana", "/var/lib", undefined],
 ])("%s with a volume at %s has none for %s", (image, target, folder) => {
   const text = `services: { db: { image: "${image}", volumes: ["db:${target}"] } }\nvolumes: { db: {} }`
