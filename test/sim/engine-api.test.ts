@@ -220,7 +220,10 @@ test("a container that is made by hand can be paused, renamed, limited and looke
       expect.arrayContaining([command]),
     ),
   })
-  expect((await ask("GET", "/containers/second/changes")).text.trim()).toBe("null")
+  expect((await ask("GET", "/containers/second/changes")).body).toContainEqual({
+    Path: "/var/cache/nginx/client_temp",
+    Kind: 1,
+  })
   expect((await ask("GET", "/containers/second/archive?path=/etc/nginx")).headers).toHaveProperty(
     "x-docker-container-path-stat",
   )
