@@ -59,6 +59,8 @@ const loads: Readonly<Record<string, () => Promise<void>>> = {
 }
 
 await must("run", "--rm", "alpine", "true")
+// The first fetch loads Node's client, which is none of the simulation's time.
+await (await fetch(`${url}/_ping`)).text()
 console.log("| load | longest ping, CPU ms | by the clock, ms | peak memory so far, MB |\n|---|---|---|---|")
 for (const [name, load] of Object.entries(loads).filter(([one]) => one.match(process.argv[2] ?? ""))) {
   const ended = load().then(() => true)
