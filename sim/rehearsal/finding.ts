@@ -6,7 +6,7 @@ import { forGood, type Rule, type Subject, type Symptom, type Told } from "./fin
 import { outcomeOf, type ScenarioOutcome } from "./outcome.ts"
 import type { StackEdit } from "./stack/edit.ts"
 import type { Location } from "./stack/locate.ts"
-import { bindingOf } from "./stack/profile.ts"
+import { isUnbound } from "./stack/profile.ts"
 import { isStore } from "./stack/roles.ts"
 import { mountName, readsHostFiles } from "./stack/storage.ts"
 import { listed } from "./words.ts"
@@ -73,8 +73,8 @@ export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Loc
 
 /** A new task may have less than the old one: another host's folders, or nothing of what was in its container. */
 function doubtOfReplacing({ service, nodes }: Subject): string | undefined {
-  const { data, known, mode, state, container, name } = service
-  const mayMove = nodes.length > 1 && mode !== "global" && bindingOf(service).length === 0
+  const { data, known, state, container, name } = service
+  const mayMove = nodes.length > 1 && isUnbound(service)
   const folders = data
     .filter(({ kind, isOnNetwork }) => kind === "folder" && !isOnNetwork)
     .map(({ source }) => mountName(source))

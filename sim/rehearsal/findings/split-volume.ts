@@ -37,19 +37,12 @@ volumes: { site: {} }`,
       // Where both write and neither is bound, loses-volume or spread-data tells of it.
       if (theirs.length === 0 && writers.includes(service)) continue
       if (service.mode === "global" || (writer.isOnManagers ? fitting : nodes).length < 2) continue
+      const found = { level: "problem", key: "volumes", facts: { volume, writer: writer.name } } as const
+      if (theirs.length === 0) return { ...found, proposal: stayWithData(subject, writer) }
+      // Following the writer would take it away from its own data.
+      if (service.data.length > 0) return found
       const edits = [edit(service, "deploy.placement.constraints", theirs)]
-      const caveat = `${service.name} then runs only where ${writer.name} does`
-      return {
-        level: "problem",
-        key: "volumes",
-        facts: { volume, writer: writer.name },
-        proposal:
-          theirs.length === 0
-            ? stayWithData(subject, writer)
-            : service.data.length === 0
-              ? { edits, caveat }
-              : undefined,
-      }
+      return { ...found, proposal: { edits, caveat: `${service.name} then runs only where ${writer.name} does` } }
     }
     return undefined
   },

@@ -1,5 +1,5 @@
 // Changes of `update_config` that several rules propose, and when two tasks of a service may run side by side.
-import { bindingOf, type ServiceProfile } from "../stack/profile.ts"
+import { isUnbound, type ServiceProfile } from "../stack/profile.ts"
 import { readsHostFiles } from "../stack/storage.ts"
 import { edit, type Proposal } from "./rule.ts"
 
@@ -16,11 +16,10 @@ export const mayOverlap = (service: ServiceProfile): boolean =>
 /** What the file does not tell of one task more. */
 export function doubtsOfDoubling(service: ServiceProfile): string | undefined {
   const { state, replicas, mode, hasReservations, container } = service
-  const mayMove = mode !== "global" && bindingOf(service).length === 0
   const isAlone = mode !== "replicated" || replicas < 2
   const doubts = [
     ...(state === "unknown" && isAlone ? ["two may run at once (no sessions, timers or data of its own)"] : []),
-    ...(mayMove && readsHostFiles(container) ? ["every node has the files that it mounts"] : []),
+    ...(isUnbound(service) && readsHostFiles(container) ? ["every node has the files that it mounts"] : []),
     ...(hasReservations ? ["your nodes have room for the reservations of one task more"] : []),
   ]
   return doubts.length === 0 ? undefined : `only if ${doubts.join(", and ")}`

@@ -172,4 +172,8 @@ export const bindingOf = ({ spec }: ServiceProfile): ReadonlyArray<string> =>
     /^\s*(node\.hostname|\w+\.labels)\S*\s*==/i.test(text),
   )
 
+/** A new task of it may start on another node than the old one. */
+export const isUnbound = (service: ServiceProfile): boolean =>
+  service.mode !== "global" && bindingOf(service).length === 0
+
 export const startsFirst = ({ spec }: ServiceProfile): boolean => spec.UpdateConfig?.Order === "start-first"
