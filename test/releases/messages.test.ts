@@ -25,6 +25,7 @@ const instanceId = "00112233aabbccdd"
 const hellos: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.1.0": { "x-drydock-life": instanceId },
   "0.2.0": { "x-drydock-instance": instanceId },
+  "0.3.0": { "x-drydock-instance": instanceId, "x-drydock-life": instanceId, "x-drydock-release": "0.3.0" },
 }
 const releases = Object.keys(hellos)
 

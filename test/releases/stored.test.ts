@@ -8,8 +8,12 @@ import { EngineFile } from "../../sim/machine/daemon/engine-file.ts"
 import { SimulatedEngine } from "../../sim/machine/engine/simulated-engine.ts"
 import { fail, identityIn, StoredManagers, unpack } from "./stored-cluster.ts"
 
-/** Soon after the clusters were stored, when their certificates were valid. */
-const now = Date.parse("2026-12-23T00:00:00Z")
+/** `day`: soon after the cluster was stored, when its certificates were valid. */
+const releases = [
+  { release: "0.1.0", day: "2026-12-23" },
+  { release: "0.2.0", day: "2026-12-23" },
+  { release: "0.3.0", day: "2026-12-27" },
+]
 
 let folder = ""
 beforeEach(() => {
@@ -39,7 +43,9 @@ const passing = ["Version", "UpdatedAt", "Status", "ManagerStatus", "UpdateStatu
 const lasting = (object: object): object =>
   Object.fromEntries(Object.entries(object).filter(([name]) => !passing.includes(name)))
 
-describe.each(["0.1.0", "0.2.0"])("what a cluster of %s has stored", (release) => {
+describe.each(releases)("what a cluster of $release has stored", ({ release, day }) => {
+  const now = Date.parse(day)
+
   it("is whole: managers show what that release showed, and go on from there, in the same files", async () => {
     await unpack(release, folder)
     const folders = ["manager1", "manager2"].map((name) => join(folder, name))

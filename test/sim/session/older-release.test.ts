@@ -55,6 +55,21 @@ describe("a recording of another release", () => {
     expect((await readHistory({ at: 0 })).status.services).toEqual([])
   })
 
+  it("of 0.3.0 ends with the services and the drained node that its screen showed", async () => {
+    const { end } = await replayFile(keptOf("0.3.0"))
+    const replicas = end.status.services.map(({ Spec }) => [Spec.Name, Spec.Mode?.Replicated?.Replicas ?? 1])
+    expect(Object.fromEntries(replicas)).toEqual({
+      shop_db: 1,
+      shop_redis: 1,
+      shop_result: 1,
+      shop_vote: 5,
+      shop_worker: 1,
+      web: 3,
+    })
+    const drained = end.status.nodes.filter(({ Spec }) => Spec.Availability === "drain")
+    expect(drained.map(({ Description }) => Description.Hostname)).toEqual(["worker2"])
+  })
+
   it("in a link is shown in the page", async () => {
     const recording = Result.getOrThrow(readRecording(readFileSync(kept, "utf8")))
     const page = await PageCluster.open(runOfRecording(recording))
