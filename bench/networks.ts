@@ -6,6 +6,7 @@ import { unknownDescription } from "../core/model/node.ts"
 import { Random } from "../core/random.ts"
 import { ClusterStore } from "../core/store/store.ts"
 import type { Transaction } from "../core/store/transaction.ts"
+import { describeHost } from "../machine/engine/description.ts"
 import { Agent } from "../nodes/agent/agent.ts"
 import type { AgentInput } from "../nodes/agent/io.ts"
 import { Dispatcher } from "../nodes/manager/dispatcher/dispatcher.ts"
@@ -13,7 +14,6 @@ import type { Dispatch } from "../nodes/manager/dispatcher/session.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage } from "../nodes/protocol/dispatcher.ts"
 import { decodeEnvelope, encodeEnvelope } from "../nodes/transport/codec/envelope.ts"
 import { wireLimits } from "../nodes/transport/limits.ts"
-import { describeHost } from "../sim/machine/engine/description.ts"
 
 const option = (name: string, fallback: number): number => {
   const at = process.argv.indexOf(`--${name}`)

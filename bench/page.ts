@@ -7,8 +7,8 @@ import type { Browser, Page } from "playwright-core"
 import { serveFile } from "../cli/page/files.ts"
 import { LiveSession } from "../sim/session/live-session.ts"
 import { runToLink } from "../sim/session/run-link.ts"
-import { startBrowser } from "./browser.ts"
-import { loadUntilExampleRuns } from "./page-first-load.ts"
+import { startBrowser } from "../testbed/browser.ts"
+import { loadUntilExampleRuns } from "../testbed/page-first-load.ts"
 
 // The web page in Chromium: bytes on the wire, time to a running cluster, frames per second. Build the page first (npm run web:build).
 

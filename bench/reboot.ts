@@ -1,12 +1,12 @@
 // What a planned reboot makes of a task with `condition: on-failure`: npm run bench:reboot. It depends on what the host stops first, so both orders are
 // tried, on a manager and a worker with real engines.
 import { setTimeout as pause } from "node:timers/promises"
-import { LiveCluster } from "./live/cluster.ts"
-import { type Dockerd, missingDockerd, startDockerd } from "./live/dockerd.ts"
-import { eventually } from "./live/eventually.ts"
-import { Lan } from "./live/lan.ts"
-import { cli } from "./live/network/paths.ts"
-import type { NodeProcess } from "./live/node-process.ts"
+import { LiveCluster } from "../testbed/cluster.ts"
+import { type Dockerd, missingDockerd, startDockerd } from "../testbed/dockerd.ts"
+import { eventually } from "../testbed/eventually.ts"
+import { Lan } from "../testbed/lan.ts"
+import { cli } from "../testbed/network-paths.ts"
+import type { NodeProcess } from "../testbed/node-process.ts"
 
 const service = ["--name", "web", "--restart-condition", "on-failure", "--constraint", "node.role==worker"]
 /** Ends with 0 when it is told to stop, as nginx does. */

@@ -5,13 +5,18 @@
 import { spawnSync } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"
 import type { Task } from "../core/model/index.ts"
+import type { Action } from "../rehearsal/action.ts"
+import { measure, type ServiceOutcome } from "../rehearsal/outcome.ts"
+import { Rehearsal } from "../rehearsal/rehearsal.ts"
+import { nodesOf as rehearsed } from "../rehearsal/shape.ts"
 import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
 import { readStack } from "../sim/cluster/stack.ts"
-import type { Action } from "../sim/rehearsal/action.ts"
-import { measure, type ServiceOutcome } from "../sim/rehearsal/outcome.ts"
-import { Rehearsal } from "../sim/rehearsal/rehearsal.ts"
-import { nodesOf as rehearsed } from "../sim/rehearsal/shape.ts"
-import { call } from "./live/api.ts"
+import { call } from "../testbed/api.ts"
+import { missingDockerd, startDockerd } from "../testbed/dockerd.ts"
+import { eventually } from "../testbed/eventually.ts"
+import { Lan } from "../testbed/lan.ts"
+import { cli, containersOn } from "../testbed/network-paths.ts"
+import { containersOf, nodesOf, servicesOf } from "../testbed/views.ts"
 import { askService } from "./live/compare/requests.ts"
 import {
   create,
@@ -26,13 +31,8 @@ import {
   swarm,
   workers,
 } from "./live/compare/subject.ts"
-import { missingDockerd, startDockerd } from "./live/dockerd.ts"
-import { eventually } from "./live/eventually.ts"
 import { interrupted } from "./live/interrupted.ts"
-import { Lan } from "./live/lan.ts"
-import { cli, containersOn } from "./live/network/paths.ts"
 import { readOptions } from "./live/options.ts"
-import { containersOf, nodesOf, servicesOf } from "./live/views.ts"
 
 /** One for each node: whichever is lost, one is. */
 const replicas = managers + workers

@@ -7,9 +7,9 @@ import { type ChildProcess, spawn } from "node:child_process"
 import { EventEmitter } from "node:events"
 import { PassThrough } from "node:stream"
 import { setTimeout as pause } from "node:timers/promises"
-import { httpEngine } from "../cli/client/http.ts"
 import { fetchStatus } from "../cli/watch/fetch.ts"
 import { startScreen } from "../cli/watch/screen.ts"
+import { httpEngine } from "../client/http.ts"
 
 const nodes = 1_000
 const tasks = 20_000

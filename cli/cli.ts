@@ -1,6 +1,6 @@
 import type { Readable } from "node:stream"
+import type { Engine } from "../client/engine-client.ts"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
-import type { Engine } from "./client/engine-client.ts"
 
 /** The terminal or pipe on standard input, for a process elsewhere that reads from it. */
 export interface Console {

@@ -1,5 +1,5 @@
+import { CliError } from "../client/errors.ts"
 import { suggestion } from "./args/suggest.ts"
-import { CliError } from "./errors.ts"
 import { type CommandEntry, type Group, isGroup } from "./table.ts"
 
 /** A command or group, the words that lead to it, and the remaining words. */

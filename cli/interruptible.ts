@@ -1,5 +1,5 @@
+import { CliError, interrupted } from "../client/errors.ts"
 import type { Cli } from "./cli.ts"
-import { CliError, interrupted } from "./errors.ts"
 
 /**
  * Does something until it ends or the user interrupts, which aborts the signal. Throws CliError with the exit code of

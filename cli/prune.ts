@@ -1,7 +1,7 @@
+import type { Filters } from "../client/engine-client.ts"
 import { humanSize } from "../core/go/units.ts"
 import { bool, filters } from "./args/flag.ts"
 import type { Cli } from "./cli.ts"
-import type { Filters } from "./client/engine-client.ts"
 
 // What the prune commands have in common (docker/cli cli/command/*/prune.go).
 

@@ -2,8 +2,8 @@
 // Usage: node tools/page-tour.mjs [FOLDER] [PATTERN]. PATTERN chooses chapters by their addresses.
 import { once } from "node:events"
 import { createServer } from "node:http"
-import { startBrowser } from "../dist/bench/browser.js"
 import { serveFile } from "../dist/cli/page/files.js"
+import { startBrowser } from "../dist/testbed/browser.js"
 import { faultsOfPage } from "./page-faults.mjs"
 
 const [folder = "dist/tour", pattern = ""] = process.argv.slice(2)

@@ -4,8 +4,8 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
-import { startDockerd } from "../live/dockerd.ts"
-import { within } from "../live/lan.ts"
+import { startDockerd } from "../../testbed/dockerd.ts"
+import { within } from "../../testbed/lan.ts"
 
 /** An engine in a network namespace without a route, in which the suites run too: they name hosts of the internet. */
 export interface Target {

@@ -5,17 +5,17 @@
 // engine runs what is wanted and nothing else.
 import { setTimeout as pause } from "node:timers/promises"
 import { Random } from "../../core/random.ts"
-import { check } from "./chaos/checks.ts"
-import { Faults } from "./chaos/faults.ts"
-import { Ledger } from "./chaos/ledger.ts"
-import { report } from "./chaos/report.ts"
-import { Writer } from "./chaos/writer.ts"
-import { LiveCluster, nodeName } from "./cluster.ts"
-import { type Dockerd, startDockerd } from "./dockerd.ts"
+import { check } from "../../testbed/chaos/checks.ts"
+import { Faults } from "../../testbed/chaos/faults.ts"
+import { Ledger } from "../../testbed/chaos/ledger.ts"
+import { report } from "../../testbed/chaos/report.ts"
+import { Writer } from "../../testbed/chaos/writer.ts"
+import { LiveCluster, nodeName } from "../../testbed/cluster.ts"
+import { type Dockerd, startDockerd } from "../../testbed/dockerd.ts"
+import { Lan } from "../../testbed/lan.ts"
+import { HostWithSetups, setupsNamed } from "../../testbed/setups/apply.ts"
 import { interrupted } from "./interrupted.ts"
-import { Lan } from "./lan.ts"
 import { readOptions } from "./options.ts"
-import { HostWithSetups, setupsNamed } from "./setups/apply.ts"
 
 const usual = {
   minutes: 2,

@@ -2,11 +2,11 @@
 // and one worker of the same four engines (dockerd, each in a network namespace of its own), one after the other in
 // each round; what is compared is the median of the rounds. "The engine alone": the same containers, without a cluster.
 
+import { missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
+import { Lan } from "../../testbed/lan.ts"
 import { engineAlone, measureAll } from "./compare/measures.ts"
 import { drydock, type Host, hostName, managers, type Subject, swarm, workers } from "./compare/subject.ts"
-import { missingDockerd, startDockerd } from "./dockerd.ts"
 import { interrupted } from "./interrupted.ts"
-import { Lan } from "./lan.ts"
 import { readOptions } from "./options.ts"
 
 const options = readOptions(process.argv.slice(2), { rounds: 3, only: "" })

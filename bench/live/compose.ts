@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
-import { missingDockerd, startDockerd } from "./dockerd.ts"
+import { missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
 
 const pairs = 5
 const tools = [[process.execPath, fileURLToPath(new URL("../../cli/main.js", import.meta.url))], ["docker"]] as const

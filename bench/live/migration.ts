@@ -5,11 +5,11 @@ import { once } from "node:events"
 import { existsSync, readFileSync } from "node:fs"
 import { loadavg } from "node:os"
 import { fileURLToPath } from "node:url"
+import { within } from "../../testbed/lan.ts"
+import type { LoadReport } from "../../testbed/migration/load.ts"
+import { Site, type SiteHost } from "../../testbed/migration/site.ts"
+import { bank, password, ports, shop } from "../../testbed/migration/stacks.ts"
 import { interrupted } from "./interrupted.ts"
-import { within } from "./lan.ts"
-import type { LoadReport } from "./migration/load.ts"
-import { Site, type SiteHost } from "./migration/site.ts"
-import { bank, password, ports, shop } from "./migration/stacks.ts"
 import { readOptions } from "./options.ts"
 
 /*
@@ -29,7 +29,7 @@ const interruptions = [
 const echo = (text: string): void => void process.stderr.write(text)
 
 function startLoad(site: Site, hosts: ReadonlyArray<SiteHost>, port: number): () => Promise<LoadReport> {
-  const program = fileURLToPath(new URL("./migration/load.js", import.meta.url))
+  const program = fileURLToPath(new URL("../../testbed/migration/load.js", import.meta.url))
   const urls = hosts.map(({ daemon }) => `http://${daemon.address}:${port}/`)
   const child = spawn(...within(site.fleet.outside.namespace, process.execPath, [program, ...urls]))
   return async () => {

@@ -2,10 +2,10 @@
 // Throughput and new connections per second between two hosts: bare, with VXLAN alone, and between containers on
 // networks of Docker's own swarm and of Drydock. Then how long it takes until a new task gets requests from every node.
 // Hosts are network namespaces of this machine and share its processors, so only the ratios say something.
-import { missingDockerd } from "./dockerd.ts"
-import { startFleet } from "./fleet.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { startFleet } from "../../testbed/fleet.ts"
+import { drydockPaths, hostPaths, swarmPath } from "../../testbed/network-paths.ts"
 import { timeToFirstRequests } from "./network/news.ts"
-import { drydockPaths, hostPaths, swarmPath } from "./network/paths.ts"
 import { connectionRate, throughput } from "./network/rates.ts"
 import { readOptions } from "./options.ts"
 

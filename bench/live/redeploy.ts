@@ -4,11 +4,11 @@
 // Hosts with a real engine each. Users deploy, scale and drain all the time, while clients ask every service by name and
 // on its published port. In calm times no request may fail. Then hosts fail, and only what was at them may.
 import { Random } from "../../core/random.ts"
-import { missingDockerd } from "./dockerd.ts"
-import { startFleet } from "./fleet.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { startFleet } from "../../testbed/fleet.ts"
+import { play } from "../../testbed/redeploy/play.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
-import { play } from "./redeploy/play.ts"
 
 const seed = String(Date.now() % 1_000_000)
 const usual = {

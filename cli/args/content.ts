@@ -1,6 +1,6 @@
+import { CliError, messageOf } from "../../client/errors.ts"
 import { readFileSync } from "../../core/platform/files.ts"
 import type { Cli } from "../cli.ts"
-import { CliError, messageOf } from "../errors.ts"
 
 /** Reads a file, or stdin for "-". */
 export async function readContent(cli: Cli, file: string): Promise<Buffer> {

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { parseDuration } from "../../core/go/duration.ts"
-import { CliError } from "../errors.ts"
 
 /**
  * A timestamp for the engine, in seconds since 1970 with nanoseconds. Parses such a timestamp, a date (in the local

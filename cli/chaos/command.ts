@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { bool, commaList, float, uint } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 
 export const command = define({
   usage: "[OPTIONS]",

@@ -1,8 +1,8 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import { objectsOf, subscribe } from "../../client/stream.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import { objectsOf, subscribe } from "../client/stream.ts"
 import { converse } from "../container/converse.ts"
-import { CliError } from "../errors.ts"
 import { dockerSettings } from "./environment.ts"
 import { inspectContainer, unless } from "./state.ts"
 

@@ -1,3 +1,4 @@
+import { CliError } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { leftOut } from "../../compose/engine/left-out.ts"
 import type { PlannedOperation } from "../../compose/engine/operation.ts"
@@ -15,7 +16,6 @@ import { orphansOf, type ProjectContainer, type ProjectState } from "../../compo
 import type { Project } from "../../compose/spec/types.ts"
 import { bool, type FlagValues, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 import { ask, orphansFlag, refuseTogether } from "./command.ts"
 import { isTrue } from "./environment.ts"
 import { execute } from "./execute.ts"

@@ -1,9 +1,9 @@
+import { at, type Query } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import { objectsOf, subscribe } from "../../client/stream.ts"
+import type { ContainerSummary } from "../../client/types.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import type { Cli } from "../cli.ts"
-import { at, type Query } from "../client/engine-client.ts"
-import { objectsOf, subscribe } from "../client/stream.ts"
-import type { ContainerSummary } from "../client/types.ts"
-import { CliError } from "../errors.ts"
 import type { LogPrinter, LogSource } from "./output.ts"
 import { type InspectedContainer, inspectContainer, isUp, projectContainers, stateOf, unless } from "./state.ts"
 

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import type { Node } from "../../compose/document.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { type EngineProject, mapServices } from "../../compose/engine/project.ts"
@@ -7,7 +8,6 @@ import { hashedNetwork, hashedService, hashedVolume, loadProject, type ProjectIn
 import type { Dependency, Network, Project, Service, Volume } from "../../compose/spec/types.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 import { type Environment, isTrue } from "./environment.ts"
 import { type Progress, progressFor } from "./progress.ts"
 import {

@@ -1,7 +1,7 @@
+import { CliError } from "../../client/errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, type FlagValues, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 import { drawn as drawing, withParts } from "../written.ts"
 import { type Environment, isTrue } from "./environment.ts"
 

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import {
   type ComposeError,
   decodeText,
@@ -12,7 +13,6 @@ import { dirname, join, relative, resolve } from "../../core/platform/path.ts"
 import { bool, type FlagValues, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { processEnvironment } from "../environment.ts"
-import { CliError } from "../errors.ts"
 import { type Environment, isTrue } from "./environment.ts"
 import { progressFlags } from "./progress.ts"
 import { fileReader } from "./read.ts"

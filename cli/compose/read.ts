@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
+import { messageOf } from "../../client/errors.ts"
 import { closeSync, constants, fstatSync, openSync, readSync } from "../../core/platform/files.ts"
 import type { Cli } from "../cli.ts"
-import { messageOf } from "../errors.ts"
 
 /** No file that a stack needs is larger; what is (a device that never ends, a dump) is not read to its end. */
 const bytesMax = 16 * 1024 * 1024

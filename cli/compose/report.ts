@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import { type ComposeError, errorsJson, renderErrors, type StackCommand } from "../../compose/index.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 
 /** Reports errors as text on stderr, or as JSON on stdout for editors. */
 export const failWith = (

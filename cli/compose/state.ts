@@ -1,12 +1,12 @@
+import { at, engineNow } from "../../client/engine-client.ts"
+import { CliError, ResponseError } from "../../client/errors.ts"
+import type { ContainerSummary, ImageSummary } from "../../client/types.ts"
 import { imageReferences, type LocalImage } from "../../compose/engine/images.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { type EngineProject, volumeName } from "../../compose/engine/project.ts"
 import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"
-import { at, engineNow } from "../client/engine-client.ts"
-import type { ContainerSummary, ImageSummary } from "../client/types.ts"
-import { CliError, ResponseError } from "../errors.ts"
 
 const byName = (a: ContainerSummary, b: ContainerSummary): number => (nameOf(a) < nameOf(b) ? -1 : 1)
 

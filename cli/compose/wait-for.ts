@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
 import type { ProgressLine } from "./progress.ts"
 import { warn } from "./report.ts"

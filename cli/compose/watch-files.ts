@@ -1,7 +1,7 @@
 import { existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
-import { CliError, messageOf } from "../errors.ts"
+import { CliError, messageOf } from "../../client/errors.ts"
 
 /** Editors write a file in several steps. */
 const quiet_ms = 100

@@ -4,7 +4,7 @@ import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import dockerignore, { type Ignore } from "@balena/dockerignore"
 import tar from "tar-stream"
-import { CliError } from "../errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 /** A file of this machine, and its path in an archive. */
 interface Packed {

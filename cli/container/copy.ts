@@ -1,8 +1,8 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError, isNotFound } from "../../client/errors.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import { CliError, isNotFound } from "../errors.ts"
 import { isFolder, packPath } from "./archive.ts"
 import { unpackTo } from "./unpack.ts"
 

@@ -1,5 +1,5 @@
+import { at } from "../../client/engine-client.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
 import { printStream } from "../logs/print.ts"
 import { converse } from "./converse.ts"
 

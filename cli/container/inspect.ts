@@ -1,5 +1,5 @@
+import { at } from "../../client/engine-client.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
-import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
 

@@ -1,8 +1,8 @@
+import { at, type Query } from "../../client/engine-client.ts"
+import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
 import { bool, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at, type Query } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
-import { CliError, forEach, isNotFound, messageOf } from "../errors.ts"
 
 /**
  * Runs an action for all names in parallel, and prints the successful names in order. Errors are reported together at

@@ -1,7 +1,7 @@
+import type { ContainerPort, ContainerSummary } from "../../client/types.ts"
 import { quote } from "../../core/go/quote.ts"
 import { localGoTime } from "../../core/go/time.ts"
 import { humanSize } from "../../core/go/units.ts"
-import type { ContainerPort, ContainerSummary } from "../client/types.ts"
 import { ago, ellipsis, shortId } from "../format/human.ts"
 import { familiarName } from "../format/image.ts"
 import { labelFields } from "../format/labels.ts"

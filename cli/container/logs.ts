@@ -1,6 +1,6 @@
+import { at } from "../../client/engine-client.ts"
 import { text } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
-import { at } from "../client/engine-client.ts"
 import { command as define, exactly } from "../command.ts"
 import { logFlags } from "../logs/flags.ts"
 import { printLogs } from "../logs/print.ts"

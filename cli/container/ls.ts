@@ -1,6 +1,6 @@
+import { engineNow } from "../../client/engine-client.ts"
+import type { ContainerSummary } from "../../client/types.ts"
 import { bool, filters, format, int } from "../args/flag.ts"
-import { engineNow } from "../client/engine-client.ts"
-import type { ContainerSummary } from "../client/types.ts"
 import { command as define, noArgs } from "../command.ts"
 import { isTable, renderList } from "../format/listing.ts"
 import { containerListing, containerRow, rawTemplate, withSize } from "./listing.ts"

@@ -16,7 +16,7 @@ import { basename, dirname, join, posix, resolve, sep } from "node:path"
 import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import tar from "tar-stream"
-import { CliError } from "../errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 export interface UnpackOptions {
   /** The name of the file or folder when it is put into a folder. */

@@ -1,6 +1,6 @@
+import { at } from "../../client/engine-client.ts"
 import { bytesSize, humanSize } from "../../core/go/units.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
 

@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import { bool, list, text } from "../args/flag.ts"
 import { command as declare, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 
 export const command = declare({
   usage: "[OPTIONS]",

@@ -1,6 +1,7 @@
 import { isIP } from "node:net"
 import { homedir, networkInterfaces } from "node:os"
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { isLoopback, parseApiHost } from "../../nodes/daemon/api/listen.ts"
 import {
   type DaemonConfig,
@@ -12,7 +13,6 @@ import {
   type TlsFiles,
 } from "../../nodes/daemon/config.ts"
 import { type LogFormat, type LogLevel, logFormats, logLevels } from "../../nodes/daemon/log.ts"
-import { CliError } from "../errors.ts"
 
 type Env = Readonly<Record<string, string | undefined>>
 

@@ -4,6 +4,7 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Logger from "effect/Logger"
+import { CliError } from "../../client/errors.ts"
 import { NewerDataError } from "../../core/format.ts"
 import { endRequest } from "../../nodes/daemon/api/proxy/guard.ts"
 import type { DaemonConfig } from "../../nodes/daemon/config.ts"
@@ -14,7 +15,6 @@ import { PrivateFileError } from "../../nodes/daemon/private-file.ts"
 import { storageReason } from "../../nodes/daemon/storage-reason.ts"
 import { SqliteMissing } from "../../raft/storage/sqlite/driver.ts"
 import { StorageError } from "../../raft/storage/sqlite.ts"
-import { CliError } from "../errors.ts"
 import { writeError } from "../process.ts"
 
 /** The exit code after a broken invariant (EX_SOFTWARE): a supervisor should restart the daemon. */
@@ -106,6 +106,6 @@ function describe(error: unknown): Parameters<Log["error"]>[1] {
 /** Loaded on demand: a daemon beside a real engine runs none of the simulation's code. */
 const openSimulated: OpenEngine = (options) =>
   Effect.flatMap(
-    Effect.promise(() => import("../../sim/machine/daemon/open.ts")),
+    Effect.promise(() => import("../../machine/daemon/open.ts")),
     ({ openSimulatedEngine }) => openSimulatedEngine(options),
   )

@@ -1,9 +1,9 @@
 import { lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
+import { dockerConfig } from "../../client/context.ts"
+import { CliError, messageOf } from "../../client/errors.ts"
 import { bool, text } from "../args/flag.ts"
-import { dockerConfig } from "../client/context.ts"
 import { command as declare, noArgs } from "../command.ts"
-import { CliError, messageOf } from "../errors.ts"
 import { calledAs, pluginNames } from "./names.ts"
 
 export const command = declare({

@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import type { GoType, Members } from "../../core/go/json/types.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 
 interface InspectStyle {
   /** "", "json" or a Go template. */

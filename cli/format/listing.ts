@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import type { TemplateFunction } from "../../core/go/template/functions.ts"
 import { goJson, sorted } from "../../core/go/template/go-json.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import { CliError } from "../errors.ts"
 import { alignColumns } from "./tabwriter.ts"
 
 /** A template field of a row. Functions get the template's arguments. */

@@ -1,6 +1,6 @@
+import type { ImageSummary } from "../../client/types.ts"
 import { localGoTime } from "../../core/go/time.ts"
 import { humanSize } from "../../core/go/units.ts"
-import type { ImageSummary } from "../client/types.ts"
 import { ago, shortId } from "../format/human.ts"
 import { familiarName } from "../format/image.ts"
 import type { Listing, Row } from "../format/listing.ts"

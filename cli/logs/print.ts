@@ -1,7 +1,7 @@
+import type { Query } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import { frames } from "../../client/stream.ts"
 import type { Cli } from "../cli.ts"
-import type { Query } from "../client/engine-client.ts"
-import { frames } from "../client/stream.ts"
-import { CliError } from "../errors.ts"
 import { interruptible } from "../interruptible.ts"
 
 export interface LogSource {

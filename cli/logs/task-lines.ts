@@ -1,7 +1,7 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import type { Task } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import type { Task } from "../client/types.ts"
-import { CliError } from "../errors.ts"
 import { shortId } from "../format/human.ts"
 import { resolver } from "../service/tasks.ts"
 

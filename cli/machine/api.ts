@@ -1,5 +1,5 @@
-import { at, type Engine } from "../client/engine-client.ts"
-import { CliError, isNotFound, ResponseError } from "../errors.ts"
+import { at, type Engine } from "../../client/engine-client.ts"
+import { CliError, isNotFound, ResponseError } from "../../client/errors.ts"
 
 /** A host of a simulated cluster. `Port` is its API's port, if it has one. */
 export interface Machine {

@@ -1,5 +1,8 @@
 import { createHash } from "node:crypto"
 import * as Result from "effect/Result"
+import { at, type Engine } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import type { ContainerSummary } from "../../client/types.ts"
 import {
   convertStack,
   descope,
@@ -15,11 +18,8 @@ import { shellWord } from "../../core/shell-word.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
 import type { Cli } from "../cli.ts"
-import { at, type Engine } from "../client/engine-client.ts"
-import type { ContainerSummary } from "../client/types.ts"
 import { readProject } from "../compose/project.ts"
 import { readFile } from "../compose/read.ts"
-import { CliError } from "../errors.ts"
 import type { MigrationContext } from "./context.ts"
 import { noDaemon } from "./hosts.ts"
 import { type ListedNetwork, read, readInventory } from "./inventory.ts"

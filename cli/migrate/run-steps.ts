@@ -1,5 +1,5 @@
+import { CliError, ConnectionError, interrupted } from "../../client/errors.ts"
 import type { Cli } from "../cli.ts"
-import { CliError, ConnectionError, interrupted } from "../errors.ts"
 
 /** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
 export interface MigrationStep {

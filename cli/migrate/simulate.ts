@@ -1,7 +1,7 @@
+import type { Node } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { Cluster } from "../../sim/cluster/cluster.ts"
 import { RequestError, TimeoutError } from "../../sim/cluster/cluster-view.ts"
-import type { Node } from "../client/types.ts"
 import { eligibleNodes } from "./groups.ts"
 import type { Inventory } from "./inventory.ts"
 import type { ServiceMove, StackGroup } from "./plan.ts"

@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
+import type { Swarm } from "../../client/types.ts"
 import { isOnNode } from "../../core/model/task-state.ts"
-import type { Swarm } from "../client/types.ts"
-import { CliError } from "../errors.ts"
 import type { Migration, SwarmContext } from "./context.ts"
 import { type Inventory, readInventory, readObjects } from "./inventory.ts"
 import { isInSwarm, originLabel } from "./membership.ts"

@@ -1,8 +1,8 @@
+import { CliError } from "../../client/errors.ts"
 import { type Cidr, contains, parseAddress, parseCidr } from "../../core/ip.ts"
 import type { Ipam, IpamConfig, NetworkCreate } from "../../core/model/index.ts"
 import { bool, commaList, type FlagValues, labels, list, text } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { toMap } from "../service/options/key-value.ts"
 
 const flags = {

@@ -1,9 +1,9 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import type { NetworkSummary } from "../../client/types.ts"
 import type { ExaminedNode, NetworkReport } from "../../nodes/network/doctor/diagnose.ts"
 import { format } from "../args/flag.ts"
-import { at } from "../client/engine-client.ts"
-import type { NetworkSummary } from "../client/types.ts"
 import { command as define } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { type Listing, type Row, renderList } from "../format/listing.ts"
 
 const listing: Listing = {

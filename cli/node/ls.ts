@@ -1,6 +1,6 @@
+import type { Node } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { bool, filters, format } from "../args/flag.ts"
-import type { Node } from "../client/types.ts"
 import { command as define, noArgs } from "../command.ts"
 import { capitalize } from "../format/human.ts"
 import { type Listing, type Row, renderList } from "../format/listing.ts"

@@ -1,6 +1,6 @@
+import type { Node } from "../../client/types.ts"
 import { goTime } from "../../core/go/time.ts"
 import { bytesSize } from "../../core/go/units.ts"
-import type { Node } from "../client/types.ts"
 import { capitalize } from "../format/human.ts"
 import { labelLines } from "../format/labels.ts"
 

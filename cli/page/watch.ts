@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
+import { addressOf } from "../../client/address.ts"
+import { CliError } from "../../client/errors.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { linkLength_max, runToLink } from "../../sim/session/run-link.ts"
 import type { Cli } from "../cli.ts"
-import { addressOf } from "../client/host.ts"
-import { CliError } from "../errors.ts"
 import { playable, recordingIn } from "../watch/replay.ts"
 import { serveCluster } from "./server.ts"
 

@@ -1,7 +1,7 @@
+import { CliError } from "../../client/errors.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { renderPlan } from "./show.ts"
 
 interface Rebalanced {

@@ -1,5 +1,5 @@
+import type { Engine, Query, RequestOptions } from "../../client/engine-client.ts"
 import type { Cli } from "../cli.ts"
-import type { Engine, Query, RequestOptions } from "../client/engine-client.ts"
 
 /** A write as a plan takes it. */
 interface Change {

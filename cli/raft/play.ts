@@ -1,3 +1,4 @@
+import { CliError } from "../../client/errors.ts"
 import {
   type Difference,
   differences,
@@ -10,7 +11,6 @@ import {
 import { readContent } from "../args/content.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
-import { CliError } from "../errors.ts"
 
 export const command = define({
   usage: "[OPTIONS] FILE|-",

@@ -1,13 +1,13 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import { CliError } from "../../client/errors.ts"
 import { decodeText, type ReadFile } from "../../compose/index.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
-import { type OpenedRehearsal, readSources, type Sources } from "../../sim/rehearsal/open.ts"
+import { filesAt } from "../../rehearsal/git.ts"
+import { type OpenedRehearsal, readSources, type Sources } from "../../rehearsal/open.ts"
 import type { Cli } from "../cli.ts"
 import { readFile } from "../compose/read.ts"
-import { CliError } from "../errors.ts"
-import { filesAt } from "./git.ts"
 
 /** What a baseline needs of the reports that `--json` prints. */
 export const EarlierScenarios = Schema.Struct({

@@ -6,8 +6,8 @@
 import type { SourceFile } from "../../compose/index.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
-import type { OpenedRehearsal } from "../../sim/rehearsal/open.ts"
-import type { Report } from "../../sim/rehearsal/rehearse.ts"
+import type { OpenedRehearsal } from "../../rehearsal/open.ts"
+import type { Report } from "../../rehearsal/rehearse.ts"
 import type { Cli } from "../cli.ts"
 
 /** Which files belong to a rehearsal, by the files that the command line names. */

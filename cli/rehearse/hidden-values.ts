@@ -1,9 +1,9 @@
+import { CliError } from "../../client/errors.ts"
+import { escaped } from "../../rehearsal/report/junit.ts"
+import { plain } from "../../rehearsal/report/markdown.ts"
 import type { Cli } from "../cli.ts"
-import { CliError } from "../errors.ts"
 import { withParts } from "../written.ts"
 import { type OwnFiles, unquoted } from "./foreign-files.ts"
-import { escaped } from "./report/junit.ts"
-import { plain } from "./report/markdown.ts"
 
 /** Shorter values say little, and stand in every report by chance. */
 const length_min = 8

@@ -1,11 +1,11 @@
 import * as Result from "effect/Result"
+import type { Engine } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import { httpEngine } from "../../client/http.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
-import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "../../sim/rehearsal/snapshot/snapshot.ts"
+import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "../../rehearsal/snapshot/snapshot.ts"
 import type { Cli } from "../cli.ts"
-import type { Engine } from "../client/engine-client.ts"
-import { namedEndpoint } from "../client/host.ts"
-import { httpEngine } from "../client/http.ts"
-import { CliError } from "../errors.ts"
+import { namedEndpoint } from "../connection/host.ts"
 
 /** Asks a swarm for all that a copy of it needs. Nothing is changed. */
 export async function listSwarm(engine: Engine): Promise<SwarmLists> {

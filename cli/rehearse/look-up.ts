@@ -1,13 +1,13 @@
 import { setMaxListeners } from "node:events"
 import * as Result from "effect/Result"
+import type { Engine } from "../../client/engine-client.ts"
 import { type ImageReference, parseImage } from "../../compose/convert/image.ts"
+import { repositoryOf } from "../../core/image-name.ts"
 import type { AuthConfig } from "../../core/registry-auth.ts"
-import type { ImageBehaviour } from "../../sim/machine/engine/image-behaviour.ts"
-import { repositoryOf } from "../../sim/machine/engine/image-name.ts"
-import { listed } from "../../sim/rehearsal/words.ts"
-import type { Engine } from "../client/engine-client.ts"
-import { RegistryError } from "./registry/error.ts"
-import { type ImageConfig, Registry } from "./registry/registry.ts"
+import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
+import { RegistryError } from "../../rehearsal/registry/error.ts"
+import { type ImageConfig, Registry } from "../../rehearsal/registry/registry.ts"
+import { listed } from "../../rehearsal/words.ts"
 
 /** All look-ups together may take so long. */
 const patience_ms = 4_000

@@ -1,16 +1,10 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { parseImage, type ReadFile } from "../../compose/index.ts"
+import { type OpenedRehearsal, openRehearsal, openSnapshot, type Sources, swarmNamedIn } from "../../rehearsal/open.ts"
 import type { Orchestrator } from "../../sim/cluster/failure-detector.ts"
-import {
-  type OpenedRehearsal,
-  openRehearsal,
-  openSnapshot,
-  type Sources,
-  swarmNamedIn,
-} from "../../sim/rehearsal/open.ts"
 import type { Cli } from "../cli.ts"
 import { processEnvironment } from "../environment.ts"
-import { CliError } from "../errors.ts"
 import { credentialsFor } from "../service/registry-auth.ts"
 import { isSnapshotFile, snapshotFrom } from "./like.ts"
 import { lookUpImages } from "./look-up.ts"

@@ -1,9 +1,9 @@
 import { shownLine, shownText } from "../../core/shown-text.ts"
-import { counted } from "../../sim/rehearsal/words.ts"
+import type { Item, Played } from "../../rehearsal/report/document.ts"
+import { counted } from "../../rehearsal/words.ts"
 import type { Cli } from "../cli.ts"
 import { projectFlags } from "../compose/project.ts"
 import { type Moment, type ProjectReport, rehearseProject } from "./project.ts"
-import type { Item, Played } from "./report/document.ts"
 
 /** `drydock rehearse compose.yaml`. */
 export async function playProject(cli: Cli, paths: ReadonlyArray<string>, seed: string): Promise<Played> {

@@ -1,3 +1,4 @@
+import { messageOf } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { selectedServices } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/index.ts"
@@ -6,7 +7,6 @@ import type { Cli } from "../cli.ts"
 import { bringUp } from "../compose/bring-up.ts"
 import { type OpenProject, openProject } from "../compose/open.ts"
 import { projectContainers, serviceOf } from "../compose/state.ts"
-import { messageOf } from "../errors.ts"
 import { withParts } from "../written.ts"
 import { SimulatedHost } from "./simulated-host.ts"
 

@@ -1,11 +1,11 @@
+import { CliError } from "../../client/errors.ts"
 import { drydockVersion } from "../../core/version.ts"
-import type { OpenedRehearsal } from "../../sim/rehearsal/open.ts"
-import { runOptions } from "../../sim/rehearsal/play.ts"
-import { runScenarios } from "../../sim/rehearsal/run-scenario.ts"
-import { runTest } from "../../sim/rehearsal/run-test.ts"
-import { allScenarios, type Scenario, start, tightUpdates } from "../../sim/rehearsal/scenario.ts"
-import { profilesOf } from "../../sim/rehearsal/stack/profile.ts"
-import { CliError } from "../errors.ts"
+import type { OpenedRehearsal } from "../../rehearsal/open.ts"
+import { runOptions } from "../../rehearsal/play.ts"
+import { runScenarios } from "../../rehearsal/run-scenario.ts"
+import { runTest } from "../../rehearsal/run-test.ts"
+import { allScenarios, type Scenario, start, tightUpdates } from "../../rehearsal/scenario.ts"
+import { profilesOf } from "../../rehearsal/stack/profile.ts"
 
 const optionsOf = (opened: OpenedRehearsal, seed: string | number) => ({
   ...runOptions(opened, seed),

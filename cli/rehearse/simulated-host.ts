@@ -1,14 +1,14 @@
 import * as Effect from "effect/Effect"
 import * as HttpEffect from "effect/http/HttpEffect"
+import type { Engine } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import { engineOf } from "../../client/in-process.ts"
 import { makeApp } from "../../nodes/api/app.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import { faultInputs } from "../../sim/cluster/faults.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
-import type { Engine } from "../client/engine-client.ts"
-import { engineOf } from "../client/in-process.ts"
-import { CliError } from "../errors.ts"
 
 /** The API answers within so many turns of the event loop, if it does not wait for something in simulated time. */
 const turns = 4

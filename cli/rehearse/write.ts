@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import { mkdirSync, readFileSync, writeFileSync } from "../../core/platform/files.ts"
 import { dirname } from "../../core/platform/path.ts"
-import { CliError } from "../errors.ts"
 
 export const write = (file: string, text: string): void => save(file, text, "w")
 

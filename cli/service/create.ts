@@ -1,6 +1,6 @@
+import type { CreatedService } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import type { Cli } from "../cli.ts"
-import type { CreatedService } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { digestWarnings, prepareImage, specWarnings } from "./distribution.ts"
 import { mergeEnv } from "./options/environment.ts"

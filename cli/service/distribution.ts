@@ -1,8 +1,8 @@
+import { CliError } from "../../client/errors.ts"
+import type { UpdatedService } from "../../client/types.ts"
 import { membersBeyond } from "../../core/go/json/walk.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { Cli } from "../cli.ts"
-import type { UpdatedService } from "../client/types.ts"
-import { CliError } from "../errors.ts"
 import { taggedImage } from "../format/image.ts"
 
 interface Distribution {

@@ -1,10 +1,10 @@
+import { at, engineNow } from "../../client/engine-client.ts"
+import { CliError, isNotFound } from "../../client/errors.ts"
+import type { NetworkSummary, Service } from "../../client/types.ts"
 import { Service as ServiceType } from "../../core/model/service.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at, engineNow } from "../client/engine-client.ts"
-import type { NetworkSummary, Service } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
-import { CliError, isNotFound } from "../errors.ts"
 import { inspectAll, styleOf } from "../format/inspect.ts"
 
 export const command = define({

@@ -1,6 +1,6 @@
+import type { Service } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import type { PortConfig } from "../../core/model/index.ts"
-import type { Service } from "../client/types.ts"
 import { shortId } from "../format/human.ts"
 import { familiarImage } from "../format/image.ts"
 import type { Listing, Row } from "../format/listing.ts"

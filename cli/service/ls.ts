@@ -1,5 +1,5 @@
+import type { Service } from "../../client/types.ts"
 import { bool, filters, format } from "../args/flag.ts"
-import type { Service } from "../client/types.ts"
 import { command as define, noArgs } from "../command.ts"
 import { renderList } from "../format/listing.ts"
 import { serviceListing, serviceRows } from "./listing.ts"

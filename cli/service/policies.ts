@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import { defaultRestartPolicy, defaultUpdateConfig } from "../../core/model/defaults.ts"
 import type { Healthcheck, RestartPolicy, UpdateConfig } from "../../core/model/index.ts"
-import { CliError } from "../errors.ts"
 import type { ServiceFlagValues } from "./flags.ts"
 import { omitEmpty } from "./options/key-value.ts"
 

@@ -1,7 +1,7 @@
+import type { Service } from "../../client/types.ts"
 import { formatDuration } from "../../core/go/duration.ts"
 import { bytesSize } from "../../core/go/units.ts"
 import type { ContainerSpec, ResourceRequirements, UpdateConfig } from "../../core/model/index.ts"
-import type { Service } from "../client/types.ts"
 import { ago } from "../format/human.ts"
 
 /** A service in the format of `service inspect --pretty`, including its tabs. */

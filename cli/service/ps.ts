@@ -1,8 +1,8 @@
+import { CliError } from "../../client/errors.ts"
+import { withNodeIds } from "../../client/node-reference.ts"
+import type { Service, Task } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
-import { withNodeIds } from "../client/node-reference.ts"
-import type { Service, Task } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { printTasks, psFlags } from "./tasks.ts"
 
 export const command = define({

@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { parseImage } from "../../compose/convert/image.ts"
 import { type AuthConfig, encodeAuth } from "../../core/registry-auth.ts"
 import type { Cli } from "../cli.ts"
-import { allCredentials, credentialsOf } from "../client/credentials.ts"
+import { allCredentials, credentialsOf } from "../connection/credentials.ts"
 
 /** The credentials from `docker login` for the registry of an image. */
 export function credentialsFor(cli: Pick<Cli, "env" | "err">, image: string): AuthConfig | undefined {

@@ -1,6 +1,6 @@
-import { at } from "../client/engine-client.ts"
+import { at } from "../../client/engine-client.ts"
+import { forEach } from "../../client/errors.ts"
 import { atLeast, command as define } from "../command.ts"
-import { forEach } from "../errors.ts"
 
 export const command = define({
   usage: "SERVICE [SERVICE...]",

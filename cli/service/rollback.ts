@@ -1,6 +1,6 @@
+import { at } from "../../client/engine-client.ts"
+import type { Service, UpdatedService } from "../../client/types.ts"
 import { bool } from "../args/flag.ts"
-import { at } from "../client/engine-client.ts"
-import type { Service, UpdatedService } from "../client/types.ts"
 import { command as define, exactly } from "../command.ts"
 import { waitOnService } from "./wait.ts"
 

@@ -1,7 +1,7 @@
+import { CliError } from "../../client/errors.ts"
 import { effectiveCapabilities } from "../../core/go/capabilities.ts"
 import type { ContainerSpec, EndpointSpec, ServiceMode, ServiceSpec, TaskSpec } from "../../core/model/index.ts"
 import { type FlagValues, labels, list, many, text } from "../args/flag.ts"
-import { CliError } from "../errors.ts"
 import { serviceFlags, withFieldOptions } from "./flags.ts"
 import { omitEmpty, toMap } from "./options/key-value.ts"
 import { parseMount } from "./options/mount.ts"

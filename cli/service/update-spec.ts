@@ -1,3 +1,4 @@
+import { CliError } from "../../client/errors.ts"
 import { updateCapabilities } from "../../core/go/capabilities.ts"
 import type {
   ContainerSpec,
@@ -8,7 +9,6 @@ import type {
   TaskSpec,
 } from "../../core/model/index.ts"
 import type { FlagValues } from "../args/flag.ts"
-import { CliError } from "../errors.ts"
 import { withFieldOptions } from "./flags.ts"
 import {
   editDns,

@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { bool, float, text, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as declare, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { engineVersionOption, nodeOptions, nodeSetup } from "./node-setup.ts"
 
 /** The stack that `npm start` shows. */

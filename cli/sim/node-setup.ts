@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { parseCpus, parseSize } from "../../core/go/units.ts"
+import { isEngineVersion, simulatedEngineVersion } from "../../machine/engine/description.ts"
 import type { HostSizes } from "../../sim/cluster/world.ts"
-import { isEngineVersion, simulatedEngineVersion } from "../../sim/machine/engine/description.ts"
 import { many, one } from "../args/flag.ts"
 import { csvFields, cut } from "../service/options/key-value.ts"
 

@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeFileSync } from "node:fs"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
-import { CliError } from "../errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 /**
  * A new file that records a session until the scope ends. Each input is written before it is applied, so that a killed

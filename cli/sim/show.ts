@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
+import { httpEngine } from "../../client/http.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Cli } from "../cli.ts"
-import { httpEngine } from "../client/http.ts"
 import { fetchPast } from "../watch/fetch.ts"
 import { startScreen } from "../watch/screen.ts"
 

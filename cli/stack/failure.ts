@@ -1,8 +1,8 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import type { Node, Task } from "../../client/types.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import type { Node, Task } from "../client/types.ts"
-import { CliError } from "../errors.ts"
 import type { Followed } from "./follow.ts"
 
 const logLinesMax = 10

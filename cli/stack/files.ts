@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import {
   type ComposeError,
   decodeText,
@@ -12,7 +13,6 @@ import type { Cli } from "../cli.ts"
 import { readFile } from "../compose/read.ts"
 import { failWith, sayRead, warn } from "../compose/report.ts"
 import { processEnvironment } from "../environment.ts"
-import { CliError } from "../errors.ts"
 
 export { readFile } from "../compose/read.ts"
 

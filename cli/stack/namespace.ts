@@ -1,4 +1,4 @@
-import { CliError } from "../errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 /**
  * Label that makes an object part of a stack. Duplicated from compose/, because loading that would slow down `stack

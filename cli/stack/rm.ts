@@ -1,9 +1,9 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError, forEach, isNotFound } from "../../client/errors.ts"
+import type { Config, NetworkSummary, Secret, Service, Task } from "../../client/types.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import type { Config, NetworkSummary, Secret, Service, Task } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
-import { CliError, forEach, isNotFound } from "../errors.ts"
 import { isOver } from "../service/progress/line.ts"
 import { checkStackName, stackFilter } from "./namespace.ts"
 

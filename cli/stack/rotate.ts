@@ -1,10 +1,10 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import type { Config, Secret, Service } from "../../client/types.ts"
 import type { StackSpecs } from "../../compose/index.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import type { Config, Secret, Service } from "../client/types.ts"
-import { CliError } from "../errors.ts"
 import { stackFilter } from "./namespace.ts"
 
 type Kind = "secret" | "config"

@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { one, text } from "../args/flag.ts"
-import { CliError } from "../errors.ts"
 
 const listenDefault = { host: "0.0.0.0", port: "2377" }
 

@@ -1,9 +1,8 @@
 import * as Result from "effect/Result"
+import { messageOf } from "../../client/errors.ts"
 import type { ClusterSpec, ExternalCa } from "../../core/model/cluster.ts"
 import { readFileSync } from "../../core/platform/files.ts"
-
 import { duration, type FlagValues, int, many, uint } from "../args/flag.ts"
-import { messageOf } from "../errors.ts"
 import { csvFields, cut } from "../service/options/key-value.ts"
 
 export const caFlags = {

@@ -1,7 +1,7 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError, messageOf } from "../../client/errors.ts"
+import type { Node, Swarm } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
-import type { Node, Swarm } from "../client/types.ts"
-import { CliError, messageOf } from "../errors.ts"
 
 export const getSwarm = (cli: Cli): Promise<Swarm> => cli.engine.get<Swarm>("/swarm")
 

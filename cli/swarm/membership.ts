@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as define, exactly, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { addressFlags, availabilityOf, listenAddress } from "./address.ts"
 import { getSwarm, printJoinCommand } from "./join-instructions.ts"
 

@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 
 export const command = define({
   usage: "",

@@ -1,6 +1,6 @@
+import { CliError, UsageError } from "../../client/errors.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError, UsageError } from "../errors.ts"
 import { swarmFlags, withSwarmFlags } from "./flags.ts"
 import { getSwarm, printUnlockCommand, unlockKey } from "./join-instructions.ts"
 

@@ -1,6 +1,6 @@
+import { CliError } from "../../client/errors.ts"
 import { command as define, exactly } from "../command.ts"
 import type { Branch } from "../completion/command-tree.ts"
-import { CliError } from "../errors.ts"
 
 const shells = {
   bash: async () => (await import("../completion/bash.ts")).bashScript,

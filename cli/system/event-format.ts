@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import type { TemplateFunction } from "../../core/go/template/functions.ts"
 import { goJson, sorted } from "../../core/go/template/go-json.ts"
 import { localRfc3339 } from "../../core/go/time.ts"
-import { CliError } from "../errors.ts"
 
 /** An event as the engine tells it; nanoseconds are more than a number holds. */
 interface EventMessage {

@@ -1,6 +1,6 @@
+import { linesOf } from "../../client/stream.ts"
 import { filters, inspectFormat, text } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
-import { linesOf } from "../client/stream.ts"
 import { command as define, noArgs } from "../command.ts"
 import { interruptible } from "../interruptible.ts"
 import { eventPrinter } from "./event-format.ts"

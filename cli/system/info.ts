@@ -1,9 +1,9 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { inspectFormat } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { type Info, serverInfo } from "./server-info.ts"
 
 export const command = define({

@@ -1,8 +1,8 @@
+import { at } from "../../client/engine-client.ts"
+import { CliError, isNotFound, messageOf } from "../../client/errors.ts"
 import { bool, inspectFormat, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
-import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
-import { CliError, isNotFound, messageOf } from "../errors.ts"
 import { inspectAll } from "../format/inspect.ts"
 import { imagePath } from "../image/path.ts"
 

@@ -1,8 +1,8 @@
+import type { Filters } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
 import { bool } from "../args/flag.ts"
-import type { Filters } from "../client/engine-client.ts"
 import { command as define, noArgs } from "../command.ts"
 import { confirmed } from "../confirm.ts"
-import { CliError } from "../errors.ts"
 import {
   filter,
   force,

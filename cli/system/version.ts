@@ -1,11 +1,11 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import type { TemplateFunction } from "../../core/go/template/functions.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { inspectFormat } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { alignColumns } from "../format/tabwriter.ts"
 
 interface Component {

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { bool, duration, one, text } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { views } from "../watch/app/views.ts"
 
 const parseFormat = (text: string) =>

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs"
+import type { Engine } from "../../client/engine-client.ts"
+import { CliError, messageOf } from "../../client/errors.ts"
+import { httpEngine } from "../../client/http.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { Cli } from "../cli.ts"
-import type { Engine } from "../client/engine-client.ts"
-import { httpEngine } from "../client/http.ts"
-import { CliError, messageOf } from "../errors.ts"
 import { isDaemonOf, startDaemon } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
 

@@ -1,7 +1,7 @@
+import { CliError } from "../../client/errors.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { text, uint } from "../args/flag.ts"
 import { command as declare, noArgs } from "../command.ts"
-import { CliError } from "../errors.ts"
 
 export const command = declare({
   usage: "[OPTIONS]",

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
+import type { Engine } from "../../client/engine-client.ts"
+import { CliError, isNotFound, messageOf } from "../../client/errors.ts"
+import { httpEngine } from "../../client/http.ts"
 import type { Cli } from "../cli.ts"
-import type { Engine } from "../client/engine-client.ts"
-import { httpEngine } from "../client/http.ts"
-import { CliError, isNotFound, messageOf } from "../errors.ts"
 import { isDaemonOf } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
 

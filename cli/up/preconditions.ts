@@ -1,9 +1,9 @@
+import { CliError } from "../../client/errors.ts"
+import { httpEngine } from "../../client/http.ts"
 import { socketPathBytes_max } from "../../nodes/daemon/api/listen.ts"
 import { parseEngine } from "../../nodes/daemon/config.ts"
 import { listenError } from "../../nodes/daemon/platform/listen-check.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
-import { httpEngine } from "../client/http.ts"
-import { CliError } from "../errors.ts"
 import type { State, StateFolder } from "./state.ts"
 
 /** The port on which nodes are reached by each other. */

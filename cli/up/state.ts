@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join, resolve } from "node:path"
 import * as Schema from "effect/Schema"
+import { CliError, messageOf } from "../../client/errors.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { PrivateFileError, readPrivateFile, writePrivateFile } from "../../nodes/daemon/private-file.ts"
-import { CliError, messageOf } from "../errors.ts"
 
 /** One daemon of a cluster on this machine. */
 const Machine = Schema.Struct({

@@ -1,6 +1,6 @@
+import { CliError, messageOf } from "../../client/errors.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { Cli } from "../cli.ts"
-import { CliError, messageOf } from "../errors.ts"
 import { Cluster } from "./cluster.ts"
 import { checkAddresses, checkEngine, checkFolder, checkSqlite } from "./preconditions.ts"
 import type { Machine, State, StateFolder } from "./state.ts"

@@ -1,7 +1,7 @@
+import { CliError } from "../../client/errors.ts"
+import type { Volume } from "../../client/types.ts"
 import { labels, list, text } from "../args/flag.ts"
-import type { Volume } from "../client/types.ts"
 import { command as define } from "../command.ts"
-import { CliError } from "../errors.ts"
 import { toMap } from "../service/options/key-value.ts"
 
 export const command = define({

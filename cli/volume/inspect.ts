@@ -1,7 +1,7 @@
+import { at } from "../../client/engine-client.ts"
+import type { Volume } from "../../client/types.ts"
 import { struct, text, texts } from "../../core/go/json/types.ts"
 import { inspectFormat } from "../args/flag.ts"
-import { at } from "../client/engine-client.ts"
-import type { Volume } from "../client/types.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
 

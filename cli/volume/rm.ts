@@ -1,7 +1,7 @@
+import { at } from "../../client/engine-client.ts"
+import { forEach } from "../../client/errors.ts"
 import { bool } from "../args/flag.ts"
-import { at } from "../client/engine-client.ts"
 import { atLeast, command as define } from "../command.ts"
-import { forEach } from "../errors.ts"
 
 export const command = define({
   usage: "[OPTIONS] VOLUME [VOLUME...]",

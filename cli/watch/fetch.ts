@@ -1,6 +1,6 @@
+import type { Engine } from "../../client/engine-client.ts"
+import { CliError, isNotFound } from "../../client/errors.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import type { Engine } from "../client/engine-client.ts"
-import { CliError, isNotFound } from "../errors.ts"
 import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
 
 /** A manager that has not answered by then is not going to. */

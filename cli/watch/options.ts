@@ -1,6 +1,6 @@
+import type { Engine } from "../../client/engine-client.ts"
 import type { Millis } from "../../core/instant.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
-import type { Engine } from "../client/engine-client.ts"
 import type { HistorySnapshot } from "./app/history.ts"
 import type { ReadHistory } from "./app/history-reader.ts"
 import type { View } from "./app/views.ts"

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs"
 import { setImmediate as breathe } from "node:timers/promises"
 import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { History, type PastCluster } from "../../sim/session/history.ts"
 import { redone } from "../../sim/session/older-release.ts"
@@ -8,7 +9,6 @@ import { type Recording, readRecording } from "../../sim/session/recording.ts"
 import { Replay, replayRecording, type Target } from "../../sim/session/replay.ts"
 import { releaseNames } from "../../sim/session/run.ts"
 import { Diverged, type Moment, Session } from "../../sim/session/session.ts"
-import { CliError } from "../errors.ts"
 import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
 
 /** A recorded session, replayed in this process. */

@@ -1,10 +1,10 @@
 import { contains, parseAddress, parseCidr } from "../../core/ip.ts"
+import { hostnameOf, type SimulatedContainer } from "../../machine/engine/container.ts"
+import type { Connection, NetworkSandbox } from "../../machine/engine/sandbox.ts"
+import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
+import type { Socket } from "../../machine/kernel/socket.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { NetworkView } from "../../nodes/network/view.ts"
-import { hostnameOf, type SimulatedContainer } from "../machine/engine/container.ts"
-import type { Connection, NetworkSandbox } from "../machine/engine/sandbox.ts"
-import type { SimulatedEngine } from "../machine/engine/simulated-engine.ts"
-import type { Socket } from "../machine/kernel/socket.ts"
 
 /** A host as the networks of containers see it. */
 export interface DataPlaneHost {

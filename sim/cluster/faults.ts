@@ -1,5 +1,5 @@
+import type { EngineFault } from "../../machine/engine/fault.ts"
 import type { EngineOp } from "../../nodes/engine/engine.ts"
-import type { EngineFault } from "../machine/engine/fault.ts"
 import type { Input } from "./input.ts"
 
 /** Where a fault strikes. */

@@ -1,11 +1,11 @@
 import type { Answer } from "../../core/errors.ts"
+import type { HostSize } from "../../machine/engine/description.ts"
+import type { EngineRequest } from "../../machine/engine/engine-request.ts"
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
 import type { LogChunk } from "../../nodes/manager/log-broker/chunk.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import type { AttachmentRequest } from "../../nodes/protocol/dispatcher.ts"
 import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts"
-import type { HostSize } from "../machine/engine/description.ts"
-import type { EngineRequest } from "../machine/engine/engine-request.ts"
 import type { Conditions } from "../network/conditions.ts"
 
 /**

@@ -1,7 +1,7 @@
 import type { ClusterStore } from "../../core/store/store.ts"
+import { isUp, type SimulatedContainer } from "../../machine/engine/container.ts"
+import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
 import { serviceIdLabel, taskIdLabel } from "../../nodes/agent/container-request.ts"
-import { isUp, type SimulatedContainer } from "../machine/engine/container.ts"
-import type { SimulatedEngine } from "../machine/engine/simulated-engine.ts"
 
 interface TaskHost {
   readonly running: boolean

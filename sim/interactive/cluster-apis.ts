@@ -1,5 +1,7 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import type { SimulatedGateway } from "../../machine/api/local-engine.ts"
+import { isUp, type SimulatedContainer } from "../../machine/engine/container.ts"
 import type {
   HostFolders,
   NewSimulatedHost,
@@ -15,8 +17,6 @@ import { faultInputs, faultNames, faults, isFaultName } from "../cluster/faults.
 import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
 import { statusOf } from "../cluster/status.ts"
-import type { SimulatedGateway } from "../machine/api/local-engine.ts"
-import { isUp, type SimulatedContainer } from "../machine/engine/container.ts"
 import { localEngineOf } from "./local-engine.ts"
 import { localViewOf } from "./local-view.ts"
 import type { PacedCluster } from "./paced-cluster.ts"

@@ -1,7 +1,7 @@
 import { createServer } from "node:http"
 import { expect, it } from "vitest"
-import { engineNow } from "../../cli/client/engine-client.ts"
-import { httpEngine } from "../../cli/client/http.ts"
+import { engineNow } from "../../client/engine-client.ts"
+import { httpEngine } from "../../client/http.ts"
 
 it.each([
   ["ahead", 3_600_000, 3_600_000],

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
-import { chooseEndpoint } from "../../cli/client/host.ts"
+import { chooseEndpoint } from "../../cli/connection/host.ts"
 import { drydock } from "./helper.ts"
 
 describe("the docker context", () => {

@@ -1,4 +1,4 @@
-import type { Node, Service, Task } from "../../cli/client/types.ts"
+import type { Node, Service, Task } from "../../client/types.ts"
 
 // Objects as an engine shows them, small.
 

@@ -2,8 +2,8 @@ import { createServer, type RequestListener } from "node:http"
 import type { AddressInfo } from "node:net"
 import { text } from "node:stream/consumers"
 import { expect, it, onTestFinished, vi } from "vitest"
-import type { Engine } from "../../cli/client/engine-client.ts"
 import { lookUpImages } from "../../cli/rehearse/look-up.ts"
+import type { Engine } from "../../client/engine-client.ts"
 
 /** "127.0.0.1:PORT" of a registry that answers so. */
 async function registry(answer: RequestListener): Promise<string> {

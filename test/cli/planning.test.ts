@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { httpEngine } from "../../cli/client/http.ts"
 import { main } from "../../cli/run.ts"
+import { httpEngine } from "../../client/http.ts"
 import { seconds } from "../../core/instant.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
 import { Cluster } from "../../sim/index.ts"

@@ -3,10 +3,11 @@ import { createServer } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { chooseEndpoint, parseHost } from "../../cli/client/host.ts"
-import { httpEngine } from "../../cli/client/http.ts"
 import { root } from "../../cli/commands.ts"
+import { chooseEndpoint } from "../../cli/connection/host.ts"
 import { type Group, isGroup } from "../../cli/table.ts"
+import { parseHost } from "../../client/address.ts"
+import { httpEngine } from "../../client/http.ts"
 import { drydock } from "./helper.ts"
 
 describe("a command line that makes no sense", () => {

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { answering } from "../../bench/live/cluster.ts"
-import { type Dockerd, missingDockerd } from "../../bench/live/dockerd.ts"
-import { eventually } from "../../bench/live/eventually.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
 import { macOf } from "../../core/ip.ts"
+import { answering } from "../../testbed/cluster.ts"
+import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
+import { eventually } from "../../testbed/eventually.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { managerCli } from "./manager-cli.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("an address on a network is one machine's alone", () => {

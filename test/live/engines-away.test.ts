@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { missingDockerd } from "../../bench/live/dockerd.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
-import { rejoinWithoutData } from "../../bench/live/lost-data.ts"
-import type { NodeProcess } from "../../bench/live/node-process.ts"
-import { nodesOf, type TaskView, tasksOf } from "../../bench/live/views.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { rejoinWithoutData } from "../../testbed/lost-data.ts"
+import type { NodeProcess } from "../../testbed/node-process.ts"
+import { nodesOf, type TaskView, tasksOf } from "../../testbed/views.ts"
 import { eventually, hang_ms } from "../support/eventually.ts"
 
 const port = 8080

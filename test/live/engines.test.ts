@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { answering } from "../../bench/live/cluster.ts"
-import { type Dockerd, missingDockerd } from "../../bench/live/dockerd.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
-import type { NodeProcess } from "../../bench/live/node-process.ts"
-import { tasksOf } from "../../bench/live/views.ts"
+import { answering } from "../../testbed/cluster.ts"
+import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import type { NodeProcess } from "../../testbed/node-process.ts"
+import { tasksOf } from "../../testbed/views.ts"
 import { eventually, hang_ms } from "../support/eventually.ts"
 
 const cannot = missingDockerd()

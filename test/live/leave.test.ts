@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { answering } from "../../bench/live/cluster.ts"
-import { missingDockerd } from "../../bench/live/dockerd.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
-import { hostState } from "../../bench/live/host-state.ts"
-import { cli } from "../../bench/live/network/paths.ts"
+import { answering } from "../../testbed/cluster.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { hostState } from "../../testbed/host-state.ts"
+import { cli } from "../../testbed/network-paths.ts"
 import { managerCli } from "./manager-cli.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("a host is as it was before, as soon as it has left the swarm", () => {

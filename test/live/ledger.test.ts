@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { agrees, allowed, type Content, type Entry, Ledger } from "../../bench/live/chaos/ledger.ts"
+import { agrees, allowed, type Content, type Entry, Ledger } from "../../testbed/chaos/ledger.ts"
 
 const first = { marker: "w1-1", replicas: 1 }
 const second = { marker: "w1-2", replicas: 3 }

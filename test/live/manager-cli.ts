@@ -1,4 +1,4 @@
-import type { Fleet } from "../../bench/live/fleet.ts"
+import type { Fleet } from "../../testbed/fleet.ts"
 import { docker } from "../conformance/docker.ts"
 
 /** The docker CLI at the first manager of a fleet. */

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { answering } from "../../bench/live/cluster.ts"
-import { missingDockerd } from "../../bench/live/dockerd.ts"
-import { eventually } from "../../bench/live/eventually.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
-import { missingForSetups } from "../../bench/live/setups/apply.ts"
+import { answering } from "../../testbed/cluster.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { eventually } from "../../testbed/eventually.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { missingForSetups } from "../../testbed/setups/apply.ts"
 import { managerCli } from "./manager-cli.ts"
 
 /** What hosts have, and whether port 53 is free there. */

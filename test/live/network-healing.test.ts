@@ -1,11 +1,11 @@
 import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { answering } from "../../bench/live/cluster.ts"
-import { type Dockerd, missingDockerd } from "../../bench/live/dockerd.ts"
-import { eventually } from "../../bench/live/eventually.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
-import { hostState } from "../../bench/live/host-state.ts"
+import { answering } from "../../testbed/cluster.ts"
+import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
+import { eventually } from "../../testbed/eventually.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { hostState } from "../../testbed/host-state.ts"
 import { managerCli } from "./manager-cli.ts"
 
 const cannot = missingDockerd()

@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { missingDockerd } from "../../bench/live/dockerd.ts"
-import { eventually } from "../../bench/live/eventually.ts"
-import { type Fleet, startFleet } from "../../bench/live/fleet.ts"
-import { within } from "../../bench/live/lan.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { eventually } from "../../testbed/eventually.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { within } from "../../testbed/lan.ts"
 import { managerCli } from "./manager-cli.ts"
 
 const cannot = missingDockerd()

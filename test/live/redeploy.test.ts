@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
-import { missingDockerd } from "../../bench/live/dockerd.ts"
-import { startFleet } from "../../bench/live/fleet.ts"
-import { play } from "../../bench/live/redeploy/play.ts"
 import { Random } from "../../core/random.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { startFleet } from "../../testbed/fleet.ts"
+import { play } from "../../testbed/redeploy/play.ts"
 
 /** `npm run chaos:redeploy` plays longer, and lets hosts fail. */
 describe.skipIf(missingDockerd() !== undefined)("while services are updated and scaled, and nodes drained", () => {

@@ -1,10 +1,10 @@
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { afterEach, beforeEach, describe, expect, it } from "vitest"
-import { missingDockerd } from "../../bench/live/dockerd.ts"
-import { eventually } from "../../bench/live/eventually.ts"
-import { Lan, type Machine, within } from "../../bench/live/lan.ts"
-import { HostWithSetups, setupsNamed } from "../../bench/live/setups/apply.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { eventually } from "../../testbed/eventually.ts"
+import { Lan, type Machine, within } from "../../testbed/lan.ts"
+import { HostWithSetups, setupsNamed } from "../../testbed/setups/apply.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("a test host", () => {
   let lan: Lan

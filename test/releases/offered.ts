@@ -1,12 +1,12 @@
 import { root } from "../../cli/commands.ts"
 import { type Group, isGroup } from "../../cli/table.ts"
+import { simulatedLocalEngine } from "../../machine/api/simulated.ts"
 import { type AppOptions, ownRoutes } from "../../nodes/api/app.ts"
 import * as raftCodec from "../../raft/codec/index.ts"
 import * as raft from "../../raft/index.ts"
 import * as raftSqlite from "../../raft/storage/sqlite.ts"
 import * as raftTesting from "../../raft/testing/index.ts"
 import * as sim from "../../sim/index.ts"
-import { simulatedLocalEngine } from "../../sim/machine/api/simulated.ts"
 
 /** What a release offers to programs and scripts: each name with the names that belong to it. */
 export interface Offered {

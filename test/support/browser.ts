@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs"
-import { browserPath } from "../../bench/browser.ts"
+import { browserPath } from "../../testbed/browser.ts"
 
-export { startBrowser } from "../../bench/browser.ts"
+export { startBrowser } from "../../testbed/browser.ts"
 
 /** Why no browser can be used here; undefined if one can. On CI it must be available. */
 export function missingBrowser(): string | undefined {

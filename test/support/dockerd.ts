@@ -1,1 +1,1 @@
-export { type Dockerd, missingDockerd, startDockerd } from "../../bench/live/dockerd.ts"
+export { type Dockerd, missingDockerd, startDockerd } from "../../testbed/dockerd.ts"

@@ -1,4 +1,4 @@
-import { eventually, hang_ms } from "../../bench/live/eventually.ts"
+import { eventually, hang_ms } from "../../testbed/eventually.ts"
 
 export { eventually, hang_ms }
 

@@ -2,8 +2,8 @@ import assert from "node:assert/strict"
 import fc from "fast-check"
 import { expect, it } from "vitest"
 import { parse } from "yaml"
+import { readSettings } from "../../rehearsal/file/read.ts"
 import { Cluster } from "../../sim/index.ts"
-import { readSettings } from "../../sim/rehearsal/file/read.ts"
 import { asRehearsal, asTest, type Played } from "../../web/simulation/as-test.ts"
 
 const services = [{ name: "shop_vote", running: 3, wanted: 3 }]

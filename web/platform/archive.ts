@@ -1,8 +1,9 @@
 import dockerignore, { type Ignore } from "@balena/dockerignore"
-import { CliError } from "../../cli/errors.ts"
-import { bytesOf } from "../../sim/machine/files/bytes.ts"
-import { type Entry, file, partsOf } from "../../sim/machine/files/entry.ts"
-import { type ArchiveEntry, extract, pack, unpack } from "../../sim/machine/files/tar.ts"
+import { CliError } from "../../client/errors.ts"
+import { bytesOf } from "../../core/files/bytes.ts"
+import { type Entry, file, partsOf } from "../../core/files/entry.ts"
+import { type ArchiveEntry, pack, unpack } from "../../core/tar/tar.ts"
+import { extract } from "../../machine/files/extract.ts"
 import { disk, entriesBelow, entryAt } from "./files.ts"
 import { basename, dirname, resolve } from "./path.ts"
 

@@ -1,7 +1,7 @@
 import { _, Ajv2020 } from "ajv/dist/2020.js"
 import standalone from "ajv/dist/standalone/index.js"
 import type { Plugin } from "vite"
-import { settingsSchema } from "../../sim/rehearsal/file/schema.ts"
+import { settingsSchema } from "../../rehearsal/file/schema.ts"
 
 /**
  * Ajv compiles with `new Function`, which a strict content policy forbids. The page needs it for one schema, that of rehearsal files. So the build

@@ -1,7 +1,7 @@
-import type * as Dockerfile from "../../sim/machine/api/build/dockerfile.ts"
+import type * as Dockerfile from "../../machine/api/build/dockerfile.ts"
 import { later } from "./later.ts"
 
-/** As `sim/machine/api/build/dockerfile.ts` has it, which is loaded later. */
+/** As `machine/api/build/dockerfile.ts` has it, which is loaded later. */
 export const parseInstructions: typeof Dockerfile.parseInstructions = (text, file) =>
   later().dockerfile.parseInstructions(text, file)
 export const parseDockerfile: typeof Dockerfile.parseDockerfile = (...args) =>

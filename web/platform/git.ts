@@ -1,4 +1,4 @@
-import type { filesAt as onNode } from "../../cli/rehearse/git.ts"
+import type { filesAt as onNode } from "../../rehearsal/git.ts"
 
 /** A page has no repository. */
 export const filesAt: typeof onNode = () => undefined

@@ -1,5 +1,5 @@
-import type { ImageContents } from "../../sim/machine/images/contents.ts"
+import type { ImageContents } from "../../machine/images/contents.ts"
 import { later } from "./later.ts"
 
-/** As `sim/machine/images/contents.ts` has it, which is loaded later. */
+/** As `machine/images/contents.ts` has it, which is loaded later. */
 export const contentsOf = (reference: string): ImageContents => later().imageContents.contentsOf(reference)

@@ -1,4 +1,4 @@
-import { CliError } from "../../cli/errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 /** A page has no way to other clusters than its own. */
 export function httpEngine(host: string): never {

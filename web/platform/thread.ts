@@ -1,4 +1,4 @@
-import type { Thread } from "../../sim/rehearsal/thread.ts"
+import type { Thread } from "../../rehearsal/thread.ts"
 
 export const threads_max = (): number => navigator.hardwareConcurrency || 2
 

@@ -1,5 +1,5 @@
 import { command as declare } from "../../cli/command.ts"
-import { CliError } from "../../cli/errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 /** For commands that start processes or need a terminal of their own. */
 export const command = declare({

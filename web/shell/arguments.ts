@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { bool, type FlagTable } from "../../cli/args/flag.ts"
 import { parseArgs } from "../../cli/args/parse.ts"
 import type { Input } from "../../cli/command.ts"
-import { CliError } from "../../cli/errors.ts"
+import { CliError } from "../../client/errors.ts"
 
 /**
  * Reads the arguments of a tool that only the page has. `usage` names those that it needs in capitals, without brackets.

@@ -1,9 +1,9 @@
 import type { Cli } from "../../cli/cli.ts"
-import { CliError } from "../../cli/errors.ts"
-import { textOf } from "../../sim/machine/files/bytes.ts"
-import type { Program, Run } from "../../sim/machine/kernel/process.ts"
-import { signals } from "../../sim/machine/kernel/signals.ts"
-import { Terminal } from "../../sim/machine/kernel/terminal.ts"
+import { CliError } from "../../client/errors.ts"
+import { textOf } from "../../core/files/bytes.ts"
+import type { Program, Run } from "../../machine/kernel/process.ts"
+import { signals } from "../../machine/kernel/signals.ts"
+import { Terminal } from "../../machine/kernel/terminal.ts"
 
 /** Hears every key, ctrl-C too, until the returned function is called. */
 export type Keyboard = (hear: (keys: string) => void) => () => void

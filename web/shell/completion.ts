@@ -1,5 +1,5 @@
 import { type Group, isGroup } from "../../cli/table.ts"
-import { textOf } from "../../sim/machine/files/bytes.ts"
+import { textOf } from "../../core/files/bytes.ts"
 import { entryAt } from "../platform/files.ts"
 import { resolve } from "../platform/path.ts"
 import { commandsOf } from "./commands.ts"

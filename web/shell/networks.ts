@@ -1,6 +1,6 @@
 import { bool, list } from "../../cli/args/flag.ts"
-import { at } from "../../cli/client/engine-client.ts"
 import { command, exactly } from "../../cli/command.ts"
+import { at } from "../../client/engine-client.ts"
 
 // Commands about networks that Drydock leaves to Docker's CLI, which a page does not have.
 

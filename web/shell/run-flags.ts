@@ -1,12 +1,12 @@
 import { bool, bytes, cpus, type FlagValues, int, labels, list, many, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
-import { CliError } from "../../cli/errors.ts"
 import { serviceFlags } from "../../cli/service/flags.ts"
 import { mergeEnv } from "../../cli/service/options/environment.ts"
 import { cut, omitEmpty, toMap } from "../../cli/service/options/key-value.ts"
 import { parseMount } from "../../cli/service/options/mount.ts"
 import { parseExtraHost } from "../../cli/service/options/simple-values.ts"
 import { healthcheck } from "../../cli/service/policies.ts"
+import { CliError } from "../../client/errors.ts"
 import { parsePorts } from "../../core/go/ports.ts"
 import { resolve } from "../platform/path.ts"
 

@@ -1,16 +1,16 @@
 import { parse } from "unbash"
 import type { Playable } from "../../cli/cli.ts"
+import { bytesOf, textOf } from "../../core/files/bytes.ts"
+import { device, file } from "../../core/files/entry.ts"
 import { Random } from "../../core/random.ts"
-import { bytesOf, textOf } from "../../sim/machine/files/bytes.ts"
-import { device, file } from "../../sim/machine/files/entry.ts"
-import { applets, programHeader } from "../../sim/machine/files/image-files.ts"
-import { Kernel } from "../../sim/machine/kernel/kernel.ts"
-import type { Process, Program } from "../../sim/machine/kernel/process.ts"
-import { Terminal } from "../../sim/machine/kernel/terminal.ts"
-import { builtins } from "../../sim/machine/shell/builtins.ts"
-import { Shell as Interpreter } from "../../sim/machine/shell/shell.ts"
-import { knownProgram, unsimulated } from "../../sim/machine/tools/programs.ts"
+import { applets, programHeader } from "../../machine/files/image-files.ts"
+import { Kernel } from "../../machine/kernel/kernel.ts"
+import type { Process, Program } from "../../machine/kernel/process.ts"
+import { Terminal } from "../../machine/kernel/terminal.ts"
+import { userland } from "../../machine/userland.ts"
 import type { Act } from "../../sim/session/run.ts"
+import { builtins } from "../../userland/shell/builtins.ts"
+import { Shell as Interpreter } from "../../userland/shell/shell.ts"
 import { disk } from "../platform/files.ts"
 import { home } from "../platform/path.ts"
 import { type AsyncCommand, asyncProgram, type Keyboard } from "./async-program.ts"
@@ -90,7 +90,7 @@ export class Shell {
       memory: 2 ** 28,
       cpus: 1,
       pids: 256,
-      program: (name) => programs.get(name) ?? knownProgram(name) ?? unsimulated,
+      program: (name) => programs.get(name) ?? userland().knownProgram(name) ?? userland().unsimulated,
       network: () => undefined,
       ended: () => {},
     })

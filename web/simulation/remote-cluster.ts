@@ -1,4 +1,4 @@
-import type { Handler } from "../../cli/client/request.ts"
+import type { Handler } from "../../client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
 import { RemoteStage } from "./remote-stage.ts"

@@ -1,5 +1,5 @@
 import "../platform/globals.ts"
-import type { Job } from "../../sim/rehearsal/job.ts"
+import type { Job } from "../../rehearsal/job.ts"
 import { loadRest } from "../platform/later.ts"
 import { threadName } from "../platform/thread.ts"
 import { type Notices, Workbench } from "./workbench.ts"
@@ -28,7 +28,7 @@ async function answer({ id, method, args }: Call): Promise<void> {
 
 async function rehearse(job: Job): Promise<void> {
   await loadRest()
-  const { execute } = await import("../../sim/rehearsal/job.ts")
+  const { execute } = await import("../../rehearsal/job.ts")
   self.postMessage(execute(job))
 }
 

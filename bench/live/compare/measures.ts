@@ -2,9 +2,9 @@ import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { promisify } from "node:util"
-import { call } from "../api.ts"
-import { eventually } from "../eventually.ts"
-import { createdId, nodesOf, servicesOf, type TaskView, tasksOf } from "../views.ts"
+import { call } from "../../../testbed/api.ts"
+import { eventually } from "../../../testbed/eventually.ts"
+import { createdId, nodesOf, servicesOf, type TaskView, tasksOf } from "../../../testbed/views.ts"
 import { create, get, type Host, type Member, post, ready, type Subject } from "./subject.ts"
 
 interface Measure {

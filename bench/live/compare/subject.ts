@@ -1,9 +1,9 @@
-import { type Answer, call } from "../api.ts"
-import { answering, LiveCluster, nodeName } from "../cluster.ts"
-import type { Dockerd } from "../dockerd.ts"
-import { eventually, hang_ms } from "../eventually.ts"
-import type { Machine } from "../lan.ts"
-import { idOf, nodesOf, tokensOf } from "../views.ts"
+import { type Answer, call } from "../../../testbed/api.ts"
+import { answering, LiveCluster, nodeName } from "../../../testbed/cluster.ts"
+import type { Dockerd } from "../../../testbed/dockerd.ts"
+import { eventually, hang_ms } from "../../../testbed/eventually.ts"
+import type { Machine } from "../../../testbed/lan.ts"
+import { idOf, nodesOf, tokensOf } from "../../../testbed/views.ts"
 
 export interface Host {
   readonly machine: Machine

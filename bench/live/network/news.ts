@@ -1,9 +1,9 @@
 import { execFile } from "node:child_process"
 import { promisify } from "node:util"
-import { eventually } from "../eventually.ts"
-import type { Fleet } from "../fleet.ts"
-import { type TaskView, tasksOf } from "../views.ts"
-import { cli, containersOn } from "./paths.ts"
+import { eventually } from "../../../testbed/eventually.ts"
+import type { Fleet } from "../../../testbed/fleet.ts"
+import { cli, containersOn } from "../../../testbed/network-paths.ts"
+import { type TaskView, tasksOf } from "../../../testbed/views.ts"
 
 /** Prints when a server first answered, in milliseconds since 1970. */
 const firstAnswer = `

@@ -1,8 +1,8 @@
 import { execFile, spawn } from "node:child_process"
 import { once } from "node:events"
 import { promisify } from "node:util"
-import { eventually } from "../eventually.ts"
-import type { Path } from "./paths.ts"
+import { eventually } from "../../../testbed/eventually.ts"
+import type { Path } from "../../../testbed/network-paths.ts"
 
 /** Answers every request and closes the connection. */
 const webServer = `require("node:http").createServer((_, answer) => {

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { CliError } from "../../../client/errors.ts"
 import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
 import {
   hashedService,
@@ -21,7 +22,6 @@ import { resolve } from "../../../core/platform/path.ts"
 import { bool, type FlagValues, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
-import { CliError } from "../../errors.ts"
 import { alignColumns } from "../../format/tabwriter.ts"
 import { registryAuth } from "../../service/registry-auth.ts"
 import { composeCommand } from "../command.ts"

@@ -1,7 +1,7 @@
+import { CliError } from "../../../client/errors.ts"
 import { bool, int, list, text } from "../../args/flag.ts"
 import { atLeast, exactly } from "../../command.ts"
 import { runIn } from "../../container/exec.ts"
-import { CliError } from "../../errors.ts"
 import { attachTo } from "../attach.ts"
 import { composeCommand, hidden } from "../command.ts"
 import { assignments, dockerSettings } from "../environment.ts"

@@ -1,3 +1,4 @@
+import { CliError } from "../../../client/errors.ts"
 import type {
   DnsConfig,
   GenericResource,
@@ -6,7 +7,6 @@ import type {
   PortConfig,
   Ulimit,
 } from "../../../core/model/index.ts"
-import { CliError } from "../../errors.ts"
 import { cut, toMap } from "./key-value.ts"
 
 // Edits by `--x-add` and `--x-rm`. Each takes the present values, the added ones and the removed ones.

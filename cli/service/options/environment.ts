@@ -1,5 +1,5 @@
+import { CliError, messageOf } from "../../../client/errors.ts"
 import { readFileSync } from "../../../core/platform/files.ts"
-import { CliError, messageOf } from "../../errors.ts"
 import { cut } from "./key-value.ts"
 
 type Environment = Readonly<Record<string, string | undefined>>

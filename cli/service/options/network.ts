@@ -1,9 +1,8 @@
 import * as Result from "effect/Result"
+import type { Engine } from "../../../client/engine-client.ts"
+import { at } from "../../../client/engine-client.ts"
+import type { NetworkSummary } from "../../../client/types.ts"
 import type { NetworkAttachmentConfig } from "../../../core/model/index.ts"
-
-import type { Engine } from "../../client/engine-client.ts"
-import { at } from "../../client/engine-client.ts"
-import type { NetworkSummary } from "../../client/types.ts"
 import { csvFields, cut, isLongSyntax } from "./key-value.ts"
 
 /** Parses --network: a name, or `name=,alias=,driver-opt=`. `Target` is the name as given. */

@@ -1,9 +1,8 @@
 import * as Result from "effect/Result"
+import type { Engine } from "../../../client/engine-client.ts"
+import { CliError } from "../../../client/errors.ts"
+import type { Config, Secret } from "../../../client/types.ts"
 import type { ConfigReference, FileTarget, SecretReference } from "../../../core/model/index.ts"
-
-import type { Engine } from "../../client/engine-client.ts"
-import type { Config, Secret } from "../../client/types.ts"
-import { CliError } from "../../errors.ts"
 import { csvFields, cut } from "./key-value.ts"
 
 /** A secret or config by name, with its target file. */

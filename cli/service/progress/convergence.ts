@@ -1,4 +1,4 @@
-import type { Node, Service, Task } from "../../client/types.ts"
+import type { Node, Service, Task } from "../../../client/types.ts"
 import { GlobalJobUpdater, ReplicatedJobUpdater } from "./jobs.ts"
 import type { Line } from "./line.ts"
 import type { Updater } from "./updater.ts"

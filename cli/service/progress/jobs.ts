@@ -1,4 +1,4 @@
-import type { Task } from "../../client/types.ts"
+import type { Task } from "../../../client/types.ts"
 import { barsMax, type Line, stateNumber, taskLine } from "./line.ts"
 import type { Observation, Progress, Updater } from "./updater.ts"
 

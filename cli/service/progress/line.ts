@@ -1,6 +1,6 @@
+import type { Task } from "../../../client/types.ts"
 import { fromRfc3339 } from "../../../core/instant.ts"
 import { taskStates } from "../../../core/model/task-state.ts"
-import type { Task } from "../../client/types.ts"
 
 /**
  * A progress line. On a terminal, a line replaces the earlier one with the same `id`, unless that was `final`. Lines

@@ -1,4 +1,4 @@
-import type { Service, Task } from "../../client/types.ts"
+import type { Service, Task } from "../../../client/types.ts"
 import { shortId } from "../../format/human.ts"
 import { barsMax, isOver, isUp, type Line, onePerPlace, overall, taskLine } from "./line.ts"
 

@@ -1,6 +1,6 @@
-import { at, type Engine } from "../../client/engine-client.ts"
-import { frames } from "../../client/stream.ts"
-import { messageOf, ResponseError } from "../../errors.ts"
+import { at, type Engine } from "../../../client/engine-client.ts"
+import { messageOf, ResponseError } from "../../../client/errors.ts"
+import { frames } from "../../../client/stream.ts"
 import type { ScreenEvent } from "./reduce.ts"
 import type { Effect } from "./state.ts"
 

@@ -1,5 +1,5 @@
-import { file } from "../../machine/files/entry.ts"
-import { pack, unpack } from "../../machine/files/tar.ts"
+import { file } from "../../../core/files/entry.ts"
+import { pack, unpack } from "../../../core/tar/tar.ts"
 import type { Texts } from "./texts.ts"
 
 /** As many bytes, of which one knows nothing. */

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, test } from "vitest"
-import { allCredentials } from "../../../cli/client/credentials.ts"
+import { allCredentials } from "../../../cli/connection/credentials.ts"
 import { credentialsFor } from "../../../cli/service/registry-auth.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-credentials-"))

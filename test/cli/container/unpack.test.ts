@@ -17,7 +17,7 @@ import fc from "fast-check"
 import tar from "tar-stream"
 import { afterAll, beforeEach, describe, expect, it } from "vitest"
 import { unpackTo } from "../../../cli/container/unpack.ts"
-import { messageOf } from "../../../cli/errors.ts"
+import { messageOf } from "../../../client/errors.ts"
 
 const base = realpathSync(mkdtempSync(join(tmpdir(), "unpack-")))
 const target = join(base, "target")

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import type { Node } from "../../../cli/client/types.ts"
 import { locateHosts } from "../../../cli/migrate/hosts.ts"
+import type { Node } from "../../../client/types.ts"
 
 it("a host is not looked for at an address that it has given as its name", () => {
   const folder = mkdtempSync(join(tmpdir(), "drydock-hosts-"))

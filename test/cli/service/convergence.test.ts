@@ -1,9 +1,9 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import type { Service, Task } from "../../../cli/client/types.ts"
 import { Convergence } from "../../../cli/service/progress/convergence.ts"
 import { plainDisplay, terminalDisplay } from "../../../cli/service/progress/display.ts"
 import type { Line } from "../../../cli/service/progress/line.ts"
+import type { Service, Task } from "../../../client/types.ts"
 import { failed, idOf, node, service, task } from "../fixtures.ts"
 
 const nodes = [node("node"), node("gone", { Status: { State: "down" } })]

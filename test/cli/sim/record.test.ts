@@ -6,9 +6,9 @@ import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { httpEngine } from "../../../cli/client/http.ts"
 import { fetchPast, fetchStatus } from "../../../cli/watch/fetch.ts"
 import { replayFile } from "../../../cli/watch/replay.ts"
+import { httpEngine } from "../../../client/http.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 
 const main = fileURLToPath(new URL("../../../dist/cli/main.js", import.meta.url))

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { httpEngine } from "../../../cli/client/http.ts"
+import { httpEngine } from "../../../client/http.ts"
 import { missingTmux } from "../../support/tmux.ts"
 import { main, WatchedSimulation } from "../../support/watched-simulation.ts"
 

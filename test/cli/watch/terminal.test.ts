@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { httpEngine } from "../../../cli/client/http.ts"
+import { httpEngine } from "../../../client/http.ts"
 import { missingTmux } from "../../support/tmux.ts"
 import { main, WatchedSimulation } from "../../support/watched-simulation.ts"
 

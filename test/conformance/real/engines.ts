@@ -1,6 +1,6 @@
-import { type Dockerd, startDockerd } from "../../../bench/live/dockerd.ts"
-import { Lan, type Machine } from "../../../bench/live/lan.ts"
-import { HostWithSetups, setupsNamed } from "../../../bench/live/setups/apply.ts"
+import { type Dockerd, startDockerd } from "../../../testbed/dockerd.ts"
+import { Lan, type Machine } from "../../../testbed/lan.ts"
+import { HostWithSetups, setupsNamed } from "../../../testbed/setups/apply.ts"
 
 export const managers = 3
 export const workers = 2

@@ -1,4 +1,4 @@
-import { missingDockerd } from "../../../bench/live/dockerd.ts"
+import { missingDockerd } from "../../../testbed/dockerd.ts"
 import { ask } from "../cluster.ts"
 import type { Started, Target } from "../target.ts"
 import { type Engine, managers, startEngines } from "./engines.ts"

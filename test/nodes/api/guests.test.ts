@@ -5,10 +5,10 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
+import { file } from "../../../core/files/entry.ts"
+import { pack, unpack } from "../../../core/tar/tar.ts"
+import { readHostFolder } from "../../../machine/api/host-folders.ts"
 import { isOwnClient, ownerByLsof } from "../../../nodes/api/own-client.ts"
-import { readHostFolder } from "../../../sim/machine/api/host-folders.ts"
-import { file } from "../../../sim/machine/files/entry.ts"
-import { pack, unpack } from "../../../sim/machine/files/tar.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "drydock-folder-"))

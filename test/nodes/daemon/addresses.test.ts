@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { httpEngine } from "../../../cli/client/http.ts"
 import type { Info } from "../../../cli/system/server-info.ts"
+import { httpEngine } from "../../../client/http.ts"
 import { LiveWorld } from "./live-world.ts"
 
 const world = new LiveWorld(1)

@@ -2,12 +2,12 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, it } from "vitest"
+import { file } from "../../../core/files/entry.ts"
 import { Random } from "../../../core/random.ts"
-import { EngineFile } from "../../../sim/machine/daemon/engine-file.ts"
-import type { EngineRequest } from "../../../sim/machine/engine/engine-request.ts"
-import { SimulatedEngine } from "../../../sim/machine/engine/simulated-engine.ts"
-import { file } from "../../../sim/machine/files/entry.ts"
-import { pack } from "../../../sim/machine/files/tar.ts"
+import { pack } from "../../../core/tar/tar.ts"
+import { EngineFile } from "../../../machine/daemon/engine-file.ts"
+import type { EngineRequest } from "../../../machine/engine/engine-request.ts"
+import { SimulatedEngine } from "../../../machine/engine/simulated-engine.ts"
 
 let folder = ""
 beforeEach(() => {

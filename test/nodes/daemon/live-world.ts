@@ -5,10 +5,10 @@ import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
+import { openSimulatedEngine } from "../../../machine/daemon/open.ts"
 import type { DaemonConfig } from "../../../nodes/daemon/config.ts"
 import { type Daemon, startDaemon } from "../../../nodes/daemon/daemon.ts"
 import { type Log, makeLog } from "../../../nodes/daemon/log.ts"
-import { openSimulatedEngine } from "../../../sim/machine/daemon/open.ts"
 
 /** One machine of this process: a daemon with a simulated engine, an address of its own, a folder that outlives it. */
 export class LiveMachine {

@@ -1,10 +1,10 @@
 import { once } from "node:events"
 import { createServer, type Server } from "node:net"
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
-import { httpEngine } from "../../../cli/client/http.ts"
-import type { Swarm } from "../../../cli/client/types.ts"
-import { ResponseError } from "../../../cli/errors.ts"
 import type { Info } from "../../../cli/system/server-info.ts"
+import { ResponseError } from "../../../client/errors.ts"
+import { httpEngine } from "../../../client/http.ts"
+import type { Swarm } from "../../../client/types.ts"
 import { until } from "../../support/eventually.ts"
 import { LiveWorld } from "./live-world.ts"
 

@@ -4,11 +4,11 @@ import type { Task, TaskState } from "../../../../core/model/task.ts"
 import { Random } from "../../../../core/random.ts"
 import { ClusterStore } from "../../../../core/store/store.ts"
 import type { Transaction } from "../../../../core/store/transaction.ts"
+import { describeHost } from "../../../../machine/engine/description.ts"
 import { Dispatcher } from "../../../../nodes/manager/dispatcher/dispatcher.ts"
 import type { Dispatch } from "../../../../nodes/manager/dispatcher/session.ts"
 import type { AgentMessage, DispatchMessage, SessionMessage } from "../../../../nodes/protocol/dispatcher.ts"
 import type { Peer } from "../../../../nodes/protocol/peer.ts"
-import { describeHost } from "../../../../sim/machine/engine/description.ts"
 import { admitted } from "../../admitted.ts"
 
 export const worker: Peer = { id: "w1", role: "worker" }

@@ -1,0 +1,29 @@
+import type { Address, TlsOptions } from "../nodes/engine/client/client.ts"
+import { CliError } from "./errors.ts"
+
+/** The way to an engine at any of docker's addresses. */
+export const addressOf = async (host: string, tls?: TlsOptions): Promise<Address> =>
+  host.startsWith("ssh://") ? (await import("./ssh.ts")).sshAddress(host) : parseHost(host, tls)
+
+/** Parses unix:///path, tcp://host:port, http://host:port and host:port. */
+export function parseHost(host: string, tls?: TlsOptions): Address {
+  const [scheme, rest] = split(host)
+  if (scheme === "unix") return { socketPath: rest === "" ? "/var/run/docker.sock" : rest }
+  if (scheme !== "tcp" && scheme !== "http") {
+    throw new CliError(`cannot use ${host}: only unix://, tcp:// and ssh:// addresses are supported`)
+  }
+  const match = /^(\[[0-9a-fA-F:.]+\]|[^:/[\]]*)(?::(\d+))?(\/.*)?$/.exec(rest)
+  const port = match?.[2] === undefined ? 2375 : Number(match[2])
+  if (match === null || port > 65_535) throw new CliError(`unable to parse docker host \`${host}\``)
+  return {
+    hostname: (match[1] === undefined || match[1] === "" ? "127.0.0.1" : match[1]).replace(/^\[|\]$/g, ""),
+    port,
+    prefix: (match[3] ?? "").replace(/\/+$/, ""),
+    ...(tls && { tls }),
+  }
+}
+
+function split(host: string): readonly [string, string] {
+  const at = host.indexOf("://")
+  return at < 0 ? ["tcp", host] : [host.slice(0, at), host.slice(at + 3)]
+}

@@ -1,0 +1,78 @@
+import { createHash } from "node:crypto"
+import { existsSync, readFileSync } from "node:fs"
+import { homedir } from "node:os"
+import { join } from "node:path"
+import type { TlsOptions } from "../nodes/engine/client/client.ts"
+import { CliError, messageOf } from "./errors.ts"
+
+export type Env = Readonly<Record<string, string | undefined>>
+
+/** Where an Engine API is, and the certificates for it. */
+export interface Endpoint {
+  readonly host: string
+  readonly tls: TlsOptions | undefined
+}
+
+/** The folder with the docker CLI's configuration. */
+export const dockerConfig = (env: Env): string => env.DOCKER_CONFIG || join(env.HOME || homedir(), ".docker")
+
+/** Its name; undefined for the default context. */
+export function currentContext(env: Env): string | undefined {
+  const name = env.DOCKER_CONTEXT || valueAt(readJson(join(dockerConfig(env), "config.json")), "currentContext")
+  return typeof name !== "string" || name === "" || name === "default" ? undefined : name
+}
+
+/**
+ * The current docker context, from DOCKER_CONTEXT or the docker CLI's configuration; undefined for the default context.
+ * Throws CliError if the context does not exist.
+ */
+export function contextEndpoint(env: Env): Endpoint | undefined {
+  const folder = dockerConfig(env)
+  const name = currentContext(env)
+  if (name === undefined) return undefined
+  // Docker files a context under the hash of its name.
+  const hash = createHash("sha256").update(name).digest("hex")
+  const endpoint = valueAt(readJson(join(folder, "contexts", "meta", hash, "meta.json")), "Endpoints", "docker")
+  const host = valueAt(endpoint, "Host")
+  if (typeof host !== "string" || host === "")
+    throw new CliError(`context ${JSON.stringify(name)}: context not found. try: docker context ls`)
+  const files = readCertificates(join(folder, "contexts", "tls", hash, "docker"))
+  const rejectUnauthorized = valueAt(endpoint, "SkipTLSVerify") !== true
+  const hasTls = Object.keys(files).length > 0 || !rejectUnauthorized
+  return { host, tls: hasTls ? { ...files, rejectUnauthorized } : undefined }
+}
+
+/** Those of ca.pem, cert.pem and key.pem that a folder has. Files in `required` take their place, and must exist. */
+export function readCertificates(
+  folder: string,
+  required: Partial<Record<"ca" | "cert" | "key", string | undefined>> = {},
+): TlsOptions {
+  const files: TlsOptions = {}
+  try {
+    for (const name of ["ca", "cert", "key"] as const) {
+      const path = required[name] || join(folder, `${name}.pem`)
+      if (required[name] || existsSync(path)) files[name] = readFileSync(path)
+    }
+  } catch (error) {
+    throw new CliError(`unable to read the TLS certificates: ${messageOf(error)}`)
+  }
+  return files
+}
+
+/** undefined for what is not there or no JSON. */
+function readJson(path: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, "utf8"))
+  } catch {
+    return undefined
+  }
+}
+
+function valueAt(value: unknown, ...path: ReadonlyArray<string>): unknown {
+  let inner = value
+  for (const key of path) {
+    if (typeof inner !== "object" || inner === null) return undefined
+    inner = Object.entries(inner).find(([name]) => name === key)?.[1]
+  }
+  return inner
+}

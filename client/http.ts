@@ -1,0 +1,108 @@
+import type { IncomingHttpHeaders } from "node:http"
+import {
+  type Address,
+  type ApiRequest,
+  hijack,
+  open,
+  StatusError,
+  send,
+  type TlsOptions,
+} from "../nodes/engine/client/client.ts"
+import { addressOf } from "./address.ts"
+import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
+import { CliError, ConnectionError, ResponseError } from "./errors.ts"
+
+/**
+ * An engine client over HTTP.
+ *
+ * @example
+ * const nodes = await httpEngine("unix:///var/run/docker.sock", "my-tool").get<ReadonlyArray<Node>>("/nodes")
+ */
+export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): Engine {
+  let address: Promise<Address> | undefined
+  let headers: IncomingHttpHeaders = {}
+  let clockOffset_ms = 0
+  const run = async <A>(
+    act: (address: Address, request: ApiRequest) => Promise<A>,
+    { filters = [], ...request }: RequestOptions & ApiRequest,
+  ): Promise<A> => {
+    address ??= addressOf(host, tls)
+    const query = { ...request.query, filters: encodeFilters(filters) ?? request.query?.filters }
+    try {
+      return await act(await address, { ...request, query, headers: { "User-Agent": userAgent, ...request.headers } })
+    } catch (error) {
+      if (!(error instanceof StatusError)) throw error instanceof CliError ? error : unreachable(host, error)
+      throw isPage(error.headers) ? notAnEngine(host) : new ResponseError(error.status, error.message)
+    }
+  }
+  const heard = async <A extends { readonly headers: IncomingHttpHeaders }>(response: Promise<A>): Promise<A> => {
+    headers = (await response).headers
+    clockOffset_ms = aheadOf(headers.date)
+    if (isPage(headers)) throw notAnEngine(host)
+    return response
+  }
+  // The type of a response is the caller's word (see Engine): decoding would cost more than the request.
+  const call = async <A>(
+    method: "GET" | "POST" | "PUT" | "DELETE",
+    path: string,
+    options?: RequestOptions,
+  ): Promise<A> => (await heard(run(send, { ...options, method, path }))).body as A
+  return {
+    get apiVersion() {
+      return headers["api-version"]?.toString()
+    },
+    get clockOffset_ms() {
+      return clockOffset_ms
+    },
+    get: (path, options) => call("GET", path, options),
+    post: (path, options) => call("POST", path, options),
+    put: (path, options) => call("PUT", path, options),
+    delete: (path, options) => call("DELETE", path, options),
+    head: async (path, options) => (await heard(run(send, { ...options, method: "HEAD", path }))).headers,
+    hijack: (path, options) => run(hijack, { ...options, method: "POST", path }),
+    async *stream(path: string, options: StreamOptions) {
+      try {
+        const body = await heard(run(open, { ...options, path }))
+        options.onOpen?.()
+        for await (const chunk of body) yield Buffer.from(chunk)
+      } catch (error) {
+        if (!options.signal.aborted) throw error instanceof CliError ? error : connectionLost(host, error)
+      }
+    },
+  }
+}
+
+/** Dates are whole seconds: less than two of them say nothing. */
+function aheadOf(date = ""): number {
+  const clockOffset_ms = Date.parse(date) - Date.now()
+  return Math.abs(clockOffset_ms) >= 2_000 ? clockOffset_ms : 0
+}
+
+/** For people to read: whatever listens there is no engine. */
+const isPage = (headers: IncomingHttpHeaders): boolean => /^text\/html\b/.test(headers["content-type"] ?? "")
+
+const notAnEngine = (host: string): CliError =>
+  new CliError(`${host} answers, but not as a cluster does: is that its address?`)
+
+const connectionLost = (host: string, error: unknown): CliError =>
+  new ConnectionError(`${host} ended the stream: ${error instanceof Error ? error.message : String(error)}`)
+
+const refused = new Set([
+  "ECONNREFUSED",
+  "ENOENT",
+  "EHOSTUNREACH",
+  "ENETUNREACH",
+  "ENOTFOUND",
+  "ETIMEDOUT",
+  "EAI_AGAIN",
+])
+
+function unreachable(host: string, error: unknown): CliError {
+  const code = error instanceof Error && "code" in error ? String(error.code) : ""
+  if (refused.has(code)) return new ConnectionError(`cannot reach ${host}: is a cluster running? try: drydock sim`)
+  if (code === "ECONNRESET") {
+    return new ConnectionError(`${host} took the connection and cut it: is that machine down? try: drydock machine ls`)
+  }
+  if (code === "EACCES") return new ConnectionError(`permission denied while trying to connect to ${host}`)
+  return new ConnectionError(`error during connect: ${host}: ${error instanceof Error ? error.message : String(error)}`)
+}

@@ -1,0 +1,19 @@
+import type { Engine, Filters } from "./engine-client.ts"
+import { CliError } from "./errors.ts"
+
+/** Resolves a node argument. "self" is the node that answers. */
+export async function nodeReference(engine: Engine, ref: string): Promise<string> {
+  if (ref !== "self") return ref
+  const info = await engine.get<{ readonly Swarm?: { readonly NodeID?: string } }>("/info")
+  const id = info.Swarm?.NodeID ?? ""
+  if (id !== "") return id
+  // Not a node of a swarm: a call that needs one says why.
+  await engine.get("/nodes")
+  throw new CliError("node ID not found in /info")
+}
+
+/** Resolves `node=self` in filters. */
+export const withNodeIds = (engine: Engine, filters: Filters): Promise<Filters> =>
+  Promise.all(
+    filters.map(async ([key, value]) => [key, key === "node" ? await nodeReference(engine, value) : value] as const),
+  )

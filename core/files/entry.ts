@@ -1,0 +1,77 @@
+import type { Instant } from "../instant.ts"
+
+/** What every entry of a file system has. */
+export interface Attributes {
+  /** Permissions alone, e.g. 0o644. */
+  readonly mode: number
+  readonly uid: number
+  readonly gid: number
+  /** When it was changed last. */
+  readonly time: Instant
+}
+
+export interface File extends Attributes {
+  readonly type: "file"
+  /** Bytes as latin1. */
+  readonly data: string
+}
+
+export interface Folder extends Attributes {
+  readonly type: "folder"
+  readonly entries: ReadonlyMap<string, Entry>
+}
+
+export interface Symlink extends Attributes {
+  readonly type: "symlink"
+  readonly target: string
+}
+
+export interface Device extends Attributes {
+  readonly type: "device"
+  /** What the kernel does behind it: "null", "zero", "tty", ... */
+  readonly device: string
+}
+
+/** An immutable entry of a file system. A folder is the whole tree below it. */
+export type Entry = File | Folder | Symlink | Device
+
+/** Of root, from 1970, unless said otherwise. */
+type Given = Partial<Attributes>
+
+const attributes = { uid: 0, gid: 0, time: 0 }
+
+export const file = (data: string, given: Given = {}): File => ({
+  type: "file",
+  mode: 0o644,
+  ...attributes,
+  ...given,
+  data,
+})
+
+export const folder = (given: Given = {}, entries: ReadonlyMap<string, Entry> = new Map()): Folder => ({
+  type: "folder",
+  mode: 0o755,
+  ...attributes,
+  ...given,
+  entries,
+})
+
+export const symlink = (target: string, given: Given = {}): Symlink => ({
+  type: "symlink",
+  mode: 0o777,
+  ...attributes,
+  ...given,
+  target,
+})
+
+export const device = (name: string): Device => ({ type: "device", mode: 0o666, ...attributes, device: name })
+
+/** The names on the way to a path, without empty ones and ".". */
+export const partsOf = (path: string): ReadonlyArray<string> =>
+  path.split("/").filter((part) => part !== "" && part !== ".")
+
+/** The paths of all folders on the way to a path, the uppermost first, and its own: "/a/b" gives "/a" and "/a/b". */
+export function pathsTo(path: string): ReadonlyArray<string> {
+  const parts = partsOf(path)
+  return parts.map((_, at) => `/${parts.slice(0, at + 1).join("/")}`)
+}

@@ -1,0 +1,38 @@
+import type { PortConfig } from "../../core/model/endpoint.ts"
+import { type Json, listAt, objectAt } from "../../nodes/api/json.ts"
+import { isUp, type SimulatedContainer } from "../engine/container.ts"
+
+interface ListedPort {
+  readonly IP: string
+  readonly PrivatePort: number
+  readonly PublicPort: number
+  readonly Type: string
+}
+
+/** The ports published in host mode while the container runs: at the address that was asked for, or once for each address family. */
+export function listedPorts({ Request, State, Settings }: SimulatedContainer): ReadonlyArray<ListedPort> {
+  if (!isUp(State)) return []
+  return (State.Ports ?? Request.ports ?? []).flatMap((port) => {
+    const { TargetPort = 0, PublishedPort = 0, Protocol = "tcp" } = port
+    const address = hostAddress(objectAt(Settings?.HostConfig, "PortBindings"), port)
+    const addresses = address ? [address] : ["0.0.0.0", "::"]
+    return addresses.map((IP) => ({ IP, PrivatePort: TargetPort, PublicPort: PublishedPort, Type: Protocol }))
+  })
+}
+
+function hostAddress(bindings: Json, { TargetPort, PublishedPort, Protocol }: PortConfig): string {
+  const own = listAt(bindings, `${TargetPort}/${Protocol}`).map((one) => objectAt(one))
+  const found = own.find(({ HostPort }) => Number(HostPort) === PublishedPort) ?? own.find(({ HostPort }) => !HostPort)
+  return String(found?.HostIp ?? "")
+}
+
+/** The same as inspect shows it. */
+export function portBindings(container: SimulatedContainer): object {
+  const bindings: Record<string, Array<{ readonly HostIp: string; readonly HostPort: string }>> = {}
+  for (const { IP, PrivatePort, PublicPort, Type } of listedPorts(container)) {
+    const key = `${PrivatePort}/${Type}`
+    const list = bindings[key] ?? []
+    bindings[key] = [...list, { HostIp: IP, HostPort: String(PublicPort) }]
+  }
+  return bindings
+}

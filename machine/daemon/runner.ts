@@ -1,0 +1,77 @@
+import { StateMachineDriver } from "../../core/driver.ts"
+import type { Answer } from "../../core/errors.ts"
+import type { Instant } from "../../core/instant.ts"
+import type { Random } from "../../core/random.ts"
+import { Alarm } from "../../nodes/daemon/driver/alarm.ts"
+import type { EngineCommand, EngineEvent } from "../../nodes/engine/engine.ts"
+import type { EngineMessage } from "../../nodes/engine/event-message.ts"
+import { EngineClients } from "../engine/clients.ts"
+import type { EngineRequest, Reply } from "../engine/engine-request.ts"
+import {
+  type EngineInput,
+  type EngineOutput,
+  SimulatedEngine,
+  type SimulatedEngineOptions,
+} from "../engine/simulated-engine.ts"
+import type { EngineFile } from "./engine-file.ts"
+
+export interface SimulatedRunnerOptions {
+  readonly now: () => Instant
+  readonly random: Random
+  /** Called in a turn of its own: who gave a command is done with that. */
+  readonly event: (event: EngineEvent) => void
+  /** What the engine tells everybody, for GET /events. */
+  readonly message: (message: EngineMessage) => void
+  /** Where it is kept what the engine holds. */
+  readonly file: EngineFile
+}
+
+/**
+ * A simulated engine that runs on the wall clock. Its containers take as long to start as real ones, and run nothing.
+ */
+export class SimulatedRunner {
+  readonly engine: SimulatedEngine
+  readonly engineClients = new EngineClients()
+  readonly #driver: StateMachineDriver<EngineInput, EngineOutput>
+  readonly #file: EngineFile
+
+  constructor({ now, random, event, message, file }: SimulatedRunnerOptions) {
+    this.engine = new SimulatedEngine({ random, now: now(), ...restoredFrom(file) })
+    this.#file = file
+    const alarm = new Alarm(now, () => this.#driver.wake())
+    this.#driver = new StateMachineDriver<EngineInput, EngineOutput>(this.engine, {
+      now,
+      setAlarm: alarm.set,
+      // Before anybody is told of it.
+      observe: () => {
+        file.save(this.engine)
+        this.engineClients.changed()
+      },
+      execute: (output) => {
+        if (output.type === "message") message(output.message)
+        else if (output.type === "reply") this.engineClients.reply(output.number, output.outcome)
+        else setImmediate(() => event(output.event))
+      },
+    })
+  }
+
+  command(number: number, command: EngineCommand): void {
+    this.#driver.input({ type: "command", number, command })
+  }
+
+  /** A client's request. `answer` is called when the engine has finished its step. */
+  request(request: EngineRequest, answer: (answer: Answer<Reply>) => void): void {
+    const number = this.engineClients.expect((given) => queueMicrotask(() => answer(given)))
+    this.#driver.input({ type: "request", request, number })
+  }
+
+  stop(): void {
+    this.#driver.stop()
+    this.#file.save(this.engine, true)
+  }
+}
+
+function restoredFrom(file: EngineFile): Pick<SimulatedEngineOptions, "restored" | "liveRestore"> {
+  const restored = file.load()
+  return restored ? { restored, liveRestore: true } : {}
+}

@@ -1,0 +1,38 @@
+import { builtInPlugins, type NodeDescription } from "../../core/model/node.ts"
+
+/** The Docker version that is simulated unless a host has another. */
+export const simulatedEngineVersion = "28.5.2"
+
+const ownPlugins = builtInPlugins.flatMap(([Type, names]) => names.map((Name) => ({ Type, Name })))
+
+/** The versions that a host can have. */
+export const isEngineVersion = (text: unknown): boolean =>
+  typeof text === "string" && /^(28\.5|29\.[0-7])\.\d{1,2}$/.test(text)
+
+export interface HostSize {
+  /** Such as "29.7.2". Its API has the levels of that release. */
+  readonly engineVersion?: string
+  readonly NanoCPUs?: number
+  readonly MemoryBytes?: number
+  /** Engine labels, for constraints such as engine.labels.disk==ssd. */
+  readonly labels?: Readonly<Record<string, string>>
+  /** Plugins of its engine beside those that come with Docker. */
+  readonly plugins?: ReadonlyArray<Plugin>
+}
+
+export interface Plugin {
+  readonly Type: "Volume" | "Network" | "Log"
+  readonly Name: string
+}
+
+/** Node description of a simulated host. It has 4 CPUs and 8 GiB by default. */
+export const describeHost = (hostname: string, size: HostSize = {}): NodeDescription => ({
+  Hostname: hostname,
+  Platform: { Architecture: "x86_64", OS: "linux" },
+  Resources: { NanoCPUs: size.NanoCPUs ?? 4e9, MemoryBytes: size.MemoryBytes ?? 8 * 1024 ** 3 },
+  Engine: {
+    EngineVersion: size.engineVersion ?? simulatedEngineVersion,
+    ...(size.labels === undefined ? {} : { Labels: size.labels }),
+    Plugins: size.plugins ? [...ownPlugins, ...size.plugins] : ownPlugins,
+  },
+})

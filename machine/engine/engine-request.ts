@@ -1,0 +1,98 @@
+import type { Millis } from "../../core/instant.ts"
+import type { ContainerNetwork, ContainerRequest, EngineReply } from "../../nodes/engine/engine.ts"
+import type { AppRequest, AppResponse } from "../http/request.ts"
+import type { ContainerSettings } from "./container.ts"
+import type { EngineFault } from "./fault.ts"
+import type { ImageOutcome, ImageRequest } from "./image-request.ts"
+import type { LocalVolume } from "./mounts.ts"
+import type { LocalNetwork } from "./networks.ts"
+import type { InstalledPlugin } from "./plugin.ts"
+
+/** A request to a simulated engine, as plain JSON, from its agent or a client of its API. Each has one `Outcome`. IDs are the asker's choice. */
+export type EngineRequest =
+  /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
+  | {
+      readonly op: "create"
+      readonly containerId?: string
+      readonly container: ContainerRequest
+      /** Absent: it is a task's. */
+      readonly settings?: ContainerSettings
+      readonly files?: Readonly<Record<string, string>>
+    }
+  | { readonly op: "kill"; readonly containerId: string; readonly signal: string }
+  /** Answered when the container has ended. */
+  | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: Millis }
+  | { readonly op: "start"; readonly containerId: string }
+  | { readonly op: "pause" | "unpause"; readonly containerId: string }
+  | { readonly op: "rename"; readonly containerId: string; readonly name: string }
+  | {
+      readonly op: "update"
+      readonly containerId: string
+      readonly container: ContainerRequest
+      readonly settings: ContainerSettings
+    }
+  /** The engine's own networks that a container is on from now on. */
+  | {
+      readonly op: "networks"
+      readonly containerId: string
+      readonly networks: ReadonlyArray<ContainerNetwork>
+      readonly settings?: ContainerSettings
+    }
+  /** Starts a process, which `engine.execResult` shows from then on. */
+  | {
+      readonly op: "exec"
+      readonly execId: string
+      readonly containerId: string
+      readonly argv: ReadonlyArray<string>
+      readonly tty?: boolean
+      readonly stdin?: boolean
+      readonly privileged?: boolean
+      readonly user?: string
+      readonly directory?: string
+      readonly env?: ReadonlyArray<string>
+    }
+  /** Something breaks. */
+  | { readonly op: "fault"; readonly fault: EngineFault }
+  /** A client from outside asks an application in a container. */
+  | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
+  /** A client from outside opens a TCP connection to a container. `engine.listen` of `id` hears what it receives, and "" at the end. */
+  | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
+  /** It writes (bytes as latin1); "" is its half-close. */
+  | { readonly op: "send"; readonly id: string; readonly data: string }
+  | { readonly op: "disconnect"; readonly id: string }
+  /** Somebody types at a container or a command in it (bytes as latin1), or will not any more. */
+  | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
+  | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }
+  /** Unpacks an archive (tar, base64) into a folder of a container; without one, of the host. `appends`: it has the next piece of a file. */
+  | {
+      readonly op: "extract"
+      readonly containerId?: string
+      readonly path: string
+      readonly archive: string
+      readonly appends?: boolean
+    }
+  /** `volumes`: with those that nobody named. */
+  | { readonly op: "remove"; readonly containerId: string; readonly volumes?: boolean }
+  | ImageRequest
+  /** Those that are installed from now on. */
+  | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
+  | { readonly op: "create-volume"; readonly volume: LocalVolume }
+  | { readonly op: "remove-volume"; readonly name: string }
+  | { readonly op: "create-network"; readonly network: LocalNetwork }
+  | { readonly op: "remove-network"; readonly id: string }
+
+type ImageOp = Exclude<ImageRequest["op"], "pull" | "tag-image">
+
+/** Replies that say more than that the request was carried out. */
+type Results =
+  | EngineReply
+  | ({ readonly op: ImageOp } & Omit<ImageOutcome, "error">)
+  | { readonly op: "visit"; readonly response: AppResponse }
+
+/** The reply to a request has the request's `op`. */
+export type Reply<Op = unknown> = (Results | { readonly op: Exclude<EngineRequest["op"], Results["op"]> }) & {
+  readonly op: Op
+}
+
+/** A reply, or an error in Docker's words. */
+export type Outcome = Reply | string

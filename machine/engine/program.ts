@@ -1,0 +1,132 @@
+import type { Millis } from "../../core/instant.ts"
+import { contentsOf } from "../images/contents.ts"
+import { originOf } from "../images/table.ts"
+import { baseOf, type SimulatedContainer, wordsOf } from "./container.ts"
+import { durationOf } from "./duration.ts"
+
+/** Something that a container writes. Bytes as latin1. */
+export interface Print {
+  readonly stream: "stdout" | "stderr"
+  readonly data: string
+}
+
+/** What a container does that only serves or sleeps: it needs no kernel until somebody looks into it. */
+export interface PlainProgram {
+  /** Undefined: it runs until it is stopped. */
+  readonly ends?: { readonly after_ms: Millis; readonly exitCode: number }
+  /** It is a server: from when on it accepts connections. */
+  readonly serves?: { readonly after_ms: Millis }
+  /** As a first process, it ignores the signals that it has no handler for. */
+  readonly ignoresSignals: boolean
+  /** What it writes at once. */
+  readonly banner?: string
+}
+
+/** How long a release runs that exits at its start. */
+const badStart_ms: Millis = 500
+
+/** The program of a container that only serves or sleeps. Undefined: its command has to be run. */
+export function plainProgram(container: SimulatedContainer): PlainProgram | undefined {
+  const { Argv, Banner, Defect, StartupMillis: after_ms = 0 } = container
+  if (Defect === "exits") return { ends: { after_ms: badStart_ms, exitCode: 1 }, ignoresSignals: false }
+  if (Argv.length === 0) {
+    const refusal = container.Settings && misconfiguration(container)
+    if (refusal)
+      return {
+        ends: { after_ms: badStart_ms, exitCode: refusal.exitCode },
+        ignoresSignals: false,
+        banner: refusal.text,
+      }
+    if (serverCommand(container) || (container.Settings && container.Request.spec.ContainerSpec?.TTY)) return undefined
+    return {
+      ignoresSignals: false,
+      ...(Defect === undefined && { serves: { after_ms } }),
+      ...(Banner !== undefined && { banner: Banner }),
+    }
+  }
+  const [name, duration, ...more] = Argv
+  const sleeps = name === "sleep" && duration !== undefined && more.length === 0 ? durationOf(duration) : undefined
+  if (sleeps === undefined || !isPlain(container)) return undefined
+  return { ignoresSignals: true, ...(Number.isFinite(sleeps) && { ends: { after_ms: sleeps, exitCode: 0 } }) }
+}
+
+/** It is the first process itself, and has no terminal. */
+const isPlain = ({ Request: { spec } }: SimulatedContainer): boolean =>
+  spec.ContainerSpec?.TTY !== true && spec.ContainerSpec?.Init !== true
+
+/**
+ * Whether its image's server is not run, and something stands in that only accepts connections. So it is for tasks, of which there may be thousands,
+ * but for web servers that were given pages or a configuration.
+ */
+export function isStandIn(container: SimulatedContainer): boolean {
+  const { Settings, Base, Defect, StartupMillis, Request } = container
+  const { Configs = [], Mounts = [] } = Request.spec.ContainerSpec ?? {}
+  if (Defect !== undefined || StartupMillis) return true
+  if (Settings) return false
+  const isGiven = (Base !== undefined || Configs.length > 0) && !Mounts.some(({ Type }) => Type === "bind")
+  return !isGiven || !/^(nginx|httpd)(:|$)/.test(baseOf(container))
+}
+
+/** The command line of its image's own server. Undefined: that is not run. */
+export function serverCommand(container: SimulatedContainer): ReadonlyArray<string> | undefined {
+  const command = isStandIn(container) ? undefined : contentsOf(baseOf(container)).command
+  return command && wordsOf(container).length > 0 ? wordsOf(container) : command
+}
+
+/** How a server ends at once that lacks settings. */
+interface Refusal {
+  readonly exitCode: number
+  readonly text: string
+}
+
+/** What the entry point of a database wants to know, one of them, and what it says without. */
+const passwords: Readonly<Record<string, readonly [wanted: RegExp, text: string]>> = {
+  postgres: [
+    /^POSTGRES_(PASSWORD(_FILE)?=.|HOST_AUTH_METHOD=trust)/,
+    "Error: Database is uninitialized and superuser password is not specified.\n       You must specify POSTGRES_PASSWORD to a non-empty value for the superuser.",
+  ],
+  mysql: [
+    /^MYSQL_(ROOT_PASSWORD(_FILE)?|ALLOW_EMPTY_PASSWORD|RANDOM_ROOT_PASSWORD)=./,
+    "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified\n    You need to specify one of MYSQL_ROOT_PASSWORD, MYSQL_ALLOW_EMPTY_PASSWORD and MYSQL_RANDOM_ROOT_PASSWORD",
+  ],
+  mariadb: [
+    /^(MARIADB|MYSQL)_(ROOT_PASSWORD(_FILE|_HASH)?|ALLOW_EMPTY(_ROOT)?_PASSWORD|RANDOM_ROOT_PASSWORD)=./,
+    "[ERROR] [Entrypoint]: Database is uninitialized and password option is not specified\n    You need to specify one of MARIADB_ROOT_PASSWORD, MARIADB_ALLOW_EMPTY_ROOT_PASSWORD and MARIADB_RANDOM_ROOT_PASSWORD",
+  ],
+}
+
+/** Whether a well-known server that somebody starts by hand gives up for what it was not told. */
+function misconfiguration(container: SimulatedContainer): Refusal | undefined {
+  const env = [...(container.Defaults?.Env ?? []), ...(container.Request.spec.ContainerSpec?.Env ?? [])]
+  const repository = originOf(baseOf(container))
+  const [wanted, text] = passwords[repository] ?? []
+  if (wanted && text && !env.some((pair) => wanted.test(pair))) return { exitCode: 1, text }
+  const has = (pattern: RegExp): boolean => env.some((pair) => pattern.test(pair))
+  if (repository === "mysql" && has(/^MYSQL_USER=root$/))
+    return {
+      exitCode: 1,
+      text: '[ERROR] [Entrypoint]: MYSQL_USER="root", MYSQL_USER and MYSQL_PASSWORD are for configuring a regular user and cannot be used for the root user',
+    }
+  if (
+    repository === "mongo" &&
+    has(/^MONGO_INITDB_ROOT_USERNAME(_FILE)?=./) !== has(/^MONGO_INITDB_ROOT_PASSWORD(_FILE)?=./)
+  )
+    return {
+      exitCode: 1,
+      text: "error: missing 'MONGO_INITDB_ROOT_USERNAME' or 'MONGO_INITDB_ROOT_PASSWORD'\n       both must be specified for a user to be created",
+    }
+  if (repository !== "registry" || !env.includes("REGISTRY_AUTH=htpasswd")) return undefined
+  const missing = ["realm", "path"].find(
+    (key) => !env.some((pair) => pair.startsWith(`REGISTRY_AUTH_HTPASSWD_${key.toUpperCase()}=`)),
+  )
+  const why = `"${missing}" must be set for htpasswd access controller`
+  return missing ? { exitCode: 2, text: `panic: unable to configure authorization (htpasswd): ${why}` } : undefined
+}
+
+/** Its command line, after the entrypoint that only the table of images knows. */
+export function withEntrypoint(container: SimulatedContainer): ReadonlyArray<string> {
+  const { Argv, Defaults, Request } = container
+  const hasOwn = Request.spec.ContainerSpec?.Command?.length || Defaults?.Entrypoint?.length
+  const entrypoint = hasOwn ? undefined : contentsOf(baseOf(container)).entrypoint
+  return entrypoint ? [entrypoint, ...Argv] : Argv
+}

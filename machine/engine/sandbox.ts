@@ -1,0 +1,46 @@
+import type { Millis } from "../../core/instant.ts"
+import type { AppRequest, AppResponse } from "../http/request.ts"
+import type { Socket } from "../kernel/socket.ts"
+
+/**
+ * The network as a container sees it. All answers reflect the network's present state. Implemented by whoever simulates
+ * the network.
+ */
+export interface NetworkSandbox {
+  /** What it has in each of its networks: "172.17.0.2/16", and the way out, if there is one. */
+  interfaces(): ReadonlyArray<{ readonly address: string; readonly gateway?: string; readonly mac?: string }>
+  /** The IPv4 addresses of a name; none for a service without tasks; undefined: there is no such name (NXDOMAIN). */
+  resolve(name: string): ReadonlyArray<string> | undefined
+  /** Opens a TCP connection, or without a port sends an ICMP echo. */
+  connect(address: string, port?: number): Connection
+}
+
+/** Who answers at a port. */
+export interface Server {
+  readonly hostname: string
+  readonly name: string
+  /** The image whose server is not simulated, where somebody may expect its real answer. */
+  readonly standsFor?: string
+  /** What an application says to a request. */
+  readonly answer?: (request: AppRequest) => AppResponse
+  /** The client's socket, where a process listens or an application has a protocol of its own. */
+  readonly open?: () => Socket
+}
+
+/** Result of a connection attempt, and who answered. */
+export type Connection =
+  | { readonly state: "open"; readonly server?: Server }
+  /** The host is there, and nobody listens; or a virtual IP has no endpoint. */
+  | { readonly state: "refused" }
+  /** Nobody in the network has the address. */
+  | { readonly state: "unreachable" }
+  /** No answer, and no word that there will be none. */
+  | { readonly state: "silent" }
+
+/** Time until a client gives up, as on Linux: three ARP requests, or six SYN retries. */
+export const waits: Readonly<Record<Connection["state"], Millis>> = {
+  open: 0,
+  refused: 0,
+  unreachable: 3_000,
+  silent: 127_000,
+}

@@ -1,0 +1,24 @@
+import type { Process, Program, Run } from "../kernel/process.ts"
+import { chosenPort, settingsOf } from "./server-settings.ts"
+
+function* untilStopped(process: Process): Run<number> {
+  for (const signal of [1, 2, 3, 15, 28]) process.handlers.set(signal, "catch")
+  while (process.pending.length === 0) yield* process.pause()
+  return process.kernel.stopExitCode(process.pending[0] ?? 15)
+}
+
+/** Whether Redis is told to go into the background, which ends a container that has nothing else to do. */
+function isDaemon(process: Process, args: ReadonlyArray<string>): boolean {
+  if (process.kernel.isTask || !/^(redis|valkey)-server$/.test(process.name)) return false
+  const given = /--daemonize (\w+)/.exec(args.join(" ")) ?? /^daemonize +(\w+)/m.exec(settingsOf(process, args))
+  return given?.[1] === "yes"
+}
+
+/** A program that is known by its name alone: a server, which runs until it is stopped. */
+export const server: Program = function* (process, args) {
+  process.kernel.serverPorts.set(process.pid, chosenPort(process, args))
+  process.kernel.listen(true)
+  if (!isDaemon(process, args)) return yield* untilStopped(process)
+  process.fork(untilStopped)
+  return 0
+}

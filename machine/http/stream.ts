@@ -1,0 +1,34 @@
+import type { Connection, Server } from "../engine/sandbox.ts"
+import { Socket } from "../kernel/socket.ts"
+import { formatResponse, message_max, parseRequest } from "./message.ts"
+import type { AppRequest, AppResponse } from "./request.ts"
+
+export const serverOf = (connection: Connection): Server | undefined =>
+  connection.state === "open" ? connection.server : undefined
+
+/** The response of a server that has no process, and answers at once. Undefined is a host outside the simulation. */
+export function respond(server: Server | undefined, request: AppRequest): AppResponse {
+  if (server === undefined) return { status: 200, body: "" }
+  if (server.answer) return server.answer(request)
+  const note = server.standsFor ? `${server.standsFor} is not simulated: this page stands for its answer.\n` : ""
+  return {
+    status: 200,
+    headers: { "Content-Type": "text/plain" },
+    body: `${note}Hostname: ${server.hostname}\nName: ${server.name}\n`,
+  }
+}
+
+/** The client's socket of an open connection, to any server. Whoever opens it closes it: see `Process.adopt`. */
+export function openStream(connection: Connection): Socket {
+  const server = serverOf(connection)
+  if (server?.open) return server.open()
+  const [client, socket] = Socket.pair()
+  let received = ""
+  socket.receive((data) => {
+    received += data
+    const request = data === "" ? undefined : parseRequest(received)
+    if (request) socket.send(formatResponse(respond(server, request), request.method))
+    if (request || data === "" || received.length > message_max || /^[^A-Z]/.test(received)) socket.close()
+  })
+  return client
+}

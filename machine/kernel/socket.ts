@@ -1,0 +1,193 @@
+import type { Millis } from "../../core/instant.ts"
+import { SystemError } from "../files/error.ts"
+import { OpenFile } from "./open-file.ts"
+
+/** Bytes that are sent and not read yet before a writer has to wait. */
+const window = 256 * 1_024
+/** The same for a writer that cannot wait: beyond it, the connection is closed. */
+const unread_max = 64 * 2 ** 20
+const retransmission_ms = 1_000
+/** Connections that wait to be accepted. */
+const backlog_max = 511
+
+/** One end of a TCP connection. The other end may be in another container, on another host, or outside the simulation. */
+export class Socket extends OpenFile {
+  #peer: Socket = this
+  #received = ""
+  #isShutDown = false
+  #isClosed = false
+  /** Data was sent to it during a partition. */
+  #isStalled = false
+  #passes: (() => boolean) | undefined
+  /** The IPv4 address of the other end. */
+  remoteAddress = "127.0.0.1"
+
+  static pair(): readonly [client: Socket, server: Socket] {
+    const [client, server] = [new Socket(), new Socket()]
+    client.#peer = server
+    server.#peer = client
+    return [client, server]
+  }
+
+  /** Nothing arrives at either end while `passes` says no, as in a partition. */
+  through(passes: () => boolean): this {
+    this.#passes = passes
+    this.#peer.#passes = passes
+    return this
+  }
+
+  override get retry_ms(): Millis | undefined {
+    const isUnderWay = this.#received !== "" || this.#peer.#received !== "" || this.#peer.#isShutDown
+    return isUnderWay && this.#passes?.() === false ? retransmission_ms : undefined
+  }
+
+  protected read(max: number): string | undefined {
+    if (this.#passes?.() === false) return undefined
+    // Retransmission: a server without a process has no timer to look again after a partition.
+    if (this.#peer.#isStalled) {
+      this.#peer.#isStalled = false
+      this.#peer.queue.wake(true)
+    }
+    const data = this.#received.slice(0, max)
+    if (data === "") return this.#peer.#isShutDown || this.#isClosed ? "" : undefined
+    const wasFull = this.#received.length >= window
+    this.#received = this.#received.slice(data.length)
+    if (wasFull) this.#peer.queue.wake(true)
+    return data
+  }
+
+  override get isWritable(): boolean {
+    return this.#peer.#received.length < window
+  }
+
+  write(data: string): number {
+    if (this.#isShutDown || this.#peer.#isClosed) throw new SystemError("EPIPE")
+    const taken = data.slice(0, Math.max(0, window - this.#peer.#received.length))
+    this.send(taken)
+    return taken.length
+  }
+
+  /** Writes all at once, for whoever is no process and cannot wait. */
+  send(data: string): void {
+    const peer = this.#peer
+    if (data === "" || this.#isShutDown || peer.#isClosed) return
+    if (peer.#received.length > unread_max) {
+      this.close()
+      return
+    }
+    peer.#received += data
+    peer.#isStalled = this.#passes?.() === false
+    peer.queue.wake(true)
+  }
+
+  /** Reads all as it comes, for whoever is no process; "" is the end. */
+  receive(take: (data: string) => void): void {
+    const reader = {
+      wake: (): void => {
+        for (let data = this.take(window); data !== undefined; data = this.take(window)) {
+          take(data)
+          if (data === "") return
+        }
+        this.queue.add(reader)
+      },
+    }
+    reader.wake()
+  }
+
+  /** Half-close: it writes no more, and may still read. */
+  shutDown(): void {
+    if (this.#isShutDown) return
+    this.#isShutDown = true
+    this.#peer.queue.wake(true)
+  }
+
+  close(): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#isShutDown = true
+    this.#received = ""
+    this.#peer.queue.wake(true)
+    this.queue.wake(true)
+  }
+
+  protected override closed(): void {
+    this.close()
+  }
+}
+
+/** A listening socket. Its queue is woken when there is a connection to accept. */
+export class Listener extends OpenFile {
+  readonly port: number
+  /** "0.0.0.0", or the one address that it is bound to. */
+  readonly address: string
+  readonly #backlog: Array<Socket> = []
+  readonly #unbind: () => void
+
+  constructor(port: number, address: string, unbind: () => void) {
+    super()
+    this.port = port
+    this.address = address
+    this.#unbind = unbind
+  }
+
+  /** The client's end of a new connection. */
+  connect(from: string): Socket {
+    const [client, server] = Socket.pair()
+    server.remoteAddress = from
+    if (this.#backlog.length >= backlog_max) server.close()
+    else this.#backlog.push(server)
+    this.queue.wake(true)
+    return client
+  }
+
+  override get isReadable(): boolean {
+    return this.#backlog.length > 0
+  }
+
+  /** Undefined: nobody waits. */
+  accept(): Socket | undefined {
+    return this.#backlog.shift()
+  }
+
+  protected read(): string {
+    throw new SystemError("EINVAL")
+  }
+
+  write(): number {
+    throw new SystemError("EINVAL")
+  }
+
+  protected override closed(): void {
+    this.#unbind()
+    for (const socket of this.#backlog.splice(0)) socket.close()
+  }
+}
+
+export const isLoopback = (address: string): boolean => address.startsWith("127.")
+
+const firstEphemeralPort = 32_768
+
+/** The TCP ports at which the processes of one container listen. */
+export class PortTable {
+  readonly #listeners = new Map<number, Listener>()
+
+  /** Port 0 is any free one. Errors: EADDRINUSE. */
+  bind(wanted: number, address: string): Listener {
+    if (this.#listeners.has(wanted)) throw new SystemError("EADDRINUSE")
+    let port = wanted || firstEphemeralPort
+    while (this.#listeners.has(port)) port++
+    const listener = new Listener(port, address, () => this.#listeners.delete(port))
+    this.#listeners.set(port, listener)
+    return listener
+  }
+
+  /** Who takes a connection from an address: what is bound to the loopback is not there for others. */
+  find(port: number, from: string): Listener | undefined {
+    const listener = this.#listeners.get(port)
+    return listener && (isLoopback(from) || !isLoopback(listener.address)) ? listener : undefined
+  }
+
+  list(): ReadonlyArray<Listener> {
+    return [...this.#listeners.values()]
+  }
+}

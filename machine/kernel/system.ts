@@ -1,0 +1,90 @@
+import type { Instant, Millis } from "../../core/instant.ts"
+import type { Ulimit } from "../../core/model/container-spec.ts"
+import type { Random } from "../../core/random.ts"
+import type { NetworkSandbox } from "../engine/sandbox.ts"
+import type { FileSystem, User } from "../files/file-system.ts"
+import type { Quota } from "../files/quota.ts"
+import type { OpenFile } from "./open-file.ts"
+import type { PortTable } from "./socket.ts"
+
+/**
+ * What a process does, as a coroutine: it yields whenever it has to wait, the time at which it wants to go on or undefined for "when it is woken".
+ * It may be woken early, and then looks again.
+ */
+export type Run<A> = Generator<Instant | undefined, A, void>
+
+/** What a new process begins with. */
+export interface ProcessOptions {
+  readonly argv: ReadonlyArray<string>
+  readonly env: ReadonlyMap<string, string>
+  readonly directory: string
+  readonly user: User
+  readonly descriptors: ReadonlyMap<number, OpenFile>
+  /** It goes on in its parent's program. */
+  readonly isFork?: boolean
+}
+
+/** The kernel as its processes, of type P, see it. */
+export interface System<P> {
+  readonly now: Instant
+  /** The time at which somebody looks from outside. */
+  readonly clock: Instant
+  readonly random: Random
+  readonly files: FileSystem
+  readonly hostname: string
+  readonly ulimits: ReadonlyArray<Ulimit>
+  readonly network: NetworkSandbox | undefined
+  readonly cpus: number
+  readonly memory: number
+  readonly memoryLimit: number
+  /** What the interpreters of all containers of its host may hold together. */
+  readonly heap: Quota | undefined
+  readonly processes: ReadonlyArray<P>
+  /** False: the real container may have files that this one lacks, so that a missing script is nobody's mistake. */
+  readonly hasAllFiles: boolean
+  /** Where each of its servers was told to listen, by its process. Undefined: at the ports that its image is known for. */
+  readonly serverPorts: Map<number, number | undefined>
+  /** What stands for a program that is not simulated. */
+  readonly unsimulated: LoadedProgram<P>["program"]
+  /** The program for which a server stands that only tells its names. */
+  standsFor: string | undefined
+  readonly ports: PortTable
+  /** Those of its processes, and those at which a server listens that has no socket. */
+  readonly listeningPorts: ReadonlyArray<{ readonly address: string; readonly port: number }>
+  /** It is a task's, whose real counterpart may have files and neighbours that the simulation lacks. */
+  readonly isTask: boolean
+  readonly isBuildStep: boolean
+  readonly host: HostAccess | undefined
+  /** There is room for another process. */
+  readonly canFork: boolean
+  ready(process: P, isRemote?: boolean): void
+  wakeAt(at: Instant, process: P): void
+  create(parent: P | undefined, options: ProcessOptions): P
+  load(process: P, argv: ReadonlyArray<string>): LoadedProgram<P>
+  which(process: P, name: string): string
+  kill(sender: P, pid: number, signal: number): void
+  deliver(process: P, signal: number): void
+  exit(process: P, exitCode: number): void
+  listen(port: number | true): void
+  stopExitCode(signal: number): number
+  timeToOverflow(process: P): Millis | undefined
+  outOfMemory(process: P): void
+}
+
+/** What a command line runs, with the words that it gets. */
+export interface LoadedProgram<P> {
+  readonly program: (process: P, args: ReadonlyArray<string>) => Run<number>
+  readonly argv: ReadonlyArray<string>
+}
+
+/** What a container reaches of its simulated host. */
+export interface HostAccess {
+  /** With `--pid host`. */
+  readonly namespaces?: {
+    readonly hostname: string
+    readonly files: () => FileSystem
+    readonly processes: () => ReadonlyArray<readonly [pid: number, command: string]>
+  }
+  /** With the engine's socket mounted. Labels are "key=value", and all have to match. */
+  readonly engine?: { readonly removeLabelled: (labels: ReadonlyArray<string>) => void }
+}

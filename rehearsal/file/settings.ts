@@ -1,0 +1,97 @@
+import type { Millis } from "../../core/instant.ts"
+import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
+import type { Orchestrator } from "../../sim/cluster/failure-detector.ts"
+import type { Action } from "../action.ts"
+import type { RehearsedNode } from "../shape.ts"
+
+/** What is asked of a service: a count of its tasks, or a figure of its requests. */
+export type Figure = "replicas" | "updated" | "completed" | "errors" | "outage" | "p50" | "p95" | "p99"
+
+export interface Expectation {
+  /** As the stack file names it. */
+  readonly service: string
+  readonly figure: Figure
+  readonly comparison: "=" | "<" | "<=" | ">" | ">="
+  /** Replicas; a share of requests from 0 to 1; milliseconds. */
+  readonly value: number
+  /** As the file has it: "vote errors: < 1%". */
+  readonly text: string
+}
+
+/** A step of a test: something happens, or something is expected. */
+export type TestStep =
+  | { readonly kind: "step"; readonly step: Action; readonly position: Position }
+  | {
+      readonly kind: "expect"
+      readonly expectations: ReadonlyArray<Expectation>
+      /** All of it must come true within this time. */
+      readonly within?: Millis
+      /** It must hold for the next so long, of which alone the figures are taken. */
+      readonly during?: Millis
+      readonly position: Position
+    }
+
+/** In the file, from 1. */
+export interface Position {
+  readonly line: number
+  readonly column: number
+}
+
+export interface RehearsalTest {
+  readonly title: string
+  readonly steps: ReadonlyArray<TestStep>
+}
+
+/** How a service's image behaves towards requests. */
+export interface ServiceLoad {
+  /** Requests a second that come in. */
+  readonly rate: number
+  /** Until a request is answered by a task that has nothing else to do; half of them take longer. */
+  readonly latency_ms: Millis
+  /** Requests a second that one task can answer; undefined: any number. */
+  readonly capacity?: number
+  /** From these hours of the day on, other rates; in their order. */
+  readonly hours?: ReadonlyArray<readonly [hour: number, rate: number]>
+  /** Clients give up after so long. Default: 10 s. */
+  readonly timeout_ms?: Millis
+}
+
+/** A finding that its owner lives with. */
+export interface Acceptance {
+  /** Its rule's ID. */
+  readonly finding: string
+  readonly service: string
+  readonly reason: string
+  /** The last day on which it counts: 2027-01-31. */
+  readonly until?: string
+  readonly file: string
+  readonly position: Position
+}
+
+/** A name that must mean something. A dependency is a service, or something outside the stack. */
+export interface Reference {
+  readonly kind: "service" | "dependency" | "node" | "label" | "image" | "secret" | "finding"
+  readonly name: string
+  readonly position: Position
+}
+
+/** A rehearsal as its file describes it. What is left out is as usual. */
+export interface RehearsalSettings {
+  /** The stack's files, relative to this one; undefined inside a stack file. */
+  readonly stack?: string | ReadonlyArray<string>
+  readonly nodes?: ReadonlyArray<RehearsedNode>
+  /** The swarm whose copy is used. */
+  readonly like?: string
+  readonly as?: Orchestrator
+  readonly images: ReadonlyArray<ImageBehaviour>
+  readonly loads: ReadonlyMap<string, ServiceLoad>
+  /** Which services call which; undefined: it is guessed. */
+  readonly calls?: ReadonlyMap<string, ReadonlyArray<string>>
+  readonly outside?: ReadonlyArray<string>
+  readonly stateless?: ReadonlyArray<string>
+  readonly stateful?: ReadonlyArray<string>
+  readonly accept?: ReadonlyArray<Acceptance>
+  readonly tests: ReadonlyArray<RehearsalTest>
+  /** What is named beside the tests. */
+  readonly references: ReadonlyArray<Reference>
+}

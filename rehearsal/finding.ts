@@ -1,0 +1,149 @@
+import type { Millis } from "../core/instant.ts"
+import { ruleOf, rules } from "./findings/all.ts"
+import {
+  conditionsOfLeaving,
+  conditionsOfMoving,
+  conditionsOfRenewing,
+  conditionsOfRollingBack,
+  replacesTasks,
+} from "./findings/conditions.ts"
+import { doesNotStart } from "./findings/does-not-start.ts"
+import { hasNoVolume } from "./findings/has-no-volume.ts"
+import { type Draft, forGood, type Proposal, type Rule, type Subject, type Told } from "./findings/rule.ts"
+import { outcomeOf, type ScenarioOutcome } from "./outcome.ts"
+import type { Location } from "./stack/locate.ts"
+import { listed } from "./words.ts"
+
+/** Something about a service that its owner should know. `--json` prints it as it is. */
+export interface Finding extends Told<unknown>, Location {
+  /** Of its rule. */
+  readonly id: string
+  /** The same with blanks, as reports of 0.2.0 have it. */
+  readonly theme: string
+  /** The facts of has-no-volume, where reports of 0.2.0 have them. */
+  readonly folder?: string
+  /** Keys in the stack file that have to do with it. */
+  readonly path: ReadonlyArray<string>
+  /** Those that show it, worst first. */
+  readonly outcomes: ReadonlyArray<ScenarioOutcome>
+  /** In the scenario that shows it worst. */
+  readonly harm_ms: Millis
+  /** What that became when the proposal was played. Undefined: there is none that helps. */
+  readonly mended_ms?: Millis
+  /** Why its owner lives with it. */
+  readonly accepted?: string
+  /** The baseline has it, too, and no milder. */
+  readonly isKnown?: true
+}
+
+export const identityOf = ({ id }: Rule): Pick<Finding, "id" | "theme"> => ({ id, theme: id.replaceAll("-", " ") })
+
+export function harmIn(outcome: ScenarioOutcome | undefined, rule: Rule, service: string): Millis | undefined {
+  const own = outcome && outcomeOf(outcome, service)
+  return own && rule.harm?.(own)
+}
+
+/** All that is wrong with a service. */
+export function examine(subject: Subject): ReadonlyArray<Omit<Finding, keyof Location>> {
+  const service = subject.service.name
+  // Every scenario goes badly for a service that never ran: only what the file shows counts then.
+  const seen = doesNotStart.find(subject) ? { ...subject, outcomes: subject.outcomes.slice(0, 1) } : subject
+  const found = rules.flatMap((rule) => {
+    const symptom = rule.find(seen)
+    return symptom ? [{ rule, symptom }] : []
+  })
+  const problems = found.filter(({ symptom }) => symptom.level === "problem")
+  const dangers = problems.flatMap(({ rule }) => (rule.endangersData ? rule : []))
+  const isUnconditional = (draft: Draft | undefined): boolean =>
+    draft !== undefined && draft.caveat === undefined && conditionsOfRollingBack(subject, draft.edits).length === 0
+  // A remedy without a caveat is written together with all other safe changes.
+  const hurdles = problems.flatMap(({ rule, symptom: { proposal } }) =>
+    rule.spoilsUpdates && !isUnconditional(proposal) ? rule : [],
+  )
+  return found.flatMap(({ rule, symptom: { key, outcomes = [], proposal, ...rest } }) => {
+    const harm_ms = harmIn(outcomes[0], rule, service) ?? forGood
+    const path = ["services", service, ...key.split(".")]
+    return [
+      {
+        ...identityOf(rule),
+        service,
+        ...rest,
+        ...(proposal && { proposal: withCaveat(proposal, subject, { dangers, hurdles }, rule.endangersData === true) }),
+        path,
+        harm_ms,
+        outcomes,
+        ...(rule === hasNoVolume && rest.facts !== "" && { folder: String(rest.facts) }),
+      },
+    ]
+  })
+}
+
+/** The rules of a service's problems that put its data at risk, and of those that keep an update from going well. */
+type Obstacles = Readonly<Record<"dangers" | "hurdles", ReadonlyArray<Rule>>>
+
+/** A proposal with all that its owner has to see to, as one caveat. One that replaces tasks waits for the obstacles, unless it is the remedy of a danger. */
+function withCaveat(draft: Draft, subject: Subject, { dangers, hurdles }: Obstacles, isRemedy: boolean): Proposal {
+  const { onlyIf = [], caveat: rest, ...proposal } = draft
+  const isRisky = !isRemedy && proposal.edits.some(replacesTasks)
+  const settled = dangers.map(({ settles }) => settles)
+  const risks = isRisky
+    ? [
+        ...(settled.includes("moving") ? [] : conditionsOfMoving(subject)),
+        ...(dangers.length > 0 ? [] : conditionsOfLeaving(subject)),
+        ...(settled.includes("renewing") ? [] : conditionsOfRenewing(subject.service)),
+      ]
+    : []
+  const before = isRisky ? [...dangers, ...hurdles].map(({ id }) => id) : []
+  const first = before.length > 0 ? [`mend ${listed(before, "and")} first`] : []
+  const conditions = [...new Set([...risks, ...onlyIf, ...conditionsOfRollingBack(subject, proposal.edits)])]
+  const parts = [...first, ...(conditions.length > 0 ? [`only if ${conditions.join(", and ")}`] : [])]
+  const isReplacing = proposal.edits.some((edit) => replacesTasks(edit) && edit.path[3] !== "replicas")
+  const why = isReplacing && first.length + risks.length > 0 ? "this replaces its tasks: " : ""
+  const caveat = why + [...parts, ...(rest === undefined ? [] : [rest])].join("; ")
+  return caveat === "" ? proposal : { ...proposal, caveat }
+}
+
+const verdicts = ["problem", "known", "accepted", "note"] as const
+/** Only a problem fails the rehearsal. */
+export type Verdict = (typeof verdicts)[number]
+
+export const verdictOf = ({ level, accepted, isKnown }: Finding): Verdict =>
+  accepted !== undefined ? "accepted" : isKnown ? "known" : level
+
+export const worstFirst = (a: Finding, b: Finding): number =>
+  verdicts.indexOf(verdictOf(a)) - verdicts.indexOf(verdictOf(b)) ||
+  rules.indexOf(ruleOf(a.id)) - rules.indexOf(ruleOf(b.id)) ||
+  a.position.line - b.position.line
+
+/** Findings of one rule, in words for a person. */
+export interface Statement extends ReturnType<Rule["words"]> {
+  readonly level: Verdict
+  readonly findings: readonly [Finding, ...Array<Finding>]
+}
+
+/** What was found, said once for all services that it is true of. */
+export function statementsOf(findings: ReadonlyArray<Finding>): ReadonlyArray<Statement> {
+  const groups = grouped(findings, (finding, i) => {
+    const { id, facts, accepted, isDoubtful } = finding
+    return JSON.stringify([id, verdictOf(finding), accepted, isDoubtful, ruleOf(id).groupBy?.(facts) ?? i])
+  })
+  return groups.map((group) => ({
+    level: verdictOf(group[0]),
+    ...ruleOf(group[0].id).words(group[0], group),
+    findings: group,
+  }))
+}
+
+/** Those with the same key together, in the order of the first of each. */
+export function grouped(
+  findings: ReadonlyArray<Finding>,
+  keyOf: (finding: Finding, index: number) => string,
+): ReadonlyArray<Statement["findings"]> {
+  const groups = new Map<string, Statement["findings"]>()
+  for (const [i, finding] of findings.entries()) {
+    const key = keyOf(finding, i)
+    const group = groups.get(key)
+    groups.set(key, group ? [...group, finding] : [finding])
+  }
+  return [...groups.values()]
+}

@@ -1,0 +1,96 @@
+// What has to be true before a change may be deployed. Most changes replace a service's tasks, and a new task may have less than the old one.
+
+import { repositoryOf } from "../../core/image-name.ts"
+import { constraintsOf } from "../../scheduler/placement/constraint.ts"
+import { nodesFor } from "../shape.ts"
+import type { StackEdit } from "../stack/edit.ts"
+import { isProxy, migratesOneWay } from "../stack/known-images.ts"
+import { isBinding, type ServiceProfile } from "../stack/profile.ts"
+import { isAgent, isApplication, isStore } from "../stack/roles.ts"
+import { hasOwnSettings, hostPathsOf, isExpendable, mountName, pathName, writableMounts } from "../stack/storage.ts"
+import { listed } from "../words.ts"
+import type { Subject } from "./rule.ts"
+
+/** Deploying anything but the settings of updates replaces a service's tasks. */
+export const replacesTasks = ({ path }: StackEdit): boolean => !/^(update|rollback)_config$/.test(path[3] ?? "")
+
+/** Labels that several nodes have, as a rule. */
+const groupLabel = /labels\.(.*[._-])?(zone|region|az|dc|datacenter|rack|tier|env|environment|pool|group|os|arch)$/i
+
+/** It asks only for labels such as a zone: though one node has them here, others will. */
+export function isBoundToGroup({ spec }: ServiceProfile): boolean {
+  const keys = constraintsOf(spec.TaskTemplate).flatMap(({ key, equal }) => (equal && isBinding(key) ? key : []))
+  return keys.length > 0 && keys.every((key) => groupLabel.test(key))
+}
+
+export const fitsSeveralNodes = ({ service, nodes }: Subject): boolean =>
+  nodes.length > 1 && (nodesFor(service.spec, nodes).length > 1 || isBoundToGroup(service))
+
+/** A new task of it may start on another node than the old one. */
+export const mayMove = (subject: Subject): boolean => subject.service.mode !== "global" && fitsSeveralNodes(subject)
+
+/** What another node needs to run it as this one does, each in words that follow "only if". */
+export function conditionsOfMoving(subject: Subject): ReadonlyArray<string> {
+  if (!mayMove(subject)) return []
+  const { data, container, hasHostPort, hasHostNetwork, isServer } = subject.service
+  const folders = data.flatMap(({ kind, isOnNetwork, path }) => (kind === "folder" && !isOnNetwork ? path : []))
+  const paths = hostPathsOf(container).filter((path) => !folders.includes(path))
+  return [
+    ...(folders.length > 0 ? [`all nodes share ${listed(folders.map(mountName), "and")}`] : []),
+    ...(paths.length > 0 ? [`every node has the same ${listed(paths.map(pathName), "and")}`] : []),
+    ...(hasHostPort || (hasHostNetwork && isServer)
+      ? ["its clients find it on any node (it uses a port of its host)"]
+      : []),
+  ]
+}
+
+/** What no other node has, whatever its owner prepares there. */
+export function conditionsOfLeaving(subject: Subject): ReadonlyArray<string> {
+  const { name, container, localVolumes, isSaidStateless } = subject.service
+  if (!mayMove(subject) || isSaidStateless) return []
+  const volumes = localVolumes.filter((volume) => !isExpendable(container, volume))
+  return volumes.length > 0 ? [`${name} can start with an empty ${listed(volumes.map(mountName), "and")}`] : []
+}
+
+/** A rollback starts the old version on what the new one has left. */
+export const conditionsOfRollingBack = ({ stack }: Subject, edits: ReadonlyArray<StackEdit>): ReadonlyArray<string> =>
+  stack
+    .filter(({ name }) => edits.some(({ path, value }) => path[1] === name && value === "rollback"))
+    .filter(({ container }) => migratesOneWay(container))
+    .map(
+      ({ name }) =>
+        `you make a backup and turn the rollback off before each upgrade of ${name} (an older version may damage data that a newer one has converted)`,
+    )
+
+/** Those of well-known databases and queues, whatever the image is called. */
+const storePorts: ReadonlyArray<number> = [1433, 1521, 3306, 4222, 5432, 5672, 5984, 6379, 9042, 9092, 9200, 27017]
+
+/** What goes with its container, also on the same node. What an image writes there is unknown, not absent. */
+export function conditionsOfRenewing(service: ServiceProfile): ReadonlyArray<string> {
+  const { name, spec, container, known, state, data } = service
+  if (state === "stateless") return []
+  const anonymous = writableMounts(container, "").flatMap(({ isLost, target }) => (isLost ? target : []))
+  if (anonymous.length > 0) return [`it may lose what it has in ${listed(anonymous, "and")} (a volume without a name)`]
+  const isAsked = spec.EndpointSpec?.Ports?.some(({ TargetPort = 0 }) => storePorts.includes(TargetPort))
+  const holds = (known.state ?? "none") !== "none" || isStore(name, container) || isAsked
+  if (holds && data.length === 0) return ["it may lose what it holds (it has no volume for data)"]
+  const isSafe = holds ? keepsInVolume(service) : isReplaceable(service)
+  return isSafe ? [] : ["it keeps nothing that you need outside volumes"]
+}
+
+/** A well-known server has a mount where it keeps its data. */
+function keepsInVolume({ known, data, container, unmountedData }: ServiceProfile): boolean {
+  if (known.data !== undefined) return unmountedData === undefined && !hasOwnSettings(container)
+  const folder = /(^|\/)(redis|valkey)$/.test(repositoryOf(container.Image ?? ""))
+    ? /^\/(data|bitnami.*)\/?$/
+    : /^\/(bitnami.*|var\/lib\/rabbitmq)\/?$/
+  return known.state !== undefined && data.some(({ target }) => folder.test(target))
+}
+
+/** Several replicas share no container, an application's own parts are replaced with each release, and proxies and agents pass on what they get. */
+const isReplaceable = ({ name, container, replicas, known, data }: ServiceProfile): boolean =>
+  replicas > 1 ||
+  (known.data !== undefined && data.length > 0) ||
+  isApplication(name, container) ||
+  isProxy(container) ||
+  isAgent(name, container)

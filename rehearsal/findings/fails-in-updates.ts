@@ -1,0 +1,62 @@
+import type { Millis } from "../../core/instant.ts"
+import { type ServiceProfile, startsFirst } from "../stack/profile.ts"
+import { type Draft, downtime, edit, namesWithTimes, noticed, type Rule, seenIn } from "./rule.ts"
+import { mayOverlap, startFirst } from "./updates.ts"
+
+export const failsInUpdates: Rule<{ readonly time_ms: Millis; readonly needsRoom: boolean }> = {
+  id: "fails-in-updates",
+  page: {
+    title: "Requests fail in every update",
+    scenario:
+      "The service is updated to a good release. The old task stops before the new one starts, or the new one gets requests before it answers.",
+    remedy:
+      "A health check and `order: start-first`. Where two tasks must not run side by side, the gap is the price of that, and this is a note; so it is where nothing shows that users wait for its answers.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]`,
+    atHome: [
+      "docker service update --detach --force try_app",
+      "while sleep 0.1; do curl -so /dev/null http://127.0.0.1:8080/ || echo failed; done",
+    ],
+  },
+  find(subject) {
+    const { service } = subject
+    const seen = seenIn(subject, ["update"], (own, { release }) => release === "good" && own.failed_ms >= noticed)
+    if (seen === undefined || !service.isCalled) return undefined
+    // What it lacks is a health check, which may be only for its owner to write.
+    const level = mayOverlap(service) && !service.hasHealthcheck ? "problem" : "note"
+    const found = {
+      key: "deploy.update_config",
+      outcomes: seen.outcomes,
+      facts: { time_ms: seen.worst.failed_ms, needsRoom: service.hasReservations },
+    }
+    if (!service.servesUsers) return { ...found, level: "note" }
+    // Where a task is left to answer, a check of the image's own would keep requests from the new one until it is ready.
+    const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
+    const isOneLeft =
+      startsFirst(service) || (Parallelism > 0 && (service.mode === "global" || Parallelism < service.replicas))
+    return service.mayHaveHealthcheck && isOneLeft
+      ? { ...found, level: "note", isDoubtful: true }
+      : { ...found, level, proposal: startFirst(subject) ?? oneByOne(service) }
+  },
+  harm: downtime,
+  groupBy: () => "",
+  words: ({ level, isDoubtful }, group) => ({
+    text: `requests to ${namesWithTimes(group)} fail in every update${isDoubtful ? ", unless the image has a health check" : ""}`,
+    ...(level === "problem" &&
+      group.some(({ proposal }) => proposal === undefined) && {
+        detail: `with a health check and order: start-first, old tasks stay until new ones answer${group.some(({ facts }) => facts.needsRoom) ? "; first make room for one task more" : ""}`,
+      }),
+  }),
+}
+
+function oneByOne(service: ServiceProfile): Draft | undefined {
+  const { Parallelism = 0 } = service.spec.UpdateConfig ?? { Parallelism: 1 }
+  if (service.replicas < 2 || Parallelism === 1) return undefined
+  return {
+    edits: [edit(service, "deploy.update_config.parallelism", 1)],
+    onlyIf: ["two releases may run side by side"],
+  }
+}

@@ -1,0 +1,53 @@
+import { type Millis, minutes } from "../../core/instant.ts"
+import { isWhole } from "../outcome.ts"
+import { boundToNode } from "./bound-to-node.ts"
+import { type Draft, edit, namesWithTimes, noticed, type Rule, type Subject, seenIn } from "./rule.ts"
+import { conditionsOfDoubling, mayOverlap } from "./updates.ts"
+
+export const oneNode: Rule<{ readonly time_ms: Millis }> = {
+  id: "one-node",
+  page: {
+    title: "A service is down until another node takes over",
+    scenario:
+      "The node of its only task is lost. The managers wait for its heartbeats before they start the task elsewhere.",
+    remedy:
+      "A second replica, if the service has no state. With state this is a note, and so it is where nothing shows that users wait for its answers.",
+    example: `
+services:
+  app:
+    image: nginx:1.27
+    ports: ["8080:80"]`,
+    atHome: [
+      "sudo poweroff --force   # on the node of the task",
+      "while sleep 0.1; do curl -so /dev/null http://127.0.0.1:8080/ || echo failed; done",
+    ],
+  },
+  find(subject) {
+    const { service } = subject
+    const seen = seenIn(subject, ["node lost", "node drained"], (own) => own.outage_ms >= noticed && isWhole(own))
+    if (seen === undefined || !service.isCalled || boundToNode.find(subject)) return undefined
+    return {
+      level: "note",
+      key: "deploy.replicas",
+      outcomes: seen.outcomes,
+      facts: { time_ms: seen.worst.outage_ms },
+      ...(service.servesUsers && { proposal: secondReplica(subject) }),
+    }
+  },
+  harm: ({ outage_ms }) => outage_ms,
+  // It takes much longer if the node happens to be the leader.
+  noise_ms: minutes(1),
+  groupBy: () => "",
+  words: (_, group) => ({
+    text: `${namesWithTimes(group)} ${group.length > 1 ? "are down when their" : "is down when its"} node is lost, until another takes over`,
+  }),
+}
+
+function secondReplica(subject: Subject): Draft | undefined {
+  const { service } = subject
+  if (service.mode !== "replicated" || service.replicas !== 1 || !mayOverlap(service)) return undefined
+  // On a worker, the engine knows nothing of the swarm.
+  const asksEngine = service.container.Mounts?.some(({ Source }) => Source?.endsWith("docker.sock"))
+  if (asksEngine && !service.isOnManagers) return undefined
+  return { edits: [edit(service, "deploy.replicas", 2)], onlyIf: conditionsOfDoubling(subject) }
+}

@@ -1,0 +1,66 @@
+// What lets a problem pass: its owner's word, or that it was there before.
+import { seconds } from "../core/instant.ts"
+import type { Acceptance } from "./file/settings.ts"
+import { type Finding, identityOf } from "./finding.ts"
+import { ruleOf } from "./findings/all.ts"
+import { staleAcceptance } from "./findings/stale-acceptance.ts"
+
+/** Marks what is accepted, and adds a problem for each acceptance that has ended. `today`: as 2027-01-31. */
+export function withAcceptances(
+  findings: ReadonlyArray<Finding>,
+  acceptances: ReadonlyArray<Acceptance>,
+  today: string,
+): ReadonlyArray<Finding> {
+  const covers = ({ finding, service }: Acceptance, one: Finding): boolean =>
+    one.id === finding && one.service === service
+  const isOver = ({ until = today }: Acceptance): boolean => until < today
+  const marked = findings.map((one) => {
+    const acceptance = acceptances.find((entry) => covers(entry, one) && !isOver(entry))
+    return acceptance ? { ...one, accepted: acceptance.reason, proposal: undefined } : one
+  })
+  const ended = acceptances.flatMap((entry): ReadonlyArray<Finding> => {
+    const { finding, service, until, file, position } = entry
+    const applies = findings.some((one) => covers(entry, one))
+    if (applies && !isOver(entry)) return []
+    const facts = { finding, ...(applies && { until }) }
+    return [
+      {
+        ...identityOf(staleAcceptance),
+        service,
+        level: "problem",
+        facts,
+        file,
+        position,
+        path: [],
+        outcomes: [],
+        harm_ms: 0,
+      },
+    ]
+  })
+  return [...marked, ...ended]
+}
+
+/** What a baseline needs of a finding; reports of every release have it. */
+export interface EarlierFinding extends Pick<Finding, "theme" | "service" | "level" | "harm_ms" | "accepted"> {
+  /** A note that has one would have become a problem, had it been played. */
+  readonly proposal?: unknown
+}
+
+/**
+ * Marks the problems that the baseline has too, unless they now do twice the harm. What is doubtful becomes a problem where it is new to one of the
+ * baseline's `services`: the change has taken away what made it sure.
+ */
+export const withBaseline = (
+  findings: ReadonlyArray<Finding>,
+  baseline: ReadonlyArray<EarlierFinding>,
+  services: ReadonlyArray<string> = [],
+): ReadonlyArray<Finding> =>
+  findings.map((one) => {
+    const { noise_ms = seconds(5) } = ruleOf(one.id)
+    const before = baseline.find(({ theme, service }) => theme === one.theme && service === one.service)
+    if (one.isDoubtful && before === undefined && services.includes(one.service)) return { ...one, level: "problem" }
+    if (one.level !== "problem" || before === undefined || before.accepted !== undefined) return one
+    if (before.level === "note" && before.proposal === undefined) return one
+    const isWorse = one.harm_ms >= 2 * before.harm_ms && one.harm_ms > before.harm_ms + noise_ms
+    return isWorse ? one : { ...one, isKnown: true }
+  })

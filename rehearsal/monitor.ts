@@ -1,0 +1,263 @@
+import type { Instant, Millis } from "../core/instant.ts"
+import { isToRun, modeOf, replicasOf, type Service, type Task } from "../core/model/index.ts"
+import type { ClusterStore } from "../core/store/store.ts"
+import { serviceIdLabel, taskIdLabel } from "../nodes/agent/container-request.ts"
+import type { Endpoint } from "../nodes/network/record.ts"
+import type { NetworkView } from "../nodes/network/view.ts"
+import type { Cluster } from "../sim/cluster/cluster.ts"
+import type { Host } from "../sim/cluster/host.ts"
+import { isJob } from "./stack/profile.ts"
+
+/** A service from an instant on, until its next sample. */
+export interface Sample {
+  readonly at: Instant
+  /** Tasks that the service asks for. */
+  readonly desired: number
+  /** Containers that run and do their work, wherever the managers believe them to be. */
+  readonly running: number
+  /** The share of new requests that somebody answers, 0 to 1, for clients that come in at every node that is up. */
+  readonly answered: number
+  /** Who does not answer the others, e.g. "vote.1 on worker1: the node is down". */
+  readonly cause?: string
+}
+
+/** How long a container that has just started may take before it is looked at again. */
+const patience: Millis = 100
+
+/** What a node takes for the endpoints of each service, by the service's ID, as long as its view stays as it is. */
+interface Belief {
+  readonly revision: number
+  readonly endpoints: ReadonlyMap<string, ReadonlyArray<Endpoint>>
+}
+
+/** What runs on a host and does its work, as long as its engine tells of no change. */
+interface Work {
+  readonly engine: Host["engine"]
+  /** The services of the tasks, by the tasks' IDs. */
+  readonly tasks: ReadonlyMap<string, string>
+  /** Some container has started, and may still answer. */
+  readonly isStarting: boolean
+  /** Some health check has still to say whether its container is well. */
+  readonly isUndecided: boolean
+}
+
+type Answers = Pick<Sample, "answered" | "cause">
+
+/**
+ * What users of the services get, over time. Which containers a node sends requests to is what that node believes; whether they answer is what
+ * really runs. Between two changes nothing is sampled: shares are constant. Only services that a change concerns are looked at again.
+ */
+export class Monitor {
+  readonly samples = new Map<string, Array<Sample>>()
+  readonly #cluster: Cluster
+  readonly #beliefs = new Map<NetworkView, Belief>()
+  readonly #works = new Map<Host, Work>()
+  readonly #answers = new Map<string, Answers>()
+  /** The nodes and the tasks that the answers are about. */
+  #entries: ReadonlyArray<NetworkView> = []
+  #working: ReadonlyMap<string, string> = new Map()
+  /** What the managers knew last: services can fail while none of them runs. */
+  #store: ClusterStore | undefined
+  #isStarting = false
+  #isUndecided = false
+  #containerEvents = 0
+  #seen = -1
+  #lookedAt = 0
+  #revision = 0
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster
+    cluster.world.listen((host) => {
+      this.#containerEvents++
+      this.#works.delete(host)
+    })
+  }
+
+  /** Some container has started, and may still answer. */
+  get isStarting(): boolean {
+    return this.#isStarting
+  }
+
+  /** Some health check has still to say whether its container is well. */
+  get isUndecided(): boolean {
+    return this.#isUndecided
+  }
+
+  /** How often it has looked at the services: as long as it stays the same, so do they. */
+  get revision(): number {
+    return this.#revision
+  }
+
+  /** The newest sample of a service. */
+  present(service: string): Sample | undefined {
+    return this.samples.get(service)?.at(-1)
+  }
+
+  /** Called after everything that happens, or every few milliseconds. */
+  look(force = false): void {
+    const { now, hosts } = this.#cluster.world
+    let revision = this.#containerEvents
+    for (const host of hosts) revision += host.running ? (host.view?.revision ?? 0) + 1 : 0
+    const isDue = this.#isStarting && now - this.#lookedAt >= patience
+    if (!force && revision === this.#seen && !isDue) return
+    this.#seen = revision
+    this.#lookedAt = now
+    this.#sample(force)
+  }
+
+  #sample(isAnew: boolean): void {
+    this.#revision++
+    const { world } = this.#cluster
+    const entries = entryHosts(this.#cluster)
+    const working = new Map<string, string>()
+    if (isAnew) this.#works.clear()
+    this.#isStarting = false
+    this.#isUndecided = false
+    for (const host of entries) {
+      const { tasks, isStarting, isUndecided } = this.#workOf(host)
+      tasks.forEach((service, task) => {
+        working.set(task, service)
+      })
+      this.#isStarting ||= isStarting
+      this.#isUndecided ||= isUndecided
+    }
+    this.#forgetChanged(
+      entries.flatMap(({ view }) => view ?? []),
+      working,
+    )
+    const store = world.bestStore() ?? this.#store
+    this.#store = store
+    if (store === undefined) return
+    const counts = new Map<string, number>()
+    working.forEach((service, task) => {
+      if (store.get("tasks", task) !== undefined) counts.set(service, (counts.get(service) ?? 0) + 1)
+    })
+    for (const service of store.all("services")) {
+      if (isJob(service.Spec)) continue
+      const running = counts.get(service.ID) ?? 0
+      const desired = modeOf(service.Spec) === "replicated" ? replicasOf(service.Spec) : nodesWanting(service, store)
+      const answers = this.#answers.get(service.ID) ?? this.#requests(service, entries)
+      this.#answers.set(service.ID, answers)
+      this.#add(service.Spec.Name, { at: world.now, desired, running, ...answers })
+    }
+  }
+
+  #workOf(host: Host): Work {
+    const { engine } = host
+    const known = this.#works.get(host)
+    if (known?.engine === engine && !known.isStarting) return known
+    const tasks = new Map<string, string>()
+    let [isStarting, isUndecided] = [false, false]
+    for (const { Id, Defect, Request, State } of engine.containers()) {
+      if (State.Status !== "running") continue
+      const works = engine.works(this.#cluster.now, Id)
+      if (works) tasks.set(Request.labels[taskIdLabel] ?? "", Request.labels[serviceIdLabel] ?? "")
+      else if (Defect === undefined) isStarting = true
+      if (State.Health === "starting" || (State.Health === "healthy" && !works)) isUndecided = true
+    }
+    const work = { engine, tasks, isStarting, isUndecided }
+    this.#works.set(host, work)
+    return work
+  }
+
+  /** Forgets the answers of services whose tasks began or ceased to work, or of which some node believes something else than before. */
+  #forgetChanged(views: ReadonlyArray<NetworkView>, working: ReadonlyMap<string, string>): void {
+    const isSame = views.length === this.#entries.length && views.every((view, i) => view === this.#entries[i])
+    if (!isSame) this.#answers.clear()
+    for (const [task, service] of working) if (!this.#working.has(task)) this.#answers.delete(service)
+    for (const [task, service] of this.#working) if (!working.has(task)) this.#answers.delete(service)
+    for (const view of views) {
+      const before = this.#beliefs.get(view)
+      if (before?.revision === view.revision) continue
+      const endpoints = endpointsIn(view)
+      for (const [service, known] of endpoints)
+        if (before?.endpoints.get(service) !== known) this.#answers.delete(service)
+      for (const service of before?.endpoints.keys() ?? []) if (!endpoints.has(service)) this.#answers.delete(service)
+      this.#beliefs.set(view, { revision: view.revision, endpoints })
+    }
+    this.#entries = views
+    this.#working = working
+  }
+
+  /** Over all nodes that send requests to the service: of the tasks that they take for its endpoints, those that answer. */
+  #requests(service: Service, hosts: ReadonlyArray<Host>): Answers {
+    let nodes = 0
+    let answered = 0
+    let silent: Endpoint | undefined
+    for (const view of this.#entries) {
+      const endpoints = this.#beliefs.get(view)?.endpoints.get(service.ID)
+      if (endpoints === undefined) continue
+      nodes++
+      let answering = 0
+      for (const { taskId } of endpoints) if (this.#working.has(taskId)) answering++
+      if (endpoints.length > 0) answered += answering / endpoints.length
+      if (answering < endpoints.length) silent ??= endpoints.find(({ taskId }) => !this.#working.has(taskId))
+    }
+    if (answered === nodes && nodes > 0) return { answered: 1 }
+    return {
+      answered: nodes === 0 ? 0 : answered / nodes,
+      cause: silent ? this.#whySilent(silent, hosts) : `${service.Spec.Name} has no task that runs`,
+    }
+  }
+
+  #whySilent({ names: [name = ""], nodeId, taskId }: Endpoint, reached: ReadonlyArray<Host>): string {
+    const host = this.#cluster.world.host(nodeId)
+    const task = name.replace(`.${taskId}`, "")
+    const container = host?.engine.containers().find(({ Request }) => Request.labels[taskIdLabel] === taskId)
+    const why = !host?.running
+      ? "the node is down, and the managers do not know it yet"
+      : !reached.includes(host)
+        ? "the node is cut off"
+        : container?.State.Status !== "running"
+          ? "it has ended, and requests still go to it"
+          : container.Defect
+            ? "it runs and does not answer"
+            : "it is still starting"
+    return `${task} on ${host?.name ?? nodeId}: ${why}`
+  }
+
+  #add(name: string, sample: Sample): void {
+    const samples = this.samples.get(name)
+    const last = samples?.at(-1)
+    if (samples === undefined || last === undefined) this.samples.set(name, [sample])
+    else if (last.at === sample.at) samples[samples.length - 1] = sample
+    else if (last.desired !== sample.desired || last.running !== sample.running || last.answered !== sample.answered)
+      samples.push(sample)
+  }
+}
+
+/** With start-first, a node of a global service has two tasks for a while. */
+function nodesWanting({ ID }: Service, store: ClusterStore): number {
+  const tasks = store
+    .find("tasks", "service", ID)
+    .filter((task) => isToRun(task.DesiredState) || isGivenUp(task, store))
+  return new Set(tasks.map(({ NodeID }) => NodeID)).size
+}
+
+/** It has ended on a node that could run it: there a global service lacks a task until another takes its place. */
+function isGivenUp({ Status, NodeID = "" }: Task, store: ClusterStore): boolean {
+  const node = Status.State === "complete" || Status.State === "failed" ? store.get("nodes", NodeID) : undefined
+  return node?.Status.State === "ready" && node.Spec.Availability === "active"
+}
+
+/** The nodes at which requests come in: those that are up and, while the network is cut, on the leader's side. */
+function entryHosts(cluster: Cluster): ReadonlyArray<Host> {
+  const { world } = cluster
+  const leader = world.leader()?.name
+  const isReached = ({ name }: Host): boolean =>
+    leader === undefined ||
+    name === leader ||
+    (world.network.connected(leader, name) && world.network.connected(name, leader))
+  return world.hosts.filter((host) => host.running && isReached(host))
+}
+
+/** Where requests to a service are balanced: on the ingress network if it publishes ports there, else on its first own. */
+function endpointsIn(view: NetworkView): Belief["endpoints"] {
+  const found = new Map<string, ReadonlyArray<Endpoint>>()
+  for (const id of view.networks) {
+    const isIngress = view.network(id)?.Spec.Ingress === true
+    for (const { serviceId } of view.services(id))
+      if (isIngress || !found.has(serviceId)) found.set(serviceId, view.activeEndpoints(id, serviceId))
+  }
+  return found
+}

@@ -1,0 +1,82 @@
+import type { Instant, Millis } from "../core/instant.ts"
+import type { Sample } from "./monitor.ts"
+import type { Scenario } from "./scenario.ts"
+
+/** What became of a service from the first step of a scenario on. */
+export interface ServiceOutcome {
+  /** As the stack file names it. */
+  readonly service: string
+  readonly desired: number
+  /** Fewest replicas that worked at the same time. */
+  readonly fewest: number
+  /** How long nobody answered. */
+  readonly outage_ms: Millis
+  /** How long fewer replicas worked than the service asks for. */
+  readonly short_ms: Millis
+  /** How long all requests would have had to fail for as many failures: half of them for 10 s are 5 s. */
+  readonly failed_ms: Millis
+  /** Replicas that worked in the end, and the share of requests that they answered. */
+  readonly running: number
+  readonly answered: number
+  /** Why it does not run as it should in the end. */
+  readonly reason?: string
+  /** Its containers that started without the data that earlier ones have left on another node. */
+  readonly data?: { readonly volume: string; readonly from: string; readonly to: string }
+  /** What became of an update: "paused", "rollback_completed", ... */
+  readonly update?: string
+  /** Why a task of that update has no node in the end. */
+  readonly waiting?: string
+  /** It does run as it should once the scenario is undone, e.g. when the lost node is back. */
+  readonly returned?: boolean
+}
+
+export interface ScenarioOutcome {
+  readonly scenario: Scenario
+  readonly lasted_ms: Millis
+  readonly services: ReadonlyArray<ServiceOutcome>
+  /** The nodes that ran tasks of the stack before, with their services. */
+  readonly placed: Readonly<Record<string, ReadonlyArray<string>>>
+  /** Of the stack's start: the manager that leads then. */
+  readonly leader?: string | undefined
+  readonly recording?: string
+}
+
+export const outcomeOf = (outcome: ScenarioOutcome, service: string): ServiceOutcome | undefined =>
+  outcome.services.find((one) => one.service === service)
+
+/** All replicas that it asks for work in the end. */
+export const isWhole = ({ running, desired }: Pick<ServiceOutcome, "running" | "desired">): boolean =>
+  running >= desired
+
+/** A service that did not notice. */
+export const unharmed = ({ service, desired }: ServiceOutcome): ServiceOutcome => ({
+  ...{ service, desired, running: desired, fewest: desired, answered: 1 },
+  ...{ outage_ms: 0, short_ms: 0, failed_ms: 0 },
+})
+
+/** A service that was gone for so long, whatever it did meanwhile. */
+export const goneFor = (time: Millis) => ({ fewest: 0, outage_ms: time, short_ms: time, failed_ms: time })
+
+/** Sums up samples from `from` to `to`. */
+export function measure(
+  samples: ReadonlyArray<Sample>,
+  from: Instant,
+  to: Instant,
+): Omit<ServiceOutcome, "service" | "reason" | "data" | "update" | "returned"> {
+  let [outage_ms, short_ms, failed_ms] = [0, 0, 0]
+  let fewest = Number.POSITIVE_INFINITY
+  samples.forEach((sample, i) => {
+    const begin = Math.max(sample.at, from)
+    const span = Math.min(samples[i + 1]?.at ?? to, to) - begin
+    if (span < 0 || (span === 0 && sample.at < from)) return
+    const { desired, running, answered } = sample
+    if (desired === 0) return
+    fewest = Math.min(fewest, running)
+    if (running === 0 || answered === 0) outage_ms += span
+    if (running < desired) short_ms += span
+    failed_ms += (1 - answered) * span
+  })
+  const last = samples.at(-1) ?? { desired: 0, running: 0, answered: 0 }
+  const { desired, running, answered } = last
+  return { desired, running, answered, outage_ms, short_ms, failed_ms, fewest: Math.min(fewest, running) }
+}

@@ -1,0 +1,199 @@
+// Actions in the cluster's own vocabulary. All that changes it goes through `Cluster.apply`, so that a recording has it.
+import { type Millis, seconds } from "../core/instant.ts"
+import type { ContainerSpec } from "../core/model/container-spec.ts"
+import type { ServiceSpec } from "../core/model/index.ts"
+import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
+import type { Cluster } from "../sim/cluster/cluster.ts"
+import {
+  type Action,
+  rootCertificate,
+  type ServiceChange,
+  selectorOf,
+  type TrafficAction,
+  unknownAction,
+} from "./action.ts"
+import { labelsOf, type RehearsedNode } from "./shape.ts"
+import { asJob, releaseImage } from "./stack/stand-ins.ts"
+
+/** The cluster cannot take an action as it is now. */
+export class ActionError extends Error {}
+
+/** What actions need of a rehearsal. */
+export interface Stage {
+  readonly cluster: Cluster
+  readonly nodes: ReadonlyArray<RehearsedNode>
+  readonly images: ReadonlyArray<ImageBehaviour>
+  /** By their full names, the services as they were deployed. */
+  readonly specs: ReadonlyMap<string, ServiceSpec>
+  serviceName(name: string): string
+  run(span: Millis): void
+  /** Lets time pass until the managers know which nodes are up, and nothing more becomes of the services. */
+  recover(): void
+}
+
+export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): void {
+  const { cluster } = stage
+  const each = (selector: string, act: (node: string) => void): void => {
+    for (const node of selected(stage, selector)) act(node)
+  }
+  if ("wait" in action) stage.run(action.wait)
+  else if ("crash" in action) each(action.crash, (node) => cluster.crash(node))
+  else if ("stop" in action) each(action.stop, (node) => shutDown(cluster, node))
+  else if ("start" in action) each(action.start, (node) => cluster.start(node))
+  else if ("stop engine" in action) each(action["stop engine"], (node) => cluster.stopEngine(node))
+  else if ("start engine" in action) each(action["start engine"], (node) => cluster.startEngine(node))
+  else if ("drain" in action) each(action.drain, (node) => cluster.drain(node))
+  else if ("pause" in action) each(action.pause, (node) => cluster.pause(node))
+  else if ("activate" in action) each(action.activate, (node) => cluster.activate(node))
+  else if ("reboot" in action) each(action.reboot.nodes, (node) => reboot(stage, node, action.reboot))
+  else if ("isolate" in action) {
+    const apart = action.isolate.flatMap((selector) => selected(stage, selector))
+    for (const { name } of stage.nodes) for (const node of apart.includes(name) ? [] : apart) cluster.cut(node, name)
+  } else if ("heal" in action) cluster.heal()
+  else if ("restart" in action)
+    for (const one of [{ crash: "all" }, { wait: seconds(20) }, { start: "all" }]) perform(stage, one)
+  else if ("scale" in action)
+    for (const [name, replicas] of Object.entries(action.scale)) cluster.scale(stage.serviceName(name), replicas)
+  else if ("update" in action)
+    for (const [name, change] of Object.entries(action.update)) update(stage, stage.serviceName(name), change)
+  else if ("rollback" in action) {
+    const { ID, Version, Spec, UpdateStatus } = cluster.service(stage.serviceName(action.rollback))
+    if (UpdateStatus?.State?.startsWith("rollback"))
+      throw new ActionError(`${action.rollback} has been rolled back already`)
+    cluster.request({ op: "service.update", name: ID, version: Version.Index, spec: Spec, rollback: true })
+  } else if ("rotate" in action) rotate(stage, action.rotate)
+  else if ("run" in action) runJob(stage, action.run)
+  else if ("fail" in action) fail(stage, action.fail)
+  else throw unknownAction(action)
+}
+
+/** Throws ActionError when there is no such node now. */
+function selected(stage: Stage, text: string): ReadonlyArray<string> {
+  const { cluster, nodes } = stage
+  const selector = selectorOf(text)
+  const those = (is: (node: RehearsedNode) => boolean): ReadonlyArray<string> =>
+    nodes.filter(is).map(({ name }) => name)
+  const one = (node: string | undefined, why: string): ReadonlyArray<string> => {
+    if (node === undefined) throw new ActionError(why)
+    return [node]
+  }
+  if (selector.by === "name" || nodes.some(({ name }) => name === text)) return [text]
+  if (selector.by === "leader") return one(cluster.leader(), "there is no leader")
+  if (selector.by === "label") return those((node) => labelsOf(node).includes(`${selector.key}=${selector.value}`))
+  if (selector.by !== "task") return those(({ role }) => text === "all" || text === `${role}s`)
+  const { service, slot } = selector
+  // Tasks of global services have no numbers: they are counted.
+  const task = cluster
+    .running(stage.serviceName(service))
+    .find(({ Slot }, i) => slot === undefined || (Slot || i + 1) === slot)
+  return one(task && cluster.hostOf(task), `no task ${service}${slot === undefined ? "" : `.${slot}`} runs`)
+}
+
+/** The node ends first, then the engine stops the containers, whose programs end with 0. The managers hear of that when the node is back. */
+function shutDown(cluster: Cluster, host: string): void {
+  // A leader would go on for a moment, and report what becomes of its containers.
+  if (cluster.leader() === host) {
+    cluster.apply({ type: "transfer-leadership", host })
+    cluster.run(100)
+  }
+  cluster.stop(host)
+  for (const { Id, State } of cluster.world.host(host)?.engine.containers() ?? []) {
+    const fault = { kind: "exit", containerId: Id, exitCode: 0 } as const
+    if (State.Status === "running") cluster.apply({ type: "engine", host, request: { op: "fault", fault } })
+  }
+}
+
+function reboot(
+  stage: Stage,
+  node: string,
+  { down_ms, drain }: { readonly down_ms: Millis; readonly drain: boolean },
+): void {
+  const { cluster } = stage
+  const isDrained = drain && cluster.node(node).Spec.Availability === "active"
+  if (isDrained) {
+    cluster.drain(node)
+    stage.recover()
+  }
+  shutDown(cluster, node)
+  // The shutdown itself may take a second.
+  stage.run(Math.max(down_ms, seconds(2)))
+  cluster.start(node)
+  stage.recover()
+  if (isDrained) {
+    cluster.activate(node)
+    stage.recover()
+  }
+}
+
+function fail(stage: Stage, spans: Readonly<Record<string, Millis>>): void {
+  const { cluster } = stage
+  const from = cluster.now
+  const failing = (): ReadonlyArray<string> =>
+    Object.keys(spans).filter((name) => cluster.now < from + (spans[name] ?? 0))
+  for (let names = failing(); names.length > 0; names = failing()) {
+    // What is outside the stack has no tasks.
+    const inside = names.map((name) => stage.serviceName(name)).filter((name) => stage.specs.has(name))
+    for (const task of inside.flatMap((name) => cluster.tasks(name)))
+      if (task.Status.State === "starting" || task.Status.State === "running") cluster.failTask(task)
+    stage.run(seconds(1))
+  }
+}
+
+const withContainer = (spec: ServiceSpec, change: (container: ContainerSpec) => ContainerSpec): ServiceSpec => ({
+  ...spec,
+  TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: change(spec.TaskTemplate.ContainerSpec ?? {}) },
+})
+
+const week_ns = 7 * 86_400e9
+
+/** A canary is made as on a real swarm: the update has a delay that nobody waits for. The next one has the file's settings again. */
+function update({ cluster, specs }: Stage, name: string, { image, release = "good", canary }: ServiceChange): void {
+  const usual = specs.get(name)?.UpdateConfig
+  const UpdateConfig = canary === undefined ? usual : { ...usual, Parallelism: canary, Delay: week_ns }
+  cluster.updateService(name, ({ UpdateConfig: _, ...spec }) =>
+    withContainer({ ...spec, ...(UpdateConfig && { UpdateConfig }) }, (container) => ({
+      ...container,
+      Image: image ?? releaseImage(container.Image ?? "", release),
+    })),
+  )
+}
+
+/** Secrets and configs never change: a new one takes the place of the old in all services that have it, at once, as with `docker stack deploy`. */
+function rotate(stage: Stage, name: string): void {
+  const { cluster } = stage
+  if (name === rootCertificate) {
+    cluster.updateSwarm((spec) => ({
+      ...spec,
+      CAConfig: { ...spec.CAConfig, ForceRotate: (spec.CAConfig?.ForceRotate ?? 0) + 1 },
+    }))
+    return
+  }
+  const next = `rotated-${Math.round(cluster.now)}`
+  const secret = { SecretName: next, SecretID: cluster.createSecret(next, name) }
+  const config = { ConfigName: next, ConfigID: cluster.createConfig(next, name) }
+  for (const [service, { TaskTemplate }] of stage.specs) {
+    // By its place in the list: an earlier rotation has changed its name.
+    const secrets = (TaskTemplate.ContainerSpec?.Secrets ?? []).map(({ SecretName }) => SecretName === name)
+    const configs = (TaskTemplate.ContainerSpec?.Configs ?? []).map(({ ConfigName }) => ConfigName === name)
+    if (![...secrets, ...configs].includes(true)) continue
+    cluster.updateService(service, (spec) =>
+      withContainer(spec, ({ Secrets = [], Configs = [], ...container }) => ({
+        ...container,
+        Secrets: Secrets.map((one, i) => (secrets[i] ? { ...one, ...secret } : one)),
+        Configs: Configs.map((one, i) => (configs[i] ? { ...one, ...config } : one)),
+      })),
+    )
+  }
+}
+
+/** As `docker service update --force` starts a job, and swarm-cronjob a service without replicas. */
+function runJob(stage: Stage, name: string): void {
+  stage.cluster.updateService(stage.serviceName(name), (before) => {
+    const { TaskTemplate, ...spec } = withContainer(before, (container) => asJob(container, stage.images))
+    return {
+      ...spec,
+      ...(spec.Mode?.Replicated?.Replicas === 0 && { Mode: { Replicated: { Replicas: 1 } } }),
+      TaskTemplate: { ...TaskTemplate, ForceUpdate: (TaskTemplate.ForceUpdate ?? 0) + 1 },
+    }
+  })
+}

@@ -1,0 +1,137 @@
+import type { ImageReference } from "../../compose/convert/image.ts"
+import type { Healthcheck } from "../../core/model/container-spec.ts"
+import type { AuthConfig } from "../../core/registry-auth.ts"
+import { type Challenge, challengesIn } from "./challenge.ts"
+import { type RegistryAnswer, RegistryConnection } from "./connection.ts"
+import { RegistryError } from "./error.ts"
+
+/** What an image says of itself, as far as a rehearsal cares. */
+export interface ImageConfig {
+  readonly Healthcheck?: Healthcheck | null
+  readonly StopSignal?: string | null
+  readonly Volumes?: Readonly<Record<string, unknown>> | null
+  readonly ExposedPorts?: Readonly<Record<string, unknown>> | null
+}
+
+const manifestTypes = [
+  "application/vnd.oci.image.index.v1+json",
+  "application/vnd.docker.distribution.manifest.list.v2+json",
+  "application/vnd.oci.image.manifest.v1+json",
+  "application/vnd.docker.distribution.manifest.v2+json",
+].join(", ")
+
+/** An image's manifest, or an index of those for several platforms. */
+interface Manifest {
+  readonly manifests?: ReadonlyArray<{
+    readonly digest?: string
+    readonly platform?: { readonly os?: string; readonly architecture?: string }
+  }>
+  readonly config?: { readonly digest?: string }
+}
+
+/** Indexes may name indexes. */
+const depth_max = 3
+
+/** Asks one registry for images. Nothing lasts longer than the signal. */
+export class Registry {
+  readonly #host: string
+  readonly #connection: RegistryConnection
+  readonly #credentials: () => AuthConfig | undefined
+  #authorization: string | undefined
+
+  /** `host`: as image names have it, with a port if it has one. `credentials`: asked only when the registry wants to know who asks. */
+  constructor(host: string, signal: AbortSignal, credentials: () => AuthConfig | undefined = () => undefined) {
+    this.#host = host
+    this.#connection = new RegistryConnection(host === "docker.io" ? "registry-1.docker.io" : host, signal)
+    this.#credentials = credentials
+  }
+
+  /** What the image says of itself; "missing": the registry does not have it. Throws RegistryError when it does not tell. */
+  async config({ name = "", tag, digest }: ImageReference): Promise<ImageConfig | "missing"> {
+    const repository = name.slice(name.indexOf("/") + 1)
+    const manifestAt = (reference: string) => this.#get(`/v2/${repository}/manifests/${reference}`, repository)
+    let answer = await manifestAt(digest ?? tag ?? "latest")
+    if (answer.status === 404) return "missing"
+    // Docker Hub has no other answer for what does not exist, and nobody's own images there are private.
+    if (answer.status === 401 && name.startsWith("docker.io/library/")) return "missing"
+    for (let depth = 0; depth < depth_max; depth++) {
+      const { manifests, config } = this.#json<Manifest>(answer)
+      if (manifests === undefined) return config?.digest ? this.#settings(repository, config.digest) : {}
+      const own = preferred(manifests)
+      if (own === undefined) return {}
+      answer = await manifestAt(own)
+    }
+    return {}
+  }
+
+  async #settings(repository: string, digest: string): Promise<ImageConfig> {
+    const answer = await this.#get(`/v2/${repository}/blobs/${digest}`, repository)
+    return this.#json<{ readonly config?: ImageConfig }>(answer).config ?? {}
+  }
+
+  /** Shows who asks once the registry wants to know, in each of the ways that it takes. */
+  async #get(path: string, repository: string): Promise<RegistryAnswer> {
+    const ask = (): Promise<RegistryAnswer> =>
+      this.#connection.ask(path, {
+        accept: manifestTypes,
+        ...(this.#authorization && { authorization: this.#authorization }),
+      })
+    let answer = await ask()
+    if (answer.status !== 401) return answer
+    const ways = challengesIn(answer.challenge)
+    for (const scheme of ["bearer", "basic"])
+      for (const way of ways.filter((one) => one.scheme === scheme)) {
+        const authorization = scheme === "basic" ? this.#password() : await this.#token(way, repository)
+        if (authorization === undefined) continue
+        this.#authorization = authorization
+        answer = await ask()
+        if (answer.status !== 401) return answer
+      }
+    return answer
+  }
+
+  #password(): string | undefined {
+    const { username, password } = this.#credentials() ?? {}
+    if (username === undefined || password === undefined) return undefined
+    return `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`
+  }
+
+  /** A token from whom the registry names: without a password, the one that anybody gets. Undefined: there is none. */
+  async #token({ parameters }: Challenge, repository: string): Promise<string | undefined> {
+    const { registrytoken, identitytoken } = this.#credentials() ?? {}
+    if (registrytoken !== undefined) return `Bearer ${registrytoken}`
+    const { realm = "", service, scope = `repository:${repository}:pull` } = parameters
+    if (!URL.canParse(realm)) return undefined
+    const url = new URL(realm)
+    // A password does not leave the machine unencrypted.
+    const isSafe = url.protocol === "https:" || !this.#connection.isEncrypted
+    const query = { ...(service !== undefined && { service }), scope }
+    const form = { ...query, client_id: "drydock", grant_type: "refresh_token", refresh_token: identitytoken ?? "" }
+    const password = this.#password()
+    for (const [name, value] of Object.entries(query)) url.searchParams.append(name, value)
+    const answer =
+      identitytoken !== undefined && isSafe
+        ? await this.#connection.ask(realm, {}, new URLSearchParams(form))
+        : await this.#connection.ask(url.href, password !== undefined && isSafe ? { authorization: password } : {})
+    if (answer.status >= 400 && answer.status < 500 && answer.status !== 429) return undefined
+    const { token, access_token } = this.#json<Readonly<Record<string, string>>>(answer)
+    return `Bearer ${token ?? access_token ?? ""}`
+  }
+
+  #json<Answer extends object>({ status, text }: RegistryAnswer): Answer {
+    if (status === 401 || status === 403)
+      throw new RegistryError(`${this.#host} answers ${status}: there is none, or it needs another 'docker login'`)
+    if (status === 429) throw new RegistryError(`${this.#host} answers 429: too many requests`)
+    if (status !== 200) throw new RegistryError(`${this.#host} answers ${status}`)
+    const read: unknown = JSON.parse(text)
+    if (typeof read !== "object" || read === null) throw new Error("it is no JSON object")
+    return read as Answer
+  }
+}
+
+/** Of an index, the image for most machines; what has another system, or says "unknown" of itself, is none. */
+function preferred(manifests: NonNullable<Manifest["manifests"]>): string | undefined {
+  const fitting = manifests.filter(({ platform }) => (platform?.os ?? "linux") === "linux")
+  const usual = fitting.find(({ platform }) => platform?.architecture === "amd64")
+  return (usual ?? fitting[0])?.digest
+}

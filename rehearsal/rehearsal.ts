@@ -1,0 +1,256 @@
+import { descope, type StackSpecs } from "../compose/index.ts"
+import { type Instant, type Millis, nanosToMillis, seconds } from "../core/instant.ts"
+import type { Healthcheck } from "../core/model/container-spec.ts"
+import { isToRun, type Service, type ServiceSpec } from "../core/model/index.ts"
+import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
+import { Cluster } from "../sim/cluster/cluster.ts"
+import { RequestError } from "../sim/cluster/cluster-view.ts"
+import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
+import { deploySpecs, makeExternals, StackError } from "../sim/cluster/stack.ts"
+import { defaultStart } from "../sim/cluster/world.ts"
+import { LiveSession } from "../sim/session/live-session.ts"
+import type { Action } from "./action.ts"
+import { Monitor } from "./monitor.ts"
+import { perform, type Stage } from "./perform.ts"
+import type { TrafficChange } from "./requests.ts"
+import { prepareNodes, type RehearsedNode, worldOf } from "./shape.ts"
+import { isJob } from "./stack/profile.ts"
+import { releasesOf, withPassingCheck, withStandIns } from "./stack/stand-ins.ts"
+
+/** Docker's managers expect a node that a new leader has not heard of for 30 s, and a tie costs another election. */
+const swarmPatience: Millis = seconds(75)
+
+export interface RehearsalOptions {
+  readonly seed: string | number
+  readonly nodes: ReadonlyArray<RehearsedNode>
+  readonly stack: StackSpecs
+  /** What runs there besides. */
+  readonly others?: StackSpecs | undefined
+  readonly images?: ReadonlyArray<ImageBehaviour>
+  /** Whose time-outs the managers have. Default: Drydock's. */
+  readonly as?: Orchestrator | undefined
+  /** The version of this program, if the rehearsal is to be recorded. */
+  readonly record?: string | undefined
+}
+
+/** Longer than a dead node stays unnoticed, and than an update watches a new task. */
+const patience: Millis = seconds(45)
+/** When every update has ended, and the managers know which nodes are up, only restarts are still to come. A new task shows within this time. */
+const shortPatience: Millis = seconds(3)
+/** So often is looked at most: a look costs more the more nodes there are. */
+const resolutionFor = (nodes: number): Millis => Math.max(10, nodes)
+/** What goes on for so long does not come to rest. */
+const settling_max: Millis = seconds(300)
+
+/** A stack on a simulated cluster of its own, to which things happen, and what users of its services get meanwhile. */
+export class Rehearsal implements Stage {
+  readonly cluster: Cluster
+  readonly monitor: Monitor
+  readonly nodes: ReadonlyArray<RehearsedNode>
+  readonly images: ReadonlyArray<ImageBehaviour>
+  readonly specs: ReadonlyMap<string, ServiceSpec>
+  /** What was done to it, and when: some of it changes what requests meet with. */
+  readonly changes: Array<TrafficChange> = []
+  readonly #stack: StackSpecs
+  /** What records it, if anything does. */
+  readonly #session: LiveSession | undefined
+  readonly #recorded: Array<string> = []
+  /** So long after the last change nothing more is expected. */
+  readonly #patience: Millis
+  /** So long health checks may leave open whether a container is well. */
+  readonly #undecided: Millis
+  readonly #restartDelay: Millis
+
+  constructor({ seed, nodes, stack, others, images = [], as, record }: RehearsalOptions) {
+    this.#stack = stack
+    this.nodes = nodes
+    this.images = images
+    this.specs = new Map(stack.services.map((spec) => [spec.Name, spec]))
+    const all = { ...stack, services: [...stack.services, ...(others?.services ?? [])] }
+    const behaviours = [...releasesOf(all, images), ...images.map(withPassingCheck)]
+    const checks = [
+      ...stack.services.map(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Healthcheck),
+      ...behaviours.flatMap(({ healthcheck }) => (healthcheck?.Test?.length ? healthcheck : [])),
+    ]
+    this.#undecided = Math.max(0, ...checks.map((check) => (check ? undecided(check) : 0)))
+    const lasting = stack.services.filter((spec) => !isJob(spec))
+    const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
+    this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
+    this.#patience = (as === "swarm" ? swarmPatience : patience) + this.#undecided + this.#restartDelay
+    const world = {
+      ...{ seed: String(seed), start: defaultStart, images: behaviours },
+      ...worldOf(nodes),
+      ...(as && { orchestrator: as }),
+    }
+    const write = (line: string) => this.#recorded.push(line) > 0
+    this.#session = record === undefined ? undefined : new LiveSession({ ...world, program: record, record: write })
+    this.cluster = this.#session ?? new Cluster({ ...world, cold: true })
+    this.cluster.converge()
+    this.monitor = new Monitor(this.cluster)
+    const ask = this.cluster.request.bind(this.cluster)
+    prepareNodes(nodes, ask)
+    try {
+      if (others) deploySpecs(withStandIns(others, images), ask)
+      makeExternals(stack, ask)
+      deploySpecs(withStandIns(stack, images), ask)
+    } catch (error) {
+      throw error instanceof RequestError
+        ? new StackError(`Docker's managers refuse the stack: ${error.message}`)
+        : error
+    }
+  }
+
+  get now(): Instant {
+    return this.cluster.now
+  }
+
+  /** Here begins what the rehearsal is about: a checkpoint in its recording. */
+  mark(): void {
+    this.#session?.recordCheckpoint()
+  }
+
+  /** All that has happened, for `drydock watch --replay`; undefined when it is not recorded. */
+  get recording(): string | undefined {
+    this.mark()
+    return this.#session && this.#recorded.join("")
+  }
+
+  /** Of the stack: the prefix of its names in the cluster. */
+  get namespace(): string {
+    return this.#stack.namespace
+  }
+
+  /** The full name of a service of the stack, as the cluster has it. */
+  serviceName(name: string): string {
+    return this.#stack.namespace === "" ? name : `${this.#stack.namespace}_${name}`
+  }
+
+  /** As the stack file names it. */
+  shortName(name: string): string {
+    return descope(this.#stack.namespace, name)
+  }
+
+  do(action: Action): void {
+    this.changes.push({ at: this.now, action })
+    if (!("slow" in action || "load" in action || "clock" in action)) perform(this, action)
+    this.monitor.look(true)
+  }
+
+  /** Lets virtual time pass. Unobserved: what users get meanwhile is of no interest. */
+  run(span: Millis, isObserved = true): void {
+    const end = this.now + span
+    const { queue, hosts } = this.cluster.world
+    const resolution = resolutionFor(hosts.length)
+    while (this.now < end) {
+      queue.runUntil(isObserved ? Math.min(end, Math.max(this.now, queue.nextAt ?? end) + resolution) : end)
+      this.monitor.look()
+    }
+  }
+
+  /** Lets time pass until every service runs as it should, or nothing more becomes of it. Says whether all is well. */
+  settle(isObserved = true): boolean {
+    const end = this.now + settling_max + this.#restartDelay
+    let changedAt = this.now
+    let undecidedAt = Number.NEGATIVE_INFINITY
+    let seen = ""
+    const best = new Map<string, number>()
+    const { world } = this.cluster
+    let [known, isNew] = ["", true]
+    while (this.now < end) {
+      if (isNew && this.#isCalm()) return true
+      this.run(250, isObserved)
+      const present = `${world.bestStore()?.index} ${world.leader()?.name} ${this.monitor.revision}`
+      isNew = present !== known
+      known = present
+      const state = isNew ? this.#progress(best) : seen
+      if (this.monitor.isUndecided) undecidedAt = this.now
+      // What a check has just decided is still on its way to the managers.
+      const isUndecided = this.now - undecidedAt < shortPatience
+      if (state !== seen) changedAt = this.now
+      else if (this.now - changedAt > this.#patienceNow(isUndecided)) break
+      seen = state
+    }
+    this.monitor.look(true)
+    return false
+  }
+
+  /** Takes the steps that undo others. Says whether every node is up, and every service runs as it should. */
+  restore(undo: ReadonlyArray<Action>): boolean {
+    for (const step of undo) this.do(step)
+    return this.#recovers(false) && this.#isKnown() && this.cluster.world.hosts.every(({ running }) => running)
+  }
+
+  recover(): void {
+    // What has just happened to a node takes a moment to show.
+    this.run(seconds(2))
+    this.#recovers(true)
+  }
+
+  #recovers(isObserved: boolean): boolean {
+    const end = this.now + this.#patience
+    while (!this.#isKnown() && this.now < end) this.run(250, isObserved)
+    return this.settle(isObserved)
+  }
+
+  /** The managers know which nodes are up. */
+  #isKnown(): boolean {
+    const { world } = this.cluster
+    return [...(world.leader()?.manager?.store.all("nodes") ?? [])].every(
+      ({ ID, Status }) => Status.State === (world.host(ID)?.running ? "ready" : "down"),
+    )
+  }
+
+  /** What may still come when nothing has changed for a while depends on what the managers do not know yet. */
+  #patienceNow(isUndecided: boolean): Millis {
+    const { world } = this.cluster
+    const store = world.leader()?.manager?.store
+    if (store === undefined) return this.#patience
+    const isUnderWay = this.services().some(
+      ({ ID, UpdateStatus }) =>
+        UpdateStatus?.State === "updating" ||
+        UpdateStatus?.State === "rollback_started" ||
+        store.find("tasks", "service", ID).some(({ Status }) => Status.State === "preparing"),
+    )
+    return this.#isKnown() && !isUnderWay && !this.monitor.isStarting
+      ? this.#restartDelay + shortPatience + (isUndecided ? this.#undecided : 0)
+      : this.#patience
+  }
+
+  /** The services of the stack, as the managers have them. */
+  services(): ReadonlyArray<Service> {
+    const store = this.cluster.world.bestStore()
+    return [...(store?.all("services") ?? [])].filter(({ Spec }) => this.specs.has(Spec.Name))
+  }
+
+  #isCalm(): boolean {
+    if (this.cluster.leader() === undefined) return false
+    const store = this.cluster.world.bestStore()
+    return this.services().every(({ ID, Spec, UpdateStatus }) => {
+      if (isJob(Spec)) return true
+      const sample = this.monitor.present(Spec.Name)
+      if (UpdateStatus?.State === "updating" || UpdateStatus?.State === "rollback_started" || !sample) return false
+      if (sample.running !== sample.desired || (sample.answered < 1 && sample.desired > 0)) return false
+      // One that is about to end still works, and does not count.
+      const tasks = store?.find("tasks", "service", ID).filter(({ DesiredState }) => isToRun(DesiredState)) ?? []
+      return tasks.length === sample.desired && tasks.every(({ Status }) => Status.State === "running")
+    })
+  }
+
+  /** What changes as long as things go on. Containers that end and are started again are no progress. */
+  #progress(best: Map<string, number>): string {
+    const store = this.cluster.world.bestStore()
+    const lines = this.services().map(({ ID, Spec, SpecVersion, UpdateStatus }) => {
+      const running = Math.max(best.get(ID) ?? 0, this.monitor.present(Spec.Name)?.running ?? 0)
+      best.set(ID, running)
+      const tasks = store?.find("tasks", "service", ID).filter(({ DesiredState }) => isToRun(DesiredState)) ?? []
+      const current = tasks.filter((task) => task.SpecVersion.Index === SpecVersion.Index).length
+      return `${ID} ${UpdateStatus?.State} ${running} ${current} ${tasks.length}`
+    })
+    const nodes = [...(store?.all("nodes") ?? [])].map(({ Status }) => Status.State)
+    return [...lines, ...nodes, this.cluster.leader()].join("\n")
+  }
+}
+
+/** How long a health check may leave open whether a container is well. */
+const undecided = ({ Interval = 30e9, Retries = 3, StartPeriod = 0 }: Healthcheck): Millis =>
+  nanosToMillis(StartPeriod + Interval * Retries)

@@ -1,0 +1,86 @@
+import { shownLine } from "../../core/shown-text.ts"
+import type { Verdict } from "../finding.ts"
+import type { Location } from "../stack/locate.ts"
+
+/** A report of scenarios, of tests or of a project, as every format gets it. All texts are raw: each format escapes them. */
+export interface ReportDocument {
+  /** What was rehearsed, as the user named it. */
+  readonly name: string
+  readonly headline: string
+  /** Worst first. */
+  readonly items: ReadonlyArray<Item>
+  /** The same with one for each service, for formats that tools read. Default: the items. */
+  readonly results?: ReadonlyArray<Item>
+  readonly sections: ReadonlyArray<Section>
+  /** For JUnit. */
+  readonly cases: ReadonlyArray<Case>
+  readonly table?: { readonly head: ReadonlyArray<string>; readonly rows: ReadonlyArray<ReadonlyArray<Cell>> }
+}
+
+export interface Item {
+  readonly verdict: Verdict | "passed"
+  /** The ID of the rule that has found it. */
+  readonly id?: string
+  /** The service or the test: with the ID, it stays the same from one run to the next. */
+  readonly subject: string
+  readonly text: string
+  readonly details: ReadonlyArray<string>
+  readonly location?: Location | undefined
+}
+
+/** A sentence, and the lines that belong to it. */
+export interface Section {
+  readonly text: string
+  readonly code?: {
+    readonly language: "diff" | "text"
+    readonly lines: ReadonlyArray<string>
+    readonly short?: ReadonlyArray<string>
+  }
+}
+
+export interface Case {
+  readonly name: string
+  readonly seconds: number
+  readonly failure?: string | undefined
+  /** Why a failure does not count. */
+  readonly skipped?: string | undefined
+}
+
+export interface Cell {
+  readonly text: string
+  readonly isBad?: boolean
+}
+
+/** All forms of a rehearsal's outcome. */
+export interface Played {
+  readonly document: ReportDocument
+  readonly json: unknown
+  readonly text: string
+}
+
+export const hasFailed = ({ items }: ReportDocument): boolean => items.some(({ verdict }) => verdict === "problem")
+
+export const marks: Readonly<Record<Item["verdict"], string>> = {
+  problem: "✗",
+  known: "~",
+  accepted: "~",
+  note: "·",
+  passed: "✓",
+}
+
+/** For a terminal. `took`: how long it took, in words. */
+export function asText({ name, headline, items, sections }: ReportDocument, took: string): string {
+  const found = items.flatMap(({ verdict, id, text, details, location }) => {
+    const where =
+      location && verdict === "problem"
+        ? ` (${location.file === name ? "line " : `${location.file}:`}${location.position.line})`
+        : ""
+    return [`${marks[verdict]} ${text}${where}${id ? ` [${id}]` : ""}`, ...details.map((detail) => `    ${detail}`)]
+  })
+  const rest = sections.flatMap(({ text, code }) => [
+    [text],
+    (code?.short ?? code?.lines ?? []).map((line) => `  ${line}`.trimEnd()),
+  ])
+  const blocks = [[`${headline} (${took})`], found, ...rest].filter((lines) => lines.length > 0)
+  return `${blocks.map((lines) => lines.map(shownLine).join("\n")).join("\n\n")}\n`
+}

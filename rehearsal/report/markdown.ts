@@ -1,0 +1,47 @@
+import { shownLine } from "../../core/shown-text.ts"
+import type { Item, ReportDocument } from "./document.ts"
+
+const marks: Readonly<Record<Item["verdict"], string>> = {
+  problem: "❌",
+  known: "➖",
+  accepted: "➖",
+  note: "ℹ️",
+  passed: "✅",
+}
+
+/** For a comment of a pull request. */
+export function asMarkdown({ headline, items, sections }: ReportDocument): string {
+  const found = items.map(({ verdict, id, text, details, location }) => {
+    const where =
+      location && verdict === "problem" ? ` (${codeSpan(`${location.file}:${location.position.line}`)})` : ""
+    return [`- ${marks[verdict]} ${plain(text)}${where}${id ? ` ${codeSpan(id)}` : ""}`, ...details.map(plain)].join(
+      "<br>",
+    )
+  })
+  const rest = sections.flatMap(({ text, code }) => [
+    "",
+    plain(text),
+    ...(code ? ["", ...codeBlock(code.language, code.lines.map(shownLine))] : []),
+  ])
+  return `${[`### ${plain(headline)}`, "", ...found, ...rest].join("\n")}\n`
+}
+
+/** A text in one line, without what Markdown or HTML would read. */
+export const plain = (text: string): string =>
+  shownLine(text).replace(/[&\\`*_~{}[\]<>#|]/g, (mark) => `&#${mark.charCodeAt(0)};`)
+
+/** A text as code. Its backquotes are fewer in a row than those around it. */
+export function codeSpan(text: string): string {
+  const line = shownLine(text)
+  const longest = Math.max(0, ...[...line.matchAll(/`+/g)].map(([run]) => run.length))
+  const fence = "`".repeat(longest + 1)
+  const room = /^[` ]|[` ]$/.test(line) ? " " : ""
+  return `${fence}${room}${line}${room}${fence}`
+}
+
+/** Lines in a block of code that none of them ends. */
+export function codeBlock(language: string, lines: ReadonlyArray<string>): ReadonlyArray<string> {
+  const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([run]) => run.length)))
+  const fence = "`".repeat(longest + 1)
+  return [`${fence}${language}`, ...lines, fence]
+}

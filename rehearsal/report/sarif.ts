@@ -1,0 +1,44 @@
+import { relative, resolve } from "../../core/platform/path.ts"
+import { drydockVersion } from "../../core/version.ts"
+import { rules } from "../findings/all.ts"
+import { repositoryRoot } from "../git.ts"
+import type { ReportDocument } from "./document.ts"
+import { pageOf } from "./pages.ts"
+
+/** For what no rule has found: a test, or a project on one host. */
+const other = { id: "rehearsal-failed", shortDescription: { text: "A rehearsal did not go as expected" } }
+
+/** SARIF 2.1.0, which code scanning shows at the lines of a pull request. It reads paths from the repository's root. */
+export function asSarif({ items, results = items }: ReportDocument, cwd: string): string {
+  const described = rules.map((rule) => ({
+    id: rule.id,
+    shortDescription: { text: rule.page.title },
+    fullDescription: { text: rule.page.scenario },
+    help: { text: rule.page.remedy, markdown: pageOf(rule) },
+  }))
+  const root = repositoryRoot(cwd)
+  const uriOf = (file: string): string =>
+    relative(root, resolve(cwd, file)).split(/[/\\]/).map(encodeURIComponent).join("/")
+  const found = results
+    .filter(({ verdict }) => verdict !== "passed")
+    .map(({ verdict, id = other.id, subject, text, details, location }) => ({
+      ruleId: id,
+      level: verdict === "problem" ? "error" : verdict === "known" ? "warning" : "note",
+      // Square brackets make links there.
+      message: { text: [text, ...details].join("\n").replace(/[[\]\\]/g, "\\$&") },
+      ...(location && {
+        locations: [
+          {
+            physicalLocation: {
+              artifactLocation: { uri: uriOf(location.file) },
+              region: { startLine: location.position.line, startColumn: location.position.column },
+            },
+          },
+        ],
+      }),
+      partialFingerprints: { "subject/v1": `${id} ${subject}` },
+      suppressions: verdict === "accepted" ? [{ kind: "inSource", justification: details.join("\n") }] : [],
+    }))
+  const driver = { name: "drydock rehearse", version: drydockVersion, rules: [...described, other] }
+  return `${JSON.stringify({ version: "2.1.0", runs: [{ tool: { driver }, results: found }] }, null, 2)}\n`
+}

@@ -1,0 +1,185 @@
+import { descope, type StackSpecs } from "../compose/index.ts"
+import type { Instant } from "../core/instant.ts"
+import { isToRun, type Service } from "../core/model/index.ts"
+import type { Explanation } from "../scheduler/explain/explain.ts"
+import { surroundingsOf } from "./batch.ts"
+import { footprintOf, guestsOf, isUntouched } from "./footprint.ts"
+import type { ScenarioOutcome } from "./outcome.ts"
+import { goneFor, isWhole, measure, type ServiceOutcome, unharmed } from "./outcome.ts"
+import { Rehearsal, type RehearsalOptions } from "./rehearsal.ts"
+import { isBadRelease, type Scenario } from "./scenario.ts"
+import { isJob } from "./stack/profile.ts"
+import { boundData, writableMounts } from "./stack/storage.ts"
+
+/** All that scenarios need: plain data, which another thread can be given. */
+export interface ScenarioRun extends RehearsalOptions {
+  readonly scenarios: ReadonlyArray<Scenario>
+}
+
+/**
+ * The outcome of each scenario, as if it had been played on a new cluster on which the stack has come to rest. As long as that is true of what is left by
+ * those before, it follows them on theirs.
+ */
+export function runScenarios({ scenarios, ...options }: ScenarioRun): ReadonlyArray<ScenarioOutcome> {
+  const outcomes = new Map<Scenario, ScenarioOutcome>()
+  const left = new Set(scenarios.toSorted((a, b) => turnOf(a) - turnOf(b)))
+  while (left.size > 0) {
+    let [next] = left
+    const { name, nodes = options.nodes } = next?.cluster ?? {}
+    const rehearsal = new Rehearsal({ ...options, nodes, stack: withShortStartPeriods(options) })
+    const deployed = rehearsal.now
+    const isStart = next?.steps.length === 0
+    if (isStart) rehearsal.mark()
+    rehearsal.settle(isStart)
+    const first = footprintOf(rehearsal)
+    const isAloof = aloofIn({ ...options, nodes })
+    const placed = servicesByNode(rehearsal)
+    let guests: ReadonlyArray<string> = []
+    while (next !== undefined) {
+      left.delete(next)
+      const { outcome, isRestored } = play(
+        rehearsal,
+        next,
+        next.steps.length === 0 ? deployed : rehearsal.now,
+        left.size > 0,
+      )
+      const services = outcome.services.map((own) => (guests.includes(own.service) ? unharmed(own) : own))
+      outcomes.set(next, { ...outcome, services, placed, ...(next.kind === "start" && { leader: first.leader }) })
+      const now = isRestored ? footprintOf(rehearsal) : undefined
+      next =
+        now &&
+        [...left].find((scenario) => scenario.cluster?.name === name && isUntouched(scenario, first, now, isAloof))
+      guests = next && now ? guestsOf(next, first, now) : []
+    }
+  }
+  return scenarios.flatMap((scenario) => outcomes.get(scenario) ?? [])
+}
+
+/** First what needs most of a cluster as it was, and last what leaves it in ruins. */
+function turnOf(scenario: Scenario): number {
+  const { steps, node, service, kind } = scenario
+  if (steps.length === 0) return 0
+  if (kind === "dependency lost" || isBadRelease(scenario)) return 4
+  return node !== undefined ? 3 : service !== undefined ? 2 : 1
+}
+
+/** Which services take no room that another needs, and neither ask nor are asked by a program. */
+function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) => boolean {
+  const { asks, isRoomy } = surroundingsOf(stack, nodes, {})
+  const related = new Set([...asks].flatMap(([name, asked]) => (asked.length > 0 ? [name, ...asked] : [])))
+  const hasHostPorts = stack.services.some(({ EndpointSpec }) =>
+    EndpointSpec?.Ports?.some(({ PublishMode }) => PublishMode === "host"),
+  )
+  return (service) => isRoomy && !hasHostPorts && others === undefined && !related.has(service)
+}
+
+/** A start period that is longer than any server needs only delays the end of a release that hangs, and costs that much time to play. */
+function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackSpecs {
+  const period_max = 1e6 * Math.max(30_000, ...images.map(({ startup_ms = 0 }) => startup_ms))
+  const services = stack.services.map((spec) => {
+    const { Healthcheck, ...container } = spec.TaskTemplate.ContainerSpec ?? {}
+    if ((Healthcheck?.StartPeriod ?? 0) <= period_max) return spec
+    const ContainerSpec = { ...container, Healthcheck: { ...Healthcheck, StartPeriod: period_max } }
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
+  })
+  return { ...stack, services }
+}
+
+/** Plays a scenario and undoes it if it left damage, or if others are to follow. */
+function play(
+  rehearsal: Rehearsal,
+  scenario: Scenario,
+  from: Instant,
+  isFollowed: boolean,
+): { readonly outcome: ScenarioOutcome; readonly isRestored: boolean } {
+  const { cluster, monitor } = rehearsal
+  const own = rehearsal.services()
+  const placed = servicesByNode(rehearsal)
+  if (scenario.steps.length > 0) {
+    rehearsal.mark()
+    for (const step of scenario.steps) rehearsal.do(step)
+    rehearsal.settle()
+  }
+  const to = rehearsal.now
+  const services = (cluster.leader() === undefined ? own : rehearsal.services()).flatMap((service) => {
+    if (isJob(service.Spec)) return []
+    const name = rehearsal.shortName(service.Spec.Name)
+    const { gone } = scenario
+    const measured = {
+      ...measure(monitor.samples.get(service.Spec.Name) ?? [], from, to),
+      ...(gone?.service === name && goneFor(gone.for_ms)),
+    }
+    const reason = isWhole(measured) ? undefined : reasonOf(rehearsal, service)
+    // Whether updates take a service away from its data, the good release shows.
+    const data = isBadRelease(scenario) ? undefined : dataLeftBehind(rehearsal, service, placed)
+    const update = scenario.release && service.UpdateStatus?.State
+    const tasks = update === "updating" ? cluster.tasks(service.Spec.Name) : []
+    const waiting = tasks.find(({ Status, DesiredState }) => Status.State === "pending" && isToRun(DesiredState))
+      ?.Status.Err
+    return [
+      {
+        service: name,
+        ...measured,
+        ...(reason && { reason }),
+        ...(data && { data }),
+        ...(update && { update }),
+        ...(waiting && { waiting }),
+      },
+    ]
+  })
+  const outcome = { scenario, lasted_ms: to - from, services, placed }
+  const isHarmless = services.every(isWhole)
+  if (isHarmless ? !isFollowed : scenario.undo === undefined)
+    return { outcome: withRecording(outcome, rehearsal), isRestored: false }
+  const isRestored = rehearsal.restore(scenario.undo ?? [])
+  const later = services.map((one) => {
+    const now = monitor.present(rehearsal.serviceName(one.service))
+    return isWhole(one) || now === undefined ? one : { ...one, returned: isWhole(now) }
+  })
+  return { outcome: withRecording({ ...outcome, services: later }, rehearsal), isRestored }
+}
+
+const withRecording = (outcome: ScenarioOutcome, { recording }: Rehearsal): ScenarioOutcome =>
+  recording === undefined ? outcome : { ...outcome, recording }
+
+/** By node, in the order of the stack. */
+function servicesByNode(rehearsal: Rehearsal): ScenarioOutcome["placed"] {
+  const { cluster } = rehearsal
+  const placed: Record<string, ReadonlyArray<string>> = {}
+  for (const { Spec } of rehearsal.services()) {
+    const name = rehearsal.shortName(Spec.Name)
+    for (const host of new Set(cluster.running(Spec.Name).flatMap((task) => cluster.hostOf(task) ?? [])))
+      placed[host] = [...(placed[host] ?? []), name]
+  }
+  return placed
+}
+
+/** A volume of the same name that the new node has, such as for another service, is no help. */
+function dataLeftBehind(
+  { cluster, namespace }: Rehearsal,
+  { Spec }: Service,
+  placed: ScenarioOutcome["placed"],
+): ServiceOutcome["data"] {
+  if (cluster.leader() === undefined) return undefined
+  const container = Spec.TaskTemplate.ContainerSpec ?? {}
+  const volume =
+    boundData(container) ?? writableMounts(container, "").find(({ kind, isData }) => kind === "local" && isData)?.source
+  const homes = Object.keys(placed).filter((node) => placed[node]?.includes(descope(namespace, Spec.Name)))
+  const [from] = homes
+  if (volume === undefined || from === undefined) return undefined
+  const hosts = cluster.running(Spec.Name).flatMap((task) => cluster.hostOf(task) ?? [])
+  const to = hosts.find((node) => !homes.includes(node))
+  return to === undefined ? undefined : { volume: descope(namespace, volume), from, to }
+}
+
+/** Why tasks of a service do not run, in Swarm's words. */
+function reasonOf({ cluster, now }: Rehearsal, service: Service): string | undefined {
+  if (cluster.leader() === undefined) return "the managers have lost their quorum"
+  const tasks = cluster.tasks(service.Spec.Name)
+  const newest = (at: (typeof tasks)[number]): Instant => Date.parse(at.Status.Timestamp) || now
+  const failed = tasks.filter(({ Status }) => Status.Err !== undefined && Status.Err !== "")
+  const last = [...failed].sort((a, b) => newest(b) - newest(a))[0]
+  if (last?.Status.State !== "pending") return last?.Status.Err
+  const answer = cluster.request({ op: "explain", name: last.ID }) as { readonly Tasks: ReadonlyArray<Explanation> }
+  return answer.Tasks[0]?.Summary ?? last.Status.Err
+}

@@ -1,0 +1,180 @@
+import type { StackSpecs } from "../compose/index.ts"
+import { type Millis, seconds } from "../core/instant.ts"
+import type { Action, Release } from "./action.ts"
+import { clusterName, nodesOf, type RehearsedNode, satisfyConstraints } from "./shape.ts"
+import { isProxy, triesAgain } from "./stack/known-images.ts"
+import { needsRoom, type ServiceProfile, startsFirst } from "./stack/profile.ts"
+import { isPhpServer } from "./stack/roles.ts"
+
+/** Something that sooner or later happens to a cluster. */
+export interface Scenario {
+  readonly kind:
+    | "start"
+    | "node lost"
+    | "node drained"
+    | "node rebooted"
+    | "leader lost"
+    | "network cut"
+    | "power cut"
+    | "update"
+    | "tight update"
+    | "scale"
+    | "dependency lost"
+  /** E.g. "worker1 is lost". */
+  readonly title: string
+  readonly steps: ReadonlyArray<Action>
+  /** What undoes it, played when the stack does not recover without. */
+  readonly undo?: ReadonlyArray<Action>
+  /** The one service that it is about; undefined: it concerns all. */
+  readonly service?: string
+  /** The one node that it is about. */
+  readonly node?: string
+  readonly release?: Release
+  /** Where it is played, if not on the rehearsal's own cluster. */
+  readonly cluster?: { readonly name: string; readonly nodes: ReadonlyArray<RehearsedNode> }
+  /** A service that is gone for as long as the scenario says: others notice, it is not made to fail itself. */
+  readonly gone?: { readonly service: string; readonly for_ms: Millis }
+}
+
+/** The stack is deployed, and nothing else happens. */
+export const start: Scenario = { kind: "start", title: "the stack starts", steps: [] }
+
+const releases: ReadonlyMap<Release, string> = new Map([
+  ["good", "is updated"],
+  ["exits", "is updated to a release that exits"],
+  ["hangs", "is updated to a release that answers nobody"],
+  ["missing", "is updated to an image that does not exist"],
+])
+
+export const isBadRelease = ({ release = "good" }: Scenario): boolean => release !== "good"
+
+export const updateOf = (service: string, release: Release): Scenario => ({
+  kind: "update",
+  title: `${service} ${releases.get(release)}`,
+  steps: [{ update: { [service]: { release } } }],
+  service,
+  release,
+})
+
+/** Good releases of the services that need a free place for them, on small clusters and on one that their replicas just fill. */
+export const tightUpdates = (stack: StackSpecs, services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> =>
+  services
+    .filter(
+      (service) => service.mode === "replicated" && service.replicas > 0 && needsRoom(service) && startsFirst(service),
+    )
+    .flatMap(({ name, replicas, spec }) => {
+      const filled = Math.min(6, Math.ceil(replicas / (spec.TaskTemplate.Placement?.MaxReplicas || 1)))
+      return [...new Set([filled, filled - 1, 0])].map((workers): Scenario => {
+        const { nodes } = satisfyConstraints(nodesOf(1, workers), stack)
+        const cluster = { name: workers === 0 ? "a single node" : clusterName(nodes), nodes }
+        return {
+          ...updateOf(name, "good"),
+          kind: "tight update",
+          title: `${name} is updated on ${cluster.name}`,
+          cluster,
+        }
+      })
+    })
+
+/** Every scenario that applies to a stack on these nodes. `placed`: by node, the services that run there. */
+export function allScenarios(
+  nodes: ReadonlyArray<RehearsedNode>,
+  placed: Readonly<Record<string, ReadonlyArray<string>>>,
+  services: ReadonlyArray<ServiceProfile>,
+): ReadonlyArray<Scenario> {
+  const busy = nodes.filter(({ name }) => Object.hasOwn(placed, name)).map(({ name }) => name)
+  const lost = busy.map((name): Scenario => {
+    return {
+      kind: "node lost",
+      node: name,
+      title: `${name} is lost`,
+      steps: [{ crash: name }],
+      undo: [{ start: name }],
+    }
+  })
+  const drained = busy.map((name): Scenario => {
+    return {
+      ...{ kind: "node drained", node: name, title: `${name} is drained` },
+      ...{ steps: [{ drain: name }], undo: [{ activate: name }] },
+    }
+  })
+  // To all other services a reboot is a short loss of the node.
+  const rebooted = services
+    .filter(({ mode, spec }) => mode !== "job" && spec.TaskTemplate.RestartPolicy?.Condition === "on-failure")
+    .flatMap(({ name }) => busy.findLast((node) => placed[node]?.includes(name)) ?? [])
+  const reboots = [...new Set(rebooted)].map((node): Scenario => {
+    return {
+      kind: "node rebooted",
+      node,
+      title: `${node} is rebooted`,
+      steps: [{ stop: node }, { wait: seconds(4) }, { start: node }],
+    }
+  })
+  const updates = services
+    .filter(({ mode }) => mode !== "job")
+    .flatMap(({ name, isCalled, hasHealthcheck }) =>
+      [...releases.keys()]
+        .filter((release) => release !== "hangs" || isCalled || hasHealthcheck)
+        .map((release) => updateOf(name, release)),
+    )
+  const scaled = services
+    .filter(({ mode, replicas }) => mode === "replicated" && replicas > 1)
+    .map(({ name, replicas }): Scenario => {
+      const steps: ReadonlyArray<Action> = [
+        { scale: { [name]: replicas + 1 } },
+        { wait: seconds(20) },
+        { scale: { [name]: replicas } },
+      ]
+      return { kind: "scale", title: `${name} is scaled up and down`, steps, service: name }
+    })
+  return [
+    ...lost,
+    ...drained,
+    ...reboots,
+    ...clusterScenarios(nodes),
+    ...updates,
+    ...scaled,
+    ...dependenciesLost(services),
+  ]
+}
+
+/** While something that they need is gone, programs end with an error: that matters to those that are not started again for ever. */
+function dependenciesLost(services: ReadonlyArray<ServiceProfile>): ReadonlyArray<Scenario> {
+  const isOutside = (name: string): boolean => services.every((one) => one.name !== name)
+  const limited = services
+    .filter(
+      ({ name, mode, spec, container }) =>
+        mode !== "job" &&
+        !isProxy(container) &&
+        !isPhpServer(name, container) &&
+        spec.TaskTemplate.RestartPolicy?.MaxAttempts,
+    )
+    .map(({ name, calls, container }) => ({ name, calls: triesAgain(container) ? calls.filter(isOutside) : calls }))
+  return [...new Set(limited.flatMap(({ calls }) => calls))].map((name) => {
+    const callers = limited.filter(({ calls }) => calls.includes(name))
+    const gone = { service: name, for_ms: seconds(60) }
+    const fail = Object.fromEntries(callers.map((caller) => [caller.name, gone.for_ms]))
+    return { kind: "dependency lost", title: `${name} is gone for a minute`, steps: [{ fail }], gone }
+  })
+}
+
+export const powerCut: Scenario = {
+  kind: "power cut",
+  title: "all nodes lose power for 20 seconds",
+  steps: [{ restart: "all" }],
+}
+
+function clusterScenarios(nodes: ReadonlyArray<RehearsedNode>): ReadonlyArray<Scenario> {
+  const managers = nodes.filter(({ role }) => role === "manager")
+  const workers = nodes.filter(({ role }) => role === "worker")
+  const minority = [...managers.slice(0, (managers.length - 1) >> 1), ...workers.slice(0, workers.length >> 1)]
+  const scenarios: Array<Scenario> = [powerCut]
+  if (managers.length > 1)
+    scenarios.push({ kind: "leader lost", title: "the leader is lost", steps: [{ crash: "leader" }] })
+  if (minority.length > 0) {
+    const names = minority.map(({ name }) => name)
+    const steps: ReadonlyArray<Action> = [{ isolate: names }, { wait: seconds(60) }, { heal: true }]
+    scenarios.push({ kind: "network cut", title: `${names.join(", ")} are cut off for a minute`, steps })
+  }
+  return scenarios
+}

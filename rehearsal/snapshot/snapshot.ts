@@ -1,0 +1,163 @@
+import * as Result from "effect/Result"
+import * as Schema from "effect/Schema"
+import { parse, stringify } from "yaml"
+import { descope, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
+import { schemaOf } from "../../core/go/json/schema.ts"
+import { texts } from "../../core/go/json/types.ts"
+import { NetworkCreate } from "../../core/model/network.ts"
+import { Availability, type Node, Role } from "../../core/model/node.ts"
+import { type Service, ServiceSpec } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { drydockVersion } from "../../core/version.ts"
+import { harmlessLabels, ownLabels, withoutSecrets } from "./without-secrets.ts"
+
+/**
+ * A swarm as its API describes it, without what may be secret: no contents of secrets and configs, and of commands, environment, labels and drivers' options only
+ * what is known to be harmless.
+ */
+export const Snapshot = Schema.Struct({
+  nodes: Schema.Array(
+    Schema.Struct({
+      name: Schema.String,
+      role: schemaOf(Role),
+      availability: Schema.optionalKey(schemaOf(Availability)),
+      NanoCPUs: Schema.optionalKey(Schema.Number),
+      MemoryBytes: Schema.optionalKey(Schema.Number),
+      /** The engine's. */
+      labels: Schema.optionalKey(schemaOf(texts)),
+      nodeLabels: Schema.optionalKey(schemaOf(texts)),
+    }),
+  ),
+  networks: Schema.Array(schemaOf(NetworkCreate)),
+  secrets: Schema.Array(Schema.String),
+  configs: Schema.Array(Schema.String),
+  /** Networks are named, not identified. */
+  services: Schema.Array(schemaOf(ServiceSpec)),
+  /** By service, the nodes on which it runs: they have its volumes. */
+  places: Schema.optionalKey(Schema.Record(Schema.String, Schema.Array(Schema.String))),
+})
+export interface Snapshot extends Schema.Schema.Type<typeof Snapshot> {}
+
+type Named = { readonly Spec: { readonly Name: string } }
+/** As GET /networks lists them. */
+type ListedNetwork = NetworkCreate & { readonly Id: string; readonly Scope?: string }
+
+/** What the API's lists say of a swarm. */
+export interface SwarmLists {
+  readonly nodes: ReadonlyArray<Node>
+  readonly networks: ReadonlyArray<ListedNetwork>
+  readonly secrets: ReadonlyArray<Named>
+  readonly configs: ReadonlyArray<Named>
+  readonly services: ReadonlyArray<Service>
+  readonly tasks?: ReadonlyArray<Pick<Task, "ServiceID" | "NodeID" | "Status">>
+}
+
+/** Throws if the lists are not what Docker's API answers. */
+export function snapshotOf(lists: SwarmLists): Snapshot {
+  return Schema.decodeUnknownSync(Snapshot)(withoutNulls(described(lists)))
+}
+
+function described({ nodes, networks, secrets, configs, services, tasks = [] }: SwarmLists): Snapshot {
+  const own = networks.filter(({ Scope, Ingress }) => Scope === "swarm" && !Ingress)
+  const names = new Map(networks.map(({ Id, Name }) => [Id, Name]))
+  const hosts = new Set(
+    services.flatMap(({ Spec }) => [
+      ...[Spec.Name, descope(Spec.Labels?.[namespaceLabel] ?? "", Spec.Name)],
+      ...(Spec.TaskTemplate.Networks ?? []).flatMap(({ Aliases = [] }) => Aliases ?? []),
+    ]),
+  )
+  const running = new Set(
+    tasks.flatMap(({ ServiceID, NodeID, Status }) => (Status.State === "running" ? `${ServiceID} ${NodeID}` : [])),
+  )
+  const places = services
+    .filter(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Mounts?.length)
+    .map(({ ID, Spec }) => [
+      Spec.Name,
+      nodes.flatMap((node) => (running.has(`${ID} ${node.ID}`) ? node.Description.Hostname : [])),
+    ])
+  return {
+    nodes: nodes.map(({ Spec, Description: { Hostname, Resources, Engine } }) => ({
+      name: Hostname,
+      role: Spec.Role,
+      ...(Spec.Availability !== "active" && { availability: Spec.Availability }),
+      NanoCPUs: Resources.NanoCPUs,
+      MemoryBytes: Resources.MemoryBytes,
+      ...(Engine.Labels && { labels: harmlessLabels(Engine.Labels) }),
+      ...(Object.keys(Spec.Labels ?? {}).length > 0 && { nodeLabels: harmlessLabels(Spec.Labels ?? {}) }),
+    })),
+    networks: own.map(({ Name, Driver, Internal, Attachable, Labels }) => ({
+      Name,
+      ...(Driver !== undefined && { Driver }),
+      ...(Internal && { Internal }),
+      ...(Attachable && { Attachable }),
+      ...(Labels && { Labels: ownLabels(Labels) }),
+    })),
+    secrets: secrets.map(({ Spec }) => Spec.Name),
+    configs: configs.map(({ Spec }) => Spec.Name),
+    services: services.map(({ Spec }) => withoutSecrets(Spec, names, hosts)),
+    ...(places.length > 0 && { places: Object.fromEntries(places) }),
+  }
+}
+
+/** As YAML, which begins with what was left out. */
+export const snapshotText = (snapshot: Snapshot, missing: ReadonlyArray<string> = []): string =>
+  [
+    ...(missing.length === 0 ? [] : ["# Left out where it may be secret:", ...missing.map((one) => `#   ${one}`), ""]),
+    stringify(withoutNulls({ drydock: drydockVersion, ...snapshot }), { lineWidth: 0, aliasDuplicateObjects: false }),
+  ].join("\n")
+
+/** Docker's API says null for much that is not there. */
+export const withoutNulls = (json: unknown): unknown =>
+  JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined)
+
+/** Reads what `snapshotText` has written, in any release; or says why it is none. */
+export function readSnapshot(text: string): Result.Result<Snapshot, string> {
+  try {
+    const json: unknown = parse(text, { logLevel: "error" })
+    return Result.mapError(Schema.decodeUnknownResult(Snapshot)(json), (error) => `${error}${otherRelease(json)}`)
+  } catch (error) {
+    return Result.fail(error instanceof Error ? error.message : String(error))
+  }
+}
+
+function otherRelease(json: unknown): string {
+  const writer = typeof json === "object" && json !== null && "drydock" in json ? json.drydock : undefined
+  if (typeof writer !== "string" || !/^[\w.+-]{1,40}$/.test(writer) || writer === drydockVersion) return ""
+  return ` (drydock ${writer} wrote it, and this is ${drydockVersion}: write it again with 'drydock snapshot')`
+}
+
+/** Nobody knows what is in it. */
+const placeholder = (Name: string) => ({ Name, Data: Buffer.from(Name).toString("base64") })
+
+/**
+ * What runs in a copy of the swarm besides a stack. The stack itself, under whatever name it runs there, is left out: the file takes its place. It is
+ * the one that has mostly the same services.
+ */
+export function othersIn(snapshot: Snapshot, stack: StackSpecs | undefined): StackSpecs {
+  const names = new Set(stack?.services.map(({ Name }) => descope(stack.namespace, Name)))
+  const namespaceOf = ({ Labels }: ServiceSpec): string => Labels?.[namespaceLabel] ?? ""
+  const isReplaced = (namespace: string): boolean => {
+    const services = snapshot.services.filter((spec) => namespaceOf(spec) === namespace)
+    const same = services.filter(({ Name }) => names.has(descope(namespace, Name)))
+    return namespace !== "" && same.length * 2 > services.length
+  }
+  const replaced = new Set(snapshot.services.map(namespaceOf).filter(isReplaced))
+  return {
+    namespace: "",
+    networks: snapshot.networks.map((body) => ({ name: body.Name, body })),
+    externalNetworks: [],
+    secrets: snapshot.secrets.map(placeholder),
+    configs: snapshot.configs.map(placeholder),
+    services: snapshot.services.filter((spec) => !replaced.has(namespaceOf(spec))),
+  }
+}
+
+/** By service of a stack, the nodes on which it runs in the swarm. None if the stack runs there twice: a guess could name the node of the other. */
+export function placesIn(snapshot: Snapshot, stack: StackSpecs): ReadonlyMap<string, ReadonlyArray<string>> {
+  const others = new Set(othersIn(snapshot, stack).services)
+  const own = snapshot.services.filter((spec) => !others.has(spec))
+  const [namespace = "", ...more] = new Set(own.map(({ Labels }) => Labels?.[namespaceLabel]))
+  return new Map(
+    more.length > 0 ? [] : own.map(({ Name }) => [descope(namespace, Name), snapshot.places?.[Name] ?? []]),
+  )
+}

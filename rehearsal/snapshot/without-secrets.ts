@@ -1,0 +1,83 @@
+import type { Driver, Labels } from "../../core/model/common.ts"
+import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { plainWords } from "./plain-words.ts"
+
+/** A service with only what is known to be no secret. `networks`: their names by their IDs. `hosts`: names of services. */
+export function withoutSecrets(
+  spec: ServiceSpec,
+  networks: ReadonlyMap<string, string>,
+  hosts: ReadonlySet<string>,
+): ServiceSpec {
+  const { ContainerSpec, Networks = spec.Networks, LogDriver, ...template } = spec.TaskTemplate
+  const named = Networks?.map(({ Target = "", Aliases }) => ({
+    Target: networks.get(Target) ?? Target,
+    ...(Aliases && { Aliases }),
+  }))
+  const { Networks: _, Labels, ...rest } = spec
+  return {
+    ...rest,
+    ...(Labels && { Labels: ownLabels(Labels) }),
+    TaskTemplate: {
+      ...template,
+      ...(ContainerSpec && { ContainerSpec: plainContainer(ContainerSpec, hosts) }),
+      ...(LogDriver && { LogDriver: plainDriver(LogDriver) }),
+      ...(named && { Networks: named }),
+    },
+  }
+}
+
+function plainContainer(spec: ContainerSpec, hosts: ReadonlySet<string>): ContainerSpec {
+  const { PullOptions: _, Env, Labels, Command, Args, Healthcheck, Mounts, ...rest } = spec
+  // Together they are one command.
+  const words = plainWords([...(Command ?? []), ...(Args ?? [])], hosts)
+  const length = Command?.length ?? 0
+  return {
+    ...rest,
+    Env: (Env ?? []).map((pair) => withHostsOnly(pair, hosts)),
+    ...(Labels && { Labels: ownLabels(Labels) }),
+    ...(Command && { Command: words.slice(0, length) }),
+    ...(Args && { Args: words.slice(length) }),
+    ...(Healthcheck && {
+      Healthcheck: { ...Healthcheck, ...(Healthcheck.Test && { Test: plainWords(Healthcheck.Test, hosts) }) },
+    }),
+    ...(Mounts && { Mounts: Mounts.map(plainMount) }),
+  }
+}
+
+function plainMount(mount: Mount): Mount {
+  const { Labels, DriverConfig, ...volume } = mount.VolumeOptions ?? {}
+  if (mount.VolumeOptions === undefined) return mount
+  const VolumeOptions = {
+    ...volume,
+    ...(Labels && { Labels: ownLabels(Labels) }),
+    ...(DriverConfig && { DriverConfig: plainDriver(DriverConfig) }),
+  }
+  return { ...mount, VolumeOptions }
+}
+
+/** Options of drivers that say how much is kept, and what kind of file system it is. */
+const harmlessOptions = /^(type|max-size|max-file|compress|mode|max-buffer-size)$/
+
+const plainDriver = ({ Name, Options }: Driver): Driver => ({
+  ...(Name !== undefined && { Name }),
+  ...(Options && { Options: keep(Options, (name) => harmlessOptions.test(name)) }),
+})
+
+/** Docker's own labels; of all others, nothing but that they are there. */
+export const ownLabels = (labels: Labels): Labels => keep(labels, (name) => name.startsWith("com.docker.stack."))
+
+/** Constraints ask for these, so that they stay as they are unless they look like something else. */
+export const harmlessLabels = (labels: Labels): Labels =>
+  keep(labels, (name, value) => !/pass|secret|token|key/i.test(name) && /^[\w.:/-]{0,24}$/.test(value))
+
+const keep = (values: Labels, isHarmless: (name: string, value: string) => boolean): Labels =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, isHarmless(name, value) ? value : ""]))
+
+/** Of a variable's value only the services that it names: "DB=postgres://admin:pw@db:5432/shop" is "DB=db". */
+function withHostsOnly(pair: string, hosts: ReadonlySet<string>): string {
+  const at = pair.indexOf("=")
+  if (at < 0) return pair
+  const words = pair.slice(at + 1).split(/[^\w.-]+/)
+  return `${pair.slice(0, at)}=${words.filter((word) => hosts.has(word)).join(",")}`
+}

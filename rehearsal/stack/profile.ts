@@ -1,0 +1,195 @@
+import { descope, type StackSpecs } from "../../compose/index.ts"
+import { repositoryOf } from "../../core/image-name.ts"
+import { minutes, nanosToMillis } from "../../core/instant.ts"
+import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { isJobMode, modeOf, replicasOf, type ServiceSpec } from "../../core/model/index.ts"
+import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
+import { constraintsOf } from "../../scheduler/placement/constraint.ts"
+import { isOnManagers } from "../shape.ts"
+import { type Calls, guessCalls, outsideCalls } from "./calls.ts"
+import { commandOf, hasOwnHealthcheck, type KnownImage, knownOf, lacksHealthcheck, runsServer } from "./known-images.ts"
+import {
+  isApplication,
+  isClusterMember,
+  isConsole,
+  isDaemon,
+  isOneShot,
+  isOneShotCommand,
+  isSingleton,
+  isStore,
+  mayPause,
+  preparesLast,
+  runsOnce,
+} from "./roles.ts"
+import { localVolumesOf, unmountedFolder, type WritableMount, writableMounts } from "./storage.ts"
+
+/** A stack, and what is said or guessed of its programs. */
+export interface DescribedStack {
+  readonly specs: StackSpecs
+  readonly calls: Calls
+  /** Services of which their owner says that any number may run at once, whatever they mount; or that they must not. */
+  readonly stateless?: ReadonlyArray<string>
+  readonly stateful?: ReadonlyArray<string>
+  /** Keys whose values are made up, since their variables are not set: "services.web.deploy.replicas". */
+  readonly madeUp?: ReadonlySet<string>
+}
+
+/** What a service is, as far as its spec and its image's name tell. */
+export interface ServiceProfile {
+  /** As the stack file names it. */
+  readonly name: string
+  readonly spec: ServiceSpec
+  readonly container: ContainerSpec
+  readonly known: KnownImage
+  /** "job": also a service that is meant to end. */
+  readonly mode: "replicated" | "global" | "job"
+  readonly replicas: number
+  /** That number stands for a variable that is not set. */
+  readonly areReplicasMadeUp: boolean
+  /** It is surely meant to run all the time: it has ports, a route, a health check, or others have its address. */
+  readonly isServer: boolean
+  /** It has one task, and nothing says that it is meant to run all the time. */
+  readonly mayEnd: boolean
+  /** The same, and it is written as jobs are, with `on-failure`. */
+  readonly mayBeJob: boolean
+  /** Somebody sends requests to it: it publishes ports, a proxy finds it by its labels, or another service calls it. */
+  readonly isCalled: boolean
+  /** Users are known to wait for its answers: it has a route or a web server's port, or is called and named like a part of an application. */
+  readonly servesUsers: boolean
+  /** What it calls, in the stack and outside. */
+  readonly calls: ReadonlyArray<string>
+  /** Its writable mounts that hold data. */
+  readonly data: ReadonlyArray<WritableMount>
+  /** The named volumes that it reads or writes, and that are another on each node. */
+  readonly localVolumes: ReadonlyArray<string>
+  /** Whether two of it may run at once. "unknown": nothing in the file is against it. */
+  readonly state: "stateful" | "stateless" | "unknown"
+  /** Its owner says so. */
+  readonly isSaidStateless: boolean
+  /** The folder in which its image keeps data, when nothing is mounted there. */
+  readonly unmountedData: string | undefined
+  /** Or its file says that there shall be none. */
+  readonly hasHealthcheck: boolean
+  /** Its file has none, and nobody tells whether its image has. */
+  readonly mayHaveHealthcheck: boolean
+  /** It takes a port of its host: two of its tasks cannot run on one node. */
+  readonly hasHostPort: boolean
+  readonly hasHostNetwork: boolean
+  readonly hasReservations: boolean
+  readonly isOnManagers: boolean
+  /** Where its image listens by default, if that is known. */
+  readonly imagePorts: ReadonlyArray<number> | undefined
+}
+
+/**
+ * A job, or a service that is one in all but name, since its tasks are started again after so long: it ends in good order, and nobody misses it in
+ * between.
+ */
+export const isJob = (spec: ServiceSpec): boolean =>
+  isJobMode(modeOf(spec)) || nanosToMillis(spec.TaskTemplate.RestartPolicy?.Delay ?? 0) >= minutes(5)
+
+/** Labels by which proxies find what they send requests to. */
+export const routeLabel = /^(traefik\.((http|tcp|udp)\.(routers|services)|frontend|port$)|caddy(_\d+)?(\.|$))/i
+
+export function profilesOf(
+  { specs, calls, stateless = [], stateful = [], madeUp }: DescribedStack,
+  images: ReadonlyArray<ImageBehaviour> = [],
+): ReadonlyArray<ServiceProfile> {
+  const called = new Set([...calls.values()].flat())
+  const addressed = new Set([...guessCalls(specs, new Map()).values()].flat())
+  return specs.services.map((spec): ServiceProfile => {
+    const name = descope(specs.namespace, spec.Name)
+    const { ContainerSpec: container = {}, RestartPolicy, Networks = [], Resources } = spec.TaskTemplate
+    const known = knownOf(container)
+    const told = images.filter(({ repository }) => repository === repositoryOf(container.Image ?? ""))
+    const declared =
+      known.state || !runsServer(container) ? [] : told.flatMap(({ settings }) => Object.keys(settings?.Volumes ?? {}))
+    const folders = known.data === undefined ? declared : [known.data]
+    const mounts = writableMounts(container, specs.namespace)
+    const ports = spec.EndpointSpec?.Ports ?? []
+    const labels = Object.keys({ ...container.Labels, ...spec.Labels })
+    const [probe] = container.Healthcheck?.Test ?? []
+    const isExposed = ports.length > 0 || labels.some((key) => routeLabel.test(key))
+    const isRestarted = (RestartPolicy?.Condition ?? "any") === "any"
+    // Jobs inherit ports and health checks from the application that they prepare.
+    const prepares = !isRestarted && !addressed.has(name) && (runsOnce(name) || preparesLast(container))
+    const isChecked = (probe ?? "NONE") !== "NONE" && RestartPolicy?.Condition !== "none"
+    const isServer =
+      !prepares &&
+      (isExposed || addressed.has(name) || isChecked || (known.state !== undefined && runsServer(container)))
+    const ends =
+      prepares ||
+      isOneShot(name, container) ||
+      (RestartPolicy?.Condition === "none" && replicasOf(spec) <= 1) ||
+      (RestartPolicy?.Condition === "on-failure" && isOneShotCommand(commandOf(container)))
+    const mayEnd =
+      modeOf(spec) === "replicated" &&
+      replicasOf(spec) <= 1 &&
+      !(isServer || called.has(name) || isDaemon(name, container) || isConsole(name, container))
+    const hasHealthcheck =
+      probe !== undefined ||
+      hasOwnHealthcheck(repositoryOf(container.Image ?? "")) ||
+      told.some(({ healthcheck }) => healthcheck?.Test?.length)
+    const isStateless = stateless.includes(name)
+    const hasState =
+      stateful.includes(name) ||
+      mounts.length > 0 ||
+      folders.length > 0 ||
+      isClusterMember(name, container) ||
+      (known.state ?? "none") !== "none" ||
+      (replicasOf(spec) <= 1 &&
+        known.state === undefined &&
+        (isSingleton(name, container) || isStore(name, container) || isConsole(name, container)))
+    return {
+      ...{ name, spec, container, known, isServer },
+      mode:
+        isJob(spec) || (!isServer && (ends || labels.includes("swarm.cronjob.schedule")))
+          ? "job"
+          : modeOf(spec) === "global"
+            ? "global"
+            : "replicated",
+      replicas: replicasOf(spec),
+      areReplicasMadeUp: madeUp?.has(`services.${name}.deploy.replicas`) === true,
+      mayEnd,
+      mayBeJob: mayEnd && RestartPolicy?.Condition === "on-failure",
+      isCalled: isExposed || called.has(name),
+      servesUsers:
+        !mayPause(name, container) &&
+        (labels.some((key) => routeLabel.test(key)) ||
+          ports.some(({ TargetPort, PublishedPort }) =>
+            [TargetPort, PublishedPort].some((port) => port === 80 || port === 443),
+          ) ||
+          ((isExposed || called.has(name)) && (replicasOf(spec) > 1 || isApplication(name, container)))),
+      calls: [...(calls.get(name) ?? []), ...outsideCalls(container, specs)],
+      data: isStateless || known.state === "none" ? [] : mounts.filter(({ isData }) => isData),
+      localVolumes: localVolumesOf(container, specs.namespace),
+      state: hasState && !isStateless ? "stateful" : isStateless || known.state === "none" ? "stateless" : "unknown",
+      isSaidStateless: isStateless,
+      unmountedData: isStateless || isOneShot(name, container) ? undefined : unmountedFolder(container, folders),
+      hasHealthcheck,
+      mayHaveHealthcheck:
+        !hasHealthcheck && !lacksHealthcheck(container.Image ?? "") && !told.some(({ healthcheck }) => healthcheck),
+      hasHostPort: ports.some(({ PublishMode, PublishedPort }) => PublishMode === "host" && PublishedPort),
+      hasHostNetwork: Networks.some(({ Target }) => Target === "host"),
+      hasReservations: Object.values(Resources?.Reservations ?? {}).some(Boolean),
+      isOnManagers: isOnManagers(spec),
+      imagePorts:
+        told.find((image) => image.ports)?.ports ?? (/fpm/.test(container.Image ?? "") ? undefined : known.ports),
+    }
+  })
+}
+
+/** Whether there may be no place for one task more. */
+export const needsRoom = ({ spec, hasHostPort, hasReservations }: ServiceProfile): boolean =>
+  hasHostPort || hasReservations || Boolean(spec.TaskTemplate.Placement?.MaxReplicas)
+
+/** Whether one node alone may have a value for this key of a constraint. */
+export const isBinding = (key: string): boolean => /^(node\.hostname$|\w+\.labels\.)/i.test(key)
+
+/** Its constraints that may leave it one node, as the file has them. */
+export function bindingOf({ spec: { TaskTemplate } }: ServiceProfile): ReadonlyArray<string> {
+  const texts = TaskTemplate.Placement?.Constraints ?? []
+  return constraintsOf(TaskTemplate).flatMap(({ key, equal }, at) => (equal && isBinding(key) && texts[at]) || [])
+}
+
+export const startsFirst = ({ spec }: ServiceProfile): boolean => spec.UpdateConfig?.Order === "start-first"

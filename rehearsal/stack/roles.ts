@@ -1,0 +1,129 @@
+// What the names of a service and of its image say of its work. They only ever keep a finding or a proposal back.
+
+import { repositoryOf } from "../../core/image-name.ts"
+import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { commandOf } from "./known-images.ts"
+
+const anyOf = (words: string): RegExp => new RegExp(`(\\b|_)(${words})(\\b|_|\\d)`, "i")
+
+const preparing =
+  "init|migrat\\w*|setup|seed\\w*|bootstrap|upgrader?|loaddata|create\\w*|(run)?once|oneshot|collectstatic|flyway|liquibase"
+const once = anyOf(preparing)
+/** Those that prepare something, and those that may be run again and again. */
+const oneShot = anyOf(`${preparing}|init\\w+|provision\\w*|backup|dump|restore|prune|cleanup|job|certbot|mc|cli`)
+const background = anyOf("\\w*workers?|consumer|celery|sidekiq|horizon|beat|cron\\w*|scheduler|promtail|filebeat")
+const singleton = anyOf(
+  "beat|cron\\w*|scheduler|\\w*scaler|bot|master|primary|leader|namenode|sentinel|all-in-one|zipkin|mail(hog|pit|dev|catcher)|eureka|hub|vpn|tailscale|wireguard|node.exporter|cadvisor|standalone",
+)
+
+/** Pages for a stack's operators. */
+const consoles = anyOf(
+  "visualizer|viz|adminer|pgadmin4?|phpmyadmin|mongo-express|redis.?(insight|commander)|dozzle|flower|kafdrop|akhq|kafka.ui|karma|unsee|swagger.ui|swarmpit|portainer|cerebro|kibana",
+)
+const store =
+  /(^|[ _-])(db|database|pg|pgsql|sql|sqlite|etcd|consul|ldap|nats|postgres(ql)?|mysql|mariadb|mongo(db)?|redis|valkey|rabbitmq|broker|kafka|loki|tempo|prometheus|grafana|elasticsearch|minio|pgadmin|keycloak|jaeger|zipkin)[_-]?\d*( |$)/i
+/** Settings of a database server, or of a program with a database in a file. */
+const keepsFile = /^((MYSQL|MARIADB)_ROOT_PASSWORD|PGDATA|MONGO_INITDB_\w+)=|=.*(sqlite|jdbc:h2:)/i
+const daemon = anyOf(
+  "\\w*exporter|agent|bot|service|svc|server|api|app|web|backend|frontend|proxy|gateway|daemon|listener|watch\\w*|queue|\\w*scaler|tunnel|cloudflared",
+)
+
+/** Their senders buffer and try again, and who polls them misses one sample. */
+const collector = anyOf(
+  "\\w*exporter|agent\\d?|otel\\w*|opentelemetry|collector|fluent\\w*|logstash|vector|alloy|telegraf|statsd",
+)
+const application = anyOf(
+  "\\w*api|\\w*app|web|website|site|www|back(end)?|front(end)?|client|ui|server|service|svc|gateway|proxy|nginx|shop|auth\\w*",
+)
+const trial = anyOf("dev|develop|development|staging|stage|test|sandbox|preview")
+
+/** A name such as "dbMigration" is there as it is written, and word by word. */
+const spelled = (name: string): string => `${name} ${name.replace(/(?<=[A-Za-z])(?=[A-Z][a-z])/g, "-")}`
+
+const namesOf = (name: string, { Image = "" }: ContainerSpec): string =>
+  `${spelled(name)} ${repositoryOf(Image).split("/").at(-1)}`
+
+/** It does one thing and ends. */
+export const isOneShot = (name: string, container: ContainerSpec): boolean => oneShot.test(namesOf(name, container))
+
+/** Its name says that it prepares something, once. */
+export const runsOnce = (name: string): boolean => once.test(spelled(name)) && !background.test(spelled(name))
+
+/** It ends with a command such as `npm run migrate`. */
+export const preparesLast = (container: ContainerSpec): boolean =>
+  /\b(\w+:)?(migrate|seed|loaddata|collectstatic|upgrade head)\b[^&;]*$/.test(
+    commandOf(container).replace(/--\S+/g, ""),
+  )
+
+/** Its names say that it waits for work. */
+export const isDaemon = (name: string, container: ContainerSpec): boolean =>
+  daemon.test(namesOf(name, container)) ||
+  background.test(`${namesOf(name, container)} ${commandOf(container)}`) ||
+  /\b(serve\w*|start|watch|listen|[gu]\w*corn)\b/.test(commandOf(container))
+
+/** It holds what others have given it. */
+export const isStore = (name: string, container: ContainerSpec): boolean =>
+  store.test(namesOf(name, container)) || (container.Env ?? []).some((pair) => keepsFile.test(pair))
+
+/** Its names are those of an application's own parts. */
+export const isApplication = (name: string, container: ContainerSpec): boolean =>
+  application.test(namesOf(name, container))
+
+/** Whether its names say that a gap of some seconds troubles nobody. */
+export const mayPause = (name: string, container: ContainerSpec): boolean =>
+  trial.test(name) || [collector, background].some((words) => words.test(namesOf(name, container)))
+
+/** It collects, or does work that others have queued. */
+export const isAgent = (name: string, container: ContainerSpec): boolean =>
+  /exporter|cadvisor|visualizer|worker|consumer/.test(namesOf(name, container))
+
+/** Nobody misses it for some seconds, and a second one would not know who is logged in. */
+export const isConsole = (name: string, container: ContainerSpec): boolean => consoles.test(namesOf(name, container))
+
+/** What comes last counts: many servers migrate first. */
+export const isOneShotCommand = (command: string): boolean => oneShot.test(command.split(/&&|;/).at(-1) ?? "")
+
+/** It fetches its work itself, or ends: who starts after it sends it no requests. */
+export const takesNoRequests = (name: string, container: ContainerSpec): boolean =>
+  isOneShot(name, container) || background.test(namesOf(name, container))
+
+const jvm = anyOf(
+  "cassandra|kafka|zookeeper|elasticsearch|opensearch|logstash|solr|jenkins|keycloak|tomcat|java|spring\\w*|quarkus|jdk|jre|zipkin|eureka|spark|hadoop|hive|flink|trino|nifi|metabase|graylog|nexus3|activemq|wildfly|pulsar",
+)
+
+/** Whether the file shows that it does not end with 0 when it is told to stop. */
+export const endsWithError = (name: string, container: ContainerSpec): boolean =>
+  isJvm(name, container) || isDeaf(commandOf(container))
+
+/** As the first process these have no handler, and are killed: a shell that runs a list or a loop, and programs that only wait. */
+const isDeaf = (command: string): boolean =>
+  !/\b(trap|exec|tini|dumb-init)\b/.test(command) && /(^|[\s;&])(tail -f|sleep inf\w*)\b|\bdone["'\s]*$/.test(command)
+
+/** It ends with 143. */
+const isJvm = (name: string, container: ContainerSpec): boolean =>
+  (jvm.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
+  /^(\S*\/)?java /.test(commandOf(container)) ||
+  /\/actuator\//.test(container.Healthcheck?.Test?.join(" ") ?? "") ||
+  (container.Env ?? []).some((pair) =>
+    /^(SPRING|QUARKUS_|JVM_|\w*JAVA_(TOOL_)?OPT|LOGGING_LEVEL_(ORG|COM)_)|=jdbc:/.test(pair),
+  )
+
+/** PHP behind a web server connects anew for each request: it has nothing that it could end without. */
+export const isPhpServer = (name: string, container: ContainerSpec): boolean =>
+  commandOf(container) === "" &&
+  !takesNoRequests(name, container) &&
+  (/php|fpm|laravel|symfony|prestashop|wordpress|drupal|joomla/.test(`${name} ${container.Image}`) ||
+    (container.Mounts ?? []).some(({ Target = "" }) => Target.startsWith("/var/www")) ||
+    (container.Env ?? []).some((pair) => /^(PHP_|APACHE_|DB_CONNECTION=(mysql|pgsql)$)/.test(pair)))
+
+const member = anyOf(
+  "etcd|consul|raft|galera|patroni|repmgr|xtradb|sentinel|zookeeper|hazelcast|emqx|datanode|seaweedfs",
+)
+
+/** Each task has an identity, which its successor takes over: the two must not meet. */
+export const isClusterMember = (name: string, container: ContainerSpec): boolean =>
+  (member.test(namesOf(name, container)) && !/exporter|ui\b/.test(namesOf(name, container))) ||
+  (container.Env ?? []).some((pair) => /^\w*(NODE|BROKER|SERVER|MEMBER|MY)_?(ID|NAME)=.*\.Task\.Slot/.test(pair))
+
+/** A second one would do the work twice, or know half of what the first knows. */
+export const isSingleton = (name: string, container: ContainerSpec): boolean => singleton.test(namesOf(name, container))

@@ -1,0 +1,105 @@
+// What is played in the place of a stack's programs. What is in an image or on a host is unknown, not absent: a command that needs it is taken to work.
+import { descope, type StackSpecs } from "../../compose/index.ts"
+import { familiarName, repositoryOf } from "../../core/image-name.ts"
+import { type Millis, seconds } from "../../core/instant.ts"
+import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { type ImageBehaviour, wellKnownImages } from "../../machine/engine/image-behaviour.ts"
+import type { Release } from "../action.ts"
+import { commandOf, hasOwnHealthcheck, knownOf } from "./known-images.ts"
+import { isJob } from "./profile.ts"
+
+/** Until a server answers after its start, and until a job is done, where nobody says more. */
+const startup: Millis = seconds(1)
+const jobTime: Millis = seconds(5)
+
+/** The reference of a new release of an image which turns out so. */
+export const releaseImage = (image: string, release: Release): string =>
+  `${repositoryOf(image)}:${release === "missing" ? "nosuch-release" : `next-${release}`}`
+
+const saidStartup = (image: string, said: ReadonlyArray<ImageBehaviour>): Millis | undefined =>
+  said.findLast(({ repository, startup_ms }) => repository === repositoryOf(image) && startup_ms !== undefined)
+    ?.startup_ms
+
+/** The behaviour of every image in a stack, and of its next releases. `said`: what somebody says of some. */
+export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour> = []): ReadonlyArray<ImageBehaviour> {
+  const tags = stack.services.map(({ TaskTemplate }) => familiarName(TaskTemplate.ContainerSpec?.Image ?? ""))
+  return [...new Set(tags.map(repositoryOf))].flatMap((repository) => {
+    const startup_ms = saidStartup(repository, said) ?? knownOf({ Image: repository }).startup_ms ?? startup
+    const exists = !repository.startsWith("nosuch/")
+    return [
+      { repository, startup_ms, exists, ...(hasOwnHealthcheck(repository) && { healthcheck: { Test: passing } }) },
+      // Which tags there are, only a registry knows.
+      ...tags
+        .filter((tag) => repositoryOf(tag) === repository && !/:no-?such/.test(tag))
+        .map((tag) => ({ repository: tag })),
+      { repository: releaseImage(repository, "good"), startup_ms },
+      { repository: releaseImage(repository, "exits"), startup_ms, defect: "exits" as const },
+      { repository: releaseImage(repository, "hangs"), startup_ms, defect: "hangs" as const },
+    ]
+  })
+}
+
+/** Commands whose outcome depends on nothing but themselves. */
+const closed = /^(|true|false|:|done|fi|exit( \d+)?|sleep ([\d.]+[smhd]?|infinity)|echo\b.*)$/
+/** Commands that ask a host, which is the first group. */
+const asking = /^(?:nc|wget|curl)(?: -[\w-]+(?: [\d-]+| \/dev\/null)?)* (?:http:\/\/)?([\w-]+)(?:[: ]\d+)?\/?$/
+
+/** Whether a command needs nothing but a shell and these services. */
+function isKnowable(command: string, services: ReadonlySet<string>): boolean {
+  if (/[$`<>]/.test(command)) return false
+  const commands = command
+    .replace(/^(\/bin\/)?sh -c /, "")
+    .split(/[;\n|&]+/)
+    .map((one) => one.trim().replace(/^((while|until|do|if|then|else|!)(\s+|$))+/, ""))
+  return commands.every((one) => closed.test(one) || services.has(asking.exec(one)?.[1] ?? ""))
+}
+
+const lasting = ["sleep", "infinity"]
+
+/** Without a command an image is a server, unless it is a base image, whose shell would end at once. */
+const asServer = (container: ContainerSpec): ContainerSpec =>
+  wellKnownImages.some(({ repository, entrypoint }) => entrypoint && repository === repositoryOf(container.Image ?? ""))
+    ? { ...container, Command: lasting }
+    : container
+
+/** A job whose program is unknown works for as long as its image takes to start, and succeeds. */
+export const asJob = (container: ContainerSpec, said: ReadonlyArray<ImageBehaviour>): ContainerSpec =>
+  ["", lasting.join(" ")].includes(commandOf(container))
+    ? { ...container, Command: ["sleep", String((saidStartup(container.Image ?? "", said) ?? jobTime) / 1_000)] }
+    : container
+
+/** The stack with a plain server for every command, and a passing check for every health check, whose outcome cannot be known. */
+export function withStandIns(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour>): StackSpecs {
+  const services = stack.services.map((spec) => {
+    const others = new Set(
+      stack.services.flatMap(({ Name }) => (Name === spec.Name ? [] : descope(stack.namespace, Name))),
+    )
+    const { ContainerSpec = {} } = spec.TaskTemplate
+    const { Command, Args, Healthcheck, User: _user, Groups: _groups, Dir: _dir, ...rest } = ContainerSpec
+    const [kind = "NONE", ...check] = Healthcheck?.Test ?? []
+    const isChecked = kind === "NONE" || isKnowable(check.join(" "), others)
+    const isKept = isKnowable(commandOf(ContainerSpec), others)
+    const container = {
+      ...rest,
+      ...(isKept && { ...(Command && { Command }), ...(Args && { Args }) }),
+      ...(Healthcheck && { Healthcheck: isChecked ? Healthcheck : { ...Healthcheck, Test: passing } }),
+    }
+    return {
+      ...spec,
+      TaskTemplate: {
+        ...spec.TaskTemplate,
+        ContainerSpec: isJob(spec) ? asJob(container, said) : isKept ? container : asServer(container),
+      },
+    }
+  })
+  return { ...stack, services }
+}
+
+/** The engine lets no check pass before the server answers. */
+const passing = ["CMD", "true"]
+
+/** The same for the health check that an image has itself. */
+export const withPassingCheck = (image: ImageBehaviour): ImageBehaviour =>
+  image.healthcheck?.Test?.[0]?.startsWith("CMD")
+    ? { ...image, healthcheck: { ...image.healthcheck, Test: passing } }
+    : image

@@ -1,0 +1,187 @@
+import { descope, namespaceLabel } from "../../compose/index.ts"
+import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
+import { localVolumes } from "../../scheduler/explain/volumes.ts"
+import { commandOf, knownOf, savesNothing } from "./known-images.ts"
+import { unsetFolder } from "./variables.ts"
+
+/** A mount that a service can write to. */
+export interface WritableMount {
+  /** A volume as the stack file names it, or a path of the host. */
+  readonly source: string
+  readonly target: string
+  /** Of a folder: where it is on the host, also if a volume's name stands for it. */
+  readonly path: string
+  /** A volume on each node; one for all nodes; a folder of the host, which may be either; one for each container. */
+  readonly kind: "local" | "shared" | "folder" | "anonymous"
+  /** Each replica has its own: the name is a template. */
+  readonly isPerReplica: boolean
+  /** False: its path says that it has settings, logs or a cache. That is enough to raise no alarm, and too little to propose a second writer. */
+  readonly isData: boolean
+  /** Each task has a new one, and its path does not say that this is meant so. */
+  readonly isLost: boolean
+  /** A folder that other hosts hardly share. */
+  readonly isOfOneHost: boolean
+  /** Its path names a network file system. */
+  readonly isOnNetwork: boolean
+}
+
+const system = /\.sock(et)?$|^\/(proc|sys|dev|(var\/)?run)(\/|$)|^\/etc\/(localtime|timezone|hostname|machine-id)$/
+const settings =
+  /\.(conf|cnf|cfg|ini|ya?ml|toml|xml|properties|template)$|^(\/usr\/local)?\/etc\/|\/(conf(\.d)?|certs?|ssl|tls|provisioning)\/?$/
+/** What is made anew when it is gone. */
+const scratch = /(^|[/_.-])(logs?|cache|te?mp|node[_-]modules)([/_.-]|$)|\/(vendor|\.next)\/?$|^(\/var)?\/run(\/|$)/
+/** What comes from a checkout or an image, or is fetched again. */
+const supplied = /\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb|\/(staticfiles|certbot|clamav|sock(et)?s?)\/?$/
+
+export const writableMounts = (spec: ContainerSpec, namespace: string): ReadonlyArray<WritableMount> =>
+  (spec.Mounts ?? []).flatMap((mount) => {
+    const { Type, Source = "", Target = "", ReadOnly } = mount
+    if (ReadOnly || Type === "tmpfs" || Type === "npipe" || system.test(Source)) return []
+    const kind = kindOf(mount)
+    const isCache =
+      Type !== "bind" && /(^|[_-])cache([_-]|$)/.test(descope(namespace, Source)) && knownOf(spec).data === undefined
+    const isData =
+      kind !== "anonymous" &&
+      !isCache &&
+      !savesNothing(spec) &&
+      !scratch.test(Target) &&
+      !supplied.test(Target) &&
+      !(Type === "bind" && settings.test(Target))
+    return [
+      {
+        source: descope(namespace, Source),
+        target: Target,
+        path: pathOf(mount),
+        kind,
+        isPerReplica: Source.includes("{{"),
+        isData,
+        isLost: Source === "" && !scratch.test(Target),
+        isOfOneHost: isOfOneHost(mount),
+        isOnNetwork: isOnNetwork(pathOf(mount)),
+      },
+    ]
+  })
+
+/** The paths that it mounts and that not every host has by itself, also those behind a volume's name. */
+export const hostPathsOf = ({ Mounts = [] }: ContainerSpec): ReadonlyArray<string> => [
+  ...new Set(
+    Mounts.filter((mount) => mount.Type !== "tmpfs" && kindOf(mount) === "folder")
+      .map(pathOf)
+      .filter((path) => !system.test(path) && !isOnNetwork(path) && !ofEveryHost.test(path)),
+  ),
+]
+
+const ofEveryHost =
+  /^\/((var\/(log|lib\/docker)|lib\/modules|usr\/share\/zoneinfo|etc\/(os-release|passwd|group|ssl\/certs)).*|tmp|etc|var)?\/?$/
+
+export const readsHostFiles = (spec: ContainerSpec): boolean => hostPathsOf(spec).length > 0
+
+/** Whether a volume's name, or where it is mounted, says that it has logs or a cache. */
+export const isExpendable = ({ Mounts = [] }: ContainerSpec, volume: string): boolean =>
+  scratch.test(volume) ||
+  Mounts.every(({ Source = "", Target = "" }) => !Source.endsWith(volume) || scratch.test(Target))
+
+/** Read-only ones too. */
+export const localVolumesOf = ({ Mounts = [] }: ContainerSpec, namespace: string): ReadonlyArray<string> =>
+  Mounts.flatMap((mount) =>
+    mount.Type === "volume" && kindOf(mount) === "local" ? descope(namespace, mount.Source ?? "") : [],
+  )
+
+function kindOf(mount: Mount): WritableMount["kind"] {
+  const { type = "", o = "" } = mount.VolumeOptions?.DriverConfig?.Options ?? {}
+  if (!mount.Source || type === "tmpfs") return "anonymous"
+  if (mount.Type === "bind" || /\br?bind\b/.test(o)) return "folder"
+  // What an external volume is, only its name tells.
+  if (mount.VolumeOptions?.Labels?.[namespaceLabel] === undefined && network.test(mount.Source)) return "shared"
+  return localVolumes({ ContainerSpec: { Mounts: [mount] } }).length > 0 && !o.includes("addr=") ? "local" : "shared"
+}
+
+const uploads =
+  /[/_-](uploads?|media|static|assets|files|public|html|wp-content|images|photos|audios?|videos?|attachments|certs|keys)\/?$/i
+const code = /^\/(app|code|(usr\/)?src(\/app)?|var\/www)\/?$/
+
+/** Of these mounts, the one that two writers most likely damage. Uploads are written once, each under its own name, and a program's own files are read: sharing them is worth a note. */
+export function mostFragile(
+  mounts: ReadonlyArray<WritableMount>,
+): (WritableMount & { readonly isUploads: boolean }) | undefined {
+  const judged = mounts.map((mount) => ({
+    ...mount,
+    isUploads: uploads.test(mount.target) || (mount.kind === "folder" && code.test(mount.target)),
+  }))
+  return judged.find(({ isUploads }) => !isUploads) ?? judged[0]
+}
+
+/** As the file has it, as far as that is known. */
+export const pathName = (path: string): string => path.replace(unsetFolder, () => "$")
+
+/** "volume uploads", "folder /srv/db". */
+export const mountName = (source: string): string =>
+  `${source.startsWith("/") ? "folder" : "volume"} ${pathName(source)}`
+
+/** Whether files from outside the image may change what its server does. */
+export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: ContainerSpec): boolean =>
+  Configs.length > 0 ||
+  Secrets.some(({ File }) => settings.test(File?.Name ?? "")) ||
+  Mounts.some(
+    ({ Source = "", Target = "" }) => !system.test(Source) && (settings.test(Target) || /config/.test(Target)),
+  )
+
+/** Whatever the image is called. */
+const databaseFolder = /^\/(var\/lib\/(postgresql(\/data)?|mysql)|data\/db)$/
+
+/** Where a database keeps its data on its host, when that is a folder which other hosts hardly share. */
+export function boundData(spec: ContainerSpec): string | undefined {
+  const { data, state } = knownOf(spec)
+  const isData = (target: string): boolean =>
+    target === data ||
+    databaseFolder.test(target) ||
+    (data === undefined && state === "own" && /^\/(data|bitnami\/.*)$/.test(target))
+  const mount = spec.Mounts?.find((one) => kindOf(one) === "folder" && isData((one.Target ?? "").replace(/\/$/, "")))
+  return mount && isOfOneHost(mount) ? mount.Source : undefined
+}
+
+const network = /nfs|\bnas\b|gluster|gfs|ceph|\befs\b|cifs|smb/i
+
+/** File systems are mounted near the root. Further down, such a word is as likely part of the name of a checkout. */
+const headOf = (path: string, depth: number): string => path.split("/", depth + 1).join("/")
+
+const isOnNetwork = (path: string): boolean =>
+  network.test(headOf(path, 3)) || /\/(nfs|nas|efs|gluster(fs)?|ceph(fs)?)\d*(\/|$)/i.test(path)
+
+const mayBeShared = (path: string): boolean =>
+  isOnNetwork(path) ||
+  /^\/(mnt|media|net|unset)\/|\/shared?(\/|$)/.test(path) ||
+  /share|cluster|swarm/i.test(headOf(path, 2))
+
+const pathOf = ({ Source = "", VolumeOptions }: Mount): string => VolumeOptions?.DriverConfig?.Options?.device ?? Source
+
+/** A folder whose path does not suggest that hosts share it. */
+const isOfOneHost = (mount: Mount): boolean => kindOf(mount) === "folder" && !mayBeShared(pathOf(mount))
+
+const isIn = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`)
+
+/** The folder in which a server keeps its data, if no mount keeps it. `folders`: those that its image names. */
+export function unmountedFolder(spec: ContainerSpec, folders: ReadonlyArray<string>): string | undefined {
+  const { needsExactMount, hasFixedData } = knownOf(spec)
+  const [first] = folders
+  if (first === undefined || spec.Mounts?.some(({ Type, Target = "" }) => Type === "tmpfs" && folders.includes(Target)))
+    return undefined
+  const mounts = writableMounts(spec, "").map((mount) => ({ ...mount, target: mount.target.replace(/\/$/, "") }))
+  // The image's own volume hides a mount above it.
+  const keeps = (target: string, path: string): boolean =>
+    isIn(path, target) && !(needsExactMount && target !== first && isIn(first, target) && isIn(path, first))
+  const own = spec.Env?.map((pair) => /^PGDATA=(\/.*?)\/?$/.exec(pair)?.[1]).find(Boolean)
+  if (own !== undefined && first.includes("postgresql"))
+    return mounts.some(({ kind, target }) => kind !== "anonymous" && keeps(target, own)) ? undefined : own
+  const told = [commandOf(spec), ...(spec.Env ?? [])].join("\n").match(/(?<![\w./-])\/[\w./-]*/g) ?? []
+  const isPart = (target: string, folder: string): boolean =>
+    needsExactMount ? /^\/\d+(\/docker)?$/.test(target.replace(folder, "")) : target.startsWith(folder)
+  const isMounted = mounts.some(
+    ({ target, isData }) =>
+      isData &&
+      ((hasOwnSettings(spec) && !hasFixedData) ||
+        [...folders, ...told].some((path) => keeps(target, path)) ||
+        folders.some((folder) => isPart(target, folder))),
+  )
+  return isMounted ? undefined : first
+}

@@ -1,0 +1,141 @@
+import type { Document, Node } from "../../compose/document.ts"
+import { descope, type StackSpecs, variablesOf } from "../../compose/index.ts"
+
+type Environment = Readonly<Record<string, string>>
+
+/** A text with variables, by the keys that lead to it. */
+interface Template {
+  readonly path: string
+  readonly text: string
+  readonly node: Node
+}
+
+function templatesIn(node: Node, path: string): ReadonlyArray<Template> {
+  if (node.kind === "sequence") return node.items.flatMap((item) => templatesIn(item, path))
+  if (node.kind === "mapping")
+    return [...node.fields].flatMap(([key, field]) => templatesIn(field.node, path ? `${path}.${key}` : key))
+  return node.kind === "scalar" && typeof node.value === "string" && node.value.includes("$")
+    ? [{ path, text: node.value, node }]
+    : []
+}
+
+/**
+ * The images in whose names these variables have a part, by name. What a file gives a default for is its own as long as nobody sets the variable.
+ */
+export function namedByEnvironment(
+  { services, namespace }: StackSpecs,
+  documents: ReadonlyArray<Document>,
+  env: Environment,
+): ReadonlyMap<string, ReadonlyArray<string>> {
+  const templates = documents.flatMap(({ root }) => templatesIn(root, ""))
+  return new Map(
+    services.flatMap(({ Name, TaskTemplate: { ContainerSpec } }) => {
+      const names = templates
+        .filter(({ path }) => path === `services.${descope(namespace, Name)}.image`)
+        .flatMap(({ node }) => [...variablesOf(node).keys()])
+        .filter((name) => Object.hasOwn(env, name))
+      return names.length === 0 || ContainerSpec?.Image === undefined ? [] : [[ContainerSpec.Image, names]]
+    }),
+  )
+}
+
+/** Ports from here on stand for variables that are not set. */
+export const madeUpPorts = 64_000
+
+/** Paths that stand for variables that are not set begin so. */
+export const unsetFolder = "/unset/"
+
+/** What fits for a variable, by the keys and the text around it, in which it is "§". The first that matches anywhere counts. */
+const values: ReadonlyArray<readonly [place: RegExp, value: (name: string, index: number) => string]> = [
+  [
+    /\.ports(\.published|\.target)?=(?!.*\/§)/,
+    (name, i) => (/(IP|ADDR|ADDRESS|HOST)$/i.test(name) ? "0.0.0.0" : `${madeUpPorts + i}`),
+  ],
+  [/\.ports\.protocol=|\.ports=/, () => "tcp"],
+  [/\.ports\.mode=/, () => "ingress"],
+  [/\.deploy\.mode=/, () => "replicated"],
+  [/\.order=/, () => "stop-first"],
+  [/\.update_config\.failure_action=/, () => "rollback"],
+  [/\.failure_action=/, () => "pause"],
+  [/\.condition=/, () => "any"],
+  [/\.restart=/, () => "always"],
+  [/\.endpoint_mode=/, () => "vip"],
+  [/\.volumes\.type=/, () => "bind"],
+  [/\.propagation=/, () => "rprivate"],
+  [/\.(secrets|configs)\.mode=/, () => "0"],
+  [/\.stop_signal=/, () => "SIGTERM"],
+  [/\.cap_(add|drop)=/, () => "CHOWN"],
+  [/\.constraints=\s*§\s*[=!]=/, () => "node.labels.unset"],
+  [
+    /\.(max_attempts|oom_score_adj|max_replicas_per_node|max_failure_ratio|memory|cpus|uid|gid|size|shm_size)=/,
+    () => "0",
+  ],
+  [/\.(delay|\w*interval|timeout|monitor|window|\w+_period)=§$/, () => "5s"],
+  [/\.(delay|\w*interval|timeout|monitor|window|\w+_period|retries)=/, () => "5"],
+  [/\.(replicas|parallelism|soft|hard|ulimits\.\w+)=/, () => "1"],
+  [/\.(external|attachable|internal|read_only|tty|stdin_open|disable|nocopy|privileged)=/, () => "false"],
+  // These names have 64 characters at most.
+  [/^(secrets|configs)\.[^=]*\.name=(?!§$)/, (_, i) => `v${i}`],
+  [/\.subnet=§$/, (_, i) => `10.200.${i % 256}.0/24`],
+  [/^networks\..*\.driver=/, () => "overlay"],
+  [/\.constraints=§$/, () => "node.platform.os == linux"],
+  [/\.constraints=\s*node\.role/, () => "manager"],
+  [/\.image=.*@§$/, () => `sha256:${"0".repeat(64)}`],
+  [/\.image=.*@sha256:§$/, () => "0".repeat(64)],
+  [/\.volumes(\.source|\.target)?=([^:]*:)?§|\.(file|env_file|device)=§/, (name) => `${unsetFolder}${name}`],
+  [/./, (name) => `unset-${name.toLowerCase().replace(/_+/g, "-")}`.replace(/-$/, "")],
+]
+
+/** What stands in the same lists as a variable. */
+function listedWith(name: string, node: Node): ReadonlyArray<unknown> {
+  if (node.kind === "mapping") return [...node.fields.values()].flatMap((field) => listedWith(name, field.node))
+  if (node.kind !== "sequence" || !variablesOf(node).has(name)) return []
+  return node.items.flatMap((item) => (item.kind === "scalar" ? [item.value] : []))
+}
+
+/** For a variable that names a network, secret or config of a service: the declared one whose name is most like its own. */
+function declaredFor(
+  name: string,
+  places: ReadonlyArray<string>,
+  documents: ReadonlyArray<Document>,
+): string | undefined {
+  const [, kind] = places.flatMap(
+    (one) => /^services\.[^=]+\.(networks|secrets|configs)(?:\.source)?=§$/.exec(one) ?? [],
+  )
+  if (kind === undefined) return undefined
+  const keys = documents.flatMap(({ root }) => {
+    const section = root.kind === "mapping" ? root.fields.get(kind)?.node : undefined
+    return section?.kind === "mapping" ? [...section.fields.keys()] : []
+  })
+  const plain = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, "")
+  const taken = documents.flatMap(({ root }) => listedWith(name, root))
+  const left = keys.filter((key) => !taken.includes(key))
+  return left.find((key) => plain(name).includes(plain(key))) ?? left[0] ?? keys[0] ?? "default"
+}
+
+/** Where any text will do, the empty one too. */
+const free = /^x-|\.(environment|labels|command|entrypoint|test|options|build)(\.|$)/
+
+/** Values for the variables that a stack cannot do without, and that a bare checkout does not have. `paths`: the keys whose values are made up so. */
+export function madeUpVariables(
+  documents: ReadonlyArray<Document>,
+  env: Environment,
+): { readonly env: Environment; readonly paths: ReadonlySet<string> } {
+  const places = new Map<string, Array<string>>()
+  const paths = new Set<string>()
+  for (const { path, text, node } of documents.flatMap(({ root }) => templatesIn(root, ""))) {
+    for (const { name, required } of variablesOf(node).values()) {
+      const use = new RegExp(`\\$(${name}\\b|\\{${name}(:?\\?[^}]*)?\\})`)
+      // CI systems set the variables of secrets that a fork does not get to nothing.
+      const isMissing = required ? !env[name] : !Object.hasOwn(env, name) && !free.test(path)
+      if (name === "" || !isMissing || !use.test(text)) continue
+      places.set(name, [...(places.get(name) ?? []), free.test(path) ? "text" : `${path}=${text.replace(use, "§")}`])
+      paths.add(path)
+    }
+  }
+  const madeUp = [...places].map(([name, own], i) => {
+    const [, value] = values.find(([place]) => own.some((one) => place.test(one))) ?? []
+    return [name, declaredFor(name, own, documents) ?? value?.(name, i) ?? ""]
+  })
+  return { env: Object.fromEntries(madeUp), paths }
+}

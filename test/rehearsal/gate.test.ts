@@ -1,0 +1,47 @@
+import { describe, expect, it } from "vitest"
+import { examine, verdictOf } from "../../rehearsal/finding.ts"
+import { withAcceptances, withBaseline } from "../../rehearsal/gate.ts"
+import { subjectsOf } from "../../rehearsal/play.ts"
+import { app, opened, optionsOf } from "./opened.ts"
+
+describe("a gate", () => {
+  const options = optionsOf(
+    app(
+      'image: nginx, ports: ["80:81"]',
+      "x-rehearsal: { accept: [{ finding: wrong-port, service: [app], reason: soon, until: 2027-01-31 }] }",
+    ),
+  )
+  const found = subjectsOf(options, [])
+    .flatMap(examine)
+    .map((one) => ({ ...one, file: "", position: { line: 1, column: 1 } }))
+
+  it("lets an accepted finding pass until its date, and as long as it is there", () => {
+    const judged = (findings: typeof found, today: string) =>
+      withAcceptances(findings, options.accept ?? [], today).map((one) => `${one.id} ${verdictOf(one)}`)
+    expect(judged(found, "2027-01-31")).toEqual(["wrong-port accepted"])
+    expect(judged(found, "2027-02-01")).toEqual(["wrong-port problem", "stale-acceptance problem"])
+    expect(judged([], "2027-01-01")).toEqual(["stale-acceptance problem"])
+  })
+
+  it("refuses an acceptance without a reason, or of a finding that there is not", () => {
+    const accepting = (keys: string) => () =>
+      opened(app("image: a", `x-rehearsal: { accept: [{ service: app, ${keys} }] }`))
+    expect(accepting("finding: one-node")).toThrow("reason")
+    expect(accepting("finding: one-nod, reason: a")).toThrow("did you mean one-node?")
+  })
+
+  it("lets pass what the baseline has, unless it has become much worse", () => {
+    const against = (change: object) =>
+      withBaseline(
+        found,
+        found.map((one) => ({ ...one, ...change })),
+      ).map(verdictOf)
+    expect(against({ level: "note" })).toEqual(["problem"])
+    expect([{}, { harm_ms: 1_000 }, { service: "other" }, { accepted: "then" }].flatMap(against)).toEqual([
+      "known",
+      "problem",
+      "problem",
+      "problem",
+    ])
+  })
+})

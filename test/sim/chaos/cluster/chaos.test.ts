@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest"
+import { inputsOf } from "../../../../sim/chaos/cluster/inputs.ts"
+import { drawPlan } from "../../../../sim/chaos/cluster/plan.ts"
+import { runPlan } from "../../../../sim/chaos/cluster/run.ts"
+import { Cluster } from "../../../../sim/cluster/cluster.ts"
+import { inputOf } from "../../../../sim/cluster/input.ts"
+import { digestOf } from "../../../../sim/session/digest.ts"
+import { randomRuns } from "../../../support/runs.ts"
+
+/** DRYDOCK_SEEDS: how many seeds; DRYDOCK_SEED: the first of them. */
+const seeds = randomRuns(100)
+const first = Number(process.env.DRYDOCK_SEED ?? 1)
+
+describe("whole clusters in random stories", () => {
+  it("keep every property after every event, and in peace run what was asked for and stay so", () => {
+    let leaderships = 0
+    for (let seed = first; seed < first + seeds; seed++) {
+      const { failure, figures } = runPlan(drawPlan(seed))
+      if (failure) expect.fail(`${failure.kind}: ${failure.what}; npm run chaos:cluster -- --seed ${seed}`)
+      leaderships += figures.leaderships
+    }
+    // What never happens is not tested.
+    expect(leaderships).toBeGreaterThan(seeds)
+  })
+
+  it("call no node stuck that was cut off until every manager it knew was removed by force", () => {
+    const plan = drawPlan(666681281)
+    const steps = [8, 9, 10, 12, 13, 15, 21, 27, 45, 46, 47, 55]
+    expect(runPlan({ ...plan, steps: plan.steps.filter((_, i) => steps.includes(i)) }).failure).toBeUndefined()
+  })
+
+  it("do nothing but apply inputs: a second cluster that gets only their JSON goes the same way", () => {
+    for (let seed = 1; seed <= 8; seed++) {
+      const { managers, workers, steps } = drawPlan(seed)
+      const played = new Cluster({ seed, managers, workers })
+      const copy = new Cluster({ seed, managers, workers })
+      for (const { act, run_ms } of steps) {
+        for (const input of inputsOf(played.world, act)) {
+          played.apply(input)
+          copy.apply(inputOf(JSON.parse(JSON.stringify(input))) ?? expect.fail(`unreadable: ${input.type}`))
+        }
+        for (const { world } of [played, copy]) world.queue.runFor(run_ms)
+      }
+      expect(digestOf(copy)).toBe(digestOf(played))
+    }
+  })
+
+  it("go the same way again from the same plan", () => {
+    const lines = (seed: number): ReadonlyArray<string> => {
+      const seen: Array<string> = []
+      runPlan(drawPlan(seed), { log: (at, line) => seen.push(`${at} ${line}`) })
+      return seen
+    }
+    expect(lines(3)).toEqual(lines(3))
+    expect(lines(3)).not.toEqual(lines(4))
+  })
+})

@@ -1,0 +1,204 @@
+import type { AppHost } from "../../../machine/engine/application.ts"
+import { SystemError } from "../../../machine/files/error.ts"
+import type { Reply } from "../../protocols/resp.ts"
+import { patternExpression } from "../../shell/pattern.ts"
+import { Keyspace, type MapType, RedisError } from "./keyspace.ts"
+
+/** Its parameters without a default are the arguments that it needs. */
+type Command = (db: Keyspace, ...args: Array<string>) => Reply
+
+export const ok: Reply = { status: "OK" }
+
+function integer(text: string): number {
+  if (/^-?\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text)
+  throw new RedisError("ERR value is not an integer or out of range")
+}
+
+const pairsOf = (words: ReadonlyArray<string>): ReadonlyArray<readonly [string, string]> =>
+  words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1] ?? ""] as const] : []))
+
+/** The word after an option's name; "" for the last word. */
+function option(words: ReadonlyArray<string>, name: string): string | undefined {
+  const at = words.findIndex((word) => word.toUpperCase() === name)
+  return at < 0 ? undefined : (words[at + 1] ?? "")
+}
+
+const range = <A>(items: ReadonlyArray<A>, first: string, last: string): Array<A> =>
+  items.slice(integer(first), integer(last) + 1 || undefined)
+
+function set(db: Keyspace, key: string, value: string, ...options: Array<string>): Reply {
+  if (option(options, db.type(key) === "none" ? "XX" : "NX") !== undefined) return null
+  const reply = option(options, "GET") === undefined ? ok : db.string(key)
+  const [seconds, millis] = [option(options, "EX"), option(options, "PX")]
+  const life_ms = seconds ? integer(seconds) * 1_000 : millis ? integer(millis) : undefined
+  db.set(key, value)
+  if (option(options, "KEEPTTL") === undefined) db.expire(key, life_ms && db.now + life_ms)
+  return reply
+}
+
+function increase(db: Keyspace, key: string, by: number): number {
+  const sum = integer(db.string(key) ?? "0") + by
+  db.set(key, String(sum))
+  return sum
+}
+
+function expire(db: Keyspace, key: string, life_ms: number | undefined): number {
+  if (db.type(key) === "none") return 0
+  db.expire(key, life_ms === undefined ? undefined : db.now + life_ms)
+  return 1
+}
+
+function timeToLive(db: Keyspace, key: string, unit_ms: number): number {
+  const at = db.expiry(key)
+  return db.type(key) === "none" ? -2 : at === undefined ? -1 : Math.round((at - db.now) / unit_ms)
+}
+
+function changeList(db: Keyspace, key: string, change: (list: Array<string>) => Reply): Reply {
+  const list = db.list(key)
+  const reply = change(list)
+  db.set(key, list)
+  return reply
+}
+
+/** How many members are new. */
+function addMembers(db: Keyspace, key: string, type: MapType, added: ReturnType<typeof pairsOf>): number {
+  const before = db.map(key, type)
+  const members = [...new Map([...before, ...added])]
+  db.set(key, { type, members })
+  return members.length - before.size
+}
+
+const removeMembers =
+  (type: MapType): Command =>
+  (db, key, first, ...more) => {
+    const map = db.map(key, type)
+    const removed = [first, ...more].filter((member) => map.delete(member))
+    db.set(key, { type, members: [...map] })
+    return removed.length
+  }
+
+function increaseMember(db: Keyspace, key: string, type: MapType, member: string, by: number): number {
+  const sum = Number(db.map(key, type).get(member) ?? 0) + by
+  if (Number.isNaN(sum)) throw new RedisError("ERR value is not a valid float")
+  addMembers(db, key, type, [[member, String(sum)]])
+  return sum
+}
+
+const ranking: Command = (db, key, first, last, ...options) => {
+  const sorted = [...db.map(key, "zset")].sort(([a, x], [b, y]) => Number(x) - Number(y) || (a < b ? -1 : 1))
+  const found = range(option(options, "REV") === undefined ? sorted : sorted.reverse(), first, last)
+  return option(options, "WITHSCORES") === undefined ? found.map(([member]) => member) : found.flat()
+}
+
+const keys: Command = (db, pattern) => db.keys().filter((key) => patternExpression(pattern).test(key))
+const remove: Command = (db, first, ...more) => [first, ...more].filter((key) => db.delete(key)).length
+/** "OK", whatever came of the change. */
+const done = (_: unknown): Reply => ok
+
+const commands: Readonly<Record<string, Command>> = {
+  ping: (_, text = "") => text || { status: "PONG" },
+  echo: (_, text) => text,
+  info: () =>
+    "# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\n\r\n# Persistence\r\nloading:0\r\n\r\n# Replication\r\nrole:master\r\n",
+  client: done,
+  save: done,
+  bgsave: () => ({ status: "Background saving started" }),
+  dbsize: (db) => db.keys().length,
+  flushdb: (db) => done(db.keys().map((key) => db.delete(key))),
+  keys,
+  scan: (db, _, ...options) => ["0", keys(db, option(options, "MATCH") ?? "*")],
+  type: (db, key) => ({ status: db.type(key) }),
+  exists: (db, first, ...more) => [first, ...more].filter((key) => db.type(key) !== "none").length,
+  del: remove,
+  unlink: remove,
+  expire: (db, key, seconds) => expire(db, key, integer(seconds) * 1_000),
+  pexpire: (db, key, millis) => expire(db, key, integer(millis)),
+  persist: (db, key) => (db.expiry(key) === undefined ? 0 : expire(db, key, undefined)),
+  ttl: (db, key) => timeToLive(db, key, 1_000),
+  pttl: (db, key) => timeToLive(db, key, 1),
+
+  get: (db, key) => db.string(key),
+  mget: (db, first, ...more) => [first, ...more].map((key) => (db.type(key) === "string" ? db.string(key) : null)),
+  set,
+  setex: (db, key, seconds, value) => set(db, key, value, "EX", seconds),
+  setnx: (db, key, value) => Number(set(db, key, value, "NX") !== null),
+  getset: (db, key, value) => set(db, key, value, "GET"),
+  mset: (db, ...words) => done(pairsOf(words).map(([key, value]) => set(db, key, value))),
+  strlen: (db, key) => db.string(key)?.length ?? 0,
+  incr: (db, key) => increase(db, key, 1),
+  decr: (db, key) => increase(db, key, -1),
+  incrby: (db, key, by) => increase(db, key, integer(by)),
+  decrby: (db, key, by) => increase(db, key, -integer(by)),
+
+  rpush: (db, key, first, ...more) => changeList(db, key, (list) => list.push(first, ...more)),
+  lpush: (db, key, first, ...more) => changeList(db, key, (list) => list.unshift(...more.reverse(), first)),
+  lpop: (db, key) => (db.type(key) === "none" ? null : changeList(db, key, (list) => list.shift() ?? null)),
+  rpop: (db, key) => (db.type(key) === "none" ? null : changeList(db, key, (list) => list.pop() ?? null)),
+  llen: (db, key) => db.list(key).length,
+  lindex: (db, key, index) => db.list(key).at(integer(index)) ?? null,
+  lrange: (db, key, first, last) => range(db.list(key), first, last),
+  ltrim: (db, key, first, last) => done(db.set(key, range(db.list(key), first, last))),
+
+  hset: (db, key, field, value, ...more) => addMembers(db, key, "hash", pairsOf([field, value, ...more])),
+  hmset: (db, key, ...words) => done(addMembers(db, key, "hash", pairsOf(words))),
+  hget: (db, key, field) => db.map(key, "hash").get(field) ?? null,
+  hmget: (db, key, ...fields) => fields.map((field) => db.map(key, "hash").get(field) ?? null),
+  hgetall: (db, key) => [...db.map(key, "hash")].flat(),
+  hkeys: (db, key) => [...db.map(key, "hash").keys()],
+  hvals: (db, key) => [...db.map(key, "hash").values()],
+  hlen: (db, key) => db.map(key, "hash").size,
+  hexists: (db, key, field) => Number(db.map(key, "hash").has(field)),
+  hincrby: (db, key, field, by) => increaseMember(db, key, "hash", field, integer(by)),
+  hdel: removeMembers("hash"),
+
+  sadd: (db, key, first, ...more) =>
+    addMembers(
+      db,
+      key,
+      "set",
+      [first, ...more].map((member) => [member, ""]),
+    ),
+  smembers: (db, key) => [...db.map(key, "set").keys()],
+  sismember: (db, key, member) => Number(db.map(key, "set").has(member)),
+  scard: (db, key) => db.map(key, "set").size,
+  srem: removeMembers("set"),
+
+  zadd: (db, key, score, member, ...more) => addMembers(db, key, "zset", pairsOf([score, member, ...more].reverse())),
+  zincrby: (db, key, by, member) => String(increaseMember(db, key, "zset", member, Number(by))),
+  zscore: (db, key, member) => db.map(key, "zset").get(member) ?? null,
+  zcard: (db, key) => db.map(key, "zset").size,
+  zrange: ranking,
+  zrevrange: (db, key, first, last, ...options) => ranking(db, key, first, last, "REV", ...options),
+  zrem: removeMembers("zset"),
+}
+
+export const databases = 16
+/** Commands that a real Redis has. */
+const beyond =
+  /^(x(add|read.*|range|group|len|ack)|eval.*|script|geo.+|pf.+|[lhsz](pop|rem|rank|scan|move|insert|union|inter|diff|range|count).*|shutdown|monitor|acl|cluster|watch|rename|psubscribe)$/
+const arguments_max = 20_000
+
+/** Executes a command that needs no connection of its own. */
+export function redisCommand([given = "", ...args]: ReadonlyArray<string>, host: AppHost, database = 0): Reply {
+  const name = given.toLowerCase()
+  if (name === "flushall")
+    return done(Array.from({ length: databases }, (_, at) => redisCommand(["flushdb"], host, at)))
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined
+  if (command === undefined && beyond.test(name)) return { error: `ERR not simulated: ${name.toUpperCase()}` }
+  if (command === undefined)
+    return {
+      error: `ERR unknown command '${given}', with args beginning with: ${args.map((arg) => `'${arg}' `).join("")}`,
+    }
+  if (args.length < command.length - 1 || args.length > arguments_max)
+    return { error: `ERR wrong number of arguments for '${name}' command` }
+  try {
+    const db = new Keyspace(host, database)
+    const reply = command(db, ...args)
+    db.save()
+    return reply
+  } catch (error) {
+    if (error instanceof RedisError) return { error: error.message }
+    if (error instanceof SystemError) return { error: `MISCONF Errors writing to disk: ${error.message}` }
+    throw error
+  }
+}

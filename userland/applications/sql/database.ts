@@ -1,0 +1,289 @@
+import { keep, recall } from "../../../machine/engine/application.ts"
+import { SystemError } from "../../../machine/files/error.ts"
+import type { FileSystem } from "../../../machine/files/file-system.ts"
+import {
+  type Catalog,
+  type Column,
+  type Dialect,
+  type SqlConnection,
+  SqlError,
+  type SqlFailure,
+  type SqlLocks,
+  type SqlSession,
+  type Value,
+} from "./catalog.ts"
+import { withInserts } from "./copy.ts"
+import { LockWait } from "./locks.ts"
+import { splitStatements, Tokens } from "./tokens.ts"
+import { executeInTransaction } from "./transactions.ts"
+
+/** The container of a database server. All its data is in one file of its data folder, so that a volume keeps it. */
+export interface SqlHost {
+  readonly files: FileSystem
+  readonly env: ReadonlyMap<string, string>
+  readonly now?: number
+  /** Those of the client that asks. */
+  readonly locks?: SqlLocks
+}
+
+export interface SqlResult {
+  readonly tag: string
+  readonly columns: ReadonlyArray<Column>
+  readonly rows: ReadonlyArray<ReadonlyArray<string | null>>
+  readonly insertId?: number | undefined
+}
+
+/** The results of the statements before the first that failed, and the database that is chosen after them. */
+export interface SqlOutcome {
+  readonly results: ReadonlyArray<SqlResult>
+  readonly database: string
+  readonly connection?: SqlConnection
+  readonly error?: SqlFailure
+  /** The statements that are left, of which the first waits for a lock. */
+  readonly rest?: string
+}
+
+export interface SqlLogin {
+  readonly user: string
+  /** Undefined: it is not asked for. */
+  readonly password?: string | undefined
+  readonly database: string
+}
+
+export const catalogPath = ({ env }: SqlHost, dialect: Dialect): string =>
+  `${dialect === "mysql" ? "/var/lib/mysql" : env.get("PGDATA") || "/var/lib/postgresql/data"}/catalog.json`
+
+/** A variable of the image's entrypoint, or the content of the file that its twin names. */
+function settingOf({ env, files }: SqlHost, dialect: Dialect, name: string): string | undefined {
+  const names = (dialect === "mysql" ? ["MARIADB", "MYSQL"] : ["POSTGRES"]).map((prefix) => `${prefix}_${name}`)
+  const values = names.map((one) => {
+    const entry = files.find(env.get(`${one}_FILE`) ?? "")
+    return entry?.type === "file" ? entry.data.replace(/\n+$/, "") : env.get(one)
+  })
+  return values.find(Boolean)
+}
+
+export const scripts = "/docker-entrypoint-initdb.d"
+
+/** The database in which scripts begin. */
+const ownDatabase = (host: SqlHost, dialect: Dialect): string =>
+  dialect === "mysql"
+    ? (settingOf(host, dialect, "DATABASE") ?? "")
+    : (settingOf(host, dialect, "DB") ?? settingOf(host, dialect, "USER") ?? "postgres")
+
+/** Fills an empty data folder with the user and the database of the variables. False: it was filled before. */
+export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
+  if (host.files.find(catalogPath(host, dialect))) return false
+  const setting = (name: string) => settingOf(host, dialect, name)
+  const isMysql = dialect === "mysql"
+  const user = { name: setting("USER") ?? (isMysql ? "" : "postgres"), password: setting("PASSWORD") ?? "" }
+  const root = isMysql ? [{ name: "root", password: setting("ROOT_PASSWORD") ?? "" }] : []
+  const own = ownDatabase(host, dialect)
+  const system = isMysql
+    ? ["information_schema", "mysql", "performance_schema", "sys"]
+    : ["postgres", "template0", "template1"]
+  const databases = [...new Set([...system, own])].filter(Boolean).map((name) => ({ name, tables: [] }))
+  const catalog: Catalog = { format: 1, users: [...root, user].filter(({ name }) => name), databases }
+  keep(host.files, catalogPath(host, dialect), catalog)
+  return true
+}
+
+/** Errors that a real server has too, unless something before them was not simulated. */
+const certain = /^(42P0[147]|3D000|2350[35]|1146|1050|1007|104[69]|1062|145[12])/
+
+/** Statements that are taken, but after which keys, numbers or tables may differ from a real server's. */
+const approximate: Readonly<Record<Dialect, RegExp>> = {
+  postgres:
+    /^(create (extension|schema|sequence|database .*template)|drop (index|table .*cascade)|(create|alter) .*(increment|restart|set default on|on delete set default|identity \(.* start|start \d)|alter sequence .*start|alter table .*drop constraint|set .*session_replication_role|select .*setval)/,
+  mysql: /^(drop index|alter table .*drop (constraint|foreign key)|set .*auto_increment|create table .*myisam)/,
+}
+
+function isApproximate(sql: string, dialect: Dialect): boolean {
+  // Numbers of this length are rounded; MySQL's dumps have views and triggers in comments.
+  if (/[(,]\s*'?\d{16}|\/\*!5000[13] /.test(sql)) return true
+  if (/^\s*insert\b/i.test(sql)) return false
+  const tokens = new Tokens(sql, dialect)
+  tokens.skipTo()
+  return approximate[dialect].test(tokens.since(0).toLowerCase())
+}
+
+/** The scripts of a first start, one after the other. */
+export class InitScripts {
+  readonly log: Array<string> = []
+  /** Something was passed over, so that later errors may be the simulation's own. */
+  isIncomplete = false
+  readonly #host: SqlHost
+  readonly #dialect: Dialect
+
+  constructor(host: SqlHost, dialect: Dialect) {
+    this.#host = host
+    this.#dialect = dialect
+  }
+
+  get names(): ReadonlyArray<string> {
+    const { files } = this.#host
+    return files.find(scripts)?.type === "folder" ? files.list(scripts).map(([name]) => name) : []
+  }
+
+  /** False: a statement is wrong, which ends the real entrypoint. One that may only be beyond the simulation is passed over. */
+  run(name: string): boolean {
+    const [host, dialect, path] = [this.#host, this.#dialect, `${scripts}/${name}`]
+    const isSql = host.files.find(path)?.type === "file" && name.endsWith(".sql")
+    this.log.push(`${isSql ? "running" : "not simulated:"} ${path}`)
+    this.isIncomplete ||= /\.(sh|sql\.\w+)$/.test(name)
+    const text = withInserts(isSql ? host.files.read(path).replace(/^\xef\xbb\xbf/, "") : "")
+    const session = sessionOf(host, dialect, catalogOf(host, dialect), ownDatabase(host, dialect), {})
+    const plain = text.replace(/^\\c(?:onnect)? +([^\s;]+)/gm, "use $1;").replace(/^\\(un)?restrict .*/gm, "")
+    let isRight = true
+    for (const sql of statementsOf(plain, dialect)) {
+      session.work = 0
+      this.isIncomplete ||= isApproximate(sql, dialect)
+      // What refers to something that was passed over is not lost with it.
+      session.connection.toleratesOrphans = this.isIncomplete
+      const result = attempt(sql, session)
+      if (result === undefined || !("code" in result)) continue
+      this.log.push(`${name}: ERROR:  ${result.message}`)
+      isRight = this.isIncomplete || !certain.test(result.code)
+      if (!isRight) break
+      this.isIncomplete = true
+      session.connection.transaction = undefined
+    }
+    keep(host.files, catalogPath(host, dialect), session.catalog)
+    return isRight
+  }
+}
+
+/** Fills an empty data folder for a server without a process, whatever fails. Returns lines for the log; undefined if it was filled before. */
+export function initialise(host: SqlHost, dialect: Dialect): ReadonlyArray<string> | undefined {
+  if (!createCatalog(host, dialect)) return undefined
+  const all = new InitScripts(host, dialect)
+  all.isIncomplete = true
+  for (const name of all.names) all.run(name)
+  return all.log
+}
+
+const isCatalog = (value: unknown): value is Catalog => Object(value).format === 1
+
+function catalogOf(host: SqlHost, dialect: Dialect): Catalog {
+  initialise(host, dialect)
+  const stored = recall(host.files, catalogPath(host, dialect))
+  return isCatalog(stored) ? stored : { format: 1, users: [], databases: [] }
+}
+
+function sessionOf(
+  { env, now = 0, locks }: SqlHost,
+  dialect: Dialect,
+  catalog: Catalog,
+  database: string,
+  connection: SqlConnection,
+  parameters: SqlSession["parameters"] = [],
+): SqlSession {
+  const version =
+    dialect === "mysql"
+      ? (env.get("MYSQL_VERSION") ?? env.get("MARIADB_VERSION") ?? "8.0.44")
+      : `PostgreSQL ${env.get("PG_VERSION") ?? "17.7"} (simulated)`
+  return { locks, connection, dialect, catalog, database, parameters, now, version, work: 0 }
+}
+
+function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
+  const { whole, rest } = splitStatements(sql, dialect)
+  return [...whole, rest]
+}
+
+/** MySQL's settings of a connection, which its dumps have in comments. */
+function readSettings(sql: string, connection: SqlConnection): void {
+  if (!/^[ \t]*set\s|\/\*!\d+ +set\s/im.test(sql.slice(0, 20_000))) return
+  if (/sql_mode *=/i.test(sql)) connection.keepsZero = /no_auto_value_on_zero/i.test(sql)
+  const isOff = (name: string): boolean | undefined => {
+    const [, value] = new RegExp(`\\b${name} *= *(\\S+)`, "i").exec(sql) ?? []
+    return value === undefined ? undefined : /^'?(0|off|false)/i.test(value)
+  }
+  connection.skipsForeignKeys = isOff("foreign_key_checks") ?? connection.skipsForeignKeys ?? false
+  const beginsItself = isOff("autocommit")
+  if (beginsItself === false && connection.beginsItself) connection.transaction = undefined
+  connection.beginsItself = beginsItself ?? connection.beginsItself ?? false
+}
+
+/** What mysqldump writes in comments that a server executes, and that makes a difference here. */
+const conditional = /(?<=database )\/\*!\d+ (if not exists) ?\*\/|^\/\*!\d+ (drop database if exists \S+?) ?\*\/$/gim
+
+/** Undefined: there is nothing but comments. */
+function attempt(sql: string, session: SqlSession): SqlResult | SqlFailure | undefined {
+  if (session.dialect === "mysql") readSettings(sql, session.connection)
+  const tokens = new Tokens(session.dialect === "mysql" ? sql.replace(conditional, "$1$2") : sql, session.dialect)
+  if (tokens.next === undefined) return undefined
+  const shown = (value: Value): string | null =>
+    typeof value === "boolean"
+      ? (session.dialect === "mysql" ? "01" : "ft").charAt(Number(value))
+      : (value?.toString() ?? null)
+  try {
+    const { tag, columns, rows, insertId } = executeInTransaction(tokens, session)
+    return {
+      tag,
+      insertId,
+      columns: columns.map(({ name, type }) => ({ name, type })),
+      rows: rows.map((row) => row.map(shown)),
+    }
+  } catch (error) {
+    if (error instanceof RangeError) return new SqlError("unsupported", "a statement of this size").in(session.dialect)
+    if (error instanceof SqlError) return error.in(session.dialect)
+    throw error
+  }
+}
+
+/** Executes statements until one fails. `parameters`: for $1, $2, ... */
+export function runSql(
+  host: SqlHost,
+  dialect: Dialect,
+  database: string,
+  sql: string,
+  parameters: SqlSession["parameters"] = [],
+  connection: SqlConnection = {},
+): SqlOutcome {
+  const session = sessionOf(host, dialect, catalogOf(host, dialect), database, connection, parameters)
+  const results: Array<SqlResult> = []
+  let error: SqlFailure | undefined
+  let rest: string | undefined
+  const statements = statementsOf(sql, dialect)
+  for (let at = 0; at < statements.length && !error && !rest; at++) {
+    try {
+      const result = attempt(statements[at] ?? "", session)
+      if (result && "code" in result) error = result
+      else if (result) results.push(result)
+      if (connection.transaction === undefined) host.locks?.end("transaction")
+    } catch (thrown) {
+      if (!(thrown instanceof LockWait)) throw thrown
+      rest = statements.slice(at).join("\n;")
+    }
+  }
+  if (results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag)) || /\bsetval\b/i.test(sql))
+    keep(host.files, catalogPath(host, dialect), session.catalog)
+  return { results, connection, database: session.database, ...(error && { error }), ...(rest && { rest }) }
+}
+
+/** A client has gone: what it has not committed is taken back, if the disk has room for that. */
+export function disconnect(host: SqlHost, dialect: Dialect, connection: SqlConnection): void {
+  try {
+    if (connection.transaction?.changes.length) runSql(host, dialect, "", "rollback", [], connection)
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error
+  }
+}
+
+export const passwordOf = (host: SqlHost, dialect: Dialect, user: string): string | undefined =>
+  catalogOf(host, dialect).users.find(({ name }) => name === user)?.password
+
+/** Why the server does not let somebody in. */
+export function loginError(
+  host: SqlHost,
+  dialect: Dialect,
+  { user, password, database }: SqlLogin,
+): SqlFailure | undefined {
+  const { users, databases } = catalogOf(host, dialect)
+  const found = users.find(({ name }) => name === user)
+  const isTrusted = password === undefined || host.env.get("POSTGRES_HOST_AUTH_METHOD") === "trust"
+  if (!isTrusted && found?.password !== password) return new SqlError("password", user).in(dialect)
+  if (found === undefined) return new SqlError("noUser", user).in(dialect)
+  const isThere = database === "" || databases.some(({ name }) => name === database)
+  return isThere ? undefined : new SqlError("noDatabase", database).in(dialect)
+}

@@ -1,0 +1,103 @@
+import { textOf } from "../../core/files/bytes.ts"
+import { serverOf } from "../../machine/http/stream.ts"
+import { connectTo } from "../../machine/kernel/connect.ts"
+import type { Process, Run } from "../../machine/kernel/process.ts"
+import { type Dialect, isNumeric, type SqlConnection } from "../applications/sql/catalog.ts"
+import { copyStart, withInserts } from "../applications/sql/copy.ts"
+import type { SqlLogin, SqlOutcome, SqlResult } from "../applications/sql/database.ts"
+import { askSql } from "../applications/sql/server.ts"
+import { splitStatements } from "../applications/sql/tokens.ts"
+import { readCommand } from "./prompt.ts"
+
+/** What psql and mysql have in common. */
+export class SqlClient {
+  readonly #process: Process
+  readonly #dialect: Dialect
+  readonly host: string
+  readonly port: number
+  login: SqlLogin
+  #connection: SqlConnection = {}
+
+  constructor(process: Process, dialect: Dialect, host: string, port: number, login: SqlLogin) {
+    this.#process = process
+    this.#dialect = dialect
+    this.host = host
+    this.port = port
+    this.login = login
+  }
+
+  /** An error without a code is the connection's. Undefined: the server is no simulated database. */
+  *query(sql: string): Run<SqlOutcome | undefined> {
+    const connection = yield* connectTo(this.#process, this.host, this.port, 10_000)
+    if (connection.error) return { results: [], database: "", error: { code: "", message: connection.error } }
+    const outcome = askSql(serverOf(connection), this.#dialect, this.login, sql, this.#connection)
+    this.#connection = outcome?.connection ?? this.#connection
+    if (outcome) this.login = { ...this.login, database: outcome.database }
+    return outcome
+  }
+
+  /** Takes back what it has not committed, and passes the exit code on. */
+  *close(exitCode: number): Run<number> {
+    if (this.#connection.transaction) yield* this.query("rollback")
+    return exitCode
+  }
+
+  /** The statement for the rows that follow a COPY. */
+  *#copied(first: string): Run<string> {
+    let text = `${first}\n`
+    for (let line = yield* this.#process.readLine(); line; line = yield* this.#process.readLine()) {
+      text += line
+      yield* this.#process.hold(text.length)
+      yield* this.#process.step()
+      if (line.startsWith("\\.")) break
+    }
+    return withInserts(text)
+  }
+
+  /** Gives each statement of standard input to `run`, until that returns an exit code other than 0. */
+  *each(prompt: (isContinued: boolean) => string, run: (sql: string) => Run<number>): Run<number> {
+    for (let begun = ""; ; ) {
+      const typed = yield* readCommand(this.#process, prompt(begun.trim() !== ""))
+      if (typed === undefined) return yield* run(begun)
+      const line = copyStart.test(typed) ? yield* this.#copied(typed) : typed
+      const isWhole = /^\\|^use \w+$/i.test(line)
+      const { whole, rest } =
+        isWhole || !line.includes(";")
+          ? { whole: isWhole ? [line] : [], rest: isWhole ? begun : `${begun}${line}\n` }
+          : splitStatements(`${begun}${line}\n`, this.#dialect)
+      begun = rest
+      yield* this.#process.hold(begun.length)
+      for (const sql of whole) {
+        const exitCode = yield* run(sql)
+        if (exitCode !== 0) return exitCode
+      }
+    }
+  }
+
+  /** Writes statements that make the tables of its database again, with their rows. */
+  *dump(): Run<number> {
+    for (const [statement] of (yield* this.query("show dump"))?.results[0]?.rows ?? [])
+      yield* this.#process.write(`${statement};\n`)
+    return 0
+  }
+}
+
+/** The widths of a result's columns, and its cells padded to them. */
+export function aligned(
+  { columns, rows }: SqlResult,
+  nothing: string,
+): { readonly widths: ReadonlyArray<number>; readonly cells: ReadonlyArray<ReadonlyArray<string>> } {
+  const widthOf = (cell: string | null | undefined): number => textOf(cell ?? nothing).length
+  const widths = columns.map(({ name }, at) =>
+    rows.reduce((most, row) => Math.max(most, widthOf(row[at])), name.length),
+  )
+  const cells = rows.map((row) =>
+    columns.map(({ type }, at) => {
+      const [cell, room] = [row[at] ?? nothing, " ".repeat((widths[at] ?? 0) - widthOf(row[at]))]
+      return isNumeric(type) ? room + cell : cell + room
+    }),
+  )
+  return { widths, cells }
+}
+
+export const rowCount = (count: number): string => `${count} ${count === 1 ? "row" : "rows"}`

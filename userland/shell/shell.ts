@@ -1,0 +1,360 @@
+import {
+  type AndOr,
+  type CompoundList,
+  type ParsedScript,
+  type PipelineNode,
+  parse,
+  type Redirection,
+  type Statement,
+} from "unbash"
+import { SystemError } from "../../machine/files/error.ts"
+import { makePipe, type OpenFile, TextFile } from "../../machine/kernel/open-file.ts"
+import type { Process, Run } from "../../machine/kernel/process.ts"
+import { runCompound } from "./compound.ts"
+import { Exit, LoopExit, Return, ShellError } from "./control.ts"
+import type { Interpreter } from "./interpreter.ts"
+import { foreground } from "./jobs.ts"
+import { runPipeline } from "./pipeline.ts"
+import { RedirectionError, redirect } from "./redirection.ts"
+import { runSimple } from "./simple-command.ts"
+import { type ShellFunction, ShellState } from "./state.ts"
+import { checkSyntax } from "./syntax.ts"
+
+/** Calls of functions in functions, and of sourced files. */
+const depth_max = 400
+/** A command that a shell does itself. */
+export type Builtin = (shell: Shell, args: ReadonlyArray<string>) => Run<number>
+
+/** How a shell was called. */
+export interface ShellOptions {
+  readonly builtins: ReadonlyMap<string, Builtin>
+  /** Bash, not a plain POSIX shell. */
+  readonly bash: boolean
+  /** $0 */
+  readonly name: string
+  readonly args: ReadonlyArray<string>
+  /** Where line numbers mean something to its reader. */
+  readonly fromFile: boolean
+}
+
+/** A shell in its process: POSIX sh as busybox has it, and what scripts for bash use besides. */
+export class Shell extends ShellState implements Interpreter {
+  readonly builtins: ReadonlyMap<string, Builtin>
+  #fromFile: boolean
+  #source = ""
+  #depth = 0
+  /** In a condition, where a failure does not end a script with -e. */
+  #tested = 0
+  substituted = 0
+  #inTrap = false
+  /** Descriptors of `<(command)` in the statements that run. */
+  readonly #processFiles: Array<number> = []
+
+  constructor(process: Process, options: ShellOptions, parent?: Shell) {
+    super(process, options, parent)
+    this.builtins = options.builtins
+    this.#fromFile = options.fromFile
+    if (parent === undefined) return
+    this.#source = parent.#source
+    this.#tested = parent.#tested
+    this.#depth = parent.#depth
+  }
+
+  /** What it does as a program: the script, its traps, and its exit code. */
+  *main(script: ParsedScript, source: string): Run<number> {
+    return yield* this.#ending(() => this.script(script, source, true))
+  }
+
+  *#ending(run: () => Run<void>): Run<number> {
+    try {
+      yield* run()
+    } catch (error) {
+      yield* this.#fatal(error)
+    }
+    const onExit = this.traps.get(0)
+    if (onExit) {
+      this.traps.delete(0)
+      const { status } = this
+      try {
+        yield* this.evaluate(onExit)
+        this.status = status
+      } catch (error) {
+        yield* this.#fatal(error)
+      }
+    }
+    return this.status & 255
+  }
+
+  *#fatal(error: unknown): Run<void> {
+    if (error instanceof Exit) this.status = error.exitCode
+    else if (error instanceof ShellError) {
+      yield* this.complain(error.message)
+      this.status = error.exitCode
+    } else if (!(error instanceof LoopExit)) throw error
+  }
+
+  /** Runs a script that was read; `final`: nothing comes after it. */
+  *script(script: ParsedScript, source: string, final = false): Run<void> {
+    const [before, place] = [this.#source, this.place]
+    this.#source = script.source ?? source
+    for (const [at, statement] of script.commands.entries()) {
+      checkSyntax(script, script.commands[at + 1])
+      yield* this.statement(statement, final && at === script.commands.length - 1)
+    }
+    if (script.commands.length === 0) checkSyntax(script)
+    this.#source = before
+    this.place = place
+  }
+
+  /** Text as a script of its own: `eval`, traps. */
+  *evaluate(text: string): Run<void> {
+    yield* this.script(parse(text), text)
+  }
+
+  *complain(message: string, builtin?: string): Run<void> {
+    const place = this.#fromFile || builtin || this.bash ? `line ${this.#fromFile || this.bash ? this.line : 0}: ` : ""
+    const command = builtin && !this.bash ? `${builtin}: ${this.interactive ? "" : place}` : place
+    const plain = this.interactive && !builtin
+    yield* this.process.write(
+      `${this.name}: ${plain ? "" : command}${this.bash && builtin ? `${builtin}: ` : ""}${message}\n`,
+      2,
+    )
+  }
+
+  *statement({ command, background }: Statement, final = false): Run<void> {
+    yield* this.process.step()
+    if (this.longest > this.process.memory) yield* this.process.hold(this.longest)
+    if (background) {
+      const child = this.subshell((shell) => shell.command(command, true))
+      if (!this.interactive) child.setDescriptor(0, new TextFile(""))
+      if (this.interactive) child.group = child.pid
+      this.jobs.push(child)
+      this.variables.set("!", String(child.pid))
+      this.status = 0
+    } else {
+      const before = this.#processFiles.length
+      yield* this.command(command, final)
+      for (const fd of this.#processFiles.splice(before)) this.process.setDescriptor(fd, undefined)
+    }
+    yield* this.runTraps()
+  }
+
+  *command(node: PipelineNode | AndOr | CompoundList, final = false): Run<void> {
+    switch (node.type) {
+      case "AndOr":
+        return yield* this.#andOr(node, final)
+      case "Pipeline":
+        return yield* runPipeline(this, node)
+      case "Command":
+        this.place = { source: this.#source, position: node.pos }
+        this.substituted = 0
+        return yield* runSimple(this, node, final)
+      case "Function":
+        this.functions.set(node.name.value, { body: node.body, source: this.#source })
+        this.status = 0
+        return
+      case "Redirected":
+        return yield* this.redirected(node.redirects, () => this.command(node.command))
+      case "CompoundList":
+        return yield* this.list(node, final)
+      case "Coproc":
+        throw new ShellError("coproc: not supported")
+      default:
+        return yield* runCompound(this, node, final)
+    }
+  }
+
+  *list({ commands }: CompoundList, final = false): Run<void> {
+    for (const [at, statement] of commands.entries())
+      yield* this.statement(statement, final && at === commands.length - 1)
+  }
+
+  *#andOr({ commands, operators }: AndOr, final: boolean): Run<void> {
+    for (const [at, command] of commands.entries()) {
+      const operator = operators[at - 1]
+      if (operator && (operator === "&&") !== (this.status === 0)) continue
+      if (at < operators.length) yield* this.condition(() => this.command(command))
+      else yield* this.command(command, final)
+    }
+  }
+
+  *condition(run: () => Run<void>): Run<boolean> {
+    this.#tested++
+    try {
+      yield* run()
+    } finally {
+      this.#tested--
+    }
+    return this.status === 0
+  }
+
+  subshell(run: (shell: Shell) => Run<void>): Process {
+    const { name, bash, builtins, positional: args } = this
+    return this.process.fork((process) => {
+      const shell = new Shell(process, { name, bash, builtins, args, fromFile: this.#fromFile }, this)
+      return shell.#ending(() => run(shell))
+    })
+  }
+
+  *runSubshell(body: CompoundList): Run<void> {
+    yield* this.#await(this.subshell((shell) => shell.list(body, true)))
+  }
+
+  *callFunction({ body, source }: ShellFunction, args: ReadonlyArray<string>): Run<void> {
+    if (this.#depth >= depth_max) throw new ShellError("maximum function nesting level exceeded")
+    const [positional, before] = [this.positional, this.#source]
+    this.positional = args
+    this.#source = source
+    this.#depth++
+    this.variables.enterFunction()
+    try {
+      yield* this.restoring(
+        () => this.command(body),
+        () => this.variables.leaveFunction(),
+      )
+    } catch (error) {
+      if (!(error instanceof Return)) throw error
+      this.status = error.exitCode
+    } finally {
+      this.#depth--
+      this.#source = before
+      this.positional = positional
+    }
+  }
+
+  builtin(name: string): ((args: ReadonlyArray<string>) => Run<number>) | undefined {
+    const found = this.builtins.get(name)
+    return found && ((args) => found(this, args))
+  }
+
+  *restoring(run: () => Run<void>, restore: () => void): Run<void> {
+    try {
+      yield* run()
+    } catch (error) {
+      if (this.interactive || error instanceof LoopExit || error instanceof Return) restore()
+      throw error
+    }
+    restore()
+  }
+
+  *run(
+    words: ReadonlyArray<string>,
+    env: ReadonlyMap<string, string> = this.variables.environment(),
+    replace = false,
+    builtin?: string,
+  ): Run<void> {
+    const { process } = this
+    process.env.set("PATH", this.get("PATH") ?? "")
+    try {
+      if (replace) throw new Exit(yield* process.exec(words, env))
+      const child = process.spawn(words, env)
+      if (this.interactive) child.group = child.pid
+      yield* this.#await(child)
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error
+      const [name = ""] = words
+      if (error.code === "ENOEXEC") return yield* this.#runText(words)
+      const missing = error.code === "ENOENT"
+      const why = missing ? (this.bash && !name.includes("/") ? "command not found" : "not found") : error.message
+      // The mark of a script with Windows' line ends.
+      const shown = this.bash && name.includes("\r") ? `$'${name.replaceAll("\r", "\\r")}'` : name
+      yield* this.complain(`${shown}: ${missing && this.bash && name.includes("/") ? error.message : why}`, builtin)
+      this.status = missing ? 127 : 126
+    }
+  }
+
+  *#await(child: Process): Run<void> {
+    const [code = 0] = yield* foreground(this, [child])
+    this.status = code
+  }
+
+  /** A file without "#!" is a script for this shell. */
+  *#runText([name = "", ...args]: ReadonlyArray<string>): Run<void> {
+    const source = this.process.files.read(this.process.kernel.which(this.process, name))
+    const child = this.process.fork((process) =>
+      new Shell(process, { bash: this.bash, builtins: this.builtins, name, args, fromFile: true }).main(
+        parse(source),
+        source,
+      ),
+    )
+    yield* this.#await(child)
+  }
+
+  check(): void {
+    if (this.status !== 0 && this.options.has("e") && this.#tested === 0) throw new Exit(this.status)
+  }
+
+  *redirected(redirects: ReadonlyArray<Redirection>, run: () => Run<void>, stay = false): Run<void> {
+    if (redirects.length === 0) return yield* run()
+    const { process } = this
+    process.descriptors.save()
+    try {
+      for (const one of redirects) yield* redirect(one, this)
+    } catch (error) {
+      process.descriptors.restore()
+      if (!(error instanceof RedirectionError)) throw error
+      yield* this.complain(error.message)
+      this.status = 1
+      return this.check()
+    }
+    try {
+      yield* run()
+    } finally {
+      if (stay) process.descriptors.forget()
+      else process.descriptors.restore()
+    }
+  }
+
+  /** Runs the commands of the signals that came. */
+  *runTraps(): Run<void> {
+    if (this.#inTrap) return
+    for (let signal = this.process.pending.shift(); signal !== undefined; signal = this.process.pending.shift()) {
+      const command = this.traps.get(signal)
+      if (command === undefined) continue
+      const { status } = this
+      this.#inTrap = true
+      try {
+        yield* this.evaluate(command)
+      } finally {
+        this.#inTrap = false
+      }
+      this.status = status
+    }
+  }
+
+  #outputOf(run: (shell: Shell) => Run<void>): { readonly child: Process; readonly reader: OpenFile } {
+    const { reader, writer } = makePipe()
+    const child = this.subshell(run)
+    child.setDescriptor(1, writer)
+    return { child, reader }
+  }
+
+  *substitute(script: ParsedScript): Run<string> {
+    const source = this.#source
+    const { child, reader } = this.#outputOf((shell) => shell.#substitution(script, source))
+    const fd = 1_000 + child.pid
+    this.process.setDescriptor(fd, reader)
+    const output = yield* this.process.readAll(fd)
+    this.process.setDescriptor(fd, undefined)
+    this.substituted = (yield* this.process.wait(child)) ?? 0
+    return output.replace(/\n+$/, "").replaceAll("\0", "")
+  }
+
+  *#substitution(script: ParsedScript, source: string): Run<void> {
+    const [only] = script.commands
+    const node = script.commands.length === 1 && only?.command.type === "Command" ? only.command : undefined
+    if (node && !node.name && node.prefix.length === 0 && node.redirects[0]?.type === "Redirect")
+      return yield* this.redirected(node.redirects, () => this.run(["cat"]))
+    yield* this.script(script, source, true)
+  }
+
+  processFile(script: ParsedScript): string {
+    const source = this.#source
+    const { reader } = this.#outputOf((shell) => shell.script(script, source, true))
+    let fd = 63
+    while (this.process.descriptors.has(fd)) fd--
+    this.process.setDescriptor(fd, reader)
+    this.#processFiles.push(fd)
+    return `/dev/fd/${fd}`
+  }
+}
