@@ -2,7 +2,8 @@ import { spawnSync } from "node:child_process"
 import { createHash } from "node:crypto"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
+import { removeFolder, taskFilesFolder } from "../nodes/engine/docker/files-folder.ts"
 import { eventually, hang_ms } from "./eventually.ts"
 import type { Machine } from "./lan.ts"
 import { NodeProcess } from "./node-process.ts"
@@ -82,6 +83,7 @@ export class LiveCluster {
   /** Ends every process and leaves nothing behind, but, to look into it, the folder when it is to be kept. */
   async end({ keep = false }: { readonly keep?: boolean } = {}): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.retire()))
+    for (const node of this.nodes) await removeFolder(taskFilesFolder(dirname(node.databasePath)))
     for (const line of readFileSync("/proc/self/mounts", "utf8").split("\n").reverse()) {
       const at = line.split(" ")[1] ?? ""
       if (at.startsWith(`${this.folder}/`)) spawnSync("umount", ["-l", at])

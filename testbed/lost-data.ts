@@ -1,6 +1,5 @@
-import { spawnSync } from "node:child_process"
 import { rmSync } from "node:fs"
-import { dirname, join } from "node:path"
+import { dirname } from "node:path"
 import { answering } from "./cluster.ts"
 import { hang_ms } from "./eventually.ts"
 import type { NodeProcess } from "./node-process.ts"
@@ -10,7 +9,6 @@ import { tokensOf } from "./views.ts"
 export async function rejoinWithoutData(node: NodeProcess, manager: NodeProcess): Promise<void> {
   await node.end("SIGKILL")
   const data = dirname(node.databasePath)
-  spawnSync("umount", ["-l", join(data, "files")])
   rmSync(data, { recursive: true, force: true })
   node.start()
   await answering(node)

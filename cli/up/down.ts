@@ -1,8 +1,8 @@
-import { spawnSync } from "node:child_process"
-import { readFileSync } from "node:fs"
+import { join } from "node:path"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, isNotFound, messageOf } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
+import { removeFolder, taskFilesFolder } from "../../nodes/engine/docker/files-folder.ts"
 import type { Cli } from "../cli.ts"
 import { isDaemonOf } from "./process.ts"
 import type { Machine, State, StateFolder } from "./state.ts"
@@ -21,7 +21,7 @@ export async function down(cli: Cli, folder: StateFolder, options: { readonly vo
   const networks = real ? await networksOf(folder, state) : []
   await stopAll(cli, folder, state)
   if (real) await cleanUp(cli, state, { networks, volumes: options.volumes })
-  unmountUnder(folder.path)
+  if (real) await removeTaskFiles(folder, state)
   folder.remove()
   cli.out(`Removed a cluster of ${state.machines.length} nodes\n`)
 }
@@ -102,13 +102,11 @@ async function cleanUp(cli: Cli, state: State, { networks, volumes }: Leftovers)
 const nodeLabel = "com.docker.swarm.node.id"
 const networkLabel = "com.docker.swarm.network.id"
 
-/** Secrets of containers lie in memory that is mounted into the daemons' folders. */
-function unmountUnder(path: string): void {
-  if (process.platform !== "linux") return
-  const mounts = readFileSync("/proc/self/mounts", "utf8").split("\n")
-  for (const line of mounts.reverse()) {
-    const at = line.split(" ")[1] ?? ""
-    if (at.startsWith(`${path}/`)) spawnSync("umount", [at])
+/** Deletes the tasks' secrets and configs. Daemons of earlier releases kept them on a tmpfs in the data directory. */
+async function removeTaskFiles(folder: StateFolder, { machines }: State): Promise<void> {
+  for (const { name } of machines) {
+    await removeFolder(taskFilesFolder(folder.dataDir(name)))
+    await removeFolder(join(folder.dataDir(name), "files"))
   }
 }
 

@@ -1,11 +1,12 @@
-import { accessSync, constants, existsSync, mkdirSync, mkdtempSync, rmdirSync, statfsSync } from "node:fs"
+import { accessSync, constants, existsSync, mkdirSync, rmdirSync, statfsSync } from "node:fs"
 import { connect, createServer } from "node:net"
-import { join, resolve } from "node:path"
+import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { objectAt } from "../api/json.ts"
-import { missingSource, TaskFiles } from "../engine/docker/files.ts"
+import { missingSource } from "../engine/docker/files.ts"
+import { mountTmpfs, releaseIfEmpty, taskFilesFolder } from "../engine/docker/files-folder.ts"
 import { missingForOverlay } from "../network/driver/support.ts"
 import { tryNameNamespace } from "../network/names/namespace.ts"
 import type { ApiHost } from "./api/listen.ts"
@@ -141,11 +142,10 @@ function checkDataDir(path: string): ReadonlyArray<Finding> {
 export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<Finding>> = Effect.fnUntraced(
   function* ({ engine, dataDir }) {
     if (engine.type === "simulated") return []
-    const folder = Result.getOrUndefined(Result.try(() => mkdtempSync(resolve(dataDir, "check-"))))
-    if (folder === undefined) return []
-    yield* TaskFiles.open(folder, () => {})
+    const folder = `${taskFilesFolder(dataDir)}-check-${process.pid}`
+    yield* Effect.promise(() => mountTmpfs(folder).catch(() => undefined))
     const Source = join(folder, "probe")
-    mkdirSync(Source)
+    if (Result.isFailure(Result.try(() => mkdirSync(Source)))) return []
     const body = {
       Image: `sha256:${"0".repeat(64)}`,
       HostConfig: { Mounts: [{ Type: "bind", Source, Target: "/probe" }] },
@@ -153,12 +153,11 @@ export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<
     const asked = callEngine(engine, { method: "POST", path: "/containers/create", body })
     const answer = yield* Effect.result(Effect.timeout(asked, "10 seconds"))
     rmdirSync(Source)
-    yield* TaskFiles.release(folder)
-    Result.try(() => rmdirSync(folder))
+    yield* Effect.promise(() => releaseIfEmpty(folder))
     if (Result.isSuccess(answer) || !answer.failure.message?.includes(missingSource)) return []
     return [
       missing(
-        `the engine does not see what is mounted under ${dataDir}: no task with a secret or config can start`,
+        `the engine does not see what is mounted under ${dirname(folder)}: no task with a secret or config can start`,
         "run the daemon in the engine's mount namespace: in no container, and without PrivateTmp, PrivateMounts or ProtectSystem in its unit",
       ),
     ]

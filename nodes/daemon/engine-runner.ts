@@ -1,5 +1,5 @@
 import { hostname } from "node:os"
-import { join, resolve } from "node:path"
+import { resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
@@ -8,6 +8,7 @@ import type { Network } from "../../core/model/network.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import type { HostFolders } from "../api/backend.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
+import { moveFilesOutOfDataDir, releaseIfEmpty, taskFilesFolder } from "../engine/docker/files-folder.ts"
 import type { NetworkLease } from "../engine/docker/networks.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
 import { NetworkExaminer } from "../network/doctor/examiner.ts"
@@ -100,9 +101,14 @@ const dockerRunner: (
 ) => Effect.Effect<EngineRunner, never, Scope.Scope> = Effect.fnUntraced(function* (options, address) {
   const { makeDockerEngine } = yield* Effect.promise(() => import("../engine/docker/docker-engine.ts"))
   const { describeEngine } = yield* Effect.promise(() => import("../engine/docker/describe.ts"))
-  const { TaskFiles } = yield* Effect.promise(() => import("../engine/docker/files.ts"))
-  const filesFolder = join(options.dataDir, "files")
-  yield* Effect.addFinalizer(() => TaskFiles.release(filesFolder))
+  const filesFolder = taskFilesFolder(options.dataDir)
+  yield* Effect.promise(() =>
+    moveFilesOutOfDataDir(options.dataDir).catch((error: unknown) =>
+      options.log.warn("cannot move the tasks' secrets out of the data directory", { reason: String(error) }),
+    ),
+  )
+  const releaseFiles = Effect.promise(() => releaseIfEmpty(filesFolder))
+  yield* Effect.addFinalizer(() => releaseFiles)
   const outer = yield* Effect.scope
   const missing = missingForOverlay()
   if (missing) options.log.warn("networks end at this host", { missing: missing.missing })
@@ -211,7 +217,7 @@ const dockerRunner: (
       const asked = current
       return Effect.flatMap(
         Effect.promise(() => asked.engine),
-        (engine) => Effect.andThen(engine.leaveNetworks, TaskFiles.release(filesFolder)),
+        (engine) => Effect.andThen(engine.leaveNetworks, releaseFiles),
       )
     }),
   }

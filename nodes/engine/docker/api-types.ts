@@ -4,6 +4,8 @@
 export interface ContainerInspect {
   readonly Id: string
   readonly Name: string
+  /** The SELinux label of its files; empty without SELinux. */
+  readonly MountLabel?: string
   readonly State: {
     readonly Status: string
     readonly Running: boolean

@@ -141,21 +141,23 @@ export class Commands {
     if (error !== undefined) return Effect.fail(new EngineError({ message: error, status: 400 }))
     const make = files.write(request).pipe(
       Effect.flatMap((mounts) =>
-        networks.with(request.networks ?? [], (attachments) => {
-          const make = (isMainAlone: boolean): Effect.Effect<string, EngineError> => {
-            const body = createBody(request, { attachments, files: mounts, isMainAlone, ...(labels && { labels }) })
-            const call = { method: "POST", path: "/containers/create", query: { name: request.name }, body } as const
-            return Effect.map(this.#options.docker.call<{ readonly Id: string }>(call), ({ Id }) => Id)
-          }
-          // Whom an engine connects later, it gives a MAC address of its own choice, unless it is older than this way.
-          const apart = Effect.tap(make(true), (id) => this.#connect(id, attachments.slice(1)))
-          if (this.#connectsApart) return apart
-          return Effect.catch(make(false), (failed) => {
-            if (!failed.message.includes("cannot be connected to network endpoints")) return Effect.fail(failed)
-            this.#connectsApart = true
-            return apart
+        networks
+          .with(request.networks ?? [], (attachments) => {
+            const make = (isMainAlone: boolean): Effect.Effect<string, EngineError> => {
+              const body = createBody(request, { attachments, files: mounts, isMainAlone, ...(labels && { labels }) })
+              const call = { method: "POST", path: "/containers/create", query: { name: request.name }, body } as const
+              return Effect.map(this.#options.docker.call<{ readonly Id: string }>(call), ({ Id }) => Id)
+            }
+            // Whom an engine connects later, it gives a MAC address of its own choice, unless it is older than this way.
+            const apart = Effect.tap(make(true), (id) => this.#connect(id, attachments.slice(1)))
+            if (this.#connectsApart) return apart
+            return Effect.catch(make(false), (failed) => {
+              if (!failed.message.includes("cannot be connected to network endpoints")) return Effect.fail(failed)
+              this.#connectsApart = true
+              return apart
+            })
           })
-        }),
+          .pipe(Effect.tap((id) => (mounts.length > 0 ? this.#relabel(id, request.name) : Effect.void))),
       ),
       Effect.tap((id) => this.#link(id, links)),
       Effect.mapError((failed) => files.explained(failed)),
@@ -171,6 +173,14 @@ export class Commands {
         tracker.created(containerId)
         return { op: "create", containerId }
       }),
+    )
+  }
+
+  /** The engine chooses a container's SELinux label when it creates the container. */
+  #relabel(containerId: string, name: string): Effect.Effect<void, EngineError> {
+    return this.#inspect(containerId).pipe(
+      Effect.flatMap(({ MountLabel }) => (MountLabel ? this.#options.files.relabel(name, MountLabel) : Effect.void)),
+      Effect.tapError(() => Effect.ignore(this.#delete(containerId))),
     )
   }
 

@@ -71,7 +71,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     attachments: report,
   }: DockerEngineOptions) {
     const docker = new DockerClient({ socketPath })
-    const files = yield* TaskFiles.open(filesFolder, warn)
+    const files = new TaskFiles(filesFolder, warn)
     const tracker = new ContainerTracker()
     const networks = new Networks(docker, driver)
     const former = yield* Effect.forkScoped(removeFormerContainers({ docker, daemon, nodeId, warn }))

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process"
-import { chmod, chown, mkdir, readdir, rm, statfs, writeFile } from "node:fs/promises"
+import { chmod, chown, mkdir, readdir, rm, writeFile } from "node:fs/promises"
 import { isAbsolute, join, posix } from "node:path"
 import { promisify } from "node:util"
 import * as Effect from "effect/Effect"
@@ -8,10 +8,9 @@ import type { ContainerRequest } from "../engine.ts"
 import { missingReference } from "../references.ts"
 import type { FileMount } from "./create-body.ts"
 import { EngineError } from "./error.ts"
+import { mountTmpfs } from "./files-folder.ts"
 
 export const missingSource = "bind source path does not exist"
-
-const tmpfsMagic = 0x01021994
 
 /**
  * The secrets and configs of the node's containers: a folder for each task, on a file system in memory, its files mounted read-only into the
@@ -19,36 +18,15 @@ const tmpfsMagic = 0x01021994
  */
 export class TaskFiles {
   readonly #folder: string
+  readonly #warn: (message: string) => void
+  /** Set while the tmpfs is being mounted: a second mount would hide the files on the first. */
+  #mounting: Promise<void> | undefined
+  #hasWarned = false
 
-  private constructor(folder: string) {
+  constructor(folder: string, warn: (message: string) => void) {
     this.#folder = folder
+    this.#warn = warn
   }
-
-  /** `warn`: where memory cannot be had, the files lie on the disk, for root's eyes only. */
-  static open = (folder: string, warn: (message: string) => void): Effect.Effect<TaskFiles> =>
-    Effect.promise(async () => {
-      await mkdir(folder, { recursive: true, mode: 0o700 })
-      if ((await statfs(folder)).type !== tmpfsMagic) {
-        await promisify(execFile)("mount", [
-          "-t",
-          "tmpfs",
-          "-o",
-          "mode=0700,nosuid,nodev,noexec",
-          "tmpfs",
-          folder,
-        ]).catch((error: unknown) =>
-          warn(`secrets are kept on disk in ${folder}: no tmpfs can be mounted there (${String(error)})`),
-        )
-      }
-      return new TaskFiles(folder)
-    })
-
-  /** Gives the memory back, unless containers that run on have files there. */
-  static release = (folder: string): Effect.Effect<void> =>
-    Effect.promise(async () => {
-      const names = await readdir(folder).catch(() => undefined)
-      if (names?.length === 0) await promisify(execFile)("umount", [folder]).catch(() => undefined)
-    })
 
   /** Writes a container's files, anew if there are any of its name. */
   write(request: ContainerRequest): Effect.Effect<ReadonlyArray<FileMount>, EngineError> {
@@ -59,11 +37,21 @@ export class TaskFiles {
     const folder = this.#of(request.name)
     return Effect.tryPromise({
       try: async () => {
+        await this.#mount()
         await rm(folder, { recursive: true, force: true })
         await mkdir(folder, { recursive: true, mode: 0o700 })
         return await Promise.all(files.map((file, number) => writeOne(join(folder, String(number)), file)))
       },
       catch: (error) => new EngineError({ message: `error injecting secret: ${String(error)}`, status: 500 }),
+    })
+  }
+
+  /** Gives a container's files its SELinux label, without which it may not read them. As in Docker, a failure is only logged. */
+  relabel(containerName: string, mountLabel: string): Effect.Effect<void> {
+    return Effect.promise(async () => {
+      await promisify(execFile)("chcon", ["-R", "--", mountLabel, this.#of(containerName)]).catch((error: unknown) =>
+        this.#warn(`cannot set the SELinux label of the secrets and configs of ${containerName}: ${String(error)}`),
+      )
     })
   }
 
@@ -85,6 +73,20 @@ export class TaskFiles {
       for (const name of await readdir(this.#folder).catch(() => []))
         if (!kept.has(name)) await rm(join(this.#folder, name), { recursive: true, force: true }).catch(() => undefined)
     })
+  }
+
+  /** Where no tmpfs can be mounted, the files are written all the same, readable only by root. */
+  #mount(): Promise<void> {
+    this.#mounting ??= mountTmpfs(this.#folder)
+      .catch((error: unknown) => {
+        if (this.#hasWarned) return
+        this.#hasWarned = true
+        this.#warn(`secrets may be kept on disk in ${this.#folder}: no tmpfs can be mounted there (${String(error)})`)
+      })
+      .finally(() => {
+        this.#mounting = undefined
+      })
+    return this.#mounting
   }
 
   #of(containerName: string): string {
@@ -123,9 +125,13 @@ const targetOf = (folder: string, name: string): string => (isAbsolute(name) ? n
 async function writeOne(source: string, { target, file, data }: WantedFile): Promise<FileMount> {
   await writeFile(source, Buffer.from(data, "base64"), { mode: 0o600 })
   await chown(source, numeric(file.UID), numeric(file.GID))
-  await chmod(source, file.Mode & 0o7777)
+  await chmod(source, unixMode(file.Mode))
   return { source, target }
 }
+
+/** The mode is Go's os.FileMode, which has setuid, setgid and sticky in bits 23, 22 and 20. */
+const unixMode = (mode: number): number =>
+  (mode & 0o777) | (mode & (1 << 23) ? 0o4000 : 0) | (mode & (1 << 22) ? 0o2000 : 0) | (mode & (1 << 20) ? 0o1000 : 0)
 
 function numeric(id: string): number {
   const number = Number(id === "" ? "0" : id)

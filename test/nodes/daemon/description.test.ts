@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process"
 import { createServer } from "node:http"
 import { join } from "node:path"
 import * as Result from "effect/Result"
@@ -23,8 +22,6 @@ it("the swarm hears of an engine's new labels, plugins and resources while the n
   await new Promise<void>((resolve) => engine.listen(join(machine.folder, "../engine.sock"), resolve))
   onTestFinished(async () => {
     await machine.crash()
-    // Where the daemon keeps secrets in memory, if it could.
-    spawnSync("umount", [join(machine.folder, "data/files")])
     await world.end()
     engine.closeAllConnections()
     engine.close()

@@ -136,6 +136,25 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(real.bench.warnings).toEqual([])
   })
 
+  test("a config can be the entrypoint and a secret the health check", async () => {
+    const file = (Name: string) => ({ Name, UID: "0", GID: "0", Mode: 0o555 })
+    const container = request(
+      {
+        Command: ["/start.sh"],
+        Healthcheck: { Test: ["CMD", "/run/secrets/check"], Interval: 2e8 },
+        Secrets: [{ SecretID: "s1", SecretName: "check", File: file("check") }],
+        Configs: [{ ConfigID: "c1", ConfigName: "start", File: file("/start.sh") }],
+      },
+      {
+        secrets: [{ id: "s1", spec: { Name: "check", Data: base64("#!/bin/sh\n") } }],
+        configs: [{ id: "c1", spec: { Name: "start", Data: base64("#!/bin/sh\nexec sleep 1d\n") } }],
+      },
+    )
+    const containerId = await real.bench.run(container)
+    expect(await real.bench.event(containerId)).toMatchObject({ type: "health", health: "healthy" })
+    await real.bench.remove(containerId)
+  })
+
   test("a container without a secret that it needs is not made", async () => {
     const Secrets = [{ SecretID: "s9", SecretName: "key", File: { Name: "key", UID: "0", GID: "0", Mode: 0o444 } }]
     expect(await real.bench.failure(request({ Secrets }))).toBe(
