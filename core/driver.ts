@@ -8,6 +8,8 @@ export interface DriverOptions<Input, Output> {
   readonly execute: (output: Output) => void
   /** Replaces the only timer; undefined: none. When it fires, call wake(). */
   readonly setAlarm: (at: Instant | undefined) => void
+  /** Asked after each reading of `now`: an input that has to come before the next one, such as a change of the clock. */
+  readonly urgent?: () => NoInfer<Input> | undefined
   /** Receives each step before its outputs are executed. */
   readonly observe?: (now: Instant, input: Input | Wake, outputs: ReadonlyArray<Output>) => void
 }
@@ -68,6 +70,12 @@ export class StateMachineDriver<
 
   #step(input: Input | Wake): void {
     this.#now = Math.max(this.#now, this.#world.now())
+    const urgent = this.#world.urgent?.()
+    if (urgent !== undefined) this.#stepMachine(urgent)
+    if (!this.#stopped) this.#stepMachine(input)
+  }
+
+  #stepMachine(input: Input | Wake): void {
     const outputs = this.machine.step(this.#now, input)
     this.#world.observe?.(this.#now, input, outputs)
     for (const output of outputs) {

@@ -1,10 +1,11 @@
 import { newId } from "../core/id.ts"
-import { fromRfc3339, type Instant, toRfc3339 } from "../core/instant.ts"
+import type { Instant } from "../core/instant.ts"
 import type { EndpointSpec } from "../core/model/endpoint.ts"
 import type { Service } from "../core/model/service.ts"
 import { isOnNode, isToRun, specId, stateRank, type Task, type TaskState } from "../core/model/task.ts"
 import type { Random } from "../core/random.ts"
 import { type Reader, specRecordOf } from "../core/store/reader.ts"
+import { createdAt, updatedAt } from "../core/store/steady-time.ts"
 import type { Transaction } from "../core/store/transaction.ts"
 
 /** Where a task belongs: a numbered slot, or a node for global services. */
@@ -49,7 +50,7 @@ export interface ReconcileContext extends NewTaskContext {
 
 /** Creates a task from the service's current spec, storing that spec if it is new. */
 export function newTask(
-  { tx, now, random }: NewTaskContext,
+  { tx, random }: NewTaskContext,
   service: Service,
   place: SlotOrNode,
   desired: TaskState = "running",
@@ -60,7 +61,7 @@ export function newTask(
     ServiceID: service.ID,
     SpecVersion: service.SpecVersion,
     ...place,
-    Status: { Timestamp: toRfc3339(now), State: "new", Message: "created" },
+    Status: { Timestamp: tx.timestamp, State: "new", Message: "created" },
     DesiredState: desired,
     ...logDriver(tx, service),
     ...(service.JobStatus && { JobIteration: service.JobStatus.JobIteration }),
@@ -103,14 +104,12 @@ export const willNeverRun = (task: Task): boolean =>
   stateRank(task.Status.State) < stateRank("assigned") && !isDesiredRunning(task)
 
 /** Marks a task as shut down if it was told to stop before it had a node. Returns whether it was such a task. */
-export function shutDownUnassigned(tx: Transaction, now: Instant, task: Task): boolean {
+export function shutDownUnassigned(tx: Transaction, task: Task): boolean {
   if (task.DesiredState !== "shutdown" || stateRank(task.Status.State) >= stateRank("assigned")) return false
   const { Err: _, ...status } = task.Status
-  tx.update("tasks", { ...task, Status: { ...status, Timestamp: toRfc3339(now), State: "shutdown" } })
+  tx.update("tasks", { ...task, Status: { ...status, Timestamp: tx.timestamp, State: "shutdown" } })
   return true
 }
-
-export const createdAt = (task: Task): Instant => fromRfc3339(task.CreatedAt)
 
 /** The task created last; among equals, the one written last. */
 export function newestOf(tasks: ReadonlyArray<Task>): Task | undefined {
@@ -126,7 +125,7 @@ export function latestOf(tasks: ReadonlyArray<Task>): Task | undefined {
   let latest: Task | undefined
   let at = Number.NEGATIVE_INFINITY
   for (const task of tasks) {
-    const writtenAt = fromRfc3339(task.UpdatedAt)
+    const writtenAt = updatedAt(task)
     if (writtenAt < at || (writtenAt === at && latest && createdAt(task) < createdAt(latest))) continue
     latest = task
     at = writtenAt

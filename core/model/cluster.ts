@@ -79,6 +79,8 @@ export interface Cluster extends Meta {
   readonly UnlockKey?: string
   /** Highest ID that a Raft member ever had. */
   readonly LastRaftID?: number
+  /** The sum of all steps of the leaders' wall clocks, in milliseconds (not shown by the Engine API). */
+  readonly ClockStepSum?: number
 }
 
 /** The default address pool for the subnets of networks. */

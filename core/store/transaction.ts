@@ -1,9 +1,10 @@
 import { InvariantViolation } from "../errors.ts"
-import { toRfc3339 } from "../instant.ts"
+import { type Instant, type Millis, toRfc3339 } from "../instant.ts"
 import { withFields } from "../with-fields.ts"
 import type { Applied, Change, ChangeSet } from "./change.ts"
 import { KeyIndex } from "./key-index.ts"
 import type { Reader } from "./reader.ts"
+import type { SteadyTimes } from "./steady-time.ts"
 import { reindex } from "./table.ts"
 import { type IndexName, sameKeysOf, type TableName, type Tables } from "./tables.ts"
 
@@ -28,13 +29,32 @@ export interface Savepoint {
  */
 export class Transaction implements Reader {
   readonly #store: Reader
-  readonly #now: string
+  /** The leader's wall clock. Not for deadlines: it can jump. */
+  readonly wallTime: Instant
+  /** The same, as objects have it. */
+  readonly timestamp: string
+  #clockSteps: Millis = 0
   readonly #overlays = new Map<TableName, Overlay>()
   readonly #steps: Array<Applied> = []
 
-  constructor(store: Reader, now: number) {
+  constructor(store: Reader, wallTime: Instant) {
     this.#store = store
-    this.#now = toRfc3339(now)
+    this.wallTime = wallTime
+    this.timestamp = toRfc3339(wallTime)
+    for (const cluster of store.all("clusters")) this.#clockSteps = cluster.ClockStepSum ?? 0
+  }
+
+  /** The time to compare with `createdAt()` and `updatedAt()` of steady-time.ts. */
+  get steadyTime(): Instant {
+    return this.wallTime - this.#clockSteps
+  }
+
+  /** The leader's wall clock was set by so much. Call it before any other write. */
+  recordClockStep(step: Millis): void {
+    for (const cluster of [...this.all("clusters")]) {
+      this.#clockSteps += step
+      this.update("clusters", { ...cluster, ClockStepSum: this.#clockSteps })
+    }
   }
 
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined {
@@ -79,11 +99,10 @@ export class Transaction implements Reader {
     // Draft is Tables[T] without exactly these fields, which the compiler cannot infer.
     const object = withFields(draft, {
       Version: uncommitted,
-      CreatedAt: this.#now,
-      UpdatedAt: this.#now,
+      CreatedAt: this.timestamp,
+      UpdatedAt: this.timestamp,
     }) as unknown as Tables[T]
-    this.#write(table, object.ID, before, object)
-    return object
+    return this.#put(table, undefined, object)
   }
 
   /**
@@ -93,8 +112,19 @@ export class Transaction implements Reader {
   update<T extends TableName>(table: T, object: Tables[T]): Tables[T] {
     const before = this.get(table, object.ID)
     if (!before) throw new InvariantViolation(`${table}: ${object.ID} is not there to be updated`, object)
-    const after = withFields(object, { Version: uncommitted, CreatedAt: before.CreatedAt, UpdatedAt: this.#now })
-    this.#write(table, object.ID, before, after)
+    const after = withFields(object, { Version: uncommitted, CreatedAt: before.CreatedAt, UpdatedAt: this.timestamp })
+    return this.#put(table, before, after)
+  }
+
+  #put<T extends TableName>(table: T, before: Tables[T] | undefined, object: Tables[T]): Tables[T] {
+    const times: SteadyTimes | undefined = before
+    const earlier = times?.ClockSteps
+    let after = object
+    if ((table === "tasks" || table === "requests") && (this.#clockSteps !== 0 || earlier !== undefined)) {
+      const Created = before === undefined ? this.#clockSteps : (earlier?.Created ?? 0)
+      after = withFields(object, { ClockSteps: { Created, Updated: this.#clockSteps } })
+    }
+    this.#write(table, after.ID, before, after)
     return after
   }
 

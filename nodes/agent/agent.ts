@@ -1,5 +1,5 @@
 import { newId } from "../../core/id.ts"
-import { earliest, type Instant } from "../../core/instant.ts"
+import { earliest, type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
@@ -67,6 +67,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly view = new NetworkView()
   readonly #news: ChangeDetector
   #now: Instant
+  #wallOffset: Millis = 0
   #outputs: Array<AgentOutput> = []
 
   constructor(options: AgentOptions) {
@@ -104,6 +105,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "unreachable") this.#avoid(input.nodes)
     else if (input.type === "applied") this.#applied()
     else if (input.type === "leave") this.#leave()
+    else if (input.type === "clock") this.#wallOffset = input.wallOffset
     this.#wakeUp()
     if (this.#leaving === undefined) this.#flush(before)
     else this.#part(this.#leaving)
@@ -323,8 +325,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     const { taskId, status } = controller
     if (controller.isRemoving || this.#noted.get(taskId) === status) return
     this.#noted.set(taskId, status)
-    this.#reports.put(taskId, status)
-    this.#outputs.push({ type: "task", taskId, status })
+    // Controllers know only monotonic time.
+    const reported = this.#wallOffset === 0 ? status : { ...status, Timestamp: toRfc3339(this.#now + this.#wallOffset) }
+    this.#reports.put(taskId, reported)
+    this.#outputs.push({ type: "task", taskId, status: reported })
   }
 
   #forget({ taskId }: TaskController): void {

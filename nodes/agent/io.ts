@@ -1,3 +1,4 @@
+import type { ClockChange } from "../../core/clock.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
@@ -17,6 +18,7 @@ import type { Peer } from "../protocol/peer.ts"
 import type { AgentTiming } from "./timing.ts"
 
 export type AgentInput =
+  | ClockChange
   | { readonly type: "message"; readonly from: Peer; readonly message: DispatchMessage }
   | { readonly type: "engine"; readonly event: EngineEvent }
   /** A node that may be no manager says who they are. */

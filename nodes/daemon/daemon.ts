@@ -24,7 +24,7 @@ import { LiveStatus } from "./api/status.ts"
 import { type DaemonConfig, type HostPort, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
 import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
-import { WallClock } from "./driver/wall-clock.ts"
+import { HostClock } from "./driver/host-clock.ts"
 import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
 import { EventLogger } from "./event-logger.ts"
@@ -68,7 +68,7 @@ export const startDaemon: (
     const { config, log } = options
     yield* holdDataDir(config.dataDir)
     const tls = config.tls && (yield* readTls(config.tls))
-    const clock = new WallClock()
+    const clock = new HostClock()
     const events = new EventLog()
     const eventLogger = new EventLogger(log)
     const storeWatch = new StoreWatch(log)
@@ -150,7 +150,7 @@ export const startDaemon: (
     const lacking = missingSqlite()
     if (lacking)
       log.warn("this host can be a worker, but no manager", { reason: lacking.message, remedy: lacking.remedy })
-    const status = new LiveStatus(nodeName, clock.now, () => live?.node)
+    const status = new LiveStatus(nodeName, clock, () => live?.node)
     const own = systemAddress()
     live = yield* makeLiveNode({
       dataDir: config.dataDir,
@@ -174,7 +174,7 @@ export const startDaemon: (
         void runner.forward?.([])
       },
       observeManager: (output) => {
-        if (output.type === "applied") events.applied(clock.now(), output.index, output.changes)
+        if (output.type === "applied") events.applied(clock.wall(), output.index, output.changes)
         status.observe(output)
         eventLogger.manager(output)
         const manager = live?.node.manager
@@ -194,6 +194,11 @@ export const startDaemon: (
       failed: options.failed,
     })
     const { node } = live
+    const stopWatching = clock.watch((event) => {
+      eventLogger.clock(event)
+      if (event.type === "step") guarded(() => node.runtime.clockStepped())
+    })
+    yield* Effect.addFinalizer(() => Effect.sync(stopWatching))
     const metrics = new Metrics()
     metrics.read(processSamples)
     const started = live
@@ -202,7 +207,7 @@ export const startDaemon: (
     metrics.read(() => ingressSamples(ingress.ports()))
     if (config.metrics) yield* serveMetrics(config.metrics, metrics)
     const gateway = daemonBackend({
-      ...{ node, engine, config, events, status, describe: description, now: clock.now },
+      ...{ node, engine, config, events, status, describe: description, now: clock.wall },
       onLeave: runner.leaveNetworks ?? Effect.void,
       failed: options.failed,
     })

@@ -20,7 +20,7 @@ import { dataPathLabel, networksLabel, type RecordChanges } from "../network/rec
 import { type FrameTunnel, type FrameTunnelOptions, makeFrameTunnel } from "../network/tunnel/frame-tunnel.ts"
 import type { AttachmentRequest, RefusedAttachment } from "../protocol/dispatcher.ts"
 import type { DataPath, EngineChoice } from "./config.ts"
-import type { WallClock } from "./driver/wall-clock.ts"
+import type { HostClock } from "./driver/host-clock.ts"
 import { callEngine } from "./engine-client.ts"
 import type { Log } from "./log.ts"
 
@@ -77,7 +77,7 @@ export interface EngineRunnerOptions {
   readonly nameServers: ReadonlyArray<string>
   /** A stream for frames to another node. */
   readonly openFrames: FrameTunnelOptions["open"]
-  readonly clock: WallClock
+  readonly clock: HostClock
   readonly nodeName: string
   readonly log: Log
   readonly event: (event: EngineEvent) => void

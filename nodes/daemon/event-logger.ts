@@ -1,5 +1,6 @@
 import type { AgentOutput } from "../agent/agent.ts"
 import type { ManagerOutput } from "../manager/io.ts"
+import type { ClockEvent } from "./driver/host-clock.ts"
 import type { Log } from "./log.ts"
 
 /** Logs the events of node, manager and agent that matter when something goes wrong. */
@@ -8,6 +9,13 @@ export class EventLogger {
 
   constructor(log: Log) {
     this.#log = log
+  }
+
+  clock({ type, ms }: ClockEvent): void {
+    const seconds = Math.round(Math.abs(ms) / 100) / 10
+    if (type === "pause") this.#log.warn("the daemon did not run for a while: it was paused or overloaded", { seconds })
+    else if (ms > 0) this.#log.warn("the wall clock stepped forward, or the host was suspended", { seconds })
+    else this.#log.warn("the wall clock stepped back", { seconds })
   }
 
   manager(output: ManagerOutput): void {

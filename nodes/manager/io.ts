@@ -1,3 +1,4 @@
+import type { ClockChange } from "../../core/clock.ts"
 import type { Answer } from "../../core/errors.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { MemberId, Role, SaveOutput, Term, Ticket } from "../../raft/index.ts"
@@ -10,6 +11,7 @@ import type { LogChunk } from "./log-broker/chunk.ts"
 import type { PrepareOutput } from "./raft-store.ts"
 
 export type ManagerInput =
+  | ClockChange
   | { readonly type: "message"; readonly from: Peer; readonly envelope: Envelope }
   /** A client's request at this manager's own API; `number` comes back with the reply. */
   | { readonly type: "request"; readonly number: number; readonly request: ControlRequest }

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
+import type { ClockChange } from "../../core/clock.ts"
 import { type Answer, rpcError } from "../../core/errors.ts"
-import { earliest, type Instant } from "../../core/instant.ts"
+import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { Random } from "../../core/random.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -42,6 +43,8 @@ export interface LeaderOptions {
   readonly membership: Membership
   readonly random: Random
   readonly now: Instant
+  /** Wall clock minus `now`. */
+  readonly wallOffset: Millis
   readonly unlinked: ReadonlySet<string>
   /** No control cycle runs before this instant. */
   readonly notBefore: Instant
@@ -74,10 +77,14 @@ export class Leader {
   #isFirstCycle = true
   #hasFailed = false
   #notBefore: Instant
+  #wallOffset: Millis
+  /** Steps of the wall clock that no cycle has recorded yet. */
+  #clockSteps: Millis = 0
 
   constructor(options: LeaderOptions) {
     this.#options = options
     this.#notBefore = options.notBefore
+    this.#wallOffset = options.wallOffset
     this.#controlPlane = new ControlPlane({ random: options.random.fork("control plane") })
     this.dispatcher = new Dispatcher({
       random: options.random.fork("dispatcher"),
@@ -104,6 +111,12 @@ export class Leader {
     if (!this.#queue.add(pending)) return false
     this.#requestIds.add(pending.id)
     return true
+  }
+
+  clockChanged(now: Instant, { wallOffset, paused_ms }: ClockChange): void {
+    this.#clockSteps += wallOffset - this.#wallOffset
+    this.#wallOffset = wallOffset
+    if (paused_ms > 0) this.dispatcher.resumed(now, paused_ms)
   }
 
   /** Takes back the requests that had no effect. */
@@ -182,6 +195,7 @@ export class Leader {
     const due = this.#controlPlane.nextWake()
     return (
       this.#isFirstCycle ||
+      this.#clockSteps !== 0 ||
       this.#queue.length > 0 ||
       this.dispatcher.wantsCycle(now) ||
       this.roles.wantsCycle() ||
@@ -195,21 +209,23 @@ export class Leader {
     readonly entries: ReadonlyArray<CycleEntry>
   } {
     const { raft, membership, random, founding } = this.#options
-    const tx = raft.store.begin(now)
+    const tx = raft.store.begin(now + this.#wallOffset)
+    if (this.#clockSteps !== 0) tx.recordClockStep(this.#clockSteps)
+    this.#clockSteps = 0
     if (this.#isFirstCycle) {
       if (founding) bootstrap(tx, founding, random)
       this.dispatcher.begin(tx, now)
       this.#isFirstCycle = false
     }
     const group = groupOf(raft.status())
-    const context = { tx, now, random, managers: membership.reachable(group) }
+    const context = { tx, now: tx.wallTime, random, managers: membership.reachable(group) }
     const results = this.#executeRequests(context)
     const requested = tx.steps.length
     this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)
     if (tx.steps.length > 0) finishRootRotation(tx)
     this.#controlPlane.turn(now, tx)
-    if (tx.steps.length > 0) deleteExpiredRecords(tx, now)
+    if (tx.steps.length > 0) deleteExpiredRecords(tx)
     return { results, entries: entriesOf(raft.store, tx.changeSet(), tx.steps.slice(0, requested)) }
   }
 

@@ -54,6 +54,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   #leader: Leader | undefined
   #softState: SoftState = { role: "follower", term: 0, leader: none }
   #now: Instant
+  #wallOffset: Millis = 0
   #outputs: Array<ManagerOutput> = []
 
   constructor(options: ManagerOptions) {
@@ -111,6 +112,10 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
       case "link-down":
         this.#unlinked.add(input.nodeId)
         this.#leader?.dispatcher.linkDown(now, input.nodeId)
+        break
+      case "clock":
+        this.#wallOffset = input.wallOffset
+        this.#leader?.clockChanged(now, input)
         break
       case "hand-over":
         this.#raft.transferLeadership(now)
@@ -322,8 +327,18 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   #startLeader(notBefore: Instant): void {
     const random = this.#random.fork(`leadership of term ${this.#softState.term}`)
     const { nodeId, founding, storeBytes_max } = this.#options
-    const [raft, membership, unlinked, now] = [this.#raft, this.#membership, this.#unlinked, this.#now]
-    this.#leader = new Leader({ nodeId, raft, membership, unlinked, random, now, notBefore, founding, storeBytes_max })
+    this.#leader = new Leader({
+      nodeId,
+      raft: this.#raft,
+      membership: this.#membership,
+      unlinked: this.#unlinked,
+      random,
+      now: this.#now,
+      wallOffset: this.#wallOffset,
+      notBefore,
+      founding,
+      storeBytes_max,
+    })
     for (const pending of this.#forwarder.takeAll()) this.#submit(pending)
   }
 

@@ -1,8 +1,9 @@
 import * as Result from "effect/Result"
 import { type Answer, rpcError } from "../../core/errors.ts"
-import { fromRfc3339, type Instant } from "../../core/instant.ts"
+import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { sizeOf } from "../../core/store/size.ts"
+import { createdAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { Outcome } from "../protocol/envelope.ts"
 import type { ControlContext } from "./controlapi/context.ts"
@@ -132,9 +133,9 @@ export function executeOnce(context: ControlContext, { id, origin, request }: Pe
 }
 
 /** Deletes records that no manager can ask for any more. They stand in the order of their creation. */
-export function deleteExpiredRecords(tx: Transaction, now: Instant): void {
-  for (const { ID, CreatedAt } of tx.all("requests")) {
-    if (now - fromRfc3339(CreatedAt) < limits.requestRecord_ms) return
-    tx.delete("requests", ID)
+export function deleteExpiredRecords(tx: Transaction): void {
+  for (const record of tx.all("requests")) {
+    if (tx.steadyTime - createdAt(record) < limits.requestRecord_ms) return
+    tx.delete("requests", record.ID)
   }
 }

@@ -1,3 +1,4 @@
+import { clockChanges } from "../../core/clock.ts"
 import { StateMachineDriver } from "../../core/driver.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import { Agent, type AgentInput, type AgentOutput } from "../agent/agent.ts"
@@ -75,6 +76,7 @@ export function startAgent(
     now: platform.now,
     execute,
     setAlarm,
+    ...(platform.clock && { urgent: clockChanges(platform.clock) }),
     ...(observe && { observe }),
   })
   return driver

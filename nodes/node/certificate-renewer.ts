@@ -63,6 +63,10 @@ export class CertificateRenewer {
     this.#setSessionlessAlarm(this.#platform.now() + this.#spread(sessionless_ms))
   }
 
+  clockStepped(): void {
+    if (!this.#asking) this.#schedule()
+  }
+
   sessionStarted(): void {
     this.#isSessionless = false
     this.#setSessionlessAlarm(undefined)
@@ -120,7 +124,10 @@ export class CertificateRenewer {
     }
     const { issuedAt, expiresAt } = identity.certificate
     const share = 0.5 + 0.3 * this.#platform.random.next()
-    this.#setAlarm(Math.max(this.#platform.now() + retry_ms, Math.round(issuedAt + share * (expiresAt - issuedAt))))
+    const now = this.#platform.now()
+    // The certificate's dates are wall-clock times; the alarm is not.
+    const dueAt = Math.round(issuedAt + share * (expiresAt - issuedAt)) - (this.#platform.clock?.().wallOffset ?? 0)
+    this.#setAlarm(Math.max(now + retry_ms, dueAt))
   }
 
   #ask(): void {

@@ -1,3 +1,4 @@
+import { clockChanges } from "../../core/clock.ts"
 import { StateMachineDriver } from "../../core/driver.ts"
 import type { MemberId, PersistentState } from "../../raft/index.ts"
 import type { ManagerInput, ManagerOutput } from "../manager/io.ts"
@@ -79,6 +80,7 @@ export function startManager(
     now: platform.now,
     execute,
     setAlarm,
+    ...(platform.clock && { urgent: clockChanges(platform.clock) }),
     ...(observe && { observe }),
   })
   client.connect(driver)

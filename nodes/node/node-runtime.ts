@@ -157,6 +157,11 @@ export class NodeRuntime {
     this.#manager?.input({ type: "link-down", nodeId })
   }
 
+  /** The wall clock was set: the certificate is due for renewal at another time. */
+  clockStepped(): void {
+    this.#renewer.clockStepped()
+  }
+
   /** Reports the host's present description to the managers. */
   describe(): void {
     if (this.#identity === undefined) return

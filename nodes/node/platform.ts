@@ -1,3 +1,4 @@
+import type { ClockState } from "../../core/clock.ts"
 import type { Answer } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Cluster, ClusterSpec } from "../../core/model/cluster.ts"
@@ -21,7 +22,10 @@ import type { Certificate, Identity } from "./identity.ts"
  * the node was halted.
  */
 export interface Platform {
+  /** Monotonic time. */
   readonly now: () => Instant
+  /** As of the last call of `now`. Absent where `now` is also the wall clock, and the process never pauses. */
+  readonly clock?: () => ClockState
   /** Creates a timer. The returned function sets it, replacing the instant before; undefined: off. */
   readonly alarm: (ring: () => void) => (at: Instant | undefined) => void
   /** Different at every start of the process. */

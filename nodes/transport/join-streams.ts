@@ -22,10 +22,10 @@ function oneWay(from: Duplex, to: Duplex): void {
 }
 
 function closeWhenIdle(streams: ReadonlyArray<Duplex>, idle_ms: number): void {
-  let last = Date.now()
+  let last = performance.now()
   const watch = setInterval(
     () => {
-      const isIdle = Date.now() - last >= idle_ms
+      const isIdle = performance.now() - last >= idle_ms
       if (isIdle) for (const stream of streams) stream.destroy()
       if (isIdle || streams.every((stream) => stream.closed)) clearInterval(watch)
     },
@@ -34,7 +34,7 @@ function closeWhenIdle(streams: ReadonlyArray<Duplex>, idle_ms: number): void {
   watch.unref()
   for (const stream of streams) {
     stream.on("data", () => {
-      last = Date.now()
+      last = performance.now()
     })
   }
 }

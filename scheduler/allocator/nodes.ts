@@ -1,4 +1,3 @@
-import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { ContainerAttachment, Network } from "../../core/model/network.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -23,7 +22,7 @@ export class NodeAllocator implements ControlLoop {
     this.#allocation = allocation
   }
 
-  turn({ tx, now, first, changes }: CycleInput): void {
+  turn({ tx, first, changes }: CycleInput): void {
     const changed = new Set<string>()
     /** By node: those that were placed there just now. */
     const placed = new Map<string, Array<string>>()
@@ -51,7 +50,7 @@ export class NodeAllocator implements ControlLoop {
       if (after?.NodeID !== undefined && mayBeAlive(after) && !(before && mayBeAlive(before)))
         placed.set(after.NodeID, [...(placed.get(after.NodeID) ?? []), after.ID])
     }
-    for (const id of changed) this.#allocate(tx, now, id, placed.get(id) ?? [])
+    for (const id of changed) this.#allocate(tx, id, placed.get(id) ?? [])
   }
 
   nextWake(): undefined {
@@ -74,7 +73,7 @@ export class NodeAllocator implements ControlLoop {
     }
   }
 
-  #allocate(tx: Transaction, now: Instant, id: string, placed: Array<string>): void {
+  #allocate(tx: Transaction, id: string, placed: Array<string>): void {
     const node = tx.get("nodes", id)
     if (!node) return
     for (;;) {
@@ -84,7 +83,7 @@ export class NodeAllocator implements ControlLoop {
       const needed = ingress && !used.some(({ ID }) => ID === ingress.ID) ? [ingress, ...used] : used
       const given = this.#allocation.nodeAttachments(id, needed)
       const missing = used.find(({ ID }) => !given.some(({ NetworkID }) => NetworkID === ID))
-      if (missing && this.#reject(tx, now, missing, placed)) continue
+      if (missing && this.#reject(tx, missing, placed)) continue
       if (isEqualSpec(given, node.Attachments ?? [])) return
       const { Attachments: _, ...rest } = node
       tx.update("nodes", given.length > 0 ? { ...rest, Attachments: given } : rest)
@@ -100,7 +99,7 @@ export class NodeAllocator implements ControlLoop {
   }
 
   /** The last task to come to the node makes room for it: without the node's own address none of them could run. Whether there was one. */
-  #reject(tx: Transaction, now: Instant, network: Network, placed: Array<string>): boolean {
+  #reject(tx: Transaction, network: Network, placed: Array<string>): boolean {
     const isOn = (id: string): boolean =>
       tx.get("tasks", id)?.NetworksAttachments?.some(({ NetworkID }) => NetworkID === network.ID) ?? false
     const last = placed.findLastIndex(isOn)
@@ -109,7 +108,7 @@ export class NodeAllocator implements ControlLoop {
     this.#count(task, -1, new Set())
     this.#allocation.releaseAttachments(task.ID)
     const Err = "node is missing network attachments, ip addresses may be exhausted"
-    tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: toRfc3339(now), State: "rejected", Err } })
+    tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, State: "rejected", Err } })
     return true
   }
 }

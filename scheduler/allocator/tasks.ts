@@ -1,4 +1,3 @@
-import { toRfc3339 } from "../../core/instant.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
@@ -47,21 +46,21 @@ export class TaskAllocator implements ControlLoop {
   }
 
   /** False when it has to wait. A task that was told to stop meanwhile, or is gone, needs nothing. */
-  #allocate({ tx, now }: CycleInput, task: Task | undefined): boolean {
-    if (!task || !isNew(task) || shutDownUnassigned(tx, now, task) || task.DesiredState === "remove") return true
+  #allocate({ tx }: CycleInput, task: Task | undefined): boolean {
+    if (!task || !isNew(task) || shutDownUnassigned(tx, task) || task.DesiredState === "remove") return true
     const service = tx.get("services", task.ServiceID)
     if (!service) return true
     const attachments = this.#allocation.attachments(tx, task, service)
     if (!attachments) {
       const Err = this.#allocation.pendingReason(tx, task, service)
       if (task.Status.Err !== Err)
-        tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: toRfc3339(now), Err } })
+        tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, Err } })
       return false
     }
     tx.update("tasks", {
       ...task,
       ...(attachments.length > 0 ? { NetworksAttachments: attachments } : {}),
-      Status: { Timestamp: toRfc3339(now), State: "pending", Message: "pending task scheduling" },
+      Status: { Timestamp: tx.timestamp, State: "pending", Message: "pending task scheduling" },
     })
     return true
   }

@@ -1,4 +1,3 @@
-import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isToRun, type Task } from "../../core/model/task.ts"
 import { specOf } from "../../core/store/reader.ts"
@@ -17,7 +16,7 @@ import { isOtherNode } from "./nodes.ts"
 export class ConstraintEnforcer implements ControlLoop {
   readonly name = "enforce"
 
-  turn({ tx, now, first, changes }: CycleInput): void {
+  turn({ tx, first, changes }: CycleInput): void {
     const nodes = new Set<string>()
     // An earlier leader enforced its changes in their own entries, so a new one looks only at its own.
     for (const change of first ? tx.steps : changes) {
@@ -25,7 +24,7 @@ export class ConstraintEnforcer implements ControlLoop {
     }
     for (const id of nodes) {
       const node = tx.get("nodes", id)
-      if (node?.Spec.Availability === "active") enforce(tx, now, node)
+      if (node?.Spec.Availability === "active") enforce(tx, node)
     }
   }
 
@@ -34,7 +33,7 @@ export class ConstraintEnforcer implements ControlLoop {
   }
 }
 
-function enforce(tx: Transaction, now: Instant, node: Node): void {
+function enforce(tx: Transaction, node: Node): void {
   const { NanoCPUs: cpu, MemoryBytes: memory, GenericResources: offered = [] } = node.Description.Resources
   const free = { cpu, memory }
   const generic = new GenericClaims()
@@ -44,7 +43,7 @@ function enforce(tx: Transaction, now: Instant, node: Node): void {
     const given = task.GenericResources ?? []
     const hasRoom = NanoCPUs <= free.cpu && MemoryBytes <= free.memory && generic.choose(offered, given) !== undefined
     if (!hasRoom || !meetsConstraints(tx, task, node)) {
-      reject(tx, now, task)
+      reject(tx, task)
       continue
     }
     free.cpu -= NanoCPUs
@@ -60,12 +59,12 @@ function meetsConstraints(tx: Transaction, task: Task, node: Node): boolean {
 }
 
 /** Observed, not desired: what follows from it is the restart supervisor's to decide. */
-function reject(tx: Transaction, now: Instant, task: Task): void {
+function reject(tx: Transaction, task: Task): void {
   tx.update("tasks", {
     ...task,
     Status: {
       ...task.Status,
-      Timestamp: toRfc3339(now),
+      Timestamp: tx.timestamp,
       State: "rejected",
       Message: "task rejected by constraint enforcer",
       Err: "assigned node no longer meets constraints",

@@ -65,18 +65,20 @@ export function reconcileGlobalJobOnNode(
     for (const task of tasks) tx.delete("tasks", task.ID)
   } else if (isLost(node)) {
     for (const task of current) if (!isTerminal(task.Status.State)) setDesiredState(tx, task.ID, "shutdown")
-  } else if (takesJobs(node, service) && !current.some((task) => isDesiredRunning(task) || isGivenUp(tx, task))) {
+  } else if (takesJobs(tx, node, service) && !current.some((task) => isDesiredRunning(task) || isGivenUp(tx, task))) {
     if (context.budget.take()) newTask(context, service, { NodeID: nodeId }, "complete")
   }
 }
 
 /** A job runs on the nodes that are there when it is started; one that joins later has no part in it. */
-function takesJobs(node: Node, service: Service): boolean {
+function takesJobs(tx: Transaction, node: Node, service: Service): boolean {
   const started = service.JobStatus?.LastExecution ?? service.CreatedAt
+  const joined = fromRfc3339(node.CreatedAt)
   return (
     node.Spec.Availability === "active" &&
     node.Status.State === "ready" &&
-    fromRfc3339(node.CreatedAt) <= fromRfc3339(started) &&
+    // A time in the future: the clock was set back since the node joined.
+    (joined <= fromRfc3339(started) || joined > tx.wallTime) &&
     nodeMatches(constraintsOf(service.Spec.TaskTemplate), node)
   )
 }

@@ -1,10 +1,11 @@
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { isTerminal, specId, stateRank, type Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
+import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
-import { createdAt, isDesiredRunning, willNeverRun } from "../tasks.ts"
+import { isDesiredRunning, willNeverRun } from "../tasks.ts"
 
 const defaultHistoryLimit = 5
 

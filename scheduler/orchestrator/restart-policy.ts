@@ -1,10 +1,10 @@
-import { fromRfc3339, type Millis, nanosToMillis } from "../../core/instant.ts"
+import { type Millis, nanosToMillis } from "../../core/instant.ts"
 import { defaultRestartPolicy } from "../../core/model/defaults.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { RestartPolicy, TaskSpec } from "../../core/model/task-spec.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { createdAt, updatedAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
-import { createdAt } from "../tasks.ts"
 
 /** Delay before a replacement starts. */
 export const restartDelayOf = (spec: TaskSpec | undefined): Millis =>
@@ -36,7 +36,7 @@ function countRestarts(reader: Reader, task: Task, policy: RestartPolicy): numbe
   const window = nanosToMillis(policy.Window ?? 0)
   if (window === 0) return restarts.length
   // The manager's clock, by which the end was written down, is the one that CreatedAt is by.
-  const end = fromRfc3339(task.UpdatedAt)
+  const end = updatedAt(task)
   return restarts.filter((at) => at > end - window && at < end).length
 }
 

@@ -5,9 +5,11 @@ import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
+import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
-import { createdAt, isDesiredRunning, isOfIteration, newTask, setDesiredState, slotOrNodeOf } from "../tasks.ts"
+import { isDesiredRunning, isOfIteration, newTask, setDesiredState, slotOrNodeOf } from "../tasks.ts"
 import { isLost, isStranded, mayGetTask, mayLoseTasks } from "./nodes.ts"
 import { mayRestart, restartDelayOf } from "./restart-policy.ts"
 import type { DelayedStarts } from "./starts.ts"
@@ -84,7 +86,7 @@ export class RestartSupervisor implements ControlLoop {
     const task = tx.get("tasks", taskId)
     if (!task || this.#starts.has(taskId) || task.DesiredState !== "ready") return
     const slot = tx.find("tasks", "slot", slotKey(task)).filter((other) => other.ID !== taskId)
-    this.#starts.add(tx, now, task, remainingDelay(tx, now, task, slot))
+    this.#starts.add(tx, now, task, remainingDelay(tx, task, slot))
   }
 }
 
@@ -101,9 +103,11 @@ const isTakenByAnother = (reader: Reader, service: Service, task: Task): boolean
     )
 
 /** A task that an update made has no delay: no earlier task of its version is in the slot. */
-function remainingDelay(reader: Reader, now: Instant, task: Task, others: ReadonlyArray<Task>): Millis {
+function remainingDelay(tx: Transaction, task: Task, others: ReadonlyArray<Task>): Millis {
   const isRestart = others.some((other) => other.SpecVersion.Index === task.SpecVersion.Index)
-  return isRestart ? Math.max(0, createdAt(task) + restartDelayOf(specOf(reader, task)) - now) : 0
+  // The previous leader's clock may have been ahead of this one's.
+  const waited = Math.max(0, tx.steadyTime - createdAt(task))
+  return isRestart ? Math.max(0, restartDelayOf(specOf(tx, task)) - waited) : 0
 }
 
 const hasLostPlace = (task: Task, node: Node | undefined): boolean =>

@@ -1,4 +1,4 @@
-import { type Instant, toRfc3339 } from "../../core/instant.ts"
+import type { Instant } from "../../core/instant.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
@@ -26,13 +26,13 @@ export class Scheduler implements ControlLoop {
   /** Takes in what changed. */
   observe({ tx, now, first, changes }: CycleInput): void {
     if (first) {
-      for (const task of [...tx.all("tasks")]) if (task.Status.State === "pending") shutDownUnassigned(tx, now, task)
+      for (const task of [...tx.all("tasks")]) if (task.Status.State === "pending") shutDownUnassigned(tx, task)
       this.#placer.scanAll(tx)
     }
     for (const change of changes) {
       if (change.table === "tasks" && change.after?.Status.State === "pending") {
         const task = tx.get("tasks", change.id)
-        if (task?.Status.State === "pending") shutDownUnassigned(tx, now, task)
+        if (task?.Status.State === "pending") shutDownUnassigned(tx, task)
       }
       this.#placer.note(tx, now, change)
     }
@@ -43,10 +43,10 @@ export class Scheduler implements ControlLoop {
     return this.#placer.decide(now)
   }
 
-  #write({ tx, now }: CycleInput, { placed, unplaced }: Decisions): void {
+  #write({ tx }: CycleInput, { placed, unplaced }: Decisions): void {
     const [chosen, confirmed] = [
-      assigned(now, "scheduler assigned task to node"),
-      assigned(now, "scheduler confirmed task can run on preassigned node"),
+      assigned(tx, "scheduler assigned task to node"),
+      assigned(tx, "scheduler confirmed task can run on preassigned node"),
     ]
     for (const one of placed) {
       const task = tx.get("tasks", one.taskId)
@@ -54,13 +54,13 @@ export class Scheduler implements ControlLoop {
     }
     for (const { taskId, reason } of unplaced) {
       const task = tx.get("tasks", taskId)
-      if (task) explain(tx, now, task, reason)
+      if (task) explain(tx, task, reason)
     }
   }
 }
 
-const assigned = (now: Instant, Message: string): TaskStatus => ({
-  Timestamp: toRfc3339(now),
+const assigned = (tx: Transaction, Message: string): TaskStatus => ({
+  Timestamp: tx.timestamp,
   State: "assigned",
   Message,
 })
@@ -68,7 +68,7 @@ const assigned = (now: Instant, Message: string): TaskStatus => ({
 const withNode = (task: Task, { nodeId: NodeID, generic }: Placed, Status: TaskStatus): Task =>
   withFields(task, generic ? { NodeID, Status, GenericResources: generic } : { NodeID, Status })
 
-function explain(tx: Transaction, now: Instant, task: Task, reason: string): void {
+function explain(tx: Transaction, task: Task, reason: string): void {
   if (task.Status.Err === reason) return
-  tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: toRfc3339(now), Err: reason } })
+  tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, Err: reason } })
 }

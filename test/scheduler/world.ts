@@ -40,6 +40,8 @@ export class World {
   #index = 0
   #leaders = 0
   #ids = 0
+  /** The leader's wall clock minus `now`. */
+  #wallOffset = 0
 
   constructor(options: { readonly ingress?: boolean; readonly historyLimit?: number } = {}) {
     this.#plane = this.#newLeader()
@@ -70,6 +72,12 @@ export class World {
     this.commit()
   }
 
+  /** The wall clocks of all managers are set forward, or back. */
+  stepClock(step: number): void {
+    this.#wallOffset += step
+    this.commit((tx) => tx.recordClockStep(step))
+  }
+
   /** One cycle with these writes, and those after it that it leads to at once. */
   commit(write: (tx: Transaction) => void = () => {}): void {
     this.#cycle(write)
@@ -85,7 +93,7 @@ export class World {
   }
 
   #cycle(write: (tx: Transaction) => void): ReadonlyArray<Applied> {
-    const tx = this.store.begin(this.now)
+    const tx = this.store.begin(this.now + this.#wallOffset)
     write(tx)
     this.#plane.turn(this.now, tx)
     const changes = tx.changeSet()
@@ -244,7 +252,7 @@ export class World {
   }
 
   #iteration(Index: number): JobStatus {
-    return { JobIteration: { Index }, LastExecution: toRfc3339(this.now) }
+    return { JobIteration: { Index }, LastExecution: toRfc3339(this.now + this.#wallOffset) }
   }
 
   scale(id: string, Replicas: number): void {

@@ -12,6 +12,7 @@ import type { Envelope } from "../../protocol/envelope.ts"
 import { Said } from "../../protocol/said.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../protocol/status.ts"
 import { withoutCredentials } from "../../protocol/without-credentials.ts"
+import type { HostClock } from "../driver/host-clock.ts"
 
 /** How many events an answer tells; a client that looks often enough misses none. */
 const events_max = 200
@@ -21,7 +22,7 @@ const noted_ms = 60_000
 /** The status of a real swarm from a manager's view: its store, and its own Raft member. */
 export class LiveStatus {
   readonly #name: string
-  readonly #now: () => Instant
+  readonly #clock: Pick<HostClock, "now" | "wall">
   readonly #node: () => SwarmNode | undefined
   #events: Array<StatusEvent> = []
   #index = 0
@@ -31,9 +32,9 @@ export class LiveStatus {
   #saidUntil: Instant | undefined
 
   /** `name`: this host's. */
-  constructor(name: string, now: () => Instant, node: () => SwarmNode | undefined) {
+  constructor(name: string, clock: Pick<HostClock, "now" | "wall">, node: () => SwarmNode | undefined) {
     this.#name = name
-    this.#now = now
+    this.#clock = clock
     this.#node = node
   }
 
@@ -43,8 +44,8 @@ export class LiveStatus {
   }
 
   observe(output: ManagerOutput): void {
-    const at = this.#now()
-    if (this.#saidUntil !== undefined && at > this.#saidUntil) this.#saidUntil = undefined
+    const at = this.#clock.wall()
+    if (this.#saidUntil !== undefined && this.#clock.now() > this.#saidUntil) this.#saidUntil = undefined
     if (this.#saidUntil !== undefined && output.type === "send" && output.envelope.kind === "raft")
       this.#said.add(this.#nodeId, output.to, output.envelope.message)
     const store = this.#node()?.manager?.store
@@ -70,10 +71,10 @@ export class LiveStatus {
       const { store } = manager
       const nodes = [...store.all("nodes")]
       const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
-      if (withSaid) this.#saidUntil = this.#now() + noted_ms
+      if (withSaid) this.#saidUntil = this.#clock.now() + noted_ms
       return Effect.succeed({
-        now: this.#now(),
-        managers: managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#now(), withSaid)),
+        now: this.#clock.wall(),
+        managers: managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#clock.now(), withSaid)),
         ...(withSaid && {
           said: this.#said.messages.map((one) => ({ ...one, from: host(one.from), to: host(one.to) })),
         }),

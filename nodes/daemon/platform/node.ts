@@ -16,7 +16,7 @@ import { SwarmNode } from "../../node/swarm-node.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 import { Alarm } from "../driver/alarm.ts"
-import type { WallClock } from "../driver/wall-clock.ts"
+import type { HostClock } from "../driver/host-clock.ts"
 import type { Log } from "../log.ts"
 import { admitThrough } from "./admission.ts"
 import { certificateAuthority } from "./certificate-authority.ts"
@@ -28,7 +28,7 @@ import { LiveMemberStorage } from "./member-storage.ts"
 
 export interface LiveNodeOptions {
   readonly dataDir: string
-  readonly clock: WallClock
+  readonly clock: HostClock
   readonly log: Log
   /** The host's own address; "" when nobody can tell. */
   readonly address: string
@@ -103,6 +103,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
     }
     const platform: Platform = {
       now: clock.now,
+      clock: clock.state,
       alarm: (callback) => new Alarm(clock.now, () => guarded(callback)).set,
       random: new Random(randomBytes(32).toString("hex")),
       address: options.address,
@@ -115,7 +116,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       links,
       member,
       identity: identityFile,
-      authority: certificateAuthority({ now: clock.now, asking: certificateClient(log), run }),
+      authority: certificateAuthority({ now: clock.wall, asking: certificateClient(log), run }),
       observeManager: (output) => {
         options.observeManager(output)
         if (output.type === "applied" && output.changes.some(({ table }) => table === "clusters")) links.cutRemoved()

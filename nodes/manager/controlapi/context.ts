@@ -14,6 +14,7 @@ export interface Managers {
 /** Context of a request: the transaction of the leader's control cycle, shared with the cycle's other requests. */
 export interface ControlContext {
   readonly tx: Transaction
+  /** Wall-clock time, for timestamps. Requests set no deadlines. */
   readonly now: Instant
   readonly random: Random
   readonly managers: Managers

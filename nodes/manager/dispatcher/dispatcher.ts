@@ -1,5 +1,5 @@
 import { newId } from "../../../core/id.ts"
-import { earliest, type Instant } from "../../../core/instant.ts"
+import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import { type Node, roleOf } from "../../../core/model/node.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
@@ -98,6 +98,11 @@ export class Dispatcher {
     this.#liveness.shorten(now, nodeId)
   }
 
+  /** This process did not run for a while: the nodes' silence says nothing about them. */
+  resumed(now: Instant, paused_ms: Millis): void {
+    this.#liveness.resumed(now, paused_ms)
+  }
+
   /** Whether there is something for the next cycle. */
   wantsCycle(now: Instant): boolean {
     this.#update(now)
@@ -116,7 +121,7 @@ export class Dispatcher {
     for (const [taskId, { nodeId, status }] of this.#incoming.reports) applyReport(tx, nodeId, taskId, status)
     for (const [nodeId, batch] of this.#incoming.attachments) batch.refused = applyAttachments(tx, nodeId, batch)
     for (const nodeId of this.#liveness.takeOrphaned()) {
-      orphanTasks(tx, nodeId, now)
+      orphanTasks(tx, nodeId)
       deleteAttachments(tx, nodeId)
     }
     this.#written.merge(this.#incoming)

@@ -41,6 +41,7 @@ export class EngineWatch {
   }
 
   update(now: Instant): void {
+    if (this.#liveness.isHeld(now)) return
     for (const nodeId of this.#deadlines.due(now)) this.#expired.add(nodeId)
   }
 
@@ -63,7 +64,7 @@ export class EngineWatch {
   }
 
   nextWake(): Instant | undefined {
-    return this.#deadlines.next()
+    return this.#liveness.held(this.#deadlines.next())
   }
 
   #back(nodeId: string): void {

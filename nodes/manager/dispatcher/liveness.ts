@@ -1,4 +1,4 @@
-import { earliest, hours, type Instant, type Millis } from "../../../core/instant.ts"
+import { earliest, hours, type Instant, type Millis, seconds } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { Timers } from "../../../core/timers.ts"
 
@@ -9,6 +9,9 @@ const gracePeriods = 3
  * the new one does not reach it before. The host of the leader that was lost is among them, and has been silent for an election already.
  */
 const gracePeriodsUnknown = 2.5
+
+/** How long an agent that has backed off as far as it does may take to dial and register again. */
+const reconnect_ms = seconds(20)
 
 /** How long a node must be down before its tasks are orphaned (swarmkit defaultNodeDownPeriod). */
 const orphaned_ms = hours(24)
@@ -23,6 +26,8 @@ export class Liveness {
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
   readonly #orphaned = new Set<string>()
+  /** No node is declared silent before this time. */
+  #heldUntil: Instant = Number.NEGATIVE_INFINITY
   /** The heartbeat period. */
   period: Millis
 
@@ -60,6 +65,24 @@ export class Liveness {
     if (due !== undefined) this.#silence.set(nodeId, Math.min(due, now + this.#vary(this.period)))
   }
 
+  /**
+   * The leader was paused. Heartbeats are waiting in its sockets, and after a long pause the nodes have given up their
+   * links and are backing off: they need time to reconnect, even those whose links are now reported as broken.
+   */
+  resumed(now: Instant, paused_ms: Millis): void {
+    const hold = Math.min(2 * paused_ms, Math.max(gracePeriods * this.period, reconnect_ms))
+    this.#heldUntil = Math.max(this.#heldUntil, now + hold)
+  }
+
+  /** When a deadline takes effect: later than `due` after a pause. */
+  held(due: Instant | undefined): Instant | undefined {
+    return due === undefined ? undefined : Math.max(due, this.#heldUntil)
+  }
+
+  isHeld(now: Instant): boolean {
+    return now < this.#heldUntil
+  }
+
   /** A node is down: its tasks are orphaned if it stays so. */
   down(now: Instant, nodeId: string): void {
     this.#orphans.set(nodeId, now + orphaned_ms)
@@ -85,7 +108,7 @@ export class Liveness {
 
   /** Moves the clock on. */
   update(now: Instant): void {
-    for (const nodeId of this.#silence.due(now)) {
+    for (const nodeId of this.isHeld(now) ? [] : this.#silence.due(now)) {
       const message = this.#unheard.has(nodeId) ? 'heartbeat failure for node in "unknown" state' : "heartbeat failure"
       this.#silent.set(nodeId, message)
     }
@@ -112,7 +135,7 @@ export class Liveness {
   }
 
   nextWake(): Instant | undefined {
-    return earliest(this.#silence.next(), this.#orphans.next())
+    return earliest(this.held(this.#silence.next()), this.#orphans.next())
   }
 
   /** The span, give or take a tenth. */

@@ -1,4 +1,3 @@
-import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import { hostName, type Node, type NodeDescription, type NodeState, type NodeStatus } from "../../../core/model/node.ts"
 import { isOnNode } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -69,9 +68,9 @@ const addressOf = (node: Node): { readonly Addr?: string } =>
   node.Status.Addr === undefined ? {} : { Addr: node.Status.Addr }
 
 /** Marks the tasks of a node orphaned, but for those that had ended. */
-export function orphanTasks(tx: Transaction, nodeId: string, now: Instant): void {
+export function orphanTasks(tx: Transaction, nodeId: string): void {
   for (const task of tx.find("tasks", "node", nodeId)) {
     if (!isOnNode(task.Status.State)) continue
-    tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: toRfc3339(now), State: "orphaned" } })
+    tx.update("tasks", { ...task, Status: { ...task.Status, Timestamp: tx.timestamp, State: "orphaned" } })
   }
 }

@@ -67,7 +67,7 @@ export class UdpPort implements PublishedPort {
       this.#flows.set(key, flow)
       void this.#open(key, flow)
     }
-    flow.last = Date.now()
+    flow.last = performance.now()
     this.#send(flow, message)
   }
 
@@ -92,7 +92,7 @@ export class UdpPort implements PublishedPort {
     const { stream, target } = reached
     const frames = new Frames()
     stream.on("data", (chunk: Buffer) => {
-      flow.last = Date.now()
+      flow.last = performance.now()
       for (const message of frames.take(chunk)) this.#socket?.send(message, flow.client.port, flow.client.address)
     })
     stream.on("error", () => undefined)
@@ -104,7 +104,7 @@ export class UdpPort implements PublishedPort {
   }
 
   #expire(): void {
-    const before = Date.now() - this.#reach.limits.flow_ms
+    const before = performance.now() - this.#reach.limits.flow_ms
     for (const [key, flow] of this.#flows) if (flow.last < before) this.#end(key)
   }
 

@@ -1,7 +1,9 @@
 import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stateRank, type Task } from "../../../core/model/task.ts"
-import { createdAt, isDesiredRunning } from "../../tasks.ts"
+import { updatedAt } from "../../../core/store/steady-time.ts"
+import type { CycleInput } from "../../loop.ts"
+import { isDesiredRunning } from "../../tasks.ts"
 import type { Slot } from "../slots.ts"
 import { updateSettingsOf } from "./config.ts"
 import type { SlotUpdate } from "./slot-update.ts"
@@ -20,20 +22,27 @@ export const noneInProgress: InProgressUpdate = { slots: new Map(), made: new Ma
  * Reconstructs an update's progress from the tasks alone, so that a new leader respects its parallelism and order.
  * Swarm's new leader starts with the next slots at once.
  */
-export function slotsInProgress(service: Service, slots: ReadonlyMap<string, Slot>, now: Instant): InProgressUpdate {
+export function slotsInProgress(
+  service: Service,
+  slots: ReadonlyMap<string, Slot>,
+  { tx, now }: CycleInput,
+): InProgressUpdate {
   const { delay, lastMonitor } = updateSettingsOf(service)
   const since = isUnderWay(service) ? fromRfc3339(service.UpdateStatus?.StartedAt ?? "") : Number.NaN
   const found = new Map<string, SlotUpdate>()
   const made = new Map<string, Instant | undefined>()
   for (const [key, slot] of slots) {
-    const task = slot.find((one) => isMade(service, one) && (createdAt(one) >= since || slot.some((two) => two.Moving)))
+    const task = slot.find(
+      (one) => isMade(service, one) && (fromRfc3339(one.CreatedAt) >= since || slot.some((two) => two.Moving)),
+    )
     if (!task) continue
     if (stateRank(task.Status.State) < stateRank("running")) {
       made.set(task.ID, undefined)
       found.set(key, { phase: "coming-up", slot: key, taskId: task.ID, startFirst: slot.length > 1 })
       continue
     }
-    const startedAt = fromRfc3339(task.UpdatedAt)
+    // From the task's age, as `now` is monotonic time. The previous leader's clock may have been ahead of this one's.
+    const startedAt = now - Math.max(0, tx.steadyTime - updatedAt(task))
     if (now - startedAt < lastMonitor) made.set(task.ID, startedAt)
     if (slot.length === 1 && startedAt + delay > now)
       found.set(key, { phase: "delay", slot: key, until: startedAt + delay })

@@ -1,4 +1,3 @@
-import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { Service, UpdateStatus } from "../../../core/model/service.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { rolledBackByFailure } from "../spec-versions.ts"
@@ -14,17 +13,17 @@ export const isPaused = (service: Service): boolean =>
 export const isUnderWay = (service: Service): boolean =>
   service.UpdateStatus?.State === "updating" || isRollback(service)
 
-export const started = (tx: Transaction, now: Instant, service: Service): Service =>
-  withStatus(tx, service, { State: "updating", StartedAt: toRfc3339(now), Message: "update in progress" })
+export const started = (tx: Transaction, service: Service): Service =>
+  withStatus(tx, service, { State: "updating", StartedAt: tx.timestamp, Message: "update in progress" })
 
-export function completed(tx: Transaction, now: Instant, service: Service): void {
+export function completed(tx: Transaction, service: Service): void {
   if (!service.UpdateStatus) return
   const rollback = isRollback(service)
   withStatus(tx, service, {
     ...service.UpdateStatus,
     State: rollback ? "rollback_completed" : "completed",
     Message: rollback ? "rollback completed" : "update completed",
-    CompletedAt: toRfc3339(now),
+    CompletedAt: tx.timestamp,
   })
 }
 

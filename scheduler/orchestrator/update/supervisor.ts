@@ -74,7 +74,7 @@ export class UpdateSupervisor implements ControlLoop {
 
   /** Starts an update of the service if it needs one and has none towards the same spec. */
   #consider(turn: CycleInput, service: Service): void {
-    const { tx, now } = turn
+    const { tx } = turn
     const existing = this.#updates.get(service.ID)
     if (existing && !existing.stopped && isEqualSpec(existing.spec, service.Spec)) {
       // Nodes that have come back meanwhile bring slots along.
@@ -88,15 +88,15 @@ export class UpdateSupervisor implements ControlLoop {
     const mode = modeOf(service.Spec)
     if (isPaused(service) || mode === "replicated-job" || mode === "global-job") return
     const { occupied } = slotsOf(tx, service)
-    const inProgress = turn.first ? slotsInProgress(service, occupied, now) : noneInProgress
+    const inProgress = turn.first ? slotsInProgress(service, occupied, turn) : noneInProgress
     const dirty = dirtySlotsOf(turn, service, occupied).filter((key) => !inProgress.slots.has(key))
     const isWatched = inProgress.made.size > 0 && isUnderWay(service)
     if (dirty.length === 0 && inProgress.slots.size === 0 && !isWatched && !isRefilled(tx, service, occupied.size)) {
-      if (isUnderWay(service)) completed(tx, now, service)
+      if (isUnderWay(service)) completed(tx, service)
       return
     }
     // Slots of nodes that came back, or that are to move, are another update: the ended one's outcome stands no longer.
-    const current = isUnderWay(service) ? service : started(tx, now, service)
+    const current = isUnderWay(service) ? service : started(tx, service)
     const scope = { dirty, inProgress, isOfSpec: replacedSpecs(tx, inProgress) || isOfSpec(tx, service, dirty) }
     this.#updates.set(service.ID, new ServiceUpdate(current, scope, this.#starts))
     this.#advance(turn, service.ID)
@@ -106,7 +106,7 @@ export class UpdateSupervisor implements ControlLoop {
     const update = this.#updates.get(id)
     const service = turn.tx.get("services", id)
     const outcome = update && service ? update.advance(turn, service) : "stopped"
-    if (service && outcome === "completed") completed(turn.tx, turn.now, service)
+    if (service && outcome === "completed") completed(turn.tx, service)
     if (outcome !== "going-on") this.#drop(id)
     // A task that it started may have been replaced before it ran: then the one that it was to replace is there still.
     if (service && outcome === "completed" && hasSurplus(turn.tx, service)) {

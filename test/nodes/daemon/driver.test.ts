@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { StateMachineDriver } from "../../../core/driver.ts"
 import { Alarm } from "../../../nodes/daemon/driver/alarm.ts"
 import { GroupedSaves } from "../../../nodes/daemon/driver/grouped-saves.ts"
-import { WallClock } from "../../../nodes/daemon/driver/wall-clock.ts"
+import { type ClockEvent, HostClock } from "../../../nodes/daemon/driver/host-clock.ts"
 import { type DriverUnderTest, driverContract, type MakeDriver } from "../../core/driver-contract.ts"
 
 beforeEach(() => {
@@ -14,7 +14,7 @@ afterEach(() => {
 
 const live: MakeDriver = (machine): DriverUnderTest => {
   const carriedOut: Array<DriverUnderTest["carriedOut"][number]> = []
-  const clock = new WallClock()
+  const clock = new HostClock()
   const saves = new GroupedSaves<number>(() => {})
   const alarm = new Alarm(clock.now, () => stepper.wake())
   const stepper: StateMachineDriver<Parameters<DriverUnderTest["input"]>[0], DriverUnderTest["carriedOut"][number]> =
@@ -106,42 +106,52 @@ describe("saves of one turn", () => {
   })
 })
 
-describe("the clock that machines live by", () => {
-  const clockAt = () => {
+describe("a host's clock", () => {
+  const watched = () => {
     const time = { wall: 1_000_000, monotonic: 0 }
-    const clock = new WallClock(
+    const clock = new HostClock(
       () => time.wall,
       () => time.monotonic,
     )
+    const events: Array<ClockEvent> = []
+    clock.watch((event) => events.push(event))
     const pass = (monotonic: number, wall: number) => {
       time.monotonic += monotonic
       time.wall += wall
-      return clock.now()
+      vi.advanceTimersByTime(1_000)
     }
-    return { clock, pass }
+    return { clock, events, pass }
   }
 
-  it("goes with the wall clock", () => {
-    const { pass } = clockAt()
-    expect(pass(500, 500)).toBe(1_000_500)
+  it("starts at the wall clock's time, and reports nothing while both clocks agree", () => {
+    const { clock, events, pass } = watched()
+    pass(1_000, 1_003)
+    expect([clock.now(), clock.wall()]).toEqual([1_001_000, 1_001_000])
+    expect(events).toEqual([])
   })
 
-  it("jumps ahead with it: the host slept", () => {
-    const { pass } = clockAt()
-    expect(pass(10, 3_600_000)).toBe(4_600_000)
-  })
-
-  it("goes on, at half speed, while a wall clock that was set back catches up", () => {
-    const { pass } = clockAt()
+  it.each([3_600_000, -3_600_000])("keeps its pace when the wall clock steps by %d ms, and reports the step", (ms) => {
+    const { clock, events, pass } = watched()
+    pass(1_000, 1_000 + ms)
     pass(1_000, 1_000)
-    expect(pass(1_000, -3_600_000)).toBe(1_001_500)
-    expect(pass(60_000, 60_000)).toBe(1_031_500)
+    expect([clock.now(), clock.wall()]).toEqual([1_002_000, 1_002_000 + ms])
+    expect(events).toEqual([{ type: "step", ms }])
+  })
+
+  it("knows of a pause as soon as it is read again, before any timer fires", () => {
+    const time = { now: 0 }
+    const read = () => time.now
+    const clock = new HostClock(read, read)
+    clock.watch(() => {})
+    time.now = 40_000
+    clock.now()
+    expect(clock.state()).toEqual({ wallOffset: 0, paused_ms: 40_000 })
   })
 })
 
 describe("an alarm", () => {
   it("further away than a timer can be waits in pieces", async () => {
-    const clock = new WallClock()
+    const clock = new HostClock()
     let rang = 0
     const alarm = new Alarm(clock.now, () => rang++)
     const weeks = 40 * 24 * 3_600_000

@@ -1,0 +1,35 @@
+import type { Millis } from "./instant.ts"
+
+/*
+ * State machines count time on a monotonic clock: their `now`. It equals the wall clock when the process starts, and
+ * ignores what happens to the wall clock afterwards. Deadlines use `now`; timestamps and certificates use
+ * `now + wallOffset`.
+ */
+
+/** What a host knows about its clocks. Both numbers stay 0 in simulations. */
+export interface ClockState {
+  /** Wall clock minus monotonic clock. It changes when the wall clock is set, and when the host was suspended. */
+  readonly wallOffset: Millis
+  /** How long the process did not run, in total: it was paused, suspended or starved. */
+  readonly paused_ms: Millis
+}
+
+/** The input that a state machine gets after its host's ClockState changed, before any other. */
+export interface ClockChange {
+  readonly type: "clock"
+  readonly wallOffset: Millis
+  /** How long the process did not run since the previous change. */
+  readonly paused_ms: Millis
+}
+
+/** Returns a function that reports each change of the state once, starting with an offset that is there already. */
+export function clockChanges(read: () => ClockState): () => ClockChange | undefined {
+  let known: ClockState = { wallOffset: 0, paused_ms: read().paused_ms }
+  return () => {
+    const { wallOffset, paused_ms } = read()
+    if (wallOffset === known.wallOffset && paused_ms === known.paused_ms) return undefined
+    const change: ClockChange = { type: "clock", wallOffset, paused_ms: paused_ms - known.paused_ms }
+    known = { wallOffset, paused_ms }
+    return change
+  }
+}
