@@ -10,6 +10,7 @@ import { layerBetween, merge } from "../files/layer.ts"
 import { engineMigrations } from "./engine-migrations.ts"
 import { EngineRecord, engineFormat, type FilesRecord } from "./engine-record.ts"
 import { LayerFiles } from "./layer-files.ts"
+import { SealedSecrets, withoutSecrets } from "./sealed-secrets.ts"
 
 type Lists = ReadonlyArray<ReadonlyArray<unknown>>
 
@@ -23,13 +24,17 @@ const listsOf = ({ images, containers, volumes, networks, plugins = [] }: Durabl
 
 /**
  * The simulated engine's state in a file, so that its containers survive a restart of the daemon, as a real engine's
- * do. It is not flushed, so it does not survive a crash of the host. Secrets and registry credentials are left out.
+ * do. It is not flushed, so it does not survive a crash of the host. Secrets are encrypted, and registry
+ * credentials are left out.
  */
 export class EngineFile {
   readonly #path: string
   readonly #layers: LayerFiles
   readonly #refused: (error: unknown) => void
+  readonly #secrets = new SealedSecrets()
   #written: Lists | undefined
+  /** The IDs of the loaded containers whose secrets could not be read again. */
+  withLostSecrets: ReadonlySet<string> = new Set()
 
   /** `refused`: the disk did not take what is saved. The engine goes on, and the next save has all of it. */
   constructor(path: string, refused: (error: unknown) => void) {
@@ -46,7 +51,9 @@ export class EngineFile {
       "Remove it to begin with an engine that holds nothing",
     )
     if (kept === undefined) return undefined
-    const { files, images, layers, ...lists } = kept
+    const { files, images, layers, sealed, ...lists } = kept
+    const { containers, lost } = this.#secrets.unseal(kept.containers, sealed)
+    this.withLostSecrets = lost
     const advice = `Remove ${this.#path} to begin with an engine that holds nothing`
     const held: Held = {
       images: images.flatMap(({ Text, Sizes, ...more }) => {
@@ -58,6 +65,7 @@ export class EngineFile {
     return {
       ...lists,
       ...held,
+      containers,
       outputs: new Map(kept.outputs),
       ...(files && { files: storedFiles(files, filesOf({ ...held, containers: kept.containers })) }),
     }
@@ -89,7 +97,8 @@ export class EngineFile {
     }
     try {
       this.#layers.add(layers)
-      writePrivateFile(this.#path, JSON.stringify(kept), { flush: false })
+      const sealed = this.#secrets.seal(containers)
+      writePrivateFile(this.#path, JSON.stringify({ ...kept, sealed }), { flush: false })
       this.#layers.keep(layers)
       this.#written = lists
     } catch (error) {
@@ -101,14 +110,6 @@ export class EngineFile {
 /** The engine's objects never change: others take their place. */
 const isSame = (a: ReadonlyArray<unknown>, b: ReadonlyArray<unknown> = []): boolean =>
   a.length === b.length && a.every((one, at) => one === b[at])
-
-const withoutSecrets = (container: DurableEngine["containers"][number]): DurableEngine["containers"][number] => {
-  const { spec, secrets } = container.Request
-  const { PullOptions: _, ...ContainerSpec } = spec.ContainerSpec ?? {}
-  const blank = secrets?.map((secret) => ({ ...secret, spec: { ...secret.spec, Data: "" } }))
-  const Request = { ...container.Request, spec: { ...spec, ContainerSpec }, ...(blank && { secrets: blank }) }
-  return { ...container, Request }
-}
 
 type Held = Pick<DurableEngine, "images" | "layers">
 

@@ -180,6 +180,10 @@ const lists = {
 export const engineFormat = 2
 
 /** Schema of the simulated engine's file. */
+/** The containers' secrets, encrypted. `keyId` is part of the name of the key's file. */
+const Sealed = Schema.Struct({ keyId: Schema.String.check(Schema.isPattern(/^[0-9a-f]{32}$/)), data: Schema.String })
+export type Sealed = typeof Sealed.Type
+
 export const EngineRecord = Schema.Struct({
   format: Schema.Literal(engineFormat),
   release: Schema.optionalKey(Schema.String),
@@ -187,6 +191,7 @@ export const EngineRecord = Schema.Struct({
   layers: Schema.Array(Layer),
   ...lists,
   plugins: Schema.optionalKey(Schema.Array(Plugin)),
+  sealed: Schema.optionalKey(Sealed),
   outputs: Schema.Array(Schema.Tuple([Schema.String, Schema.Array(LogEntry)])),
   files: Schema.optionalKey(
     Schema.Struct({

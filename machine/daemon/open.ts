@@ -44,7 +44,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* ({ da
     address,
     hostFolders,
     command: (_, number, command) => runner.command(number, command),
-    describe: Effect.sync(() => describeHost(nodeName)),
+    describe: Effect.sync(() => describeHost(nodeName, {}, runner.engine.plugins())),
     addressOf: () => undefined,
   }
 })

@@ -1,11 +1,12 @@
 import { StateMachineDriver } from "../../core/driver.ts"
 import type { Answer } from "../../core/errors.ts"
-import type { Instant } from "../../core/instant.ts"
+import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { Random } from "../../core/random.ts"
 import { Alarm } from "../../nodes/daemon/driver/alarm.ts"
 import type { EngineCommand, EngineEvent } from "../../nodes/engine/engine.ts"
 import type { EngineMessage } from "../../nodes/engine/event-message.ts"
 import { EngineClients } from "../engine/clients.ts"
+import { afterCrash } from "../engine/container.ts"
 import type { EngineRequest, Reply } from "../engine/engine-request.ts"
 import {
   type EngineInput,
@@ -36,7 +37,7 @@ export class SimulatedRunner {
   readonly #file: EngineFile
 
   constructor({ now, random, event, message, file }: SimulatedRunnerOptions) {
-    this.engine = new SimulatedEngine({ random, now: now(), ...restoredFrom(file) })
+    this.engine = new SimulatedEngine({ random, now: now(), ...restoredFrom(file, now()) })
     this.#file = file
     const alarm = new Alarm(now, () => this.#driver.wake())
     this.#driver = new StateMachineDriver<EngineInput, EngineOutput>(this.engine, {
@@ -71,7 +72,12 @@ export class SimulatedRunner {
   }
 }
 
-function restoredFrom(file: EngineFile): Pick<SimulatedEngineOptions, "restored" | "liveRestore"> {
+/** A container whose secrets are lost does not run on without them: it exits, and its task is replaced. */
+function restoredFrom(file: EngineFile, now: Instant): Pick<SimulatedEngineOptions, "restored" | "liveRestore"> {
   const restored = file.load()
-  return restored ? { restored, liveRestore: true } : {}
+  if (restored === undefined) return {}
+  const containers = restored.containers.map((one) =>
+    file.withLostSecrets.has(one.Id) ? afterCrash(one, toRfc3339(now)) : one,
+  )
+  return { restored: { ...restored, containers }, liveRestore: true }
 }

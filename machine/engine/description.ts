@@ -1,4 +1,5 @@
 import { builtInPlugins, type NodeDescription } from "../../core/model/node.ts"
+import type { InstalledPlugin } from "./plugin.ts"
 
 /** The Docker version that is simulated unless a host has another. */
 export const simulatedEngineVersion = "28.5.2"
@@ -26,13 +27,20 @@ export interface Plugin {
 }
 
 /** Node description of a simulated host. It has 4 CPUs and 8 GiB by default. */
-export const describeHost = (hostname: string, size: HostSize = {}): NodeDescription => ({
+export const describeHost = (
+  hostname: string,
+  size: HostSize = {},
+  installed: ReadonlyArray<InstalledPlugin> = [],
+): NodeDescription => ({
   Hostname: hostname,
   Platform: { Architecture: "x86_64", OS: "linux" },
   Resources: { NanoCPUs: size.NanoCPUs ?? 4e9, MemoryBytes: size.MemoryBytes ?? 8 * 1024 ** 3 },
   Engine: {
     EngineVersion: size.engineVersion ?? simulatedEngineVersion,
     ...(size.labels === undefined ? {} : { Labels: size.labels }),
-    Plugins: size.plugins ? [...ownPlugins, ...size.plugins] : ownPlugins,
+    Plugins: withPlugins([...(size.plugins ?? []), ...installed.filter(({ Enabled }) => Enabled)]),
   },
 })
+
+const withPlugins = (more: ReadonlyArray<Plugin>): typeof ownPlugins =>
+  more.length === 0 ? ownPlugins : [...ownPlugins, ...more.map(({ Type, Name }) => ({ Type, Name }))]

@@ -94,6 +94,12 @@ export const openEngine: OpenEngine = (options) => {
   return choice.type === "simulated" ? options.openSimulated(options) : dockerRunner(options, choice)
 }
 
+/** An engine may lack this route, or an authorization plugin may forbid it. */
+const managedPlugins = (address: UnixAddress): Effect.Effect<unknown, ApiError> =>
+  Effect.catch(callEngine(address, { path: "/plugins" }), (error) =>
+    error.status === 503 ? Effect.fail(error) : Effect.succeed([]),
+  )
+
 /** A real engine. What is seen of it is what belongs to this node, and a node that joins anew is another one. */
 const dockerRunner: (
   options: EngineRunnerOptions,
@@ -171,8 +177,8 @@ const dockerRunner: (
         if (asked === current) one.command(number, command)
       })
     },
-    describe: Effect.map(callEngine(address, { path: "/info" }), (info) => {
-      const description = describeEngine(info)
+    describe: Effect.zipWith(callEngine(address, { path: "/info" }), managedPlugins(address), (info, plugins) => {
+      const description = describeEngine(info, plugins)
       const own = {
         ...(missing && { [networksLabel]: "host" }),
         ...(options.dataPath === "tunnel" && { [dataPathLabel]: options.dataPath }),

@@ -213,6 +213,7 @@ export class Host {
     } else if (this.hasEngine)
       this.#running?.engine.input({ type: "request", request, number: this.engineClients.expect(answer) })
     else answer(engineDown)
+    if (request.op === "plugins") this.#running?.node.runtime.describe()
   }
 
   /** A client's request at this manager's API. `reply` is never called if the host crashes first. */
@@ -245,7 +246,7 @@ export class Host {
       random,
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
-      describe: () => describeHost(name, size),
+      describe: () => describeHost(name, size, engine.engine.plugins()),
       engine: (number, command) => engine.command(number, command),
       member: this.#member(),
       identity: this.#identity,

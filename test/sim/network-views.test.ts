@@ -62,3 +62,38 @@ test("a node hears who else is on the ingress network while a service publishes 
   expect(records()).toEqual([2, 2, 2, 2])
   expectViewsToAgree(cluster)
 })
+
+test("every node resolves a running task's hostname and short container ID, and never to the task that waits to replace it", () => {
+  const cluster = new Cluster({ seed: 9, managers: 1, workers: 2 })
+  const text = `services:
+    queue: { image: "nginx:alpine", hostname: "rabbit-{{.Task.Slot}}", deploy: { restart_policy: { delay: 1m } } }
+    client: { image: "nginx:alpine", deploy: { mode: global } }`
+  cluster.deploy({ text }, "shop")
+  cluster.converge()
+  cluster.run(1_000)
+  const resolve = (name: string) =>
+    cluster.world.hosts.map(({ node }) => node?.agent?.view.resolve(node.agent.view.networks, name))
+  const [task] = cluster.tasks("shop_queue")
+  const [address] = resolve("tasks.queue")
+  expect(address).toHaveLength(1)
+  for (const name of [
+    "rabbit-1",
+    "RABBIT-1.shop_default",
+    task?.Status.ContainerStatus?.ContainerID?.slice(0, 12) ?? "",
+  ])
+    expect(resolve(name), name).toEqual([address, address, address])
+  cluster.failTask(task ?? expect.unreachable("there is no task"))
+  cluster.run(20_000)
+  expect(resolve("rabbit-1")).toEqual([undefined, undefined, undefined])
+})
+
+test("a service that needs a volume plugin runs on the host where the plugin is installed", () => {
+  const cluster = new Cluster({ seed: 10, managers: 1, workers: 2 })
+  const host = cluster.world.hosts.find(({ name }) => name === "worker2")
+  const plugin = { Id: "p1", Name: "rclone:latest", Reference: "", Type: "Volume", Enabled: true, Env: [] } as const
+  host?.engineRequest({ op: "plugins", plugins: [plugin] })
+  const Mounts = [{ Type: "volume", Source: "data", Target: "/v", VolumeOptions: { DriverConfig: { Name: "rclone" } } }]
+  cluster.createService({ Name: "web", TaskTemplate: { ContainerSpec: { Image: "nginx:alpine", Mounts } } })
+  cluster.converge()
+  expect(cluster.tasks("web")).toMatchObject([{ NodeID: host?.nodeId, Status: { State: "running" } }])
+})

@@ -1,3 +1,4 @@
+import { escapeHtml, escapeJs, escapeQuery } from "./escape.ts"
 import { goJson } from "./go-json.ts"
 
 /** Marks an object that is printed as Go's structs are: its values in their order, without names. */
@@ -99,6 +100,12 @@ function convert(verb: string, digits: string | undefined, value: unknown): stri
   return undefined
 }
 
+/** Go's fmt.Sprint, which puts a space between two operands if neither is a string. */
+const print = (...args: ReadonlyArray<unknown>): string =>
+  args
+    .map((arg, at) => (at > 0 && typeof arg !== "string" && typeof args[at - 1] !== "string" ? " " : "") + goPrint(arg))
+    .join("")
+
 const firstThat = (args: ReadonlyArray<unknown>, truth: boolean): unknown =>
   args.find((arg) => isTrue(arg) === truth) ?? args.at(-1)
 
@@ -116,7 +123,10 @@ export const functions: ReadonlyMap<string, TemplateFunction> = new Map<string, 
   ["index", index],
   ["len", length],
   ["slice", slice],
-  ["print", (...args) => args.map(goPrint).join("")],
+  ["print", print],
+  ["html", (...args) => escapeHtml(print(...args))],
+  ["js", (...args) => escapeJs(print(...args))],
+  ["urlquery", (...args) => escapeQuery(print(...args))],
   ["println", (...args) => `${args.map(goPrint).join(" ")}\n`],
   ["printf", printf],
   [

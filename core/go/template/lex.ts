@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { parseNumber, unquote } from "./literals.ts"
 
 /** A piece of a template: text, or an action with its tokens. */
 export type Piece = { readonly text: string } | { readonly action: ReadonlyArray<Token> }
@@ -11,6 +12,12 @@ type TokenKind =
   /** `attached`: with no blank before it, so that it is a field of what stands there. */
   | { readonly kind: "field"; readonly text: string; readonly attached: boolean }
   | { readonly kind: "number"; readonly value: number }
+
+/** An error of syntax as Go reports it. `left` is its place, as in a token. */
+export function syntaxError(source: string, name: string, left: number, message: string): string {
+  const line = source.slice(0, source.length - left).split("\n").length
+  return `template: ${name}:${line}: ${message}`
+}
 
 /** Cuts a Go template into texts and actions. `{{-` and `-}}` take the blanks beside them away, comments vanish. */
 export function lex(source: string, name = ""): Result.Result<ReadonlyArray<Piece>, string> {
@@ -29,19 +36,31 @@ export function lex(source: string, name = ""): Result.Result<ReadonlyArray<Piec
     if (trimBefore) text = text.trimEnd()
     if (text !== "") pieces.push({ text })
     const body = rest.slice(open + (trimBefore ? 3 : 2))
-    const comment = /^\s*\/\*[\s\S]*?\*\/\s*?(\s-)?\}\}/.exec(body)
-    if (comment !== null) {
-      trimNext = comment[1] !== undefined
-      rest = body.slice(comment[0].length)
+    const fail = (left: number, message: string) => Result.fail(syntaxError(source, name, left, message))
+    if (/^\s*\/\*/.test(body)) {
+      const end = body.indexOf("*/", body.indexOf("/*") + 2)
+      if (end < 0) return fail(body.length, "unclosed comment")
+      const close = closing.exec(body.slice(end + 2))
+      if (close === null) return fail(body.length, "comment ends before closing delimiter")
+      trimNext = close[1] !== undefined
+      rest = body.slice(end + 2 + close[0].length)
       continue
     }
-    const action = lexAction(body, name)
-    if (Result.isFailure(action)) return Result.fail(action.failure)
+    const action = lexAction(body)
+    if (Result.isFailure(action)) return fail(action.failure.left, action.failure.message)
     pieces.push({ action: action.success.tokens })
     trimNext = action.success.trimAfter
     rest = action.success.rest
   }
   return Result.succeed(pieces)
+}
+
+/** The end of an action; the group is there if it trims the text after it. */
+const closing = /^(?:\s*(\s-)|\s*)\}\}/
+
+interface LexError {
+  readonly left: number
+  readonly message: string
 }
 
 interface Action {
@@ -54,9 +73,10 @@ type Maker = (text: string, attached: boolean) => TokenKind | undefined | "bad"
 
 const rules: ReadonlyArray<readonly [RegExp, Maker]> = [
   [/^\s+/, () => undefined],
-  [/^"(?:[^"\\\n]|\\.)*"/, (text) => unquote(text)],
-  [/^`[^`]*`/, (text) => ({ kind: "string", text: text.slice(1, -1) })],
-  [/^[+-]?(?:0[xX][0-9a-fA-F]+|\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)/, (text) => ({ kind: "number", value: Number(text) })],
+  [/^"[^"\\\n]*(?:\\.[^"\\\n]*)*"/, (text) => stringToken(unquote(text))],
+  [/^`[^`]*`/, (text) => stringToken(text.slice(1, -1))],
+  [/^'(?:[^'\\\n]|\\.\w{0,8})'/u, (text) => numberToken(unquote(text)?.codePointAt(0))],
+  [/^[+-]?(?:0[xXoObB]\w+|(?:\d[\d_]*(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?\w*)/, (text) => numberToken(parseNumber(text))],
   [/^\.[\p{L}_][\p{L}\p{N}_]*/u, (text, attached) => ({ kind: "field", text: text.slice(1), attached })],
   [/^\$[\p{L}\p{N}_]*/u, (text) => ({ kind: "variable", text })],
   [/^:=/, () => ({ kind: "punctuation", text: ":=" })],
@@ -64,38 +84,36 @@ const rules: ReadonlyArray<readonly [RegExp, Maker]> = [
   [/^[\p{L}_][\p{L}\p{N}_]*/u, (text) => ({ kind: "word", text })],
 ]
 
-function lexAction(body: string, name: string): Result.Result<Action, string> {
+function lexAction(body: string): Result.Result<Action, LexError> {
   const tokens: Token[] = []
   let rest = body
   let attached = false
   for (;;) {
-    const close = /^(\s-)?\}\}|^\s+\}\}/.exec(rest)
+    const close = closing.exec(rest)
     if (close !== null)
       return Result.succeed({ tokens, trimAfter: close[1] !== undefined, rest: rest.slice(close[0].length) })
-    if (rest === "") return Result.fail(`template: ${name}:1: unclosed action`)
+    const left = rest.length
+    if (rest === "") return Result.fail({ left, message: "unclosed action" })
     const found = rules
       .map(([pattern, make]) => ({ match: pattern.exec(rest), make }))
       .find(({ match }) => match !== null)
     const word = found?.match?.[0]
     if (found === undefined || word === undefined) {
-      return Result.fail(
-        rest.startsWith('"')
-          ? `template: ${name}:1: unterminated quoted string`
-          : `template: ${name}:1: unexpected ${JSON.stringify(rest[0])} in command`,
-      )
+      const message = rest.startsWith('"')
+        ? "unterminated quoted string"
+        : `unexpected ${JSON.stringify(rest[0])} in command`
+      return Result.fail({ left, message })
     }
     const token = found.make(word, attached)
-    if (token === "bad") return Result.fail(`template: ${name}:1: invalid syntax`)
-    if (token !== undefined) tokens.push({ ...token, left: rest.length })
+    if (token === "bad") return Result.fail({ left, message: "invalid syntax" })
+    if (token !== undefined) tokens.push({ ...token, left })
     attached = token !== undefined && !(token.kind === "punctuation" && token.text !== ")")
     rest = rest.slice(word.length)
   }
 }
 
-function unquote(text: string): TokenKind | "bad" {
-  try {
-    return { kind: "string", text: String(JSON.parse(text)) }
-  } catch {
-    return "bad"
-  }
-}
+const stringToken = (text: string | undefined): TokenKind | "bad" =>
+  text === undefined ? "bad" : { kind: "string", text }
+
+const numberToken = (value: number | undefined): TokenKind | "bad" =>
+  value === undefined ? "bad" : { kind: "number", value }

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
-import { lex, type Piece, type Token } from "./lex.ts"
+import { lex, type Piece, syntaxError, type Token } from "./lex.ts"
+import { templateLimits } from "./limits.ts"
 
 /** Something with a value. `path` are the fields taken from it, `left` tells its place (see Token). */
 export type Expression = ExpressionKind & { readonly left: number }
@@ -26,6 +27,8 @@ export interface Pipeline {
 export type Node =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "print"; readonly pipeline: Pipeline }
+  | { readonly kind: "break" | "continue" }
+  | { readonly kind: "template"; readonly name: string; readonly pipeline: Pipeline | undefined }
   | {
       readonly kind: "if" | "with" | "range"
       readonly pipeline: Pipeline
@@ -35,16 +38,21 @@ export type Node =
 
 export type Nodes = ReadonlyArray<Node>
 
-/** Reads a Go template (text/template without named templates). The errors have Go's words where they are common. */
-export function parse(source: string, knows: (name: string) => boolean, name = ""): Result.Result<Nodes, string> {
+export interface Parsed {
+  readonly nodes: Nodes
+  /** What `define` and `block` declare, by name. */
+  readonly templates: ReadonlyMap<string, Nodes>
+}
+
+/** Reads a Go template (text/template). The errors have Go's words where they are common. */
+export function parse(source: string, knows: (name: string) => boolean, name = ""): Result.Result<Parsed, string> {
   const pieces = lex(source, name)
   if (Result.isFailure(pieces)) return Result.fail(pieces.failure)
+  const parser = new Parser(pieces.success, knows)
   try {
-    const parser = new Parser(pieces.success, knows)
-    const nodes = parser.nodes([])
-    return Result.succeed(nodes)
+    return Result.succeed({ nodes: parser.nodes([]), templates: parser.templates })
   } catch (error) {
-    if (error instanceof Syntax) return Result.fail(`template: ${name}:1: ${error.message}`)
+    if (error instanceof Syntax) return Result.fail(syntaxError(source, name, parser.left, error.message))
     throw error
   }
 }
@@ -52,10 +60,23 @@ export function parse(source: string, knows: (name: string) => boolean, name = "
 /** Carries a syntax error out of the recursive descent, and no further. */
 class Syntax extends Error {}
 
+/** What an action may refer to. */
+interface Scope {
+  /** The declared variables, innermost last. */
+  readonly variables: Array<string>
+  /** How many `range` blocks are around it. */
+  loops: number
+}
+
 class Parser {
+  readonly templates = new Map<string, Nodes>()
+  /** The place of the action that is being read (see Token). */
+  left = 0
   /** The word that ended the last list of nodes, and what followed it. */
-  end: { readonly word: string; readonly rest: ReadonlyArray<Token> } | undefined
+  #end: { readonly word: string; readonly rest: ReadonlyArray<Token> } | undefined
   #position = 0
+  #depth = 0
+  #scope: Scope = { variables: ["$"], loops: 0 }
   readonly #pieces: ReadonlyArray<Piece>
   readonly #knows: (name: string) => boolean
 
@@ -70,6 +91,7 @@ class Parser {
     for (;;) {
       const piece = this.#pieces[this.#position++]
       if (piece === undefined) {
+        this.left = 0
         if (until.length > 0) throw new Syntax("unexpected EOF")
         return nodes
       }
@@ -78,51 +100,104 @@ class Parser {
         continue
       }
       const [first, ...rest] = piece.action
+      this.left = first?.left ?? this.left
       const word = first?.kind === "word" ? first.text : ""
       if (word === "end" || word === "else") {
         if (!until.includes(word)) throw new Syntax(`unexpected {{${word}}}`)
-        this.end = { word, rest }
+        if (word === "end" && rest.length > 0) throw new Syntax("unexpected token in end")
+        this.#end = { word, rest }
         return nodes
       }
       if (word === "if" || word === "with" || word === "range") nodes.push(this.#block(word, rest))
+      else if (word === "break" || word === "continue") nodes.push(this.#jump(word, rest))
+      else if (word === "template" || word === "block" || word === "define") nodes.push(...this.#named(word, rest))
       else nodes.push({ kind: "print", pipeline: this.#pipeline(piece.action) })
     }
   }
 
   #block(kind: "if" | "with" | "range", tokens: ReadonlyArray<Token>): Node {
+    if (tokens.length === 0) throw new Syntax(`missing value for ${kind}`)
+    const scope = this.#scope
+    const declared = scope.variables.length
+    const loops = kind === "range" ? 1 : 0
+    this.#enter()
     const pipeline = this.#pipeline(tokens)
+    scope.loops += loops
     const then = this.nodes(["else", "end"])
-    if (this.end?.word !== "else") return { kind, pipeline, then, otherwise: [] }
-    const [next, ...rest] = this.end.rest
-    if (next?.kind === "word" && (next.text === "if" || next.text === "with")) {
-      return { kind, pipeline, then, otherwise: [this.#block(next.text, rest)] }
+    scope.loops -= loops
+    const otherwise = this.#end?.word === "else" ? this.#otherwise(this.#end.rest) : []
+    scope.variables.length = declared
+    this.#depth--
+    return { kind, pipeline, then, otherwise }
+  }
+
+  #otherwise([next, ...rest]: ReadonlyArray<Token>): Nodes {
+    if (next === undefined) return this.nodes(["end"])
+    if (next.kind === "word" && (next.text === "if" || next.text === "with")) return [this.#block(next.text, rest)]
+    throw new Syntax("unexpected token in else")
+  }
+
+  #jump(kind: "break" | "continue", rest: ReadonlyArray<Token>): Node {
+    if (rest.length > 0) throw new Syntax(`unexpected token in {{${kind}}}`)
+    if (this.#scope.loops === 0) throw new Syntax(`{{${kind}}} outside {{range}}`)
+    return { kind }
+  }
+
+  /** `define` declares a template, `template` calls one, and `block` does both. */
+  #named(word: "template" | "block" | "define", [first, ...rest]: ReadonlyArray<Token>): Nodes {
+    if (first?.kind !== "string") throw new Syntax(`unexpected token in ${word} clause`)
+    if (word === "define" && (this.#depth > 0 || rest.length > 0)) throw new Syntax("unexpected <define> in command")
+    const name = first.text
+    const pipeline = rest.length > 0 ? this.#pipeline(rest) : undefined
+    if (word !== "template") {
+      if (this.templates.has(name))
+        throw new Syntax(`template: multiple definition of template ${JSON.stringify(name)}`)
+      const outer = this.#scope
+      this.#scope = { variables: ["$"], loops: 0 }
+      this.#enter()
+      this.templates.set(name, this.nodes(["end"]))
+      this.#depth--
+      this.#scope = outer
     }
-    return { kind, pipeline, then, otherwise: this.nodes(["end"]) }
+    return word === "define" ? [] : [{ kind: "template", name, pipeline }]
+  }
+
+  #enter(): void {
+    if (++this.#depth > templateLimits.depth)
+      throw new Syntax(`blocks are nested more than ${templateLimits.depth} deep`)
   }
 
   #pipeline(tokens: ReadonlyArray<Token>): Pipeline {
     if (tokens.length === 0) throw new Syntax("missing value for command")
-    const reader = new ExpressionReader(tokens, this.#knows)
-    return reader.pipeline(false)
+    return new ExpressionReader(tokens, this.#knows, this.#scope.variables).pipeline(false)
   }
 }
 
 class ExpressionReader {
   #at = 0
+  #depth = 0
   readonly #tokens: ReadonlyArray<Token>
   readonly #knows: (name: string) => boolean
+  /** The variables in scope. Declarations are added to it. */
+  readonly #declared: Array<string>
 
-  constructor(tokens: ReadonlyArray<Token>, knows: (name: string) => boolean) {
+  constructor(tokens: ReadonlyArray<Token>, knows: (name: string) => boolean, declared: Array<string>) {
     this.#tokens = tokens
     this.#knows = knows
+    this.#declared = declared
   }
 
   pipeline(inner: boolean): Pipeline {
+    if (++this.#depth > templateLimits.depth) throw new Syntax("max expression depth exceeded")
     const { variables, declares } = this.#variables()
+    if (variables.length > 2) throw new Syntax("too many declarations in command")
+    this.#declared.push(...variables)
+    if (this.#declared.length > templateLimits.variables) throw new Syntax("too many variables")
     const calls = [this.#call()]
     while (this.#take("|")) calls.push(this.#call())
     if (inner ? !this.#take(")") : this.#at < this.#tokens.length)
       throw new Syntax(inner ? "unclosed left paren" : "unexpected token in command")
+    this.#depth--
     return { variables, declares, calls }
   }
 
@@ -147,6 +222,7 @@ class ExpressionReader {
     if (head === undefined) throw new Syntax("missing value for command")
     const args: Expression[] = []
     for (let next = this.#expression(); next !== undefined; next = this.#expression()) args.push(next)
+    if (args.length > templateLimits.args) throw new Syntax("too many arguments")
     return { head, args }
   }
 
@@ -157,6 +233,8 @@ class ExpressionReader {
     this.#at++
     const left = token.left
     if (token.kind === "field") return { kind: "dot", path: [token.text, ...this.#path()], left }
+    if (token.kind === "variable" && !this.#declared.includes(token.text))
+      throw new Syntax(`undefined variable ${JSON.stringify(token.text)}`)
     if (token.kind === "variable") return { kind: "variable", name: token.text, path: this.#path(), left }
     if (token.kind === "string") return { kind: "literal", value: token.text, path: this.#path(), left }
     if (token.kind === "number") return { kind: "literal", value: token.value, path: [], left }

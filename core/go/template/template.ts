@@ -1,6 +1,15 @@
 import * as Result from "effect/Result"
-import { functions, goPrint, headerFunctions, isTrue, TemplateError, type TemplateFunction } from "./functions.ts"
-import { type Call, type Expression, type Nodes, type Pipeline, parse } from "./parse.ts"
+import {
+  functions,
+  GoStruct,
+  goPrint,
+  headerFunctions,
+  isTrue,
+  TemplateError,
+  type TemplateFunction,
+} from "./functions.ts"
+import { templateLimits } from "./limits.ts"
+import { type Call, type Expression, type Node, type Nodes, type Parsed, type Pipeline, parse } from "./parse.ts"
 
 export { functions, headerFunctions }
 
@@ -13,6 +22,11 @@ export interface RunOptions {
   readonly missing?: "type" | "key"
   /** Objects inside the data that are held to it too, with Go's names of their types. */
   readonly types?: ReadonlyMap<unknown, string>
+  /**
+   * The data has exactly Go's types, with structs as GoStruct. What Go refuses is then an error: a missing key of a map
+   * (`missingkey=error`), a range over a string or struct, arguments for a field.
+   */
+  readonly isTyped?: boolean
   /** Take the place of functions of the same name. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
 }
@@ -28,17 +42,17 @@ export interface CompileOptions {
   readonly functions?: ReadonlyMap<string, TemplateFunction>
 }
 
-/** Reads a Go template as far as docker's formats use them: fields, variables, pipelines, functions, if, with, range. */
+/** Reads a Go template. Neither this nor running it throws, whatever the source: see `templateLimits`. */
 export function compile(source: string, options: CompileOptions = {}): Result.Result<Template, string> {
   const { name = "" } = options
   const known = options.functions ?? functions
-  const nodes = parse(source, (word) => known.has(word), name)
-  if (Result.isFailure(nodes)) return Result.fail(nodes.failure)
+  const parsed = parse(source, (word) => known.has(word), name)
+  if (Result.isFailure(parsed)) return Result.fail(parsed.failure)
   return Result.succeed({
     run(data, more) {
       try {
-        const run = new Run(data, { ...more, functions: more.functions ?? known }, source, name)
-        return Result.succeed(run.nodes(nodes.success, data, new Map([["$", data]])))
+        const options = { ...more, functions: more.functions ?? known }
+        return Result.succeed(new Run(data, options, { ...parsed.success, source, name }).output())
       } catch (error) {
         if (error instanceof TemplateError) return Result.fail(`template: ${error.message}`)
         throw error
@@ -47,98 +61,196 @@ export function compile(source: string, options: CompileOptions = {}): Result.Re
   })
 }
 
-type Variables = ReadonlyMap<string, unknown>
+interface Variable {
+  readonly name: string
+  value: unknown
+}
+
+/** How a list of nodes ended, if not at its end. */
+type Jump = "break" | "continue" | undefined
+
+type Block = Extract<Node, { readonly otherwise: Nodes }>
 
 class Run {
   readonly #root: unknown
   readonly #options: RunOptions
+  readonly #parsed: Parsed
   readonly #source: string
   readonly #name: string
+  /** Innermost last. */
+  #variables: Array<Variable> = []
+  #text = ""
+  #depth = 0
+  #steps = 0
+  #chars = 0
 
-  constructor(root: unknown, options: RunOptions, source: string, name: string) {
+  constructor(
+    root: unknown,
+    options: RunOptions,
+    template: Parsed & { readonly source: string; readonly name: string },
+  ) {
     this.#root = root
     this.#options = options
-    this.#source = source
-    this.#name = name
+    this.#parsed = template
+    this.#source = template.source
+    this.#name = template.name
   }
 
-  nodes(nodes: Nodes, dot: unknown, outer: Variables): string {
-    const variables = new Map(outer)
-    let text = ""
+  output(): string {
+    this.#template(this.#parsed.nodes, this.#root)
+    return this.#text
+  }
+
+  /** A template sees none of its caller's variables. */
+  #template(nodes: Nodes, dot: unknown): void {
+    const outer = this.#variables
+    this.#variables = [{ name: "$", value: dot }]
+    this.#nodes(nodes, dot)
+    this.#variables = outer
+  }
+
+  #nodes(nodes: Nodes, dot: unknown): Jump {
+    this.#enter()
+    let jump: Jump
     for (const node of nodes) {
-      if (node.kind === "text") text += node.text
-      else if (node.kind === "print") text += this.#print(node.pipeline, dot, variables)
-      else if (node.kind === "range") text += this.#range(node, dot, variables)
-      else {
-        const scope = new Map(variables)
-        const value = this.#pipeline(node.pipeline, dot, scope)
-        const inside = node.kind === "with" ? value : dot
-        text += isTrue(value) ? this.nodes(node.then, inside, scope) : this.nodes(node.otherwise, dot, scope)
+      jump = this.#node(node, dot)
+      if (jump !== undefined) break
+    }
+    this.#depth--
+    return jump
+  }
+
+  #node(node: Node, dot: unknown): Jump {
+    this.#step()
+    switch (node.kind) {
+      case "text":
+        this.#write(node.text)
+        return undefined
+      case "print": {
+        const value = this.#pipeline(node.pipeline, dot)
+        if (node.pipeline.variables.length === 0) this.#write(goPrint(value))
+        return undefined
+      }
+      case "break":
+      case "continue":
+        return node.kind
+      case "template": {
+        const nodes = this.#parsed.templates.get(node.name)
+        if (nodes === undefined) throw this.#failure(`template ${JSON.stringify(node.name)} not defined`)
+        this.#template(nodes, node.pipeline && this.#pipeline(node.pipeline, dot))
+        return undefined
+      }
+      default: {
+        const declared = this.#variables.length
+        const jump = node.kind === "range" ? this.#range(node, dot) : this.#branch(node, dot)
+        this.#variables.length = declared
+        return jump
       }
     }
-    return text
   }
 
-  #print(pipeline: Pipeline, dot: unknown, variables: Map<string, unknown>): string {
-    const value = this.#pipeline(pipeline, dot, variables)
-    return pipeline.variables.length > 0 ? "" : goPrint(value)
+  #branch({ kind, pipeline, then, otherwise }: Block, dot: unknown): Jump {
+    const value = this.#pipeline(pipeline, dot)
+    return isTrue(value) ? this.#nodes(then, kind === "with" ? value : dot) : this.#nodes(otherwise, dot)
   }
 
-  #range(
-    node: { readonly pipeline: Pipeline; readonly then: Nodes; readonly otherwise: Nodes },
-    dot: unknown,
-    outer: Variables,
-  ): string {
-    const { variables: names, calls } = node.pipeline
-    const value = this.#pipeline({ variables: [], declares: false, calls }, dot, new Map(outer))
-    const items = entriesOf(value)
-    if (items.length === 0) return this.nodes(node.otherwise, dot, outer)
-    return items
-      .map(([key, item]) => {
-        const scope = new Map(outer)
-        const [first, second] = names
-        if (second !== undefined && first !== undefined) scope.set(first, key).set(second, item)
-        else if (first !== undefined) scope.set(first, item)
-        return this.nodes(node.then, item, scope)
-      })
-      .join("")
+  #range({ pipeline, then, otherwise }: Block, dot: unknown): Jump {
+    const value = this.#pipeline(pipeline, dot)
+    const isScalar = typeof value === "string" || typeof value === "boolean"
+    if (this.#options.isTyped && (isScalar || value instanceof GoStruct))
+      throw this.#failure(`range can't iterate over ${goPrint(value)}`)
+    const declared = this.#variables.length
+    let isEmpty = true
+    for (const [key, item] of entriesOf(value)) {
+      isEmpty = false
+      const [first, second] = pipeline.variables
+      if (first !== undefined) this.#variable(first).value = second === undefined ? item : key
+      if (second !== undefined) this.#variable(second).value = item
+      const jump = this.#nodes(then, item)
+      this.#variables.length = declared
+      if (jump === "break") break
+    }
+    return isEmpty ? this.#nodes(otherwise, dot) : undefined
   }
 
-  #pipeline(pipeline: Pipeline, dot: unknown, variables: Map<string, unknown>): unknown {
-    let value: unknown
-    pipeline.calls.forEach((call, i) => {
-      value = this.#call(call, dot, variables, i === 0 ? [] : [value])
-    })
-    for (const name of pipeline.variables) variables.set(name, value)
+  #pipeline({ calls, variables, declares }: Pipeline, dot: unknown): unknown {
+    this.#enter()
+    let piped: ReadonlyArray<unknown> = []
+    for (const call of calls) piped = [this.#call(call, dot, piped)]
+    const [value] = piped
+    for (const name of variables) {
+      if (declares) this.#variables.push({ name, value })
+      else this.#variable(name).value = value
+    }
+    this.#depth--
     return value
   }
 
-  #call(call: Call, dot: unknown, variables: Variables, piped: ReadonlyArray<unknown>): unknown {
-    const args = [...call.args.map((arg) => this.#value(arg, dot, variables, [])), ...piped]
-    return this.#value(call.head, dot, variables, args, call)
+  #call(call: Call, dot: unknown, piped: ReadonlyArray<unknown>): unknown {
+    const name = call.head.kind === "function" ? call.head.name : undefined
+    const args: Array<unknown> = []
+    for (const arg of call.args) {
+      const value = this.#value(arg, dot, [])
+      // `and` and `or` evaluate no argument after the one that decides.
+      if ((name === "and" || name === "or") && isTrue(value) === (name === "or")) return value
+      args.push(value)
+    }
+    return this.#value(call.head, dot, [...args, ...piped], call)
   }
 
-  #value(
-    expression: Expression,
-    dot: unknown,
-    variables: Variables,
-    args: ReadonlyArray<unknown>,
-    call?: Call,
-  ): unknown {
+  #value(expression: Expression, dot: unknown, args: ReadonlyArray<unknown>, call?: Call): unknown {
+    this.#step()
     try {
-      const last = expression.path.length - 1
-      const start = this.#start(expression, dot, variables, last < 0 ? args : [])
-      return expression.path.reduce(
-        (value: unknown, field, i) => this.#field(value, field, i === last ? args : []),
-        start,
-      )
+      const { kind, path } = expression
+      if (this.#options.isTyped && args.length > 0 && (kind !== "function" || path.length > 0))
+        throw new TemplateError(`can't give argument to non-function ${nameOf(expression)}`)
+      const last = path.length - 1
+      const start = this.#start(expression, dot, last < 0 ? args : [])
+      const value = path.reduce((inner: unknown, field, i) => this.#field(inner, field, i === last ? args : []), start)
+      if (typeof value === "string") this.#count(value)
+      return value
     } catch (error) {
-      if (!(error instanceof TemplateError) || error.isPlaced) throw error
+      // Functions throw a RangeError for a count or length that JavaScript cannot handle.
+      const isUnplaced = error instanceof RangeError || (error instanceof TemplateError && !error.isPlaced)
+      if (!isUnplaced) throw error
+      const at = call ? textOf(call) : nameOf(expression)
       throw new TemplateError(
-        `${this.#name}${this.#place(expression)}: executing ${JSON.stringify(this.#name)} at <${shortened(call ? textOf(call) : nameOf(expression))}>: ${error.message}`,
+        `${this.#name}${this.#place(expression)}: executing ${JSON.stringify(this.#name)} at <${at}>: ${error.message}`,
         true,
       )
     }
+  }
+
+  #variable(name: string): Variable {
+    const found = this.#variables.findLast((one) => one.name === name)
+    if (found === undefined) throw this.#failure(`undefined variable: ${name}`)
+    return found
+  }
+
+  #write(text: string): void {
+    this.#count(text)
+    this.#text += text
+  }
+
+  #count(text: string): void {
+    this.#chars += text.length
+    if (this.#chars > templateLimits.chars) throw this.#failure("the template produces too much text")
+  }
+
+  #step(): void {
+    if (++this.#steps > templateLimits.steps)
+      throw this.#failure(`the template takes more than ${templateLimits.steps} steps`)
+  }
+
+  #enter(): void {
+    this.#step()
+    if (++this.#depth > templateLimits.depth)
+      throw this.#failure(`exceeded maximum template depth (${templateLimits.depth})`)
+  }
+
+  /** An error that belongs to no expression. */
+  #failure(message: string): TemplateError {
+    return new TemplateError(`${this.#name}: ${message}`, true)
   }
 
   /** ":LINE:COLUMN" as Go counts: lines from 1, columns from 0. */
@@ -147,17 +259,16 @@ class Run {
     return `:${before.length}:${before.at(-1)?.length ?? 0}`
   }
 
-  #start(expression: Expression, dot: unknown, variables: Variables, args: ReadonlyArray<unknown>): unknown {
+  #start(expression: Expression, dot: unknown, args: ReadonlyArray<unknown>): unknown {
     switch (expression.kind) {
       case "dot":
         return dot
       case "literal":
         return expression.value
       case "variable":
-        if (!variables.has(expression.name)) throw new TemplateError(`undefined variable: ${expression.name}`)
-        return variables.get(expression.name)
+        return this.#variable(expression.name).value
       case "group":
-        return this.#pipeline(expression.pipeline, dot, new Map(variables))
+        return this.#pipeline(expression.pipeline, dot)
       case "function": {
         const run = this.#options.functions?.get(expression.name) ?? functions.get(expression.name)
         return run?.(...args)
@@ -171,6 +282,8 @@ class Run {
       throw new TemplateError(`can't evaluate field ${name} in type ${typeof value}`)
     }
     const found = new Map(Object.entries(value))
+    if (this.#options.isTyped && !found.has(name) && !(value instanceof GoStruct))
+      throw new TemplateError(`map has no entry for key ${JSON.stringify(name)}`)
     const own = value === this.#root && this.#options.strict === true ? this.#options.type : undefined
     const type = own ?? this.#options.types?.get(value)
     if (!found.has(name) && type !== undefined) {
@@ -192,9 +305,6 @@ const chained = ({ kind, path }: Expression): number =>
 const textOf = ({ head, args }: Call): string =>
   head.kind === "function" ? [head, ...args].map(nameOf).join(" ") : nameOf(head)
 
-/** Go cuts what it names after so many characters. */
-const shortened = (text: string): string => (text.length > 20 ? `${text.slice(0, 20)}...` : text)
-
 function nameOf(expression: Expression): string {
   const fields = expression.path.map((field) => `.${field}`).join("")
   if (expression.kind === "literal") return JSON.stringify(expression.value ?? null)
@@ -202,9 +312,9 @@ function nameOf(expression: Expression): string {
   return expression.kind === "variable" || expression.kind === "function" ? expression.name + fields : fields
 }
 
-function entriesOf(value: unknown): ReadonlyArray<readonly [key: unknown, item: unknown]> {
-  if (Array.isArray(value)) return value.map((item, i) => [i, item] as const)
-  if (typeof value === "number") return Array.from({ length: value }, (_, i) => [i, i] as const)
-  if (typeof value !== "object" || value === null) return []
-  return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
+function* entriesOf(value: unknown): Iterable<readonly [key: unknown, item: unknown]> {
+  if (Array.isArray(value)) yield* value.entries()
+  else if (typeof value === "number") for (let i = 0; i < value; i++) yield [i, i]
+  else if (typeof value === "object" && value !== null)
+    yield* Object.entries(value).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
 }

@@ -1,4 +1,6 @@
 import * as Result from "effect/Result"
+import { quote } from "../../../core/go/quote.ts"
+import type { Labels } from "../../../core/model/common.ts"
 import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts"
 
 import { expand, type TemplateContext } from "./context.ts"
@@ -35,35 +37,43 @@ function expandPair(pair: string, context: TemplateContext): Result.Result<strin
   if (at < 0) return Result.succeed(pair)
   return Result.mapBoth(expand(pair.slice(at + 1), context), {
     onSuccess: (value) => `${pair.slice(0, at)}=${value}`,
-    onFailure: (error) => `expanding env ${JSON.stringify(pair)}: ${error}`,
+    onFailure: (error) => `expanding env ${quote(pair)}: ${error}`,
   })
 }
 
 function expandMount(mount: Mount, context: TemplateContext): Result.Result<Mount, string> {
-  const target = expand(mount.Target ?? "", context)
-  if (Result.isFailure(target))
-    return Result.fail(`expanding mount target ${JSON.stringify(mount.Target)}: ${target.failure}`)
-  const source = expand(mount.Source ?? "", context)
-  if (Result.isFailure(source))
-    return Result.fail(`expanding mount source ${JSON.stringify(mount.Source)}: ${source.failure}`)
-  const labels = expandLabels(mount, context)
-  if (Result.isFailure(labels)) return Result.fail(labels.failure)
+  const { Source = "", Target = "", VolumeOptions } = mount
+  const source = expand(Source, context)
+  if (Result.isFailure(source)) return Result.fail(`expanding mount source ${quote(Source)}: ${source.failure}`)
+  const target = expand(Target, context)
+  if (Result.isFailure(target)) return Result.fail(`expanding mount target ${quote(Target)}: ${target.failure}`)
+  const { Labels, DriverConfig } = VolumeOptions ?? {}
+  const labels = expandValues(Labels, context)
+  if (Result.isFailure(labels)) return Result.fail(`expanding volume labels: ${labels.failure}`)
+  const options = expandValues(DriverConfig?.Options, context)
+  if (Result.isFailure(options)) return Result.fail(`expanding volume driver config: ${options.failure}`)
   return Result.succeed({
     ...mount,
     ...(mount.Target !== undefined && { Target: target.success }),
     ...(mount.Source !== undefined && { Source: source.success }),
-    ...(mount.VolumeOptions?.Labels && { VolumeOptions: { ...mount.VolumeOptions, Labels: labels.success } }),
+    ...(VolumeOptions && {
+      VolumeOptions: {
+        ...VolumeOptions,
+        ...(Labels && { Labels: labels.success }),
+        ...(DriverConfig?.Options && { DriverConfig: { ...DriverConfig, Options: options.success } }),
+      },
+    }),
   })
 }
 
-function expandLabels(mount: Mount, context: TemplateContext): Result.Result<Readonly<Record<string, string>>, string> {
-  const pairs = expandEach(Object.entries(mount.VolumeOptions?.Labels ?? {}), ([key, text]) =>
-    Result.map(expand(text, context), (value) => [key, value] as const),
+function expandValues(map: Labels | undefined, context: TemplateContext): Result.Result<Labels, string> {
+  const pairs = expandEach(Object.entries(map ?? {}), ([key, text]) =>
+    Result.mapBoth(expand(text, context), {
+      onSuccess: (value) => [key, value] as const,
+      onFailure: (error) => `expanding map entry ${quote(key)}=${quote(text)}: ${error}`,
+    }),
   )
-  return Result.mapBoth(pairs, {
-    onSuccess: (expanded) => Object.fromEntries(expanded),
-    onFailure: (error) => `expanding volume labels: ${error}`,
-  })
+  return Result.map(pairs, (expanded) => Object.fromEntries(expanded))
 }
 
 function expandEach<A, B>(

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
-import { functions as known, type TemplateFunction } from "../../../core/go/template/functions.ts"
+import { GoStruct, goPrint, TemplateError, type TemplateFunction } from "../../../core/go/template/functions.ts"
 import { compile } from "../../../core/go/template/template.ts"
+import { typedFunctions } from "../../../core/go/template/typed-functions.ts"
 import type { Labels } from "../../../core/model/common.ts"
 import type { NodeDescription, Platform } from "../../../core/model/node.ts"
 import type { Assignment } from "../../protocol/dispatcher.ts"
@@ -12,16 +13,17 @@ export interface TemplateContext {
   readonly Task: { readonly ID: string; readonly Name: string; readonly Slot: string }
 }
 
-const goOwn = "and or not eq ne lt le gt ge index len slice print println printf".split(" ")
+/** Swarm's `join` takes the separator first. */
+function join(...args: ReadonlyArray<unknown>): string {
+  const other = args.findIndex((arg) => typeof arg !== "string")
+  if (other >= 0) throw new TemplateError(`expected string; found ${goPrint(args[other])}`)
+  if (args.length === 0) throw new TemplateError("error calling join: missing separator")
+  return args.slice(1).join(String(args[0]))
+}
 
-/** Go's own functions and Swarm's `join`, which takes the separator first. */
-const swarmFunctions: ReadonlyMap<string, TemplateFunction> = new Map<string, TemplateFunction>([
-  ...goOwn.flatMap((name): Array<[string, TemplateFunction]> => {
-    const found = known.get(name)
-    return found ? [[name, found]] : []
-  }),
-  ["join", (separator, ...parts) => parts.map(String).join(String(separator))],
-])
+const swarmFunctions: ReadonlyMap<string, TemplateFunction> = new Map([...typedFunctions, ["join", join]])
+
+const struct = (fields: object): GoStruct => Object.assign(new GoStruct(), fields)
 
 export interface ExpansionOptions {
   /** Go's name of the type of the whole context, for messages. */
@@ -40,14 +42,18 @@ export function expand(
   const functions = options.functions ? new Map([...swarmFunctions, ...options.functions]) : swarmFunctions
   const template = compile(text, { name: "expansion", functions })
   if (Result.isFailure(template)) return Result.fail(template.failure)
-  const { Service, Node, Task } = context
-  return template.success.run(context, {
+  const Platform = struct(context.Node.Platform)
+  const Service = struct(context.Service)
+  const Node = struct({ ...context.Node, Platform })
+  const Task = struct(context.Task)
+  return template.success.run(struct({ Service, Node, Task }), {
     type: options.type ?? "*template.Context",
     strict: true,
+    isTyped: true,
     types: new Map<unknown, string>([
       [Service, "struct { ID string; Name string; Labels map[string]string }"],
       [Node, "struct { ID string; Hostname string; Platform template.Platform }"],
-      [Node.Platform, "template.Platform"],
+      [Platform, "template.Platform"],
       [Task, "struct { ID string; Name string; Slot string }"],
     ]),
   })
@@ -60,7 +66,7 @@ export interface TemplateNode {
 }
 
 export function templateContext(
-  { task, serviceName, serviceLabels }: Assignment,
+  { task, serviceName, serviceLabels }: Pick<Assignment, "task" | "serviceName" | "serviceLabels">,
   taskName: string,
   { id, description }: TemplateNode,
 ): TemplateContext {
@@ -68,6 +74,6 @@ export function templateContext(
   return {
     Service: { ID: task.ServiceID, Name: serviceName, Labels: serviceLabels ?? {} },
     Node: { ID: id, Hostname: description.Hostname, Platform: { Architecture, OS } },
-    Task: { ID: task.ID, Name: taskName, Slot: String(task.Slot ?? id) },
+    Task: { ID: task.ID, Name: taskName, Slot: String(task.Slot || id) },
   }
 }

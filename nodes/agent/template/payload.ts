@@ -1,5 +1,7 @@
 import * as Result from "effect/Result"
+import { decodeBytes, encodeBytes } from "../../../core/go/string-bytes.ts"
 import { TemplateError, type TemplateFunction } from "../../../core/go/template/functions.ts"
+import { withArity } from "../../../core/go/template/typed-functions.ts"
 import type { ContainerSpec, FileTarget } from "../../../core/model/container-spec.ts"
 
 import type { ConfigFile, SecretFile } from "../../protocol/dispatcher.ts"
@@ -36,10 +38,10 @@ export function expandPayloads(
       }
       if (driver !== "golang")
         return Result.fail(`failed to expand templated ${kind} ${file.id}: unrecognized template type`)
-      const text = Buffer.from(file.spec.Data ?? "", "base64").toString("utf8")
-      const data = expand(text, context, { type: "template.PayloadContext", functions })
+      const text = decodeBytes(Buffer.from(file.spec.Data ?? "", "base64"))
+      const data = expand(text, context, { type: "*template.PayloadContext", functions })
       if (Result.isFailure(data)) return Result.fail(`failed to expand templated ${kind} ${file.id}: ${data.failure}`)
-      changed.push({ ...file, spec: { ...file.spec, Data: Buffer.from(data.success, "utf8").toString("base64") } })
+      changed.push({ ...file, spec: { ...file.spec, Data: encodeBytes(data.success).toString("base64") } })
     }
     return Result.succeed(changed)
   }
@@ -59,11 +61,7 @@ function payloadFunctions({ spec, secrets, configs }: Payloads): ReadonlyMap<str
     const pair = spec.Env?.find((one) => one.startsWith(`${String(name)}=`))
     return pair === undefined ? "" : pair.slice(pair.indexOf("=") + 1)
   }
-  return new Map<string, TemplateFunction>([
-    ["secret", secret],
-    ["config", config],
-    ["env", env],
-  ])
+  return new Map([withArity("secret", 1, secret), withArity("config", 1, config), withArity("env", 1, env)])
 }
 
 const isTarget = (file: FileTarget | undefined, target: unknown): boolean => file?.Name === target
@@ -76,5 +74,5 @@ function dataOf(
 ): string {
   const file = files.find((one) => one.id === id)
   if (file === undefined) throw new TemplateError(`error calling ${kind}: ${kind} target ${String(target)} not found`)
-  return Buffer.from(file.spec.Data ?? "", "base64").toString("utf8")
+  return decodeBytes(Buffer.from(file.spec.Data ?? "", "base64"))
 }

@@ -113,7 +113,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
       command: (number: number, command: EngineCommand) => {
         run(Effect.andThen(Effect.yieldNow, commands.execute(number, command)))
       },
-      describe: Effect.map(docker.call({ path: "/info" }), describeEngine),
+      describe: Effect.zipWith(docker.call({ path: "/info" }), docker.call({ path: "/plugins" }), describeEngine),
       addressOf: (taskId: string) => commands.addressOf(taskId),
       holdNetwork: ({ ID, Spec }: Network) =>
         networks.hold({ id: ID, name: Spec.Name, spec: Spec, aliases: [], addresses: [] }),

@@ -89,10 +89,10 @@ function shown(table: DataTable, object: DataObject): DataObject {
   return withShownVersion({ ...object, Spec: spec })
 }
 
-/** There are no secret drivers here. */
+/** Managers do not call secret plugins, whether the engine has them or not. */
 const driverError = (name: string | undefined): ApiError =>
   name
-    ? rpcError("Unknown", `plugin "${name}" not found`)
+    ? rpcError("InvalidArgument", `unsupported driver "${name}": secret drivers are not supported`)
     : rpcError("InvalidArgument", "secret driver must have a name")
 
 const namePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-_.]*[a-zA-Z0-9])?$/

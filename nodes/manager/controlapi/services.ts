@@ -19,7 +19,7 @@ import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 import { networkMoveError, withNetworkIds } from "./service-networks.ts"
 import { normalizeSpec } from "./service-spec.ts"
-import { conversionError, serviceSpecError } from "./validate-service.ts"
+import { conversionError, sctpError, serviceSpecError } from "./validate-service.ts"
 import { missingReferences } from "./validate-task.ts"
 
 export function listServices(
@@ -84,9 +84,15 @@ function checkedSpec(reader: Reader, asked: ServiceSpec, name: string): Answer<S
   return error ? Result.fail(error) : Result.succeed(spec)
 }
 
-/** The error for a port that another service has, or for a missing ingress network, secret or config. */
+/** The error for a port that is unsupported or another service's, or for a missing ingress network, secret or config. */
 function needsError(reader: Reader, spec: ServiceSpec, serviceId: string | undefined): ApiError | undefined {
-  return portError(reader, spec, serviceId) ?? ingressError(reader, spec) ?? missingReferences(reader, spec)
+  const before = serviceId === undefined ? undefined : reader.get("services", serviceId)?.Spec
+  return (
+    sctpError(spec, before) ??
+    portError(reader, spec, serviceId) ??
+    ingressError(reader, spec) ??
+    missingReferences(reader, spec)
+  )
 }
 
 function portError(reader: Reader, spec: ServiceSpec, serviceId: string | undefined): ApiError | undefined {

@@ -10,9 +10,12 @@ const invalid = (message: string): ApiError => rpcError("InvalidArgument", messa
 export function conversionError(spec: ServiceSpec): ApiError | undefined {
   const { ContainerSpec, Runtime = "" } = spec.TaskTemplate
   if (Runtime !== "" && Runtime !== "container" && Runtime !== "plugin") return apiError(400, "unsupported runtime")
-  if (ContainerSpec === undefined || Runtime === "plugin") {
-    return apiError(400, "mismatched Runtime and *Spec fields")
-  }
+  if (Runtime === "plugin")
+    return apiError(
+      400,
+      "unsupported runtime: plugin services are not supported. Run 'docker plugin install' on each host",
+    )
+  if (ContainerSpec === undefined) return apiError(400, "mismatched Runtime and *Spec fields")
   return modeCount(spec.Mode) > 1 ? apiError(400, "must specify only one service mode") : undefined
 }
 
@@ -23,7 +26,7 @@ const modeCount = (mode: ServiceMode = {}): number =>
 export function serviceSpecError(spec: ServiceSpec): ApiError | undefined {
   return (
     nameError(spec.Name) ??
-    taskSpecError(spec.TaskTemplate) ??
+    taskSpecError(spec.TaskTemplate, spec.Labels) ??
     modeError(spec.Mode) ??
     (isJob(spec.Mode) ? jobError(spec) : updateError(spec.UpdateConfig)) ??
     endpointError(spec.EndpointSpec)
@@ -91,6 +94,21 @@ function endpointError(spec: EndpointSpec | undefined): ApiError | undefined {
     seen.add(key)
   }
   return undefined
+}
+
+const sctpIngressPorts = (spec: ServiceSpec | undefined): ReadonlyArray<number> =>
+  (spec?.EndpointSpec?.Ports ?? [])
+    .filter(({ Protocol, PublishMode }) => Protocol === "sctp" && PublishMode !== "host")
+    .map(({ TargetPort = 0 }) => TargetPort)
+
+/** The routing mesh does not forward SCTP. Earlier releases accepted such ports, and their services can still be updated. */
+export function sctpError(spec: ServiceSpec, before: ServiceSpec | undefined): ApiError | undefined {
+  const known = sctpIngressPorts(before)
+  const port = sctpIngressPorts(spec).find((one) => !known.includes(one))
+  if (port === undefined) return undefined
+  return invalid(
+    `EndpointSpec: unsupported port ${port}/sctp: SCTP is not supported in ingress mode. Publish it with mode=host`,
+  )
 }
 
 const isPort = (port: number): boolean => Number.isInteger(port) && port >= 0 && port <= 65_535

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { type ApiError, rpcError } from "../../../core/errors.ts"
 import { millisToNanos } from "../../../core/instant.ts"
+import type { Labels } from "../../../core/model/common.ts"
 import type { ContainerSpec, Healthcheck, Mount } from "../../../core/model/container-spec.ts"
 import type { Limits, Reservations } from "../../../core/model/resources.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
@@ -8,12 +9,13 @@ import type { RestartPolicy, TaskSpec } from "../../../core/model/task-spec.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { parseConstraints } from "../../../scheduler/placement/constraint.ts"
 import { expandContainerSpec } from "../../agent/template/container-spec.ts"
+import type { TemplateContext } from "../../agent/template/context.ts"
 import { imageReferenceError } from "./image-reference.ts"
 
 const invalid = (message: string): ApiError => rpcError("InvalidArgument", message)
 
 /** Swarm's checks of a task template, in its order (swarmkit manager/controlapi/service.go validateTaskSpec). */
-export function taskSpecError(spec: TaskSpec): ApiError | undefined {
+export function taskSpecError(spec: TaskSpec, serviceLabels: Labels = {}): ApiError | undefined {
   const container = spec.ContainerSpec ?? {}
   return (
     resourcesError(spec.Resources?.Limits) ??
@@ -22,7 +24,7 @@ export function taskSpecError(spec: TaskSpec): ApiError | undefined {
     constraintError(spec.Placement?.Constraints ?? []) ??
     referencesError("secret", secretTargets(container)) ??
     referencesError("config", configTargets(container)) ??
-    containerError(container)
+    containerError(container, serviceLabels)
   )
 }
 
@@ -65,9 +67,10 @@ const configTargets = (container: ContainerSpec) =>
     plain: one.Runtime !== undefined,
   }))
 
-function containerError(container: ContainerSpec): ApiError | undefined {
-  const template = templateError(container)
-  if (template) return template
+function containerError(spec: ContainerSpec, serviceLabels: Labels): ApiError | undefined {
+  const expanded = expandContainerSpec(spec, sampleTask(serviceLabels))
+  if (Result.isFailure(expanded)) return invalid(expanded.failure)
+  const container = expanded.success
   const image = container.Image ?? ""
   if (image === "") return invalid("ContainerSpec: image reference must be provided")
   if (imageReferenceError(image))
@@ -104,18 +107,15 @@ function constraintError(constraints: ReadonlyArray<string>): ApiError | undefin
   return Result.isFailure(parsed) ? rpcError("Unknown", parsed.failure) : undefined
 }
 
-/** A task that never was, to try templates on (swarmkit manager/controlapi/service.go validateContainerSpec). */
-const sampleTask = {
-  Service: { ID: "serviceID", Name: "serviceName", Labels: {} },
-  Node: { ID: "nodeID", Hostname: "nodeHostname", Platform: { Architecture: "", OS: "" } },
-  Task: { ID: "taskID", Name: "taskName", Slot: "1" },
-}
-
-/** The error for templates that cannot be expanded. */
-function templateError(container: ContainerSpec): ApiError | undefined {
-  const expanded = expandContainerSpec(container, sampleTask)
-  return Result.isSuccess(expanded) ? undefined : rpcError("InvalidArgument", expanded.failure)
-}
+/**
+ * A made-up task to try templates on (swarmkit manager/controlapi/service.go validateContainerSpec). Swarm gives it no
+ * labels, and so refuses `.Service.Labels.name` even if the service has that label.
+ */
+const sampleTask = (Labels: Labels): TemplateContext => ({
+  Service: { ID: "serviceid", Name: "servicename", Labels },
+  Node: { ID: "nodeid", Hostname: "nodeHostname", Platform: { Architecture: "architecture", OS: "os" } },
+  Task: { ID: "", Name: "taskname", Slot: "1" },
+})
 
 /** A reference to a secret or config. `plain`: the task gets it without a file. */
 export interface Reference {

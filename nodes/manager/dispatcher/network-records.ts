@@ -1,11 +1,13 @@
+import * as Result from "effect/Result"
 import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
 import type { Applied } from "../../../core/store/change.ts"
-import { type Reader, specOf } from "../../../core/store/reader.ts"
+import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
+import { expand, templateContext } from "../../agent/template/context.ts"
 import {
   dataPathAddrLabel,
   dataPathLabel,
@@ -153,11 +155,30 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     taskId: ID,
     serviceId: ServiceID,
     nodeId: NodeID,
-    names: [name],
+    names: isActive ? [...new Set([name, ...containerNames(store, task, name)])] : [name],
     isActive,
   })
   // A container on its host's network has no place on another.
   return isOnHost ? endpoints.map(({ address6: _, ...endpoint }) => ({ ...endpoint, address: "" })) : endpoints
+}
+
+/**
+ * The short ID and the hostname of a task's container. Only active tasks have them: a slot's next task may have the same
+ * hostname, and gets its address long before it runs.
+ */
+function containerNames(store: Reader, task: Task, name: string): ReadonlyArray<string> {
+  const shortId = task.Status.ContainerStatus?.ContainerID?.slice(0, 12) ?? ""
+  return [shortId, hostnameOf(store, task, name)].filter((one) => one !== "")
+}
+
+function hostnameOf(store: Reader, task: Task, name: string): string {
+  const record = specRecordOf(store, task)
+  const template = record?.Spec.ContainerSpec?.Hostname
+  const node = store.get("nodes", task.NodeID ?? "")
+  if (!template || record === undefined || node === undefined) return ""
+  const service = { task, serviceName: record.ServiceName, serviceLabels: record.ServiceLabels ?? {} }
+  const context = templateContext(service, name, { id: node.ID, description: node.Description })
+  return Result.getOrElse(expand(template, context), () => "")
 }
 
 const ofContainer = ({ ID, NodeID, Names, NetworksAttachments }: ContainerAttachment): ReadonlyArray<NetworkRecord> =>

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterEach, beforeEach, expect, it } from "vitest"
@@ -6,6 +6,7 @@ import { file } from "../../../core/files/entry.ts"
 import { Random } from "../../../core/random.ts"
 import { pack } from "../../../core/tar/tar.ts"
 import { EngineFile } from "../../../machine/daemon/engine-file.ts"
+import { SimulatedRunner } from "../../../machine/daemon/runner.ts"
 import type { EngineRequest } from "../../../machine/engine/engine-request.ts"
 import { SimulatedEngine } from "../../../machine/engine/simulated-engine.ts"
 
@@ -59,4 +60,59 @@ it("says which layer is damaged, and what to do", () => {
   writeFileSync(join(folder, "layers", name), "")
   const load = () => new EngineFile(join(folder, "engine.json"), refused).load()
   expect(load).toThrow(`${name} cannot be read: it is damaged. Remove ${folder}/engine.json to begin with an engine`)
+})
+
+const base64 = (text: string): string => Buffer.from(text).toString("base64")
+
+/** Saves an engine with a running container that has a secret, and a config into which a template has put one. */
+function saveWithSecrets(path: string): SimulatedEngine {
+  const engine = new SimulatedEngine({ random: new Random("secrets"), now: 0, cached: ["nginx:alpine"] })
+  const container = {
+    name: "web.1.task",
+    labels: {},
+    spec: { ContainerSpec: { Image: "nginx:alpine" } },
+    secrets: [{ id: "s1", spec: { Name: "password", Data: base64("hunter2") } }],
+    configs: [{ id: "c1", spec: { Name: "url", Data: base64("db:hunter2"), Templating: { Name: "golang" } } }],
+  }
+  engine.step(0, { type: "command", number: 1, command: { op: "create", container } })
+  engine.step(10_000, { type: "wake" })
+  const containerId = engine.containers()[0]?.Id ?? ""
+  engine.step(10_000, { type: "command", number: 2, command: { op: "start", containerId } })
+  engine.step(20_000, { type: "wake" })
+  new EngineFile(path, refused).save(engine)
+  return engine
+}
+
+/** The container after a restart of the daemon. */
+function afterRestart(path: string) {
+  const file = new EngineFile(path, refused)
+  const runner = new SimulatedRunner({
+    now: () => 30_000,
+    random: new Random("again"),
+    event: () => {},
+    message: () => {},
+    file,
+  })
+  const [container] = runner.engine.containers()
+  runner.stop()
+  // Saving an empty engine deletes the key.
+  file.save(engineWith(), true)
+  return container
+}
+
+it("containers keep their secrets when the daemon restarts, although the file does not reveal them", () => {
+  const path = join(folder, "engine.json")
+  const [before] = saveWithSecrets(path).containers()
+  for (const secret of ["hunter2", base64("hunter2"), base64("db:hunter2")])
+    expect(readFileSync(path, "utf8")).not.toContain(secret)
+  expect(afterRestart(path)).toMatchObject({ State: { Status: "running" }, Request: before?.Request })
+})
+
+it("a container whose secrets cannot be decrypted exits instead of running with empty ones", () => {
+  const path = join(folder, "engine.json")
+  saveWithSecrets(path)
+  const backup = readFileSync(path)
+  afterRestart(path)
+  writeFileSync(path, backup)
+  expect(afterRestart(path)?.State.Status).toBe("exited")
 })

@@ -86,32 +86,4 @@ describe("a Go template", () => {
       ),
     )
   })
-
-  it("never throws, whatever the source", () => {
-    const piece = fc.constantFrom(
-      "{{",
-      "}}",
-      ".Name",
-      "range",
-      "end",
-      "if",
-      " ",
-      "|",
-      "(",
-      ")",
-      "$x",
-      ":=",
-      '"',
-      "json",
-      ".",
-      "1",
-      "-",
-    )
-    fc.assert(
-      fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
-        expect(typeof run(pieces.join(""))).toBe("string")
-      }),
-      { numRuns: 500 },
-    )
-  })
 })

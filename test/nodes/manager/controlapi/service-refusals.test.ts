@@ -40,7 +40,21 @@ describe("service create refuses", () => {
     ["a name that ends in a hyphen", service("bad-"), 400, invalid("name must be valid as a DNS name component")],
     ["a name of 64 characters", service("a".repeat(64)), 400, invalid("name must be 63 characters or fewer")],
     ["a task without a container", service("x", { TaskTemplate: {} }), 400, "mismatched Runtime and *Spec fields"],
-    ["plugins", task({ Runtime: "plugin" }), 400, "mismatched Runtime and *Spec fields"],
+    [
+      "plugins",
+      service("x", { TaskTemplate: { Runtime: "plugin" } }),
+      400,
+      "unsupported runtime: plugin services are not supported. Run 'docker plugin install' on each host",
+    ],
+    [
+      "SCTP in ingress mode",
+      service("x", { EndpointSpec: { Ports: [{ Protocol: "sctp", TargetPort: 9 }] } }),
+      400,
+      rpc(
+        "InvalidArgument",
+        "EndpointSpec: unsupported port 9/sctp: SCTP is not supported in ingress mode. Publish it with mode=host",
+      ),
+    ],
     ["a strange runtime", task({ Runtime: "attachment" }), 400, "unsupported runtime"],
     ["two modes", service("x", { Mode: { Replicated: {}, Global: {} } }), 400, "must specify only one service mode"],
     ["no image", container({ Image: "" }), 400, invalid("ContainerSpec: image reference must be provided")],

@@ -97,11 +97,11 @@ describe.each([
   })
 })
 
-test("a secret of a driver is refused, as there are no such drivers", () => {
+test("a secret of a driver is refused as unsupported", () => {
   const world = new World()
   const create = (Name: string) => ({ op: "secret.create", spec: { Name: "s", Driver: { Name } } }) as const
-  expect(world.refusal(create("vault"))).toMatchObject({
-    message: 'rpc error: code = Unknown desc = plugin "vault" not found',
-  })
+  expect(world.refusal(create("vault"))).toMatchObject(
+    invalid('unsupported driver "vault": secret drivers are not supported'),
+  )
   expect(world.refusal(create(""))).toMatchObject(invalid("secret driver must have a name"))
 })
