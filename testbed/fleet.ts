@@ -23,6 +23,8 @@ export interface FleetOptions {
   readonly as?: "drydock" | "swarm"
   /** Names of what the hosts are to have (setups/index.ts), with commas between them, besides what DRYDOCK_SETUPS names. */
   readonly setups?: string
+  /** More options of every dockerd. */
+  readonly engineFlags?: ReadonlyArray<string>
   /** Changes the hosts before their daemons begin. */
   readonly prepare?: (engines: ReadonlyArray<Dockerd>, hosts: ReadonlyArray<Machine>) => Promise<unknown>
   /** What the daemon of a host is told besides its engine; managers first. */
@@ -34,6 +36,7 @@ export async function startFleet({
   workers,
   as,
   setups = "",
+  engineFlags = [],
   prepare,
   settings,
 }: FleetOptions): Promise<Fleet> {
@@ -55,7 +58,7 @@ export async function startFleet({
     const started = await Promise.allSettled(
       hosts.map(async (machine, index) => {
         await withSetups[index]?.boot()
-        const flags = withSetups[index]?.engineFlags ?? []
+        const flags = [...(withSetups[index]?.engineFlags ?? []), ...engineFlags]
         return await startDockerd({ machine, hostname: nodeName(index, managers), flags })
       }),
     )
