@@ -1,17 +1,29 @@
 import { isIPv4 } from "node:net"
 import * as Result from "effect/Result"
-import type { Service } from "../../client/types.ts"
+import type { ContainerSummary, Service } from "../../client/types.ts"
 import { readAs } from "../../core/go/json/types.ts"
+import { contains, parseCidr } from "../../core/ip.ts"
+import { defaultPool, defaultSubnetSize } from "../../core/model/cluster.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { highestApiVersion } from "../../nodes/api/protocol-version.ts"
-import { eligibleNodes, isData, isOnFileServer } from "./groups.ts"
 import { type HostSurvey, serviceIdLabel } from "./hosts.ts"
-import { type Inventory, isRunning } from "./inventory.ts"
+import { hostnameOf, type Inventory, isRunning, type ListedNetwork } from "./inventory.ts"
 import { noReaderHost, readerHost } from "./objects.ts"
 import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
-import { helperPrefix, isHostPort, isStopped, mountsOf, portsOf } from "./specs.ts"
+import { describePlugin, missingPlugins } from "./plugins.ts"
+import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
+import {
+  eligibleNodes,
+  helperPrefix,
+  isData,
+  isEngineSocket,
+  isHostPort,
+  isStopped,
+  mountsOf,
+  portsOf,
+} from "./specs.ts"
 
 export interface CheckInput {
   readonly plan: SwarmMigration
@@ -67,21 +79,22 @@ function* hostRefusals({ inventory: { nodes }, surveys, plan }: CheckInput): Sen
   if (plan.pool === "") yield "found no address pool that is free on all hosts: name one with --default-addr-pool"
 }
 
-function* objectRefusals({ inventory, plan, newSubnets }: CheckInput): Sentences {
-  const { networks, tasks, attachments, secrets, plugins, nodes } = inventory
-  const specs = tasks.flatMap(({ NetworksAttachments = [] }) => NetworksAttachments.map(({ Network }) => Network.Spec))
-  for (const { Name, Driver, IPAM } of networks.filter(({ Ingress }) => !Ingress)) {
+function* objectRefusals({ inventory, plan, surveys, newSubnets }: CheckInput): Sentences {
+  const { networks, attachments, secrets, plugins, nodes } = inventory
+  for (const network of networks.filter(({ Ingress }) => !Ingress)) {
+    const { Name, Driver, IPAM } = network
     if (Driver !== "overlay" || (IPAM?.Driver || "default") !== "default")
       yield `network ${Name}: only overlay networks with Docker's own address management can move`
-    const subnet = specs.find((spec) => spec.Name === Name)?.IPAMOptions?.Configs?.[0]?.Subnet
+    const subnet = fixedSubnet(network, inventory)
     if (subnet && !newSubnets)
       yield `network ${Name}: an engine cannot have its fixed subnet ${subnet} twice. If nothing relies on it: --new-subnets`
   }
-  for (const { NodeID, NetworksAttachments: [first] = [] } of attachments.filter(({ Status }) =>
-    isOnNode(Status.State),
-  )) {
-    const host = nodes.find(({ ID }) => ID === NodeID)?.Description.Hostname
-    yield `network ${first?.Network.Spec.Name}: a container on ${host} that is no task would lose it. Stop it, and create it anew through Drydock afterwards`
+  for (const { NodeID, Spec, Status, NetworksAttachments: [first] = [] } of attachments) {
+    if (!isOnNode(Status.State)) continue
+    const id = Spec.NetworkAttachmentSpec?.ContainerID ?? ""
+    const container = surveys.flatMap(({ others = [] }) => others).find(({ Id }) => Id === id)
+    const name = container ? containerName(container) : id.slice(0, 12)
+    yield `network ${first?.Network.Spec.Name}: the container ${name} on ${hostnameOf(nodes, NodeID)} is not a task, and would lose it. Stop it, and recreate it through Drydock afterwards`
   }
   for (const {
     Spec: { Name, Driver, Templating },
@@ -92,6 +105,25 @@ function* objectRefusals({ inventory, plan, newSubnets }: CheckInput): Sentences
   }
   if (secrets.some(({ Spec }) => !plan.secretFiles[Spec.Name]) && !readerHost(plan.hosts, nodes)) yield noReaderHost
   for (const { Spec } of plugins) yield `${Spec.Name}: Drydock runs no engine plugins as services`
+}
+
+const containerName = ({ Names: [name = ""] }: ContainerSummary): string => name.slice(1)
+
+/** Only tasks show which subnet a network was asked to have. Without one, a subnet is known to be fixed if the swarm would not have chosen it. */
+function fixedSubnet({ Name, IPAM }: ListedNetwork, { tasks, attachments, swarm }: Inventory): string | undefined {
+  const asked = [...tasks, ...attachments]
+    .flatMap(({ NetworksAttachments = [] }) => NetworksAttachments)
+    .find(({ Network }) => Network.Spec.Name === Name)
+  if (asked) return asked.Network.Spec.IPAMOptions?.Configs?.[0]?.Subnet
+  const pools = (swarm.DefaultAddrPool?.length ? swarm.DefaultAddrPool : defaultPool).flatMap(
+    (one) => parseCidr(one) ?? [],
+  )
+  return IPAM?.Config?.find(({ Subnet = "", IPRange }) => {
+    const subnet = parseCidr(Subnet)
+    if (subnet === undefined || subnet.address.kind() !== "ipv4") return false
+    const isFromPool = pools.some((pool) => contains(pool, subnet.address))
+    return Boolean(IPRange) || !isFromPool || subnet.prefix !== (swarm.SubnetSize || defaultSubnetSize)
+  })?.Subnet
 }
 
 function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput): Sentences {
@@ -113,6 +145,11 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     input.inventory.tasks.some((task) => task.ServiceID === ID && isOnNode(task.Status.State))
   )
     yield "wait until the job has ended"
+  if (move.isPeriodic && input.inventory.tasks.some((task) => task.ServiceID === ID && isRunning(task)))
+    yield `it is a periodic job in the middle of a run: wait until that has ended. If it never ends: --stop-first ${move.name}`
+  for (const node of input.inventory.nodes.filter(({ Description }) => move.hosts.includes(Description.Hostname)))
+    for (const plugin of missingPlugins(Spec, node))
+      yield `it needs ${describePlugin(plugin)}, which is not enabled on ${node.Description.Hostname}`
   const ending = input.inventory.tasks.find(
     (task) => task.ServiceID === ID && isOnNode(task.Status.State) && !isToRun(task.DesiredState),
   )
@@ -122,11 +159,16 @@ function* serviceRefusals(service: Service, move: ServiceMove, input: CheckInput
     if (/\.(Node|Service|Task)\.ID|\.Task\.Name/.test(Source))
       yield `${Source} would be another volume, since IDs change`
   }
-  const bySlot = mountsOf(Spec).find(({ Source }) => Source?.includes(".Task.Slot"))
-  const slots = input.inventory.tasks.flatMap((task) => (task.ServiceID === ID && isRunning(task) && task.Slot) || [])
+  const slots = currentTasks(input.inventory.tasks, ID).flatMap(({ Slot }) => Slot ?? [])
   const highest = Math.max(...slots)
-  if (bySlot && highest > slots.length)
-    yield `its tasks have the slots ${slots.toSorted((a, b) => a - b).join(", ")}, and new ones count from 1, so ${bySlot.Source} would be other volumes: docker service scale ${Spec.Name}=${highest}`
+  const [data] = [
+    ...localSources(service),
+    ...mountsOf(Spec)
+      .filter(isData)
+      .map(({ Source }) => Source),
+  ]
+  if (data !== undefined && highest > slots.length && usesSlot(service, input.inventory))
+    yield `its tasks have the slots ${slots.join(", ")}, and new ones count from 1, so they would not find their data in ${data}: docker service scale ${Spec.Name}=${highest}`
   if (portsOf(service).some((port) => port.Protocol === "sctp" && !isHostPort(port)))
     yield "Drydock's routing mesh does not forward SCTP"
   const mounts = input.surveys.flatMap((survey) => containersOf(survey, move)).flatMap(({ Mounts }) => Mounts ?? [])
@@ -154,24 +196,22 @@ function* placementRefusals(
   if (hosts.length === 0) return
   const { Spec } = service
   const eligible = eligibleNodes(service, inventory.nodes).map(({ Description }) => Description.Hostname)
-  const local = mountsOf(Spec).filter((mount) => isData(mount) && !isOnFileServer(mount))
   const port = portsOf(service).find((one) => isHostPort(one) && one.PublishedPort)
-  const tie = anyHost.includes(name) ? undefined : (local[0]?.Source ?? (port && `port ${port.PublishedPort}`))
+  const tie = anyHost.includes(name) ? undefined : (localSources(service)[0] ?? (port && `port ${port.PublishedPort}`))
   const closed = hosts.find((host) => !eligible.includes(host))
   if (closed !== undefined && (tie !== undefined || Spec.Mode?.Global))
     yield `it runs on ${closed}, which takes no new tasks: make that node active`
   if (closed !== undefined || tie === undefined || Spec.Mode?.Global || eligible.length === 1) return
-  const isOneEach = hosts.length === eligible.length && new Set(hosts).size === hosts.length
-  if (isOneEach && !local.some(({ Source }) => Source?.includes(".Task.Slot"))) return
+  if (slotHosts(service, inventory)?.length === eligible.length) return
   const [only = "", ...more] = new Set(hosts)
   const pin =
     more.length === 0 ? ` (docker service update --constraint-add ${shellWord(`node.hostname==${only}`)} ${name})` : ""
   yield `it has ${tie} on ${[only, ...more].join(", ")}, and its tasks could start elsewhere. Pin it${pin}, or if any host will do: --any-host ${name}`
 }
 
-function* swarmWarnings({ inventory: { swarm, networks, services }, plan, surveys, hasLogin }: CheckInput): Sentences {
-  for (const { host, apiClients = [] } of surveys)
-    for (const name of apiClients)
+function* swarmWarnings({ inventory: { services }, plan, surveys, hasLogin }: CheckInput): Sentences {
+  for (const { host, others = [] } of surveys)
+    for (const name of others.filter(({ Mounts }) => Mounts?.some(isEngineSocket)).map(containerName))
       yield `the container ${name} on ${host.name} is no task, and will see no swarm through the engine's socket. If it needs to: make it a service`
   const manual = plan.hosts.filter(({ daemon, engine }) => !daemon || !engine).map(({ name }) => name)
   if (manual.length > 0)
@@ -181,13 +221,6 @@ function* swarmWarnings({ inventory: { swarm, networks, services }, plan, survey
     yield "clients that come to published ports at 127.0.0.1 or over IPv6 meet a gap while the old tasks stop"
   if (!ports.every(isHostPort))
     yield "the handover of ports is measured for host mode, not yet for Swarm's routing mesh: watch the first stack (--until)"
-  if (swarm.Spec.EncryptionConfig.AutoLockManagers)
-    yield "autolock is not carried over: afterwards, docker swarm update --autolock=true"
-  if (swarm.Spec.CAConfig.ExternalCAs?.length)
-    yield "the external CA is not carried over: the new swarm has a root of its own"
-  const ingress = networks.find(({ Ingress }) => Ingress)
-  const options = Object.keys(ingress?.Options ?? {}).filter((key) => !key.endsWith("vxlanid_list"))
-  if (options.length > 0) yield `options of the ingress network are not carried over: ${options.join(", ")}`
   const images = new Set(services.map(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Image ?? ""))
   const anonymous = [...images]
     .filter((image) => !plan.withRegistryAuth || !hasLogin(image))
@@ -214,8 +247,10 @@ function* memoryWarnings({ plan, surveys }: CheckInput): Sentences {
     }
 }
 
-function* serviceWarnings(service: Service, move: ServiceMove, { surveys }: CheckInput): Sentences {
+function* serviceWarnings(service: Service, move: ServiceMove, { surveys, inventory }: CheckInput): Sentences {
   const { Spec } = service
+  if (new Set(move.hosts).size > 1 && !move.keepsSlots && usesSlot(service, inventory))
+    yield "it uses its slot number, and slots may start on other hosts. They count from 1, without gaps"
   const ports = portsOf(service)
   if (move.usesApi)
     yield "it uses the Docker API, and sees only the swarm that it runs in. If it changes services, scale it to 0 until the move is over"

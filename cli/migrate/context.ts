@@ -1,5 +1,5 @@
 import type { Connect } from "./hosts.ts"
-import type { SwarmMigration } from "./plan.ts"
+import type { MoveRecords, SwarmMigration } from "./plan.ts"
 import type { MigrationStep, Waiting } from "./run-steps.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
@@ -11,7 +11,14 @@ export interface MigrationContext extends Waiting {
   readonly settle_ms: number
 }
 
+/** Keeps records across interruptions. */
+export interface Recorder {
+  readonly records: MoveRecords
+  amend(records: MoveRecords): void
+}
+
 export interface SwarmContext extends MigrationContext {
+  readonly journal: Recorder
   readonly plan: SwarmMigration
   readonly docker: SwarmClient
   readonly drydock: SwarmClient
@@ -22,8 +29,10 @@ export interface Migration {
   readonly steps: ReadonlyArray<MigrationStep>
   /** The steps after those, from which there is no way back. */
   readonly finalSteps: ReadonlyArray<MigrationStep>
-  /** Throws if something has changed so that it would do harm to go this way. */
-  verify(way: "forward" | "back" | "finish"): Promise<void>
+  /** Throws if something has changed so that it would do harm to go this way. Returns the changes that the user has to confirm. */
+  verify(way: "forward" | "back" | "finish"): Promise<ReadonlyArray<string>>
+  /** Checks the result once all steps are done, and returns a list of what is known and what is not. */
+  checkResult(): Promise<string>
   /** Address or context of a manager of the new swarm. */
   readonly daemon: string
   /** How stacks are deployed from now on. */

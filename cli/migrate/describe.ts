@@ -1,28 +1,42 @@
+import { formatDuration } from "../../core/go/duration.ts"
 import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
 import { alignColumns } from "../format/tabwriter.ts"
+import { listDifferences } from "./differences.ts"
 import type { Inventory } from "./inventory.ts"
 import { hasStandIn, type ServiceMove, type SwarmMigration } from "./plan.ts"
 import type { Simulated } from "./simulate.ts"
+import { slotHosts } from "./slots.ts"
 
 /** The plan, with what each stack will feel. */
 export function describePlan(plan: SwarmMigration, inventory: Inventory, simulated: Simulated | undefined): string {
   const effect = (move: ServiceMove): string => {
+    const service = inventory.services.find(({ ID }) => ID === move.id)
+    if (move.isPeriodic) {
+      const delay = formatDuration(BigInt(service?.Spec.TaskTemplate.RestartPolicy?.Delay ?? 0))
+      return `a periodic job: RUNS ONCE when it moves, and then again after each restart delay of ${delay}`
+    }
     if (move.order === "idle") return "has no running task, and is copied without one"
     if (move.order === "parked") return "has done its work: copied, and kept from running until you deploy it again"
     if (hasStandIn(move))
       return "starts first; a stand-in answers on its host ports until a rolling update gives them to it"
     if (move.order === "start-first") return "starts first"
-    const service = inventory.services.find(({ ID }) => ID === move.id)
     const grace_s = (service?.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? defaultStopGracePeriod) / 1e9
     const start_ms = simulated?.start_ms.get(move.name)
     const start = start_ms === undefined ? "" : ` (about ${Math.ceil(start_ms / 1_000)} s, and what its program needs)`
     return `AWAY while it stops (up to ${grace_s} s) and starts${start}: ${move.reason}`
   }
+  const slots = ({ id, keepsSlots }: ServiceMove): string => {
+    const service = inventory.services.find(({ ID }) => ID === id)
+    const hosts = keepsSlots && service ? slotHosts(service, inventory) : undefined
+    return hosts
+      ? `. Each slot keeps its host: ${hosts.map((host, index) => `${index + 1} on ${host}`).join(", ")}`
+      : ""
+  }
   const groups = plan.groups.map(({ stacks, services }, index) => {
     const away = services.filter(({ order }) => order === "stop-first").map(({ name }) => name)
     const together = stacks.length > 1 ? " (together: they share networks or volumes)" : ""
     const felt = away.length === 0 ? "no outage" : `requests that need ${away.join(" or ")} fail for a while`
-    return `${index + 1}. ${stacks.join(", ")}${together}: ${felt}\n${table(services.map((move) => [move.name, effect(move)]))}`
+    return `${index + 1}. ${stacks.join(", ")}${together}: ${felt}\n${table(services.map((move) => [move.name, effect(move) + slots(move)]))}`
   })
   const { networks, secrets, configs } = inventory
   return [
@@ -32,12 +46,17 @@ export function describePlan(plan: SwarmMigration, inventory: Inventory, simulat
       ["address pool", plan.pool],
       [
         "copied",
-        `networks: ${networks.filter(({ Ingress }) => !Ingress).length}, configs: ${configs.length}, secrets: ${secrets.length}, labels of nodes`,
+        `networks: ${networks.filter(({ Ingress }) => !Ingress).length}, configs: ${configs.length}, secrets: ${secrets.length}, labels of nodes, settings of the swarm`,
       ],
     ])}`,
     ...groups,
+    `Different afterwards\n${listDifferences(plan, inventory)
+      .map((line) => ` - ${line}\n`)
+      .join("")}`,
     ...(simulated?.refusals.length === 0
-      ? ["In a simulation of these hosts, every service was accepted and every task found its place.\n"]
+      ? [
+          "In a simulation of these hosts, every service was accepted and every task found its place. It ran none of your programs, and has no plugins.\n",
+        ]
       : []),
   ].join("\n")
 }

@@ -10,11 +10,22 @@ import { readSnapshot, type Snapshot } from "../../rehearsal/snapshot/snapshot.t
 import { registryAuth } from "../service/registry-auth.ts"
 import { SnapshotFiles } from "../system/snapshot.ts"
 import type { MigrationContext } from "./context.ts"
-import { eligibleNodes, isData, isOnFileServer } from "./groups.ts"
 import { readInventory, readObjects } from "./inventory.ts"
 import { readSecretFile } from "./objects.ts"
+import { checkRunning } from "./outcome.ts"
+import { mayBePeriodic } from "./periodic.ts"
 import type { Proposal, SwarmMigration } from "./plan.ts"
-import { mountsOf, parked, parking, translate } from "./specs.ts"
+import { describePlugin, missingPlugins, requiredPlugins } from "./plugins.ts"
+import {
+  eligibleNodes,
+  isData,
+  isOnFileServer,
+  mountsOf,
+  nodeIdInConstraint,
+  parked,
+  parking,
+  translate,
+} from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
 /** No compose file has this key. */
@@ -79,12 +90,23 @@ export async function planSnapshot(
           `${spec.Name}: what is in ${Source} does not come along. If both swarms see the same files, stop it in the old one first`,
       )
   })
+  const differences = [
+    ...(missing.networks.length > 0 ? ["networks get new subnets, also those that had a fixed one"] : []),
+    ...missing.services.flatMap((spec) => [
+      ...(spec.TaskTemplate.Placement?.Constraints ?? [])
+        .filter((constraint) => nodeIdInConstraint.test(constraint))
+        .map((constraint) => `${spec.Name}: '${constraint}' names a node of the old swarm. Use node.hostname`),
+      ...requiredPlugins(spec)
+        .filter(({ Name }) => there.nodes.every((node) => missingPlugins(spec, node).some((one) => one.Name === Name)))
+        .map((plugin) => `${spec.Name} will stay pending: no node has ${describePlugin(plugin)}`),
+    ]),
+  ]
   const counts = (["networks", "secrets", "configs", "services"] as const).map(
     (kind) => `${kind}: ${missing[kind].length}`,
   )
   return {
     refusals,
-    warnings,
+    warnings: [...warnings, ...differences],
     text: `To be created at ${options.target}: ${counts.join(", ")}\n`,
     plan: () => deploy(context, missing, files, { ...options, isHeld }),
   }
@@ -122,10 +144,18 @@ async function deploy(
   const lasting = missing.services.filter(
     (spec) => !options.isHeld(spec) && spec.TaskTemplate.RestartPolicy?.Condition !== "none",
   )
-  await swarm.awaitRunning(
-    lasting.map((Spec) => ({ name: Spec.Name, hosts: eligibleNodes({ Spec }, ready).map(({ ID }) => ID) })),
-    context.settle_ms,
-  )
+  const awaited = lasting.map((Spec) => ({
+    name: Spec.Name,
+    hosts: eligibleNodes({ Spec }, ready).map(({ ID }) => ID),
+  }))
+  const servers = awaited.filter(({ name }) => !lasting.some((spec) => spec.Name === name && mayBePeriodic(spec)))
+  await swarm.awaitCreated(awaited)
+  await swarm.awaitRunning(servers, context.settle_ms)
   const held = missing.services.filter(options.isHeld).map(({ Name }) => Name)
-  cli.out(`All services run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
+  cli.out(`The services are created and set to run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
+  const others = missing.services
+    .map(({ Name }) => Name)
+    .filter((name) => !held.includes(name) && !servers.some((server) => server.name === name))
+  if (others.length > 0) cli.out(` - not checked, since their tasks may end by design: ${others.join(", ")}\n`)
+  cli.out(await checkRunning(swarm, servers, []))
 }

@@ -4,7 +4,7 @@ import { overlap, parseCidr } from "../../core/ip.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
 import { credentialsFor } from "../service/registry-auth.ts"
 import { type CheckInput, checkMigration } from "./checks.ts"
-import type { Migration, MigrationContext, SwarmContext } from "./context.ts"
+import type { Migration, MigrationContext, Recorder, SwarmContext } from "./context.ts"
 import { describePlan } from "./describe.ts"
 import { planGroups, type ServiceChoices } from "./groups.ts"
 import { type HostAccess, locateHosts, reasonOf, surveyHost } from "./hosts.ts"
@@ -16,7 +16,7 @@ import { simulate } from "./simulate.ts"
 import { portsOf } from "./specs.ts"
 import { stackSteps } from "./stack-steps.ts"
 import { SwarmClient } from "./swarm-client.ts"
-import { verifySwarms } from "./verify.ts"
+import { checkSwarmResult, verifySwarms } from "./verify.ts"
 
 export interface SwarmOptions
   extends HostAccess,
@@ -48,7 +48,11 @@ export async function planSwarm(
   const plan: SwarmMigration = {
     kind: "swarm",
     clusterId: inventory.swarm.ID,
-    ...{ hosts, port, dataPathPort, secretFiles, withRegistryAuth },
+    hosts,
+    port,
+    dataPathPort,
+    secretFiles,
+    withRegistryAuth,
     pool: options.pool || pool,
     subnetSize: inventory.swarm.SubnetSize || 24,
     groups: planGroups(
@@ -102,13 +106,13 @@ function checkPool(text: string, { networks }: Inventory): void {
       throw new CliError(`--default-addr-pool ${text} overlaps the old swarm's network ${Name}`)
 }
 
-export function swarmMigration(outer: MigrationContext, plan: SwarmMigration): Migration {
+export function swarmMigration(outer: MigrationContext, plan: SwarmMigration, journal: Recorder): Migration {
   const { engine = "", daemon = "" } = plan.hosts[0] ?? {}
   const [docker, drydock] = [
     new SwarmClient(outer.connect(engine), outer),
     new SwarmClient(outer.connect(daemon), outer),
   ]
-  const context: SwarmContext = { ...outer, plan, docker, drydock }
+  const context: SwarmContext = { ...outer, plan, journal, docker, drydock }
   return {
     steps: [
       ...joinSteps(context),
@@ -122,7 +126,8 @@ export function swarmMigration(outer: MigrationContext, plan: SwarmMigration): M
     ],
     finalSteps: leaveSteps(context),
     verify: (way) => verifySwarms(context, way),
+    checkResult: () => checkSwarmResult(context),
     daemon,
-    advice: "Deploy the same stack files as before, to that address.",
+    advice: "Deploy your stack files to that address.",
   }
 }

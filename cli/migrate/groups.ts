@@ -1,11 +1,11 @@
-import type { Node, Service } from "../../client/types.ts"
+import type { Service } from "../../client/types.ts"
 import { namespaceLabel } from "../../compose/index.ts"
-import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
-import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
-import { type Inventory, isRunning, networksOf } from "./inventory.ts"
+import { hostnameOf, type Inventory, isRunning, networksOf } from "./inventory.ts"
+import { isPeriodic } from "./periodic.ts"
 import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"
-import { digestOf, isHostPort, mountsOf, portsOf } from "./specs.ts"
+import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
+import { digestOf, eligibleNodes, isData, isEngineSocket, isHostPort, mountsOf, portsOf } from "./specs.ts"
 
 /** What the user knows of services, and their specs do not tell. */
 export interface ServiceChoices {
@@ -65,34 +65,18 @@ function connected<A>(
   return components.map((one) => one.items)
 }
 
-export const isEngineSocket = ({ Source = "" }: Pick<Mount, "Source">): boolean => Source.endsWith("/docker.sock")
-
-/** A named volume, or a path of the host that the container may write to. */
-export function isData(mount: Mount): boolean {
-  const { Type = "bind", Source, ReadOnly } = mount
-  if (!Source || isEngineSocket(mount) || ["/etc/localtime", "/etc/timezone"].includes(Source)) return false
-  return Type === "volume" || (Type === "bind" && !ReadOnly)
-}
-
-/** Volumes of plugins count as the host's own: some are. */
-export const isOnFileServer = ({ VolumeOptions }: Mount): boolean =>
-  /^(nfs4?|cifs)$/.test(VolumeOptions?.DriverConfig?.Options?.type ?? "")
-
-/** Where the scheduler may put its tasks, as far as constraints say. */
-export const eligibleNodes = ({ Spec }: Pick<Service, "Spec">, nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>
-  nodes.filter((node) => node.Spec.Availability === "active" && nodeMatches(constraintsOf(Spec.TaskTemplate), node))
-
 function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices, freePort: () => number): ServiceMove {
   const { ID, Spec } = service
   const tasks = inventory.tasks.filter(({ ServiceID }) => ServiceID === ID)
-  const hosts = tasks
-    .filter(isRunning)
-    .map(({ NodeID }) => inventory.nodes.find((node) => node.ID === NodeID)?.Description.Hostname ?? "")
+  const isChosen = [...choices.startFirst, ...choices.stopFirst].includes(Spec.Name) && tasks.some(isRunning)
+  const periodic = !isChosen && !isJobMode(modeOf(Spec)) && isPeriodic(service, tasks)
+  const placed = periodic ? currentTasks(tasks, ID) : tasks.filter(isRunning)
+  const hosts = placed.map(({ NodeID }) => hostnameOf(inventory.nodes, NodeID))
   const { Condition = "any", MaxAttempts = 0 } = Spec.TaskTemplate.RestartPolicy ?? {}
   const reason = whyStopFirst(service, inventory, choices)
   const orderOf = (): ServiceMove["order"] => {
     if (isJobMode(modeOf(Spec))) return "parked"
-    if (Spec.Mode?.Replicated?.Replicas === 0) return "idle"
+    if (periodic || Spec.Mode?.Replicated?.Replicas === 0) return "idle"
     if (hosts.length === 0 && Condition !== "any" && tasks.some(({ Status }) => Status.State === "complete"))
       return Spec.Mode?.Replicated ? "idle" : "parked"
     if (hosts.length === 0 && Spec.Mode?.Global && eligibleNodes(service, inventory.nodes).length === 0) return "idle"
@@ -107,6 +91,11 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
   })
   const usesApi = mountsOf(Spec).some(isEngineSocket)
   const givesUp = Condition === "none" || MaxAttempts > 0
+  const keepsSlots =
+    !choices.anyHost.includes(Spec.Name) &&
+    usesSlot(service, inventory) &&
+    (localSources(service).length > 0 || hasFixedHostPort(service)) &&
+    slotHosts(service, inventory) !== undefined
   return {
     id: ID,
     name: Spec.Name,
@@ -117,21 +106,30 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
     hosts: hosts.toSorted(),
     ports,
     digest: digestOf(Spec),
+    ...(periodic && { isPeriodic: true }),
+    ...(keepsSlots && { keepsSlots }),
   }
 }
+
+const hasFixedHostPort = (service: Service): boolean =>
+  portsOf(service).some((port) => isHostPort(port) && Boolean(port.PublishedPort))
 
 /** "" if old and new tasks can run at once. */
 function whyStopFirst(
   service: Service,
-  { networkNames }: Inventory,
-  { startFirst, stopFirst }: ServiceChoices,
+  inventory: Inventory,
+  { startFirst, stopFirst, anyHost }: ServiceChoices,
 ): string {
   const { Spec } = service
   if (stopFirst.includes(Spec.Name)) return "--stop-first"
-  if (networksOf(service).some((id) => networkNames.get(id) === "host")) return "it is on the host's network"
+  if (networksOf(service).some((id) => inventory.networkNames.get(id) === "host")) return "it is on the host's network"
   // UDP clients never open a new connection, and would stay with a stand-in that is gone.
   if (portsOf(service).some((port) => isHostPort(port) && (port.Protocol ?? "tcp") !== "tcp"))
     return "it has a host port that is not TCP"
+  // The rolling update that follows a stand-in could exchange the slots' hosts.
+  const hasSeveralSlots = usesSlot(service, inventory) && slotHosts(service, inventory) !== undefined
+  if (hasSeveralSlots && hasFixedHostPort(service) && !anyHost.includes(Spec.Name))
+    return "each slot must keep its host port"
   if (startFirst.includes(Spec.Name)) return ""
   if (Spec.TaskTemplate.Resources?.Reservations?.GenericResources?.length) return "it reserves devices"
   const written = mountsOf(Spec).find((mount) => isData(mount) && !mount.ReadOnly)

@@ -7,7 +7,6 @@ import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { parseHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
 import { dockerSocket, namedEndpoint } from "../connection/host.ts"
-import { isEngineSocket } from "./groups.ts"
 import { membershipOf } from "./inventory.ts"
 import type { PlannedHost } from "./plan.ts"
 import { withoutAdvice } from "./run-steps.ts"
@@ -83,14 +82,14 @@ export interface HostSurvey {
   readonly problems: ReadonlyArray<string>
   /** Of running tasks. */
   readonly containers: ReadonlyArray<ContainerSummary & { readonly memory_bytes: number }>
-  /** The names of running containers that are no tasks, and mount the engine's socket. */
-  readonly apiClients?: ReadonlyArray<string>
+  /** The running containers that are not tasks. */
+  readonly others?: ReadonlyArray<ContainerSummary>
 }
 
 export async function surveyHost(connect: Connect, host: PlannedHost): Promise<HostSurvey> {
   const failed = (problem: string): HostSurvey => ({ host, problems: [problem], containers: [] })
   let containers: HostSurvey["containers"] = []
-  let apiClients: ReadonlyArray<string> = []
+  let others: ReadonlyArray<ContainerSummary> = []
   try {
     if (host.engine !== undefined) {
       const engine = connect(host.engine)
@@ -98,14 +97,12 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
         return failed(`${host.engine} is the engine of another host`)
       const all = await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json")
       containers = await withMemory(engine, all.filter(isTask))
-      apiClients = all
-        .filter((one) => !isTask(one) && one.Mounts?.some(isEngineSocket))
-        .map(({ Names: [name = ""] }) => name.slice(1))
+      others = all.filter((one) => !isTask(one))
     }
   } catch (error) {
     return failed(`its engine does not answer at ${host.engine}${reasonOf(error)}`)
   }
-  if (host.daemon === undefined) return { host, problems: [], containers, apiClients }
+  if (host.daemon === undefined) return { host, problems: [], containers, others }
   try {
     const daemon = connect(host.daemon)
     const report = await daemon.get<HostReport>("/drydock/host")
@@ -117,7 +114,7 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
       problems.push(`its daemon is called ${report.nodeName}: start it with --node-name ${shellWord(host.name)}`)
     if (host.role === "manager" && !report.canManage)
       problems.push("a manager needs SQLite: see 'drydock daemon --check'")
-    return { host, report, problems, containers, apiClients }
+    return { host, report, problems, containers, others }
   } catch (error) {
     return { ...failed(noDaemon(host.daemon, error)), containers }
   }

@@ -5,10 +5,12 @@ import { withoutNulls } from "../../rehearsal/snapshot/snapshot.ts"
 
 export interface ListedNetwork extends NetworkCreate {
   readonly Id: string
+  readonly Created?: string
 }
 
 /** Only tasks tell which subnets a network was asked to have. */
 export interface AttachedTask extends Task {
+  readonly Spec: Task["Spec"] & { readonly NetworkAttachmentSpec?: { readonly ContainerID?: string } }
   readonly NetworksAttachments?: ReadonlyArray<{
     readonly Network: {
       readonly Spec: {
@@ -38,7 +40,7 @@ export interface SwarmObjects {
 
 /** All that a manager tells of its swarm. */
 export interface Inventory extends SwarmObjects {
-  readonly swarm: Swarm & { readonly SubnetSize?: number }
+  readonly swarm: Swarm & { readonly SubnetSize?: number; readonly DefaultAddrPool?: ReadonlyArray<string> }
   readonly services: ReadonlyArray<Service>
   readonly tasks: ReadonlyArray<AttachedTask>
   /** Of containers that are no tasks, on the swarm's networks. */
@@ -84,3 +86,10 @@ export const networksOf = ({ Spec }: Pick<Service, "Spec">): ReadonlyArray<strin
 
 export const isRunning = ({ Status, DesiredState }: Task): boolean =>
   Status.State === "running" && DesiredState === "running"
+
+/** "" for an unknown node. */
+export const hostnameOf = (nodes: ReadonlyArray<Node>, id: string | undefined): string =>
+  nodes.find(({ ID }) => ID === id)?.Description.Hostname ?? ""
+
+export const subnetsOf = ({ IPAM }: NetworkCreate): ReadonlyArray<string> =>
+  IPAM?.Config?.flatMap(({ Subnet }) => Subnet ?? []) ?? []

@@ -4,7 +4,7 @@ import * as Schema from "effect/Schema"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { readPrivateFile, removePrivateFile, writePrivateFile } from "../../nodes/daemon/private-file.ts"
-import { ProjectMigration, SwarmMigration } from "./plan.ts"
+import { MoveRecords, ProjectMigration, SwarmMigration } from "./plan.ts"
 import type { Progress } from "./run-steps.ts"
 
 /** `done` counts the steps that follow from the plan: other steps need another format. */
@@ -18,6 +18,8 @@ const schema = Schema.Struct({
   /** The options and files from which the plan was made. */
   choices: Schema.Array(Schema.String),
   plan: Schema.Union([SwarmMigration, ProjectMigration]),
+  /** Absent in journals of 0.3.0. */
+  records: Schema.optionalKey(MoveRecords),
 })
 
 const isOfFormat1 = Schema.is(Schema.Struct({ ...schema.fields, format: Schema.Literal(1) }))
@@ -37,6 +39,7 @@ export class Journal implements Progress {
   readonly choices: ReadonlyArray<string>
   done = 0
   isFinishing = false
+  records: MoveRecords = { digests: {}, slots: {} }
 
   constructor(path: string, plan: Journal["plan"], choices: ReadonlyArray<string>) {
     this.choices = choices
@@ -48,10 +51,17 @@ export class Journal implements Progress {
     const found = orRefuse(() =>
       readPrivateFile(path, { format, schema, migrations }, "docs/migrating.md tells how to go on without it"),
     )
-    return (
-      found &&
-      Object.assign(new Journal(path, found.plan, found.choices), { done: found.done, isFinishing: found.isFinishing })
-    )
+    if (found === undefined) return undefined
+    const journal = new Journal(path, found.plan, found.choices)
+    journal.done = found.done
+    journal.isFinishing = found.isFinishing
+    journal.records = found.records ?? journal.records
+    return journal
+  }
+
+  amend(records: MoveRecords): void {
+    this.records = records
+    this.record(this.done)
   }
 
   record(done: number): void {
@@ -62,6 +72,7 @@ export class Journal implements Progress {
       isFinishing: this.isFinishing,
       choices: this.choices,
       plan: this.plan,
+      records: this.records,
     }
     orRefuse(() => writePrivateFile(this.path, `${JSON.stringify(content, undefined, 2)}\n`))
     this.done = done

@@ -4,17 +4,15 @@ import type { Swarm } from "../../client/types.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { showHostPort } from "../../nodes/daemon/config.ts"
+import { copiedSettings, objectKey, recordCopies } from "./compare.ts"
 import type { SwarmContext } from "./context.ts"
 import { type Connect, localDaemon } from "./hosts.ts"
-import { membershipOf, read } from "./inventory.ts"
+import { membershipOf, readInventory } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
-import { type PlannedHost, runningMoves } from "./plan.ts"
+import { type PlannedHost, stoppedMoves } from "./plan.ts"
 import { type MigrationStep, PermanentError, waitFor } from "./run-steps.ts"
-import { retired } from "./specs.ts"
+import { originLabel, paused, retired, unpaused } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
-
-/** On the new swarm: the ID of the old one. */
-export const originLabel = "drydock.migrate.from"
 
 export const isInSwarm = async (engine: Engine): Promise<boolean> =>
   (await membershipOf(engine)).LocalNodeState !== "inactive"
@@ -33,16 +31,15 @@ export function joinSteps(context: SwarmContext): ReadonlyArray<MigrationStep> {
       await waitFor(context, async () =>
         (await drydock.node(host.name))?.Status.State === "ready" ? undefined : `${host.name} has not joined`,
       )
-      const { Labels = {}, Availability = "active" } = (await context.docker.node(host.name))?.Spec ?? {}
+      const old = await readInventory(context.docker.engine)
+      recordCopies(context, old, [objectKey("node", host.name)])
+      const { Labels = {}, Availability = "active" } = old.nodes.find(({ ID }) => ID === host.nodeId)?.Spec ?? {}
       await drydock.updateNode(host.name, (spec) => ({ ...spec, Labels, Availability, Role: host.role }))
     },
     undo: () =>
       index === 0 ? leaveSwarm(drydock.engine) : leave(context, drydock, host, host.daemon, `docker -H ${localDaemon}`),
   }))
 }
-
-/** On a node of the old swarm that was active. */
-const pausedLabel = "drydock.migrate.paused"
 
 /** Whatever is then deployed to the old swarm waits there, and does not become a second writer of a volume. */
 export function pauseStep(context: SwarmContext): MigrationStep {
@@ -51,20 +48,11 @@ export function pauseStep(context: SwarmContext): MigrationStep {
     title: "the old swarm starts no more tasks",
     async run() {
       await copyObjects(context)
-      for (const { name } of plan.hosts)
-        await docker.updateNode(name, (spec) =>
-          spec.Availability === "active"
-            ? { ...spec, Availability: "pause", Labels: { ...spec.Labels, [pausedLabel]: "true" } }
-            : spec,
-        )
+      for (const { name } of plan.hosts) await docker.updateNode(name, paused)
     },
     async undo() {
-      await docker.stop(runningMoves(plan), retired)
-      for (const { name } of plan.hosts)
-        await docker.updateNode(name, (spec) => {
-          const { [pausedLabel]: isOwn, ...Labels } = spec.Labels ?? {}
-          return isOwn ? { ...spec, Labels, ...(spec.Availability === "pause" && { Availability: "active" }) } : spec
-        })
+      await docker.stop(stoppedMoves(plan), retired)
+      for (const { name } of plan.hosts) await docker.updateNode(name, unpaused)
     },
   }
 }
@@ -88,27 +76,18 @@ async function addressesOf(connect: Connect, { address, daemon }: PlannedHost, p
   return { ListenAddr: showHostPort({ host, port }), AdvertiseAddr: `${address}:${port}` }
 }
 
-async function found({ plan, docker, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
+async function found(context: SwarmContext, host: PlannedHost): Promise<void> {
+  const { plan, docker, drydock, connect } = context
   if (await isInSwarm(drydock.engine)) return
-  const {
-    Labels,
-    Orchestration,
-    Dispatcher,
-    TaskDefaults,
-    CAConfig: { NodeCertExpiry },
-  } = (await read<Swarm>(docker.engine, "/swarm")).Spec
+  const old = await readInventory(docker.engine)
+  recordCopies(context, old, [objectKey("swarm")])
+  const settings = copiedSettings(old.swarm.Spec)
   const body = {
     ...(await addressesOf(connect, host, plan.port)),
     DataPathPort: plan.dataPathPort,
     DefaultAddrPool: [plan.pool],
     SubnetSize: plan.subnetSize,
-    Spec: {
-      Labels: { ...Labels, [originLabel]: plan.clusterId },
-      Orchestration,
-      Dispatcher,
-      TaskDefaults,
-      CAConfig: { NodeCertExpiry },
-    },
+    Spec: { ...settings, Labels: { ...settings.Labels, [originLabel]: plan.clusterId } },
   }
   await drydock.engine.post("/swarm/init", { body })
 }

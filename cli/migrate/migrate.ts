@@ -111,14 +111,15 @@ function propose(
   })
 }
 
+const listed = (items: ReadonlyArray<string>): string => items.map((item) => ` - ${item}\n`).join("")
+
 async function isAccepted(
   cli: Cli,
   { text, warnings, refusals }: Proposal<unknown>,
   flags: MigrateFlags,
 ): Promise<boolean> {
-  const list = (items: ReadonlyArray<string>): string => items.map((item) => ` - ${item}\n`).join("")
-  cli.out(`${text}\n${warnings.length > 0 ? `Know before you begin\n${list(warnings)}\n` : ""}`)
-  if (refusals.length > 0) throw new CliError(`In the way\n${list(refusals)}\nNothing was changed.`)
+  cli.out(`${text}\n${warnings.length > 0 ? `Know before you begin\n${listed(warnings)}\n` : ""}`)
+  if (refusals.length > 0) throw new CliError(`In the way\n${listed(refusals)}\nNothing was changed.`)
   if (flags["dry-run"]) return false
   await ask(cli, flags, flags.finish ? noWayBack : "Nothing has been changed yet.")
   return true
@@ -128,8 +129,10 @@ async function ask(cli: Cli, { yes }: MigrateFlags, warning: string): Promise<vo
   if (!yes && !(await confirmed(cli, warning))) throw new CliError("\nNothing was changed.")
 }
 
-const migrationOf = (context: MigrationContext, { plan }: Journal): Migration =>
-  plan.kind === "swarm" ? swarmMigration(context, plan) : projectMigration(context, plan)
+function migrationOf(context: MigrationContext, journal: Journal): Migration {
+  const { plan } = journal
+  return plan.kind === "swarm" ? swarmMigration(context, plan, journal) : projectMigration(context, plan)
+}
 
 async function resume(
   context: MigrationContext,
@@ -151,7 +154,11 @@ async function resume(
     )
   const migration = migrationOf(context, journal)
   const { steps, finalSteps, daemon } = migration
-  cli.out(`The migration to ${daemon} has ${journal.done} of ${steps.length + finalSteps.length} steps done.\n`)
+  cli.out(
+    journal.done === steps.length && !journal.isFinishing
+      ? `The move to ${daemon} is complete. Only --finish is left.\n`
+      : `The migration to ${daemon} has ${journal.done} of ${steps.length + finalSteps.length} steps done, counting those of --finish.\n`,
+  )
   if (flags["dry-run"]) return
   if (flags.back && journal.isFinishing) throw new CliError(`${noWayBack} Go on with: ${commandOf(flags)}`)
   if (flags.back)
@@ -171,7 +178,7 @@ function endOf({ steps }: Migration, { until }: MigrateFlags): number {
 }
 
 async function carryOut(cli: Cli, migration: Migration, journal: Journal, flags: MigrateFlags): Promise<void> {
-  const steps = [...migration.steps, ...migration.finalSteps]
+  const steps = flags.finish || journal.isFinishing ? [...migration.steps, ...migration.finalSteps] : migration.steps
   const end = endOf(migration, flags)
   const command = commandOf(flags)
   const ways = (): string => {
@@ -179,30 +186,34 @@ async function carryOut(cli: Cli, migration: Migration, journal: Journal, flags:
       journal.done < migration.steps.length ? `To go on:    ${command}` : `To finish:   ${command} --finish`
     return journal.isFinishing ? forward : `${forward}\nTo go back:  ${command} --back`
   }
+  let result = `Paused after ${flags.until}.\n`
   try {
     if (flags.back) {
       await migration.verify("back")
       await goBack(cli, steps, journal)
       journal.remove()
-      return cli.out("Everything runs as before the migration.\n")
+      return cli.out("The migration is undone, and what it had stopped has been started again.\n")
     }
     if (journal.done < end) await migration.verify("forward")
     await goForward(cli, steps, journal, end)
     if (flags.finish && !journal.isFinishing) {
-      await migration.verify("finish")
+      const notes = await migration.verify("finish")
+      if (notes.length > 0) {
+        cli.out(`Know before you finish\n${listed(notes)}`)
+        await ask(cli, flags, noWayBack)
+      }
       journal.isFinishing = true
       journal.record(journal.done)
     }
     if (journal.isFinishing) await goForward(cli, steps, journal)
+    if (journal.done >= migration.steps.length) result = `Moved to Drydock.\n${await migration.checkResult()}`
   } catch (error) {
     throw error instanceof CliError
       ? new CliError(`${withoutAdvice(error.message)}\n\n${ways()}`, error.exitCode)
       : error
   }
   if (journal.isFinishing) journal.remove()
-  const state = journal.done < migration.steps.length ? `Paused after ${flags.until}` : "Everything runs on Drydock"
-  cli.out(
-    `\n${state}:\n   export DOCKER_HOST=${shellWord(namedEndpoint(migration.daemon, cli.env).host)}\n${migration.advice}\n`,
-  )
+  const { host } = namedEndpoint(migration.daemon, cli.env)
+  cli.out(`\n${result}\n   export DOCKER_HOST=${shellWord(host)}\n${migration.advice}\n`)
   if (!journal.isFinishing) cli.out(`\n${ways()}\n`)
 }

@@ -3,8 +3,9 @@ import { at, type Engine } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { frames } from "../../client/stream.ts"
 import type { Secret } from "../../client/types.ts"
+import { objectKey, recordCopies } from "./compare.ts"
 import type { SwarmContext } from "./context.ts"
-import { isRunning, readObjects, type SwarmObjects } from "./inventory.ts"
+import { isRunning, readInventory, readObjects, type SwarmObjects } from "./inventory.ts"
 import type { PlannedHost } from "./plan.ts"
 import { helperPrefix, networkSpec } from "./specs.ts"
 
@@ -14,12 +15,17 @@ export const secretReader = { name: `${helperPrefix}secrets`, hosts: [] }
 /** Copies the networks, configs and secrets that the new swarm lacks. */
 export async function copyObjects(context: SwarmContext): Promise<void> {
   const { docker, drydock, plan } = context
-  const from = await readObjects(docker.engine)
+  const from = await readInventory(docker.engine)
   const to = await readObjects(drydock.engine)
+  const secrets = lacking(from.secrets, to.secrets)
+  recordCopies(context, from, [
+    ...lackingNetworks(from, to).map(({ Name }) => objectKey("network", Name)),
+    ...lacking(from.configs, to.configs).map(({ Spec }) => objectKey("config", Spec.Name)),
+    ...secrets.map(({ Spec }) => objectKey("secret", Spec.Name)),
+  ])
   await copyNetworksAndConfigs(drydock.engine, from, to)
   // One that an interruption has left.
   await docker.remove([secretReader])
-  const secrets = lacking(from.secrets, to.secrets)
   const unread = secrets.filter(({ Spec }) => plan.secretFiles[Spec.Name] === undefined)
   try {
     const read = unread.length > 0 ? await startReader(context, from, unread) : undefined
@@ -34,11 +40,12 @@ export async function copyObjects(context: SwarmContext): Promise<void> {
 }
 
 export async function copyNetworksAndConfigs(engine: Engine, from: SwarmObjects, to: SwarmObjects): Promise<void> {
-  for (const network of from.networks)
-    if (!network.Ingress && !to.networks.some(({ Name }) => Name === network.Name))
-      await engine.post("/networks/create", { body: networkSpec(network) })
+  for (const network of lackingNetworks(from, to)) await engine.post("/networks/create", { body: networkSpec(network) })
   for (const { Spec } of lacking(from.configs, to.configs)) await engine.post("/configs/create", { body: Spec })
 }
+
+const lackingNetworks = (from: SwarmObjects, to: SwarmObjects): SwarmObjects["networks"] =>
+  from.networks.filter((network) => !network.Ingress && !to.networks.some(({ Name }) => Name === network.Name))
 
 /** Where the task can run through which secrets are read. */
 export const readerHost = (hosts: ReadonlyArray<PlannedHost>, nodes: SwarmObjects["nodes"]): PlannedHost | undefined =>

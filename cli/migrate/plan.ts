@@ -42,6 +42,10 @@ export const ServiceMove = Schema.Struct({
   ports: Schema.Array(PlannedPort),
   /** Of the parts of its spec on which the plan rests. */
   digest: Schema.String,
+  /** Of an idle one: its tasks succeed and restart after a long delay, so it keeps its replicas. */
+  isPeriodic: Schema.optionalKey(Schema.Literal(true)),
+  /** Its replicas differ by slot and have something on their hosts: the move fails unless each slot is on the same host again. */
+  keepsSlots: Schema.optionalKey(Schema.Literal(true)),
 })
 export type ServiceMove = typeof ServiceMove.Type
 
@@ -89,6 +93,15 @@ export const ProjectMigration = Schema.Struct({
 })
 export type ProjectMigration = typeof ProjectMigration.Type
 
+/** What the old swarm had at the moment when each part of it moved. */
+export const MoveRecords = Schema.Struct({
+  /** By object, such as "service web", a digest of each field. */
+  digests: Schema.Record(Schema.String, Schema.Record(Schema.String, Schema.String)),
+  /** By service name, the host of each slot. */
+  slots: Schema.Record(Schema.String, names),
+})
+export type MoveRecords = typeof MoveRecords.Type
+
 /** What speaks against a migration, and what its user has to know. */
 export interface Objections {
   readonly refusals: ReadonlyArray<string>
@@ -106,3 +119,9 @@ export const hasStandIn = ({ ports }: ServiceMove): boolean => ports.some(({ sta
 /** The services that have tasks. */
 export const runningMoves = ({ groups }: SwarmMigration): ReadonlyArray<ServiceMove> =>
   groups.flatMap(({ services }) => services).filter(({ order }) => order === "start-first" || order === "stop-first")
+
+/** The services that the move stops in the old swarm. */
+export const stoppedMoves = (plan: SwarmMigration): ReadonlyArray<ServiceMove> => [
+  ...runningMoves(plan),
+  ...plan.groups.flatMap(({ services }) => services).filter(({ isPeriodic }) => isPeriodic),
+]

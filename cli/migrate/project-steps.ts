@@ -10,6 +10,7 @@ import type { Migration, MigrationContext } from "./context.ts"
 import { deployCommand, projectContainers, projectStack } from "./from-project.ts"
 import { type ListedNetwork, read, readObjects } from "./inventory.ts"
 import { isInSwarm, leaveSwarm } from "./membership.ts"
+import { checkRunning } from "./outcome.ts"
 import type { ProjectMigration } from "./plan.ts"
 import { type ProjectContainer, serviceOf } from "./project-checks.ts"
 import { ranTwice, waitFor } from "./run-steps.ts"
@@ -28,6 +29,7 @@ export function projectMigration(outer: MigrationContext, plan: ProjectMigration
   const swarm = new SwarmClient(engine, outer)
   const context = { ...outer, plan, engine, swarm }
   const stacks = [plan.source.name]
+  const services = Object.keys(plan.images).map(onThisHost)
   return {
     steps: [
       {
@@ -62,13 +64,21 @@ export function projectMigration(outer: MigrationContext, plan: ProjectMigration
     ],
     async verify(way) {
       await stopSecondWriters(context)
-      if (way === "finish") return await swarm.awaitRunning(Object.keys(plan.images).map(onThisHost))
-      const ids = (await projectContainers(engine, plan.source.name)).map(({ Id }) => Id)
-      if (ids.length !== plan.containers.length || plan.containers.some(({ id }) => !ids.includes(id)))
+      const containers = await projectContainers(engine, plan.source.name)
+      const added = containers.filter(({ Id }) => !plan.containers.some(({ id }) => id === Id))
+      if (way === "finish") {
+        if (added.length > 0)
+          throw new CliError(
+            `docker compose has created ${added.map(({ Name }) => Name.slice(1)).join(", ")} since the move. Deploy that change to the stack, and remove them with 'docker rm'`,
+          )
+        await swarm.awaitRunning(services)
+      } else if (added.length > 0 || containers.length !== plan.containers.length)
         throw new CliError(
           "the project has other containers than when the plan was made: docs/migrating.md tells how to go on by hand",
         )
+      return []
     },
+    checkResult: () => checkRunning(swarm, services, [engine]),
     daemon: plan.daemon,
     advice: `Deploy with: ${deployCommand(plan.source)}\nDo not use 'docker compose' for it any more.`,
   }
@@ -154,7 +164,7 @@ async function startServices(context: ProjectContext): Promise<void> {
   await applyStack(withParts(cli, { engine, out: () => {} }), { ...specs, services }, how)
   const running = specs.services.filter(({ Name }) => Name in plan.images).map(({ Name }) => onThisHost(Name))
   for (const service of running) {
-    await swarm.resume([service])
+    await swarm.resume(service.name)
     // What it needs without saying so in depends_on may come after it.
     await (needed.has(service.name) ? swarm.awaitRunning([service]) : swarm.awaitCreated([service]))
   }

@@ -2,10 +2,9 @@ import type { Node } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { Cluster } from "../../sim/cluster/cluster.ts"
 import { RequestError, TimeoutError } from "../../sim/cluster/cluster-view.ts"
-import { eligibleNodes } from "./groups.ts"
 import type { Inventory } from "./inventory.ts"
 import type { ServiceMove, StackGroup } from "./plan.ts"
-import { networkSpec, parked, translate } from "./specs.ts"
+import { eligibleNodes, networkSpec, parked, translate } from "./specs.ts"
 
 export interface Simulated {
   readonly refusals: ReadonlyArray<string>

@@ -1,12 +1,14 @@
 import { createHash } from "node:crypto"
 import { CliError } from "../../client/errors.ts"
-import type { Service } from "../../client/types.ts"
+import type { Node, Service } from "../../client/types.ts"
 import { namespaceLabel } from "../../compose/index.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
+import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { vxlanIds } from "../../scheduler/allocator/networks.ts"
+import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import { type Inventory, networksOf, type SwarmObjects } from "./inventory.ts"
 import type { ServiceMove } from "./plan.ts"
 
@@ -16,10 +18,21 @@ export const parking = "node.labels.drydock.parked==true"
 export const stoppedLabel = "drydock.migrate.stopped"
 /** Holds the name of a retired service's stack. */
 const stackLabel = "drydock.migrate.stack"
+/** On a service whose slots are being placed one by one: its own placement, as JSON. */
+const placementLabel = "drydock.migrate.placement"
+/** On the new swarm: the ID of the old one. */
+export const originLabel = "drydock.migrate.from"
+/** On a node of the old swarm that was active. */
+const pausedLabel = "drydock.migrate.paused"
 /** Begins the names of services that exist only during the move. */
 export const helperPrefix = "drydock-migrate-"
 
 export const isStopped = ({ Labels }: ServiceSpec): boolean => Labels?.[stoppedLabel] !== undefined
+
+export const isBeingPlaced = ({ Labels }: ServiceSpec): boolean => Labels?.[placementLabel] !== undefined
+
+/** Matches the ID in a constraint on a node's ID. */
+export const nodeIdInConstraint = /(?<=^\s*node\.id\s*[=!]=\s*)\w+/i
 
 const constraintsIn = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> =>
   TaskTemplate.Placement?.Constraints ?? []
@@ -49,21 +62,66 @@ export function retired(given: ServiceSpec): ServiceSpec {
   return spec.Mode?.Replicated ? parked({ ...spec, Labels }) : { ...spec, Labels }
 }
 
-/** As it was before it was stopped or retired. */
+/**
+ * With only its first slots, which may not run on the excluded nodes and not two on one. If all but one of the other nodes have a task, the scheduler
+ * has one choice for the next slot. Running tasks are not replaced when only the placement changes.
+ */
+export function withFirstSlots(given: ServiceSpec, Replicas: number, excludedIds: ReadonlyArray<string>): ServiceSpec {
+  const spec = resumed(given)
+  const { Placement = {} } = spec.TaskTemplate
+  const Constraints = [...constraintsIn(spec), ...excludedIds.map((id) => `node.id!=${id}`)]
+  return {
+    ...spec,
+    Labels: { ...stopped(spec).Labels, [placementLabel]: JSON.stringify(Placement) },
+    Mode: { Replicated: { Replicas } },
+    TaskTemplate: { ...spec.TaskTemplate, Placement: { ...Placement, Constraints, MaxReplicas: 1 } },
+  }
+}
+
+/** As it was before it was stopped, retired or partly placed. */
 export function resumed(given: ServiceSpec): ServiceSpec {
-  const { [stoppedLabel]: replicas, [stackLabel]: stack, ...others } = given.Labels ?? {}
+  const { [stoppedLabel]: replicas, [stackLabel]: stack, [placementLabel]: placement, ...others } = given.Labels ?? {}
   if (replicas === undefined) return given
-  const spec = {
+  const spec: ServiceSpec = {
     ...given,
     Labels: { ...others, ...(stack !== undefined && { [namespaceLabel]: stack }) },
     ...(given.Mode?.Replicated && { Mode: { Replicated: { Replicas: Number(replicas) } } }),
+    ...(placement !== undefined && { TaskTemplate: { ...given.TaskTemplate, Placement: JSON.parse(placement) } }),
   }
   const constraints = constraintsIn(spec).filter((one) => one !== parking)
   return constraintsIn(spec).includes(parking) ? withConstraints(spec, constraints) : spec
 }
 
+export const paused = (spec: NodeSpec): NodeSpec =>
+  spec.Availability === "active"
+    ? { ...spec, Availability: "pause", Labels: { ...spec.Labels, [pausedLabel]: "true" } }
+    : spec
+
+/** As it was before the migration paused it. */
+export function unpaused(spec: NodeSpec): NodeSpec {
+  const { [pausedLabel]: isOwn, ...Labels } = spec.Labels ?? {}
+  return isOwn ? { ...spec, Labels, ...(spec.Availability === "pause" && { Availability: "active" }) } : spec
+}
+
 export const mountsOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<Mount> =>
   TaskTemplate.ContainerSpec?.Mounts ?? []
+
+export const isEngineSocket = ({ Source = "" }: Pick<Mount, "Source">): boolean => Source.endsWith("/docker.sock")
+
+/** A named volume, or a path of the host that the container may write to. */
+export function isData(mount: Mount): boolean {
+  const { Type = "bind", Source, ReadOnly } = mount
+  if (!Source || isEngineSocket(mount) || ["/etc/localtime", "/etc/timezone"].includes(Source)) return false
+  return Type === "volume" || (Type === "bind" && !ReadOnly)
+}
+
+/** Volumes of plugins count as the host's own: some are. */
+export const isOnFileServer = ({ VolumeOptions }: Mount): boolean =>
+  /^(nfs4?|cifs)$/.test(VolumeOptions?.DriverConfig?.Options?.type ?? "")
+
+/** Where the scheduler may put its tasks, as far as constraints say. */
+export const eligibleNodes = ({ Spec }: Pick<Service, "Spec">, nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>
+  nodes.filter((node) => node.Spec.Availability === "active" && nodeMatches(constraintsOf(Spec.TaskTemplate), node))
 
 /** Changes when the service would have been planned otherwise, but not with its image or environment. */
 export function digestOf(given: ServiceSpec): string {
@@ -119,7 +177,7 @@ export function translate(
     const name = from.nodes.find(({ ID }) => ID === id)?.Description.Hostname
     return to.nodes.find(({ Description }) => Description.Hostname === name)?.ID ?? id
   }
-  const Constraints = Placement?.Constraints?.map((one) => one.replace(/(?<=^\s*node\.id\s*[=!]=\s*)\w+/i, nodeId))
+  const Constraints = Placement?.Constraints?.map((one) => one.replace(nodeIdInConstraint, nodeId))
   const Secrets = ContainerSpec.Secrets?.map((one) => ({ ...one, SecretID: idOf("secret", one.SecretName) }))
   const Configs = ContainerSpec.Configs?.map((one) => ({ ...one, ConfigID: idOf("config", one.ConfigName) }))
   return {

@@ -1,25 +1,14 @@
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import type { ContainerSummary } from "../../client/types.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
-import { registryAuth } from "../service/registry-auth.ts"
 import type { SwarmContext } from "./context.ts"
 import { handOver, type PortPhase } from "./handovers.ts"
-import { networksOf, readInventory, readObjects } from "./inventory.ts"
+import { networksOf, readObjects } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
 import { hasStandIn, type ServiceMove, type StackGroup } from "./plan.ts"
 import { type MigrationStep, waitFor } from "./run-steps.ts"
-import {
-  parked,
-  portsOf,
-  resumed,
-  retired,
-  standIn,
-  standInName,
-  translate,
-  withoutHostPorts,
-  withPorts,
-} from "./specs.ts"
+import { portsOf, resumed, retired, standInName, withoutHostPorts, withPorts } from "./specs.ts"
+import { prepareSpecs, resumeInOldSwarm, startInNewSwarm, verifyPlugins, verifySlots } from "./start-services.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** A proxy is healthy before it knows the new tasks: Traefik asks for them so often. */
@@ -36,6 +25,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
   const beside = services.filter(({ order }) => order === "start-first")
   const alone = services.filter(({ order }) => order === "stop-first")
   const resting = services.filter(({ order }) => order === "idle" || order === "parked")
+  const periodic = resting.filter(({ isPeriodic }) => isPeriodic)
   const late = beside.filter(({ givesUp }) => givesUp && alone.length > 0)
   const early = beside.filter((move) => !late.includes(move))
   const onHostPorts = beside.filter(hasStandIn)
@@ -55,9 +45,10 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
     {
       title: early.length > 0 ? `start ${namesOf(early)} beside the old tasks` : "prepare",
       async run() {
+        await verifyPlugins(context, services)
         await copyObjects(context)
         await ports("old")
-        await start(context, await specsOf(context, early))
+        await startInNewSwarm(context, await prepareSpecs(context, early))
         await drydock.awaitCreated(withStandIns(early))
         await examineNetworks(context, early)
         await awaitStart(drydock, withStandIns(early))
@@ -72,21 +63,21 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       title: `stop ${namesOf(alone)} in the old swarm, and start in the new one`,
       async run() {
         await oldPortsIfServed()
-        const specs = await specsOf(context, alone)
+        const specs = await prepareSpecs(context, alone)
         await docker.stop(alone, retired)
         await awaitNoContainer(context, alone, "docker")
-        await start(context, specs)
+        await startInNewSwarm(context, specs)
         await drydock.awaitRunning(alone)
-        await start(context, await specsOf(context, late))
+        await startInNewSwarm(context, await prepareSpecs(context, late))
         await drydock.awaitRunning(withStandIns(beside))
       },
       async undo() {
         await oldPortsIfServed()
         await drydock.remove(alone)
         await awaitNoContainer(context, alone, "drydock")
-        await docker.resume(alone)
+        await resumeInOldSwarm(context, alone)
         await docker.awaitRunning(alone)
-        await docker.resume(late)
+        await resumeInOldSwarm(context, late)
         await docker.awaitRunning(beside)
         await ports("old")
         await cli.sleep(settle_ms)
@@ -96,6 +87,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       title: "send new connections to the new tasks, and watch them",
       async run() {
         await drydock.awaitRunning(withStandIns(running))
+        await verifySlots(context, running)
         await ports("taken")
         await drydock.awaitRunning(withStandIns(running), settle_ms)
         if (alone.length > 0) await examineNetworks(context, running)
@@ -115,7 +107,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       },
       async undo() {
         await ports("lent")
-        await docker.resume(early)
+        await resumeInOldSwarm(context, early)
         await awaitStart(docker, early)
       },
     },
@@ -148,13 +140,17 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await ports("new")
         if (onHostPorts.length > 0) await cli.sleep(settle_ms)
         await drydock.remove(standInsOf(onHostPorts))
-        await start(context, await specsOf(context, resting))
+        const specs = await prepareSpecs(context, resting)
+        await docker.stop(periodic, retired)
+        await startInNewSwarm(context, specs)
+        await drydock.awaitCreated(periodic)
         await release()
       },
       async undo() {
         await ports("new")
         await drydock.remove(resting)
-        await start(context, await specsOf(context, onHostPorts))
+        await resumeInOldSwarm(context, periodic)
+        await startInNewSwarm(context, await prepareSpecs(context, onHostPorts))
         await drydock.awaitRunning(standInsOf(onHostPorts), settle_ms).catch(despite)
       },
     },
@@ -168,33 +164,6 @@ const standInsOf = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceMov
   moves.filter(hasStandIn).map((move) => ({ ...move, name: standInName(move) }))
 
 const withStandIns = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceMove> => [...moves, ...standInsOf(moves)]
-
-/** With which services begin in the new swarm, from what they are in the old one now. */
-async function specsOf(
-  { docker, drydock }: SwarmContext,
-  moves: ReadonlyArray<ServiceMove>,
-): Promise<ReadonlyArray<ServiceSpec>> {
-  if (moves.length === 0) return []
-  const from = await readInventory(docker.engine)
-  const to = await readObjects(drydock.engine)
-  return moves.flatMap((move) => {
-    const service = from.services.find(({ ID }) => ID === move.id)
-    if (service === undefined) throw new CliError(`somebody has removed ${move.name} from the old swarm`)
-    const spec = translate(service, from, to)
-    if (hasStandIn(move)) return [withoutHostPorts(spec), standIn(spec, move)]
-    // One that has run once is not to run again, and a scheduler can scale it up.
-    if (move.order === "idle" && spec.Mode?.Replicated) return [{ ...spec, Mode: { Replicated: { Replicas: 0 } } }]
-    return [move.order === "parked" ? parked(spec) : spec]
-  })
-}
-
-async function start({ cli, plan, drydock }: SwarmContext, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
-  for (const spec of specs)
-    await drydock.start(
-      spec,
-      plan.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {},
-    )
-}
 
 /** Two writers would ruin a volume, so the engines are asked, too. Both swarms label containers alike, but for the IDs. */
 const awaitNoContainer = (

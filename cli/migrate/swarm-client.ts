@@ -4,15 +4,19 @@ import type { Node, Service, Task } from "../../client/types.ts"
 import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isTerminal } from "../../core/model/task-state.ts"
-import { isRunning, read } from "./inventory.ts"
+import { hostnameOf, isRunning, read } from "./inventory.ts"
 import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
-import { resumed, stopped } from "./specs.ts"
+import { currentTasks } from "./slots.ts"
+import { isBeingPlaced, isStopped, resumed, stopped, withFirstSlots } from "./specs.ts"
 
 /** A service that is to run. `hosts` tells how many tasks a global one has. */
 export interface Awaited {
   readonly name: string
   readonly hosts: ReadonlyArray<string>
 }
+
+/** Host names in the order of the slots. */
+type SlotHosts = ReadonlyArray<string>
 
 /** So often a slot's tasks may be rejected, for a missing image or mount, before that counts as its fate. */
 const rejections_max = 3
@@ -43,17 +47,21 @@ export class SwarmClient {
     return service ? await read(this.engine, "/tasks", { filters: [["service", service.ID]] }) : []
   }
 
+  nodes(): Promise<ReadonlyArray<Node>> {
+    return read(this.engine, "/nodes")
+  }
+
   /** Of a host that joined twice, the node that is ready. */
   async node(name: string): Promise<Node | undefined> {
-    const nodes = (await read<ReadonlyArray<Node>>(this.engine, "/nodes")).filter(
-      (node) => node.Description?.Hostname === name,
-    )
+    const nodes = (await this.nodes()).filter((node) => node.Description?.Hostname === name)
     return nodes.find(({ Status }) => Status.State === "ready") ?? nodes[0]
   }
 
-  async start(spec: ServiceSpec, headers: Readonly<Record<string, string>> = {}): Promise<void> {
-    if (await this.service(spec.Name)) await this.update(spec.Name, resumed)
-    else await this.engine.post("/services/create", { body: spec, headers })
+  /** `slots`: the host of each slot, where that is not left to the scheduler. */
+  async start(spec: ServiceSpec, headers: Readonly<Record<string, string>> = {}, slots?: SlotHosts): Promise<void> {
+    if (await this.service(spec.Name)) return await this.resume(spec.Name, slots)
+    await this.engine.post("/services/create", { body: slots ? stopped(spec) : spec, headers })
+    if (slots) await this.resume(spec.Name, slots)
   }
 
   update(name: string, change: (spec: ServiceSpec) => ServiceSpec): Promise<void> {
@@ -90,8 +98,37 @@ export class SwarmClient {
     }
   }
 
-  async resume(services: ReadonlyArray<Awaited>): Promise<void> {
-    for (const { name } of services) await this.update(name, resumed)
+  /** Undoes `stop`. */
+  async resume(name: string, slots?: SlotHosts): Promise<void> {
+    const spec = (await this.service(name))?.Spec
+    if (spec && isStopped(spec) && slots && resumed(spec).Mode?.Replicated?.Replicas === slots.length)
+      await this.#placeSlots(spec, slots)
+    await this.update(name, resumed)
+  }
+
+  /** Adds one slot at a time. It waits only until a slot has its node: replicas may need each other to get healthy. */
+  async #placeSlots(spec: ServiceSpec, slots: SlotHosts): Promise<void> {
+    const { Name: name } = spec
+    const begun = isBeingPlaced(spec) ? (spec.Mode?.Replicated?.Replicas ?? 1) : undefined
+    if (begun === undefined && spec.Mode?.Replicated?.Replicas !== 0) await this.stop([{ name }])
+    const nodes = await this.nodes()
+    for (let count = begun ?? 1; count <= slots.length; count++) {
+      const hosts = slots.slice(0, count)
+      const excluded = nodes.filter(({ Description }) => !hosts.includes(Description.Hostname)).map(({ ID }) => ID)
+      await this.update(name, (current) => withFirstSlots(current, count, excluded))
+      await waitFor(this.#waiting, async () =>
+        (await this.slotHosts(name)).length >= count
+          ? undefined
+          : `slot ${count} of ${name} cannot start on ${hosts.at(-1)}`,
+      )
+    }
+  }
+
+  /** Where the slots of a service are now. */
+  async slotHosts(name: string): Promise<SlotHosts> {
+    const service = await this.service(name)
+    const nodes = await this.nodes()
+    return currentTasks(await this.tasks(service), service?.ID ?? "").map(({ NodeID }) => hostnameOf(nodes, NodeID))
   }
 
   /** Stops them first: nobody tells when the tasks of a removed service have ended. */

@@ -1,17 +1,23 @@
 import { CliError } from "../../client/errors.ts"
 import type { Swarm } from "../../client/types.ts"
 import { isOnNode } from "../../core/model/task-state.ts"
+import { type Difference, lostChanges, lostRemovals, objectKey } from "./compare.ts"
 import type { Migration, SwarmContext } from "./context.ts"
-import { type Inventory, readInventory, readObjects } from "./inventory.ts"
-import { isInSwarm, originLabel } from "./membership.ts"
+import { staleConstraints } from "./differences.ts"
+import { type Inventory, readInventory } from "./inventory.ts"
+import { isInSwarm } from "./membership.ts"
 import { copyNetworksAndConfigs, lacking, secretReader } from "./objects.ts"
-import { runningMoves, type SwarmMigration } from "./plan.ts"
+import { checkRunning } from "./outcome.ts"
+import { runningMoves, type SwarmMigration, stoppedMoves } from "./plan.ts"
 import { ranTwice } from "./run-steps.ts"
-import { digestOf, helperPrefix, isStopped, retired } from "./specs.ts"
+import { digestOf, helperPrefix, isStopped, originLabel, retired } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** Throws if the swarms have changed since the plan was made, so that it would do harm to go this way. */
-export async function verifySwarms(context: SwarmContext, way: Parameters<Migration["verify"]>[0]): Promise<void> {
+export async function verifySwarms(
+  context: SwarmContext,
+  way: Parameters<Migration["verify"]>[0],
+): Promise<ReadonlyArray<string>> {
   const { docker, drydock, plan } = context
   const { engine, daemon } = plan.hosts[0] ?? {}
   const old = await readInventory(docker.engine)
@@ -20,9 +26,31 @@ export async function verifySwarms(context: SwarmContext, way: Parameters<Migrat
   if (isFounded && (await drydock.engine.get<Swarm>("/swarm")).Spec.Labels?.[originLabel] !== plan.clusterId)
     throw new CliError(`${daemon} is in a swarm that this migration has not made`)
   if (isFounded) await stopSecondWriters(context)
+  if (way === "finish") return await verifyMoved(context, old)
   if (way === "forward") verifyUnchanged(plan, old)
-  else if (way === "finish") await verifyMoved(context, old)
-  else if (isFounded) await verifyReturn(context, old)
+  if (isFounded) await (way === "forward" ? verifyCopies(context, old) : verifyReturn(context, old))
+  return []
+}
+
+/** Services that have yet to move would start with outdated secrets, configs, networks or node labels. */
+async function verifyCopies({ drydock, journal }: SwarmContext, old: Inventory): Promise<void> {
+  const changes = lostChanges(journal.records, old, await readInventory(drydock.engine))
+  refuseChanges(
+    changes.filter(
+      ({ kind, name }) => kind !== "service" && kind !== "swarm" && objectKey(kind, name) in journal.records.digests,
+    ),
+  )
+}
+
+function refuseChanges(changes: ReadonlyArray<Difference>): void {
+  if (changes.length === 0) return
+  const lines = changes.map(({ kind, name, fields }) => {
+    const other = kind === "node" || kind === "swarm" ? "undo it in" : `remove the ${kind} from`
+    return ` - ${objectKey(kind, name)} (${fields.join(", ")}): make the same change in the new swarm, or ${other} the old one`
+  })
+  throw new CliError(
+    `These have changed in the old swarm since they were copied, and the change would be lost:\n${lines.join("\n")}`,
+  )
 }
 
 /** No step leaves a service that stops first with tasks in both swarms: somebody else has started it, and that cannot wait for an answer. */
@@ -66,14 +94,15 @@ async function verifyReturn({ drydock, plan }: SwarmContext, old: Inventory): Pr
   }
 }
 
-/** Whatever only the old swarm has would end with it. */
-async function verifyMoved({ drydock, plan }: SwarmContext, old: Inventory): Promise<void> {
+/** Whatever only the old swarm has would end with it. A removal may be meant for the old swarm alone, so it is only reported. */
+async function verifyMoved({ drydock, plan, journal }: SwarmContext, old: Inventory): Promise<ReadonlyArray<string>> {
   const names = new Set((await drydock.services()).map(({ Spec }) => Spec.Name))
   const running = runningMoves(plan)
   for (const { ID, Spec } of old.services.filter(({ Spec }) => Spec.Name !== secretReader.name)) {
     const { Name } = Spec
     if (!names.has(Name)) throw new CliError(`${Name} is only in the old swarm: deploy it to the new one, or remove it`)
-    const isWanted = running.some(({ id }) => id === ID) && !isStopped(Spec) && Spec.Mode?.Replicated?.Replicas !== 0
+    const isWanted =
+      stoppedMoves(plan).some(({ id }) => id === ID) && !isStopped(Spec) && Spec.Mode?.Replicated?.Replicas !== 0
     if (isWanted || old.tasks.some(({ ServiceID, Status }) => ServiceID === ID && isOnNode(Status.State)))
       throw new CliError(
         `${Name} has been deployed to the old swarm again: deploy it to the new one, and remove it from the old one`,
@@ -84,7 +113,8 @@ async function verifyMoved({ drydock, plan }: SwarmContext, old: Inventory): Pro
     throw new CliError(
       `${added.Description.Hostname} has joined the old swarm since the plan was made: remove it first`,
     )
-  const objects = await readObjects(drydock.engine)
+  const objects = await readInventory(drydock.engine)
+  refuseChanges(lostChanges(journal.records, old, objects))
   // Those that services have were copied with them, and somebody has removed them since.
   const used = old.services.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Secrets ?? [])
   const secret = lacking(old.secrets, objects.secrets).find(({ ID }) => !used.some(({ SecretID }) => SecretID === ID))
@@ -94,4 +124,39 @@ async function verifyMoved({ drydock, plan }: SwarmContext, old: Inventory): Pro
     )
   await copyNetworksAndConfigs(drydock.engine, old, objects)
   await drydock.awaitRunning(running.filter(({ name }) => names.has(name)))
+  return lostRemovals(journal.records, old, objects).map(
+    (key) => `${key} was removed from the old swarm after it was copied, and stays in the new one`,
+  )
+}
+
+/** Checks the new swarm, and names what is left in the old one. */
+export async function checkSwarmResult({ docker, drydock, plan, connect }: SwarmContext): Promise<string> {
+  const services = await drydock.services()
+  const names = new Set(services.map(({ Spec }) => Spec.Name))
+  const moves = plan.groups.flatMap((group) => group.services)
+  const running = runningMoves(plan).filter(({ name }) => names.has(name))
+  const nodes = await drydock.nodes()
+  const oldServices = (await isInSwarm(docker.engine)) ? await docker.services() : []
+  const list = (title: string, items: ReadonlyArray<string>): ReadonlyArray<string> =>
+    items.length > 0 ? [`${title}: ${items.join(", ")}`] : []
+  const namesOf = (some: typeof moves): ReadonlyArray<string> => some.map(({ name }) => name)
+  const notes = [
+    ...list(
+      "NOT in the new swarm",
+      [...new Set([...namesOf(moves), ...oldServices.map(({ Spec }) => Spec.Name)])].filter((name) => !names.has(name)),
+    ),
+    ...list(
+      "periodic, and started once",
+      namesOf(moves.filter(({ name, isPeriodic }) => isPeriodic && names.has(name))),
+    ),
+    ...list(
+      "copied, but not started",
+      namesOf(moves.filter((move) => names.has(move.name) && !stoppedMoves(plan).includes(move))),
+    ),
+    ...services
+      .filter(({ Spec }) => staleConstraints({ Spec }, { nodes }).length > 0)
+      .map(({ Spec }) => `${Spec.Name} has a constraint on node.id, and node IDs have changed: update your stack file`),
+  ]
+  const engines = plan.hosts.flatMap(({ engine }) => (engine === undefined ? [] : [connect(engine)]))
+  return notes.map((note) => ` - ${note}\n`).join("") + (await checkRunning(drydock, running, engines))
 }

@@ -91,7 +91,7 @@ describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in it
   })
 
   it("takes over a stack with its volume and secret, and keeps its network when the engine leaves", async () => {
-    expect((await site.migrate(["--settle=0s"])).output).toContain("Everything runs on Drydock")
+    expect((await site.migrate(["--settle=0s"])).output).toMatch(/Moved to Drydock.*no health check.*bank_db/s)
     await expect(site.deploy({ bank })).rejects.toThrow("name conflicts with an existing object")
     expect(await site.migrate(["--finish", "--settle=0s"])).toEqual(succeeded)
     expect(await site.docker("info", "-f", "{{.Swarm.LocalNodeState}}")).toBe("inactive")

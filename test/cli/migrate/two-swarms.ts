@@ -32,8 +32,6 @@ export interface Outcome {
   readonly output: string
 }
 
-const names = ["node1", "node2"]
-
 /** A simulated swarm that stands for Docker's, and hosts of the same names without one, on a clock that moves while the command waits. */
 export class TwoSwarms {
   readonly folder = mkdtempSync(join(tmpdir(), "drydock-migrate-"))
@@ -51,16 +49,21 @@ export class TwoSwarms {
   interrupt: (() => void) | undefined
   /** Changes answers on their way to the command. */
   rewrite: ((text: string, url: string) => string) | undefined
-  reached = names
+  reached: ReadonlyArray<string>
   /** The new swarm is not on the hosts of the old one. */
   isElsewhere = false
   readonly #engines = new Map<string, Engine>()
 
-  constructor(stacks: Readonly<Record<string, string>>) {
+  constructor(stacks: Readonly<Record<string, string>>, hosts = 2) {
+    const names = Array.from({ length: hosts }, (_, index) => `node${index + 1}`)
+    this.reached = names
     onTestFinished(() => rmSync(this.folder, { recursive: true }))
     const nodes = names.map((name, index) => ({ name, role: index === 0 ? "manager" : "worker" }) as const)
-    this.old = this.#serve("old", new LiveSession({ seed: "old", managers: 1, workers: 1, nodes, start: defaultStart }))
-    this.new = this.#serve("new", new LiveSession({ seed: "new", managers: 0, workers: 2, start: defaultStart }))
+    this.old = this.#serve(
+      "old",
+      new LiveSession({ seed: "old", managers: 1, workers: hosts - 1, nodes, start: defaultStart }),
+    )
+    this.new = this.#serve("new", new LiveSession({ seed: "new", managers: 0, workers: hosts, start: defaultStart }))
     this.old.converge()
     this.old.labelNode("node2", { disk: "ssd" })
     for (const [name, text] of Object.entries(stacks)) this.deploy(name, text)

@@ -1,0 +1,74 @@
+import type { Service } from "../../client/types.ts"
+import { defaultClusterSpec } from "../../core/model/cluster.ts"
+import { hostnameOf, type Inventory, subnetsOf } from "./inventory.ts"
+import type { SwarmMigration } from "./plan.ts"
+import { describePlugin, requiredPlugins } from "./plugins.ts"
+import { nodeIdInConstraint } from "./specs.ts"
+
+/** Everything that will differ in the new swarm, although the same services run there. */
+export function listDifferences(plan: SwarmMigration, inventory: Inventory): ReadonlyArray<string> {
+  return [
+    "nodes, services, tasks, networks, secrets and configs get new IDs, and join tokens and certificates are new",
+    ...inventory.services.flatMap((service) => idDependencies(service, inventory)),
+    ...subnetChanges(plan, inventory),
+    ...pluginNeeds(inventory),
+    ...settingChanges(inventory),
+    "task history, the logs of old tasks and the specs that 'service rollback' would return to stay behind",
+  ]
+}
+
+/** Where a service relies on IDs of the old swarm. */
+function idDependencies(service: Service, inventory: Inventory): ReadonlyArray<string> {
+  const { Name, TaskTemplate } = service.Spec
+  const templates = JSON.stringify(TaskTemplate.ContainerSpec ?? {}).match(/\.(Node|Service)\.ID/g) ?? []
+  return [
+    ...staleConstraints(service, inventory),
+    ...[...new Set(templates)].map((template) => `${Name}: {{${template}}} gets another value`),
+  ]
+}
+
+/** The constraints that the move adapts in the service, but cannot adapt in the file that it was deployed from. */
+export function staleConstraints(
+  { Spec }: Pick<Service, "Spec">,
+  { nodes }: Pick<Inventory, "nodes">,
+): ReadonlyArray<string> {
+  return (Spec.TaskTemplate.Placement?.Constraints ?? []).flatMap((constraint) => {
+    const host = hostnameOf(nodes, nodeIdInConstraint.exec(constraint)?.[0])
+    if (host === "") return []
+    const byName = `node.hostname ${constraint.includes("!=") ? "!=" : "=="} ${host}`
+    return `${Spec.Name}: the move updates '${constraint}', but your stack file keeps the old ID. Before you deploy it again, write '${byName}'`
+  })
+}
+
+function subnetChanges({ pool }: SwarmMigration, { networks }: Inventory): ReadonlyArray<string> {
+  const old = networks.map((network) => `${network.Name} (now ${subnetsOf(network).join(", ") || "without one"})`)
+  return [`networks get new subnets in ${pool}, so check what relies on addresses: ${old.toSorted().join(", ")}`]
+}
+
+function pluginNeeds({ services }: Inventory): ReadonlyArray<string> {
+  return services.flatMap(({ Spec }) =>
+    [...new Set(requiredPlugins(Spec).map(describePlugin))].map(
+      (plugin) =>
+        `${Spec.Name} needs ${plugin}. It stays with the engines; the new swarm must report it before the service moves`,
+    ),
+  )
+}
+
+function* settingChanges({ swarm: { Spec }, networks }: Inventory): Generator<string, void> {
+  const unused = (["KeepOldSnapshots", "ElectionTick", "HeartbeatTick"] as const).filter(
+    (name) => Spec.Raft[name] && Spec.Raft[name] !== defaultClusterSpec.Raft[name],
+  )
+  yield "Raft's settings are copied, but a failed leader is replaced in about a second, not after 10 s or more"
+  if (unused.length > 0) yield `Drydock stores these settings of Raft, but does not use them: ${unused.join(", ")}`
+  if (Spec.EncryptionConfig.AutoLockManagers)
+    yield "autolock is not carried over: afterwards, docker swarm update --autolock=true"
+  if (Spec.CAConfig.ExternalCAs?.length)
+    yield "the external CA is not carried over: the new swarm has a root of its own"
+  const ingress = networks.find(({ Ingress }) => Ingress)
+  const options = Object.keys(ingress?.Options ?? {}).filter((key) => !key.endsWith("vxlanid_list"))
+  if (ingress === undefined) yield "the new swarm has an ingress network, which the old one lacks"
+  else if (ingress.Name !== "ingress") yield `the ingress network is called ingress, not ${ingress.Name}`
+  if (options.length > 0) yield `options of the ingress network are not carried over: ${options.join(", ")}`
+  for (const { Name, IPAM } of networks)
+    if (Object.keys(IPAM?.Options ?? {}).length > 0) yield `the IPAM options of network ${Name} are not carried over`
+}

@@ -1,0 +1,102 @@
+import { isDeepStrictEqual } from "node:util"
+import { CliError } from "../../client/errors.ts"
+import type { Service } from "../../client/types.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { registryAuth } from "../service/registry-auth.ts"
+import { objectKey, recordCopies } from "./compare.ts"
+import type { SwarmContext } from "./context.ts"
+import { type Inventory, readInventory, readObjects } from "./inventory.ts"
+import { hasStandIn, type ServiceMove } from "./plan.ts"
+import { describePlugin, missingPlugins } from "./plugins.ts"
+import { localSources, slotHosts } from "./slots.ts"
+import { isStopped, parked, standIn, translate, withoutHostPorts } from "./specs.ts"
+
+/** The specs with which services begin in the new swarm, from what they are in the old one now. Records what it has read. */
+export async function prepareSpecs(
+  context: SwarmContext,
+  moves: ReadonlyArray<ServiceMove>,
+): Promise<ReadonlyArray<ServiceSpec>> {
+  if (moves.length === 0) return []
+  const from = await readInventory(context.docker.engine)
+  const to = await readObjects(context.drydock.engine)
+  // A service that an interrupted step has created keeps the spec of that time.
+  const created = new Set((await context.drydock.services()).map(({ Spec }) => Spec.Name))
+  const fresh = moves.filter(({ name }) => !created.has(name))
+  for (const move of fresh) recordSlots(context, move, from)
+  recordCopies(
+    context,
+    from,
+    fresh.map(({ name }) => objectKey("service", name)),
+  )
+  return moves.flatMap((move) => {
+    const spec = translate(originalOf(move, from), from, to)
+    if (hasStandIn(move)) return [withoutHostPorts(spec), standIn(spec, move)]
+    // One that has run once is not to run again, and a scheduler can scale it up.
+    if (move.order === "idle" && !move.isPeriodic && spec.Mode?.Replicated)
+      return [{ ...spec, Mode: { Replicated: { Replicas: 0 } } }]
+    return [move.order === "parked" ? parked(spec) : spec]
+  })
+}
+
+function originalOf({ id, name }: ServiceMove, { services }: Inventory): Service {
+  const service = services.find(({ ID }) => ID === id)
+  if (service === undefined) throw new CliError(`somebody has removed ${name} from the old swarm`)
+  return service
+}
+
+/** Not taken from the plan: the old swarm may have rescheduled tasks since then. */
+function recordSlots({ journal }: SwarmContext, move: ServiceMove, from: Inventory): void {
+  const service = originalOf(move, from)
+  if (isStopped(service.Spec) || hasStandIn(move) || (!move.keepsSlots && localSources(service).length === 0)) return
+  const hosts = slotHosts(service, from)
+  if (hosts === undefined && move.keepsSlots)
+    throw new CliError(`${move.name} no longer has one task on each of its hosts, so its slots cannot keep their hosts`)
+  const { [move.name]: _, ...others } = journal.records.slots
+  journal.amend({ ...journal.records, slots: hosts ? { ...others, [move.name]: hosts } : others })
+}
+
+const recordedSlots = ({ journal }: SwarmContext, name: string): ReadonlyArray<string> | undefined =>
+  Object.hasOwn(journal.records.slots, name) ? journal.records.slots[name] : undefined
+
+export async function startInNewSwarm(context: SwarmContext, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
+  const { cli, plan, drydock } = context
+  for (const spec of specs) {
+    const headers = plan.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
+    await drydock.start(spec, headers, recordedSlots(context, spec.Name))
+  }
+}
+
+export async function resumeInOldSwarm(context: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
+  for (const { name } of moves) await context.docker.resume(name, recordedSlots(context, name))
+}
+
+/** Replicas that fail at the same moment may come back on each other's hosts, in either swarm. */
+export async function verifySlots(context: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
+  for (const { name } of moves.filter(({ keepsSlots }) => keepsSlots)) {
+    const before = recordedSlots(context, name)
+    const now = await context.drydock.slotHosts(name)
+    if (before && !isDeepStrictEqual(before, now))
+      throw new CliError(
+        `the slots of ${name} were on ${before.join(", ")} and are now on ${now.join(", ")}: check the data on these hosts`,
+      )
+  }
+}
+
+/** Before anything stops: a task whose plugin the new swarm does not know of would stay pending. */
+export async function verifyPlugins(
+  { docker, drydock }: SwarmContext,
+  moves: ReadonlyArray<ServiceMove>,
+): Promise<void> {
+  const services = await docker.services()
+  const nodes = await drydock.nodes()
+  for (const { id, name, hosts } of moves) {
+    const spec = services.find(({ ID }) => ID === id)?.Spec
+    for (const node of nodes.filter(({ Description }) => hosts.includes(Description.Hostname))) {
+      const [plugin] = spec ? missingPlugins(spec, node) : []
+      if (plugin)
+        throw new CliError(
+          `${name} needs ${describePlugin(plugin)}, which the daemon on ${node.Description.Hostname} does not report: enable the plugin, or upgrade the daemon`,
+        )
+    }
+  }
+}
