@@ -7,6 +7,7 @@ import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 
 import type { ContainerNetwork, ContainerRequest } from "../engine/engine.ts"
+import { missingReference } from "../engine/references.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { expandContainerSpec } from "./template/container-spec.ts"
 import { type TemplateNode, templateContext } from "./template/context.ts"
@@ -56,6 +57,29 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
     ...(secrets.length === 0 ? {} : { secrets: payloads.success.secrets }),
     ...(configs.length === 0 ? {} : { configs: payloads.success.configs }),
   })
+}
+
+/** Why a task's secrets and configs cannot be written: one is missing, has an invalid owner, or a template that fails. */
+export function filesError(assignment: Assignment, node: TemplateNode): string | undefined {
+  const {
+    secrets = [],
+    configs = [],
+    spec: { ContainerSpec = {} },
+  } = assignment
+  const error = missingReference(ContainerSpec, assignment) ?? ownerError(ContainerSpec)
+  if (error !== undefined || ![...secrets, ...configs].some(({ spec }) => spec.Templating)) return error
+  const context = templateContext(assignment, containerName(assignment.serviceName, assignment.task, node.id), node)
+  const expanded = expandContainerSpec(ContainerSpec, context)
+  if (Result.isFailure(expanded)) return undefined
+  const payloads = expandPayloads({ spec: expanded.success, secrets, configs }, context)
+  return Result.isFailure(payloads) ? payloads.failure : undefined
+}
+
+/** Owners must be numbers: nothing looks names up in the image. */
+function ownerError({ Secrets = [], Configs = [] }: ContainerSpec): string | undefined {
+  const owners = [...Secrets, ...Configs].flatMap(({ File }) => (File ? [File.UID, File.GID] : []))
+  const name = owners.find((owner) => !/^([+-]?\d+)?$/.test(owner))
+  return name === undefined ? undefined : `strconv.Atoi: parsing ${JSON.stringify(name)}: invalid syntax`
 }
 
 /** Which of the node's generic resources it was given, a container reads in DOCKER_RESOURCE_<KIND>: names, or how many, with commas. */

@@ -13,10 +13,9 @@ import {
   isNameConflict,
   isNoSuchContainer,
 } from "../engine/engine.ts"
-import { missingReference } from "../engine/references.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { type Container, containerFrom } from "./container.ts"
-import { containerName, containerRequest, stopGrace, taskIdLabel } from "./container-request.ts"
+import { containerName, containerRequest, filesError, stopGrace, taskIdLabel } from "./container-request.ts"
 import { waitsForPredecessor } from "./predecessor.ts"
 import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
@@ -265,7 +264,7 @@ export class TaskController {
     const auth = PullOptions?.RegistryAuth
     if (!this.#pulled) return { op: "pull", image, ...(auth ? { auth } : {}) }
     // Swarm makes a container all the same, and finds out when it starts it.
-    if (this.#missing !== undefined) return this.#move(now, "ready", "prepared")
+    if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")
     const request = containerRequest(assignment, this.#options.node)
     return Result.isSuccess(request) ? { op: "create", container: request.success } : this.#fail(now, request.failure)
   }
@@ -278,8 +277,8 @@ export class TaskController {
       if (waits) this.#retryAt = now + timing.engineRetry
       return waits ? undefined : { op: "start", containerId: container.id }
     }
-    if (container === undefined && this.#missing !== undefined)
-      return this.#fail(now, `starting container failed: ${this.#missing}`)
+    if (container === undefined && this.#filesError !== undefined)
+      return this.#fail(now, `starting container failed: ${this.#filesError}`)
     if (container?.state !== "running") return this.#ended(now)
     if (container.health === "unhealthy") return this.#stop(now)
     return container.health === "starting" ? undefined : this.#move(now, "running", "started")
@@ -374,10 +373,8 @@ export class TaskController {
     return this.#assignment
   }
 
-  /** The secret or config that its spec names and the cluster no longer has. */
-  get #missing(): string | undefined {
-    const assignment = this.#needAssignment()
-    return missingReference(assignment.spec.ContainerSpec, assignment)
+  get #filesError(): string | undefined {
+    return filesError(this.#needAssignment(), this.#options.node)
   }
 
   get #desired(): TaskState {

@@ -42,6 +42,15 @@ export class TemplateError extends Error {
   }
 }
 
+/** A function got something else where it takes a string. Go reports that at the argument. */
+export class NotAString extends TemplateError {
+  readonly position: number
+  constructor(position: number, value: unknown) {
+    super(`expected string; found ${goPrint(value)}`)
+    this.position = position
+  }
+}
+
 const asText = (value: unknown): string => (typeof value === "string" ? value : goPrint(value))
 const asNumber = (value: unknown): number => (typeof value === "number" ? value : Number(value))
 

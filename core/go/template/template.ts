@@ -5,6 +5,7 @@ import {
   goPrint,
   headerFunctions,
   isTrue,
+  NotAString,
   TemplateError,
   type TemplateFunction,
 } from "./functions.ts"
@@ -213,9 +214,10 @@ class Run {
       // Functions throw a RangeError for a count or length that JavaScript cannot handle.
       const isUnplaced = error instanceof RangeError || (error instanceof TemplateError && !error.isPlaced)
       if (!isUnplaced) throw error
-      const at = call ? textOf(call) : nameOf(expression)
+      const argument = error instanceof NotAString ? call?.args[error.position] : undefined
+      const at = call && !argument ? textOf(call) : nameOf(argument ?? expression)
       throw new TemplateError(
-        `${this.#name}${this.#place(expression)}: executing ${JSON.stringify(this.#name)} at <${at}>: ${error.message}`,
+        `${this.#name}${this.#place(argument ?? expression)}: executing ${JSON.stringify(this.#name)} at <${at}>: ${error.message}`,
         true,
       )
     }

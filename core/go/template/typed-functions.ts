@@ -1,6 +1,6 @@
 import { quote } from "../quote.ts"
 import { decodeBytes, encodeBytes } from "../string-bytes.ts"
-import { functions, GoStruct, goPrint, TemplateError, type TemplateFunction } from "./functions.ts"
+import { functions, GoStruct, goPrint, NotAString, TemplateError, type TemplateFunction } from "./functions.ts"
 import { templateLimits } from "./limits.ts"
 
 /*
@@ -25,7 +25,8 @@ function compare(name: string, a: unknown, b: unknown): number {
   const isEquality = name === "eq" || name === "ne"
   if (isEquality && (a === undefined || b === undefined)) return a === b ? 0 : 1
   if (typeof a === "object" || typeof b === "object") fail(name, "invalid type for comparison")
-  if (typeName(a) !== typeName(b)) fail(name, "incompatible types for comparison")
+  if (typeName(a) !== typeName(b))
+    fail(name, `incompatible types for comparison${isEquality ? `: ${typeName(a)} and ${typeName(b)}` : ""}`)
   if (typeof a === "string" && typeof b === "string") return Buffer.compare(encodeBytes(a), encodeBytes(b))
   if (typeof a !== "number" && !isEquality) fail(name, "invalid type for comparison")
   return Number(a) - Number(b)
@@ -105,7 +106,7 @@ function pad(text: string, width: number, flags: string, isNumber: boolean): str
 const withType = (value: unknown): string => (value === undefined ? "<nil>" : `${typeName(value)}=${goPrint(value)}`)
 
 function printf(format: unknown, ...args: ReadonlyArray<unknown>): string {
-  if (typeof format !== "string") throw new TemplateError(`expected string; found ${goPrint(format)}`)
+  if (typeof format !== "string") throw new NotAString(0, format)
   let next = 0
   let size = 0
   const directive = /%([-+0]*)(\d*)(?:\.(\d*))?(.?)/gs

@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { GoStruct, goPrint, TemplateError, type TemplateFunction } from "../../../core/go/template/functions.ts"
+import { GoStruct, NotAString, TemplateError, type TemplateFunction } from "../../../core/go/template/functions.ts"
 import { compile } from "../../../core/go/template/template.ts"
 import { typedFunctions } from "../../../core/go/template/typed-functions.ts"
 import type { Labels } from "../../../core/model/common.ts"
@@ -16,7 +16,7 @@ export interface TemplateContext {
 /** Swarm's `join` takes the separator first. */
 function join(...args: ReadonlyArray<unknown>): string {
   const other = args.findIndex((arg) => typeof arg !== "string")
-  if (other >= 0) throw new TemplateError(`expected string; found ${goPrint(args[other])}`)
+  if (other >= 0) throw new NotAString(other, args[other])
   if (args.length === 0) throw new TemplateError("error calling join: missing separator")
   return args.slice(1).join(String(args[0]))
 }

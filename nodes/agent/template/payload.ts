@@ -36,11 +36,11 @@ export function expandPayloads(
         changed.push(file)
         continue
       }
-      if (driver !== "golang")
-        return Result.fail(`failed to expand templated ${kind} ${file.id}: unrecognized template type`)
+      const failure = `unable to get ${kind} from ${kind} store: failed to expand templated ${kind} ${file.id}`
+      if (driver !== "golang") return Result.fail(`${failure}: unrecognized template type`)
       const text = decodeBytes(Buffer.from(file.spec.Data ?? "", "base64"))
       const data = expand(text, context, { type: "*template.PayloadContext", functions })
-      if (Result.isFailure(data)) return Result.fail(`failed to expand templated ${kind} ${file.id}: ${data.failure}`)
+      if (Result.isFailure(data)) return Result.fail(`${failure}: ${data.failure}`)
       changed.push({ ...file, spec: { ...file.spec, Data: encodeBytes(data.success).toString("base64") } })
     }
     return Result.succeed(changed)

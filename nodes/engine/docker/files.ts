@@ -117,7 +117,10 @@ function wantedFiles({ spec, secrets = [], configs = [] }: ContainerRequest): Re
     if (File === undefined || config === undefined) continue
     files.push({ target: targetOf("/", File.Name), file: File, data: config.spec.Data ?? "" })
   }
-  return files
+  // An engine refuses two mounts at one path. In Swarm the service's own mount wins, then the later file.
+  const byTarget = new Map(files.map((file) => [posix.resolve(file.target), file]))
+  for (const { Target = "" } of container.Mounts ?? []) byTarget.delete(posix.resolve("/", Target))
+  return [...byTarget.values()]
 }
 
 const targetOf = (folder: string, name: string): string => (isAbsolute(name) ? name : posix.join(folder, name))

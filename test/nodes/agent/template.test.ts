@@ -101,12 +101,14 @@ describe("a config or secret with a template driver", () => {
 
   test("that asks for what the task does not have is refused with its name", () => {
     expect(expanded('{{config "none"}}')).toBe(
-      'failed to expand templated config conf: template: expansion:1:2: executing "expansion" at <config "none">: ' +
+      'unable to get config from config store: failed to expand templated config conf: template: expansion:1:2: executing "expansion" at <config "none">: ' +
         "error calling config: config target none not found",
     )
   })
 
   test("by a driver that nobody knows is refused", () => {
-    expect(expanded("x", "other")).toBe("failed to expand templated config conf: unrecognized template type")
+    expect(expanded("x", "other")).toBe(
+      "unable to get config from config store: failed to expand templated config conf: unrecognized template type",
+    )
   })
 })
