@@ -37,12 +37,15 @@ it("Docker's answer to every case and probe is recorded", () => {
   }
 })
 
-it.each(differences)("a known difference is one, and is in the manual: $reason", ({ reason, drydock }) => {
-  expect(readFileSync("docs/compatibility.md", "utf8").replace(/\s+/g, " ")).toContain(reason)
-  const recorded = readRecording().cases
-  for (const [name, answers] of Object.entries(drydock)) {
-    expect(recorded).toHaveProperty([name])
-    for (const [key, answer] of Object.entries(answers))
-      expect(answer, `${name}: ${key}`).not.toBe(recorded[name]?.[key])
-  }
-})
+it.each(differences)(
+  "a known difference is one, and is in the manual: $difference",
+  ({ difference, reason, drydock }) => {
+    expect(readFileSync("docs/compatibility.md", "utf8")).toContain(`| ${difference} | ${reason} |`)
+    const recorded = readRecording().cases
+    for (const [name, answers] of Object.entries(drydock)) {
+      expect(recorded).toHaveProperty([name])
+      for (const [key, answer] of Object.entries(answers))
+        expect(answer, `${name}: ${key}`).not.toBe(recorded[name]?.[key])
+    }
+  },
+)

@@ -36,6 +36,8 @@ describe.runIf(cannot === undefined && isRecording)("Docker's swarm", () => {
         before = now
         return isSame && now
       })
+      // Docker 28.5 now and then fails to start a task with secrets: "unable to remount dir as readonly".
+      expect(JSON.stringify([...observed]), "Docker failed by accident: record again").not.toContain("resource busy")
       const engineVersion = await swarm.engineOf("manager1").docker("version", "--format", "{{.Server.Version}}")
       writeRecording({ engineVersion, cases: Object.fromEntries(observed) })
     } finally {

@@ -13,7 +13,10 @@ export class Placeholders {
     const networkName = (id: string) => [...swarm.ids].find(([, known]) => known === id)?.[0] ?? "ingress"
     for (const { ID, Spec, Endpoint } of services) {
       for (const task of tasks.filter(({ ServiceID }) => ServiceID === ID)) {
-        const role = `${Spec.Name}.${task.Slot ?? 0}`
+        // Which slot runs on which host is left to chance.
+        const host = nodes.find((node) => node.ID === task.NodeID)?.Description.Hostname
+        const role =
+          (Spec.Mode?.Replicated?.Replicas ?? 1) > 1 ? `${Spec.Name}@${host}` : `${Spec.Name}.${task.Slot ?? 0}`
         this.#add(`name of ${role}`, `${Spec.Name}.${task.Slot || task.NodeID}.${task.ID}`)
         this.#add(`task ${role}`, task.ID)
         this.#add(`container ${role}`, task.Status.ContainerStatus?.ContainerID?.slice(0, 12))

@@ -16,6 +16,7 @@ export const cases: ReadonlyArray<Case> = [
 
 export const secrets: Readonly<Record<string, string | Buffer>> = {
   password: "hunter2",
+  key: "sesame",
   binary: Buffer.from([0, 0xff, 0xc3, 0x28, 0x0a]),
   script: "#!/bin/sh\necho executed\n",
 }

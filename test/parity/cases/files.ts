@@ -20,7 +20,7 @@ export const fileCases: ReadonlyArray<Case> = [
       Args: [],
       Secrets: [
         secret("password", "password"),
-        secret("password", "/etc/app/key", { UID: "7", GID: "8", Mode: 0o400 }),
+        secret("key", "/etc/app/key", { UID: "7", GID: "8", Mode: 0o400 }),
         secret("binary", "deep/binary", { Mode: 0o4755 }),
         secret("script", "script", { Mode: goSetuid | 0o555 }),
       ],
