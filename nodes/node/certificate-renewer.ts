@@ -1,18 +1,25 @@
 import * as Result from "effect/Result"
-import { type Instant, type Millis, seconds } from "../../core/instant.ts"
+import { type Instant, type Millis, minutes, seconds } from "../../core/instant.ts"
 import type { MemberId } from "../../raft/index.ts"
 import type { DesiredNode } from "../protocol/dispatcher.ts"
+import { type CertificateProblem, wallTime } from "./certificate-validity.ts"
 import type { Identity } from "./identity.ts"
-import type { Platform } from "./platform.ts"
+import type { CertificateEvent, Platform } from "./platform.ts"
+import type { SigningAuthority } from "./signing-authority.ts"
 
 /** Between two attempts, and how long one may take. */
 const retry_ms = seconds(1)
 const attempt_ms = seconds(5)
 /** How long a node is without a session before it asks, and between two such attempts: all nodes may be without one at once. */
 const sessionless_ms = seconds(60)
+/** Between two regular renewals. On a host whose clock is far ahead, every new certificate looks old. */
+const rest_ms = minutes(5)
 
 export interface CertificateRenewerOptions {
   readonly identity: () => Identity | undefined
+  /** Undefined on a worker. */
+  readonly authority: () => SigningAuthority | undefined
+  readonly problem: () => CertificateProblem | undefined
   readonly renewed: (identity: Identity) => void
   /** The node is not in the swarm any more: it gets no certificate. */
   readonly rejected: () => void
@@ -20,7 +27,8 @@ export interface CertificateRenewerOptions {
 
 /**
  * Renews a node's certificate after half to four fifths of its lifetime (swarmkit ca/renewer.go), and at once when its role or its root certificate has
- * changed.
+ * changed. Other nodes refuse an expired certificate, even for a renewal: a manager then signs a new one itself, and a
+ * worker has to join again.
  */
 export class CertificateRenewer {
   readonly #platform: Platform
@@ -37,6 +45,8 @@ export class CertificateRenewer {
   #isDoubted = false
   /** The node has had no session for a minute. */
   #isSessionless = false
+  /** The last event that was reported, so that each attempt does not repeat it. */
+  #reported = ""
   readonly #setSessionlessAlarm: (at: Instant | undefined) => void
 
   constructor(platform: Platform, options: CertificateRenewerOptions) {
@@ -79,6 +89,7 @@ export class CertificateRenewer {
     this.#isRemoved = false
     this.#isDoubted = false
     this.#formerMember = undefined
+    this.#reported = ""
     this.sessionStarted()
     this.#setAlarm(undefined)
   }
@@ -115,9 +126,14 @@ export class CertificateRenewer {
     return desired.role !== identity.role || (desired.root ?? digest) !== digest || trustsTooMany
   }
 
-  #schedule(): void {
+  /** `isNew`: the certificate has just been issued. */
+  #schedule({ isNew } = { isNew: false }): void {
     const identity = this.#options.identity()
     if (identity === undefined) return
+    if (!isNew && this.#options.problem()) {
+      this.#setAlarm(this.#platform.now())
+      return
+    }
     if (this.#isDue()) {
       this.#setAlarm(this.#platform.now() + retry_ms)
       return
@@ -126,8 +142,9 @@ export class CertificateRenewer {
     const share = 0.5 + 0.3 * this.#platform.random.next()
     const now = this.#platform.now()
     // The certificate's dates are wall-clock times; the alarm is not.
-    const dueAt = Math.round(issuedAt + share * (expiresAt - issuedAt)) - (this.#platform.clock?.().wallOffset ?? 0)
-    this.#setAlarm(Math.max(now + retry_ms, dueAt))
+    const left = Math.round(issuedAt + share * (expiresAt - issuedAt)) - wallTime(this.#platform)
+    const rest = isNew ? Math.min(rest_ms, Math.floor((expiresAt - issuedAt) / 10)) : 0
+    this.#setAlarm(now + Math.max(retry_ms, rest, left))
   }
 
   #ask(): void {
@@ -136,6 +153,14 @@ export class CertificateRenewer {
     const attempt = ++this.#attempt
     this.#asking = true
     this.#setAlarm(this.#platform.now() + attempt_ms)
+    const problem = this.#options.problem()
+    const authority = this.#options.authority()
+    if (problem && authority) {
+      this.#renewLocally(identity, authority, problem)
+      return
+    }
+    if (problem) this.#report({ type: "invalid", message: problem.message })
+    else this.#reported = ""
     this.#platform.authority.renew(identity, (outcome) => {
       if (attempt !== this.#attempt) return
       this.#asking = false
@@ -144,7 +169,9 @@ export class CertificateRenewer {
       const isDoubted = this.#isDoubted
       this.#isDoubted = false
       if (outcome === undefined || Result.isFailure(outcome)) {
-        const canWait = this.#isSessionless && !this.#isDue()
+        // A manager may not have read its log yet. For a worker, only a change of some clock can help.
+        const isHopeless = problem !== undefined && current.raftId === undefined
+        const canWait = isHopeless || (this.#isSessionless && !this.#isDue())
         this.#setAlarm(this.#platform.now() + (canWait ? this.#spread(sessionless_ms) : retry_ms))
         if (isDoubted && outcome?.failure.status === 403) this.#options.rejected()
         return
@@ -154,6 +181,30 @@ export class CertificateRenewer {
       if (isDoubted && role === current.role && raftId === current.raftId && !this.#isDue()) this.#schedule()
       else this.#take(current, outcome.success)
     })
+  }
+
+  #renewLocally(identity: Identity, authority: SigningAuthority, { message }: CertificateProblem): void {
+    const attempt = this.#attempt
+    this.#platform.authority.renewLocally(identity, authority, (certificate) => {
+      const current = this.#options.identity()
+      if (attempt !== this.#attempt || current === undefined) return
+      this.#asking = false
+      if (Result.isFailure(certificate)) {
+        // The alarm for the next attempt is set already.
+        this.#report({ type: "invalid", message, reason: certificate.failure.message })
+        return
+      }
+      this.#reported = ""
+      this.#platform.observeCertificate?.({ type: "renewed locally" })
+      this.#options.renewed({ ...current, certificate: certificate.success })
+      this.#schedule({ isNew: true })
+    })
+  }
+
+  #report(event: CertificateEvent): void {
+    const text = JSON.stringify(event)
+    if (text !== this.#reported) this.#platform.observeCertificate?.(event)
+    this.#reported = text
   }
 
   #take(current: Identity, { admission, certificate }: Pick<Identity, "certificate"> & { admission: Granted }): void {
@@ -172,7 +223,7 @@ export class CertificateRenewer {
       ...(role === "worker" && isFormerManager && { wasManager: true as const }),
       ...(founding !== undefined && raftId === current.raftId && { founding }),
     })
-    this.#schedule()
+    this.#schedule({ isNew: true })
     if (this.#isSessionless) this.sessionLost()
   }
 

@@ -11,11 +11,13 @@ import { type Envelope, isForAgent } from "../protocol/envelope.ts"
 import type { Peer } from "../protocol/peer.ts"
 import { type AgentDriver, type AgentEvent, describeNode, EngineCommands, startAgent } from "./agent-driver.ts"
 import { CertificateRenewer } from "./certificate-renewer.ts"
+import { type CertificateProblem, certificateProblem, wallTime } from "./certificate-validity.ts"
 import type { ControlClient } from "./control-client.ts"
 import { GracefulLeave } from "./graceful-leave.ts"
 import type { Identity } from "./identity.ts"
 import { type ManagerDriver, type ManagerEvent, startManager } from "./manager-driver.ts"
 import type { Platform } from "./platform.ts"
+import { signingAuthority } from "./signing-authority.ts"
 
 export interface NodeRuntimeCallbacks {
   /** The node is what its identity says: it has a session and, as a manager, a vote. */
@@ -54,6 +56,8 @@ export class NodeRuntime {
     this.#commands = new EngineCommands(platform)
     this.#renewer = new CertificateRenewer(platform, {
       identity: () => this.#identity,
+      authority: () => signingAuthority(this.cluster),
+      problem: () => this.certificateProblem,
       renewed: (identity) => this.#renewed(identity),
       // What its manager stored is wiped only once a new certificate says what it is.
       rejected: () => this.#stopManager(),
@@ -88,6 +92,11 @@ export class NodeRuntime {
   get cluster(): Cluster | undefined {
     const store = this.manager?.store
     return store && clusterOf(store)
+  }
+
+  /** Undefined while the node's certificate is valid. */
+  get certificateProblem(): CertificateProblem | undefined {
+    return this.#identity && certificateProblem(this.#identity, wallTime(this.#platform), this.#manager !== undefined)
   }
 
   /** Starts with a new identity, once it is stored. */
@@ -306,6 +315,8 @@ export class NodeRuntime {
 
   #checkReady(): void {
     if (this.#identity === undefined || !this.#hasSession) return
+    // A manager has a session with itself even if nobody else accepts its certificate. Renewal starts a new session.
+    if (this.certificateProblem?.type === "expired") return
     if (this.#identity.role === "worker" || this.manager?.isMember === true) this.#callbacks.ready()
   }
 

@@ -16,6 +16,7 @@ import type { ManagerOptions } from "../manager/options.ts"
 import type { Envelope } from "../protocol/envelope.ts"
 import type { RootKeys } from "../transport/ca/root-ca.ts"
 import type { Certificate, Identity } from "./identity.ts"
+import type { SigningAuthority } from "./signing-authority.ts"
 
 /**
  * The host under a SwarmNode, simulated or real. Nothing here blocks or returns a promise. Callbacks come after the call has returned, and never after
@@ -48,6 +49,7 @@ export interface Platform {
   /** What arrives for the manager. `from` is a node's ID. */
   readonly observeMessage?: (from: string, envelope: Envelope) => void
   readonly observeAgent?: (output: AgentOutput) => void
+  readonly observeCertificate?: (event: CertificateEvent) => void
   /** Why this host can be no manager, and what helps. Absent, or undefined, where it can. */
   readonly cannotManage?: () => string | undefined
   /** Calls back once the host's networks are as the agent said last. Absent where that takes no time. */
@@ -131,7 +133,19 @@ export interface Authority {
   readonly obtain: (ask: JoinParameters, done: (outcome: CertificateOutcome) => void) => void
   /** One attempt to renew the certificate at any known manager, which executes `node.renew`, then signs. */
   readonly renew: (identity: Identity, done: (outcome: CertificateOutcome) => void) => void
+  /** A manager signs a new certificate for itself, with the same contents. It needs neither a link nor a leader. */
+  readonly renewLocally: (
+    identity: Identity,
+    authority: SigningAuthority,
+    done: (certificate: Answer<Certificate>) => void,
+  ) => void
 }
+
+/** What became of a certificate that is expired or not yet valid. */
+export type CertificateEvent =
+  | { readonly type: "renewed locally" }
+  /** `reason`: why a manager could not renew it. */
+  | { readonly type: "invalid"; readonly message: string; readonly reason?: string }
 
 export interface SecretsRequest {
   readonly cluster: Pick<Cluster, "RootRotation"> & { readonly RootCA: RootCa }

@@ -1,15 +1,14 @@
 import * as Result from "effect/Result"
-import type { Answer, ApiError } from "../../core/errors.ts"
+import { type Answer, type ApiError, apiError } from "../../core/errors.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Node } from "../../core/model/node.ts"
-import type { RootCa } from "../../core/model/root-ca.ts"
 import type { Agent } from "../agent/agent.ts"
 import type { SwarmUpdate } from "../manager/controlapi/request.ts"
 import { initialSpec, nameError, needsRootRotation, specError } from "../manager/controlapi/swarm-update.ts"
 import type { Manager } from "../manager/manager.ts"
 import { storeWarnings } from "../manager/store-quota.ts"
-import { customRoot, externalUrls } from "../transport/ca/custom-root.ts"
+import { customRoot } from "../transport/ca/custom-root.ts"
 import { addressesOf, withPort } from "./addresses.ts"
 import { bootstrapSwarm } from "./bootstrap.ts"
 import { ControlClient } from "./control-client.ts"
@@ -19,6 +18,7 @@ import { JoinClient } from "./join-client.ts"
 import { NodeRuntime } from "./node-runtime.ts"
 import type { Platform } from "./platform.ts"
 import { addressingOf, type InitRequest, isUnlockKey, type JoinRequest, parseToken } from "./requests.ts"
+import { type SigningAuthority, signingAuthority } from "./signing-authority.ts"
 
 export type LocalNodeState = "inactive" | "pending" | "active" | "error" | "locked"
 
@@ -37,17 +37,6 @@ export interface LocalSwarm {
 }
 
 type Reply<A = unknown> = (answer: Answer<A>) => void
-
-/** What a manager signs certificates with. */
-export interface SigningAuthority {
-  readonly root: RootCa
-  /** Still trusted during a root rotation. */
-  readonly previous?: RootCa
-  /** Lifetime of certificates, in nanoseconds. */
-  readonly expiry: number
-  /** External CAs that sign instead of this swarm's managers. */
-  readonly externalUrls: ReadonlyArray<string>
-}
 
 /** The client of `init` or `join`, until the node is ready. */
 interface Waiting {
@@ -116,26 +105,25 @@ export class SwarmNode {
 
   local(): LocalSwarm {
     const { identity, manager } = this
+    const problem = this.runtime.certificateProblem
+    // A manager stays in service: its API is needed to repair the certificate authority.
+    const isShutOut = problem?.type === "expired" && manager === undefined
+    const error = isShutOut ? problem.message : this.#error
+    const warnings = problem && !isShutOut ? [problem.message] : []
     return {
       nodeId: identity?.nodeId ?? "",
       address: identity?.addr ?? this.#platform.address,
-      swarm: this.#state,
+      swarm: isShutOut ? "error" : this.#state,
       manager: manager?.isMember === true,
-      ...(this.#error !== "" && { error: this.#error }),
+      ...(error !== "" && { error }),
       managers: (identity?.managers ?? []).map(({ nodeId, addr }) => ({ NodeID: nodeId, Addr: addr })),
-      warnings: manager ? storeWarnings(manager.store.bytes) : [],
+      warnings: manager ? [...warnings, ...storeWarnings(manager.store.bytes)] : warnings,
     }
   }
 
   /** Undefined on a node that is no manager. */
   authority(): SigningAuthority | undefined {
-    const { cluster } = this.runtime
-    if (cluster?.RootCA === undefined) return undefined
-    const { RootCA, RootRotation, Spec } = cluster
-    const expiry = Spec.CAConfig.NodeCertExpiry ?? defaultClusterSpec.CAConfig.NodeCertExpiry ?? 0
-    const root = RootRotation?.Root ?? RootCA
-    const urls = externalUrls(Spec.CAConfig, root.CACert, RootCA.CACert)
-    return { root, expiry, externalUrls: urls, ...(RootRotation && { previous: RootCA }) }
+    return signingAuthority(this.runtime.cluster)
   }
 
   /** The process starts, with the stored identity. */
@@ -366,8 +354,10 @@ export class SwarmNode {
 
   #await<A>(reply: Reply<A>, answer: () => Answer<A>): void {
     const set = this.#platform.alarm(() => {
-      this.#error = words.timedOut.message
-      this.#fail(words.timedOut)
+      const problem = this.runtime.certificateProblem
+      const error = problem ? apiError(503, problem.message) : words.timedOut
+      this.#error = error.message
+      this.#fail(error)
     })
     set(this.#platform.now() + ready_ms)
     this.#waiting = {

@@ -118,6 +118,8 @@ export class SimulatedPlatform implements Platform {
         this.#soon(() => done(Result.succeed(testSecrets(cluster.RootCA, this.#secrets, wanted, this.now())))),
       obtain: ({ remote, ...wanted }, done) => this.#ask(remote, { type: "join", ...wanted }, done),
       renew: (identity, done) => this.#renew(identity, done),
+      renewLocally: (_identity, { root, expiry, previous }, done) =>
+        this.#soon(() => done(Result.succeed(testCertificate(root, expiry, this.now(), previous)))),
     }
   }
 
@@ -141,6 +143,7 @@ export class SimulatedPlatform implements Platform {
     switch (packet.kind) {
       case "envelope":
         if (packet.to !== this.#self?.nodeId) return
+        if (packet.from.id !== packet.to && this.#isExpired) return
         this.#book.set(packet.from.id, from)
         node.runtime.receive(packet.from, packet.envelope)
         break
@@ -157,10 +160,16 @@ export class SimulatedPlatform implements Platform {
     }
   }
 
+  /** Other nodes refuse an expired certificate, as TLS does on real hosts. */
+  get #isExpired(): boolean {
+    return this.#self !== undefined && this.now() > this.#self.certificate.expiresAt
+  }
+
   #send(to: string, envelope: Envelope): void {
     const from = this.#peer
     const endpoint = to === from?.id ? this.#options.endpoint : this.#book.get(to)
     if (from === undefined || endpoint === undefined) return
+    if (to !== from.id && this.#isExpired) return
     this.#options.network.send(this.#options.endpoint, endpoint, { kind: "envelope", from, to, envelope })
   }
 
@@ -172,7 +181,7 @@ export class SimulatedPlatform implements Platform {
   #renew(identity: Identity, done: (outcome: CertificateOutcome) => void): void {
     const { managers, nodeId, clusterId, lostMember } = identity
     const manager = this.#secrets.pick(managers)
-    if (manager === undefined) this.#soon(() => done(undefined))
+    if (manager === undefined || this.#isExpired) this.#soon(() => done(undefined))
     else this.#ask(manager.addr, { type: "renew", nodeId, clusterId, lostMember }, done)
   }
 

@@ -1,18 +1,20 @@
+import { X509Certificate } from "node:crypto"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
-import { type ApiError, rpcError } from "../../../core/errors.ts"
+import { type ApiError, apiError, rpcError } from "../../../core/errors.ts"
 import type { JoinTokens, RootCa } from "../../../core/model/root-ca.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import type { Secrets } from "../../manager/controlapi/request.ts"
 import type { Certificate, Identity } from "../../node/identity.ts"
 import type { Authority, CertificateOutcome, JoinParameters, SecretsRequest } from "../../node/platform.ts"
+import type { SigningAuthority } from "../../node/signing-authority.ts"
 import { newUnlockKey } from "../../transport/autolock/sealing.ts"
 import { externalUrls, noCrossSigned, noExternalCa } from "../../transport/ca/custom-root.ts"
 import { externalSigner, isReachable } from "../../transport/ca/external-ca.ts"
 import { identityOf } from "../../transport/ca/identity.ts"
 import { createRoot, issue } from "../../transport/ca/issue.ts"
 import { issuerInfo, nodeTlsInfo, type RootCA, type RootKeys, splitCertificates } from "../../transport/ca/root-ca.ts"
-import { beginRotation } from "../../transport/ca/rotation.ts"
+import { beginRotation, isTrustedBy, trustBundle } from "../../transport/ca/rotation.ts"
 import { makeToken, newSecret, rootDigest } from "../../transport/ca/tokens.ts"
 import { createRequest } from "../../transport/ca/x509.ts"
 import type { Credentials } from "../../transport/credentials.ts"
@@ -62,6 +64,39 @@ export const certificateAuthority = ({ now, asking, run }: AuthorityOptions): Au
     if (!material) return done(undefined)
     run(Effect.flatMap(asking.renew(identity, material), (asked) => Effect.map(outcomeOf(asked, material), done)))
   },
+  renewLocally: (identity, authority, done) =>
+    run(Effect.map(Effect.result(signOwnCertificate(identity, authority, now())), done)),
+})
+
+/** A new key and certificate for a manager, signed with the root in its own store, or by the external CA. */
+const signOwnCertificate: (
+  identity: Identity,
+  authority: SigningAuthority,
+  now: number,
+) => Effect.Effect<Certificate, ApiError> = Effect.fnUntraced(function* (identity, authority, now) {
+  const before = credentialsOf(identity)
+  if (!before) return yield* Effect.fail(apiError(500, "this node has no key"))
+  const { nodeId, role, clusterId, raftId } = identity
+  const { CACert } = authority.root
+  const { validFrom, validTo } = new X509Certificate(CACert)
+  if (now < Date.parse(validFrom) || now > Date.parse(validTo))
+    return yield* Effect.fail(apiError(500, `the root certificate is valid only from ${validFrom} to ${validTo}`))
+  const urls = authority.externalUrls
+  const root: RootCA = {
+    ...wireRoot(authority.root, authority.previous),
+    ...(urls.length > 0 && { externalSigner: externalSigner(urls, { ...before, trust: CACert }) }),
+  }
+  const { csr, key } = yield* createRequest
+  const member = raftId === undefined ? {} : { raftId }
+  const certificate = yield* Effect.mapError(
+    issue({ root, csr, nodeId, role, clusterId, ...member, expiry_ms: authority.expiry / 1e6, now }),
+    ({ message }) => apiError(500, message),
+  )
+  const credentials = { certificate, key, trust: trustBundle(root) }
+  // A store that lags behind the node's certificate may still have a root that was replaced.
+  if (!(yield* Effect.promise(() => isTrustedBy(before.trust, credentials))))
+    return yield* Effect.fail(apiError(500, "the root certificate in this manager's store is not the one it trusts"))
+  return yield* certificateFor(credentialsWith(credentials, before))
 })
 
 interface Signing {

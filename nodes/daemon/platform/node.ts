@@ -123,6 +123,10 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       },
       observeMessage: (from, envelope) => options.observeMessage?.(from, envelope),
       observeAgent: options.observeAgent,
+      observeCertificate: (event) => {
+        if (event.type === "invalid") log.error(event.message, { reason: event.reason })
+        else log.warn("this manager's certificate was expired or not yet valid: it has issued a new one")
+      },
       cannotManage: () => {
         const lacking = missingSqlite()
         return lacking && `${lacking.message}: ${lacking.remedy}`
