@@ -23,6 +23,9 @@ const brokenExitCode = 70
 /** How long another manager may take to lead before this one goes. */
 const transfer_ms = 500
 
+/** How long the leader may take to acknowledge that this daemon stops. */
+const announce_ms = 1_000
+
 /** How long ending in good order may take. All that was acknowledged is on disk before. */
 const shutdown_ms = 10_000
 
@@ -61,6 +64,8 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
         log.warn("ended without waiting any longer", { open: [...new Set(process.getActiveResourcesInfo())].join() })
         process.exit(0)
       }, shutdown_ms).unref()
+      // When the whole host shuts down, its containers stop too, and their replacements should not wait.
+      if (!(yield* isHostShuttingDown)) yield* daemon.announceStop(announce_ms)
       yield* daemon.transferLeadership(transfer_ms)
     }),
   ).pipe(Effect.provide(Logger.layer([effectLogger(log)])))
@@ -82,6 +87,14 @@ function notifySystemd(log: Log): void {
     if (error) log.warn("cannot notify systemd", { reason: error.message })
   })
 }
+
+/** Known only under systemd. */
+const isHostShuttingDown: Effect.Effect<boolean> = Effect.callback((resume) => {
+  if (!process.env.NOTIFY_SOCKET) return resume(Effect.succeed(false))
+  execFile("systemctl", ["is-system-running"], { timeout: 2_000 }, (_, state) =>
+    resume(Effect.succeed(state.trim() === "stopping")),
+  )
+})
 
 /** The first signal ends in good order, a second one at once. */
 const terminationSignal: Effect.Effect<string> = Effect.callback((resume) => {

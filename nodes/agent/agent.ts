@@ -1,5 +1,6 @@
 import { newId } from "../../core/id.ts"
 import { earliest, type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
@@ -44,6 +45,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly nodeId: string
   readonly #timing: AgentTiming
   readonly #controllerOptions: ControllerOptions
+  readonly #offersTasks: boolean
   readonly #connection: Session
   readonly #reports: StatusReporter
   readonly #logs: LogPublisher
@@ -80,6 +82,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       asksForDrain: options.confirmsNetworks ?? false,
       controllers: this.#controllers,
     }
+    this.#offersTasks = options.offersTasks ?? true
     this.#drains = new DrainRequests(this.#timing)
     this.#connection = new Session({ ...options, timing: this.#timing }, options.now)
     this.#news = new ChangeDetector(options.managers)
@@ -134,6 +137,10 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return (this.#found ?? this.#engine.error) !== undefined
   }
 
+  get session(): Session["session"] {
+    return this.#connection.session
+  }
+
   /** Whom it obeys at present. */
   get manager(): string | undefined {
     return this.#connection.session?.manager
@@ -183,7 +190,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       this.#outputs.push({ type: "session", manager: session.manager, session: session.id })
     for (const news of this.#news.take(this.#connection)) this.#outputs.push(news)
     for (const { to, message } of this.#connection.take())
-      this.#send(to, message.type === "register" ? withDigests(message, this.view) : message)
+      this.#send(to, message.type === "register" ? { ...withDigests(message, this.view), ...this.#offer() } : message)
     if (session === undefined) return
     const { id, manager } = session
     this.#send(manager, this.#reports.take(this.#now, id))
@@ -191,6 +198,17 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     // Before it knows what the managers know, it could not tell them what is gone.
     if (this.#taken > 0) this.#send(manager, this.#attachments.take(this.#now, id))
     this.#send(manager, this.#drains.take(this.#now, id))
+  }
+
+  /** The tasks that the leader may adopt, should it have given them up while this node was unreachable. */
+  #offer(): { readonly running?: ReadonlyArray<string> } {
+    if (!this.#offersTasks) return {}
+    const running = [...(this.#found?.runningTaskIds ?? [])]
+    for (const { taskId, status, ending, isRemoving } of this.#controllers.values()) {
+      const isUp = status.State === "starting" || status.State === "running"
+      if (isUp && ending === undefined && !isRemoving) running.push(taskId)
+    }
+    return running.length === 0 ? {} : { running: running.slice(0, limits.statusesPerBatch) }
   }
 
   #send(to: string, message: AgentMessage | undefined): void {

@@ -41,6 +41,10 @@ export class FoundContainers {
     return [...this.#containers.keys()]
   }
 
+  get runningTaskIds(): ReadonlyArray<string> {
+    return this.taskIds.filter((taskId) => this.#containers.get(taskId)?.state === "running")
+  }
+
   /** The task's container, which is not among them any more. */
   take(taskId: string): ContainerSummary | undefined {
     const container = this.#containers.get(taskId)

@@ -77,6 +77,8 @@ export interface AgentOptions {
   readonly random: Random
   readonly now: Instant
   readonly timing?: Partial<AgentTiming>
+  /** False: a registration does not name the running tasks, so none is adopted, as in Docker's swarm. */
+  readonly offersTasks?: boolean | undefined
   /** The host takes time to change its networks, and confirms each change with `applied`. */
   readonly confirmsNetworks?: boolean
 }

@@ -33,6 +33,7 @@ import type { Log } from "./log.ts"
 import { loggedUrl } from "./logged-url.ts"
 import { gauge, Metrics, processSamples } from "./metrics.ts"
 import { doctorHeader, mayExamine, NetworkDoctor } from "./network-doctor.ts"
+import { logNodeEvents } from "./node-events.ts"
 import { ingressSamples, nodeSamples } from "./node-metrics.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
 import { type LiveNode, makeLiveNode } from "./platform/node.ts"
@@ -56,6 +57,8 @@ export interface DaemonOptions {
 export interface Daemon extends LiveNode {
   /** Where the API listens, as DOCKER_HOST has it. */
   readonly hosts: ReadonlyArray<string>
+  /** Tells the leader that the daemon stops and the containers do not. Waits for so many milliseconds at most. */
+  readonly announceStop: (timeout_ms: number) => Effect.Effect<void>
   /** If this node leads, another one is to lead first: for as long as that may take, in milliseconds. The node is out of action then. */
   readonly transferLeadership: (timeout_ms: number) => Effect.Effect<void>
 }
@@ -178,6 +181,7 @@ export const startDaemon: (
         status.observe(output)
         eventLogger.manager(output)
         const manager = live?.node.manager
+        if (output.type === "applied" && live?.node.isLeader) logNodeEvents(log, output.changes)
         if (output.type === "applied" && manager) storeWatch.observe(manager.store.bytes)
       },
       observeMessage: (from, envelope) => status.hear(from, envelope),
@@ -241,6 +245,10 @@ export const startDaemon: (
     return {
       ...live,
       hosts,
+      announceStop: (timeout_ms) =>
+        Effect.callback((resume) => {
+          node.runtime.announceStop(timeout_ms, () => resume(Effect.void))
+        }),
       transferLeadership: (timeout_ms) =>
         Effect.callback((resume) => {
           node.stop(timeout_ms, () => resume(Effect.void))

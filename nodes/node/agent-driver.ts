@@ -60,6 +60,7 @@ export function startAgent(
     managers: identity.managers,
     random: platform.random.fork("agent"),
     now: platform.now(),
+    offersTasks: platform.adoptsTasks,
     confirmsNetworks: platform.networksApplied !== undefined,
   })
   const execute = (output: AgentOutput): void => {

@@ -47,6 +47,8 @@ export class NodeRuntime {
   #hasSession = false
   /** Ends the wait for another manager to lead. */
   #handedOver: (() => void) | undefined
+  /** Ends the wait for the leader to acknowledge that this daemon stops. */
+  #stopAcknowledged: (() => void) | undefined
   #halted = false
 
   constructor(platform: Platform, client: ControlClient, callbacks: NodeRuntimeCallbacks) {
@@ -126,6 +128,29 @@ export class NodeRuntime {
     this.#renewer.stop()
   }
 
+  /**
+   * Stops the agent, and tells the leader that the containers keep running, so that it waits longer for this node.
+   * `done` is called when the leader has acknowledged that, or after `timeout`.
+   */
+  announceStop(timeout: Millis, done: () => void): void {
+    const session = this.agent?.session
+    // A running agent would register with the next leader, and be ready again.
+    this.#agent?.stop()
+    if (session === undefined) {
+      done()
+      return
+    }
+    const end = () => {
+      if (this.#stopAcknowledged !== end) return
+      this.#stopAcknowledged = undefined
+      done()
+    }
+    this.#stopAcknowledged = end
+    this.#after(timeout, end)
+    const message = { type: "heartbeat", session: session.id, stopping: true } as const
+    this.#platform.links.send(session.manager, { kind: "agent", message })
+  }
+
   /** Transfers leadership if this manager leads. `done` is called when another one does, or after `patience`. */
   handOver(patience: Millis, done: () => void): void {
     const end = () => {
@@ -141,6 +166,7 @@ export class NodeRuntime {
   }
 
   receive(from: Peer, envelope: Envelope): void {
+    if (isForAgent(envelope) && envelope.message.type === "heartbeat-ack") this.#stopAcknowledged?.()
     if (isForAgent(envelope)) this.#agent?.input({ type: "message", from, message: envelope.message })
     else if (envelope.kind === "redirect")
       this.#agent?.input({ type: "redirect", from: from.id, redirect: envelope.redirect })

@@ -44,6 +44,8 @@ export interface Platform {
   readonly authority: Authority
   readonly raftLimits?: Partial<Limits>
   readonly raftTiming?: Partial<Timing>
+  /** False: tasks that were given up with their node are always stopped when it returns, as in Docker's swarm. */
+  readonly adoptsTasks?: boolean | undefined
   /** Observers for metrics, logs and events. */
   readonly observeManager?: (output: ManagerOutput) => void
   /** What arrives for the manager. `from` is a node's ID. */

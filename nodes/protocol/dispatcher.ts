@@ -51,9 +51,17 @@ export type AgentMessage =
       /** Digests of what the node has been told of its networks, by ID: what is the same need not be told again. */
       readonly networks?: Readonly<Record<string, string>>
       readonly engineError?: string
+      /** Tasks whose containers run, and which the node was not told to stop. */
+      readonly running?: ReadonlyArray<string>
     }
-  /** `engineError`: why the node's engine does not answer; absent while it does. */
-  | { readonly type: "heartbeat"; readonly session: string; readonly engineError?: string }
+  | {
+      readonly type: "heartbeat"
+      readonly session: string
+      /** Why the node's engine does not answer; absent while it does. */
+      readonly engineError?: string
+      /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
+      readonly stopping?: boolean
+    }
   /** Confirms assignment messages up to this number. `applied`: how far the host's networks are as they say; absent: as far. */
   | { readonly type: "assigned"; readonly session: string; readonly sequence: number; readonly applied?: number }
   /** These tasks are to end, and wait until no node sends them new connections. */

@@ -46,6 +46,7 @@ export interface HostOptions {
   readonly size: HostSize
   readonly raftLimits?: Partial<Limits> | undefined
   readonly raftTiming?: Partial<Timing> | undefined
+  readonly adoptsTasks?: boolean | undefined
 }
 
 /** What a host shares with the rest of its world. */
@@ -252,6 +253,7 @@ export class Host {
       identity: this.#identity,
       raftLimits,
       raftTiming,
+      adoptsTasks: this.#options.adoptsTasks,
       observeManager: (output) => this.#world.observe(this, output),
       trace: trace && {
         manager: (now, input, outputs) => trace.record(now, `${name}/manager`, input, outputs),

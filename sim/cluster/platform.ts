@@ -43,6 +43,7 @@ export interface SimulatedPlatformOptions {
   readonly identity: IdentityStorage
   readonly raftLimits?: Partial<Limits> | undefined
   readonly raftTiming?: Partial<Timing> | undefined
+  readonly adoptsTasks?: boolean | undefined
   readonly observeManager: (output: ManagerOutput) => void
   readonly observeAgent?: (output: AgentOutput) => void
   readonly trace?: NonNullable<Platform["trace"]> | undefined
@@ -66,6 +67,7 @@ export class SimulatedPlatform implements Platform {
   readonly authority: Authority
   readonly raftLimits?: Partial<Limits>
   readonly raftTiming?: Partial<Timing>
+  readonly adoptsTasks: boolean | undefined
   readonly observeManager: (output: ManagerOutput) => void
   readonly observeAgent?: (output: AgentOutput) => void
   readonly trace?: NonNullable<Platform["trace"]>
@@ -93,6 +95,7 @@ export class SimulatedPlatform implements Platform {
     if (options.observeAgent) this.observeAgent = options.observeAgent
     if (options.raftLimits) this.raftLimits = options.raftLimits
     if (options.raftTiming) this.raftTiming = options.raftTiming
+    this.adoptsTasks = options.adoptsTasks
     if (options.trace) this.trace = options.trace
     this.links = {
       open: (identity) => {

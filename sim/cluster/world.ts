@@ -69,6 +69,7 @@ export class World {
   readonly #withManager = new Set<Host>()
   readonly #random: Random
   readonly #raft: Pick<HostOptions, "raftLimits" | "raftTiming">
+  readonly #adoptsTasks: boolean
   readonly #environment: HostEnvironment
   #machines = 0
 
@@ -77,6 +78,7 @@ export class World {
     this.start = options.start ?? defaultStart
     this.#random = new Random(this.seed)
     const { orchestrator = "drydock" } = options
+    this.#adoptsTasks = orchestrator !== "swarm"
     this.#raft = { raftLimits: options.raftLimits, ...(orchestrator === "swarm" && { raftTiming: swarmTiming }) }
     this.queue = new EventQueue(this.start)
     const detector = new FailureDetector(this, orchestrator)
@@ -179,6 +181,7 @@ export class World {
         size,
         raftLimits: this.#raft.raftLimits,
         raftTiming: this.#raft.raftTiming,
+        adoptsTasks: this.#adoptsTasks,
       },
       this.#environment,
     )

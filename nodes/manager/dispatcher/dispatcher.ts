@@ -16,7 +16,15 @@ import { Drains, sessionsAround } from "./drains.ts"
 import { EngineWatch } from "./engine-watch.ts"
 import { Liveness } from "./liveness.ts"
 import { NetworkUpdates } from "./network-updates.ts"
-import { demoteLeavingManager, orphanTasks, type Registration, registerNode, setNodeState } from "./node-records.ts"
+import {
+  demoteLeavingManager,
+  isStopped,
+  orphanTasks,
+  type Registration,
+  registerNode,
+  setNodeState,
+  setStopped,
+} from "./node-records.ts"
 import { PendingUpdates } from "./pending-updates.ts"
 import type { Dispatch } from "./session.ts"
 import { Session } from "./session.ts"
@@ -71,6 +79,10 @@ export class Dispatcher {
         this.#liveness.down(now, ID)
         continue
       }
+      if (isStopped(Status)) {
+        this.#liveness.stopped(now, ID)
+        continue
+      }
       setNodeState(tx, ID, "unknown", 'Node moved to "unknown" state due to leadership change in cluster')
       this.#liveness.expect(now, ID)
       if (this.#options.unlinked?.has(ID)) this.linkDown(now, ID)
@@ -93,7 +105,7 @@ export class Dispatcher {
     return this.#take()
   }
 
-  /** The link to a node broke. The node has one heartbeat period to come back, not three: enough for a daemon that restarts. */
+  /** The link to a node broke. The node has one heartbeat period to come back, not three, unless it announced its stop. */
   linkDown(now: Instant, nodeId: string): void {
     this.#liveness.shorten(now, nodeId)
   }
@@ -115,6 +127,7 @@ export class Dispatcher {
       registerNode(tx, registration)
       deleteWaitingAttachments(tx, registration.peer.id)
     }
+    for (const nodeId of this.#incoming.stopping) if (setStopped(tx, nodeId)) this.#liveness.stopped(now, nodeId)
     for (const nodeId of this.#incoming.leaving) this.#leave(tx, now, nodeId)
     for (const [nodeId, message] of this.#liveness.takeSilent()) this.#markDown(tx, now, nodeId, message)
     this.#engines.write(tx, now)
@@ -196,6 +209,7 @@ export class Dispatcher {
       return
     }
     this.#engines.forget(peer.id)
+    this.#incoming.stopping.delete(peer.id)
     this.#incoming.registrations.set(peer.id, { peer, ...message })
   }
 
@@ -206,13 +220,13 @@ export class Dispatcher {
   ): void {
     switch (message.type) {
       case "heartbeat":
+        if (message.stopping) {
+          this.#incoming.stopping.add(session.nodeId)
+          break
+        }
         this.#liveness.heartbeat(now, session.nodeId)
         this.#engines.heard(session, message.engineError)
-        this.#send(session.nodeId, {
-          type: "heartbeat-ack",
-          session: session.id,
-          wanted: desiredNodeOf(this.#options.store, session.nodeId),
-        })
+        this.#acknowledgeHeartbeat(session)
         break
       case "assigned":
         session.confirmed(message.sequence)
@@ -242,6 +256,12 @@ export class Dispatcher {
         if (!storesAttachments(this.#options.store)) return
         this.#incoming.attachments.set(session.nodeId, { ...message, number: message.batch })
     }
+  }
+
+  #acknowledgeHeartbeat(session: Session | undefined): void {
+    if (session === undefined) return
+    const wanted = desiredNodeOf(this.#options.store, session.nodeId)
+    this.#send(session.nodeId, { type: "heartbeat-ack", session: session.id, wanted })
   }
 
   #markDown(tx: Transaction, now: Instant, nodeId: string, message: string): void {
@@ -363,6 +383,8 @@ export class Dispatcher {
     this.#written.attachments.clear()
     for (const nodeId of this.#written.leaving) this.#send(nodeId, { type: "leave-ack" })
     this.#written.leaving.clear()
+    for (const nodeId of this.#written.stopping) this.#acknowledgeHeartbeat(this.#sessions.get(nodeId))
+    this.#written.stopping.clear()
   }
 
   #sendAssignments(now: Instant, session: Session | undefined): void {

@@ -10,6 +10,9 @@ const gracePeriods = 3
  */
 const gracePeriodsUnknown = 2.5
 
+/** For a daemon that has announced its stop: enough for a backup or an upgrade, 30 s by default. */
+const gracePeriodsStopped = 6
+
 /** How long an agent that has backed off as far as it does may take to dial and register again. */
 const reconnect_ms = seconds(20)
 
@@ -25,6 +28,8 @@ export class Liveness {
   readonly #silent = new Map<string, string>()
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
+  /** Nodes whose daemons have announced their stop. */
+  readonly #stopped = new Set<string>()
   readonly #orphaned = new Set<string>()
   /** No node is declared silent before this time. */
   #heldUntil: Instant = Number.NEGATIVE_INFINITY
@@ -45,6 +50,7 @@ export class Liveness {
   /** A node's session starts. */
   registered(now: Instant, nodeId: string): void {
     this.#unheard.delete(nodeId)
+    this.#stopped.delete(nodeId)
     this.up(nodeId)
     this.heartbeat(now, nodeId)
   }
@@ -54,13 +60,21 @@ export class Liveness {
     this.#silence.set(nodeId, now + this.patience())
   }
 
+  /** A node's daemon stops, and is expected back. */
+  stopped(now: Instant, nodeId: string): void {
+    this.#stopped.add(nodeId)
+    this.#silent.delete(nodeId)
+    this.#silence.set(nodeId, now + gracePeriodsStopped * this.period)
+  }
+
   /** How long a node may be out of action before it is down. */
   patience(): Millis {
     return gracePeriods * this.#vary(this.period)
   }
 
-  /** Moves a node's deadline to one heartbeat period from now, unless it is earlier. */
+  /** Moves a node's deadline to one heartbeat period from now, unless it is earlier or the node has announced its stop. */
   shorten(now: Instant, nodeId: string): void {
+    if (this.#stopped.has(nodeId)) return
     const due = this.#silence.at(nodeId)
     if (due !== undefined) this.#silence.set(nodeId, Math.min(due, now + this.#vary(this.period)))
   }
@@ -98,6 +112,7 @@ export class Liveness {
     this.#silence.clear(nodeId)
     this.#silent.delete(nodeId)
     this.#unheard.delete(nodeId)
+    this.#stopped.delete(nodeId)
   }
 
   /** The node was removed from the swarm. */

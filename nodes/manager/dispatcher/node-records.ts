@@ -1,6 +1,7 @@
 import { hostName, type Node, type NodeDescription, type NodeState, type NodeStatus } from "../../../core/model/node.ts"
 import { isOnNode } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { adoptTasks } from "../../../scheduler/orchestrator/adoption.ts"
 import type { Peer } from "../../protocol/peer.ts"
 
 /** A node's request for a session. */
@@ -12,6 +13,7 @@ export interface Registration {
   readonly managerAddr?: string
   readonly networks?: Readonly<Record<string, string>>
   readonly engineError?: string
+  readonly running?: ReadonlyArray<string>
 }
 
 /**
@@ -30,7 +32,17 @@ export function registerNode(tx: Transaction, registration: Registration): void 
     Status: { ...standing(node, engineError), Addr: addr },
     ...(moved && { ManagerStatus: moved }),
   })
+  if (node.Status.State === "down") adoptTasks(tx, peer.id, registration.running ?? [])
 }
+
+const stoppedMessage = "the daemon was shut down; its containers keep running"
+
+/** A node's daemon stops. The node gets no new tasks, and keeps those that it has. Returns false if it was not ready. */
+export const setStopped = (tx: Transaction, nodeId: string): boolean =>
+  tx.get("nodes", nodeId)?.Status.State === "ready" && setNodeState(tx, nodeId, "unknown", stoppedMessage)
+
+/** Whether the node's daemon has announced that it stops, and is neither back nor down yet. */
+export const isStopped = ({ State, Message }: NodeStatus): boolean => State === "unknown" && Message === stoppedMessage
 
 /** Sets a node's state. Returns whether that changed anything. */
 export function setNodeState(tx: Transaction, nodeId: string, state: NodeState, message: string): boolean {

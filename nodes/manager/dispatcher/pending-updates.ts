@@ -30,9 +30,13 @@ export class PendingUpdates {
   readonly attachments = new Map<string, AttachmentBatch>()
   /** Nodes that leave the swarm. */
   readonly leaving = new Set<string>()
+  /** Nodes whose daemons stop. */
+  readonly stopping = new Set<string>()
 
   get needsCycle(): boolean {
-    return this.registrations.size + this.batches.size + this.attachments.size + this.leaving.size > 0
+    return [this.registrations, this.batches, this.attachments, this.leaving, this.stopping].some(
+      ({ size }) => size > 0,
+    )
   }
 
   /** Adds a task's status. If there are several, the latest state counts. */
@@ -43,10 +47,11 @@ export class PendingUpdates {
   }
 
   /** Adds what another one has to confirm. Its reports have been written already. */
-  merge({ registrations, batches, attachments, leaving }: PendingUpdates): void {
+  merge({ registrations, batches, attachments, leaving, stopping }: PendingUpdates): void {
     for (const [id, registration] of registrations) this.registrations.set(id, registration)
     for (const [id, batch] of batches) this.batches.set(id, batch)
     for (const [id, batch] of attachments) this.attachments.set(id, batch)
     for (const id of leaving) this.leaving.add(id)
+    for (const id of stopping) this.stopping.add(id)
   }
 }

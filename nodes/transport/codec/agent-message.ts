@@ -43,12 +43,14 @@ const shapes: Shapes = {
       Schema.Record(Id, Line(64)).check(Schema.isMaxProperties(limits.networkDigestsPerNode)),
     ),
     engineError: Schema.optionalKey(EngineError),
+    running: Schema.optionalKey(list(Id, limits.statusesPerBatch)),
   }),
   leave: Schema.Struct({ type: Schema.Literal("leave") }),
   heartbeat: Schema.Struct({
     type: Schema.Literal("heartbeat"),
     session: Id,
     engineError: Schema.optionalKey(EngineError),
+    stopping: Schema.optionalKey(Schema.Boolean),
   }),
   assigned: Schema.Struct({
     type: Schema.Literal("assigned"),

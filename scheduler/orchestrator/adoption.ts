@@ -1,0 +1,43 @@
+import { modeOf } from "../../core/model/defaults.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { slotKey } from "../../core/store/tables.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { isDesiredRunning, mayBeAlive, setDesiredState } from "../tasks.ts"
+import { mayGetTask } from "./nodes.ts"
+import { isTaskDirty } from "./update/dirty.ts"
+import { isUnderWay } from "./update/status.ts"
+
+/**
+ * A node that was down is back, and still runs these tasks. Those that found no other node meanwhile are kept:
+ * Docker's swarm would stop them and start their replacements in the same place. This is the only case in which a
+ * desired state goes back. It is safe because the node has not been told to stop them.
+ */
+export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArray<string>): void {
+  for (const taskId of running) {
+    const task = tx.get("tasks", taskId)
+    if (task?.NodeID !== nodeId || !isStillWanted(tx, task)) continue
+    const others = tx.find("tasks", "slot", slotKey(task)).filter(({ ID }) => ID !== taskId)
+    if (others.some(hasTakenOver)) continue
+    for (const other of others) if (isDesiredRunning(other)) setDesiredState(tx, other.ID, "remove")
+    tx.update("tasks", { ...task, DesiredState: "running" })
+  }
+}
+
+/** Whether the task was given up for no other reason than the loss of its node. */
+function isStillWanted(reader: Reader, task: Task): boolean {
+  const service = reader.get("services", task.ServiceID)
+  const { State } = task.Status
+  if (!service || task.DesiredState !== "shutdown" || (State !== "running" && State !== "starting")) return false
+  const mode = modeOf(service.Spec)
+  return (
+    (mode === "replicated" || mode === "global") &&
+    !isUnderWay(service) &&
+    !isTaskDirty(reader, service, task) &&
+    mayGetTask(service, reader.get("nodes", task.NodeID ?? ""))
+  )
+}
+
+/** Whether another task of the slot has a node, and is meant to run there or may do so. */
+const hasTakenOver = (other: Task): boolean =>
+  other.NodeID !== undefined && (isDesiredRunning(other) || mayBeAlive(other))
