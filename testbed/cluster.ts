@@ -14,6 +14,7 @@ export interface HostPlace {
   readonly machine?: Machine
   readonly flags?: ReadonlyArray<string>
   readonly swarm?: string
+  readonly fakeClock?: boolean
   /** More of its request to init or join. */
   readonly membership?: Readonly<Record<string, unknown>>
 }
@@ -121,7 +122,8 @@ export async function answering(node: NodeProcess): Promise<void> {
 ${node.log().slice(-2_000)}`)
 }
 
-async function post(node: NodeProcess, path: string, body: unknown): Promise<void> {
+/** Sends a request that must succeed. */
+export async function post(node: NodeProcess, path: string, body?: unknown): Promise<void> {
   const { status, error } = await node.call("POST", path, { body, timeout_ms: hang_ms })
-  if (status !== 200) throw new Error(`${node.name}: POST ${path}: ${status} ${error}`)
+  if (status !== 200 && status !== 201) throw new Error(`${node.name}: POST ${path}: ${status} ${error}`)
 }

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
 import { type Answer, call } from "./api.ts"
+import { FakeClock } from "./fake-clock.ts"
 import { type Machine, within } from "./lan.ts"
 
 /** The drydock command as it was built: this module is run from dist/ or by vitest. */
@@ -22,6 +23,8 @@ export interface NodeOptions {
   readonly swarm?: string
   /** More options of the daemon. */
   readonly flags?: ReadonlyArray<string>
+  /** The daemon gets a wall clock of its own. */
+  readonly fakeClock?: boolean
 }
 
 /** A `drydock daemon` process, or, to compare with, an engine in swarm mode. */
@@ -33,6 +36,7 @@ export class NodeProcess {
   readonly logFile: string
   /** A manager's. */
   readonly databasePath: string
+  readonly clock: FakeClock | undefined
   readonly #options: NodeOptions
   #process: ChildProcess | undefined
   #paused = false
@@ -47,6 +51,7 @@ export class NodeProcess {
     this.databasePath = join(options.folder, "data", "manager.db")
     this.#options = options
     mkdirSync(options.folder, { recursive: true })
+    this.clock = options.fakeClock ? new FakeClock(join(options.folder, "clock")) : undefined
   }
 
   get pid(): number | undefined {
@@ -77,7 +82,8 @@ export class NodeProcess {
     const [command, all] = machine
       ? within(machine.namespace, process.execPath, args)
       : ([process.execPath, args] as const)
-    const started = spawn(command, all, { stdio: ["ignore", log, log] })
+    const env = { ...process.env, ...this.clock?.environment }
+    const started = spawn(command, all, { env, stdio: ["ignore", log, log] })
     const orphan = () => started.kill("SIGKILL")
     process.once("exit", orphan)
     started.once("exit", () => process.off("exit", orphan))

@@ -1,17 +1,19 @@
 // Real daemons in trouble: npm run chaos:live -- --minutes 2 [--seed S] [--managers 3] [--workers 2] [--writers 4]
-//   [--engine sim:|docker] [--setups tidied-rules]
-// Kills (-9), stops, pauses processes and cuts links at random while clients write; then heals
+//   [--engine sim:|docker] [--setups tidied-rules] [--off 100]
+// Kills (-9), stops, pauses processes, steps their wall clocks and cuts links at random while clients write; then heals
 // everything and looks whether what was acknowledged is there, one manager leads, all managers hold the same, and every
-// engine runs what is wanted and nothing else.
+// engine runs what is wanted and nothing else. Then it switches the cluster off for `--off` days, and checks again.
 import { setTimeout as pause } from "node:timers/promises"
 import { Random } from "../../core/random.ts"
 import { check } from "../../testbed/chaos/checks.ts"
 import { Faults } from "../../testbed/chaos/faults.ts"
 import { Ledger } from "../../testbed/chaos/ledger.ts"
+import { membership, rejoin, switchOff } from "../../testbed/chaos/long-outage.ts"
 import { report } from "../../testbed/chaos/report.ts"
 import { Writer } from "../../testbed/chaos/writer.ts"
 import { LiveCluster, nodeName } from "../../testbed/cluster.ts"
 import { type Dockerd, startDockerd } from "../../testbed/dockerd.ts"
+import { missingFakeClock } from "../../testbed/fake-clock.ts"
 import { Lan } from "../../testbed/lan.ts"
 import { HostWithSetups, setupsNamed } from "../../testbed/setups/apply.ts"
 import { interrupted } from "./interrupted.ts"
@@ -25,6 +27,7 @@ const usual = {
   writers: 4,
   engine: "sim:",
   setups: "",
+  off: 100,
 }
 
 /** How long the cluster may take to be well after everything is healed. */
@@ -40,6 +43,8 @@ async function run(): Promise<boolean> {
   )
   const lan = process.getuid?.() === 0 ? new Lan() : undefined
   if (!lan) log("links cannot be cut: that needs root")
+  const noClocks = missingFakeClock()
+  if (noClocks) log(`clocks cannot be set: ${noClocks}`)
   let dockerd: Dockerd | undefined
   let cluster: LiveCluster | undefined
   const chosen = setupsNamed(options.setups)
@@ -54,7 +59,9 @@ async function run(): Promise<boolean> {
       if (machine) hosts.push(new HostWithSetups(nodeName(index, managers), machine, chosen))
     for (const host of hosts) await host.boot().then(() => host.prepare())
     const place = (index: number) => ({
-      ...{ engine, flags: hosts[index]?.daemonFlags ?? [] },
+      engine,
+      flags: hosts[index]?.daemonFlags ?? [],
+      fakeClock: noClocks === undefined,
       ...(machines[index] && { machine: machines[index] }),
     })
     cluster = await LiveCluster.start({ managers, workers, place })
@@ -93,6 +100,19 @@ async function play(cluster: LiveCluster, lan: Lan | undefined): Promise<boolean
     await writing
   }
   ledger.end(performance.now())
+  const isWell = await recovers(cluster, ledger)
+  for (const line of report(ledger, faults.counts)) log(line)
+  const [manager] = cluster.managers
+  if (!isWell || options.off === 0 || !manager?.clock) return isWell
+  log(`all nodes are off for ${options.off} days`)
+  await switchOff(cluster, options.off)
+  for (const worker of cluster.nodes.slice(options.managers)) {
+    if ((await membership(worker)).LocalNodeState === "error") await rejoin(worker, manager)
+  }
+  return await recovers(cluster, ledger)
+}
+
+async function recovers(cluster: LiveCluster, ledger: Ledger): Promise<boolean> {
   const healed = performance.now()
   let findings = await check(cluster, ledger).catch(asFinding)
   while (findings.length > 0 && performance.now() - healed < recovery_ms) {
@@ -101,7 +121,6 @@ async function play(cluster: LiveCluster, lan: Lan | undefined): Promise<boolean
   }
   log(findings.length === 0 ? `well after ${((performance.now() - healed) / 1_000).toFixed(1)} s` : "not well:")
   for (const finding of findings) log(`  ${finding}`)
-  for (const line of report(ledger, faults.counts)) log(line)
   return findings.length === 0
 }
 

@@ -4,8 +4,13 @@ import type { LiveCluster } from "../cluster.ts"
 import type { Lan } from "../lan.ts"
 import type { NodeProcess } from "../node-process.ts"
 
-const kinds = ["kill", "restart", "pause", "cut off", "deaf", "dumb", "cut one link"] as const
-type Kind = (typeof kinds)[number]
+const processFaults = ["kill", "restart", "pause"] as const
+const linkFaults = ["cut off", "deaf", "dumb", "cut one link"] as const
+const clockFaults = ["clock forward", "clock back"] as const
+type Kind = (typeof processFaults | typeof linkFaults | typeof clockFaults)[number]
+
+/** Two clocks that are wrong at once must differ by less than an hour: by that much, certificates are backdated. */
+const step_s_max = 1_500
 
 /** Faults at the same time; beyond a majority of managers the cluster can do nothing, which is tried less often. */
 const together_max = 2
@@ -36,13 +41,18 @@ export class Faults {
     const { random, lan, cluster } = this.#options
     while (performance.now() < until) {
       await pause(random.range(300, 4_000))
-      const able = lan ? kinds : kinds.slice(0, 3)
+      const able: ReadonlyArray<Kind> = [
+        ...processFaults,
+        ...(lan ? linkFaults : []),
+        ...(cluster.nodes.every(({ clock }) => clock) ? clockFaults : []),
+      ]
       const kind = random.pick(able) ?? "kill"
       const node = random.pick(cluster.nodes)
       const other = random.pick(cluster.nodes.filter((one) => one !== node))
       const length_ms = random.chance(0.2) ? random.range(8_000, 20_000) : random.range(200, 6_000)
+      const step_s = random.range(2, random.chance(0.5) ? 60 : step_s_max)
       while (this.#running.size >= together_max) await Promise.race(this.#running)
-      if (node && other) this.#begin({ kind, node, other, length_ms })
+      if (node && other) this.#begin({ kind, node, other, length_ms, step_s })
     }
     this.#stop.abort()
     await Promise.all(this.#running)
@@ -56,7 +66,7 @@ export class Faults {
     this.#running.add(running)
   }
 
-  async #play({ kind, node, other, length_ms }: Fault): Promise<void> {
+  async #play({ kind, node, other, length_ms, step_s }: Fault): Promise<void> {
     const { cluster } = this.#options
     const others = cluster.nodes.filter((one) => one !== node)
     switch (kind) {
@@ -71,6 +81,14 @@ export class Faults {
         node.signal("SIGSTOP")
         await this.#wait(length_ms)
         return node.signal("SIGCONT")
+      case "clock forward":
+      case "clock back": {
+        // Setting the clock right again is a step in the other direction.
+        const step = kind === "clock forward" ? step_s : -step_s
+        node.clock?.step(step)
+        await this.#wait(length_ms)
+        return node.clock?.step(-step)
+      }
       case "cut off":
         return this.#dropPackets(
           [...others.map((one) => [node, one] as const), ...others.map((one) => [one, node] as const)],
@@ -119,4 +137,6 @@ interface Fault {
   /** The other end of a single link. */
   readonly other: NodeProcess
   readonly length_ms: number
+  /** How far a clock is set. */
+  readonly step_s: number
 }
