@@ -9,6 +9,7 @@ import { runOptions } from "../../rehearsal/play.ts"
 import { diagnose, type Report, rehearse } from "../../rehearsal/rehearse.ts"
 import { asText, hasFailed, type Played } from "../../rehearsal/report/document.ts"
 import { asHtml } from "../../rehearsal/report/html.ts"
+import { reportJson } from "../../rehearsal/report/json.ts"
 import { asJunit } from "../../rehearsal/report/junit.ts"
 import { asMarkdown } from "../../rehearsal/report/markdown.ts"
 import { explanation } from "../../rehearsal/report/pages.ts"
@@ -161,10 +162,10 @@ async function playScenarios(invocation: Invocation, opened: OpenedRehearsal, pl
   const document = scenariosDocument(report, {
     ...options,
     stack,
-    name: paths.length === 0 ? flags.like : undefined,
+    name: stack.files.length === 0 ? (paths[0] ?? flags.like) : undefined,
     isFixed: flags.fix,
   })
-  return { document, json: report, text: asText(document, duration(performance.now() - started)) }
+  return { document, json: reportJson(report), text: asText(document, duration(performance.now() - started)) }
 }
 
 async function playTests(invocation: Invocation, opened: OpenedRehearsal, player: Player): Promise<Played> {

@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import type { Engine } from "../../client/engine-client.ts"
+import { at, type Engine } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
@@ -17,7 +17,26 @@ export async function listSwarm(engine: Engine): Promise<SwarmLists> {
     engine.get<SwarmLists["services"]>("/services"),
     engine.get<NonNullable<SwarmLists["tasks"]>>("/tasks"),
   ])
-  return { nodes, networks, secrets, configs, services, tasks }
+  const unlisted = await unlistedNetworks(engine, services, networks)
+  return { nodes, networks: [...networks, ...unlisted], secrets, configs, services, tasks }
+}
+
+/** Services refer to "host" and "bridge" by IDs of the swarm, which Docker does not list. Every engine has these networks by itself. */
+async function unlistedNetworks(
+  engine: Engine,
+  services: SwarmLists["services"],
+  listed: SwarmLists["networks"],
+): Promise<SwarmLists["networks"]> {
+  const used = services.flatMap(({ Spec }) => Spec.TaskTemplate.Networks ?? Spec.Networks ?? [])
+  const ids = new Set(used.flatMap(({ Target }) => Target ?? []))
+  return await Promise.all(
+    [...ids]
+      .filter((id) => !listed.some(({ Id }) => Id === id))
+      .map(async (Id) => {
+        const { Name } = await engine.get<{ readonly Name: string }>(at("networks", Id))
+        return { Id, Name, Scope: "local" }
+      }),
+  )
 }
 
 /** A folder may be called like a docker context. */

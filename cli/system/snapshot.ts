@@ -1,5 +1,4 @@
 import * as Schema from "effect/Schema"
-import { at, type Engine } from "../../client/engine-client.ts"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import { leftOut } from "../../rehearsal/snapshot/left-out.ts"
@@ -22,7 +21,7 @@ export const command = declare({
     const snapshot = snapshotOf(swarm)
     if (flags.complete)
       cli.out(
-        `# Complete but for the contents of secrets: it may hold passwords.\n${snapshotText(await completed(cli.engine, swarm, snapshot))}`,
+        `# Complete but for the contents of secrets: it may hold passwords.\n${snapshotText(completed(swarm, snapshot))}`,
       )
     else cli.out(snapshotText(snapshot, leftOut(swarm, snapshot)))
   },
@@ -35,21 +34,14 @@ export const SnapshotFiles = Schema.Struct({
   ),
 })
 
-async function completed(
-  engine: Engine,
-  swarm: SwarmLists,
-  snapshot: Snapshot,
-): Promise<Snapshot & typeof SnapshotFiles.Type> {
-  // "host" and "bridge" have IDs in the swarm that are not listed.
-  const nameOf = async (id: string): Promise<string> =>
-    (swarm.networks.find(({ Id }) => Id === id) ?? (await engine.get<{ readonly Name: string }>(at("networks", id))))
-      .Name
-  const services = swarm.services.map(async ({ Spec: { Networks: legacy, ...spec } }) => {
-    const named = (spec.TaskTemplate.Networks ?? legacy ?? []).map(async (one) => ({
-      ...one,
-      Target: await nameOf(one.Target ?? ""),
+function completed(swarm: SwarmLists, snapshot: Snapshot): Snapshot & typeof SnapshotFiles.Type {
+  const names = new Map(swarm.networks.map(({ Id, Name }) => [Id, Name]))
+  const services = swarm.services.map(({ Spec: { Networks: legacy, ...spec } }) => {
+    const Networks = (spec.TaskTemplate.Networks ?? legacy ?? []).map(({ Target = "", ...rest }) => ({
+      Target: names.get(Target) ?? Target,
+      ...rest,
     }))
-    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks: await Promise.all(named) } }
+    return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Networks } }
   })
   const networks = snapshot.networks.map((network) => {
     const {
@@ -61,5 +53,5 @@ async function completed(
     return { ...network, Scope: "swarm", Labels: Labels ?? {}, Options, EnableIPv6 }
   })
   const files = { secrets: swarm.secrets.map(({ Spec }) => Spec), configs: swarm.configs.map(({ Spec }) => Spec) }
-  return { ...snapshot, networks, services: await Promise.all(services), files }
+  return { ...snapshot, networks, services, files }
 }

@@ -9,7 +9,7 @@ import { pageOf } from "./pages.ts"
 const other = { id: "rehearsal-failed", shortDescription: { text: "A rehearsal did not go as expected" } }
 
 /** SARIF 2.1.0, which code scanning shows at the lines of a pull request. It reads paths from the repository's root. */
-export function asSarif({ items, results = items }: ReportDocument, cwd: string): string {
+export function asSarif({ name, items, results = items }: ReportDocument, cwd: string): string {
   const described = rules.map((rule) => ({
     id: rule.id,
     shortDescription: { text: rule.page.title },
@@ -18,24 +18,24 @@ export function asSarif({ items, results = items }: ReportDocument, cwd: string)
   }))
   const root = repositoryRoot(cwd)
   const uriOf = (file: string): string =>
-    relative(root, resolve(cwd, file)).split(/[/\\]/).map(encodeURIComponent).join("/")
+    relative(root, resolve(cwd, file)).split(/[/\\]/).map(encodeURIComponent).join("/") || "."
+  // GitHub refuses the whole file if one result has no location. A copy of a swarm has no lines, so its name stands for them.
+  const whole = { file: name, position: { line: 1, column: 1 } }
   const found = results
     .filter(({ verdict }) => verdict !== "passed")
-    .map(({ verdict, id = other.id, subject, text, details, location }) => ({
+    .map(({ verdict, id = other.id, subject, text, details, location = whole }) => ({
       ruleId: id,
       level: verdict === "problem" ? "error" : verdict === "known" ? "warning" : "note",
       // Square brackets make links there.
       message: { text: [text, ...details].join("\n").replace(/[[\]\\]/g, "\\$&") },
-      ...(location && {
-        locations: [
-          {
-            physicalLocation: {
-              artifactLocation: { uri: uriOf(location.file) },
-              region: { startLine: location.position.line, startColumn: location.position.column },
-            },
+      locations: [
+        {
+          physicalLocation: {
+            artifactLocation: { uri: uriOf(location.file) },
+            region: { startLine: location.position.line, startColumn: location.position.column },
           },
-        ],
-      }),
+        },
+      ],
       partialFingerprints: { "subject/v1": `${id} ${subject}` },
       suppressions: verdict === "accepted" ? [{ kind: "inSource", justification: details.join("\n") }] : [],
     }))

@@ -109,6 +109,43 @@ describe("drydock rehearse", () => {
     })
   })
 
+  it("rehearses a snapshot of Docker's swarm with a service on the host's network, and locates every SARIF result", async () => {
+    const TaskTemplate = { ContainerSpec: { Image: "nginx" }, Networks: [{ Target: "k3jf82" }] }
+    const Description = { Hostname: "one", Resources: { NanoCPUs: 2e9, MemoryBytes: 2 ** 32 }, Engine: {} }
+    // Docker lists the engine's own network, and services refer to one with another ID.
+    const { stdout } = await drydockHere(["snapshot"], {
+      "GET /nodes": { body: [{ ID: "n1", Spec: { Role: "manager", Availability: "active" }, Description }] },
+      "GET /networks": { body: [{ Id: "9a7c", Name: "host", Scope: "local" }] },
+      "GET /networks/k3jf82": { body: { Id: "k3jf82", Name: "host", Scope: "swarm" } },
+      "GET /services": { body: [{ ID: "s1", Spec: { Name: "exporter", TaskTemplate, Mode: { Global: {} } } }] },
+      "GET /secrets": { body: [] },
+      "GET /configs": { body: [] },
+      "GET /tasks": { body: [] },
+    })
+    expect(parse(stdout)).toMatchObject({
+      networks: [],
+      services: [{ TaskTemplate: { Networks: [{ Target: "host" }] } }],
+    })
+    writeFileSync(join(folder, "swarm.yml"), stdout)
+    expect(drydock("rehearse", "--offline", "--like", "swarm.yml", "--sarif", "like.sarif").stdout).toContain(
+      "scenarios on",
+    )
+    const { results } = JSON.parse(readFileSync(join(folder, "like.sarif"), "utf8")).runs[0]
+    expect(results).not.toEqual([])
+    for (const { locations } of results)
+      expect(locations).toMatchObject([{ physicalLocation: { artifactLocation: { uri: "swarm.yml" } } }])
+  })
+
+  it("names the node for a label in JSON, and marks it as simulated", () => {
+    const text =
+      "services:\n  db: { image: postgres:15, volumes: [data:/var/lib/postgresql/data] }\nvolumes: { data: {} }\n"
+    writeFileSync(join(folder, "db.yml"), text)
+    const { findings, mended } = JSON.parse(drydock("rehearse", ...small, "--json", "db.yml").stdout)
+    const { node } = findings[0].proposal.nodeLabel
+    expect(findings[0].outcomes[0].services[0].data.from).toBe(node)
+    expect(mended.labels).toEqual([{ label: "db-data", service: "db", node, isSimulated: true }])
+  })
+
   it("names files in SARIF from the root of the repository, whichever folder it runs in", () => {
     const root = mkdtempSync(join(folder, "repository-"))
     const cwd = join(root, "deploy")

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { drydockVersion } from "../../core/version.ts"
-import { type Names, type Offered, offered } from "./offered.ts"
+import { missing, type Offered, offered } from "./offered.ts"
 
 const folder = fileURLToPath(new URL(".", import.meta.url))
 const fileOf = (version: string): string => `${folder}${version}/offered.json`
@@ -30,10 +30,3 @@ describe.each(releases)("what %s offered is there today:", (version) => {
     expect(then.routes.filter((route) => !today.routes.includes(route))).toEqual([])
   })
 })
-
-const missing = (then: Names, now: Names): ReadonlyArray<string> =>
-  Object.entries(then).flatMap(([name, members]) => {
-    const present = now[name]
-    if (present === undefined) return [name]
-    return members.filter((member) => !present.includes(member)).map((member) => `${name}: ${member}`)
-  })

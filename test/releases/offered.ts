@@ -75,3 +75,11 @@ function routes(): ReadonlyArray<string> {
     .map(({ method, path }) => `${method} ${path.replace(/:\w+/g, ":")}`)
     .sort()
 }
+
+/** What an earlier release had, and this one lacks. */
+export const missing = (then: Names, now: Names): ReadonlyArray<string> =>
+  Object.entries(then).flatMap(([name, members]) => {
+    const present = now[name]
+    if (present === undefined) return [name]
+    return members.filter((member) => !present.includes(member)).map((member) => `${name}: ${member}`)
+  })

@@ -1,0 +1,38 @@
+import type { Finding } from "../finding.ts"
+import { outcomeOf } from "../outcome.ts"
+import type { Report } from "../rehearse.ts"
+
+/** A label for the node that has a service's data. */
+interface NodeLabel {
+  readonly label: string
+  readonly service: string
+  readonly node: string
+  /** `node` is where the data was in the simulation. In the user's swarm it may be on another node. */
+  readonly isSimulated?: true
+}
+
+/**
+ * What `--json` prints. Programs rely on a `node` in each label. Reports for people name only nodes that are known to have the data in the user's
+ * swarm, since their commands are there to be copied.
+ */
+export function reportJson(report: Report): unknown {
+  const labels = new Map<string, NodeLabel>()
+  const findings = report.findings.map((finding) => {
+    const found = nodeLabelOf(finding, report)
+    if (found === undefined) return finding
+    // Services that share a volume share the label, and so its node.
+    const nodeLabel = labels.get(found.label) ?? found
+    labels.set(nodeLabel.label, nodeLabel)
+    return { ...finding, proposal: { ...finding.proposal, nodeLabel } }
+  })
+  return { ...report, findings, mended: { ...report.mended, labels: [...labels.values()] } }
+}
+
+function nodeLabelOf({ proposal, outcomes: [worst] }: Finding, { outcomes: [start] }: Report): NodeLabel | undefined {
+  if (proposal?.nodeLabel === undefined) return undefined
+  const { label, service, node } = proposal.nodeLabel
+  if (node !== undefined) return { label, service, node }
+  const [firstNode = ""] = Object.entries(start?.placed ?? {}).find(([, names]) => names.includes(service)) ?? []
+  const dataNode = worst && outcomeOf(worst, service)?.data?.from
+  return { label, service, node: dataNode ?? firstNode, isSimulated: true }
+}
