@@ -10,6 +10,11 @@ export interface Model<State> {
   step(state: State, operation: Operation): State | undefined
   /** Identifies a state. */
   key(state: State): string
+  /**
+   * Whether an operation with this result changes no state at all: a read, or a compare-and-set that failed. It
+   * shortens the search. Being without effect in one state is not enough: a reset of 0 undoes a concurrent write.
+   */
+  isReadOnly?(operation: Operation): boolean
   /** For objects that never return to a former state: shortens the search. */
   readonly once?: {
     /**
@@ -128,8 +133,8 @@ class Search<State> {
     const situation = `${this.#model.key(state)} ${end} ${candidates.join()} ${idle.join()}`
     if (this.#seen.has(situation)) return false
     this.#seen.add(situation)
-    const traceless = candidates.find((place) => this.#leavesNoTrace(state, place))
-    this.#stack.push({ state, candidates: traceless === undefined ? candidates : [traceless], tried: 0, chosen })
+    const readOnly = candidates.find((place) => this.#canTakeAtOnce(state, place))
+    this.#stack.push({ state, candidates: readOnly === undefined ? candidates : [readOnly], tried: 0, chosen })
     if (this.#stack.length - 1 >= this.#longest.length) {
       this.#longest = this.#order()
       this.#stuck = this.#at(candidates)
@@ -137,12 +142,11 @@ class Search<State> {
     return true
   }
 
-  /** An operation with a known result and no effect can be taken at once, without trying others. */
-  #leavesNoTrace(state: State, place: number): boolean {
+  /** A read-only operation that is possible now can be taken at once: no order is lost by that. */
+  #canTakeAtOnce(state: State, place: number): boolean {
     const operation = this.#operations[place]
-    if (operation?.end === undefined) return false
-    const next = this.#model.step(state, operation)
-    return next !== undefined && this.#model.key(next) === this.#model.key(state)
+    if (operation?.end === undefined || !this.#model.isReadOnly?.(operation)) return false
+    return this.#model.step(state, operation) !== undefined
   }
 
   #leave({ chosen }: Frame<State>): void {

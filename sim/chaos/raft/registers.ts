@@ -70,6 +70,7 @@ export const register: Model<Value> = {
     return end === undefined || answer === result ? after : undefined
   },
   key: String,
+  isReadOnly: ({ action, result }) => action.type === "read" || result === false,
 }
 
 /** The same for histories in which every written value is unique. */

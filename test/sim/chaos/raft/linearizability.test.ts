@@ -118,6 +118,32 @@ describe("the search", () => {
     expect(verdict.steps).toBeLessThan(20_000)
   })
 
+  it("lets a write of the present value undo a concurrent write", () => {
+    const operations = historyOf([1, 4, write(0), true], [2, 3, write(1), true], [5, 6, read, 0])
+    expect(checkLinearizable(register, operations).outcome).toBe("linearizable")
+  })
+
+  it("agrees with trying every order when values repeat, with and without the read-only shortcut", () => {
+    const { isReadOnly: _, ...plain } = register
+    const small = (value: number) => value % 2
+    const repeating = anyHistory.map((operations) =>
+      operations.map(({ action, result, ...rest }): Operation => {
+        if (action.type === "read")
+          return { ...rest, action, result: typeof result === "number" ? small(result) : result }
+        const value = small(action.value)
+        return { ...rest, result, action: action.type === "cas" ? cas(small(action.expected), value) : write(value) }
+      }),
+    )
+    fc.assert(
+      fc.property(repeating, (operations) => {
+        const expected = existsOrder(operations, 0) ? "linearizable" : "not linearizable"
+        expect(checkLinearizable(register, operations).outcome).toBe(expected)
+        expect(checkLinearizable(plain, operations).outcome).toBe(expected)
+      }),
+      { numRuns: randomRuns(3_000) },
+    )
+  })
+
   it("agrees with trying every order", () => {
     fc.assert(
       fc.property(fc.oneof(anyHistory, likelyHistory), (operations) => {
