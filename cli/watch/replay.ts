@@ -78,6 +78,16 @@ export interface Playable {
  * CliError that says what to do if that is impossible.
  */
 export async function playable(path: string, recording: Recording): Promise<Playable> {
+  try {
+    return await replayed(path, recording)
+  } catch (error) {
+    // Recorded requests were checked when they were made, and are not checked again. A broken invariant is our fault, and stays an error with a trace.
+    if (!(error instanceof TypeError || error instanceof RangeError)) throw error
+    throw new CliError(`${path}: a request in this recording is malformed, so it cannot be replayed: ${error.message}`)
+  }
+}
+
+async function replayed(path: string, recording: Recording): Promise<Playable> {
   const position = await differenceIn(path, recording)
   if (typeof position !== "string") return { recording, replay: position }
   const { program, options, entries, end } = recording

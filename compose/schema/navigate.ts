@@ -45,9 +45,7 @@ export const descend = (schema: Schema, data: unknown, path: ReadonlyArray<strin
   for (const key of path) {
     const [child] = Array.isArray(value) ? [asSchema(at.items)] : children(at, key)
     value =
-      typeof value === "object" && value !== null
-        ? Object.entries(value).find(([name]) => name === key)?.[1]
-        : undefined
+      typeof value === "object" && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : undefined
     at = child ?? {}
   }
   return { schema: at, value }

@@ -34,6 +34,9 @@ interface ExtendsLink {
   readonly base: string
 }
 
+/** Longest chain of `extends`. It bounds the recursion and the work for each service. */
+const chain_max = 100
+
 const circular = (steps: ReadonlyArray<ExtendsLink>, again: ExtendsLink): string =>
   [
     "Circular reference:",
@@ -66,6 +69,13 @@ const resolve = (name: string, at: Extending, steps: ReadonlyArray<ExtendsLink>)
   const path = foreign?.path ?? at.path ?? ""
   const step = { file: foreign?.file ?? at.file, service: name, base: `${path} ${reference.service}` }
   if (steps.some((one) => one.base === step.base)) throw failureAt("extends", circular(steps, step), extended)
+  if (steps.length === chain_max) {
+    throw failureAt(
+      "extends",
+      `cannot extend service "${name}": a chain of extends may have ${chain_max} links`,
+      extended,
+    )
+  }
   const base = resolve(reference.service, { ...at, ...foreign, file: at.file, path, services }, [...steps, step])
   if (base === undefined || isNull(base)) return service
   return extend(name, base, service, at.replaced)

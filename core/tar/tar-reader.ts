@@ -7,6 +7,11 @@ export const block = 512
 /** Bytes that one archive may unpack to. */
 const unpacked_max = 256 * 2 ** 20
 
+/** Linux's PATH_MAX. It also bounds how deep folders can nest. */
+const path_max = 4_096
+
+const cutShort = "unexpected EOF"
+
 /** What an archive has at a path. */
 export interface Member {
   readonly path: string
@@ -26,7 +31,7 @@ function memberOf(path: string, head: Entry, bytes: Buffer, begun: ReadonlyArray
   return { path, head, bytes, entry }
 }
 
-/** Reads a tar archive, also one that is still arriving. What is no archive has no members. */
+/** Reads a tar archive, also one that is still arriving. It stops at damage, and sets `error`. */
 export class TarReader {
   readonly #archive: Buffer
   readonly #members = new Map<string, Member>()
@@ -35,8 +40,8 @@ export class TarReader {
   #begun: Array<string> = []
   #at = 0
   #total = 0
-  /** The archive has ended within a member. */
-  isCutShort = false
+  /** Why reading stopped before the end of the archive, in the words of Go's archive/tar. */
+  error: string | undefined
 
   constructor(archive: Uint8Array) {
     this.#archive = Buffer.from(archive.buffer, archive.byteOffset, archive.byteLength)
@@ -44,11 +49,14 @@ export class TarReader {
 
   /** The next members, as far as they are within the first `filled` bytes. Hard links are copies. */
   *read(filled: number = this.#archive.length): Generator<Member> {
+    if (this.error !== undefined) return
     while (this.#at + block <= filled) {
       const size = this.#number(124, 12)
-      if (this.#text(0, 1) === "" || !Number.isInteger(size) || size < 0 || this.#total + size > unpacked_max) return
+      if (this.#archive.subarray(this.#at, this.#at + block).every((byte) => byte === 0)) return
+      this.error = this.#headerError(size)
+      if (this.error !== undefined) return
       const from = this.#at + block
-      if (Math.min(from + size, this.#archive.length) > filled) {
+      if (from + size > filled) {
         const next = from + lengthOf(this.#begun)
         if (filled - next >= copied_min) this.#begun.push(this.#archive.toString("latin1", next, filled))
         return
@@ -56,12 +64,37 @@ export class TarReader {
       const member = this.#member(this.#archive.subarray(from, from + size))
       this.#begun = []
       this.#total += size
-      this.isCutShort = from + size > this.#archive.length
       this.#at = from + Math.ceil(size / block) * block
       if (member === undefined) continue
+      if (member.path.length > path_max) {
+        this.error = "file name too long"
+        return
+      }
       this.#members.set(member.path, member)
       yield member
     }
+    if (filled === this.#archive.length && this.#at < filled) this.error = cutShort
+  }
+
+  #headerError(size: number): string | undefined {
+    const numbers = [size, this.#number(100, 8), this.#number(108, 8), this.#number(116, 8), this.#number(136, 12)]
+    if (!numbers.every(Number.isInteger) || !this.#hasRightChecksum()) return "archive/tar: invalid tar header"
+    if (this.#at + block + size > this.#archive.length) return cutShort
+    return this.#total + size > unpacked_max
+      ? `archive too large: the limit is ${unpacked_max / 2 ** 20} MiB`
+      : undefined
+  }
+
+  /** The sum of the header's bytes, with spaces for the checksum itself. Old programs summed them as signed. */
+  #hasRightChecksum(): boolean {
+    let unsigned = 0
+    let high = 0
+    for (let offset = 0; offset < block; offset++) {
+      const byte = offset >= 148 && offset < 156 ? 0x20 : (this.#archive[this.#at + offset] ?? 0)
+      unsigned += byte
+      if (byte > 127) high++
+    }
+    return [unsigned, unsigned - 256 * high].includes(this.#number(148, 8))
   }
 
   #member(bytes: Buffer): Member | undefined {
@@ -74,7 +107,8 @@ export class TarReader {
         long[key === "path" ? "path" : "linkpath"] = value
     if ("LKx".includes(kind)) return undefined
     this.#long = {}
-    const above = this.#text(257, 5) === "ustar" ? this.#text(345, 155) : ""
+    // GNU tar's magic ends in a space, and it keeps times where POSIX has the prefix.
+    const above = this.#text(257, 6) === "ustar" ? this.#text(345, 155) : ""
     const path = long.path ?? `${above && `${above}/`}${this.#text(0, 100)}`
     const target = long.linkpath ?? this.#text(157, 100)
     const given = {
@@ -99,6 +133,13 @@ export class TarReader {
   }
 
   #number(offset: number, length: number): number {
-    return Number.parseInt(this.#text(offset, length).trim() || "0", 8)
+    const from = this.#at + offset
+    // GNU tar writes in base 256 what octal digits have no room for. Negative times are taken as 1970.
+    if (this.#archive[from] === 0xff) return offset === 136 ? 0 : Number.NaN
+    if (this.#archive[from] === 0x80) {
+      return this.#archive.subarray(from + 1, from + length).reduce((sum, byte) => sum * 256 + byte, 0)
+    }
+    const digits = this.#text(offset, length).trim()
+    return /^[0-7]*$/.test(digits) ? Number.parseInt(digits || "0", 8) : Number.NaN
   }
 }

@@ -1,6 +1,6 @@
 import { type Entry, folder, partsOf } from "../files/entry.ts"
 import { dataParts } from "../files/large-file.ts"
-import { lengthOf, piece_bytes } from "../files/work.ts"
+import { complete, each, lengthOf, piece_bytes } from "../files/work.ts"
 import { block, TarReader } from "./tar-reader.ts"
 
 /** An entry of an archive, by its path as it stands there. */
@@ -90,7 +90,14 @@ export function placeOf(name: string): string | undefined {
   return `/${places.join("/")}`
 }
 
-/** The entries of a tar archive, hard links as copies. What is no archive has none. */
+/** What is wrong with an archive; undefined if it is whole. */
+export function archiveError(archive: Uint8Array): string | undefined {
+  const reader = new TarReader(archive)
+  complete(each(reader.read(), () => {}))
+  return reader.error
+}
+
+/** The entries of a tar archive up to its first damage, hard links as copies. */
 export function unpack(archive: Uint8Array): ReadonlyArray<ArchiveEntry> {
   const entries = new Map<string, Entry>()
   for (const { path, entry } of new TarReader(archive).read()) entries.set(path, entry())

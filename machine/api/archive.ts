@@ -46,7 +46,7 @@ export const archiveRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
         return yield* Effect.fail(apiError(403, "container rootfs is marked read-only"))
       const reader = new TarReader(yield* uploadOf(call))
       const members = yield* inTurns(collect(reader.read()))
-      if (reader.isCutShort) return yield* Effect.fail(apiError(500, "unexpected EOF"))
+      if (reader.error !== undefined) return yield* Effect.fail(apiError(500, reader.error))
       const wrong = members.find((one) => one.path.includes("..") && placeOf(one.path) === undefined)
       if (wrong) return yield* Effect.fail(apiError(500, `invalid entry name ${JSON.stringify(textOf(wrong.path))}`))
       const refuses = call.flag("noOverwriteDirNonDir")

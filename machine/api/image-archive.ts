@@ -8,6 +8,7 @@ import { filePieces, folderPiece, pack } from "../../core/tar/tar.ts"
 import { TarReader } from "../../core/tar/tar-reader.ts"
 import { imageReferenceError } from "../../nodes/manager/controlapi/image-reference.ts"
 import { manifestOf, type SimulatedImage, sha256 } from "../engine/image.ts"
+import { checkArchive } from "./check-archive.ts"
 import { inflate } from "./inflate.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
@@ -94,8 +95,13 @@ export const unpackImages = (archive: Uint8Array): Effect.Effect<ReadonlyArray<P
       ? Effect.succeed(target.bytes)
       : Effect.fail(apiError(500, `open ${path}: no such file or directory`))
   }
-  const layer = (path: string) => Effect.flatMap(read(path), (bytes) => inflate(bytes))
+  const layer = (path: string) =>
+    read(path).pipe(
+      Effect.flatMap((bytes) => inflate(bytes)),
+      Effect.tap((bytes) => checkArchive(bytes)),
+    )
   return Effect.gen(function* () {
+    yield* checkArchive(archive)
     const text = (yield* read("manifest.json")).toString("utf8")
     const manifest = yield* Effect.mapError(Schema.decodeUnknownEffect(Schema.fromJsonString(Manifest))(text), () =>
       apiError(500, "invalid manifest"),

@@ -9,6 +9,7 @@ import { imageReferenceError } from "../../nodes/manager/controlapi/image-refere
 import type { ImageSettings } from "../engine/image.ts"
 import { parseInstructions } from "./build/dockerfile.ts"
 import { changedSettings } from "./build/settings.ts"
+import { checkArchive } from "./check-archive.ts"
 import { findContainer } from "./find.ts"
 import { askImages, changesOf, newReference, sendArchive } from "./image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
@@ -93,7 +94,7 @@ const importImage = Effect.fnUntraced(function* (engine: LocalEngine, call: Call
   const settings = yield* withChanges({}, call.queries("changes"))
   const reference = yield* referenceOf(call)
   const archive = yield* uploadOf(call)
-  if (archive.length > 0 && archive.length < 512) return yield* Effect.fail(apiError(500, "unexpected EOF"))
+  yield* checkArchive(archive)
   const layer = yield* sendArchive(engine, piecesOf(archive))
   const { id } = yield* askImages(engine, {
     op: "make-image",

@@ -15,7 +15,13 @@ export function redone({ options, entries, end, ...rest }: Run): Run | undefined
   const session = new OtherRelease(options)
   const last = end ?? entries.at(-1)
   try {
-    if (last) new Sequel(session, entries).runUntil(last.at)
+    if (last) {
+      const sequel = new Sequel(session, entries)
+      // Another release takes about as many events. Far more mean that the times are wrong, and might never be reached.
+      const events_max = 10 * last.event + 10_000
+      while (sequel.runNext(last.at)) if (session.moment.event > events_max) return undefined
+      sequel.runUntil(last.at)
+    }
   } catch (error) {
     if (error instanceof UnknownObject) return undefined
     throw error

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { parseValue } from "../../core/go/json/parse.ts"
 import { crc32 } from "../../core/platform/zlib.ts"
 import { inputOf } from "../cluster/input.ts"
 import { isCount, optionsOf } from "./check-options.ts"
@@ -101,7 +102,7 @@ export function readRecording(text: string): Result.Result<Recording, RecordingE
     }
     if (i === 0) continue
     const { event, at, input, digest } = parsed(line)
-    if (!isCount(event) || !isCount(at)) return fail("neither an input nor a mark")
+    if (!isCount(event) || !isCount(at)) return fail("this line is neither an input nor a checkpoint")
     if (event < end.event || at < end.at) return fail("time goes back")
     end = { event, at }
     const known = inputOf(input)
@@ -126,11 +127,8 @@ function headerOf(line: string): Result.Result<Pick<Recording, "program" | "opti
   return Result.map(optionsOf(options), (options) => ({ program: writer, options }))
 }
 
+/** Empty for what is no JSON object. Unlike JSON.parse, our parser limits the depth, which later steps rely on. */
 function parsed(line: string): Readonly<Record<string, unknown>> {
-  try {
-    const json: unknown = JSON.parse(line)
-    return typeof json === "object" && json !== null ? { ...json } : {}
-  } catch {
-    return {}
-  }
+  const json = Result.getOrUndefined(parseValue(line, { number: Number }))?.value
+  return typeof json === "object" && json !== null ? { ...json } : {}
 }

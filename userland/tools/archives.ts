@@ -1,6 +1,6 @@
 import type { Entry } from "../../core/files/entry.ts"
 import { gunzipSync, gzipSync } from "../../core/platform/zlib.ts"
-import { type ArchiveEntry, pack, unpack } from "../../core/tar/tar.ts"
+import { type ArchiveEntry, archiveError, pack, unpack } from "../../core/tar/tar.ts"
 import type { CommandLine } from "../../machine/engine/options.ts"
 import { SystemError } from "../../machine/files/error.ts"
 import { dirname, join } from "../../machine/files/paths.ts"
@@ -44,9 +44,12 @@ const archiver = tool(
       return 1
     }
     const data = Buffer.from(file === "-" ? yield* process.readAll() : process.files.read(file), "latin1")
-    const entries = unpack(isCompressed(data) ? inflate(data) : data)
-    if (entries.length === 0 && data.length < 1_024) {
-      yield* complain(process, data.length === 0 ? "short read" : "invalid tar magic")
+    const archive = isCompressed(data) ? inflate(data) : data
+    const error = archiveError(archive)
+    const entries = unpack(archive)
+    if (error !== undefined || data.length === 0) {
+      const isShort = data.length === 0 || (entries.length > 0 && error === "unexpected EOF")
+      yield* complain(process, isShort ? "short read" : "invalid tar magic")
       return 1
     }
     return yield* extract(

@@ -12,6 +12,7 @@ import { progressLine, streamed } from "../../../nodes/api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../../nodes/api/route.ts"
 import { merge } from "../../files/layer.ts"
 import { treeOf } from "../../files/layer-archive.ts"
+import { checkArchive } from "../check-archive.ts"
 import { newReference } from "../image-request.ts"
 import type { LocalEngine } from "../local-engine.ts"
 import { inTurns } from "../turns.ts"
@@ -69,6 +70,7 @@ const build = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
     return yield* Effect.fail(apiError(500, "simulated engines build from an uploaded context only"))
   const archive = yield* uploadOf(call)
   if (archive.length === 0 || archive.length % 512 !== 0) return yield* Effect.fail(apiError(500, "unexpected EOF"))
+  yield* checkArchive(archive)
   const context = yield* inTurns(treeOf(archive))
   const name = call.query("dockerfile") || "Dockerfile"
   const found = filesIn(context).find(bytesOf(`/${name}`))

@@ -5,6 +5,7 @@ import { limits } from "../../../core/limits.ts"
 import { treeOf } from "../../files/layer-archive.ts"
 import type { BuildFailure } from "../build/build.ts"
 import { filesIn } from "../build/copy.ts"
+import { checkArchive } from "../check-archive.ts"
 import { inflate } from "../inflate.ts"
 import { inTurns } from "../turns.ts"
 import type { Solve } from "./build.ts"
@@ -78,6 +79,7 @@ export const uploadedContext = ({
       chunks.push(data)
     })
     const archive = yield* inflate(chunks)
+    yield* checkArchive(archive)
     vertex.end()
     return yield* inTurns(treeOf(archive))
   }).pipe(Effect.mapError(({ message }) => ({ message })))
