@@ -62,7 +62,7 @@ for (let i = 0; i < runs; i++) {
 console.log(`opening to a running cluster: ${times.map((time) => `${Math.round(time)} ms`).join(", ")}`)
 
 const session = new LiveSession({ seed: "bench", managers: 3, workers: nodes - 3, start: 1_767_225_600_000 })
-session.cluster.converge()
+session.cluster.form()
 const spec = {
   Name: "web",
   TaskTemplate: { ContainerSpec: { Image: "nginx" } },

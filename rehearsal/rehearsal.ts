@@ -85,7 +85,7 @@ export class Rehearsal implements Stage {
     const write = (line: string) => this.#recorded.push(line) > 0
     this.#session = record === undefined ? undefined : new LiveSession({ ...world, program: record, record: write })
     this.cluster = this.#session ?? new Cluster({ ...world, cold: true })
-    this.cluster.converge()
+    this.cluster.form()
     this.monitor = new Monitor(this.cluster)
     const ask = this.cluster.request.bind(this.cluster)
     prepareNodes(nodes, ask)

@@ -1,5 +1,15 @@
 /** A simulated swarm for tests and rehearsals: see docs/testing.md. */
-export { type ClusterOptions, RequestError, type TaskView, TimeoutError } from "./cluster/cluster-view.ts"
+export type { Duration } from "./cluster/arguments.ts"
+export {
+  type ClusterOptions,
+  ConvergenceError,
+  type ConvergeOptions,
+  type HostName,
+  RequestError,
+  type TaskView,
+  TimeoutError,
+  type WaitOptions,
+} from "./cluster/cluster-view.ts"
 export type { Host } from "./cluster/host.ts"
 export { StackError, type StackFile } from "./cluster/stack.ts"
 export { TestCluster as Cluster } from "./cluster/test-cluster.ts"

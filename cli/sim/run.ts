@@ -78,7 +78,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     program: drydockVersion,
   })
   const { cluster } = session
-  if (managers > 0) cluster.converge()
+  if (managers > 0) cluster.form()
   if (file) yield* Effect.addFinalizer(() => Effect.sync(() => session.recordCheckpoint()))
   const paced = new PacedCluster(session, speed, [], isPreloading)
   const servers = yield* Servers.start(paced, {

@@ -37,6 +37,8 @@ export interface ContainerRuntimeOptions extends KernelEnvironment {
 export class ContainerRuntime {
   readonly #options: ContainerRuntimeOptions
   readonly #runs = new Map<string, ContainerRun>()
+  /** Health checks outlive a run, as in `docker inspect`. The request is the part of a container that never changes. */
+  readonly #healthLogs = new WeakMap<SimulatedContainer["Request"], HealthProbe["log"]>()
   /** Who reads the output of a container as it comes. */
   readonly #listeners = new Map<string, Set<(print: Print) => void>>()
   #runNumber = 0
@@ -60,6 +62,7 @@ export class ContainerRuntime {
     const run = new ContainerRun(++this.#runNumber, now, container)
     const error = run.plain ? missingUser(now, container, this.#options) : this.#boot(now, container, run)
     if (error !== undefined) return error
+    if (run.probe) this.#healthLogs.set(container.Request, run.probe.log)
     this.#pid += 1 + random.int(40)
     outbox.emitContainerMessage(now, container, "start")
     containers.set(container, {
@@ -228,7 +231,8 @@ export class ContainerRuntime {
 
   /** The latest results of a container's health check. */
   healthLog(id: string): HealthProbe["log"] {
-    return this.#runs.get(id)?.probe?.log ?? []
+    const container = this.#options.containers.get(id)
+    return this.#runs.get(id)?.probe?.log ?? (container && this.#healthLogs.get(container.Request)) ?? []
   }
 
   /** Hears what a container writes as it comes. Returns how to stop. */

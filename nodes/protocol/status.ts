@@ -38,6 +38,8 @@ export interface SimulationView {
   readonly down?: ReadonlyArray<string>
   /** Hosts that reach no other host. */
   readonly isolated?: ReadonlyArray<string>
+  /** Other hosts that are cut off from a leader that has its quorum. */
+  readonly cutFromLeader?: ReadonlyArray<string>
 }
 
 export interface ManagerView {

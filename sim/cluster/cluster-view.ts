@@ -1,9 +1,13 @@
 import type { ApiError } from "../../core/errors.ts"
 import { type Instant, type Millis, seconds } from "../../core/instant.ts"
-import { modeOf, type Node, type Role, replicasOf, type Service, type Task } from "../../core/model/index.ts"
+import type { Node, Role, Service, Task } from "../../core/model/index.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { type ClusterStore, specOf } from "../../core/store/index.ts"
+import type { Manager } from "../../nodes/manager/manager.ts"
+import { withManagerStatus } from "../../nodes/manager/node-status.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
+import { checkedTask, checkOptionNames, type Duration, isMet, shown, toMillis } from "./arguments.ts"
+import { Convergence } from "./convergence/convergence.ts"
 import type { Host } from "./host.ts"
 import type { Input } from "./input.ts"
 import { Journal } from "./journal.ts"
@@ -19,10 +23,36 @@ export class RequestError extends Error {
   }
 }
 
-/** What was waited for did not come within the virtual time allowed. The message ends with the last events. */
+/** The awaited state was not reached in time. The message says what is missing, and ends with the last events. */
 export class TimeoutError extends Error {
-  override readonly name = "TimeoutError"
+  override readonly name: string = "TimeoutError"
 }
+
+/** `converge` gave up early, because an update was paused or rolled back, or a failed task is not restarted. */
+export class ConvergenceError extends TimeoutError {
+  override readonly name = "ConvergenceError"
+}
+
+/**
+ * A host's name or its node's ID. `undefined` is refused when the test runs. The type allows it so that the results
+ * of `leader()` and `hostOf()` can be passed on.
+ */
+export type HostName = string | undefined
+
+export interface WaitOptions {
+  /** The limit in virtual time. Default: two minutes. */
+  readonly within?: Duration | undefined
+}
+
+export interface ConvergeOptions extends WaitOptions {
+  /** Accepts an update that failed and was rolled back. */
+  readonly allowRollback?: boolean
+}
+
+const defaultWithin = seconds(120)
+
+/** How many problems and events an error lists. */
+const listed_max = 12
 
 /** A task as the Engine API shows it: with the spec it was made from. */
 export type TaskView = Task & { readonly Spec: TaskSpec }
@@ -44,12 +74,12 @@ export interface ClusterOptions extends Partial<Omit<WorldOptions, "seed">>, Pic
 export class ClusterView {
   readonly world: World
   readonly journal: Journal
-  /** What the leader's store said last about whether it wants anything to change. */
-  #settled: { readonly store: ClusterStore; readonly index: number; readonly isSettled: boolean } | undefined
+  readonly #convergence: Convergence
 
   constructor(options: WorldOptions) {
     this.world = new World(options)
     this.journal = new Journal(this.world)
+    this.#convergence = new Convergence(this.world)
   }
 
   get now(): Instant {
@@ -61,50 +91,66 @@ export class ClusterView {
   }
 
   /** Lets virtual time pass. */
-  run(span: Millis): void {
-    if (!(span >= 0)) throw new TypeError(`run takes milliseconds, not ${JSON.stringify(span)}`)
-    this.world.queue.runFor(span)
+  run(span: Duration): void {
+    const span_ms = toMillis("run", span)
+    if (!Number.isFinite(span_ms)) throw new TypeError("run(Infinity) would never return")
+    this.world.queue.runFor(span_ms)
   }
 
-  /** Lets time pass, event by event, until the condition holds. Returns how long it took. */
-  runUntil(condition: () => boolean, options: { readonly within?: Millis; readonly what?: string } = {}): Millis {
+  /** Lets time pass, event by event, until the condition holds. Returns the milliseconds that it took. */
+  runUntil(condition: () => boolean, options: WaitOptions & { readonly what?: string } = {}): Millis {
+    checkOptionNames("runUntil", options, ["within", "what"])
+    if (typeof condition !== "function") throw new TypeError(`runUntil takes a function, not ${shown(condition)}`)
     const started = this.now
-    const end = started + (options.within ?? seconds(120))
+    const within = toMillis("within", options.within ?? defaultWithin)
     const { queue } = this.world
-    while (!condition()) {
+    while (!isMet(condition())) {
       const next = queue.nextAt
-      if (next === undefined || next > end) throw this.#tooLong(options.what ?? "the condition", end - started)
+      if (next === undefined || next > started + within) {
+        throw new TimeoutError(this.#report(`${options.what ?? "the condition"} did not come within ${within} ms`))
+      }
       queue.runNext()
     }
     return this.now - started
   }
 
-  /** Until every service runs what it wants and every node is up: replicas match, no update is under way. */
-  converge(options: { readonly within?: Millis } = {}): Millis {
-    return this.runUntil(() => this.converged(), { what: "convergence", ...options })
+  /**
+   * Lets time pass until the managers have noticed every fault, all services run their replicas, and all jobs are
+   * complete. Like `stack deploy`, it then verifies that new tasks keep running, for `update_config.monitor` or 5 s.
+   * That time counts neither towards `within` nor in the result, which is the milliseconds until the state was reached.
+   *
+   * @throws TimeoutError, which names each service and node that is not settled, and why.
+   */
+  converge(options: ConvergeOptions = {}): Millis {
+    checkOptionNames("converge", options, ["within", "allowRollback", "what"])
+    const started = this.now
+    const within = toMillis("within", options.within ?? defaultWithin)
+    const result = this.#convergence.wait(within, options.allowRollback === true)
+    if (result.outcome === "converged") return result.reachedAt - started
+    const lines = result.problems.slice(0, listed_max).map(({ text }) => `\n  ${text}`)
+    const more = result.problems.length - lines.length
+    const details = `${lines.join("")}${more > 0 ? `\n  and ${more} more` : ""}`
+    if (result.outcome === "failed") throw new ConvergenceError(this.#report("the cluster cannot converge", details))
+    throw new TimeoutError(this.#report(`convergence did not come within ${within} ms`, details))
   }
 
+  /** Whether the cluster is in the state that `converge` waits for. No time passes. */
   converged(): boolean {
-    const store = this.world.leader()?.manager?.store
-    if (!store || !this.#isSettled(store)) return false
-    const [cluster] = store.all("clusters")
-    const removed = new Set(cluster?.RemovedNodes)
-    const belongs = (host: Host) => host.running && host.nodeId !== "" && !removed.has(host.nodeId)
-    return store.count("nodes") >= this.world.hosts.filter(belongs).length
+    return this.#convergence.holds
   }
 
-  /** This is asked after each event, and few events change the store. */
-  #isSettled(store: ClusterStore): boolean {
-    const { index } = store
-    if (this.#settled?.store !== store || this.#settled.index !== index) {
-      const nodes = [...store.all("nodes")]
-      const isSettled =
-        nodes.length > 0 &&
-        nodes.every((node) => node.Status.State !== "unknown") &&
-        [...store.all("services")].every((service) => isConverged(store, service, nodes))
-      this.#settled = { store, index, isSettled }
-    }
-    return this.#settled.isSettled
+  /** Whether a new cluster has a leader, and every running host has registered with it. */
+  hasFormed(): boolean {
+    const store = this.world.leader()?.manager?.store
+    const members = this.world.hosts.filter((host) => host.running && host.nodeId !== "")
+    if (!store || store.count("nodes") < Math.max(1, members.length)) return false
+    for (const node of store.all("nodes")) if (node.Status.State === "unknown") return false
+    return true
+  }
+
+  /** Lets time pass until a cluster that was started `cold` has formed. */
+  form(): void {
+    this.runUntil(() => this.hasFormed(), { what: "a leader with all nodes" })
   }
 
   /** The name of the manager that leads; undefined while none does. */
@@ -114,15 +160,18 @@ export class ClusterView {
 
   /** As the leader has it now (while none leads, the manager that has applied most), or the named manager. */
   nodes(at?: string): ReadonlyArray<Node> {
-    return [...this.storeOf(at).all("nodes")]
+    const manager = this.#managerAt(at)
+    return withManagerStatus(manager, manager.store.all("nodes"))
   }
 
   services(at?: string): ReadonlyArray<Service> {
     return [...this.storeOf(at).all("services")]
   }
 
-  node(name: string): Node {
-    const node = this.storeOf().get("nodes", this.nodeIdOf(name))
+  node(name: HostName): Node {
+    const manager = this.#managerAt()
+    const stored = manager.store.get("nodes", this.nodeIdOf(name))
+    const [node] = withManagerStatus(manager, stored ? [stored] : [])
     if (!node) throw new Error(`node ${name} not found`)
     return node
   }
@@ -151,44 +200,47 @@ export class ClusterView {
     )
   }
 
-  /** The name of the host a task is on. */
-  hostOf(task: Task): string | undefined {
-    return task.NodeID === undefined ? undefined : this.world.host(task.NodeID)?.name
+  /** The name of the host a task is on; undefined while it has none. */
+  hostOf(task: Task | undefined): string | undefined {
+    const { NodeID } = checkedTask(task)
+    return NodeID === undefined ? undefined : this.world.host(NodeID)?.name
   }
 
   /** What hosts join with. */
   token(role: Role): string {
+    if (role !== "manager" && role !== "worker") throw new TypeError(`a role is manager or worker, not ${shown(role)}`)
     const [cluster] = this.storeOf().all("clusters")
     return (role === "manager" ? cluster?.JoinTokens?.Manager : cluster?.JoinTokens?.Worker) ?? ""
   }
 
-  protected nodeIdOf(name: string): string {
-    return this.world.host(name)?.nodeId || name
+  protected nodeIdOf(name: HostName): string {
+    return this.world.host(checkedName(name))?.nodeId || checkedName(name)
   }
 
-  protected host(name: string): Host {
-    const host = this.world.host(name)
+  protected host(name: HostName): Host {
+    const host = this.world.host(checkedName(name))
     if (!host) throw new Error(`no machine ${name}; there are ${this.world.hosts.map((h) => h.name).join(", ")}`)
     return host
   }
 
   protected storeOf(at?: string): ClusterStore {
-    const store = at === undefined ? this.world.bestStore() : this.host(at).manager?.store
-    if (!store) throw new TimeoutError(at === undefined ? "no manager is up" : `no manager runs on ${at}`)
-    return store
+    return this.#managerAt(at).store
   }
 
-  #tooLong(what: string, span: Millis): TimeoutError {
-    const last = this.events.slice(-12).map((e) => `  ${new Date(e.at).toISOString()} ${e.text}`)
-    return new TimeoutError(`${what} did not come within ${span} ms; seed ${this.world.seed}\n${last.join("\n")}`)
+  #managerAt(at?: string): Manager {
+    const { manager } = (at === undefined ? this.world.mostUpToDateManager() : this.host(at)) ?? {}
+    if (!manager) throw new TimeoutError(at === undefined ? "no manager is up" : `no manager runs on ${at}`)
+    return manager
+  }
+
+  #report(headline: string, details = ""): string {
+    const last = this.journal.events.slice(-listed_max).map((e) => `\n  ${new Date(e.at).toISOString()} ${e.text}`)
+    return `${headline}; seed ${this.world.seed}${details}\nlast events:${last.join("")}`
   }
 }
 
-function isConverged(store: ClusterStore, service: Service, nodes: ReadonlyArray<Node>): boolean {
-  if (service.UpdateStatus?.State === "updating" || service.UpdateStatus?.State === "rollback_started") return false
-  const tasks = store.find("tasks", "service", service.ID)
-  const wanted = tasks.filter((task) => task.DesiredState === "running" || task.DesiredState === "ready")
-  const settled = wanted.every((task) => task.Status.State === "running" && task.DesiredState === "running")
-  if (modeOf(service.Spec) === "replicated") return settled && wanted.length === replicasOf(service.Spec)
-  return settled && (wanted.length > 0 || nodes.every((node) => node.Spec.Availability !== "active"))
+function checkedName(name: HostName): string {
+  if (typeof name === "string") return name
+  const hint = name === undefined ? ": leader() is undefined during an election, and hostOf() for a pending task" : ""
+  throw new TypeError(`expected the name of a host, not ${shown(name)}${hint}`)
 }

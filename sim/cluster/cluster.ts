@@ -3,15 +3,23 @@ import { type Answer, outOfSequence } from "../../core/errors.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
 import { type ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Availability, Role, ServiceSpec, Task } from "../../core/model/index.ts"
+import { isUp } from "../../machine/engine/container.ts"
 import type { HostSize } from "../../machine/engine/description.ts"
 import type { CommandOutput } from "../../machine/engine/exec.ts"
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
+import { checkedTask, checkOptionNames, copy, returnedSpec, shown, toMillis } from "./arguments.ts"
 import { BaseCluster } from "./base-cluster.ts"
-import { type ClusterOptions, RequestError, TimeoutError } from "./cluster-view.ts"
+import { type ClusterOptions, type HostName, RequestError, TimeoutError, type WaitOptions } from "./cluster-view.ts"
+import { containerOf } from "./convergence/tasks.ts"
 import { faultInputs } from "./faults.ts"
 import type { Host } from "./host.ts"
 import type { Input } from "./input.ts"
+
+export interface RequestOptions extends WaitOptions {
+  /** The manager that gets the request. */
+  readonly at?: string
+}
 
 /**
  * A simulated cluster in one object, for tests: hosts that can be crashed and cut off, a clock that moves only when
@@ -23,7 +31,7 @@ export class Cluster extends BaseCluster {
   constructor(options: ClusterOptions) {
     checkOptions(options)
     super({ managers: 3, workers: 3, ...options })
-    if (!options.cold && options.managers !== 0) this.converge()
+    if (!options.cold && options.managers !== 0) this.form()
   }
 
   /** Lets time pass until the input has its answer. */
@@ -43,10 +51,12 @@ export class Cluster extends BaseCluster {
   /**
    * Asks a manager (the first one up, unless named), as a client of its API would, and lets time pass until it answers.
    */
-  ask(request: ControlRequest, options: { readonly at?: string; readonly within?: Millis } = {}): Answer<unknown> {
+  ask(request: ControlRequest, options: RequestOptions = {}): Answer<unknown> {
+    checkOptionNames("a request", options, ["at", "within"])
+    const within = toMillis("within", options.within ?? seconds(30))
     const host = options.at === undefined ? this.#managerToAsk() : this.host(options.at)
     if (!host) throw new TimeoutError("no manager is up to ask")
-    return this.#answerTo({ type: "request", host: host.name, request }, request.op, options.within ?? seconds(30))
+    return this.#answerTo({ type: "request", host: host.name, request }, request.op, within)
   }
 
   /** The first manager that is up and, while the network is cut, on the side that can decide. */
@@ -62,7 +72,7 @@ export class Cluster extends BaseCluster {
   }
 
   /** As `ask`, but what is refused is thrown. */
-  request(request: ControlRequest, options: { readonly at?: string; readonly within?: Millis } = {}): unknown {
+  request(request: ControlRequest, options: RequestOptions = {}): unknown {
     const answer = this.ask(request, options)
     if (Result.isFailure(answer)) throw new RequestError(answer.failure)
     return answer.success
@@ -75,12 +85,14 @@ export class Cluster extends BaseCluster {
   updateService(name: string, change: (spec: ServiceSpec) => ServiceSpec): void {
     this.#inSequence(() => {
       const { ID, Version, Spec } = this.service(name)
-      return { op: "service.update", name: ID, version: Version.Index, spec: change(Spec), rollback: false }
+      const spec = returnedSpec("updateService", change(Spec))
+      return { op: "service.update", name: ID, version: Version.Index, spec, rollback: false }
     })
   }
 
   scale(name: string, replicas: number): void {
-    if (!Number.isSafeInteger(replicas) || replicas < 0) throw new TypeError(`${replicas} is no number of replicas`)
+    if (!Number.isSafeInteger(replicas) || replicas < 0)
+      throw new TypeError(`${shown(replicas)} is no number of replicas`)
     this.updateService(name, (spec) => ({ ...spec, Mode: { Replicated: { Replicas: replicas } } }))
   }
 
@@ -103,14 +115,13 @@ export class Cluster extends BaseCluster {
    *
    * @example cluster.exec(task, "nc -z db 5432").exitCode
    */
-  exec(task: Task, command: string | ReadonlyArray<string>): CommandOutput {
-    const host = this.host(task.NodeID ?? "")
-    const containerId = task.Status.ContainerStatus?.ContainerID ?? ""
+  exec(task: Task | undefined, command: string | ReadonlyArray<string>): CommandOutput {
+    const { host, containerId } = this.#runningContainer(task)
     const argv = typeof command === "string" ? ["sh", "-c", command] : command
     const execId = String(++this.#execs)
     this.apply({ type: "engine", host: host.name, request: { op: "exec", execId, containerId, argv } })
     const result = host.engine.execResult(execId)
-    if (result === undefined) throw new Error(`the container of task ${task.ID} does not run`)
+    if (result === undefined) throw new Error(`the engine of ${host.name} does not answer`)
     if (result.exitCode === undefined) this.runUntil(() => result.exitCode !== undefined)
     const written = (stream: "stdout" | "stderr") =>
       result.prints.map((print) => (print.stream === stream ? print.data : "")).join("")
@@ -118,14 +129,21 @@ export class Cluster extends BaseCluster {
   }
 
   /** A task's program ends with an error. */
-  failTask(task: Task): void {
-    const host = this.host(task.NodeID ?? "")
-    const containerId = task.Status.ContainerStatus?.ContainerID ?? ""
+  failTask(task: Task | undefined): void {
+    const { host, containerId } = this.#runningContainer(task)
     for (const input of faultInputs("exit", host.name, [containerId])) this.apply(input)
   }
 
+  #runningContainer(given: Task | undefined): { readonly host: Host; readonly containerId: string } {
+    const task = checkedTask(given)
+    const host = this.world.host(task.NodeID ?? "")
+    const container = host && containerOf(host, task)
+    if (!host || !container || !isUp(container.State)) throw new Error(`the container of task ${task.ID} does not run`)
+    return { host, containerId: container.Id }
+  }
+
   /** `docker node update --label-add`. */
-  labelNode(node: string, labels: Readonly<Record<string, string>>): void {
+  labelNode(node: HostName, labels: Readonly<Record<string, string>>): void {
     this.#inSequence(() => {
       const { ID, Version, Spec } = this.node(node)
       const spec = { ...Spec, Labels: { ...Spec.Labels, ...labels } }
@@ -133,50 +151,61 @@ export class Cluster extends BaseCluster {
     })
   }
 
-  drain(node: string): void {
+  drain(node: HostName): void {
     this.#setAvailability(node, "drain")
   }
 
-  pause(node: string): void {
+  pause(node: HostName): void {
     this.#setAvailability(node, "pause")
   }
 
-  activate(node: string): void {
+  activate(node: HostName): void {
     this.#setAvailability(node, "active")
   }
 
   /** Takes a host's power away: processes, containers, and what was not on disk. */
-  crash(name: string): void {
+  crash(name: HostName): void {
     this.apply({ type: "crash", host: this.host(name).name })
   }
 
   /** Stops a host in good order: if its manager leads, another one takes over first. */
-  stop(name: string): void {
+  stop(name: HostName): void {
     this.apply({ type: "stop", host: this.host(name).name })
   }
 
-  start(name: string): void {
-    this.apply({ type: "start", host: this.host(name).name })
+  /** Switches a host on. One that is still shutting down finishes that first. */
+  start(name: HostName): void {
+    const host = this.host(name)
+    this.runUntil(() => !host.isStopping, { what: `the shutdown of ${host.name}` })
+    this.apply({ type: "start", host: host.name })
   }
 
   /** The engine of a host ends, with its containers, and the host goes on. */
-  stopEngine(name: string): void {
-    for (const input of faultInputs("engine-down", this.host(name).name)) this.apply(input)
+  stopEngine(name: HostName): void {
+    for (const input of faultInputs("engine-down", this.#runningHost(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} stopped`)
   }
 
-  startEngine(name: string): void {
-    for (const input of faultInputs("engine-up", this.host(name).name)) this.apply(input)
+  startEngine(name: HostName): void {
+    for (const input of faultInputs("engine-up", this.#runningHost(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} started`)
   }
 
-  /** Nothing passes between the two hosts any more. */
-  cut(a: string, b: string): void {
-    this.apply({ type: "cut", a: this.host(a).name, b: this.host(b).name })
+  #runningHost(name: HostName): Host {
+    const host = this.host(name)
+    if (!host.running) throw new Error(`${host.name} is switched off`)
+    return host
+  }
+
+  /** Drops all messages between two hosts; with `oneWay`, only those from `a` to `b`. */
+  cut(a: HostName, b: HostName, options: { readonly oneWay?: boolean } = {}): void {
+    checkOptionNames("cut", options, ["oneWay"])
+    if (this.host(a) === this.host(b)) throw new TypeError(`cut takes two different hosts, not ${a} twice`)
+    this.apply({ type: "cut", a: this.host(a).name, b: this.host(b).name, ...(options.oneWay && { oneWay: true }) })
   }
 
   /** Cuts a host off from all others. */
-  isolate(name: string): void {
+  isolate(name: HostName): void {
     this.apply({ type: "isolate", host: this.host(name).name })
   }
 
@@ -187,17 +216,19 @@ export class Cluster extends BaseCluster {
 
   /** A new host in the world, running, in no swarm. */
   addHost(name: string, size: HostSize = {}): Host {
+    checkOptionNames("addHost", size, sizeNames)
     this.apply({ type: "create", host: name, size })
     return this.host(name)
   }
 
   /** Takes a host away for good: its power first, if it runs. */
-  removeHost(name: string): void {
+  removeHost(name: HostName): void {
     this.apply({ type: "remove", host: this.host(name).name })
   }
 
   /** `docker swarm init` on a host. Returns the node's ID. */
   init(name: string, more: Partial<InitRequest> = {}): string {
+    checkOptionNames("init", more, [...Object.keys(defaultInit), "dataPathAddr"])
     const request = { ...defaultInit, ...more }
     return String(this.#askHost("swarm init", { type: "init", host: this.host(name).name, request }))
   }
@@ -210,6 +241,7 @@ export class Cluster extends BaseCluster {
     role: Role,
     options: { readonly through?: string; readonly availability?: Availability } = {},
   ): void {
+    checkOptionNames("join", options, ["through", "availability"])
     const { through, availability = "active" } = options
     const manager = through === undefined ? this.world.managers.find((host) => host.running) : this.host(through)
     const request: JoinRequest = {
@@ -223,12 +255,13 @@ export class Cluster extends BaseCluster {
   }
 
   /** `docker swarm leave` on a host. */
-  leave(name: string, options: { readonly force?: boolean } = {}): void {
+  leave(name: HostName, options: { readonly force?: boolean } = {}): void {
+    checkOptionNames("leave", options, ["force"])
     this.#askHost("swarm leave", { type: "leave", host: this.host(name).name, force: options.force === true })
   }
 
   /** `docker swarm unlock` on a host. */
-  unlock(name: string, key: string): void {
+  unlock(name: HostName, key: string): void {
     this.#askHost("swarm unlock", { type: "unlock", host: this.host(name).name, key })
   }
 
@@ -237,30 +270,32 @@ export class Cluster extends BaseCluster {
     change: (spec: ClusterSpec) => ClusterSpec,
     options: { readonly at?: string } & Partial<Omit<SwarmUpdate, "version" | "spec">> = {},
   ): void {
+    const none = { rotateWorkerToken: false, rotateManagerToken: false, rotateUnlockKey: false }
+    checkOptionNames("updateSwarm", options, ["at", ...Object.keys(none)])
     const { at, ...rotate } = options
     const name = at ?? this.world.managers.find((host) => host.manager?.isMember)?.name ?? ""
     const [cluster] = this.storeOf().all("clusters")
     const { Index: version } = cluster?.Version ?? { Index: 0 }
-    const spec = change(cluster?.Spec ?? defaultClusterSpec)
-    const none = { rotateWorkerToken: false, rotateManagerToken: false, rotateUnlockKey: false }
+    const spec = returnedSpec("updateSwarm", change(copy(cluster?.Spec ?? defaultClusterSpec)))
     const update = { version, spec, ...none, ...rotate }
     this.#askHost("swarm update", { type: "update", host: this.host(name).name, update })
   }
 
-  promote(node: string): void {
+  promote(node: HostName): void {
     this.#setRole(node, "manager")
   }
 
-  demote(node: string): void {
+  demote(node: HostName): void {
     this.#setRole(node, "worker")
   }
 
   /** `docker node rm`. */
-  removeNode(node: string, options: { readonly force?: boolean } = {}): void {
+  removeNode(node: HostName, options: { readonly force?: boolean } = {}): void {
+    checkOptionNames("removeNode", options, ["force"])
     this.request({ op: "node.remove", name: this.nodeIdOf(node), force: options.force === true })
   }
 
-  #setRole(name: string, role: Role): void {
+  #setRole(name: HostName, role: Role): void {
     this.#inSequence(() => {
       const { ID, Version, Spec } = this.node(name)
       return { op: "node.update", name: ID, version: Version.Index, spec: { ...Spec, Role: role } }
@@ -275,7 +310,7 @@ export class Cluster extends BaseCluster {
     return answer.success
   }
 
-  #setAvailability(name: string, availability: Availability): void {
+  #setAvailability(name: HostName, availability: Availability): void {
     this.#inSequence(() => {
       const { ID, Version, Spec } = this.node(name)
       return { op: "node.update", name: ID, version: Version.Index, spec: { ...Spec, Availability: availability } }
@@ -301,10 +336,14 @@ const known: Readonly<Record<keyof ClusterOptions, true>> = {
   ...{ size: true, sizes: true, raftLimits: true, orchestrator: true, images: true, observeInput: true },
 }
 
+const sizeNames: ReadonlyArray<keyof HostSize> = ["engineVersion", "NanoCPUs", "MemoryBytes", "labels", "plugins"]
+
 function checkOptions(options: ClusterOptions): void {
   const unknown = Object.keys(options).find((key) => !(key in known))
   if (unknown !== undefined)
     throw new TypeError(`unknown option ${unknown}; there are ${Object.keys(known).join(", ")}`)
+  for (const size of [options.size ?? {}, ...Object.values(options.sizes ?? {})])
+    checkOptionNames("size", size, sizeNames)
   const { seed, managers = 0, workers = 0 } = options
   if (seed === undefined) throw new TypeError("a cluster needs a seed")
   for (const count of [managers, workers]) {

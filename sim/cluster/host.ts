@@ -91,6 +91,7 @@ export class Host {
   #starts = 0
   #engine: SimulatedEngine
   #running: Running | undefined
+  #stopping: Running | undefined
 
   constructor(options: HostOptions, world: HostEnvironment) {
     this.name = options.name
@@ -110,6 +111,11 @@ export class Host {
 
   get running(): boolean {
     return this.#running !== undefined
+  }
+
+  /** Whether it was told to shut down and has not finished. */
+  get isStopping(): boolean {
+    return this.#running !== undefined && this.#running === this.#stopping
   }
 
   /** Its swarm node; undefined while it is down. */
@@ -179,6 +185,7 @@ export class Host {
   /** Stops in good order: a manager that leads hands over first, for as long as `patience` allows. */
   stop(patience: Millis): void {
     const stopping = this.#running
+    this.#stopping = stopping
     stopping?.node.stop(patience, () =>
       this.#world.queue.after(0, () => {
         if (this.#running === stopping) this.crash()

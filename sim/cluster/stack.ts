@@ -56,9 +56,19 @@ export function readStack(
   return { specs: converted.success, config, ignored: ignoredText(ignored), documents }
 }
 
-/** Deploys as `docker stack deploy` does: networks, secrets and configs first, then each service created or updated. */
-export function deployStack(file: StackFile, stack: string, ask: ClusterRequest, options?: DeployOptions): void {
-  deploySpecs(readStack(file, stack, options).specs, ask)
+/**
+ * Deploys as `docker stack deploy` does: networks, secrets and configs first, then each service created or updated.
+ * Returns Docker's warnings about keys that it ignores.
+ */
+export function deployStack(
+  file: StackFile,
+  stack: string,
+  ask: ClusterRequest,
+  options?: DeployOptions,
+): ReadonlyArray<string> {
+  const { specs, ignored } = readStack(file, stack, options)
+  deploySpecs(specs, ask)
+  return ignored.split("\n").filter((line) => line !== "")
 }
 
 export function deploySpecs(converted: StackSpecs, ask: ClusterRequest): void {

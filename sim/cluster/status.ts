@@ -1,6 +1,8 @@
 import { memberView } from "../../nodes/manager/member-status.ts"
+import { withManagerStatus } from "../../nodes/manager/node-status.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import { withoutCredentials } from "../../nodes/protocol/without-credentials.ts"
+import { cutFromLeader } from "./convergence/hosts.ts"
 import type { Host } from "./host.ts"
 import type { Journal } from "./journal.ts"
 import { messagesOf } from "./messages.ts"
@@ -27,11 +29,13 @@ export function statusOf(
   from: Host | undefined,
   { speed, hostOf, recorded = false, events_max = shownEvents }: StatusExtra,
 ): ClusterStatus {
-  const store = from?.manager?.store
+  const manager = from?.manager
+  const store = manager?.store
   const outside = world.hosts.filter(({ running, role }) => running && role === undefined).map(({ name }) => name)
   const names = world.hosts.map(({ name }) => name)
   const down = world.hosts.filter(({ running }) => !running).map(({ name }) => name)
   const isolated = names.filter((a) => names.length > 1 && !names.some((b) => a !== b && world.network.connected(a, b)))
+  const cut = cutFromLeader(world).filter((name) => !isolated.includes(name))
   return {
     now: world.now,
     simulation: {
@@ -43,10 +47,11 @@ export function statusOf(
       ...(outside.length > 0 && { outside }),
       ...(down.length > 0 && { down }),
       ...(isolated.length > 0 && { isolated }),
+      ...(cut.length > 0 && { cutFromLeader: cut }),
     },
     managers: world.managers.map((host) => managerView(world, host, hostOf(host))),
     messages: messagesOf(world),
-    nodes: store ? [...store.all("nodes")] : [],
+    nodes: manager ? withManagerStatus(manager, manager.store.all("nodes")) : [],
     services: store ? Array.from(store.all("services"), withoutCredentials) : [],
     tasks: store ? [...store.all("tasks")] : [],
     events: journal.events.slice(-events_max),

@@ -31,7 +31,7 @@ const marks_max = 100
 function repeat(session: LiveSession, { options, entries, end, from }: Run): boolean {
   const target = from === undefined ? (end ?? entries.at(-1)) : { at: from }
   if (target === undefined) {
-    if (options.managers > 0) session.cluster.converge()
+    if (options.managers > 0) session.cluster.form()
     return true
   }
   try {

@@ -39,3 +39,15 @@ export function membersBeyond(level: string, value: unknown, type: GoType<unknow
     return (member.explicit ? given === undefined : isEmpty(given)) ? [] : [[name, member]]
   })
 }
+
+/** Paths of the members of a value that its type does not have under exactly that name. */
+export function unknownMembers(value: unknown, { shape }: GoType<unknown>, path = ""): ReadonlyArray<string> {
+  if (typeof value !== "object" || value === null) return []
+  if (shape.of === "list") return Object.values(value).flatMap((item) => unknownMembers(item, shape.item, path))
+  if (shape.of !== "struct") return []
+  return Object.entries(value).flatMap(([name, member]) => {
+    const type = Object.hasOwn(shape.members, name) ? shape.members[name] : undefined
+    if (type === undefined) return member === undefined ? [] : [`${path}${name}`]
+    return unknownMembers(member, type, `${path}${name}.`)
+  })
+}

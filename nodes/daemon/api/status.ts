@@ -6,6 +6,7 @@ import type { Node } from "../../../core/model/node.ts"
 import type { ManagerOutput } from "../../manager/io.ts"
 import type { Manager } from "../../manager/manager.ts"
 import { type MemberView, memberView } from "../../manager/member-status.ts"
+import { withManagerStatus } from "../../manager/node-status.ts"
 import { eventsOf } from "../../manager/watch/store-events.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
@@ -69,7 +70,7 @@ export class LiveStatus {
         return Effect.fail(apiError(503, message))
       }
       const { store } = manager
-      const nodes = [...store.all("nodes")]
+      const nodes = withManagerStatus(manager, store.all("nodes"))
       const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
       if (withSaid) this.#saidUntil = this.#clock.now() + noted_ms
       return Effect.succeed({

@@ -73,7 +73,7 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
   }
   let failure: Failure | undefined
   try {
-    runUntil(() => cluster.converged(), 30_000)
+    runUntil(() => cluster.hasFormed(), 30_000)
     cluster.apply({ type: "conditions", ...network })
     for (const { act, run_ms } of plan.steps) {
       log?.(queue.now - start, `- ${act.kind} ${act.n} ${act.m}`)

@@ -1,0 +1,71 @@
+import * as Result from "effect/Result"
+import { closestMatch } from "../../core/edit-distance.ts"
+import { parseDuration } from "../../core/go/duration.ts"
+import type { Millis } from "../../core/instant.ts"
+import type { Task } from "../../core/model/task.ts"
+
+/* Checks of what tests pass to the library. A mistake that is ignored would let a wrong test pass. */
+
+/** Milliseconds, or a duration as compose files write it: "30s", "1m30s". */
+export type Duration = Millis | `${number}${string}`
+
+/** A value as an error message shows it. */
+export function shown(value: unknown): string {
+  if (typeof value === "function") return "a function"
+  if (isPromise(value)) return "a promise"
+  return typeof value === "string" || typeof value === "object" ? JSON.stringify(value) : String(value)
+}
+
+const isPromise = (value: unknown): boolean => typeof value === "object" && value !== null && "then" in value
+
+/** `what` names the argument in the error. */
+export function toMillis(what: string, duration: Duration): Millis {
+  const parsed = typeof duration === "string" ? parseDuration(duration) : undefined
+  const span = parsed && Result.isSuccess(parsed) ? Number(parsed.success) / 1e6 : duration
+  if (typeof span === "number" && span >= 0) return span
+  throw new TypeError(`${what} takes milliseconds or a duration such as "30s", not ${shown(duration)}`)
+}
+
+/** Refuses options that `method` does not have. */
+export function checkOptionNames(method: string, options: unknown, known: ReadonlyArray<string>): void {
+  if (typeof options !== "object" || options === null || Array.isArray(options)) {
+    throw new TypeError(`${method} takes its options as an object with ${known.join(", ")}, not ${shown(options)}`)
+  }
+  const unknown = Object.keys(options).find((key) => !known.includes(key))
+  if (unknown === undefined) return
+  const meant = closestMatch(unknown, known)
+  const hint = meant === undefined ? `there are ${known.join(", ")}` : `did you mean ${meant}?`
+  throw new TypeError(`unknown option ${unknown} of ${method}; ${hint}`)
+}
+
+/** Whether a condition holds. Results that JavaScript always takes for true are refused. */
+export function isMet(result: unknown): boolean {
+  if (typeof result === "boolean") return result
+  if (isPromise(result)) throw new TypeError("the condition of runUntil must not be async: a promise is always true")
+  if (Array.isArray(result)) throw new TypeError("the condition of runUntil returned an array, which is always true")
+  if (typeof result === "function") throw new TypeError("the condition of runUntil returned a function: call it")
+  return Boolean(result)
+}
+
+export function checkedTask(task: Task | undefined): Task {
+  if (typeof task === "object" && task !== null && !Array.isArray(task)) return task
+  throw new TypeError(
+    `expected a task, such as running(service)[0], not ${Array.isArray(task) ? "a list" : shown(task)}`,
+  )
+}
+
+/** The spec that the callback of `method` returned. */
+export function returnedSpec<Spec>(method: string, spec: Spec): Spec {
+  if (typeof spec === "object" && spec !== null && !isPromise(spec)) return spec
+  throw new TypeError(`the callback of ${method} must return the new spec, not ${shown(spec)}`)
+}
+
+/** A deep copy of arrays and plain objects. It is several times faster than structuredClone. */
+export function copy<A>(value: A): A {
+  if (Array.isArray(value)) return value.map(copy) as A
+  if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value
+  // The spread keeps a key named __proto__ as data.
+  const copied: Record<string, unknown> = { ...(value as object) }
+  for (const key of Object.keys(copied)) if (typeof copied[key] === "object") copied[key] = copy(copied[key])
+  return copied as A
+}

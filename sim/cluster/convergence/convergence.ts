@@ -1,0 +1,95 @@
+import type { Instant, Millis } from "../../../core/instant.ts"
+import type { World } from "../world.ts"
+import { disagreements, quorumProblem } from "./hosts.ts"
+import type { Problem } from "./problem.ts"
+import { serviceProblem, verifiedAt, wasRolledBack, withCause } from "./services.ts"
+
+/** Virtual time between two checks. A check reads every task, which is too much to do after each event. */
+const poll_ms = 100
+
+export type ConvergenceResult =
+  /** `reachedAt`: when the state began that then stayed stable. */
+  | { readonly outcome: "converged"; readonly reachedAt: Instant }
+  | { readonly outcome: "failed" | "timed out"; readonly problems: ReadonlyArray<Problem> }
+
+/** Decides whether a simulated cluster runs what its services ask for. */
+export class Convergence {
+  readonly #world: World
+  /** Rollbacks that were reported. Each fails one wait, as it fails one `stack deploy`. */
+  readonly #reported = new Set<string>()
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  /** Whether the managers agree with the hosts, and all tasks have been running for their monitoring period. */
+  get holds(): boolean {
+    return this.#problems().next().done === true && this.#verifiedAt() <= this.#world.now
+  }
+
+  /** Lets time pass until it holds or cannot. `within` does not limit the time for which good tasks are watched. */
+  wait(within: Millis, allowRollback: boolean): ConvergenceResult {
+    const { queue } = this.#world
+    const deadline = queue.now + within
+    let reachedAt: Instant | undefined
+    let verified: Instant | undefined
+    for (;;) {
+      const problems = [...this.#problems()]
+      if (problems.length === 0) {
+        const at = this.#verifiedAt()
+        // A task that was replaced between two checks starts the verification again.
+        if (at !== verified) reachedAt = queue.now
+        verified = at
+        reachedAt ??= queue.now
+        if (reachedAt > deadline) return { outcome: "timed out", problems: [{ text: "tasks keep being replaced" }] }
+        if (at <= queue.now) return this.#finish(reachedAt, allowRollback)
+        queue.runFor(Math.min(poll_ms, at - queue.now))
+        continue
+      }
+      reachedAt = undefined
+      const final = problems.filter(({ isFinal }) => isFinal)
+      if (final.length > 0) return { outcome: "failed", problems: final }
+      if (queue.now >= deadline) return { outcome: "timed out", problems }
+      queue.runFor(Math.min(poll_ms, deadline - queue.now))
+    }
+  }
+
+  #finish(reachedAt: Instant, allowRollback: boolean): ConvergenceResult {
+    const store = this.#world.bestStore()
+    const problems: Array<Problem> = []
+    for (const service of store?.all("services") ?? []) {
+      const key = `${service.ID} ${service.UpdateStatus?.StartedAt}`
+      if (store === undefined || !wasRolledBack(service) || this.#reported.has(key)) continue
+      this.#reported.add(key)
+      problems.push({ text: withCause(this.#world, store, service, "its update failed and was rolled back") })
+    }
+    return problems.length === 0 || allowRollback
+      ? { outcome: "converged", reachedAt }
+      : { outcome: "failed", problems }
+  }
+
+  *#problems(): Generator<Problem> {
+    const world = this.#world
+    const leader = world.leader()
+    const noQuorum = quorumProblem(world)
+    // Without a quorum the store is out of date, and nothing else can be judged.
+    if (noQuorum !== undefined || leader?.manager === undefined) {
+      yield noQuorum ?? { text: "no manager leads" }
+      return
+    }
+    const { store } = leader.manager
+    if (store.count("nodes") === 0) yield { text: "the swarm has no nodes yet" }
+    for (const service of store.all("services")) {
+      const problem = serviceProblem(world, store, service)
+      if (problem) yield problem
+    }
+    yield* disagreements(world, leader, store)
+  }
+
+  #verifiedAt(): Instant {
+    const store = this.#world.bestStore()
+    let latest = 0
+    if (store) for (const service of store.all("services")) latest = Math.max(latest, verifiedAt(store, service))
+    return latest
+  }
+}

@@ -1,0 +1,112 @@
+import { type Node, nodeName } from "../../../core/model/node.ts"
+import { isOnNode, isToRun, type Task } from "../../../core/model/task.ts"
+import type { ClusterStore } from "../../../core/store/store.ts"
+import { isUp, type SimulatedContainer } from "../../../machine/engine/container.ts"
+import { taskIdLabel } from "../../../nodes/agent/container-request.ts"
+import type { Host } from "../host.ts"
+import type { World } from "../world.ts"
+import type { Problem } from "./problem.ts"
+import { containerOf, lastFailedCheck, taskLabel } from "./tasks.ts"
+
+/*
+ * Managers learn of a fault only after a timeout. Until then their store describes a cluster that no longer exists.
+ * The simulation knows what is true on each host, so it can tell when the store has caught up.
+ */
+
+/** Why no write could commit now. Undefined if the leader can reach a quorum. */
+export function quorumProblem(world: World): Problem | undefined {
+  const leader = world.leader()
+  const { managers } = world
+  const reachedBy = (one: Host): number =>
+    managers.filter((other) => other.manager && canTalk(world, one, other)).length
+  const best = Math.max(0, ...managers.map(reachedBy))
+  if (managers.length === 0) return { text: "there is no swarm: no host is a manager" }
+  if (leader?.manager === undefined) {
+    const isLost = best * 2 <= managers.length
+    return { text: isLost ? `quorum lost: ${best} of ${managers.length} managers reachable` : "no manager leads" }
+  }
+  // Raft's configuration counts, not the hosts' roles: a removed manager may never hear of its removal.
+  const { voters } = leader.manager.status()
+  const reached = managers.filter(
+    (host) => host.manager && voters.includes(host.manager.status().id) && canTalk(world, leader, host),
+  )
+  if (reached.length * 2 > voters.length) return undefined
+  return { text: `${leader.name} leads, but reaches only ${reached.length} of ${voters.length} managers` }
+}
+
+/** The names of the running members that cannot exchange messages with a leader that has its quorum. */
+export function cutFromLeader(world: World): ReadonlyArray<string> {
+  const leader = world.leader()
+  if (leader === undefined || quorumProblem(world) !== undefined) return []
+  return world.hosts
+    .filter((host) => host.running && host.role && !canTalk(world, leader, host))
+    .map(({ name }) => name)
+}
+
+/** Everything that the leader believes about nodes and containers and that is not true on the hosts. */
+export function* disagreements(world: World, leader: Host, store: ClusterStore): Generator<Problem> {
+  const removed = new Set([...store.all("clusters")].flatMap(({ RemovedNodes = [] }) => RemovedNodes))
+  const members = new Map<string, Host>()
+  for (const host of world.hosts) {
+    if (host.identity?.clusterId !== leader.identity?.clusterId || removed.has(host.nodeId)) continue
+    members.set(host.nodeId, host)
+    if (host.isStopping) yield { text: `${host.name} is still shutting down` }
+    else if (host.running && !store.get("nodes", host.nodeId)) yield { text: `${host.name} has not joined yet` }
+  }
+  for (const node of store.all("nodes")) {
+    const host = members.get(node.ID)
+    const outage = host ? outageOf(world, leader, host) : "has left the swarm"
+    const name = host?.name ?? nodeName(node)
+    if (host && outage === undefined) {
+      yield* workingNode(store, node, host)
+    } else if (node.Status.State !== "down") {
+      yield { text: `${name} ${outage}, but the managers list it as ${node.Status.State}` }
+    }
+  }
+}
+
+/** Why a host cannot run tasks for this leader. Undefined if it can. */
+function outageOf(world: World, leader: Host, host: Host): string | undefined {
+  if (!host.running) return "is switched off"
+  if (host.node?.state === "locked") return "is locked"
+  if (!canTalk(world, leader, host)) return "is cut off from the leader"
+  return host.hasEngine ? undefined : "has no running engine"
+}
+
+const canTalk = ({ network }: World, a: Host, b: Host): boolean =>
+  a.running && b.running && network.connected(a.name, b.name) && network.connected(b.name, a.name)
+
+function* workingNode(store: ClusterStore, node: Node, host: Host): Generator<Problem> {
+  if (node.Status.State !== "ready") {
+    yield { text: `${host.name} is up, but the managers list it as ${node.Status.State}` }
+    return
+  }
+  const isManager = node.Spec.Role === "manager"
+  if (host.role !== node.Spec.Role || (node.ManagerStatus !== undefined) !== isManager) {
+    yield { text: `${host.name} has not become a ${node.Spec.Role} yet` }
+  }
+  for (const task of store.find("tasks", "node", node.ID)) {
+    const text = taskDisagreement(task, host)
+    if (text !== undefined) yield { text: `${taskLabel(store, task)} on ${host.name} ${text}` }
+  }
+  for (const container of host.engine.containers()) {
+    if (isLeftOver(store, container)) yield { text: `container ${container.Name} on ${host.name} has not stopped yet` }
+  }
+}
+
+function taskDisagreement(task: Task, host: Host): string | undefined {
+  if (!isToRun(task.DesiredState)) return isOnNode(task.Status.State) ? "has not stopped yet" : undefined
+  if (task.Status.State !== "running") return undefined
+  const container = containerOf(host, task)
+  if (container === undefined || !isUp(container.State)) return "has exited, but the managers list it as running"
+  if (container.State.Health === "unhealthy") return "is unhealthy"
+  return lastFailedCheck(host, task)
+}
+
+/** Whether it is the running container of a task that should not run. */
+function isLeftOver(store: ClusterStore, { Request, State }: SimulatedContainer): boolean {
+  const taskId = Request.labels[taskIdLabel]
+  if (taskId === undefined || !isUp(State)) return false
+  const task = store.get("tasks", taskId)
+  return task === undefined || !isToRun(task.DesiredState)
+}
