@@ -1,11 +1,16 @@
+import { execFile } from "node:child_process"
 import { once } from "node:events"
-import { statSync } from "node:fs"
+import { mkdtempSync, rmSync, statSync } from "node:fs"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { promisify } from "node:util"
 import type { Browser, BrowserContextOptions, Page } from "playwright-core"
 import { build } from "vite"
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
 import { serveFile } from "../../cli/page/files.ts"
+import { serveCluster } from "../../cli/page/server.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import { runToLink } from "../../sim/session/run-link.ts"
@@ -14,6 +19,7 @@ import { faultsOfPage } from "../../tools/page-faults.mjs"
 import { contents } from "../../web/page/contents.ts"
 import { missingBrowser, startBrowser } from "../support/browser.ts"
 import { until } from "../support/eventually.ts"
+import { main } from "../support/watched-simulation.ts"
 
 const cannot = missingBrowser()
 /** What a page may load, compressed, before the voting app runs. */
@@ -333,6 +339,36 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     await click(page, "Back to your cluster")
     await page.locator(".host.down").waitFor({ state: "detached" })
     expect(await copied(page, "Copy as rehearsal")).toContain("the run of the page")
+  })
+
+  it("offers no example for a real cluster, and drains a node only after a dry run and a confirmation", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "drydock-page-"))
+    const socketPath = join(folder, "manager1.sock")
+    const env = { ...process.env, DOCKER_HOST: `unix://${socketPath}` }
+    const drydock = async (...args: string[]) =>
+      (await promisify(execFile)(process.execPath, [main, ...args], { env })).stdout
+    const availability = () => drydock("node", "inspect", "--format", "{{.Spec.Availability}}", "worker1")
+    const served = await serveCluster("dist/web", { socketPath }, 0)
+    try {
+      await drydock("up", "--engine", "sim:", "--managers", "1", "--workers", "1", "--state-dir", folder)
+      await drydock("service", "create", "-q", "--name", "web", "--replicas", "2", "--update-monitor", "1ms", "nginx")
+      const page = await browser.newPage({ serviceWorkers: "block" })
+      await prepare(page)
+      await page.goto(served.url)
+      await page.locator(".host").filter({ hasText: "worker1" }).click()
+      expect(await page.locator("textarea[aria-label='docker-stack.yml']").inputValue()).toBe("")
+      expect(await page.getByRole("button", { name: "Deploy", includeHidden: true }).count()).toBe(0)
+      await click(page, "Drain")
+      await printed(page, "manager1")
+      await page.locator(".console[data-busy=false]").waitFor()
+      expect(await availability()).toBe("active\n")
+      await click(page, "Yes, drain it")
+      await until(async () => (await availability()) === "drain\n")
+    } finally {
+      served.close()
+      await drydock("down", "--state-dir", folder)
+      rmSync(folder, { recursive: true, force: true })
+    }
   })
 
   it("says so when an interpreter cannot be fetched", async () => {

@@ -104,7 +104,7 @@ export function ClusterView(source: ClusterSource) {
             {narration(scene)}
           </p>
           <Hosts scene={scene} chosen={chosen} onChoose={choose} />
-          <HostActions name={chosen} scene={present} onCommand={enter} />
+          <HostActions key={chosen} name={chosen} scene={present} onCommand={enter} />
           {present.speed !== undefined && <Timeline present={present} past={past} client={client} onPast={setPast} />}
         </section>
         <section class="desk" aria-label="Commands">
@@ -124,6 +124,7 @@ export function ClusterView(source: ClusterSource) {
           <Editor
             files={files}
             isOpen={lesson ? lesson.steps[progress.at]?.showsFiles === true : found.length === 0 && run !== undefined}
+            offersDeploy={run !== undefined}
             onEdit={edit}
             onCommand={enter}
           />

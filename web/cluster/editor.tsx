@@ -7,12 +7,14 @@ export const deployLine = `docker stack deploy -d -c ${stackFile} shop`
 interface EditorProps {
   readonly files: Files
   readonly isOpen: boolean
+  /** Only the cluster in the page takes a deployment with one click. */
+  readonly offersDeploy: boolean
   readonly onEdit: (changed: Files) => void
   readonly onCommand: (line: string) => void
 }
 
 /** The files that the terminal sees. Each key saves. */
-export function Editor({ files, isOpen, onEdit, onCommand }: EditorProps) {
+export function Editor({ files, isOpen, offersDeploy, onEdit, onCommand }: EditorProps) {
   const names = Object.keys(files)
   const [chosen, choose] = useState("")
   const name = names.includes(chosen) ? chosen : (names.find((one) => !one.startsWith(".")) ?? stackFile)
@@ -36,9 +38,11 @@ export function Editor({ files, isOpen, onEdit, onCommand }: EditorProps) {
         )}
         {name === stackFile && (
           <>
-            <button type="button" class="main" onClick={() => onCommand(deployLine)}>
-              Deploy
-            </button>
+            {offersDeploy && (
+              <button type="button" class="main" onClick={() => onCommand(deployLine)}>
+                Deploy
+              </button>
+            )}
             <button
               type="button"
               title="Plays what sooner or later happens to a stack, and says what goes wrong"

@@ -54,7 +54,7 @@ const missingStep = ({ title, steps }: Lesson | Story, step = 1): VNode | undefi
 async function viewOf(address: Address): Promise<VNode> {
   if (address.kind === "new") return simulated()
   if (address.kind === "live")
-    return <ClusterView hash={location.hash} visit={{ files: { [stackFile]: votingApp } }} token={address.token} />
+    return <ClusterView hash={location.hash} visit={{ files: { [stackFile]: "" } }} token={address.token} />
   if (address.kind === "run") {
     const run = await readLink(address.link)
     return typeof run === "string" ? <Refusal reason={run} /> : simulated({ given: run })
