@@ -84,7 +84,7 @@ try {
   const stdout = new CountingOutput()
   const keyboard = new Keyboard()
   const showing = await startScreen(
-    { status: () => fetchStatus(client, host), interval_ms: 500, engine: { client, remote: true } },
+    { status: () => fetchStatus(client, host), interval_ms: 500, engine: { client: () => client, remote: true } },
     {
       stdout,
       stderr: process.stderr,

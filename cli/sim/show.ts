@@ -2,6 +2,8 @@ import * as Effect from "effect/Effect"
 import { httpEngine } from "../../client/http.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Cli } from "../cli.ts"
+import { anyManager } from "../watch/any-manager.ts"
+import type { ReadHistory } from "../watch/app/history-reader.ts"
 import { fetchPast } from "../watch/fetch.ts"
 import { startScreen } from "../watch/screen.ts"
 
@@ -27,8 +29,9 @@ export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
     const hint = screen ? [`export DOCKER_HOST=${host}`, "? help  : command  q quit"] : []
     const { stdout, stderr, stdin } = process
     const io = { stdout, stderr, stdin, isTTY: screen, env: cli.env, ...(!screen && { columns: 100 }) }
-    const engine = { client: httpEngine(host, "drydock-sim"), remote: false }
-    const showing = await startScreen({ status, hint, engine, readHistory: (ask) => fetchPast(engine.client, ask) }, io)
+    const client = anyManager(host, (address) => httpEngine(address, "drydock-sim"))
+    const readHistory: ReadHistory = (ask) => fetchPast(client(status()), ask)
+    const showing = await startScreen({ status, hint, engine: { client, remote: false }, readHistory }, io)
     // The signal may have come before the screen was up.
     if (signal.aborted) showing.stop()
     else signal.addEventListener("abort", showing.stop)

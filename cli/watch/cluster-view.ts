@@ -6,6 +6,7 @@ import { namespaceLabel } from "../stack/namespace.ts"
 import { type CellStyle, type NodeTasks, nodeTasks, type Waiting, waitingGroups } from "./cells.ts"
 import { coloursOf } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
+import { type Outage, shownState } from "./outages.ts"
 import { type ServiceRow, serviceRows } from "./services.ts"
 import { countTasks } from "./task-counts.ts"
 import { printable } from "./width.ts"
@@ -39,9 +40,17 @@ export interface NodeRow {
   readonly name: string
   readonly role: "manager" | "worker"
   readonly leader: boolean
+  /** As `shownState` words it. */
   readonly state: string
+  readonly outage: Outage | undefined
   readonly availability: string
   readonly tasks: NodeTasks
+}
+
+/** The symbol before a node's name. States differ in shape, not only in colour. */
+export function nodeGlyph({ state, outage }: NodeRow, glyphs: Glyphs): string {
+  if (outage === "cut off" || outage === "unreachable") return glyphs.nodeCutOff
+  return state === "ready" ? glyphs.nodeUp : glyphs.nodeDown
 }
 
 /** More than any screen shows. */
@@ -62,7 +71,7 @@ export function clusterViewOf(status: ClusterStatus, glyphs: Glyphs): ClusterVie
     simulation: status.simulation && { ...status.simulation, seed: clean(status.simulation.seed) },
     index: status.index,
     managers: managerRows(status, clean),
-    nodes: nodeRows(status, nodeTasks(known, style, glyphs), clean),
+    nodes: nodeRows(status, nodeTasks(known, style, glyphs), known.outages, clean),
     outside: (status.simulation?.outside ?? []).map(clean),
     services: serviceRows(status.services, known, colours, glyphs),
     waiting: waitingGroups(known, style, glyphs).map((group) => ({ ...group, reason: clean(group.reason) })),
@@ -93,6 +102,7 @@ const noTasks: NodeTasks = { count: 0, cells: () => [] }
 function nodeRows(
   status: ClusterStatus,
   tasks: ReadonlyMap<string, NodeTasks>,
+  outages: ReadonlyMap<string, Outage>,
   clean: (text: string) => string,
 ): ReadonlyArray<NodeRow> {
   return status.nodes
@@ -101,7 +111,8 @@ function nodeRows(
       name: clean(node.Description.Hostname || node.ID.slice(0, 12)),
       role: node.Spec.Role,
       leader: node.ManagerStatus?.Leader === true,
-      state: node.Status.State,
+      state: shownState(node, outages.get(node.ID)),
+      outage: outages.get(node.ID),
       availability: node.Spec.Availability,
       tasks: tasks.get(node.ID) ?? noTasks,
     }))

@@ -5,6 +5,7 @@ import type { Millis } from "../../core/instant.ts"
 import type { TlsOptions } from "../../nodes/engine/client/client.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { ansiLines } from "./ansi.ts"
+import { anyManager } from "./any-manager.ts"
 import type { HistorySnapshot } from "./app/history.ts"
 import { render } from "./app/render.ts"
 import { opening } from "./app/state.ts"
@@ -48,7 +49,8 @@ export async function run(args: WatchArgs, io: WatchIo): Promise<number> {
 }
 
 async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
-  const engine = httpEngine(args.host, "drydock-watch", args.tls)
+  const connect = (host: string) => httpEngine(host, "drydock-watch", args.tls)
+  const engine = connect(args.host)
   const status = () => fetchStatus(engine, args.host)
   if (args.once || args.format === "svg") {
     io.stdout.write(still(await loadPicture(engine, args), args, io))
@@ -61,7 +63,7 @@ async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
       status,
       hint,
       readHistory: (ask) => fetchPast(engine, ask),
-      engine: { client: engine, remote: true },
+      engine: { client: anyManager(args.host, connect), remote: true },
       ...(args.view && { view: args.view }),
       interval_ms: args.interval_ms,
       timeout_ms: 0,

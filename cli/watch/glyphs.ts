@@ -17,6 +17,7 @@ export interface Glyphs {
   readonly manager: Readonly<Record<ManagerView["role"], string>>
   readonly nodeUp: string
   readonly nodeDown: string
+  readonly nodeCutOff: string
   /** Marks what is chosen in a list. */
   readonly chosen: string
   readonly committed: string
@@ -58,6 +59,7 @@ export const unicodeGlyphs: Glyphs = {
   manager: { leader: "◆", candidate: "◈", "pre-candidate": "◇", follower: "○", stopped: "✗" },
   nodeUp: "●",
   nodeDown: "✗",
+  nodeCutOff: "≠",
   chosen: "▸",
   committed: "✓",
   gauge: ["▰", "▱"],
@@ -95,6 +97,7 @@ export const asciiGlyphs: Glyphs = {
   manager: { leader: "*", candidate: "c", "pre-candidate": "p", follower: "o", stopped: "x" },
   nodeUp: "+",
   nodeDown: "x",
+  nodeCutOff: "/",
   chosen: ">",
   committed: "=",
   gauge: ["#", "-"],

@@ -30,6 +30,8 @@ class LiveView {
   readonly #performer: Performer | undefined
   readonly #lookBack: HistoryReader | undefined
   #state: State
+  /** The present, also while the screen shows the past. */
+  #latest: ClusterStatus
   #answered_ms = performance.now()
   #terminal: Terminal | undefined
   #stopReading: () => void = () => {}
@@ -46,7 +48,13 @@ class LiveView {
     this.#io = io
     this.#depth = colourDepth(io.env, true)
     const { engine, hint = [], view, readHistory, replay } = options
-    this.#performer = engine && new Performer(engine.client, (happening) => this.#dispatch(happening))
+    this.#latest = first
+    this.#performer =
+      engine &&
+      new Performer(
+        () => engine.client(this.#latest),
+        (happening) => this.#dispatch(happening),
+      )
     const unicode = showsUnicode(io.env)
     this.#lookBack = readHistory && new HistoryReader(readHistory, (happening) => this.#dispatch(happening))
     const size = { columns: 80, rows: 24 }
@@ -109,6 +117,7 @@ class LiveView {
     try {
       const status = await this.#options.status()
       this.#answered_ms = performance.now()
+      this.#latest = status
       this.#dispatch({ type: "status", status })
     } catch (error) {
       const silent_s = Math.round((performance.now() - this.#answered_ms) / 1000)

@@ -1,5 +1,5 @@
 import type { Cell, Waiting } from "./cells.ts"
-import type { ClusterView, NodeRow } from "./cluster-view.ts"
+import { type ClusterView, type NodeRow, nodeGlyph } from "./cluster-view.ts"
 import type { Glyphs } from "./glyphs.ts"
 import { chooseRows, titleStyle, withMore } from "./table.ts"
 import { taskCells } from "./task-cells.ts"
@@ -90,13 +90,9 @@ function nodeLines(node: NodeRow, grid: Grid, height: number, glyphs: Glyphs): R
   const style = stateStyle(node)
   const label: Line = [
     span(" "),
-    ...sized(
-      [span(`${node.state === "ready" ? glyphs.nodeUp : glyphs.nodeDown} `, style), span(node.name)],
-      grid.name,
-      glyphs.ellipsis,
-    ),
+    ...sized([span(`${nodeGlyph(node, glyphs)} `, style), span(node.name)], grid.name, glyphs.ellipsis),
     span("  "),
-    ...sized([span(node.role, node.leader ? { fg: "good" } : faint)], grid.role),
+    ...sized([span(node.leader ? "leader" : node.role, node.leader ? { fg: "good" } : faint)], grid.role),
     span("  "),
     ...sized(
       [span(statusText(node), node.state === "ready" && node.availability === "active" ? faint : style)],
@@ -112,8 +108,8 @@ function nodeLines(node: NodeRow, grid: Grid, height: number, glyphs: Glyphs): R
 const statusText = ({ state, availability }: NodeRow): string =>
   availability === "active" ? state : availability === "drain" ? `${state} drain` : `${state} pause`
 
-function stateStyle({ state, availability }: NodeRow): Style {
-  if (state === "down") return { fg: "bad" }
+function stateStyle({ state, outage, availability }: NodeRow): Style {
+  if (state === "down" || outage !== undefined) return { fg: "bad" }
   if (state !== "ready" || availability !== "active") return { fg: "warn" }
   return { fg: "good" }
 }

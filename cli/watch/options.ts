@@ -26,8 +26,13 @@ export interface WatchIo extends ScreenIo {
 export interface StartOptions {
   /** The cluster now. Asked anew for each redraw; a failure after the first is shown, and asked again. */
   readonly status: () => ClusterStatus | Promise<ClusterStatus>
-  /** The engine that executes the screen's actions; without one the screen is read-only. `remote`: it runs in another process. */
-  readonly engine?: { readonly client: Engine; readonly remote: boolean }
+  /** Executes the screen's actions; without it the screen is read-only. */
+  readonly engine?: {
+    /** The client to use, given the latest status. */
+    readonly client: (status: ClusterStatus) => Engine
+    /** The cluster runs in another process. */
+    readonly remote: boolean
+  }
   readonly view?: View
   /** Shows the cluster as it was, where one can go back. */
   readonly readHistory?: ReadHistory

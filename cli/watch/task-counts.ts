@@ -2,6 +2,7 @@ import { fromRfc3339 } from "../../core/instant.ts"
 import type { Task } from "../../core/model/task.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { type Outage, outagesOf } from "./outages.ts"
 
 /**
  * Task counts of a service. `running` excludes nodes that are down; `starting` are not healthy yet; `unhealthy` are
@@ -23,8 +24,9 @@ export interface TaskCounts {
   readonly onNode: ReadonlyMap<string, ReadonlyArray<Task>>
   /** Without a node. */
   readonly waiting: ReadonlyArray<Task>
-  /** IDs of the nodes that are down. */
+  /** IDs of the nodes whose tasks are not known to run: they are down, have an outage, or have lost their engine. */
   readonly down: ReadonlySet<string>
+  readonly outages: ReadonlyMap<string, Outage>
 }
 
 export const hasEnded = ({ Status }: Task): boolean => isTerminal(Status.State)
@@ -35,7 +37,10 @@ export const isDesiredRunning = ({ DesiredState }: Task): boolean => isToRun(Des
 export const hasFailed = ({ Status }: Task): boolean => Status.State === "failed" || Status.State === "rejected"
 
 export function countTasks(status: ClusterStatus): TaskCounts {
-  const down = new Set(status.nodes.filter(({ Status }) => Status.State === "down").map(({ ID }) => ID))
+  const outages = outagesOf(status)
+  const down = new Set(outages.keys())
+  for (const { ID, Status } of status.nodes)
+    if (Status.State === "down" || Status.State === "disconnected") down.add(ID)
   const counts = new Map<string, Counts>()
   const onNode = new Map<string, Task[]>()
   const waiting: Task[] = []
@@ -57,7 +62,7 @@ export function countTasks(status: ClusterStatus): TaskCounts {
     if (task.NodeID !== undefined) place(task, task.NodeID)
     if (/unhealthy/.test(task.Status.Err ?? "")) countsOf(counts, task).unhealthy++
   }
-  return { counts, onNode, waiting, down }
+  return { counts, onNode, waiting, down, outages }
 }
 
 /** Adds a task that is wanted. Tasks on nodes that are down do not count as running, whatever they said last. */

@@ -1,4 +1,4 @@
-import type { ClusterView, NodeRow } from "../cluster-view.ts"
+import { type ClusterView, type NodeRow, nodeGlyph } from "../cluster-view.ts"
 import type { Glyphs } from "../glyphs.ts"
 import { windowStart } from "../table.ts"
 import { taskCells } from "../task-cells.ts"
@@ -50,7 +50,7 @@ function box(node: NodeRow, model: Model, width: number, height: number, isChose
   const state = stateStyle(node)
   const name: Line = [
     span(isChosen ? glyphs.chosen : glyphs.rule, edge),
-    span(` ${node.state === "ready" ? glyphs.nodeUp : glyphs.nodeDown} `, state),
+    span(` ${nodeGlyph(node, glyphs)} `, state),
     span(node.name, { bold: isChosen }),
     span(" ", edge),
   ]
@@ -114,8 +114,8 @@ export function bytes(amount: number): string {
   return `${Number((amount / 1024 ** unit).toPrecision(3))}${units[unit]}`
 }
 
-export function stateStyle({ state, availability }: NodeRow): Style {
-  if (state === "down") return { fg: "bad", bold: true }
+export function stateStyle({ state, outage, availability }: NodeRow): Style {
+  if (state === "down" || outage !== undefined) return { fg: "bad", bold: true }
   return state !== "ready" || availability !== "active" ? { fg: "warn" } : { fg: "good" }
 }
 

@@ -6,11 +6,11 @@ import type { Effect } from "./state.ts"
 
 /** Executes the screen's effects on the engine and reports the results. */
 export class Performer {
-  readonly #engine: Engine
+  readonly #engine: () => Engine
   readonly #emit: (happening: ScreenEvent) => void
   #following: AbortController | undefined
 
-  constructor(engine: Engine, emit: (happening: ScreenEvent) => void) {
+  constructor(engine: () => Engine, emit: (happening: ScreenEvent) => void) {
     this.#engine = engine
     this.#emit = emit
   }
@@ -39,21 +39,21 @@ export class Performer {
   async #do(effect: Action): Promise<string> {
     switch (effect.type) {
       case "drydock":
-        await this.#engine.post(effect.path, { ...(effect.body !== undefined && { body: effect.body }) })
+        await this.#engine().post(effect.path, { ...(effect.body !== undefined && { body: effect.body }) })
         return effect.done
       case "availability": {
-        const node = await this.#engine.get<Versioned>(at("nodes", effect.node))
+        const node = await this.#engine().get<Versioned>(at("nodes", effect.node))
         await this.#update("nodes", node, { ...node.Spec, Availability: effect.to })
         return `${effect.name} is set to ${effect.to}`
       }
       case "scale": {
-        const service = await this.#engine.get<Versioned>(at("services", effect.service))
+        const service = await this.#engine().get<Versioned>(at("services", effect.service))
         const Mode = { Replicated: { Replicas: effect.replicas } }
         await this.#update("services", service, { ...service.Spec, Mode })
         return `${effect.name} is scaled to ${effect.replicas}`
       }
       case "restart": {
-        const service = await this.#engine.get<ServiceObject>(at("services", effect.service))
+        const service = await this.#engine().get<ServiceObject>(at("services", effect.service))
         const { TaskTemplate } = service.Spec
         const ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1
         await this.#update("services", service, {
@@ -66,7 +66,7 @@ export class Performer {
   }
 
   async #update(kind: "nodes" | "services", object: Versioned, body: unknown): Promise<void> {
-    await this.#engine.post(at(kind, object.ID, "/update"), { query: { version: object.Version.Index }, body })
+    await this.#engine().post(at(kind, object.ID, "/update"), { query: { version: object.Version.Index }, body })
   }
 
   async #follow(path: string, stream: number): Promise<void> {
@@ -76,7 +76,7 @@ export class Performer {
     const query = { stdout: 1, stderr: 1, follow: 1, tail: 200, timestamps: 0 }
     let reason = "the logs have ended"
     try {
-      const body = this.#engine.stream(path, { query, signal: following.signal })
+      const body = this.#engine().stream(path, { query, signal: following.signal })
       for await (const { output, data } of frames(body)) {
         const lines = data.toString("utf8").replace(/\n$/, "").split("\n")
         this.#emit({ type: "log lines", stream, lines: output === "error" ? lines.map((line) => `! ${line}`) : lines })
