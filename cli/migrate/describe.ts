@@ -1,11 +1,11 @@
+import { listDifferences } from "../../client/migrate/differences.ts"
+import type { Inventory } from "../../client/migrate/inventory.ts"
+import { hasStandIn, type ServiceMove, type SwarmMigration } from "../../client/migrate/plan.ts"
+import { slotHosts } from "../../client/migrate/slots.ts"
 import { formatDuration } from "../../core/go/duration.ts"
 import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
+import type { Simulated } from "../../rehearsal/migration.ts"
 import { alignColumns } from "../format/tabwriter.ts"
-import { listDifferences } from "./differences.ts"
-import type { Inventory } from "./inventory.ts"
-import { hasStandIn, type ServiceMove, type SwarmMigration } from "./plan.ts"
-import type { Simulated } from "./simulate.ts"
-import { slotHosts } from "./slots.ts"
 
 /** The plan, with what each stack will feel. */
 export function describePlan(plan: SwarmMigration, inventory: Inventory, simulated: Simulated | undefined): string {

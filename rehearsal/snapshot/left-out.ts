@@ -1,6 +1,7 @@
+import { withoutNulls } from "../../client/without-nulls.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { listed } from "../words.ts"
-import { type Snapshot, type SwarmLists, withoutNulls } from "./snapshot.ts"
+import type { Snapshot, SwarmLists } from "./snapshot.ts"
 
 /** What a snapshot lacks of a swarm, in words for whoever is to send it to others. */
 export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Snapshot): ReadonlyArray<string> {

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { parse, stringify } from "yaml"
+import { withoutNulls } from "../../client/without-nulls.ts"
 import { descope, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { texts } from "../../core/go/json/types.ts"
@@ -105,10 +106,6 @@ export const snapshotText = (snapshot: Snapshot, missing: ReadonlyArray<string> 
     ...(missing.length === 0 ? [] : ["# Left out where it may be secret:", ...missing.map((one) => `#   ${one}`), ""]),
     stringify(withoutNulls({ drydock: drydockVersion, ...snapshot }), { lineWidth: 0, aliasDuplicateObjects: false }),
   ].join("\n")
-
-/** Docker's API says null for much that is not there. */
-export const withoutNulls = (json: unknown): unknown =>
-  JSON.parse(JSON.stringify(json), (_, value) => value ?? undefined)
 
 /** Reads what `snapshotText` has written, in any release; or says why it is none. */
 export function readSnapshot(text: string): Result.Result<Snapshot, string> {

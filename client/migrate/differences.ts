@@ -1,5 +1,5 @@
-import type { Service } from "../../client/types.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
+import type { Service } from "../types.ts"
 import { hostnameOf, type Inventory, subnetsOf } from "./inventory.ts"
 import type { SwarmMigration } from "./plan.ts"
 import { describePlugin, requiredPlugins } from "./plugins.ts"

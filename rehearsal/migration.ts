@@ -1,10 +1,10 @@
-import type { Node } from "../../client/types.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
-import { Cluster } from "../../sim/cluster/cluster.ts"
-import { RequestError, TimeoutError } from "../../sim/cluster/cluster-view.ts"
-import type { Inventory } from "./inventory.ts"
-import type { ServiceMove, StackGroup } from "./plan.ts"
-import { eligibleNodes, networkSpec, parked, translate } from "./specs.ts"
+import type { Inventory } from "../client/migrate/inventory.ts"
+import type { ServiceMove, StackGroup } from "../client/migrate/plan.ts"
+import { eligibleNodes, networkSpec, parked, translate } from "../client/migrate/specs.ts"
+import type { Node } from "../client/types.ts"
+import type { ServiceSpec } from "../core/model/service.ts"
+import { Cluster } from "../sim/cluster/cluster.ts"
+import { RequestError, TimeoutError } from "../sim/cluster/cluster-view.ts"
 
 export interface Simulated {
   readonly refusals: ReadonlyArray<string>

@@ -1,6 +1,6 @@
-import type { Service } from "../../client/types.ts"
 import { namespaceLabel } from "../../compose/index.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import type { Service } from "../types.ts"
 import { hostnameOf, type Inventory, isRunning, networksOf } from "./inventory.ts"
 import { isPeriodic } from "./periodic.ts"
 import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"

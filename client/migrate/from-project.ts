@@ -1,31 +1,16 @@
-import { createHash } from "node:crypto"
-import * as Result from "effect/Result"
-import { at, type Engine } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
-import type { ContainerSummary } from "../../client/types.ts"
-import {
-  convertStack,
-  descope,
-  type LoadedStack,
-  renderErrors,
-  type StackSpecs,
-  startOrder,
-} from "../../compose/index.ts"
-import { loadProject } from "../../compose/spec/load.ts"
-import { stackOf } from "../../compose/spec/stack.ts"
-import type { ServiceSpec } from "../../core/model/service.ts"
+import { descope, type LoadedStack, type StackSpecs } from "../../compose/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
-import type { Cli } from "../cli.ts"
-import { readProject } from "../compose/project.ts"
-import { readFile } from "../compose/read.ts"
+import { at, type Engine } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
+import type { ContainerSummary } from "../types.ts"
 import type { MigrationContext } from "./context.ts"
-import { noDaemon } from "./hosts.ts"
 import { type ListedNetwork, read, readInventory } from "./inventory.ts"
 import { isInSwarm } from "./membership.ts"
 import type { ProjectMigration, Proposal } from "./plan.ts"
 import { checkProject, type ProjectContainer, projectLabel, serviceOf } from "./project-checks.ts"
+import { noDaemon } from "./survey.ts"
 
 export type ProjectSource = ProjectMigration["source"]
 
@@ -39,34 +24,12 @@ export interface ProjectStack {
   readonly digest: string
 }
 
-/** A project as the stack of the same name, whose volumes therefore have the same names, too. */
-export async function projectStack(cli: Cli, source: ProjectSource): Promise<ProjectStack> {
-  const loaded = await readProject(
-    cli,
-    { ...source, directory: "" },
-    { interpolate: true, forSwarm: true, isQuiet: true },
-    loadProject,
-  )
-  if (Result.isFailure(loaded)) throw new CliError(renderErrors(loaded.failure, "deploy"))
-  const { name: namespace, services } = loaded.success.project
-  for (const [name, { image }] of services)
-    if (!image)
-      throw new CliError(`${name}: a swarm does not build. Name what compose has built: "image: ${namespace}-${name}"`)
-  const stack = stackOf(loaded.success)
-  const specs = convertStack(stack, { namespace, readFile })
-  if (Result.isFailure(specs)) throw new CliError(renderErrors(specs.failure, "deploy"))
-  const order = startOrder(stack.config)
-  const rank = ({ Name }: ServiceSpec): number => order.indexOf(descope(namespace, Name))
-  return {
-    specs: { ...specs.success, services: specs.success.services.toSorted((a, b) => rank(a) - rank(b)) },
-    ignored: stack.ignored,
-    needed: new Set(
-      [...services.values()].flatMap(({ depends_on }) =>
-        [...(depends_on?.keys() ?? [])].map((name) => `${namespace}_${name}`),
-      ),
-    ),
-    digest: createHash("sha256").update(JSON.stringify(specs.success.services)).digest("hex").slice(0, 4),
-  }
+/** What a project's migration needs besides. */
+export interface ProjectTools {
+  /** Reads the project as the stack of the same name, whose volumes therefore have the same names, too. */
+  readStack(source: ProjectSource): Promise<ProjectStack>
+  /** Creates the stack's objects, and does not wait for its tasks. */
+  deploy(engine: Engine, specs: StackSpecs): Promise<void>
 }
 
 export async function projectContainers(engine: Engine, project: string): Promise<ReadonlyArray<ProjectContainer>> {
@@ -89,11 +52,12 @@ interface ProjectOptions {
 
 /** Looks at a project of docker compose, through the daemon beside its engine, and changes nothing. */
 export async function planProject(
-  { cli, connect }: MigrationContext,
+  { connect }: MigrationContext,
+  { readStack }: ProjectTools,
   options: ProjectOptions,
 ): Promise<Proposal<ProjectMigration>> {
   const { daemon } = options
-  const stack = await projectStack(cli, options.source)
+  const stack = await readStack(options.source)
   const { namespace, services } = stack.specs
   const engine = connect(daemon)
   const report = await engine.get<HostReport>("/drydock/host").catch((error: unknown) => {

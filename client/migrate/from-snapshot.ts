@@ -1,14 +1,9 @@
-import * as Result from "effect/Result"
-import * as Schema from "effect/Schema"
-import { parse } from "yaml"
-import { CliError } from "../../client/errors.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import type { NetworkCreate } from "../../core/model/network.ts"
+import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
-import { readSnapshot, type Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
-import { registryAuth } from "../service/registry-auth.ts"
-import { SnapshotFiles } from "../system/snapshot.ts"
 import type { MigrationContext } from "./context.ts"
 import { readInventory, readObjects } from "./inventory.ts"
 import { readSecretFile } from "./objects.ts"
@@ -28,8 +23,15 @@ import {
 } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
 
-/** No compose file has this key. */
-export const isSnapshot = (text: string): boolean => /^nodes:/m.test(text)
+/** What `drydock snapshot` has written of a swarm's objects. Networks are named, not identified. */
+export interface SnapshotObjects {
+  readonly networks: ReadonlyArray<NetworkCreate>
+  readonly secrets: ReadonlyArray<string>
+  readonly configs: ReadonlyArray<string>
+  readonly services: ReadonlyArray<ServiceSpec>
+  /** Only a complete snapshot has them. Secrets are without their data. */
+  readonly files?: { readonly secrets: ReadonlyArray<SecretSpec>; readonly configs: ReadonlyArray<ConfigSpec> }
+}
 
 interface SnapshotOptions extends Pick<SwarmMigration, "secretFiles" | "withRegistryAuth"> {
   readonly target: string
@@ -38,20 +40,15 @@ interface SnapshotOptions extends Pick<SwarmMigration, "secretFiles" | "withRegi
 /** What `drydock snapshot` wrote, for another swarm. The plan only adds what is missing there, so it needs no journal. */
 export async function planSnapshot(
   context: MigrationContext,
-  text: string,
+  snapshot: SnapshotObjects,
   options: SnapshotOptions,
 ): Promise<Proposal<() => Promise<void>>> {
-  const snapshot = Result.getOrThrowWith(readSnapshot(text), (reason) => new CliError(`this is no snapshot: ${reason}`))
-  const { files } = Result.getOrThrowWith(
-    Schema.decodeUnknownResult(SnapshotFiles)(parse(text)),
-    (error) => new CliError(`this is no snapshot: ${error}`),
-  )
+  const { files } = snapshot
   const target = context.connect(options.target)
   const there = await readInventory(target)
   const lacks = (kind: "secrets" | "configs" | "services") => (name: string) =>
     !there[kind].some(({ Spec }) => Spec.Name === name)
-  const missing: Snapshot = {
-    nodes: [],
+  const missing: SnapshotObjects = {
     networks: snapshot.networks.filter(({ Name }) => !there.networks.some((one) => one.Name === Name)),
     secrets: snapshot.secrets.filter(lacks("secrets")),
     configs: snapshot.configs.filter(lacks("configs")),
@@ -117,11 +114,11 @@ const mayBeRemote = (mount: Mount): boolean =>
 
 async function deploy(
   context: MigrationContext,
-  missing: Snapshot,
-  files: typeof SnapshotFiles.Type.files,
+  missing: SnapshotObjects,
+  files: SnapshotObjects["files"],
   options: SnapshotOptions & { readonly isHeld: (spec: ServiceSpec) => boolean },
 ): Promise<void> {
-  const { cli } = context
+  const { user, registryAuth } = context
   const engine = context.connect(options.target)
   const secrets = missing.secrets.map((Name) => ({
     ...files?.secrets.find((one) => one.Name === Name),
@@ -135,9 +132,9 @@ async function deploy(
   const swarm = new SwarmClient(engine, context)
   const objects = await readObjects(engine)
   for (const Spec of missing.services) {
-    cli.out(`Creating service ${Spec.Name}\n`)
+    user.report(`Creating service ${Spec.Name}\n`)
     const spec = translate({ Spec }, { nodes: [], networkNames: new Map() }, objects)
-    const headers = options.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
+    const headers = options.withRegistryAuth ? registryAuth(spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
     await swarm.start(options.isHeld(spec) ? parked(spec) : spec, headers)
   }
   const ready = objects.nodes.filter(({ Status }) => Status.State === "ready")
@@ -152,10 +149,10 @@ async function deploy(
   await swarm.awaitCreated(awaited)
   await swarm.awaitRunning(servers, context.settle_ms)
   const held = missing.services.filter(options.isHeld).map(({ Name }) => Name)
-  cli.out(`The services are created and set to run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
+  user.report(`The services are created and set to run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
   const others = missing.services
     .map(({ Name }) => Name)
     .filter((name) => !held.includes(name) && !servers.some((server) => server.name === name))
-  if (others.length > 0) cli.out(` - not checked, since their tasks may end by design: ${others.join(", ")}\n`)
-  cli.out(await checkRunning(swarm, servers, []))
+  if (others.length > 0) user.report(` - not checked, since their tasks may end by design: ${others.join(", ")}\n`)
+  user.report(await checkRunning(swarm, servers, []))
 }

@@ -1,7 +1,7 @@
-import type { Node } from "../../client/types.ts"
 import { pluginsOf } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { Plugin } from "../../scheduler/placement/request.ts"
+import type { Node } from "../types.ts"
 import { mountsOf } from "./specs.ts"
 
 /** The log and volume plugins that a service needs and that do not come with Docker. */

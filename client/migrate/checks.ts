@@ -1,6 +1,5 @@
 import { isIPv4 } from "node:net"
 import * as Result from "effect/Result"
-import type { ContainerSummary, Service } from "../../client/types.ts"
 import { readAs } from "../../core/go/json/types.ts"
 import { contains, parseCidr } from "../../core/ip.ts"
 import { defaultPool, defaultSubnetSize } from "../../core/model/cluster.ts"
@@ -8,7 +7,7 @@ import { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isToRun } from "../../core/model/task-state.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { highestApiVersion } from "../../nodes/api/protocol-version.ts"
-import { type HostSurvey, serviceIdLabel } from "./hosts.ts"
+import type { ContainerSummary, Service } from "../types.ts"
 import { hostnameOf, type Inventory, isRunning, type ListedNetwork } from "./inventory.ts"
 import { noReaderHost, readerHost } from "./objects.ts"
 import { hasStandIn, type Objections, type ServiceMove, type SwarmMigration } from "./plan.ts"
@@ -24,6 +23,7 @@ import {
   mountsOf,
   portsOf,
 } from "./specs.ts"
+import { type HostSurvey, serviceIdLabel } from "./survey.ts"
 
 export interface CheckInput {
   readonly plan: SwarmMigration

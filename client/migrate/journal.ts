@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto"
 import { createServer } from "node:net"
 import * as Schema from "effect/Schema"
-import { CliError, messageOf } from "../../client/errors.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { readPrivateFile, removePrivateFile, writePrivateFile } from "../../nodes/daemon/private-file.ts"
+import { CliError, messageOf } from "../errors.ts"
 import { MoveRecords, ProjectMigration, SwarmMigration } from "./plan.ts"
 import type { Progress } from "./run-steps.ts"
 

@@ -1,13 +1,11 @@
-import { at, type Engine } from "../../client/engine-client.ts"
-import { CliError, isNotFound } from "../../client/errors.ts"
-import type { ContainerSummary } from "../../client/types.ts"
 import { namespaceLabel } from "../../compose/index.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { applyStack } from "../stack/apply.ts"
-import { withParts } from "../written.ts"
+import { at, type Engine } from "../engine-client.ts"
+import { CliError, isNotFound } from "../errors.ts"
+import type { ContainerSummary } from "../types.ts"
 import type { Migration, MigrationContext } from "./context.ts"
-import { deployCommand, projectContainers, projectStack } from "./from-project.ts"
+import { deployCommand, type ProjectTools, projectContainers } from "./from-project.ts"
 import { type ListedNetwork, read, readObjects } from "./inventory.ts"
 import { isInSwarm, leaveSwarm } from "./membership.ts"
 import { checkRunning } from "./outcome.ts"
@@ -19,15 +17,16 @@ import { SwarmClient } from "./swarm-client.ts"
 
 interface ProjectContext extends MigrationContext {
   readonly plan: ProjectMigration
+  readonly tools: ProjectTools
   readonly engine: Engine
   readonly swarm: SwarmClient
 }
 
 /** A project's containers stop and stay, so that they can come back, until the migration is finished. */
-export function projectMigration(outer: MigrationContext, plan: ProjectMigration): Migration {
+export function projectMigration(outer: MigrationContext, tools: ProjectTools, plan: ProjectMigration): Migration {
   const engine = outer.connect(plan.daemon)
   const swarm = new SwarmClient(engine, outer)
-  const context = { ...outer, plan, engine, swarm }
+  const context = { ...outer, tools, plan, engine, swarm }
   const stacks = [plan.source.name]
   const services = Object.keys(plan.images).map(onThisHost)
   return {
@@ -143,8 +142,8 @@ async function startContainers(context: ProjectContext): Promise<void> {
 }
 
 async function startServices(context: ProjectContext): Promise<void> {
-  const { cli, engine, plan, swarm, settle_ms } = context
-  const { specs, needed, digest } = await projectStack(cli, plan.source)
+  const { tools, engine, plan, swarm, settle_ms } = context
+  const { specs, needed, digest } = await tools.readStack(plan.source)
   if (digest !== plan.digest)
     throw new CliError("the files or their variables say something else than when the plan was made")
   // Somebody may have started them since an interruption.
@@ -160,8 +159,7 @@ async function startServices(context: ProjectContext): Promise<void> {
         TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Image } },
       })
     })
-  const how = { prune: false, resolveImage: "never", registryAuth: false, order: undefined } as const
-  await applyStack(withParts(cli, { engine, out: () => {} }), { ...specs, services }, how)
+  await tools.deploy(engine, { ...specs, services })
   const running = specs.services.filter(({ Name }) => Name in plan.images).map(({ Name }) => onThisHost(Name))
   for (const service of running) {
     await swarm.resume(service.name)

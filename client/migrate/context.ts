@@ -1,11 +1,16 @@
-import type { Connect } from "./hosts.ts"
+import type { Engine } from "../engine-client.ts"
 import type { MoveRecords, SwarmMigration } from "./plan.ts"
 import type { MigrationStep, Waiting } from "./run-steps.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
+/** A client for an address or a docker context. */
+export type Connect = (target: string) => Engine
+
 /** What steps work with. */
 export interface MigrationContext extends Waiting {
   readonly connect: Connect
+  /** The headers with the user's password for the registry of an image. */
+  readonly registryAuth: (image: string) => Readonly<Record<string, string>>
   readonly helperImage: string
   /** How long new tasks must have run before they get requests, and how long open connections have before their tasks stop. */
   readonly settle_ms: number

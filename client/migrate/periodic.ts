@@ -1,6 +1,6 @@
-import type { Service, Task } from "../../client/types.ts"
 import { defaultRestartPolicy } from "../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Service, Task } from "../types.ts"
 import { isRunning } from "./inventory.ts"
 import { currentTasks } from "./slots.ts"
 

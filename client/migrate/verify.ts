@@ -1,6 +1,6 @@
-import { CliError } from "../../client/errors.ts"
-import type { Swarm } from "../../client/types.ts"
 import { isOnNode } from "../../core/model/task-state.ts"
+import { CliError } from "../errors.ts"
+import type { Swarm } from "../types.ts"
 import { type Difference, lostChanges, lostRemovals, objectKey } from "./compare.ts"
 import type { Migration, SwarmContext } from "./context.ts"
 import { staleConstraints } from "./differences.ts"

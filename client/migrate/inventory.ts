@@ -1,7 +1,7 @@
-import { at, type Engine, type RequestOptions } from "../../client/engine-client.ts"
-import type { Config, Node, Secret, Service, Swarm, Task } from "../../client/types.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
-import { withoutNulls } from "../../rehearsal/snapshot/snapshot.ts"
+import { at, type Engine, type RequestOptions } from "../engine-client.ts"
+import type { Config, Node, Secret, Service, Swarm, Task } from "../types.ts"
+import { withoutNulls } from "../without-nulls.ts"
 
 export interface ListedNetwork extends NetworkCreate {
   readonly Id: string

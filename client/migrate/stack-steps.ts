@@ -1,6 +1,6 @@
-import { at } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
-import type { ContainerSummary } from "../../client/types.ts"
+import { at } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
+import type { ContainerSummary } from "../types.ts"
 import type { SwarmContext } from "./context.ts"
 import { handOver, type PortPhase } from "./handovers.ts"
 import { networksOf, readObjects } from "./inventory.ts"
@@ -20,7 +20,7 @@ const discovery_ms = 15_000
  * Each step says anew who has the ports: daemons forget that when they restart.
  */
 export function stackSteps(context: SwarmContext, { stacks, services }: StackGroup): ReadonlyArray<MigrationStep> {
-  const { cli, docker, drydock } = context
+  const { user, clock, docker, drydock } = context
   const settle_ms = context.settle_ms + (services.some(({ usesApi }) => usesApi) ? discovery_ms : 0)
   const beside = services.filter(({ order }) => order === "start-first")
   const alone = services.filter(({ order }) => order === "stop-first")
@@ -39,7 +39,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
   // That the new tasks do not run may be the very reason to go back.
   const despite = (error: unknown): void => {
     if (!(error instanceof CliError)) throw error
-    cli.err(`${error.message}. Going back all the same, with a gap on the host ports.\n`)
+    user.warn(`${error.message}. Going back all the same, with a gap on the host ports.\n`)
   }
   const steps: ReadonlyArray<MigrationStep | false> = [
     {
@@ -52,7 +52,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await drydock.awaitCreated(withStandIns(early))
         await examineNetworks(context, early)
         await awaitStart(drydock, withStandIns(early))
-        if (alone.length > 0 && early.length > 0) await cli.sleep(settle_ms)
+        if (alone.length > 0 && early.length > 0) await clock.sleep(settle_ms)
       },
       async undo() {
         await drydock.remove(withStandIns(beside))
@@ -80,7 +80,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         await resumeInOldSwarm(context, late)
         await docker.awaitRunning(beside)
         await ports("old")
-        await cli.sleep(settle_ms)
+        await clock.sleep(settle_ms)
       },
     },
     running.length > 0 && {
@@ -95,7 +95,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       async undo() {
         if (alone.length > 0) return await oldPortsIfServed()
         await ports("old")
-        await cli.sleep(settle_ms)
+        await clock.sleep(settle_ms)
       },
     },
     beside.length > 0 && {
@@ -124,7 +124,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       },
       async undo() {
         await ports("taken")
-        await cli.sleep(settle_ms)
+        await clock.sleep(settle_ms)
         for (const move of onHostPorts) {
           await drydock.update(move.name, withoutHostPorts)
           await drydock.awaitHostPorts(move, false).catch((error: unknown) => {
@@ -138,7 +138,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       title: resting.length > 0 ? `copy ${namesOf(resting)}, and tidy up` : "tidy up",
       async run() {
         await ports("new")
-        if (onHostPorts.length > 0) await cli.sleep(settle_ms)
+        if (onHostPorts.length > 0) await clock.sleep(settle_ms)
         await drydock.remove(standInsOf(onHostPorts))
         const specs = await prepareSpecs(context, resting)
         await docker.stop(periodic, retired)
@@ -189,14 +189,15 @@ const awaitNoContainer = (
 const examination_ms = 30_000
 
 /** Whether packets get from host to host. Health checks seldom tell, and the new swarm's UDP port may be closed. */
-async function examineNetworks({ cli, drydock, plan }: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
+async function examineNetworks(context: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
+  const { drydock, plan } = context
   if (plan.hosts.length === 1) return
   const services = (await drydock.services()).filter(({ Spec }) => moves.some(({ name }) => name === Spec.Name))
   const used = new Set(services.flatMap(networksOf))
   const isPublished = moves.some(({ ports }) => ports.length > 0)
   for (const { Id, Name, Ingress } of (await readObjects(drydock.engine)).networks) {
     if (!(Ingress ? isPublished : used.has(Id))) continue
-    await waitFor({ cli, timeout_ms: examination_ms }, async () => {
+    await waitFor({ ...context, timeout_ms: examination_ms }, async () => {
       const { findings } = await drydock.engine.get<{ readonly findings: ReadonlyArray<string> }>(
         at("drydock/networks", Id, "/doctor"),
       )

@@ -1,41 +1,43 @@
-import type { Engine } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
 import { overlap, parseCidr } from "../../core/ip.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
-import { credentialsFor } from "../service/registry-auth.ts"
+import type { Engine } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
 import { type CheckInput, checkMigration } from "./checks.ts"
 import type { Migration, MigrationContext, Recorder, SwarmContext } from "./context.ts"
-import { describePlan } from "./describe.ts"
 import { planGroups, type ServiceChoices } from "./groups.ts"
-import { type HostAccess, locateHosts, reasonOf, surveyHost } from "./hosts.ts"
 import { type Inventory, membershipOf, readInventory } from "./inventory.ts"
 import { joinSteps, leaveSteps, pauseStep } from "./membership.ts"
 import { copyObjects, readSecretFile, secretReader } from "./objects.ts"
-import type { Proposal, SwarmMigration } from "./plan.ts"
-import { simulate } from "./simulate.ts"
+import type { Objections, SwarmMigration } from "./plan.ts"
 import { portsOf } from "./specs.ts"
 import { stackSteps } from "./stack-steps.ts"
+import { reasonOf, surveyHost } from "./survey.ts"
 import { SwarmClient } from "./swarm-client.ts"
 import { checkSwarmResult, verifySwarms } from "./verify.ts"
 
 export interface SwarmOptions
-  extends HostAccess,
-    ServiceChoices,
-    Pick<CheckInput, "newSubnets" | "discardAnonymousVolumes">,
+  extends ServiceChoices,
+    Pick<CheckInput, "newSubnets" | "discardAnonymousVolumes" | "hasLogin">,
     Pick<SwarmMigration, "secretFiles" | "withRegistryAuth"> {
+  /** Address or context of the manager that is asked. */
+  readonly engine: string
+  /** How the nodes' engines and daemons are reached, the asked manager first. */
+  readonly locateHosts: (nodes: Inventory["nodes"], ownId: string) => SwarmMigration["hosts"]
   readonly pool?: string | undefined
 }
 
+export interface SwarmProposal extends Objections {
+  readonly plan: SwarmMigration
+  readonly inventory: Inventory
+}
+
 /** Looks at a swarm and its hosts, and changes nothing. */
-export async function planSwarm(
-  { cli, connect }: MigrationContext,
-  options: SwarmOptions,
-): Promise<Proposal<SwarmMigration>> {
+export async function planSwarm({ connect }: MigrationContext, options: SwarmOptions): Promise<SwarmProposal> {
   const engine = connect(options.engine)
   const ownId = await managerId(engine, options.engine)
   const inventory = await readInventory(engine)
   checkNames(inventory, options)
-  const hosts = locateHosts(cli.env, inventory.nodes, ownId, options)
+  const hosts = options.locateHosts(inventory.nodes, ownId)
   const surveys = await Promise.all(hosts.map((host) => surveyHost(connect, host)))
   const published = inventory.services.flatMap(portsOf).flatMap(({ PublishedPort }) => PublishedPort ?? [])
   const usage = [
@@ -61,10 +63,7 @@ export async function planSwarm(
       usage.flatMap(({ tcpPorts }) => tcpPorts),
     ),
   }
-  const hasLogin = (image: string): boolean => credentialsFor(cli, image) !== undefined
-  const { refusals, warnings } = checkMigration({ ...options, plan, inventory, surveys, hasLogin })
-  const simulated = refusals.length === 0 ? simulate(inventory, plan.groups) : undefined
-  return { plan, text: describePlan(plan, inventory, simulated), refusals: simulated?.refusals ?? refusals, warnings }
+  return { plan, inventory, ...checkMigration({ ...options, plan, inventory, surveys }) }
 }
 
 async function managerId(engine: Engine, target: string): Promise<string> {

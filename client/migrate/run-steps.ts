@@ -1,5 +1,5 @@
-import { CliError, ConnectionError, interrupted } from "../../client/errors.ts"
-import type { Cli } from "../cli.ts"
+import { CliError, ConnectionError, interrupted } from "../errors.ts"
+import type { Clock, User } from "./user.ts"
 
 /** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
 export interface MigrationStep {
@@ -18,11 +18,12 @@ export interface Progress {
 
 /** Runs the steps before `end`. */
 export async function goForward(
-  cli: Cli,
+  waiting: Waiting,
   steps: ReadonlyArray<MigrationStep>,
   progress: Progress,
   end = steps.length,
 ): Promise<void> {
+  const { user } = waiting
   let isInterrupted = false
   for (const step of steps.slice(progress.done, end)) {
     const { stacks } = step
@@ -30,21 +31,21 @@ export async function goForward(
     if (isInterrupted && (!stacks || first === progress.done)) break
     const forget =
       stacks && !isInterrupted
-        ? cli.onInterrupt(() => {
+        ? user.onInterrupt(() => {
             isInterrupted = true
             forget?.()
-            cli.err(
+            user.warn(
               `\nStopping after ${stacks.join(", ")}. Another ctrl-C stops at once, and services may then be away until you go on.\n`,
             )
           })
         : undefined
-    cli.out(`[${progress.done + 1}/${steps.length}] ${titleOf(step)}\n`)
+    user.report(`[${progress.done + 1}/${steps.length}] ${titleOf(step)}\n`)
     try {
-      await persistently(cli, step.run)
+      await persistently(waiting, step.run)
     } catch (error) {
       if (!stacks || !(error instanceof CliError)) throw error
-      cli.err(`${withoutAdvice(error.message)}\n`)
-      await goBack(cli, steps, progress, first)
+      user.warn(`${withoutAdvice(error.message)}\n`)
+      await goBack(waiting, steps, progress, first)
       throw new CliError(`${stacks.join(", ")}: not moved, and running as before.`)
     } finally {
       forget?.()
@@ -56,7 +57,7 @@ export async function goForward(
 
 /** Undoes the steps from the present one back to `first`. */
 export async function goBack(
-  cli: Cli,
+  waiting: Waiting,
   steps: ReadonlyArray<MigrationStep>,
   progress: Progress,
   first = 0,
@@ -65,22 +66,22 @@ export async function goBack(
     const step = steps[index]
     progress.record(index)
     if (step?.undo === undefined) continue
-    cli.out(`[${index + 1}/${steps.length}] undoing: ${titleOf(step)}\n`)
-    await persistently(cli, step.undo)
+    waiting.user.report(`[${index + 1}/${steps.length}] undoing: ${titleOf(step)}\n`)
+    await persistently(waiting, step.undo)
   }
 }
 
 const attempts_max = 3
 
 /** A connection that breaks once is no reason to turn round. */
-async function persistently(cli: Cli, act: () => Promise<unknown>): Promise<unknown> {
+async function persistently({ user, clock }: Waiting, act: () => Promise<unknown>): Promise<unknown> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await act()
     } catch (error) {
       if (!(error instanceof ConnectionError) || attempt === attempts_max) throw error
-      cli.out(`   trying again: ${withoutAdvice(error.message)}\n`)
-      await cli.sleep(1_000)
+      user.report(`   trying again: ${withoutAdvice(error.message)}\n`)
+      await clock.sleep(1_000)
     }
   }
 }
@@ -99,7 +100,8 @@ export const ranTwice = (services: ReadonlyArray<string>, where: string): CliErr
   )
 
 export interface Waiting {
-  readonly cli: Cli
+  readonly user: User
+  readonly clock: Clock
   readonly timeout_ms: number
 }
 
@@ -107,18 +109,21 @@ const poll_ms = 250
 const report_ms = 20_000
 
 /** Asks until nothing is missing. Failed requests are tried again: a leader may change, or a daemon restart. */
-export async function waitFor({ cli, timeout_ms }: Waiting, missing: () => Promise<string | undefined>): Promise<void> {
-  const begun = cli.now()
-  for (let reported = begun; ; await cli.sleep(poll_ms)) {
+export async function waitFor(
+  { user, clock, timeout_ms }: Waiting,
+  missing: () => Promise<string | undefined>,
+): Promise<void> {
+  const begun = clock.now()
+  for (let reported = begun; ; await clock.sleep(poll_ms)) {
     const reason = await missing().catch((error: unknown) => {
       if (!(error instanceof CliError) || error instanceof PermanentError) throw error
       return withoutAdvice(error.message)
     })
     if (reason === undefined) return
-    if (cli.now() - begun > timeout_ms)
+    if (clock.now() - begun > timeout_ms)
       throw new CliError(`gave up after ${Math.round(timeout_ms / 1_000)} s: ${reason}`)
-    if (cli.now() - reported < report_ms) continue
-    reported = cli.now()
-    cli.out(`   waiting: ${reason}\n`)
+    if (clock.now() - reported < report_ms) continue
+    reported = clock.now()
+    user.report(`   waiting: ${reason}\n`)
   }
 }

@@ -1,5 +1,5 @@
-import type { Engine } from "../../client/engine-client.ts"
-import type { ContainerSummary } from "../../client/types.ts"
+import type { Engine } from "../engine-client.ts"
+import type { ContainerSummary } from "../types.ts"
 import { isRunning } from "./inventory.ts"
 import type { Awaited, SwarmClient } from "./swarm-client.ts"
 

@@ -1,18 +1,20 @@
-import { at, type Engine } from "../../client/engine-client.ts"
-import { CliError } from "../../client/errors.ts"
-import type { Swarm } from "../../client/types.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { showHostPort } from "../../nodes/daemon/config.ts"
+import { at, type Engine } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
+import type { Swarm } from "../types.ts"
 import { copiedSettings, objectKey, recordCopies } from "./compare.ts"
-import type { SwarmContext } from "./context.ts"
-import { type Connect, localDaemon } from "./hosts.ts"
+import type { Connect, SwarmContext } from "./context.ts"
 import { membershipOf, readInventory } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
 import { type PlannedHost, stoppedMoves } from "./plan.ts"
 import { type MigrationStep, PermanentError, waitFor } from "./run-steps.ts"
 import { originLabel, paused, retired, unpaused } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
+
+/** Where a daemon with default options listens. */
+export const localDaemon = "unix:///run/drydock.sock"
 
 export const isInSwarm = async (engine: Engine): Promise<boolean> =>
   (await membershipOf(engine)).LocalNodeState !== "inactive"
@@ -93,14 +95,14 @@ async function found(context: SwarmContext, host: PlannedHost): Promise<void> {
 }
 
 /** As a worker, to be promoted: a printed token then opens less. */
-async function join({ cli, plan, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
+async function join({ user, plan, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
   if ((await drydock.node(host.name))?.Status.State === "ready") return
   const JoinToken = (await drydock.engine.get<Swarm>("/swarm")).JoinTokens.Worker
   const remote = `${plan.hosts[0]?.address}:${plan.port}`
   const own = await addressesOf(connect, host, plan.port)
   if (host.daemon === undefined) {
     const words = ["--token", JoinToken, "--listen-addr", own.ListenAddr, "--advertise-addr", own.AdvertiseAddr, remote]
-    cli.out(
+    user.report(
       `   On ${host.name}, start 'drydock daemon', and type:\n      docker -H ${localDaemon} swarm join ${words.map(shellWord).join(" ")}\n`,
     )
     return
@@ -133,7 +135,7 @@ async function leave(
       if (ControlAvailable) return `${name} is still a manager`
       await leaveSwarm(engine)
     } else if (node && node.Status.State !== "down") {
-      if (!isTold) context.cli.out(`   On ${name}, type:\n      ${command} swarm leave\n`)
+      if (!isTold) context.user.report(`   On ${name}, type:\n      ${command} swarm leave\n`)
       isTold = true
       return `${name} has not left`
     }

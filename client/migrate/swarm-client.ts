@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util"
-import { at, type Engine } from "../../client/engine-client.ts"
-import type { Node, Service, Task } from "../../client/types.ts"
 import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isTerminal } from "../../core/model/task-state.ts"
+import { at, type Engine } from "../engine-client.ts"
+import type { Node, Service, Task } from "../types.ts"
 import { hostnameOf, isRunning, read } from "./inventory.ts"
 import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
 import { currentTasks } from "./slots.ts"
@@ -154,10 +154,10 @@ export class SwarmClient {
   /** The same, and then for a while until they run: the further they have come, the shorter is the outage that follows. */
   async awaitHeadStart(services: ReadonlyArray<Awaited>): Promise<void> {
     await this.awaitCreated(services)
-    const { cli } = this.#waiting
-    const end = cli.now() + headStart_ms
+    const { clock } = this.#waiting
+    const end = clock.now() + headStart_ms
     await waitFor(this.#longer(headStart_ms), async () =>
-      cli.now() > end || (await this.areRunning(services))
+      clock.now() > end || (await this.areRunning(services))
         ? undefined
         : "not all are healthy; they may need what stops first",
     )
@@ -187,7 +187,7 @@ export class SwarmClient {
     steady_ms = 0,
     extra_ms = steady_ms,
   ): Promise<void> {
-    const { cli } = this.#waiting
+    const { clock } = this.#waiting
     const since = new Map<string, number>()
     return waitFor(this.#longer(extra_ms), async () => {
       let missing: string | undefined
@@ -196,8 +196,8 @@ export class SwarmClient {
         if (service === undefined) throw new PermanentError(`somebody has removed ${name}`)
         const tasks = await this.tasks(service)
         const ready = good(tasks)
-        for (const { ID } of ready) if (!since.has(ID)) since.set(ID, cli.now())
-        const steady = ready.filter(({ ID }) => cli.now() - (since.get(ID) ?? 0) >= steady_ms)
+        for (const { ID } of ready) if (!since.has(ID)) since.set(ID, clock.now())
+        const steady = ready.filter(({ ID }) => clock.now() - (since.get(ID) ?? 0) >= steady_ms)
         const wanted = service.Spec.Mode?.Replicated?.Replicas ?? hosts.length
         if (steady.length >= wanted) continue
         const recent = tasks.filter(({ CreatedAt }) => Date.parse(CreatedAt) >= Date.parse(service.UpdatedAt))
@@ -213,6 +213,6 @@ export class SwarmClient {
   }
 
   #longer(more_ms: number): Waiting {
-    return { cli: this.#waiting.cli, timeout_ms: this.#waiting.timeout_ms + more_ms }
+    return { ...this.#waiting, timeout_ms: this.#waiting.timeout_ms + more_ms }
   }
 }

@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from "node:util"
-import { CliError } from "../../client/errors.ts"
-import type { Service } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { registryAuth } from "../service/registry-auth.ts"
+import { CliError } from "../errors.ts"
+import type { Service } from "../types.ts"
 import { objectKey, recordCopies } from "./compare.ts"
 import type { SwarmContext } from "./context.ts"
 import { type Inventory, readInventory, readObjects } from "./inventory.ts"
@@ -59,9 +58,9 @@ const recordedSlots = ({ journal }: SwarmContext, name: string): ReadonlyArray<s
   Object.hasOwn(journal.records.slots, name) ? journal.records.slots[name] : undefined
 
 export async function startInNewSwarm(context: SwarmContext, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
-  const { cli, plan, drydock } = context
+  const { plan, drydock, registryAuth } = context
   for (const spec of specs) {
-    const headers = plan.withRegistryAuth ? registryAuth(cli, spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
+    const headers = plan.withRegistryAuth ? registryAuth(spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
     await drydock.start(spec, headers, recordedSlots(context, spec.Name))
   }
 }

@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto"
-import type { Node, Service } from "../../client/types.ts"
 import type { ClusterSpec } from "../../core/model/cluster.ts"
 import { explicitMembers, type ServiceSpec } from "../../core/model/service.ts"
+import type { Node, Service } from "../types.ts"
 import type { SwarmContext } from "./context.ts"
 import { hostnameOf, type Inventory } from "./inventory.ts"
 import type { MoveRecords } from "./plan.ts"

@@ -1,5 +1,5 @@
-import type { Service, Task } from "../../client/types.ts"
 import { isTerminal, isToRun } from "../../core/model/task-state.ts"
+import type { Service, Task } from "../types.ts"
 import { hostnameOf, type Inventory } from "./inventory.ts"
 import { eligibleNodes, isData, isOnFileServer, mountsOf } from "./specs.ts"
 

@@ -1,0 +1,51 @@
+import { createHash } from "node:crypto"
+import * as Result from "effect/Result"
+import { CliError } from "../../client/errors.ts"
+import type { ProjectSource, ProjectStack, ProjectTools } from "../../client/migrate/from-project.ts"
+import { convertStack, descope, renderErrors, startOrder } from "../../compose/index.ts"
+import { loadProject } from "../../compose/spec/load.ts"
+import { stackOf } from "../../compose/spec/stack.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import type { Cli } from "../cli.ts"
+import { readProject } from "../compose/project.ts"
+import { readFile } from "../compose/read.ts"
+import { applyStack } from "../stack/apply.ts"
+import { withParts } from "../written.ts"
+
+/** Reads and deploys a project as the commands compose and stack do. */
+export const projectTools = (cli: Cli): ProjectTools => ({
+  readStack: (source) => readStack(cli, source),
+  async deploy(engine, specs) {
+    const how = { prune: false, resolveImage: "never", registryAuth: false, order: undefined } as const
+    await applyStack(withParts(cli, { engine, out: () => {} }), specs, how)
+  },
+})
+
+async function readStack(cli: Cli, source: ProjectSource): Promise<ProjectStack> {
+  const loaded = await readProject(
+    cli,
+    { ...source, directory: "" },
+    { interpolate: true, forSwarm: true, isQuiet: true },
+    loadProject,
+  )
+  if (Result.isFailure(loaded)) throw new CliError(renderErrors(loaded.failure, "deploy"))
+  const { name: namespace, services } = loaded.success.project
+  for (const [name, { image }] of services)
+    if (!image)
+      throw new CliError(`${name}: a swarm does not build. Name what compose has built: "image: ${namespace}-${name}"`)
+  const stack = stackOf(loaded.success)
+  const specs = convertStack(stack, { namespace, readFile })
+  if (Result.isFailure(specs)) throw new CliError(renderErrors(specs.failure, "deploy"))
+  const order = startOrder(stack.config)
+  const rank = ({ Name }: ServiceSpec): number => order.indexOf(descope(namespace, Name))
+  return {
+    specs: { ...specs.success, services: specs.success.services.toSorted((a, b) => rank(a) - rank(b)) },
+    ignored: stack.ignored,
+    needed: new Set(
+      [...services.values()].flatMap(({ depends_on }) =>
+        [...(depends_on?.keys() ?? [])].map((name) => `${namespace}_${name}`),
+      ),
+    ),
+    digest: createHash("sha256").update(JSON.stringify(specs.success.services)).digest("hex").slice(0, 4),
+  }
+}
