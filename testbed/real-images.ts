@@ -1,0 +1,19 @@
+import { existsSync } from "node:fs"
+import type { Dockerd } from "./dockerd.ts"
+
+/** What tools/real-images.sh makes. */
+const names = ["postgres", "traefik"] as const
+const archive = (name: (typeof names)[number]): string => `/opt/drydock-testbed/images/${name}.tar`
+
+/** Why the images of real programs cannot be used; undefined if they can. With CI=true, that is an error. */
+export function missingRealImages(): string | undefined {
+  if (names.every((name) => existsSync(archive(name)))) return undefined
+  const reason = "the images of real programs are missing: run tools/real-images.sh"
+  if (process.env.CI === "true") throw new Error(reason)
+  process.stderr.write(`skipped: ${reason}\n`)
+  return reason
+}
+
+/** Gives an engine the image `real/NAME`. */
+export const importRealImage = (engine: Dockerd, name: (typeof names)[number]): Promise<string> =>
+  engine.docker("import", archive(name), `real/${name}`)

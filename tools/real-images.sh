@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Root file systems with real programs, for the live tests: there is no registry where they run.
+#   postgres.tar   PostgreSQL and PgBouncer, from Debian
+#   traefik.tar    Traefik, from conda-forge
+# Needs Debian, root, busybox-static and micromamba. Packages are unpacked, not installed. Makes only what is missing.
+set -euo pipefail
+folder=/opt/drydock-testbed/images
+traefik_version=3.7.1
+umask 022
+mkdir -p "$folder"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# Starts a root file system with busybox.
+begin() {
+  root=$work/$1
+  mkdir -p "$root"/{bin,etc}
+  mkdir -m 1777 "$root/tmp"
+  cp "$(command -v busybox)" "$root/bin/"
+  for applet in $(busybox --list); do [ -e "$root/bin/$applet" ] || ln -s busybox "$root/bin/$applet"; done
+  printf '%s\n' root:x:0:0::/:/bin/sh postgres:x:999:999::/tmp:/bin/sh >"$root/etc/passwd"
+  printf '%s\n' root:x:0: postgres:x:999: >"$root/etc/group"
+}
+
+# Adds a program to /bin, or to another folder, with its libraries: those of the unpacked packages, or else this system's.
+add() {
+  install -D "$1" "$root/${2:-bin}/${1##*/}"
+  local triplet library
+  triplet=$(uname -m)-linux-gnu
+  for library in $(LD_LIBRARY_PATH=$work/packages/usr/lib/$triplet:$work/packages/lib/$triplet ldd "$1" 2>/dev/null | grep -o '/[^ ]*'); do
+    install -D "$library" "$root/${library#"$work/packages/"}"
+  done
+}
+
+finish() {
+  tar -C "$root" -cf "$folder/unfinished" .
+  mv "$folder/unfinished" "$folder/${root##*/}.tar"
+}
+
+if [ ! -f "$folder/postgres.tar" ]; then
+  major=$(apt-cache depends postgresql | sed -n 's/.*Depends: postgresql-\([0-9]*\)$/\1/p')
+  # The libraries that this system lacks. LLVM is only for the JIT compiler, which stays off.
+  mapfile -t libraries < <(apt-get --simulate --no-install-recommends install postgresql pgbouncer | awk '$1 == "Inst" && $2 ~ /^lib/ && $2 !~ /llvm|z3|perl/ { print $2 }')
+  (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download "postgresql-$major" "postgresql-client-$major" pgbouncer "${libraries[@]}")
+  for package in "$work"/*.deb; do dpkg-deb --extract "$package" "$work/packages"; done
+  begin postgres
+  home=usr/lib/postgresql/$major
+  for program in postgres initdb psql; do
+    add "$work/packages/$home/bin/$program" "$home/bin"
+    ln -s "/$home/bin/$program" "$root/bin/"
+  done
+  add "$work/packages/usr/sbin/pgbouncer"
+  install -D -t "$root/$home/lib" "$work/packages/$home"/lib/{plpgsql,dict_snowball}.so
+  mkdir -p "$root/usr/share/zoneinfo"
+  cp -r "$work/packages/usr/share/postgresql" "$root/usr/share/"
+  install -d -o 999 -g 999 -m 700 "$root/data" "$root/var/run/postgresql"
+  finish
+fi
+
+if [ ! -f "$folder/traefik.tar" ]; then
+  micromamba create -y -q -p "$work/conda" -c conda-forge "traefik=$traefik_version" >/dev/null
+  begin traefik
+  add "$work/conda/bin/traefik"
+  # It needs the loader, which ldd does not report for it.
+  loader=$(ldd /bin/sh | grep -o '/[^ ]*/ld-linux[^ ]*')
+  install -D "$loader" "$root/$loader"
+  finish
+fi
