@@ -1,3 +1,4 @@
+import * as api from "../client/api/index.ts"
 import type { Filters } from "../client/engine-client.ts"
 import { humanSize } from "../core/go/units.ts"
 import { bool, filters } from "./args/flag.ts"
@@ -26,24 +27,14 @@ export function printPruned(cli: Cli, { title, lines }: Pruned): void {
 
 export const printReclaimed = (cli: Cli, bytes: number): void => cli.out(`Total reclaimed space: ${humanSize(bytes)}\n`)
 
-interface Answer {
-  readonly SpaceReclaimed?: number
-}
-
 export async function pruneContainers(cli: Cli, given: Filters): Promise<Pruned> {
-  interface Containers extends Answer {
-    readonly ContainersDeleted?: ReadonlyArray<string> | null
-  }
-  const answer = await cli.engine.post<Containers>("/containers/prune", { filters: given })
+  const answer = await api.pruneUnused(cli.engine, "containers", { filters: given })
   return { title: "Deleted Containers", lines: answer.ContainersDeleted ?? [], bytes: answer.SpaceReclaimed ?? 0 }
 }
 
 export async function pruneImages(cli: Cli, given: Filters, all: boolean): Promise<Pruned> {
-  interface Images extends Answer {
-    readonly ImagesDeleted?: ReadonlyArray<{ readonly Untagged?: string; readonly Deleted?: string }> | null
-  }
   const wanted: Filters = [...given, ["dangling", String(!all)]]
-  const answer = await cli.engine.post<Images>("/images/prune", { filters: wanted })
+  const answer = await api.pruneUnused(cli.engine, "images", { filters: wanted })
   const lines = (answer.ImagesDeleted ?? []).map(({ Untagged, Deleted }) =>
     Untagged ? `untagged: ${Untagged}` : `deleted: ${Deleted}`,
   )
@@ -51,25 +42,16 @@ export async function pruneImages(cli: Cli, given: Filters, all: boolean): Promi
 }
 
 export async function pruneVolumes(cli: Cli, given: Filters): Promise<Pruned> {
-  interface Volumes extends Answer {
-    readonly VolumesDeleted?: ReadonlyArray<string> | null
-  }
-  const answer = await cli.engine.post<Volumes>("/volumes/prune", { filters: given })
+  const answer = await api.pruneUnused(cli.engine, "volumes", { filters: given })
   return { title: "Deleted Volumes", lines: answer.VolumesDeleted ?? [], bytes: answer.SpaceReclaimed ?? 0 }
 }
 
 export async function pruneNetworks(cli: Cli, given: Filters): Promise<Pruned> {
-  interface Networks {
-    readonly NetworksDeleted?: ReadonlyArray<string> | null
-  }
-  const answer = await cli.engine.post<Networks>("/networks/prune", { filters: given })
+  const answer = await api.pruneUnused(cli.engine, "networks", { filters: given })
   return { title: "Deleted Networks", lines: answer.NetworksDeleted ?? [], bytes: 0 }
 }
 
 export async function pruneBuildCache(cli: Cli, given: Filters, all: boolean): Promise<Pruned> {
-  interface Caches extends Answer {
-    readonly CachesDeleted?: ReadonlyArray<string> | null
-  }
-  const answer = await cli.engine.post<Caches>("/build/prune", { query: { all: all ? 1 : undefined }, filters: given })
+  const answer = await api.pruneUnused(cli.engine, "build", { query: { all: all ? 1 : undefined }, filters: given })
   return { title: "Deleted build cache objects", lines: answer.CachesDeleted ?? [], bytes: answer.SpaceReclaimed ?? 0 }
 }

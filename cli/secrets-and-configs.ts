@@ -1,3 +1,4 @@
+import * as api from "../client/api/index.ts"
 import { at, engineNow } from "../client/engine-client.ts"
 import { CliError, forEach } from "../client/errors.ts"
 import type { Config, Secret } from "../client/types.ts"
@@ -29,7 +30,7 @@ async function create(
   { label, "template-driver": driver }: CreateOptions,
 ): Promise<void> {
   const body = { ...spec, Labels: toMap(label), ...(driver !== "" && { Templating: { Name: driver } }) }
-  const created = await cli.engine.post<{ readonly ID: string }>(`/${kind}s/create`, { body })
+  const created = await api.createData(cli.engine, kind, { body })
   cli.out(`${created.ID}\n`)
 }
 
@@ -98,7 +99,7 @@ const inspect = (kind: Kind, pretty: (object: Secret) => string, example: Exampl
     flags: { format: inspectFormat(), pretty: bool("Print the information in a human friendly format") },
     examples: [example],
     async run(cli, { flags, args }) {
-      const get = (name: string) => cli.engine.get<Secret>(at(`${kind}s`, name))
+      const get = (name: string) => api.inspectData(cli.engine, kind, name)
       const style = { format: flags.format, type: `swarm.${capitalize(kind)}`, raw: true, templateStatus: 1 }
       if (!flags.pretty && flags.format !== "pretty") return inspectAll(cli, args, style, get)
       for (const name of args) cli.out(`${pretty(await get(name))}\n`)
@@ -128,7 +129,7 @@ const list = (kind: Kind) =>
         headers: { ...shown, Labels: "LABELS" },
         columns: Object.keys(shown),
       }
-      const objects = await cli.engine.get<ReadonlyArray<Secret>>(`/${kind}s`, { filters: flags.filter })
+      const objects = await api.listData(cli.engine, kind, { filters: flags.filter })
       const rows = objects.toSorted(byName(({ Spec }) => Spec.Name)).map(
         ({ ID, Spec, CreatedAt, UpdatedAt }): Row => ({
           ID,
@@ -136,7 +137,7 @@ const list = (kind: Kind) =>
           CreatedAt: ago(CreatedAt, engineNow(cli)),
           UpdatedAt: ago(UpdatedAt, engineNow(cli)),
           ...labelFields(Spec.Labels),
-          ...driver(Spec.Driver?.Name),
+          ...driver("Driver" in Spec ? Spec.Driver?.Name : undefined),
         }),
       )
       cli.out(await renderList(listing, rows, flags))

@@ -1,6 +1,5 @@
-import { at } from "../client/engine-client.ts"
+import * as api from "../client/api/index.ts"
 import { withNodeIds } from "../client/node-reference.ts"
-import type { Task } from "../client/types.ts"
 import { inspectFormat } from "./args/flag.ts"
 import { atLeast, command as define, exactly, noArgs } from "./command.ts"
 import { inspectAll } from "./format/inspect.ts"
@@ -18,7 +17,7 @@ export const inspect = define({
   ],
   run: (cli, { flags, args }) =>
     inspectAll(cli, args, { format: flags.format, type: "swarm.Task", raw: true }, (ref) =>
-      cli.engine.get(at("tasks", ref)),
+      api.inspectTask(cli.engine, ref),
     ),
 })
 
@@ -40,6 +39,6 @@ export const ls = define({
   ],
   async run(cli, { flags }) {
     const filters = await withNodeIds(cli.engine, flags.filter)
-    await printTasks(cli, await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters }), flags)
+    await printTasks(cli, await api.listTasks(cli.engine, { filters }), flags)
   },
 })

@@ -22,7 +22,7 @@ export interface StreamOptions extends RequestOptions {
 
 /**
  * Client for the Docker Engine API. Requests throw ResponseError for the engine's errors, and CliError if it cannot be
- * reached. Response types are not checked: objects are shown as they come.
+ * reached. This is the transport: the functions of `api/` give responses their types.
  */
 export interface Engine {
   /** The API level that the engine named with its last answer; undefined before the first. */

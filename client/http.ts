@@ -16,7 +16,7 @@ import { CliError, ConnectionError, ResponseError } from "./errors.ts"
  * An engine client over HTTP.
  *
  * @example
- * const nodes = await httpEngine("unix:///var/run/docker.sock", "my-tool").get<ReadonlyArray<Node>>("/nodes")
+ * const nodes = await api.listNodes(httpEngine("unix:///var/run/docker.sock", "my-tool"))
  */
 export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): Engine {
   let address: Promise<Address> | undefined

@@ -1,14 +1,15 @@
+import * as api from "./api/index.ts"
 import type { Engine, Filters } from "./engine-client.ts"
 import { CliError } from "./errors.ts"
 
 /** Resolves a node argument. "self" is the node that answers. */
 export async function nodeReference(engine: Engine, ref: string): Promise<string> {
   if (ref !== "self") return ref
-  const info = await engine.get<{ readonly Swarm?: { readonly NodeID?: string } }>("/info")
+  const info = await api.getInfo(engine)
   const id = info.Swarm?.NodeID ?? ""
   if (id !== "") return id
   // Not a node of a swarm: a call that needs one says why.
-  await engine.get("/nodes")
+  await api.listNodes(engine)
   throw new CliError("node ID not found in /info")
 }
 

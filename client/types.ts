@@ -4,7 +4,6 @@ import type {
   Ipam,
   JobStatus,
   Meta,
-  Network,
   PortConfig,
   ServiceSpec,
   TaskSpec,
@@ -55,7 +54,7 @@ export interface NetworkSummary {
   readonly IPAM?: Ipam
   readonly Internal?: boolean
   readonly Ingress?: boolean
-  readonly Labels?: Network["Spec"]["Labels"] | null
+  readonly Labels?: Readonly<Record<string, string>> | null
 }
 
 export interface CreatedService {
@@ -83,6 +82,7 @@ export interface ContainerSummary {
   readonly Status: string
   readonly NetworkSettings?: { readonly Networks?: Readonly<Record<string, unknown>> | null } | null
   readonly Mounts?: ReadonlyArray<{
+    readonly Type?: string
     readonly Name?: string
     readonly Source?: string
     readonly Destination?: string

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { leftOut } from "../../compose/engine/left-out.ts"
@@ -181,9 +182,7 @@ async function checkNetworks(cli: Cli, project: Project, { networks }: ProjectSt
     const found = networks.get(name) ?? [...networks.values()].find(({ id }) => id === name)
     if (external && found === undefined) {
       // A worker learns of an overlay network only when a container attaches to it.
-      const { Swarm } = await cli.engine.get<{
-        readonly Swarm?: { readonly LocalNodeState?: string; readonly ControlAvailable?: boolean }
-      }>("/info")
+      const { Swarm } = await api.getInfo(cli.engine)
       if (Swarm?.LocalNodeState !== "active" || Swarm.ControlAvailable)
         throw new CliError(`network ${name} declared as external, but could not be found`)
     }

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { containerBody } from "../../compose/engine/container-body.ts"
@@ -85,10 +86,7 @@ export async function makeContainer(
     },
   })
   const networks = Object.entries(body.NetworkingConfig.EndpointsConfig)
-  const { Id, Warnings } = await cli.engine.post<{
-    readonly Id: string
-    readonly Warnings?: ReadonlyArray<string> | null
-  }>("/containers/create", {
+  const { Id, Warnings } = await api.createContainer(cli.engine, {
     query: { name: interimName, platform: service.platform || env.DOCKER_DEFAULT_PLATFORM || undefined },
     body: {
       ...body,

@@ -1,3 +1,4 @@
+import type { InspectedContainer } from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { objectsOf, subscribe } from "../../client/stream.ts"
@@ -5,7 +6,7 @@ import type { ContainerSummary } from "../../client/types.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import type { Cli } from "../cli.ts"
 import type { LogPrinter, LogSource } from "./output.ts"
-import { type InspectedContainer, inspectContainer, isUp, projectContainers, stateOf, unless } from "./state.ts"
+import { inspectContainer, isUp, projectContainers, stateOf, unless } from "./state.ts"
 
 export interface EngineEvent {
   readonly Action: string

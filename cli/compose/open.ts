@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Node } from "../../compose/document.ts"
 import { labels } from "../../compose/engine/labels.ts"
@@ -130,8 +131,8 @@ async function existingProject(cli: Cli, name: string): Promise<Project> {
   const filters = [["label", `${labels.project}=${name}`]] as const
   const [containers, networks, volumes] = await Promise.all([
     projectContainers(cli, name),
-    cli.engine.get<ReadonlyArray<Labelled>>("/networks", { filters }),
-    cli.engine.get<{ readonly Volumes: ReadonlyArray<Labelled> | null }>("/volumes", { filters }),
+    api.listNetworks(cli.engine, { filters }),
+    api.listVolumes(cli.engine, { filters }),
   ])
   const byKey = (objects: ReadonlyArray<Labelled>, label: string) =>
     new Map(objects.map(({ Name, Labels }) => [Labels?.[label] ?? Name, { name: Name }]))
@@ -145,7 +146,7 @@ async function existingProject(cli: Cli, name: string): Promise<Project> {
       ]),
     ),
     networks: byKey(networks, labels.network),
-    volumes: byKey(volumes.Volumes ?? [], labels.volume),
+    volumes: byKey(volumes, labels.volume),
   }
 }
 

@@ -1,4 +1,5 @@
-import { at, engineNow } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
+import { engineNow } from "../../client/engine-client.ts"
 import { CliError, ResponseError } from "../../client/errors.ts"
 import type { ContainerSummary, ImageSummary } from "../../client/types.ts"
 import { imageReferences, type LocalImage } from "../../compose/engine/images.ts"
@@ -17,7 +18,7 @@ export async function allContainers(cli: Cli, project: string): Promise<Readonly
     ["label", `${labels.project}=${project}`],
     ["label", labels.configHash],
   ] as const
-  const all = await cli.engine.get<ReadonlyArray<ContainerSummary>>("/containers/json", { query: { all: 1 }, filters })
+  const all = await api.listContainers(cli.engine, { query: { all: 1 }, filters })
   return all.toSorted(byName)
 }
 
@@ -83,11 +84,9 @@ export async function readState(
 ): Promise<ProjectState> {
   const [containers, networks, ...volumes] = await Promise.all([
     allContainers(cli, project.name),
-    cli.engine.get<ReadonlyArray<Labelled>>("/networks"),
+    api.listNetworks(cli.engine),
     // One by one: for a list, an engine asks all its plugins, which may take long.
-    ...[...project.volumes.keys()].map((key) =>
-      unless([404], cli.engine.get<Labelled>(at("volumes", volumeName(project, key)))),
-    ),
+    ...[...project.volumes.keys()].map((key) => unless([404], api.inspectVolume(cli.engine, volumeName(project, key)))),
   ])
   const resources = (all: ReadonlyArray<Labelled | undefined>) =>
     new Map(all.flatMap((one) => (one ? [[one.Name, { id: one.Id, labels: one.Labels ?? {} }] as const] : [])))
@@ -108,43 +107,11 @@ export function stateOf(container: ContainerSummary): ProjectContainer {
   }
 }
 
-export interface InspectedContainer {
-  readonly Name: string
-  readonly State: {
-    readonly Status: string
-    readonly ExitCode: number
-    readonly StartedAt: string
-    readonly FinishedAt: string
-    readonly Health?: { readonly Status: string }
-  }
-  readonly Config: {
-    readonly Tty?: boolean
-    readonly OpenStdin?: boolean
-    readonly Healthcheck?: { readonly Test?: ReadonlyArray<string> | null } | null
-  }
-  readonly HostConfig?: { readonly LogConfig?: { readonly Type?: string } }
-}
+export const inspectContainer = (cli: Cli, id: string): Promise<api.InspectedContainer> =>
+  api.inspectContainer(cli.engine, id)
 
-export const inspectContainer = (cli: Cli, id: string): Promise<InspectedContainer> =>
-  cli.engine.get(at("containers", id, "/json"))
-
-export interface InspectedImage {
-  readonly Id: string
-  readonly RepoTags?: ReadonlyArray<string> | null
-  readonly Os: string
-  readonly Architecture: string
-  readonly Variant?: string
-  readonly Size: number
-  readonly Created: string
-  readonly Metadata?: { readonly LastTagTime?: string }
-  readonly Config?: {
-    readonly Volumes?: object | null
-    readonly Labels?: Readonly<Record<string, string>> | null
-  } | null
-}
-
-export const inspectImage = (cli: Cli, reference: string): Promise<InspectedImage | undefined> =>
-  unless([404], cli.engine.get<InspectedImage>(at("images", reference, "/json")))
+export const inspectImage = (cli: Cli, reference: string): Promise<api.InspectedImage | undefined> =>
+  unless([404], api.inspectImage(cli.engine, reference))
 
 /** The project's images that the engine has. */
 export async function readImages(cli: Cli, project: EngineProject): Promise<ProjectState["images"]> {
@@ -165,7 +132,7 @@ export async function readImages(cli: Cli, project: EngineProject): Promise<Proj
 
 /** The images that were built for a project: those that have a name, or those that have lost it. */
 export const builtImages = (cli: Cli, project: string, dangling: boolean): Promise<ReadonlyArray<ImageSummary>> =>
-  cli.engine.get("/images/json", {
+  api.listImages(cli.engine, {
     filters: [
       ["label", `${labels.project}=${project}`],
       ["dangling", String(dangling)],
@@ -173,4 +140,4 @@ export const builtImages = (cli: Cli, project: string, dangling: boolean): Promi
   })
 
 export const isSimulated = async (cli: Cli): Promise<boolean> =>
-  (await cli.engine.get<{ readonly OperatingSystem?: string }>("/info")).OperatingSystem === "Drydock"
+  (await api.getInfo(cli.engine)).OperatingSystem === "Drydock"

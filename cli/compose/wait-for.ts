@@ -1,10 +1,11 @@
+import type { InspectedContainer } from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { Cli } from "../cli.ts"
 import type { OpenProject } from "./open.ts"
 import type { ProgressLine } from "./progress.ts"
 import { warn } from "./report.ts"
-import { type InspectedContainer, inspectContainer, nameOf, projectContainers } from "./state.ts"
+import { inspectContainer, nameOf, projectContainers } from "./state.ts"
 
 type Wait = Extract<Operation, { readonly op: "wait" }>
 

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import type { Cli } from "../cli.ts"
 import { printStream } from "../logs/print.ts"
@@ -37,7 +38,7 @@ export async function runIn(
   const Tty = request.Tty === true
   const isTyped = isInteractive && !detach && cli.console !== undefined
   const attached = { AttachStdin: isTyped, AttachStdout: !detach, AttachStderr: !detach }
-  const { Id } = await engine.post<{ readonly Id: string }>(at("containers", container, "/exec"), {
+  const { Id } = await api.createExec(engine, container, {
     body: { ...request, ...attached },
   })
   if (detach) {
@@ -52,5 +53,5 @@ export async function runIn(
     const { signal } = new AbortController()
     await printStream(cli, engine.stream(at("exec", Id, "/start"), { method: "POST", body, signal }), Tty)
   }
-  return (await engine.get<{ readonly ExitCode: number | null }>(at("exec", Id, "/json"))).ExitCode ?? 0
+  return (await api.inspectExec(engine, Id)).ExitCode ?? 0
 }

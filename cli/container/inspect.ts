@@ -1,4 +1,4 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
@@ -10,6 +10,6 @@ export const command = define({
   examples: [["drydock container inspect --format '{{.State.Status}}' CONTAINER", "Show the state of a container"]],
   run: (cli, { flags, args }) =>
     inspectAll(cli, args, { format: flags.format, type: "container.InspectResponse", raw: true }, (name) =>
-      cli.engine.get(at("containers", name, "/json"), { query: { size: flags.size ? 1 : undefined } }),
+      api.inspectContainer(cli.engine, name, { query: { size: flags.size ? 1 : undefined } }),
     ),
 })

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
 import { bool, int, text } from "../args/flag.ts"
@@ -107,11 +108,6 @@ export const kill = define({
   },
 })
 
-interface Ended {
-  readonly StatusCode?: number
-  readonly Error?: { readonly Message?: string } | null
-}
-
 export const wait = define({
   usage: "CONTAINER [CONTAINER...]",
   arity: atLeast(1),
@@ -119,7 +115,7 @@ export const wait = define({
   examples: [["drydock wait CONTAINER", "Wait until a container stops, then print its exit code"]],
   run: (cli, { args }) =>
     forEach(args, async (name) => {
-      const ended = await cli.engine.post<Ended>(at("containers", name, "/wait"))
+      const ended = await api.waitForContainer(cli.engine, name)
       const why = ended.Error?.Message ?? ""
       if (why !== "") throw new CliError(why)
       cli.out(`${ended.StatusCode ?? 0}\n`)

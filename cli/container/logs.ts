@@ -1,14 +1,10 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { text } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
 import { command as define, exactly } from "../command.ts"
 import { logFlags } from "../logs/flags.ts"
 import { printLogs } from "../logs/print.ts"
-
-interface Inspected {
-  readonly Id: string
-  readonly Config?: { readonly Tty?: boolean }
-}
 
 export const command = define({
   usage: "[OPTIONS] CONTAINER",
@@ -19,7 +15,7 @@ export const command = define({
   },
   examples: [["drydock logs --follow --tail 20 CONTAINER", "Show the last 20 lines and follow the output"]],
   async run(cli, { flags, args: [name = ""] }) {
-    const { Id, Config } = await cli.engine.get<Inspected>(at("containers", name, "/json"))
+    const { Id, Config } = await api.inspectContainer(cli.engine, name)
     const query = {
       stdout: 1,
       stderr: 1,

@@ -1,5 +1,5 @@
+import * as api from "../../client/api/index.ts"
 import { engineNow } from "../../client/engine-client.ts"
-import type { ContainerSummary } from "../../client/types.ts"
 import { bool, filters, format, int } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
 import { isTable, renderList } from "../format/listing.ts"
@@ -33,7 +33,7 @@ export const command = define({
     const size =
       flags.size ||
       (!flags.quiet && !changed.has("size") && /{{[^}]*(\.Size\b|\bjson \.(?![A-Za-z]))/.test(flags.format))
-    const containers = await cli.engine.get<ReadonlyArray<ContainerSummary>>("/containers/json", {
+    const containers = await api.listContainers(cli.engine, {
       query: {
         all: flags.all ? 1 : undefined,
         limit: last !== -1 ? last : flags.latest ? 1 : undefined,

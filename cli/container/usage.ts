@@ -1,32 +1,8 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { bytesSize, humanSize } from "../../core/go/units.ts"
 import type { Cli } from "../cli.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
-
-/** Part of the response to GET /containers/ID/stats. A stopped container has few of the fields. */
-interface Stats {
-  readonly id: string
-  readonly name: string
-  readonly cpu_stats: Cpu
-  readonly precpu_stats: Cpu
-  readonly memory_stats: {
-    readonly usage?: number
-    readonly limit?: number
-    readonly stats?: { readonly inactive_file?: number; readonly total_inactive_file?: number }
-  }
-  readonly pids_stats: { readonly current?: number }
-  readonly networks?: Readonly<Record<string, { readonly rx_bytes: number; readonly tx_bytes: number }>>
-  readonly blkio_stats: {
-    readonly io_service_bytes_recursive?: ReadonlyArray<{ readonly op: string; readonly value: number }> | null
-  }
-}
-
-interface Cpu {
-  readonly cpu_usage: { readonly total_usage: number }
-  readonly system_cpu_usage?: number
-  readonly online_cpus?: number
-}
 
 /** The columns of `docker stats`. */
 export const usageListing: Listing = {
@@ -40,7 +16,7 @@ export const usageListing: Listing = {
 
 /** A container's resource usage, which the engine measures for about a second. `container`: the name or ID that the user gave. */
 export async function usageOf(cli: Cli, container: string, isFull: boolean): Promise<Row> {
-  const stats = await cli.engine.get<Stats>(at("containers", container, "/stats"), { query: { stream: 0 } })
+  const stats = await api.getStats(cli.engine, container, { query: { stream: 0 } })
   const { memory_stats, pids_stats, networks = {}, blkio_stats } = stats
   const { usage = 0, limit = 0, stats: parts = {} } = memory_stats
   // Pages of files that nobody has used lately are given back when there is need.
@@ -69,7 +45,7 @@ export async function usageOf(cli: Cli, container: string, isFull: boolean): Pro
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((all, one) => all + one, 0)
 
 /** In percent of one CPU. */
-function cpuShare({ cpu_stats: now, precpu_stats: before }: Stats): number {
+function cpuShare({ cpu_stats: now, precpu_stats: before }: api.Stats): number {
   const used = now.cpu_usage.total_usage - before.cpu_usage.total_usage
   const passed = (now.system_cpu_usage ?? 0) - (before.system_cpu_usage ?? 0)
   return used > 0 && passed > 0 ? (used / passed) * (now.online_cpus ?? 1) * 100 : 0

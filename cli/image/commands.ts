@@ -1,6 +1,6 @@
+import * as api from "../../client/api/index.ts"
 import { engineNow } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
-import type { ImageSummary } from "../../client/types.ts"
 import { bool, filters, format, inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define, noArgs } from "../command.ts"
 import { confirmed } from "../confirm.ts"
@@ -8,7 +8,6 @@ import { inspectAll } from "../format/inspect.ts"
 import { isTable, renderList } from "../format/listing.ts"
 import { filter, force, printPruned, printReclaimed, pruneImages } from "../prune.ts"
 import { imageListing, imageRows, rawTemplate, withDigests } from "./listing.ts"
-import { imagePath } from "./path.ts"
 
 export const inspect = define({
   usage: "[OPTIONS] IMAGE [IMAGE...]",
@@ -17,7 +16,7 @@ export const inspect = define({
   examples: [["drydock image inspect --format '{{.RepoDigests}}' nginx:alpine", "Show the digest of a tag"]],
   run: (cli, { flags, args }) =>
     inspectAll(cli, args, { format: flags.format, type: "image.InspectResponse", raw: true }, (name) =>
-      cli.engine.get(imagePath(name, "/json")),
+      api.inspectImage(cli.engine, name),
     ),
 })
 
@@ -38,7 +37,7 @@ export const ls = define({
   ],
   async run(cli, { flags, args: [name] }) {
     const { digests, quiet } = flags
-    const images = await cli.engine.get<ReadonlyArray<ImageSummary>>("/images/json", {
+    const images = await api.listImages(cli.engine, {
       query: { all: flags.all ? 1 : undefined },
       filters: name === undefined ? flags.filter : [...flags.filter, ["reference", name]],
     })
@@ -75,11 +74,6 @@ export const prune = define({
   },
 })
 
-interface Removed {
-  readonly Deleted?: string
-  readonly Untagged?: string
-}
-
 export const rm = define({
   usage: "[OPTIONS] IMAGE [IMAGE...]",
   arity: atLeast(1),
@@ -93,7 +87,7 @@ export const rm = define({
     const errors: CliError[] = []
     for (const name of args) {
       try {
-        for (const { Deleted, Untagged } of await cli.engine.delete<ReadonlyArray<Removed>>(imagePath(name), { query }))
+        for (const { Deleted, Untagged } of await api.removeImage(cli.engine, name, { query }))
           cli.out(Deleted ? `Deleted: ${Deleted}\n` : `Untagged: ${Untagged}\n`)
       } catch (error) {
         if (!(error instanceof CliError)) throw error

@@ -1,6 +1,5 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Task } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 import { shortId } from "../format/human.ts"
 import { resolver } from "../service/tasks.ts"
@@ -27,7 +26,7 @@ export function taskLines(cli: Cli, style: TaskLineStyle): (line: Buffer) => Pro
   const whose = async (node: string, service: string, id: string): Promise<string> => {
     const host = await name("nodes", node)
     const serviceName = await name("services", service)
-    const task = await cli.engine.get<Task>(at("tasks", id))
+    const task = await api.inspectTask(cli.engine, id)
     const slot = String(task.Slot ?? 0)
     const suffix = style["no-task-ids"] ? "" : `.${style["no-trunc"] ? task.ID : shortId(task.ID)}`
     return `${serviceName}.${slot}${suffix}@${host}${" ".repeat(Math.max(0, style.digits - slot.length))}`

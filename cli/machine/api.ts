@@ -1,17 +1,6 @@
+import * as api from "../../client/api/index.ts"
 import { at, type Engine } from "../../client/engine-client.ts"
 import { CliError, isNotFound, ResponseError } from "../../client/errors.ts"
-
-/** A host of a simulated cluster. `Port` is its API's port, if it has one. */
-export interface Machine {
-  readonly Name: string
-  /** Empty for a host that belongs to no swarm. */
-  readonly Role: "manager" | "worker" | ""
-  readonly State: "running" | "crashed"
-  readonly Port?: number
-  readonly Leader?: boolean
-  /** Its IP address among the hosts. */
-  readonly Address?: string
-}
 
 export interface NewMachine {
   readonly Name: string
@@ -22,11 +11,11 @@ export interface NewMachine {
 
 /** Client for the endpoints that only simulated clusters have. */
 export const machines = (engine: Engine, host: string) => ({
-  list: () => asking(host, engine.get<ReadonlyArray<Machine>>("/drydock/machines")),
+  list: () => asking(host, api.listMachines(engine)),
   crash: (name: string) => asking(host, engine.post(at("drydock/machines", name, "/crash"))),
   stop: (name: string) => asking(host, engine.post(at("drydock/machines", name, "/stop"))),
   start: (name: string) => asking(host, engine.post(at("drydock/machines", name, "/start"))),
-  create: (machine: NewMachine) => asking(host, engine.post<Machine>("/drydock/machines", { body: machine })),
+  create: (machine: NewMachine) => asking(host, api.createMachine(engine, { body: machine })),
   remove: (name: string) => asking(host, engine.delete(at("drydock/machines", name))),
   cut: (a: string, b?: string) =>
     asking(host, engine.post("/drydock/network/cut", { body: b === undefined ? { A: a } : { A: a, B: b } })),

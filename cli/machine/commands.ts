@@ -1,3 +1,4 @@
+import type { Machine } from "../../client/api/index.ts"
 import { CliError, forEach } from "../../client/errors.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { faultNames } from "../../sim/cluster/faults.ts"
@@ -6,7 +7,7 @@ import { atLeast, type Command, command as define, exactly, noArgs } from "../co
 import { capitalize } from "../format/human.ts"
 import { type Listing, type Row, renderList } from "../format/listing.ts"
 import { toMap } from "../service/options/key-value.ts"
-import { type Machine, machines } from "./api.ts"
+import { machines } from "./api.ts"
 
 export const create = define({
   usage: "[OPTIONS] MACHINE",

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import type { NetworkSummary } from "../../client/types.ts"
@@ -21,7 +22,7 @@ export const inspect = define({
   run: (cli, { flags, args }) => {
     const query = { verbose: flags.verbose ? true : undefined }
     const style = { format: flags.format, type: "network.Inspect", fields: ["Peers", "Services"], raw: true }
-    return inspectAll(cli, args, style, (name) => cli.engine.get(at("networks", name), { query }))
+    return inspectAll(cli, args, style, (name) => api.inspectNetwork(cli.engine, name, { query }))
   },
 })
 
@@ -58,7 +59,7 @@ export const ls = define({
   },
   examples: [["drydock network ls --filter driver=overlay", "List the networks that span all nodes"]],
   async run(cli, { flags }) {
-    const networks = await cli.engine.get<ReadonlyArray<NetworkSummary>>("/networks", { filters: flags.filter })
+    const networks = await api.listNetworks(cli.engine, { filters: flags.filter })
     const rows = [...networks]
       .sort(byName((network) => network.Name))
       .map((network) => networkRow(network, !flags["no-trunc"]))
@@ -115,7 +116,7 @@ export const rm = define({
 
 async function isIngress(cli: Cli, name: string): Promise<boolean> {
   try {
-    return (await cli.engine.get<NetworkSummary>(at("networks", name))).Ingress === true
+    return (await api.inspectNetwork(cli.engine, name)).Ingress === true
   } catch (error) {
     if (error instanceof CliError) return false
     throw error

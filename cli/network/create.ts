@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { type Cidr, contains, parseAddress, parseCidr } from "../../core/ip.ts"
 import type { Ipam, IpamConfig, NetworkCreate } from "../../core/model/index.ts"
@@ -49,7 +50,7 @@ export const command = define({
       Options: toMap(flags.opt),
       Labels: toMap(flags.label),
     }
-    const created = await cli.engine.post<{ readonly Id: string; readonly Warning?: string }>("/networks/create", {
+    const created = await api.createNetwork(cli.engine, {
       body,
     })
     if (created.Warning !== undefined && created.Warning !== "") cli.err(`WARNING: ${created.Warning}\n`)

@@ -1,6 +1,5 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { NetworkSummary } from "../../client/types.ts"
 import type { ExaminedNode, NetworkReport } from "../../nodes/network/doctor/diagnose.ts"
 import { format } from "../args/flag.ts"
 import { command as define } from "../command.ts"
@@ -19,11 +18,6 @@ const listing: Listing = {
   columns: ["Network", "Node", "DataPath", "MTU", "Peers", "Received"],
 }
 
-interface Examination {
-  readonly nodes: ReadonlyArray<ExaminedNode>
-  readonly findings: ReadonlyArray<string>
-}
-
 export const command = define({
   usage: "[OPTIONS] [NETWORK]",
   arity: { min: 0, max: 1 },
@@ -32,12 +26,12 @@ export const command = define({
   async run(cli, { flags, args: [name] }) {
     const networks =
       name === undefined
-        ? await cli.engine.get<ReadonlyArray<NetworkSummary>>("/networks", { filters: [["driver", "overlay"]] })
-        : [await cli.engine.get<NetworkSummary>(at("networks", name))]
+        ? await api.listNetworks(cli.engine, { filters: [["driver", "overlay"]] })
+        : [await api.inspectNetwork(cli.engine, name)]
     const rows: Array<Row> = []
     const findings: Array<string> = []
     for (const { Id, Name } of networks) {
-      const found = await cli.engine.get<Examination>(`/drydock/networks/${Id}/doctor`)
+      const found = await api.examineNetwork(cli.engine, Id)
       rows.push(...found.nodes.map((node) => nodeRow(Name, node, found.nodes)))
       findings.push(...found.findings.map((finding) => `${Name}: ${finding}`))
     }

@@ -1,8 +1,8 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach } from "../../client/errors.ts"
 import { nodeReference } from "../../client/node-reference.ts"
 import type { Task } from "../../client/types.ts"
-import type { Node } from "../../core/model/node.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll, styleOf } from "../format/inspect.ts"
@@ -17,7 +17,7 @@ export const inspect = define({
     ["drydock node inspect --format '{{.Spec.Availability}}' self", "Show the availability of the current node"],
   ],
   async run(cli, { flags, args }) {
-    const get = async (ref: string) => cli.engine.get<Node>(at("nodes", await nodeReference(cli.engine, ref)))
+    const get = async (ref: string) => api.inspectNode(cli.engine, await nodeReference(cli.engine, ref))
     const format = flags.pretty ? "pretty" : flags.format
     if (format.startsWith("pretty") && format !== "pretty") {
       throw new CliError("cannot supply extra formatting options to the pretty template")
@@ -41,9 +41,9 @@ export const ps = define({
     const tasks: Task[] = []
     for (const ref of args.length === 0 ? ["self"] : args) {
       try {
-        const node = await cli.engine.get<Node>(at("nodes", await nodeReference(cli.engine, ref)))
+        const node = await api.inspectNode(cli.engine, await nodeReference(cli.engine, ref))
         const filters = [...flags.filter, ["node", node.ID] as const]
-        tasks.push(...(await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters })))
+        tasks.push(...(await api.listTasks(cli.engine, { filters })))
       } catch (error) {
         if (!(error instanceof CliError)) throw error
         errors.push(error.message)

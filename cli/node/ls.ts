@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import type { Node } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import { bool, filters, format } from "../args/flag.ts"
@@ -35,11 +36,6 @@ const listing: Listing = {
   ],
 }
 
-/** Part of GET /info: which node answers, and the certificates that nodes should have. */
-interface Info {
-  readonly Swarm?: { readonly NodeID?: string; readonly Cluster?: { readonly TLSInfo?: object } | null }
-}
-
 export const command = define({
   usage: "[OPTIONS]",
   arity: noArgs,
@@ -56,14 +52,14 @@ export const command = define({
   ],
   async run(cli, { flags }) {
     if (flags.capacity) return showCapacity(cli, flags.format, undefined)
-    const nodes = await cli.engine.get<ReadonlyArray<Node>>("/nodes", { filters: flags.filter })
-    const info = nodes.length > 0 && !flags.quiet ? await cli.engine.get<Info>("/info") : {}
+    const nodes = await api.listNodes(cli.engine, { filters: flags.filter })
+    const info = nodes.length > 0 && !flags.quiet ? await api.getInfo(cli.engine) : {}
     const rows = [...nodes].sort(byName((node) => node.Description.Hostname)).map((node) => nodeRow(node, info))
     cli.out(await renderList(listing, rows, flags))
   },
 })
 
-const nodeRow = (node: Node, info: Info): Row => ({
+const nodeRow = (node: Node, info: api.Info): Row => ({
   ID: node.ID,
   Self: node.ID === info.Swarm?.NodeID,
   Hostname: node.Description.Hostname,
@@ -74,7 +70,7 @@ const nodeRow = (node: Node, info: Info): Row => ({
   TLSStatus: tlsStatus(node, info),
 })
 
-function tlsStatus(node: Node, info: Info): string {
+function tlsStatus(node: Node, info: api.Info): string {
   const expected = info.Swarm?.Cluster?.TLSInfo
   const has = node.Description.TLSInfo
   if (expected === undefined || has === undefined) return "Unknown"

@@ -1,6 +1,7 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Node, Service, Task } from "../../client/types.ts"
+import type { Node } from "../../client/types.ts"
 import type { NodeSpec } from "../../core/model/index.ts"
 import { localVolumes } from "../../scheduler/explain/volumes.ts"
 import { bool, list, text } from "../args/flag.ts"
@@ -21,7 +22,7 @@ async function changeNodes(
   done: (name: string) => string,
 ): Promise<void> {
   for (const name of names) {
-    const node = await cli.engine.get<Node>(at("nodes", name))
+    const node = await api.inspectNode(cli.engine, name)
     const spec = edit(node)
     if (spec === undefined) continue
     await cli.engine.post(at("nodes", node.ID, "/update"), { query: { version: node.Version.Index }, body: spec })
@@ -114,15 +115,15 @@ export const demote = define({
 
 /** Volumes that stay behind when a node is drained, as one warning for each. */
 async function volumesLeftOn(cli: Cli, name: string): Promise<ReadonlyArray<string>> {
-  const node = await cli.engine.get<Node>(at("nodes", name))
+  const node = await api.inspectNode(cli.engine, name)
   const filters = [
     ["node", node.ID],
     ["desired-state", "running"],
   ] as const
-  const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters })
+  const tasks = await api.listTasks(cli.engine, { filters })
   const moving = tasks.filter(({ Slot, Spec }) => Slot !== undefined && localVolumes(Spec).length > 0)
   if (moving.length === 0) return []
-  const services = await cli.engine.get<ReadonlyArray<Service>>("/services")
+  const services = await api.listServices(cli.engine)
   const names = new Map(services.map(({ ID, Spec }) => [ID, Spec.Name]))
   return moving.flatMap(({ ServiceID, Slot, Spec }) =>
     localVolumes(Spec).map(

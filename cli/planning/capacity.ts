@@ -1,5 +1,5 @@
+import * as api from "../../client/api/index.ts"
 import { byName } from "../../core/go/natural-order.ts"
-import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import { format } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define } from "../command.ts"
@@ -30,7 +30,7 @@ export const command = define({
 })
 
 export async function showCapacity(cli: Cli, format: string, service: string | undefined): Promise<void> {
-  const { Nodes, Service } = await cli.engine.get<Capacity>("/drydock/capacity", { query: { service } })
+  const { Nodes, Service } = await api.getCapacity(cli.engine, { query: { service } })
   const rows = [...Nodes].sort(byName((node) => node.Hostname)).map((node) => ({
     ID: node.ID,
     Hostname: node.Hostname,

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
@@ -10,17 +11,15 @@ export const command = define({
   flags: { json: bool("Print the explanation as JSON") },
   examples: [["drydock explain web", "Show why tasks of a service are pending, or were placed where they are"]],
   async run(cli, { flags, args: [name = ""] }) {
-    const explained = await cli.engine.get<{ readonly Tasks: ReadonlyArray<Explanation> }>(
-      `/drydock/explain/${encodeURIComponent(name)}`,
-    )
+    const explained = await api.explainTasks(cli.engine, name)
     if (flags.json) {
       cli.out(`${JSON.stringify(explained, null, 2)}\n`)
       return
     }
     if (explained.Tasks.length === 0) cli.out(`${name} has no tasks\n`)
     for (const task of explained.Tasks) cli.out(renderTask(task))
-    const room = await cli.engine
-      .get<Capacity>("/drydock/capacity", { query: { service: explained.Tasks[0]?.ServiceName ?? name } })
+    const room = await api
+      .getCapacity(cli.engine, { query: { service: explained.Tasks[0]?.ServiceName ?? name } })
       .catch(() => undefined)
     if (room?.Service) cli.out(renderRoom(room.Service))
   },

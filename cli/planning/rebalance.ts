@@ -1,18 +1,8 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Plan } from "../../scheduler/plan/plan.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
 import { renderPlan } from "./show.ts"
-
-interface Rebalanced {
-  readonly Moves: ReadonlyArray<{
-    readonly Service: string
-    readonly Slot: number
-    readonly From: string
-    readonly To: string
-  }>
-  readonly Plan?: Plan
-}
 
 export const command = define({
   usage: "[OPTIONS]",
@@ -28,7 +18,7 @@ export const command = define({
   async run(cli, { flags }) {
     if (!/^[1-9]\d*$/.test(flags.moves)) throw new CliError(`invalid argument "${flags.moves}" for "--moves" flag`)
     const query = { moves: flags.moves, dryRun: flags["dry-run"] ? "1" : undefined }
-    const { Moves, Plan } = await cli.engine.post<Rebalanced>("/drydock/rebalance", { query })
+    const { Moves, Plan } = await api.rebalanceTasks(cli.engine, { query })
     const verb = flags["dry-run"] ? "would move" : "moves"
     for (const { Service, Slot, From, To } of Moves)
       cli.out(`${Service}.${Slot} ${verb} from ${From}, for now to ${To}\n`)

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
 import type { Cli } from "../cli.ts"
@@ -5,7 +6,7 @@ import type { Recording } from "./recording.ts"
 
 /** Asks the cluster for the effects of the recorded requests, and prints them. */
 export async function showPlanOf(cli: Cli, { changes }: Recording): Promise<void> {
-  cli.out(renderPlan(await cli.engine.post<Plan>("/drydock/plan", { body: { Changes: changes } })))
+  cli.out(renderPlan(await api.planChanges(cli.engine, { body: { Changes: changes } })))
 }
 
 export function renderPlan({ Steps, Unplaced, LeftBehind = [], Services, Duration_ms }: Plan): string {

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
-import { at, type Engine } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
+import type { Engine } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
@@ -10,12 +11,12 @@ import { namedEndpoint } from "../connection/host.ts"
 /** Asks a swarm for all that a copy of it needs. Nothing is changed. */
 export async function listSwarm(engine: Engine): Promise<SwarmLists> {
   const [nodes, networks, secrets, configs, services, tasks] = await Promise.all([
-    engine.get<SwarmLists["nodes"]>("/nodes"),
-    engine.get<SwarmLists["networks"]>("/networks"),
-    engine.get<SwarmLists["secrets"]>("/secrets"),
-    engine.get<SwarmLists["configs"]>("/configs"),
-    engine.get<SwarmLists["services"]>("/services"),
-    engine.get<NonNullable<SwarmLists["tasks"]>>("/tasks"),
+    api.listNodes(engine),
+    api.listNetworks(engine),
+    api.listData(engine, "secret"),
+    api.listData(engine, "config"),
+    api.listServices(engine),
+    api.listTasks(engine),
   ])
   const unlisted = await unlistedNetworks(engine, services, networks)
   return { nodes, networks: [...networks, ...unlisted], secrets, configs, services, tasks }
@@ -33,7 +34,7 @@ async function unlistedNetworks(
     [...ids]
       .filter((id) => !listed.some(({ Id }) => Id === id))
       .map(async (Id) => {
-        const { Name } = await engine.get<{ readonly Name: string }>(at("networks", Id))
+        const { Name } = await api.inspectNetwork(engine, Id)
         return { Id, Name, Scope: "local" }
       }),
   )

@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events"
 import * as Result from "effect/Result"
+import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { type ImageReference, parseImage } from "../../compose/convert/image.ts"
 import { repositoryOf } from "../../core/image-name.ts"
@@ -80,10 +81,12 @@ async function inspected(
   signal: AbortSignal,
 ): Promise<ImageConfig | undefined> {
   const never = new Promise<undefined>((done) => signal.addEventListener("abort", () => done(undefined)))
-  const asked = engine
-    ?.get<{ readonly Config?: ImageConfig }>(`/images/${encodeURI(familiar)}/json`)
-    .then(({ Config }) => Config ?? {})
-    .catch(() => undefined)
+  const asked =
+    engine &&
+    api
+      .inspectImage(engine, familiar)
+      .then(({ Config }) => Config ?? {})
+      .catch(() => undefined)
   return Promise.race([asked, never])
 }
 

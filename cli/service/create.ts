@@ -1,4 +1,4 @@
-import type { CreatedService } from "../../client/types.ts"
+import * as api from "../../client/api/index.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -51,7 +51,7 @@ export async function createService(
   headers: Readonly<Record<string, string>> = {},
 ): Promise<Created> {
   const prepared = await prepareImage(cli, spec, query, headers)
-  const created = await cli.engine.post<CreatedService>("/services/create", { body: prepared.spec, headers })
+  const created = await api.createService(cli.engine, { body: prepared.spec, headers })
   return { id: created.ID, warnings: [...digestWarnings(prepared), ...specWarnings(cli, spec, created)] }
 }
 

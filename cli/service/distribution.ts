@@ -1,14 +1,10 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { UpdatedService } from "../../client/types.ts"
 import { membersBeyond } from "../../core/go/json/walk.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { Cli } from "../cli.ts"
 import { taggedImage } from "../format/image.ts"
-
-interface Distribution {
-  readonly Descriptor?: { readonly digest?: string }
-  readonly Platforms?: ReadonlyArray<{ readonly architecture?: string; readonly os?: string }> | null
-}
 
 export interface PreparedSpec {
   readonly spec: ServiceSpec
@@ -30,7 +26,7 @@ export async function prepareImage(
   const tagged = withImage(spec, image)
   if (!query || image === "") return { spec: tagged }
   try {
-    const found = await cli.engine.get<Distribution>(`/distribution/${encodeURI(image)}/json`, { headers })
+    const found = await api.inspectDistribution(cli.engine, image, { headers })
     return { spec: withPlatforms(withImage(tagged, withDigest(image, found.Descriptor?.digest ?? "")), found) }
   } catch (error) {
     if (!(error instanceof CliError)) throw error
@@ -50,7 +46,7 @@ const withImage = (spec: ServiceSpec, image: string): ServiceSpec =>
       }
 
 /** The platforms that the image is made for bind its tasks to nodes of these. */
-function withPlatforms(spec: ServiceSpec, { Platforms: platforms }: Distribution): ServiceSpec {
+function withPlatforms(spec: ServiceSpec, { Platforms: platforms }: api.Distribution): ServiceSpec {
   if (platforms === undefined || platforms === null || platforms.length === 0) return spec
   const Platforms = platforms.map(({ architecture = "", os = "" }) => ({ Architecture: architecture, OS: os }))
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, Placement: { ...spec.TaskTemplate.Placement, Platforms } } }

@@ -1,6 +1,7 @@
-import { at, engineNow } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
+import { engineNow } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
-import type { NetworkSummary, Service } from "../../client/types.ts"
+import type { Service } from "../../client/types.ts"
 import { Service as ServiceType } from "../../core/model/service.ts"
 import { bool, inspectFormat } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -27,7 +28,7 @@ export const command = define({
 
 async function inspectService(cli: Cli, ref: string): Promise<Service> {
   try {
-    return await cli.engine.get<Service>(at("services", ref), { query: { insertDefaults: true } })
+    return await api.inspectService(cli.engine, ref, { query: { insertDefaults: true } })
   } catch (error) {
     throw isNotFound(error) ? new CliError(`Error: no such service: ${ref}`) : error
   }
@@ -46,7 +47,7 @@ async function networkNames(cli: Cli, service: Service): Promise<ReadonlyMap<str
   const names = new Map<string, string>()
   for (const { Target: target = "" } of service.Spec.TaskTemplate.Networks ?? []) {
     try {
-      const network = await cli.engine.get<NetworkSummary>(at("networks", target), { query: { scope: "swarm" } })
+      const network = await api.inspectNetwork(cli.engine, target, { query: { scope: "swarm" } })
       names.set(network.Id, network.Name)
     } catch (error) {
       if (!(error instanceof CliError)) throw error

@@ -1,6 +1,6 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
-import type { Service, Task } from "../../client/types.ts"
 import { timestamp } from "../args/timestamp.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
@@ -45,7 +45,7 @@ interface Target {
 
 async function find(cli: Cli, target: string): Promise<Target> {
   try {
-    const { Spec } = await cli.engine.get<Service>(at("services", target), { query: { insertDefaults: false } })
+    const { Spec } = await api.inspectService(cli.engine, target, { query: { insertDefaults: false } })
     const replicas = Spec.Mode?.Replicated?.Replicas
     const digits = replicas === undefined ? 1 : String(replicas).length
     return { kind: "services", tty: Spec.TaskTemplate.ContainerSpec?.TTY === true, digits }
@@ -53,7 +53,7 @@ async function find(cli: Cli, target: string): Promise<Target> {
     if (!isNotFound(error)) throw error
   }
   try {
-    const task = await cli.engine.get<Task>(at("tasks", target))
+    const task = await api.inspectTask(cli.engine, target)
     return { kind: "tasks", tty: task.Spec.ContainerSpec?.TTY === true, digits: String(task.Slot ?? 0).length }
   } catch (error) {
     throw isNotFound(error) ? new CliError(`no such task or service: ${target}`) : error

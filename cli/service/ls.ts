@@ -1,4 +1,4 @@
-import type { Service } from "../../client/types.ts"
+import * as api from "../../client/api/index.ts"
 import { bool, filters, format } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
 import { renderList } from "../format/listing.ts"
@@ -15,7 +15,7 @@ export const command = define({
   ],
   async run(cli, { flags }) {
     const query = flags.quiet ? {} : { status: true }
-    const services = await cli.engine.get<ReadonlyArray<Service>>("/services", { query, filters: flags.filter })
+    const services = await api.listServices(cli.engine, { query, filters: flags.filter })
     cli.out(await renderList(serviceListing, serviceRows(services), flags))
   },
 })

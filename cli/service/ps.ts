@@ -1,6 +1,6 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { withNodeIds } from "../../client/node-reference.ts"
-import type { Service, Task } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
 import { printTasks, psFlags } from "./tasks.ts"
@@ -20,7 +20,7 @@ export const command = define({
     const { ids, missing } = await findServices(cli, args)
     if (ids.length === 0) throw new CliError(missing.join("\n"))
     const filters = await withNodeIds(cli.engine, flags.filter)
-    const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", {
+    const tasks = await api.listTasks(cli.engine, {
       filters: [...filters, ...ids.map((id) => ["service", id] as const)],
     })
     await printTasks(cli, tasks, { ...flags, "no-trunc": flags["no-trunc"] || flags.quiet })
@@ -30,8 +30,7 @@ export const command = define({
 
 /** The IDs of services named by full ID, by name, or by the only ID that begins so. */
 async function findServices(cli: Cli, refs: ReadonlyArray<string>) {
-  const list = (key: string) =>
-    cli.engine.get<ReadonlyArray<Service>>("/services", { filters: refs.map((ref) => [key, ref] as const) })
+  const list = (key: string) => api.listServices(cli.engine, { filters: refs.map((ref) => [key, ref] as const) })
   const byId = await list("id")
   const byName = await list("name")
   const ids: string[] = []

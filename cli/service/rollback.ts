@@ -1,5 +1,4 @@
-import { at } from "../../client/engine-client.ts"
-import type { Service, UpdatedService } from "../../client/types.ts"
+import * as api from "../../client/api/index.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
 import { waitOnService } from "./wait.ts"
@@ -13,8 +12,8 @@ export const command = define({
   },
   examples: [["drydock service rollback web", "Roll back the last update"]],
   async run(cli, { flags, args: [name = ""] }) {
-    const service = await cli.engine.get<Service>(at("services", name), { query: { insertDefaults: false } })
-    const updated = await cli.engine.post<UpdatedService>(at("services", service.ID, "/update"), {
+    const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
+    const updated = await api.updateService(cli.engine, service.ID, {
       query: { version: service.Version.Index, rollback: "previous" },
       body: service.Spec,
     })

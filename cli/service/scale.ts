@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Service, UpdatedService } from "../../client/types.ts"
+import type { Service } from "../../client/types.ts"
 import { parseInteger } from "../../core/go/strconv.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -46,8 +46,8 @@ function readSpecifier(specifier: string): { readonly name: string; readonly rep
 async function scale(cli: Cli, name: string, text: string): Promise<void> {
   const count = Result.map(parseInteger("ParseUint", text), Number)
   if (Result.isFailure(count)) throw new CliError(`invalid replicas value ${text}: ${count.failure}`)
-  const service = await cli.engine.get<Service>(at("services", name), { query: { insertDefaults: false } })
-  const updated = await cli.engine.post<UpdatedService>(at("services", service.ID, "/update"), {
+  const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
+  const updated = await api.updateService(cli.engine, service.ID, {
     query: { version: service.Version.Index },
     body: { ...service.Spec, Mode: scaledMode(service, count.success) },
   })

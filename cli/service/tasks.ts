@@ -1,6 +1,7 @@
-import { at, engineNow } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
+import { engineNow } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Node, Service, Task } from "../../client/types.ts"
+import type { Task } from "../../client/types.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { bool, filters, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -89,8 +90,8 @@ const quoted = (error: string): string => (error === "" ? "" : `"${error}"`)
 export function resolver(cli: Cli): (kind: "services" | "nodes", id: string) => Promise<string> {
   const names = new Map<string, string>()
   const ask = async (kind: "services" | "nodes", id: string): Promise<string> => {
-    if (kind === "services") return (await cli.engine.get<Service>(at(kind, id))).Spec.Name
-    const node = await cli.engine.get<Node>(at(kind, id))
+    if (kind === "services") return (await api.inspectService(cli.engine, id)).Spec.Name
+    const node = await api.inspectNode(cli.engine, id)
     return node.Spec.Name || node.Description.Hostname || id
   }
   return async (kind, id) => {

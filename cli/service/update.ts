@@ -1,6 +1,5 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Service, UpdatedService } from "../../client/types.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -36,7 +35,7 @@ export const command = define({
   async run(real, { flags, changed, args: [name = ""] }) {
     const plan = flags["dry-run"] ? recording(real) : undefined
     const cli = plan?.cli ?? real
-    const service = await cli.engine.get<Service>(at("services", name), { query: { insertDefaults: false } })
+    const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
     const change = new Change(
       { ...flags, "env-add": flags["env-add"].map((text) => withValue(text, cli.env)) },
       changed,
@@ -48,7 +47,7 @@ export const command = define({
       : undefined
     const query = changed.has("image") && !flags["no-resolve-image"]
     const prepared = await prepareImage(cli, spec, query, headers)
-    const updated = await cli.engine.post<UpdatedService>(at("services", service.ID, "/update"), {
+    const updated = await api.updateService(cli.engine, service.ID, {
       query: {
         version: service.Version.Index,
         registryAuthFrom: flags["with-registry-auth"] ? undefined : "spec",

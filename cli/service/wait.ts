@@ -1,6 +1,5 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Node, Service, Task } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 import { drawn } from "../written.ts"
 import { Convergence, type ProgressUpdate } from "./progress/convergence.ts"
@@ -20,15 +19,15 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
   const interrupt = interruption(cli)
   try {
     for (;;) {
-      const service = await cli.engine.get<Service>(at("services", name), { query: { insertDefaults: false } })
+      const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
       if (isOver(convergence.seeService(service, cli.now()))) return
-      const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", {
+      const tasks = await api.listTasks(cli.engine, {
         filters: [
           ["_up-to-date", "true"],
           ["service", service.ID],
         ],
       })
-      const nodes = await cli.engine.get<ReadonlyArray<Node>>("/nodes")
+      const nodes = await api.listNodes(cli.engine)
       if (isOver(convergence.seeTasks(service, tasks, nodes, cli.now()))) return
       const next = await Promise.race([interrupt.happened, cli.sleep(pollMs)])
       if (next === "interrupted") {

@@ -1,7 +1,8 @@
 import * as Result from "effect/Result"
+import * as api from "../../client/api/index.ts"
 import { at, isOlder } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
-import type { Config, CreatedService, NetworkSummary, Secret, Service, UpdatedService } from "../../client/types.ts"
+import type { Service } from "../../client/types.ts"
 import { descope, imageLabel, type StackSpecs, withReferenceIds } from "../../compose/index.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import type { Cli } from "../cli.ts"
@@ -73,15 +74,14 @@ const inOrder = ({ namespace, services }: StackSpecs, order: ApplyOptions["order
 }
 
 async function checkManager(cli: Cli): Promise<void> {
-  const info = await cli.engine.get<{ readonly Swarm?: { readonly ControlAvailable?: boolean } }>("/info")
+  const info = await api.getInfo(cli.engine)
   if (info.Swarm?.ControlAvailable === true) return
   throw new CliError(
     'this node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again',
   )
 }
 
-const stackServices = (cli: Cli, stack: string) =>
-  cli.engine.get<ReadonlyArray<Service>>("/services", { filters: [stackFilter(stack)] })
+const stackServices = (cli: Cli, stack: string) => api.listServices(cli.engine, { filters: [stackFilter(stack)] })
 
 /** Removes the services that are no longer in the files; what fails is only told. */
 async function prune(cli: Cli, specs: StackSpecs): Promise<void> {
@@ -95,7 +95,7 @@ async function prune(cli: Cli, specs: StackSpecs): Promise<void> {
 
 async function checkExternalNetworks(cli: Cli, names: ReadonlyArray<string>): Promise<void> {
   for (const name of names) {
-    const network = await find(cli.engine.get<NetworkSummary>(at("networks", name)))
+    const network = await find(api.inspectNetwork(cli.engine, name))
     const declared = `network ${JSON.stringify(name)} is declared as external, but`
     if (network === undefined) {
       throw new CliError(
@@ -112,7 +112,7 @@ async function checkExternalNetworks(cli: Cli, names: ReadonlyArray<string>): Pr
 
 /** Creates the networks that are missing; existing ones are never changed. */
 async function createNetworks(cli: Cli, { namespace, networks }: StackSpecs): Promise<void> {
-  const existing = await cli.engine.get<ReadonlyArray<NetworkSummary>>("/networks", {
+  const existing = await api.listNetworks(cli.engine, {
     filters: [stackFilter(namespace)],
   })
   const names = new Set(existing.map((network) => network.Name))
@@ -130,7 +130,7 @@ async function createNetworks(cli: Cli, { namespace, networks }: StackSpecs): Pr
 
 /** Creates a secret or config, or updates its labels: the engine refuses other content under the same name. */
 async function putFile(cli: Cli, kind: "secret" | "config", spec: StackSpecs["secrets"][number]): Promise<void> {
-  const present = await find(cli.engine.get<Secret | Config>(at(`${kind}s`, spec.Name)))
+  const present = await find(api.inspectData(cli.engine, kind, spec.Name))
   if (present !== undefined) {
     const query = { version: present.Version.Index }
     await explaining(
@@ -159,7 +159,7 @@ async function idsByName(
 ): Promise<(name: string) => string | undefined> {
   if (names.length === 0) return () => undefined
   const filters = names.map((name) => ["name", name] as const)
-  const found = await cli.engine.get<ReadonlyArray<Secret | Config>>(`/${kind}s`, { filters })
+  const found = await api.listData(cli.engine, kind, { filters })
   const ids = new Map(found.map((object) => [object.Spec.Name, object.ID] as const))
   return (name) => ids.get(name)
 }
@@ -176,7 +176,7 @@ async function create(cli: Cli, spec: ServiceSpec, options: ApplyOptions): Promi
   cli.out(`Creating service ${spec.Name}\n`)
   const headers = authFor(cli, spec, options)
   const prepared = await prepareImage(cli, spec, options.resolveImage !== "never", headers)
-  const request = cli.engine.post<CreatedService>("/services/create", {
+  const request = api.createService(cli.engine, {
     body: prepared.spec,
     headers,
   })
@@ -193,7 +193,7 @@ async function update(cli: Cli, desired: ServiceSpec, present: Service, options:
   // A stack has no --force: what was forced before stays, so that an update which changes nothing restarts nothing.
   const forced = present.Spec.TaskTemplate.ForceUpdate ?? 0
   const body = { ...prepared.spec, TaskTemplate: { ...prepared.spec.TaskTemplate, ForceUpdate: forced } }
-  const request = cli.engine.post<UpdatedService>(at("services", present.ID, "/update"), {
+  const request = api.updateService(cli.engine, present.ID, {
     query: { version: present.Version.Index },
     body,
     headers,

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Config, NetworkSummary, Node, Secret, Service, Task } from "../../client/types.ts"
+import type { Service } from "../../client/types.ts"
 import { convertStack, descope, renderErrors, type StackSpecs } from "../../compose/index.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -45,7 +46,7 @@ export const command = define({
 
 async function objectLines(cli: Cli, specs: StackSpecs): Promise<ReadonlyArray<string>> {
   const filters = [stackFilter(specs.namespace)]
-  const networks = await cli.engine.get<ReadonlyArray<NetworkSummary>>("/networks", { filters })
+  const networks = await api.listNetworks(cli.engine, { filters })
   const known = new Set(networks.map((network) => network.Name))
   return [
     ...specs.networks.filter(({ name }) => !known.has(name)).map(({ name }) => `+ network ${name} is created`),
@@ -63,7 +64,7 @@ async function fileLines(
   filters: ReadonlyArray<readonly [string, string]>,
 ): Promise<ReadonlyArray<string>> {
   if (specs.length === 0) return []
-  const present = await cli.engine.get<ReadonlyArray<Secret | Config>>(`/${kind}s`, { filters })
+  const present = await api.listData(cli.engine, kind, { filters })
   const byName = new Map(present.map((object) => [object.Spec.Name, object.Spec] as const))
   return specs.flatMap((spec) => {
     const old = byName.get(spec.Name)
@@ -77,10 +78,10 @@ async function fileLines(
 }
 
 async function serviceLines(cli: Cli, specs: StackSpecs, prune: boolean): Promise<ReadonlyArray<string>> {
-  const services = await cli.engine.get<ReadonlyArray<Service>>("/services", {
+  const services = await api.listServices(cli.engine, {
     filters: [stackFilter(specs.namespace)],
   })
-  const networks = await cli.engine.get<ReadonlyArray<NetworkSummary>>("/networks")
+  const networks = await api.listNetworks(cli.engine)
   const names = new Map(networks.map((network) => [network.Id, network.Name] as const))
   const networkName = (id: string): string => names.get(id) ?? id
   const lines: string[] = []
@@ -124,8 +125,8 @@ async function restartLines(
     ["service", service.ID],
     ["desired-state", "running"],
   ] as const
-  const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters })
-  const nodes = await cli.engine.get<ReadonlyArray<Node>>("/nodes")
+  const tasks = await api.listTasks(cli.engine, { filters })
+  const nodes = await api.listNodes(cli.engine)
   const host = (id: string | undefined) =>
     nodes.find((node) => node.ID === id)?.Description?.Hostname ?? id ?? "no node"
   const running = [...tasks]

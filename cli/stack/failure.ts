@@ -1,6 +1,7 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Node, Task } from "../../client/types.ts"
+import type { Task } from "../../client/types.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
 import type { Cli } from "../cli.ts"
 import type { Followed } from "./follow.ts"
@@ -22,7 +23,7 @@ const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s
 async function lastLines(cli: Cli, task: Task): Promise<ReadonlyArray<string>> {
   try {
     const query = { stdout: 1, stderr: 1, tail: logLinesMax }
-    const body = await cli.engine.get<unknown>(at("tasks", task.ID, "/logs"), { query })
+    const body = await api.getUnknown(cli.engine, at("tasks", task.ID, "/logs"), { query })
     const lines = withoutFrames(body === undefined ? "" : String(body))
       .split("\n")
       .filter((line) => line.trim() !== "")
@@ -45,10 +46,10 @@ const exitOf = (task: Task): string => {
 /** Explains why a service failed: its failing task with node, exit code and last log lines. */
 export async function explain(cli: Cli, { id, name, verdict, reason }: Followed): Promise<string> {
   const head = `${name}: ${verdict}${reason === undefined ? "" : `: ${reason}`}\n`
-  const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters: [["service", id]] })
+  const tasks = await api.listTasks(cli.engine, { filters: [["service", id]] })
   const [task] = failedTasks(tasks)
   if (task === undefined) return head
-  const nodes = await cli.engine.get<ReadonlyArray<Node>>("/nodes")
+  const nodes = await api.listNodes(cli.engine)
   const node = nodes.find((one) => one.ID === task.NodeID)?.Description?.Hostname ?? task.NodeID
   const where = node === undefined || node === "" ? "" : ` on ${node}`
   const error = task.Status.Err ?? ""

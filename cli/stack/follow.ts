@@ -1,4 +1,4 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { isNotFound } from "../../client/errors.ts"
 import type { Node, Service, Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -143,7 +143,7 @@ async function check(
   nodes: ReadonlyArray<Node>,
   screen: Screen,
 ): Promise<Outcome | undefined> {
-  const service = await cli.engine.get<Service>(at("services", watched.id), { query: { insertDefaults: false } })
+  const service = await api.inspectService(cli.engine, watched.id, { query: { insertDefaults: false } })
   const over = (step: ProgressUpdate, error?: string): Outcome | undefined => {
     screen.show(watched, step.lines, error)
     return step.outcome === undefined ? undefined : outcomeOf(service, step.outcome.error)
@@ -154,7 +154,7 @@ async function check(
     ["_up-to-date", "true"],
     ["service", watched.id],
   ] as const
-  const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters })
+  const tasks = await api.listTasks(cli.engine, { filters })
   return (
     over(watched.convergence.seeTasks(service, tasks, nodes, cli.now()), errorOf(tasks)) ??
     failedJob(service, tasks, watched, cli.now())
@@ -189,7 +189,7 @@ export async function follow(
   const interrupt = interruption(cli)
   try {
     while (open.size > 0) {
-      const nodes = await cli.engine.get<ReadonlyArray<Node>>("/nodes")
+      const nodes = await api.listNodes(cli.engine)
       for (const watched of [...open.values()]) {
         const outcome = await checkOrRemoved(cli, watched, nodes, screen)
         if (outcome === undefined) continue

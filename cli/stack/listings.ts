@@ -1,5 +1,5 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Service, Task } from "../../client/types.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { bool, filters, format } from "../args/flag.ts"
 import { command as define, exactly, noArgs } from "../command.ts"
@@ -20,7 +20,7 @@ export const ls = define({
   flags: { format: format() },
   examples: [["drydock stack ls", "List all stacks"]],
   async run(cli, { flags }) {
-    const services = await cli.engine.get<ReadonlyArray<Service>>("/services", { filters: [["label", namespaceLabel]] })
+    const services = await api.listServices(cli.engine, { filters: [["label", namespaceLabel]] })
     const counts = new Map<string, number>()
     for (const service of services) {
       const stack = service.Spec.Labels?.[namespaceLabel]
@@ -41,7 +41,7 @@ export const ps = define({
   examples: [["drydock stack ps --filter desired-state=running app", "List the current tasks of a stack"]],
   async run(cli, { flags, args: [name = ""] }) {
     const stack = checkStackName(name)
-    const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", {
+    const tasks = await api.listTasks(cli.engine, {
       filters: [...flags.filter, stackFilter(stack)],
     })
     if (tasks.length === 0) throw new CliError(`nothing found in stack: ${stack}`)
@@ -57,7 +57,7 @@ export const services = define({
   async run(cli, { flags, args: [name = ""] }) {
     const stack = checkStackName(name)
     const query = flags.quiet ? {} : { status: true }
-    const services = await cli.engine.get<ReadonlyArray<Service>>("/services", {
+    const services = await api.listServices(cli.engine, {
       query,
       filters: [...flags.filter, stackFilter(stack)],
     })

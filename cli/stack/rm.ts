@@ -1,6 +1,7 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound } from "../../client/errors.ts"
-import type { Config, NetworkSummary, Secret, Service, Task } from "../../client/types.ts"
+import type { Config, Secret, Service } from "../../client/types.ts"
 import { bool } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -50,10 +51,10 @@ export interface StackObject {
 /** Everything with the stack's label, in the order in which it is removed. */
 async function stackObjects(cli: Cli, stack: string): Promise<ReadonlyArray<StackObject>> {
   const filters = [stackFilter(stack)]
-  const services = await cli.engine.get<ReadonlyArray<Service>>("/services", { filters })
-  const networks = await cli.engine.get<ReadonlyArray<NetworkSummary>>("/networks", { filters })
-  const secrets = await cli.engine.get<ReadonlyArray<Secret>>("/secrets", { filters })
-  const configs = await cli.engine.get<ReadonlyArray<Config>>("/configs", { filters })
+  const services = await api.listServices(cli.engine, { filters })
+  const networks = await api.listNetworks(cli.engine, { filters })
+  const secrets = await api.listData(cli.engine, "secret", { filters })
+  const configs = await api.listData(cli.engine, "config", { filters })
   const object =
     (kind: StackObject["kind"]) =>
     (one: Service | Secret | Config): StackObject => ({ kind, id: one.ID, name: one.Spec.Name })
@@ -95,7 +96,7 @@ export async function remove(cli: Cli, { kind, id, name }: StackObject, retry = 
 
 async function waitOnTasks(cli: Cli, stack: string): Promise<void> {
   for (;;) {
-    const tasks = await cli.engine.get<ReadonlyArray<Task>>("/tasks", { filters: [stackFilter(stack)] })
+    const tasks = await api.listTasks(cli.engine, { filters: [stackFilter(stack)] })
     if (tasks.every((task) => isOver(task.Status.State))) return
     await cli.sleep(pollMs)
   }

@@ -1,6 +1,7 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Config, Secret, Service } from "../../client/types.ts"
+import type { Config, Secret } from "../../client/types.ts"
 import type { StackSpecs } from "../../compose/index.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import { createHash } from "../../core/platform/crypto.ts"
@@ -93,7 +94,7 @@ export async function rotate(cli: Cli, specs: StackSpecs): Promise<Rotation> {
   const replaced: Array<Rotation["replaced"][number]> = []
   const rotateAll = async <T extends FileSpec>(kind: Kind, all: ReadonlyArray<T>): Promise<ReadonlyArray<T>> => {
     if (!all.some(isFile)) return all
-    const known = await cli.engine.get<ReadonlyArray<Secret | Config>>(`/${kind}s`, { filters })
+    const known = await api.listData(cli.engine, kind, { filters })
     return all.map((spec) => {
       if (!isFile(spec)) return spec
       const rotated = currentVersion(spec, known, kind)
@@ -113,7 +114,7 @@ export async function rotate(cli: Cli, specs: StackSpecs): Promise<Rotation> {
 /** Removes replaced versions. Those still in use, or needed for a rollback, are kept until a later deploy. */
 export async function removeReplaced(cli: Cli, replaced: Rotation["replaced"]): Promise<void> {
   if (replaced.length === 0) return
-  const services = await cli.engine.get<ReadonlyArray<Service>>("/services")
+  const services = await api.listServices(cli.engine)
   const before = services.map(({ PreviousSpec }) => PreviousSpec?.TaskTemplate.ContainerSpec ?? {})
   const needed = new Set([
     ...before.flatMap(({ Secrets = [] }) => Secrets.map(({ SecretID }) => SecretID)),

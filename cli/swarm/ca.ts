@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Node, Swarm, TlsInfo } from "../../client/types.ts"
 import { createHash } from "../../core/platform/crypto.ts"
@@ -83,7 +84,7 @@ async function rotated(cli: Cli, quiet: boolean): Promise<boolean> {
   try {
     for (;;) {
       const { TLSInfo = {}, RootRotationInProgress = false } = await getSwarm(cli)
-      const nodes = await cli.engine.get<ReadonlyArray<Node>>("/nodes")
+      const nodes = await api.listNodes(cli.engine)
       const certs = nodes.filter((node) => hasCertificate(node, TLSInfo)).length
       const settled = certs === nodes.length && !RootRotationInProgress
       const roots = settled

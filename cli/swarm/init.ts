@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { bool, commaList, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
@@ -43,29 +44,20 @@ export const command = define({
       SubnetSize: flags["default-addr-pool-mask-length"] ?? 24,
       ...availabilityOf(flags.availability, changed),
     }
-    const id = await cli.engine.post<string>("/swarm/init", { body }).catch(withAdvice)
+    const id = await api.initSwarm(cli.engine, { body }).catch(withAdvice)
     cli.out(`Swarm initialized: current node (${id}) is now a manager.\n\n`)
     await printJoinCommand(cli, id, "worker")
     cli.out("To add a manager to this swarm, run 'drydock swarm join-token manager' and follow the instructions.\n")
     if (flags.autolock) printUnlockCommand(cli, await unlockKey(cli))
-    const info = await cli.engine
-      .get<{ readonly Warnings?: ReadonlyArray<string> | null }>("/info")
-      .catch(() => undefined)
+    const info = await api.getInfo(cli.engine).catch(() => undefined)
     for (const warning of info?.Warnings ?? []) if (warning.includes("own swarm mode")) cli.err(`\n${warning}\n`)
   },
 })
 
-interface SwarmOf {
-  readonly Swarm?: {
-    readonly NodeID?: string
-    readonly RemoteManagers?: ReadonlyArray<{ readonly NodeID: string; readonly Addr: string }> | null
-  }
-}
-
 /** Asks for confirmation on a terminal, and says what is lost; a script goes on, as with docker. */
 async function confirmForceNewCluster(cli: Cli): Promise<boolean> {
   if (!cli.isTerminal) return true
-  const { Swarm } = await cli.engine.get<SwarmOf>("/info")
+  const { Swarm } = await api.getInfo(cli.engine)
   const others = (Swarm?.RemoteManagers ?? []).filter(({ NodeID }) => NodeID !== Swarm?.NodeID)
   if (others.length === 0) return true
   const lost = others.map(({ Addr }) => `  - ${Addr}`).join("\n")

@@ -1,13 +1,13 @@
-import { at } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
-import type { Node, Swarm } from "../../client/types.ts"
+import type { Swarm } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 
-export const getSwarm = (cli: Cli): Promise<Swarm> => cli.engine.get<Swarm>("/swarm")
+export const getSwarm = (cli: Cli): Promise<Swarm> => api.inspectSwarm(cli.engine)
 
 /** Prints the command to join the swarm. Prints nothing if the answering node is not a manager. */
 export async function printJoinCommand(cli: Cli, nodeId: string, role: "worker" | "manager"): Promise<void> {
-  const node = await cli.engine.get<Node>(at("nodes", nodeId))
+  const node = await api.inspectNode(cli.engine, nodeId)
   const { JoinTokens } = await getSwarm(cli)
   if (node.ManagerStatus === undefined) return
   const token = role === "worker" ? JoinTokens.Worker : JoinTokens.Manager
@@ -18,7 +18,7 @@ export async function printJoinCommand(cli: Cli, nodeId: string, role: "worker" 
 
 export async function unlockKey(cli: Cli): Promise<string> {
   try {
-    return (await cli.engine.get<{ readonly UnlockKey?: string }>("/swarm/unlockkey")).UnlockKey ?? ""
+    return (await api.getUnlockKey(cli.engine)).UnlockKey ?? ""
   } catch (error) {
     throw new CliError(`could not fetch unlock key: ${messageOf(error)}`)
   }

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { bool, text } from "../args/flag.ts"
 import { command as define, exactly, noArgs } from "../command.ts"
@@ -24,7 +25,7 @@ export const join = define({
       ...availabilityOf(flags.availability, changed),
     }
     await cli.engine.post("/swarm/join", { body })
-    const info = await cli.engine.get<{ readonly Swarm?: { readonly ControlAvailable?: boolean } }>("/info")
+    const info = await api.getInfo(cli.engine)
     cli.out(`This node joined a swarm as a ${info.Swarm?.ControlAvailable === true ? "manager" : "worker"}.\n`)
   },
 })
@@ -56,7 +57,7 @@ export const joinToken = define({
     // Once more: its tokens may have changed just now.
     const { JoinTokens } = await getSwarm(cli)
     if (flags.quiet) return cli.out(`${role === "worker" ? JoinTokens.Worker : JoinTokens.Manager}\n`)
-    const info = await cli.engine.get<{ readonly Swarm?: { readonly NodeID?: string } }>("/info")
+    const info = await api.getInfo(cli.engine)
     await printJoinCommand(cli, info.Swarm?.NodeID ?? "", role)
   },
 })

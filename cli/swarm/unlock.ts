@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
@@ -8,7 +9,7 @@ export const command = define({
   flags: {},
   examples: [["echo SWMKEY-1-... | drydock swarm unlock", "Unlock a restarted manager"]],
   async run(cli) {
-    const info = await cli.engine.get<{ readonly Swarm?: { readonly LocalNodeState?: string } }>("/info")
+    const info = await api.getInfo(cli.engine)
     const state = info.Swarm?.LocalNodeState ?? ""
     if (state === "inactive") throw new CliError("Error: This node is not part of a swarm")
     if (["pending", "active", "error"].includes(state)) throw new CliError("Error: swarm is not locked")

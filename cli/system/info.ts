@@ -1,10 +1,11 @@
 import * as Result from "effect/Result"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
 import { drydockVersion } from "../../core/version.ts"
 import { inspectFormat } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
-import { type Info, serverInfo } from "./server-info.ts"
+import { serverInfo } from "./server-info.ts"
 
 export const command = define({
   usage: "[OPTIONS]",
@@ -14,7 +15,7 @@ export const command = define({
   async run(cli, { flags }) {
     const client = `Client: Drydock\n Version:    ${drydockVersion}\n Host:       ${cli.host}\n\nServer:\n`
     if (flags.format === "") {
-      const info = await cli.engine.get<Info>("/info").catch((error: unknown) => {
+      const info = await api.getInfo(cli.engine).catch((error: unknown) => {
         cli.out(client)
         throw error
       })
@@ -22,7 +23,7 @@ export const command = define({
       for (const warning of info.Warnings ?? []) cli.err(`${warning}\n`)
       return
     }
-    const info = await cli.engine.get<Info>("/info")
+    const info = await api.getInfo(cli.engine)
     const data = { ...info, ClientInfo: { Version: drydockVersion, Host: cli.host } }
     cli.out(`${await render(flags.format, data)}\n`)
   },

@@ -1,15 +1,15 @@
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, isNotFound, messageOf } from "../../client/errors.ts"
 import { bool, inspectFormat, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
 import { inspectAll } from "../format/inspect.ts"
-import { imagePath } from "../image/path.ts"
 
 /** Kinds of objects in the order in which a name is looked for; those of the swarm only where a manager answers. */
 const kinds: ReadonlyArray<{ readonly name: string; readonly swarm?: true; readonly path: (ref: string) => string }> = [
   { name: "container", path: (ref) => at("containers", ref, "/json") },
-  { name: "image", path: (ref) => imagePath(ref, "/json") },
+  { name: "image", path: (ref) => api.imagePath(ref, "/json") },
   { name: "network", path: (ref) => at("networks", ref) },
   { name: "volume", path: (ref) => at("volumes", ref) },
   { name: "service", swarm: true, path: (ref) => at("services", ref) },
@@ -67,7 +67,7 @@ async function find(
     insertDefaults: kind.name === "service" ? true : undefined,
   }
   try {
-    const found = await cli.engine.get(kind.path(ref), { query })
+    const found = await api.getUnknown(cli.engine, kind.path(ref), { query })
     if (size && kind.name !== "container") cli.err(`WARNING: --size ignored for ${kind.name}\n`)
     return found
   } catch (error) {
@@ -78,7 +78,7 @@ async function find(
 
 async function answersManager(cli: Cli): Promise<boolean> {
   try {
-    const info = await cli.engine.get<{ readonly Swarm?: { readonly ControlAvailable?: boolean } }>("/info")
+    const info = await api.getInfo(cli.engine)
     return info.Swarm?.ControlAvailable === true
   } catch (error) {
     if (!(error instanceof CliError)) throw error

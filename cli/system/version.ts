@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { TemplateFunction } from "../../core/go/template/functions.ts"
 import { goJson } from "../../core/go/template/go-json.ts"
@@ -7,27 +8,6 @@ import { inspectFormat } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
 import { alignColumns } from "../format/tabwriter.ts"
-
-interface Component {
-  readonly Name: string
-  readonly Version: string
-  readonly Details?: Readonly<Record<string, string>> | null
-}
-
-/** GET /version. */
-interface ServerVersion {
-  readonly Platform?: { readonly Name?: string }
-  readonly Components?: ReadonlyArray<Component> | null
-  readonly Version?: string
-  readonly ApiVersion?: string
-  readonly MinAPIVersion?: string
-  readonly GoVersion?: string
-  readonly GitCommit?: string
-  readonly BuildTime?: string
-  readonly Os?: string
-  readonly Arch?: string
-  readonly Experimental?: boolean
-}
 
 export const command = define({
   usage: "[OPTIONS]",
@@ -38,7 +18,7 @@ export const command = define({
     const render = await renderer(flags.format)
     const client = clientVersion(cli)
     try {
-      const server = withEngine(await cli.engine.get<ServerVersion>("/version"))
+      const server = withEngine(await api.getVersion(cli.engine))
       cli.out(render({ Client: client, Server: server }))
     } catch (error) {
       if (!(error instanceof CliError)) throw error
@@ -50,7 +30,7 @@ export const command = define({
 
 interface Versions {
   readonly Client: ReturnType<typeof clientVersion>
-  readonly Server: ServerVersion | undefined
+  readonly Server: api.ServerVersion | undefined
 }
 
 const clientVersion = (cli: Cli) => ({
@@ -87,7 +67,7 @@ async function renderer(format: string): Promise<(versions: Versions) => string>
 }
 
 /** An engine of old tells of itself at the top only. */
-function withEngine(server: ServerVersion): ServerVersion {
+function withEngine(server: api.ServerVersion): api.ServerVersion {
   const components = server.Components ?? []
   if (components.some((component) => component.Name === "Engine"))
     return { ...server, Components: components.map(withReadableTime) }
@@ -104,7 +84,7 @@ function withEngine(server: ServerVersion): ServerVersion {
   return { ...server, Components: [...components, { Name: "Engine", Version: server.Version ?? "", Details }] }
 }
 
-function withReadableTime(component: Component): Component {
+function withReadableTime(component: api.Component): api.Component {
   const { BuildTime } = component.Details ?? {}
   if (component.Name !== "Engine" || BuildTime === undefined) return component
   return { ...component, Details: { ...component.Details, BuildTime: buildTime(BuildTime) } }
@@ -128,7 +108,7 @@ function text({ Client: client, Server: server }: Versions): string {
   ].join("\n")
 }
 
-function componentLines({ Name: name, Version: version, Details }: Component): ReadonlyArray<string> {
+function componentLines({ Name: name, Version: version, Details }: api.Component): ReadonlyArray<string> {
   const details = Details ?? {}
   if (name !== "Engine") {
     const rest = Object.entries(details).sort(([a], [b]) => (a < b ? -1 : 1))

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs"
+import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
@@ -42,7 +43,7 @@ export class Cluster {
     const started = this.missing()
     for (const name of started)
       this.#change(name, { pid: startDaemon(this.#arguments(name), this.#folder.logFile(name)) })
-    for (const name of started) await this.#waitUntil(name, "answer", (engine) => engine.get("/_ping"))
+    for (const name of started) await this.#waitUntil(name, "answer", (engine) => api.getUnknown(engine, "/_ping"))
     return started
   }
 
@@ -62,7 +63,7 @@ export class Cluster {
     const remote = `${this.addressOf(first.name)}:2377`
     for (const machine of others) {
       await this.#joinSwarm(machine, async (engine, address) => {
-        const swarm = await this.#engine(first.name).get<{ JoinTokens: { Worker: string; Manager: string } }>("/swarm")
+        const swarm = await api.inspectSwarm(this.#engine(first.name))
         const JoinToken = machine.role === "manager" ? swarm.JoinTokens.Manager : swarm.JoinTokens.Worker
         await engine.post("/swarm/join", {
           body: { ListenAddr: address, AdvertiseAddr: address, RemoteAddrs: [remote], JoinToken },
@@ -88,7 +89,7 @@ export class Cluster {
     const local = await swarmOf(engine)
     if (local.LocalNodeState === "inactive") await request(engine, `${this.addressOf(machine.name)}:2377`)
     await this.#waitUntil(machine.name, "become active", async () => {
-      const { LocalNodeState, NodeID, Error: error } = await swarmOf(engine)
+      const { LocalNodeState, NodeID = "", Error: error } = await swarmOf(engine)
       if (LocalNodeState !== "active") throw new Error(error || `it is ${LocalNodeState}`)
       this.#change(machine.name, { nodeId: NodeID })
     })
@@ -161,11 +162,4 @@ export class Cluster {
   }
 }
 
-interface SwarmSection {
-  readonly LocalNodeState: string
-  readonly NodeID: string
-  readonly Error: string
-}
-
-const swarmOf = async (engine: Engine): Promise<SwarmSection> =>
-  (await engine.get<{ Swarm: SwarmSection }>("/info")).Swarm
+const swarmOf = async (engine: Engine): Promise<api.SwarmInfo> => (await api.getInfo(engine)).Swarm ?? {}

@@ -1,5 +1,6 @@
 import { join } from "node:path"
-import type { Engine } from "../../client/engine-client.ts"
+import * as api from "../../client/api/index.ts"
+import type { RequestOptions } from "../../client/engine-client.ts"
 import { CliError, isNotFound, messageOf } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { removeFolder, taskFilesFolder } from "../../nodes/engine/docker/files-folder.ts"
@@ -44,23 +45,13 @@ async function stopAll(cli: Cli, folder: StateFolder, state: State): Promise<voi
   while (state.machines.some(runs)) await cli.sleep(50)
 }
 
-interface Container {
-  readonly Id: string
-  readonly Mounts?: ReadonlyArray<{ readonly Type: string; readonly Name?: string }>
-}
-
-interface Network {
-  readonly Id: string
-  readonly Scope: string
-}
-
 /** The IDs of the swarm's networks, from the first manager that still answers. */
 async function networksOf(folder: StateFolder, { machines }: State): Promise<ReadonlyArray<string>> {
   for (const { name, role } of machines) {
     if (role !== "manager") continue
     try {
       const engine = httpEngine(`unix://${folder.socketPath(name)}`, "drydock-down")
-      const networks = await engine.get<ReadonlyArray<Network>>("/networks")
+      const networks = await api.listNetworks(engine)
       return networks.filter(({ Scope }) => Scope === "swarm").map(({ Id }) => Id)
     } catch (error) {
       if (!(error instanceof CliError)) throw error
@@ -83,14 +74,14 @@ async function cleanUp(cli: Cli, state: State, { networks, volumes }: Leftovers)
   const named = new Set<string>()
   try {
     for (const nodeId of nodeIds) {
-      for (const { Id, Mounts } of await labelled<Container>(engine, "/containers/json", nodeLabel, nodeId)) {
+      for (const { Id, Mounts } of await api.listContainers(engine, labelled(nodeLabel, nodeId))) {
         for (const { Type, Name } of Mounts ?? []) if (Type === "volume" && Name) named.add(Name)
         await removal(engine.delete(`/containers/${Id}`, { query: { force: true, v: volumes } }))
       }
     }
     if (volumes) for (const name of named) await removal(engine.delete(`/volumes/${name}`))
     for (const network of networks) {
-      for (const { Id } of await labelled<Network>(engine, "/networks", networkLabel, network)) {
+      for (const { Id } of await api.listNetworks(engine, labelled(networkLabel, network))) {
         await removal(engine.delete(`/networks/${Id}`))
       }
     }
@@ -110,8 +101,10 @@ async function removeTaskFiles(folder: StateFolder, { machines }: State): Promis
   }
 }
 
-const labelled = <A>(engine: Engine, path: string, label: string, value: string): Promise<ReadonlyArray<A>> =>
-  engine.get(path, { query: { all: true }, filters: [["label", `${label}=${value}`]] })
+const labelled = (label: string, value: string): RequestOptions => ({
+  query: { all: true },
+  filters: [["label", `${label}=${value}`]],
+})
 
 /** Awaits a removal; an object that is gone already is no error. */
 async function removal(removing: Promise<void>): Promise<void> {

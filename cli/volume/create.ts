@@ -1,5 +1,5 @@
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import type { Volume } from "../../client/types.ts"
 import { labels, list, text } from "../args/flag.ts"
 import { command as define } from "../command.ts"
 import { toMap } from "../service/options/key-value.ts"
@@ -26,6 +26,6 @@ export const command = define({
       Labels: toMap(flags.label),
       Name: name ?? flags.name,
     }
-    cli.out(`${(await cli.engine.post<Volume>("/volumes/create", { body })).Name}\n`)
+    cli.out(`${(await api.createVolume(cli.engine, { body })).Name}\n`)
   },
 })

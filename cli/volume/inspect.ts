@@ -1,5 +1,4 @@
-import { at } from "../../client/engine-client.ts"
-import type { Volume } from "../../client/types.ts"
+import * as api from "../../client/api/index.ts"
 import { struct, text, texts } from "../../core/go/json/types.ts"
 import { inspectFormat } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -26,6 +25,6 @@ export const command = define({
   examples: [["drydock volume inspect --format '{{.Mountpoint}}' data", "Show the path of a volume's files"]],
   run: (cli, { flags, args }) =>
     inspectAll(cli, args, { format: flags.format, type: order.name, order }, (name) =>
-      cli.engine.get<Volume>(at("volumes", name)),
+      api.inspectVolume(cli.engine, name),
     ),
 })

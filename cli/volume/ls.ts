@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import type { Filters } from "../../client/engine-client.ts"
 import type { Volume } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
@@ -50,8 +51,8 @@ export async function showVolumes(
   style: ListStyle,
   isShown: (name: string) => boolean = () => true,
 ): Promise<void> {
-  const { Volumes } = await cli.engine.get<{ readonly Volumes?: ReadonlyArray<Volume> | null }>("/volumes", { filters })
-  const shown = (Volumes ?? []).filter(({ Name }) => isShown(Name)).toSorted(byName(({ Name }) => Name))
+  const volumes = await api.listVolumes(cli.engine, { filters })
+  const shown = volumes.filter(({ Name }) => isShown(Name)).toSorted(byName(({ Name }) => Name))
   cli.out(await renderList(listing, shown.map(volumeRow), style))
 }
 

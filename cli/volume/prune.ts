@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import { isOlder } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { bool } from "../args/flag.ts"
@@ -16,7 +17,7 @@ export const command = define({
   examples: [["drydock volume prune --all", "Remove all unused volumes, including named ones"]],
   async run(cli, { flags }) {
     // Until 1.41 an engine takes named volumes along, and knows no filter that would say so.
-    const { ApiVersion: level } = await cli.engine.get<{ readonly ApiVersion: string }>("/version")
+    const { ApiVersion: level = "" } = await api.getVersion(cli.engine)
     const takesAll = isOlder(level, "1.42")
     if (flags.all && takesAll) {
       throw new CliError(`"--all" requires API version 1.42, but the Docker daemon API version is ${level}`)

@@ -1,3 +1,4 @@
+import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
@@ -17,7 +18,7 @@ export async function fetchStatus(engine: Engine, host: string): Promise<Cluster
     timer = setTimeout(() => reject(new CliError(`${host} does not answer`)), timeout_ms)
   })
   try {
-    const answer = await Promise.race([engine.get<unknown>("/drydock/status"), timeout])
+    const answer = await Promise.race([api.getUnknown(engine, "/drydock/status"), timeout])
     if (!isStatus(answer)) throw new CliError(notDrydock)
     return answer
   } catch (error) {
@@ -31,7 +32,7 @@ export async function fetchStatus(engine: Engine, host: string): Promise<Cluster
  * Reads an earlier status of a simulation. Rejects with the manager's error if that moment is unknown or in the future.
  */
 export async function fetchPast(engine: Engine, ask: HistoryPosition): Promise<HistorySnapshot> {
-  const answer = await engine.get<unknown>("/drydock/sim/history", { query: { ...ask } })
+  const answer = await api.getUnknown(engine, "/drydock/sim/history", { query: { ...ask } })
   const status: Readonly<Record<string, unknown>> = typeof answer === "object" && answer !== null ? { ...answer } : {}
   const { Event, At, End, Status } = status
   const end: Readonly<Record<string, unknown>> = typeof End === "object" && End !== null ? { ...End } : {}

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { parse, stringify } from "yaml"
 import { withoutNulls } from "../../client/without-nulls.ts"
+import type { NetworkSummary } from "../../client/types.ts"
 import { descope, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { texts } from "../../core/go/json/types.ts"
@@ -41,7 +42,7 @@ export interface Snapshot extends Schema.Schema.Type<typeof Snapshot> {}
 
 type Named = { readonly Spec: { readonly Name: string } }
 /** As GET /networks lists them. */
-type ListedNetwork = NetworkCreate & { readonly Id: string; readonly Scope?: string }
+type ListedNetwork = Omit<NetworkCreate, "Labels"> & Pick<NetworkSummary, "Id" | "Labels">
 
 /** What the API's lists say of a swarm. */
 export interface SwarmLists {
@@ -49,7 +50,7 @@ export interface SwarmLists {
   readonly networks: ReadonlyArray<ListedNetwork>
   readonly secrets: ReadonlyArray<Named>
   readonly configs: ReadonlyArray<Named>
-  readonly services: ReadonlyArray<Service>
+  readonly services: ReadonlyArray<Pick<Service, "ID" | "Spec">>
   readonly tasks?: ReadonlyArray<Pick<Task, "ServiceID" | "NodeID" | "Status">>
 }
 

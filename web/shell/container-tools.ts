@@ -7,6 +7,7 @@ import { renderList } from "../../cli/format/listing.ts"
 import { alignColumns } from "../../cli/format/tabwriter.ts"
 import { interruptible } from "../../cli/interruptible.ts"
 import { drawn } from "../../cli/written.ts"
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach } from "../../client/errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
@@ -60,22 +61,17 @@ export const diff = command({
   arity: exactly(1),
   flags: {},
   async run(cli, { args: [name = ""] }) {
-    type Changes = ReadonlyArray<{ readonly Kind: number; readonly Path: string }> | null
-    const changes = await cli.engine.get<Changes>(at("containers", name, "/changes"))
-    for (const { Kind, Path } of changes ?? []) cli.out(`${"CAD"[Kind]} ${shownLine(Path)}\n`)
+    const changes = await api.listFileChanges(cli.engine, name)
+    for (const { Kind, Path } of changes) cli.out(`${"CAD"[Kind]} ${shownLine(Path)}\n`)
   },
 })
-
-type Ports = Readonly<Record<string, ReadonlyArray<{ readonly HostIp: string; readonly HostPort: string }> | null>>
 
 export const port = command({
   usage: "CONTAINER [PRIVATE_PORT[/PROTO]]",
   arity: { min: 1, max: 2 },
   flags: {},
   async run(cli, { args: [name = "", only] }) {
-    const { NetworkSettings } = await cli.engine.get<{ NetworkSettings: { Ports: Ports | null } }>(
-      at("containers", name, "/json"),
-    )
+    const { NetworkSettings } = await api.inspectContainer(cli.engine, name)
     const lines = Object.entries(NetworkSettings.Ports ?? {})
       .filter(([own]) => only === undefined || own === only || own === `${only}/tcp`)
       .flatMap(([own, bindings]) =>
@@ -95,10 +91,9 @@ export const top = command({
   interspersed: false,
   flags: {},
   async run(cli, { args: [name = "", ...options] }) {
-    const { Titles, Processes } = await cli.engine.get<{ Titles: string[]; Processes: string[][] | null }>(
-      at("containers", name, "/top"),
-      { query: { ps_args: options.join(" ") || undefined } },
-    )
+    const { Titles, Processes } = await api.listProcesses(cli.engine, name, {
+      query: { ps_args: options.join(" ") || undefined },
+    })
     const rows = [Titles, ...(Processes ?? [])].map((cells) => `${cells.map(shownLine).join("\t")}\n`)
     cli.out(alignColumns(rows.join(""), { minWidth: 10, padding: 3 }))
   },
@@ -115,7 +110,7 @@ export const stats = command({
   run: (cli, { flags, args }) =>
     interruptible(cli, async (signal) => {
       const all = async () => {
-        const listed = await cli.engine.get<ReadonlyArray<{ Id: string }>>("/containers/json", {
+        const listed = await api.listContainers(cli.engine, {
           query: { all: flags.all },
         })
         return listed.map(({ Id }) => Id)
@@ -143,7 +138,7 @@ export const commit = command({
     const [repo, tag] = splitTag(image)
     const changes = change.join("\n") || undefined
     const query = { container, repo: repo || undefined, tag, author, comment: message, changes }
-    cli.out(`${(await cli.engine.post<{ readonly Id: string }>("/commit", { query, body: {} })).Id}\n`)
+    cli.out(`${(await api.commitContainer(cli.engine, { query, body: {} })).Id}\n`)
   },
 })
 

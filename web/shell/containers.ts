@@ -5,6 +5,7 @@ import { atLeast, type Command, command, exactly, type Input } from "../../cli/c
 import { runIn } from "../../cli/container/exec.ts"
 import { start } from "../../cli/container/lifecycle.ts"
 import { pullImage } from "../../cli/image/pull.ts"
+import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, interrupted } from "../../client/errors.ts"
 import type { LocalEngine } from "../../machine/api/local-engine.ts"
@@ -83,13 +84,7 @@ export function attachedCommands(
   }
 }
 
-interface Inspected {
-  readonly Id: string
-  readonly Config: { readonly Tty: boolean; readonly OpenStdin: boolean }
-  readonly State: { readonly Running: boolean }
-}
-
-const inspect = (cli: Cli, name: string): Promise<Inspected> => cli.engine.get(at("containers", name, "/json"))
+const inspect = (cli: Cli, name: string): Promise<api.InspectedContainer> => api.inspectContainer(cli.engine, name)
 
 /** With docker's exit codes. */
 function failedToRun(error: unknown): never {
@@ -109,7 +104,7 @@ async function create(cli: Cli, { flags, args }: Input<typeof runFlags>): Promis
   const [image = ""] = args
   const query = { name: flags.name || undefined, platform: flags.platform || undefined }
   const body = containerOf(flags, args, cli)
-  const post = () => cli.engine.post<{ readonly Id: string }>("/containers/create", { body, query })
+  const post = () => api.createContainer(cli.engine, { body, query })
   if (!/^(always|missing|never)$/.test(flags.pull)) throw new CliError(`invalid pull option: '${flags.pull}'`)
   if (flags.pull === "always") await pullImage(cli, image, flags.platform)
   const { Id } = await post().catch(async (error: unknown) => {
@@ -135,7 +130,7 @@ async function exec(cli: Cli, attendant: Attendant, { flags, args }: Input<typeo
   const engine = attendant.engineOf(cli)
   if (engine === undefined || flags.detach) return exitWith(await runIn(cli, name, request, flags))
   const body = { ...request, AttachStdin: flags.interactive }
-  const { Id } = await cli.engine.post<{ readonly Id: string }>(at("containers", name, "/exec"), { body })
+  const { Id } = await api.createExec(cli.engine, name, { body })
   const begun = cli.engine.post(at("exec", Id, "/start"), {
     body: { Detach: true, Tty: flags.tty, ConsoleSize: [24, cli.columns] },
   })

@@ -1,18 +1,8 @@
 import { format } from "../../cli/args/flag.ts"
 import { command, noArgs } from "../../cli/command.ts"
 import { renderList } from "../../cli/format/listing.ts"
+import * as api from "../../client/api/index.ts"
 import { humanSize } from "../../core/go/units.ts"
-
-type List<A> = ReadonlyArray<A> | null | undefined
-
-/** What GET /system/df answers. A size that is not known is -1. */
-interface DiskUsage {
-  readonly LayersSize?: number
-  readonly Images: List<{ readonly Size: number; readonly SharedSize: number; readonly Containers: number }>
-  readonly Containers: List<{ readonly SizeRw?: number; readonly State: string }>
-  readonly Volumes: List<{ readonly UsageData: { readonly Size: number; readonly RefCount: number } }>
-  readonly BuildCache: List<{ readonly Size: number; readonly InUse?: boolean; readonly Shared?: boolean }>
-}
 
 type Use = readonly [size: number, isActive: boolean]
 
@@ -36,7 +26,7 @@ export const df = command({
   arity: noArgs,
   flags: { format: format() },
   async run(cli, { flags }) {
-    const { LayersSize, Images, Containers, Volumes, BuildCache } = await cli.engine.get<DiskUsage>("/system/df")
+    const { LayersSize, Images, Containers, Volumes, BuildCache } = await api.getDiskUsage(cli.engine)
     const rows = [
       rowOf(
         "Images",

@@ -4,9 +4,9 @@ import { command, exactly, noArgs } from "../../cli/command.ts"
 import { confirmed } from "../../cli/confirm.ts"
 import { splitTag } from "../../cli/format/image.ts"
 import { renderList } from "../../cli/format/listing.ts"
-import { imagePath } from "../../cli/image/path.ts"
 import { interruptible } from "../../cli/interruptible.ts"
 import { toMap } from "../../cli/service/options/key-value.ts"
+import * as api from "../../client/api/index.ts"
 import type { StreamOptions } from "../../client/engine-client.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
@@ -29,13 +29,13 @@ export const follow = (cli: Cli, path: string, options: Omit<StreamOptions, "sig
 
 function addName(cli: Cli, image: string, name: string): Promise<void> {
   const [repo, tag = "latest"] = splitTag(name)
-  return cli.engine.post(imagePath(image, "/tag"), { query: { repo, tag } })
+  return cli.engine.post(api.imagePath(image, "/tag"), { query: { repo, tag } })
 }
 
 function pushImage(cli: Cli, image: string): Promise<void> {
   const [name, tag = "latest"] = splitTag(image)
   const headers = { "X-Registry-Auth": btoa("{}"), ...registryAuth(cli, name) }
-  return follow(cli, imagePath(name, "/push"), { query: { tag }, headers })
+  return follow(cli, api.imagePath(name, "/push"), { query: { tag }, headers })
 }
 
 export const build = command({
@@ -102,9 +102,7 @@ export const history = command({
     quiet: bool("Only show image IDs", { short: "q" }),
   },
   async run(cli, { flags, args: [name = ""] }) {
-    const layers = await cli.engine.get<ReadonlyArray<{ Id: string; CreatedBy: string; Size: number }>>(
-      imagePath(name, "/history"),
-    )
+    const layers = await api.listImageLayers(cli.engine, name)
     const rows = layers.map(({ Id, CreatedBy, Size }) => ({
       ID: Id.replace("sha256:", "").slice(0, 12),
       CreatedBy: shownLine(CreatedBy).slice(0, flags["no-trunc"] ? undefined : 45),
@@ -158,7 +156,7 @@ export const pruneCache = command({
   flags: { all: bool("Remove all unused build cache", { short: "a" }), force: bool("Do not ask", { short: "f" }) },
   async run(cli, { flags: { all, force } }) {
     if (!force && !(await confirmed(cli, `WARNING! This will remove all ${all ? "" : "dangling "}build cache.`))) return
-    const { SpaceReclaimed } = await cli.engine.post<{ SpaceReclaimed: number }>("/build/prune", { query: { all } })
+    const { SpaceReclaimed = 0 } = await api.pruneUnused(cli.engine, "build", { query: { all } })
     cli.out(`Total reclaimed space: ${humanSize(SpaceReclaimed)}\n`)
   },
 })

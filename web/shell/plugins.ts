@@ -2,16 +2,10 @@ import { bool, format, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { atLeast, command, exactly, noArgs } from "../../cli/command.ts"
 import { renderList } from "../../cli/format/listing.ts"
+import * as api from "../../client/api/index.ts"
 import { follow } from "./images.ts"
 
 // Commands about plugins that Drydock leaves to Docker's CLI, which a page does not have.
-
-interface Plugin {
-  readonly Id: string
-  readonly Name: string
-  readonly Enabled: boolean
-  readonly Config: { readonly Description: string }
-}
 
 const pathOf = (name: string, rest = ""): string =>
   `/plugins/${name.split("/").map(encodeURIComponent).join("/")}${rest}`
@@ -25,7 +19,7 @@ export const ls = command({
   flags: { format: format(), quiet: bool("Only display plugin IDs", { short: "q" }) },
   async run(cli, { flags }) {
     const headers = { ID: "ID", Name: "NAME", Description: "DESCRIPTION", Enabled: "ENABLED" }
-    const rows = (await cli.engine.get<ReadonlyArray<Plugin>>("/plugins")).map(({ Id, Name, Config, Enabled }) => ({
+    const rows = (await api.listPlugins(cli.engine)).map(({ Id, Name, Config, Enabled }) => ({
       ID: Id.slice(0, 12),
       Name,
       Description: Config.Description,
@@ -45,10 +39,7 @@ export const install = command({
     "grant-all-permissions": bool("Grant all permissions that the plugin needs"),
   },
   async run(cli, { flags, args: [remote = "", ...settings] }) {
-    const body = await cli.engine.get<ReadonlyArray<{ Name: string; Value: ReadonlyArray<string> }>>(
-      "/plugins/privileges",
-      { query: { remote } },
-    )
+    const body = await api.listPluginPrivileges(cli.engine, { query: { remote } })
     if (!flags["grant-all-permissions"])
       cli.out(
         `Plugin "${remote}" gets these privileges:\n${body.map(({ Name, Value }) => ` - ${Name}: [${Value.join(" ")}]\n`).join("")}`,
@@ -89,7 +80,7 @@ export const inspect = command({
   arity: atLeast(1),
   flags: {},
   async run(cli, { args }) {
-    const plugins = await Promise.all(args.map((name) => cli.engine.get(pathOf(name, "/json"))))
+    const plugins = await Promise.all(args.map((name) => api.getUnknown(cli.engine, pathOf(name, "/json"))))
     cli.out(`${JSON.stringify(plugins, null, 4)}\n`)
   },
 })

@@ -2,6 +2,7 @@ import { bool, format, int, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { type Command, command, exactly } from "../../cli/command.ts"
 import { renderList } from "../../cli/format/listing.ts"
+import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { configFile, keepLogins, logins, registryKey } from "../platform/registry-auth.ts"
 import type { Keyboard } from "./async-program.ts"
@@ -44,7 +45,7 @@ export const loginCommands = ({ streams: { keyboard } }: Attendant): Readonly<Re
         ? String(await cli.stdin()).replace(/\r?\n$/, "")
         : flags.password || (await ask(cli, keyboard, "Password: ", true))
       const login = { username, password, serveraddress: registryKey(server) }
-      const { Status } = await cli.engine.post<{ readonly Status: string }>("/auth", { body: login })
+      const { Status } = await api.logIn(cli.engine, { body: login })
       keepLogins({ ...logins(), [login.serveraddress]: login })
       cli.err(`WARNING! Your password is kept unencrypted in ${configFile}.\n`)
       cli.out(`${Status}\n`)
@@ -62,19 +63,12 @@ export const loginCommands = ({ streams: { keyboard } }: Attendant): Readonly<Re
   }),
 })
 
-interface Found {
-  readonly name: string
-  readonly description: string
-  readonly star_count: number
-  readonly is_official: boolean
-}
-
 export const search = command({
   usage: "[OPTIONS] TERM",
   arity: exactly(1),
   flags: { format: format(), limit: int("Max number of search results"), "no-trunc": bool("Don't truncate output") },
   async run(cli, { flags, args: [term] }) {
-    const found = await cli.engine.get<ReadonlyArray<Found>>("/images/search", { query: { term, limit: flags.limit } })
+    const found = await api.searchImages(cli.engine, { query: { term, limit: flags.limit } })
     const headers = { Name: "NAME", Description: "DESCRIPTION", StarCount: "STARS", IsOfficial: "OFFICIAL" }
     const rows = found.map(({ name, description, star_count, is_official }) => ({
       Name: name,

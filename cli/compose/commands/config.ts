@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import * as api from "../../../client/api/index.ts"
 import { CliError } from "../../../client/errors.ts"
 import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
 import {
@@ -147,10 +148,9 @@ const pinned = async (cli: Cli, image: string): Promise<string> => {
   if (name === undefined)
     throw new CliError(`invalid repository name (${image}), cannot specify 64-byte hexadecimal strings`)
   if (digest !== undefined) return `${name}@${digest}`
-  const found = await cli.engine.get<{ readonly Descriptor?: { readonly digest?: string } }>(
-    `/distribution/${encodeURI(parsed.success.familiar)}/json`,
-    { headers: registryAuth(cli, image) },
-  )
+  const found = await api.inspectDistribution(cli.engine, parsed.success.familiar, {
+    headers: registryAuth(cli, image),
+  })
   return `${name}:${tag}@${found.Descriptor?.digest ?? ""}`
 }
 

@@ -1,3 +1,4 @@
+import * as api from "../../../client/api/index.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import { writeFileSync } from "../../../core/platform/files.ts"
@@ -78,7 +79,7 @@ export const commit = composeCommand({
     progress.tell({ ...step, status: "Committing" })
     if (progress.isDry) return
     const [repo, tag] = splitTag(image)
-    const { Id } = await cli.engine.post<{ readonly Id: string }>("/commit", {
+    const { Id } = await api.commitContainer(cli.engine, {
       query: {
         ...{ container: container.Id, repo: repo || undefined, tag, author: flags.author, comment: flags.message },
         ...{ pause: flags.pause ? 1 : 0, changes: flags.change.join("\n") || undefined },

@@ -1,4 +1,4 @@
-import { at } from "../../../client/engine-client.ts"
+import * as api from "../../../client/api/index.ts"
 import { CliError } from "../../../client/errors.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { planned } from "../../../compose/engine/operation.ts"
@@ -118,7 +118,7 @@ export const wait = composeCommand({
     )
     if (running.length === 0) throw new CliError(`no containers for project ${JSON.stringify(project.name)}`)
     const end = async ({ Id }: (typeof running)[number]): Promise<number> => {
-      const { StatusCode } = await cli.engine.post<{ readonly StatusCode: number }>(at("containers", Id, "/wait"))
+      const { StatusCode } = await api.waitForContainer(cli.engine, Id)
       cli.out(`container ${JSON.stringify(Id)} exited with status code ${StatusCode}\n`)
       return StatusCode
     }

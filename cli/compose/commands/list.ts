@@ -1,6 +1,6 @@
+import * as api from "../../../client/api/index.ts"
 import { engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
-import type { ContainerSummary } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import { drydockVersion } from "../../../core/version.ts"
@@ -12,7 +12,7 @@ import { alignColumns } from "../../format/tabwriter.ts"
 import { showVolumes } from "../../volume/ls.ts"
 import { composeCommand } from "../command.ts"
 import { openNamed } from "../open.ts"
-import { allContainers, type InspectedImage, inspectImage, nameOf, projectContainers, serviceOf } from "../state.ts"
+import { allContainers, inspectImage, nameOf, projectContainers, serviceOf } from "../state.ts"
 
 const { short: _, ...filterFlag } = filters()
 
@@ -29,7 +29,7 @@ export const ls = composeCommand({
   async run(cli, { flags }) {
     const unknown = flags.filter.find(([name]) => name !== "name")
     if (unknown !== undefined) throw new CliError(`invalid filter '${unknown[0]}'`)
-    const containers = await cli.engine.get<ReadonlyArray<ContainerSummary>>("/containers/json", {
+    const containers = await api.listContainers(cli.engine, {
       query: { all: flags.all ? 1 : undefined },
       filters: [
         ["label", labels.project],
@@ -77,7 +77,7 @@ export const images = composeCommand({
     const rows = await Promise.all(
       containers.map(async (container) => {
         // With containerd's store, a container may outlive the record of its image.
-        const image: InspectedImage = (await inspectImage(cli, container.ImageID)) ?? {
+        const image: api.InspectedImage = (await inspectImage(cli, container.ImageID)) ?? {
           Id: container.ImageID,
           Os: "",
           Architecture: "",

@@ -1,4 +1,5 @@
-import { at, engineNow } from "../../../client/engine-client.ts"
+import * as api from "../../../client/api/index.ts"
+import { engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import type { ContainerSummary } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
@@ -94,11 +95,6 @@ export const ps = composeCommand({
   },
 })
 
-interface Processes {
-  readonly Titles: ReadonlyArray<string>
-  readonly Processes: ReadonlyArray<ReadonlyArray<string>>
-}
-
 export const top = composeCommand({
   usage: "[SERVICES...]",
   arity: atLeast(0),
@@ -109,10 +105,10 @@ export const top = composeCommand({
     const running = (await allContainers(cli, project.name)).filter(
       (one) => isUp(one.State) && (args.length === 0 || args.includes(serviceOf(one))),
     )
-    const listed = await Promise.all(running.map(({ Id }) => cli.engine.get<Processes>(at("containers", Id, "/top"))))
+    const listed = await Promise.all(running.map(({ Id }) => api.listProcesses(cli.engine, Id)))
     const titles = [...new Set(listed.flatMap(({ Titles }) => Titles))]
     const rows = listed.flatMap(({ Titles, Processes }, i) =>
-      Processes.map((cells) => {
+      (Processes ?? []).map((cells) => {
         const container = running[i]
         if (container === undefined) return []
         const cellOf = (title: string) => cells[Titles.indexOf(title)] ?? "-"

@@ -1,7 +1,6 @@
 import * as Result from "effect/Result"
+import * as api from "../../../client/api/index.ts"
 import type { Engine } from "../../../client/engine-client.ts"
-import { at } from "../../../client/engine-client.ts"
-import type { NetworkSummary } from "../../../client/types.ts"
 import type { NetworkAttachmentConfig } from "../../../core/model/index.ts"
 import { csvFields, cut, isLongSyntax } from "./key-value.ts"
 
@@ -33,7 +32,7 @@ export function parseNetwork(text: string): Result.Result<NetworkAttachmentConfi
 
 /** ID of a swarm network by name. */
 export async function networkId(engine: Engine, nameOrId: string): Promise<string> {
-  const network = await engine.get<NetworkSummary>(at("networks", nameOrId), { query: { scope: "swarm" } })
+  const network = await api.inspectNetwork(engine, nameOrId, { query: { scope: "swarm" } })
   return network.Id
 }
 

@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
+import * as api from "../../../client/api/index.ts"
 import type { Engine } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
-import type { Config, Secret } from "../../../client/types.ts"
 import type { ConfigReference, FileTarget, SecretReference } from "../../../core/model/index.ts"
 import { csvFields, cut } from "./key-value.ts"
 
@@ -81,7 +81,7 @@ async function lookUp(
     if (targets.has(file.Name)) throw new CliError(`duplicate ${kind} target for ${name} not allowed`)
     targets.add(file.Name)
   }
-  const found = await engine.get<ReadonlyArray<Secret | Config>>(`/${kind}s`, {
+  const found = await api.listData(engine, kind, {
     filters: added.map(({ name }) => ["name", name] as const),
   })
   const ids = new Map(found.map((object) => [object.Spec.Name, object.ID] as const))

@@ -1,6 +1,8 @@
+import * as api from "../../../client/api/index.ts"
 import { at, type Engine } from "../../../client/engine-client.ts"
 import { messageOf, ResponseError } from "../../../client/errors.ts"
 import { frames } from "../../../client/stream.ts"
+import type { Meta } from "../../../core/model/common.ts"
 import type { ScreenEvent } from "./reduce.ts"
 import type { Effect } from "./state.ts"
 
@@ -42,18 +44,18 @@ export class Performer {
         await this.#engine().post(effect.path, { ...(effect.body !== undefined && { body: effect.body }) })
         return effect.done
       case "availability": {
-        const node = await this.#engine().get<Versioned>(at("nodes", effect.node))
+        const node = await api.inspectNode(this.#engine(), effect.node)
         await this.#update("nodes", node, { ...node.Spec, Availability: effect.to })
         return `${effect.name} is set to ${effect.to}`
       }
       case "scale": {
-        const service = await this.#engine().get<Versioned>(at("services", effect.service))
+        const service = await api.inspectService(this.#engine(), effect.service)
         const Mode = { Replicated: { Replicas: effect.replicas } }
         await this.#update("services", service, { ...service.Spec, Mode })
         return `${effect.name} is scaled to ${effect.replicas}`
       }
       case "restart": {
-        const service = await this.#engine().get<ServiceObject>(at("services", effect.service))
+        const service = await api.inspectService(this.#engine(), effect.service)
         const { TaskTemplate } = service.Spec
         const ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1
         await this.#update("services", service, {
@@ -65,7 +67,7 @@ export class Performer {
     }
   }
 
-  async #update(kind: "nodes" | "services", object: Versioned, body: unknown): Promise<void> {
+  async #update(kind: "nodes" | "services", object: Meta, body: unknown): Promise<void> {
     await this.#engine().post(at(kind, object.ID, "/update"), { query: { version: object.Version.Index }, body })
   }
 
@@ -89,16 +91,6 @@ export class Performer {
 }
 
 type Action = Extract<Effect, { type: "availability" | "scale" | "restart" | "drydock" }>
-
-interface Versioned {
-  readonly ID: string
-  readonly Version: { readonly Index: number }
-  readonly Spec: object
-}
-
-interface ServiceObject extends Versioned {
-  readonly Spec: { readonly TaskTemplate: { readonly ForceUpdate?: number } }
-}
 
 const firstLine = (error: unknown): string =>
   (error instanceof ResponseError

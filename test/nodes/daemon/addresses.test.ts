@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
-import type { Info } from "../../../cli/system/server-info.ts"
+import type { Info } from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { LiveWorld } from "./live-world.ts"
 

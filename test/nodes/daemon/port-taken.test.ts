@@ -1,7 +1,7 @@
 import { once } from "node:events"
 import { createServer, type Server } from "node:net"
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
-import type { Info } from "../../../cli/system/server-info.ts"
+import type { Info } from "../../../client/api/index.ts"
 import { ResponseError } from "../../../client/errors.ts"
 import { httpEngine } from "../../../client/http.ts"
 import type { Swarm } from "../../../client/types.ts"

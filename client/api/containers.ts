@@ -1,0 +1,108 @@
+import { at, type Engine, type RequestOptions } from "../engine-client.ts"
+import type { ContainerSummary } from "../types.ts"
+import { type GoList, getList, getObject, type List, postObject } from "./call.ts"
+
+/** GET /containers/ID/json, as far as it is read. */
+export interface InspectedContainer {
+  readonly Id: string
+  readonly Name: string
+  readonly State: {
+    readonly Status: string
+    readonly Running: boolean
+    readonly ExitCode: number
+    readonly StartedAt: string
+    readonly FinishedAt: string
+    readonly Health?: { readonly Status: string }
+  }
+  readonly Config: {
+    readonly Tty: boolean
+    readonly OpenStdin: boolean
+    readonly Healthcheck?: { readonly Test?: GoList<string> } | null
+  }
+  readonly HostConfig?: { readonly LogConfig?: { readonly Type?: string } }
+  readonly NetworkSettings: {
+    /** By "80/tcp". */
+    readonly Ports: Readonly<Record<string, GoList<{ readonly HostIp: string; readonly HostPort: string }>>> | null
+  }
+}
+
+export interface CreatedContainer {
+  readonly Id: string
+  readonly Warnings?: GoList<string>
+}
+
+export interface ContainerExit {
+  readonly StatusCode: number
+  readonly Error?: { readonly Message?: string } | null
+}
+
+export interface Processes {
+  readonly Titles: List<string>
+  readonly Processes: GoList<List<string>>
+}
+
+/** `Kind`: 0 changed, 1 added, 2 deleted. */
+export interface FileChange {
+  readonly Kind: number
+  readonly Path: string
+}
+
+/** Part of the response to GET /containers/ID/stats. A stopped container has few of the fields. */
+export interface Stats {
+  readonly id: string
+  readonly name: string
+  readonly cpu_stats: Cpu
+  readonly precpu_stats: Cpu
+  readonly memory_stats: {
+    readonly usage?: number
+    readonly limit?: number
+    readonly stats?: { readonly inactive_file?: number; readonly total_inactive_file?: number }
+  }
+  readonly pids_stats: { readonly current?: number }
+  readonly networks?: Readonly<Record<string, { readonly rx_bytes: number; readonly tx_bytes: number }>>
+  readonly blkio_stats: {
+    readonly io_service_bytes_recursive?: ReadonlyArray<{ readonly op: string; readonly value: number }> | null
+  }
+}
+
+export interface Cpu {
+  readonly cpu_usage: { readonly total_usage: number }
+  readonly system_cpu_usage?: number
+  readonly online_cpus?: number
+}
+
+export const listContainers = (engine: Engine, options?: RequestOptions): Promise<List<ContainerSummary>> =>
+  getList(engine, "/containers/json", options)
+
+export const inspectContainer = (engine: Engine, name: string, options?: RequestOptions): Promise<InspectedContainer> =>
+  getObject(engine, at("containers", name, "/json"), options)
+
+export const createContainer = (engine: Engine, options?: RequestOptions): Promise<CreatedContainer> =>
+  postObject(engine, "/containers/create", options)
+
+export const waitForContainer = (engine: Engine, name: string, options?: RequestOptions): Promise<ContainerExit> =>
+  postObject(engine, at("containers", name, "/wait"), options)
+
+export const listProcesses = (engine: Engine, name: string, options?: RequestOptions): Promise<Processes> =>
+  getObject(engine, at("containers", name, "/top"), options)
+
+export const getStats = (engine: Engine, name: string, options?: RequestOptions): Promise<Stats> =>
+  getObject(engine, at("containers", name, "/stats"), options)
+
+export const listFileChanges = (engine: Engine, name: string, options?: RequestOptions): Promise<List<FileChange>> =>
+  getList(engine, at("containers", name, "/changes"), options)
+
+export const commitContainer = (engine: Engine, options?: RequestOptions): Promise<{ readonly Id: string }> =>
+  postObject(engine, "/commit", options)
+
+export const createExec = (
+  engine: Engine,
+  container: string,
+  options?: RequestOptions,
+): Promise<{ readonly Id: string }> => postObject(engine, at("containers", container, "/exec"), options)
+
+export const inspectExec = (
+  engine: Engine,
+  id: string,
+  options?: RequestOptions,
+): Promise<{ readonly ExitCode: number | null }> => getObject(engine, at("exec", id, "/json"), options)

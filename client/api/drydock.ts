@@ -1,0 +1,61 @@
+import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
+import type { Capacity } from "../../scheduler/explain/capacity.ts"
+import type { Explanation } from "../../scheduler/explain/explain.ts"
+import type { Plan } from "../../scheduler/plan/plan.ts"
+import { at, type Engine, type RequestOptions } from "../engine-client.ts"
+import { getList, getObject, type List, postObject } from "./call.ts"
+
+/* Endpoints that Drydock has and Docker does not. */
+
+export interface Rebalanced {
+  readonly Moves: ReadonlyArray<{
+    readonly Service: string
+    readonly Slot: number
+    readonly From: string
+    readonly To: string
+  }>
+  readonly Plan?: Plan
+}
+
+export interface Examination {
+  readonly nodes: ReadonlyArray<ExaminedNode>
+  readonly findings: ReadonlyArray<string>
+}
+
+/** A host of a simulated cluster. `Port` is its API's port, if it has one. */
+export interface Machine {
+  readonly Name: string
+  /** Empty for a host that belongs to no swarm. */
+  readonly Role: "manager" | "worker" | ""
+  readonly State: "running" | "crashed"
+  readonly Port?: number
+  readonly Leader?: boolean
+  /** Its IP address among the hosts. */
+  readonly Address?: string
+}
+
+export const getCapacity = (engine: Engine, options?: RequestOptions): Promise<Capacity> =>
+  getObject(engine, "/drydock/capacity", options)
+
+export const explainTasks = (
+  engine: Engine,
+  name: string,
+  options?: RequestOptions,
+): Promise<{ readonly Tasks: List<Explanation> }> => getObject(engine, at("drydock/explain", name), options)
+
+export const planChanges = (engine: Engine, options?: RequestOptions): Promise<Plan> =>
+  postObject(engine, "/drydock/plan", options)
+
+export const rebalanceTasks = (engine: Engine, options?: RequestOptions): Promise<Rebalanced> =>
+  postObject(engine, "/drydock/rebalance", options)
+
+export const examineNetwork = (engine: Engine, id: string, options?: RequestOptions): Promise<Examination> =>
+  getObject(engine, at("drydock/networks", id, "/doctor"), options)
+
+/** Simulated clusters only. */
+export const listMachines = (engine: Engine, options?: RequestOptions): Promise<List<Machine>> =>
+  getList(engine, "/drydock/machines", options)
+
+/** Simulated clusters only. */
+export const createMachine = (engine: Engine, options?: RequestOptions): Promise<Machine> =>
+  postObject(engine, "/drydock/machines", options)

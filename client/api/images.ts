@@ -1,0 +1,71 @@
+import type { Healthcheck } from "../../core/model/container-spec.ts"
+import type { Engine, RequestOptions } from "../engine-client.ts"
+import type { ImageSummary } from "../types.ts"
+import { getList, getObject, type List, postObject } from "./call.ts"
+
+export interface InspectedImage {
+  readonly Id: string
+  readonly RepoTags?: ReadonlyArray<string> | null
+  readonly Os: string
+  readonly Architecture: string
+  readonly Variant?: string
+  readonly Size: number
+  readonly Created: string
+  readonly Metadata?: { readonly LastTagTime?: string }
+  readonly Config?: {
+    readonly Healthcheck?: Healthcheck | null
+    readonly StopSignal?: string | null
+    readonly ExposedPorts?: Readonly<Record<string, unknown>> | null
+    readonly Volumes?: Readonly<Record<string, unknown>> | null
+    readonly Labels?: Readonly<Record<string, string>> | null
+  } | null
+}
+
+export interface RemovedImage {
+  readonly Deleted?: string
+  readonly Untagged?: string
+}
+
+export interface Distribution {
+  readonly Descriptor?: { readonly digest?: string }
+  readonly Platforms?: ReadonlyArray<{ readonly architecture?: string; readonly os?: string }> | null
+}
+
+export interface FoundImage {
+  readonly name: string
+  readonly description: string
+  readonly star_count: number
+  readonly is_official: boolean
+}
+
+export interface ImageLayer {
+  readonly Id: string
+  readonly CreatedBy: string
+  readonly Size: number
+}
+
+/** API path of an image. Slashes in its name are kept. */
+export const imagePath = (name: string, rest = ""): string =>
+  `/images/${name.split("/").map(encodeURIComponent).join("/")}${rest}`
+
+export const listImages = (engine: Engine, options?: RequestOptions): Promise<List<ImageSummary>> =>
+  getList(engine, "/images/json", options)
+
+export const inspectImage = (engine: Engine, name: string, options?: RequestOptions): Promise<InspectedImage> =>
+  getObject(engine, imagePath(name, "/json"), options)
+
+export const listImageLayers = (engine: Engine, name: string, options?: RequestOptions): Promise<List<ImageLayer>> =>
+  getList(engine, imagePath(name, "/history"), options)
+
+export const removeImage = (engine: Engine, name: string, options?: RequestOptions): Promise<List<RemovedImage>> =>
+  engine.delete(imagePath(name), options)
+
+export const searchImages = (engine: Engine, options?: RequestOptions): Promise<List<FoundImage>> =>
+  getList(engine, "/images/search", options)
+
+/** What an image's registry says of it. */
+export const inspectDistribution = (engine: Engine, name: string, options?: RequestOptions): Promise<Distribution> =>
+  getObject(engine, `/distribution/${encodeURI(name)}/json`, options)
+
+export const logIn = (engine: Engine, options?: RequestOptions): Promise<{ readonly Status: string }> =>
+  postObject(engine, "/auth", options)
