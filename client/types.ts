@@ -1,61 +1,11 @@
-import type {
-  ClusterSpec,
-  Endpoint,
-  Ipam,
-  JobStatus,
-  Meta,
-  PortConfig,
-  ServiceSpec,
-  TaskSpec,
-  TaskState,
-  TaskStatus,
-  UpdateStatus,
-  Version,
-} from "../core/model/index.ts"
-
 export type { Config, Node, Secret } from "../core/model/index.ts"
-
-// Objects as the Engine API shows them, where that is not how the cluster keeps them.
-
-/** A service of GET /services. `Status` requires `status=true`. */
-export interface Service extends Meta {
-  readonly Spec: ServiceSpec
-  readonly PreviousSpec?: ServiceSpec
-  readonly Endpoint?: Endpoint
-  readonly UpdateStatus?: UpdateStatus
-  readonly JobStatus?: JobStatus
-  readonly ServiceStatus?: {
-    readonly RunningTasks?: number
-    readonly DesiredTasks?: number
-    readonly CompletedTasks?: number
-  }
-}
-
-/** A task of GET /tasks, including its spec. */
-export interface Task extends Meta {
-  readonly Spec: TaskSpec
-  readonly ServiceID: string
-  readonly Slot?: number
-  readonly NodeID?: string
-  readonly Status: TaskStatus & { readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> | null } }
-  readonly DesiredState: TaskState
-  readonly JobIteration?: Version
-}
-
-/** A local or swarm network of GET /networks. */
-export interface NetworkSummary {
-  readonly Name: string
-  readonly Id: string
-  readonly Created: string
-  readonly Scope: string
-  readonly Driver: string
-  readonly EnableIPv4?: boolean
-  readonly EnableIPv6?: boolean
-  readonly IPAM?: Ipam
-  readonly Internal?: boolean
-  readonly Ingress?: boolean
-  readonly Labels?: Readonly<Record<string, string>> | null
-}
+export type {
+  ApiNetwork as NetworkSummary,
+  ApiService as Service,
+  ApiSwarm as Swarm,
+  ApiTask as Task,
+  TlsInfo,
+} from "../core/model/responses.ts"
 
 export interface CreatedService {
   readonly ID: string
@@ -119,18 +69,4 @@ export interface Volume {
   readonly Options?: Readonly<Record<string, string>> | null
   readonly Status?: Readonly<Record<string, unknown>>
   readonly UsageData?: { readonly Size: number; readonly RefCount: number } | null
-}
-
-/** GET /swarm. */
-export interface Swarm extends Meta {
-  readonly Spec: ClusterSpec
-  readonly TLSInfo?: TlsInfo
-  readonly RootRotationInProgress?: boolean
-  readonly JoinTokens: { readonly Worker: string; readonly Manager: string }
-}
-
-export interface TlsInfo {
-  readonly TrustRoot?: string
-  readonly CertIssuerSubject?: string
-  readonly CertIssuerPublicKey?: string
 }

@@ -1,7 +1,6 @@
 import { descope, type StackSpecs } from "../compose/index.ts"
 import type { Instant } from "../core/instant.ts"
 import { isToRun, type Service } from "../core/model/index.ts"
-import type { Explanation } from "../scheduler/explain/explain.ts"
 import { surroundingsOf } from "./batch.ts"
 import { footprintOf, guestsOf, isUntouched } from "./footprint.ts"
 import type { ScenarioOutcome } from "./outcome.ts"
@@ -180,6 +179,6 @@ function reasonOf({ cluster, now }: Rehearsal, service: Service): string | undef
   const failed = tasks.filter(({ Status }) => Status.Err !== undefined && Status.Err !== "")
   const last = [...failed].sort((a, b) => newest(b) - newest(a))[0]
   if (last?.Status.State !== "pending") return last?.Status.Err
-  const answer = cluster.request({ op: "explain", name: last.ID }) as { readonly Tasks: ReadonlyArray<Explanation> }
+  const answer = cluster.request({ op: "explain", name: last.ID })
   return answer.Tasks[0]?.Summary ?? last.Status.Err
 }

@@ -1,6 +1,6 @@
 import type { StackSpecs } from "../compose/index.ts"
 import { modeOf, replicasOf, type ServiceSpec } from "../core/model/index.ts"
-import type { Availability, Node, Role } from "../core/model/node.ts"
+import type { Availability, Role } from "../core/model/node.ts"
 import { pluginsOf } from "../core/model/node.ts"
 import { describeHost, type HostSize, type Plugin } from "../machine/engine/description.ts"
 import { constraintsOf, nodeMatches } from "../scheduler/placement/constraint.ts"
@@ -52,7 +52,7 @@ export function worldOf(nodes: ReadonlyArray<RehearsedNode>) {
 
 /** Gives the nodes their labels and availability, once the cluster runs. */
 export function prepareNodes(nodes: ReadonlyArray<RehearsedNode>, ask: ClusterRequest): void {
-  const known = ask({ op: "node.list", filters: {} }) as ReadonlyArray<Node>
+  const known = ask({ op: "node.list", filters: {} })
   for (const { name, nodeLabels = {}, availability = "active" } of nodes) {
     const node = known.find(({ Description }) => Description.Hostname === name)
     if (node === undefined || (availability === "active" && Object.keys(nodeLabels).length === 0)) continue

@@ -5,10 +5,8 @@ import type { ServeError } from "effect/http/HttpServerError"
 import { CliError } from "../../client/errors.ts"
 import type { StackSpecs } from "../../compose/index.ts"
 import { seconds } from "../../core/instant.ts"
-import type { Node } from "../../core/model/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import { drydockVersion } from "../../core/version.ts"
-import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import { prepareNodes, worldOf } from "../../rehearsal/shape.ts"
 import { othersIn, type Snapshot } from "../../rehearsal/snapshot/snapshot.ts"
 import { RequestError, TimeoutError } from "../../sim/cluster/cluster-view.ts"
@@ -87,7 +85,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   }).pipe(Effect.mapError(cannotListen))
   cluster.run(Math.max(0, opening - cluster.now))
   const preparing = Effect.sync(() => {
-    const ask = (request: ControlRequest) => session.request(request)
+    const ask: ClusterRequest = (request) => session.request(request)
     labelNodes(options.labels, ask)
     if (like) {
       prepareNodes(like.nodes, ask)
@@ -126,7 +124,7 @@ const cannotListen = ({ cause }: ServeError): CliError => {
 
 function labelNodes(labels: NodeSetup["labels"], ask: ClusterRequest): void {
   if (Object.keys(labels).length === 0) return
-  for (const { ID, Version, Spec, Description } of ask({ op: "node.list", filters: {} }) as ReadonlyArray<Node>) {
+  for (const { ID, Version, Spec, Description } of ask({ op: "node.list", filters: {} })) {
     const more = labels[Description.Hostname]
     if (more) ask({ op: "node.update", name: ID, version: Version.Index, spec: { ...Spec, Labels: more } })
   }

@@ -1,3 +1,4 @@
+import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
@@ -6,16 +7,6 @@ import { at, type Engine, type RequestOptions } from "../engine-client.ts"
 import { getList, getObject, type List, postObject } from "./call.ts"
 
 /* Endpoints that Drydock has and Docker does not. */
-
-export interface Rebalanced {
-  readonly Moves: ReadonlyArray<{
-    readonly Service: string
-    readonly Slot: number
-    readonly From: string
-    readonly To: string
-  }>
-  readonly Plan?: Plan
-}
 
 export interface Examination {
   readonly nodes: ReadonlyArray<ExaminedNode>

@@ -42,7 +42,7 @@ export interface Snapshot extends Schema.Schema.Type<typeof Snapshot> {}
 
 type Named = { readonly Spec: { readonly Name: string } }
 /** As GET /networks lists them. */
-type ListedNetwork = Omit<NetworkCreate, "Labels"> & Pick<NetworkSummary, "Id" | "Labels">
+type ListedNetwork = Partial<NetworkSummary> & Pick<NetworkSummary, "Id" | "Name">
 
 /** What the API's lists say of a swarm. */
 export interface SwarmLists {

@@ -6,6 +6,7 @@ import type { Availability, Role, ServiceSpec, Task } from "../../core/model/ind
 import { isUp } from "../../machine/engine/container.ts"
 import type { HostSize } from "../../machine/engine/description.ts"
 import type { CommandOutput } from "../../machine/engine/exec.ts"
+import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import { checkedTask, checkOptionNames, copy, returnedSpec, shown, toMillis } from "./arguments.ts"
@@ -51,12 +52,13 @@ export class Cluster extends BaseCluster {
   /**
    * Asks a manager (the first one up, unless named), as a client of its API would, and lets time pass until it answers.
    */
-  ask(request: ControlRequest, options: RequestOptions = {}): Answer<unknown> {
+  ask<R extends ControlRequest>(request: R, options: RequestOptions = {}): Answer<AnswerTo<R>> {
     checkOptionNames("a request", options, ["at", "within"])
     const within = toMillis("within", options.within ?? seconds(30))
     const host = options.at === undefined ? this.#managerToAsk() : this.host(options.at)
     if (!host) throw new TimeoutError("no manager is up to ask")
-    return this.#answerTo({ type: "request", host: host.name, request }, request.op, within)
+    // Answers lose their type on the way between hosts. `handleRequest` holds the leader to it.
+    return this.#answerTo({ type: "request", host: host.name, request }, request.op, within) as Answer<AnswerTo<R>>
   }
 
   /** The first manager that is up and, while the network is cut, on the side that can decide. */
@@ -72,14 +74,14 @@ export class Cluster extends BaseCluster {
   }
 
   /** As `ask`, but what is refused is thrown. */
-  request(request: ControlRequest, options: RequestOptions = {}): unknown {
+  request<R extends ControlRequest>(request: R, options: RequestOptions = {}): AnswerTo<R> {
     const answer = this.ask(request, options)
     if (Result.isFailure(answer)) throw new RequestError(answer.failure)
     return answer.success
   }
 
   createService(spec: ServiceSpec): string {
-    return idOf(this.request({ op: "service.create", spec }))
+    return this.request({ op: "service.create", spec }).ID
   }
 
   updateService(name: string, change: (spec: ServiceSpec) => ServiceSpec): void {
@@ -102,12 +104,12 @@ export class Cluster extends BaseCluster {
 
   /** `docker secret create`. Returns its ID. */
   createSecret(name: string, data: string): string {
-    return idOf(this.request({ op: "secret.create", spec: { Name: name, Data: Buffer.from(data).toString("base64") } }))
+    return this.request({ op: "secret.create", spec: { Name: name, Data: Buffer.from(data).toString("base64") } }).ID
   }
 
   /** `docker config create`. Returns its ID. */
   createConfig(name: string, data: string): string {
-    return idOf(this.request({ op: "config.create", spec: { Name: name, Data: Buffer.from(data).toString("base64") } }))
+    return this.request({ op: "config.create", spec: { Name: name, Data: Buffer.from(data).toString("base64") } }).ID
   }
 
   /**
@@ -326,9 +328,6 @@ export class Cluster extends BaseCluster {
     }
   }
 }
-
-const idOf = (created: unknown): string =>
-  typeof created === "object" && created !== null && "ID" in created ? String(created.ID) : ""
 
 /** Every option that there is: a misspelt one would be taken in silence. */
 const known: Readonly<Record<keyof ClusterOptions, true>> = {

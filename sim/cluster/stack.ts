@@ -13,9 +13,10 @@ import {
   withReferenceIds,
 } from "../../compose/index.ts"
 import type { Meta } from "../../core/model/common.ts"
-import type { Service, ServiceSpec } from "../../core/model/service.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
 import { readFileSync } from "../../core/platform/files.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
+import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 
 /**
@@ -36,7 +37,7 @@ export class StackError extends Error {
 }
 
 /** Asks the cluster and gives back what was answered; throws what was refused. */
-export type ClusterRequest = (request: ControlRequest) => unknown
+export type ClusterRequest = <R extends ControlRequest>(request: R) => AnswerTo<R>
 
 /** Loads and converts a stack file. What Docker leaves out is in `ignored`, in its words. */
 export function readStack(
@@ -73,17 +74,15 @@ export function deployStack(
 
 export function deploySpecs(converted: StackSpecs, ask: ClusterRequest): void {
   const label = { label: [`${namespaceLabel}=${converted.namespace}`] }
-  const networks = new Set(
-    list<{ readonly Name: string }>(ask({ op: "network.list", filters: label })).map((n) => n.Name),
-  )
+  const networks = new Set(ask({ op: "network.list", filters: label }).map((n) => n.Name))
   for (const { name, body } of converted.networks) if (!networks.has(name)) ask({ op: "network.create", spec: body })
-  const secrets = list<Named>(ask({ op: "secret.list", filters: {} }))
+  const secrets = ask({ op: "secret.list", filters: {} })
   for (const spec of converted.secrets) {
     const there = secrets.find((secret) => secret.Spec.Name === spec.Name)
     if (there) ask({ op: "secret.update", name: there.ID, version: there.Version.Index, spec })
     else ask({ op: "secret.create", spec })
   }
-  const configs = list<Named>(ask({ op: "config.list", filters: {} }))
+  const configs = ask({ op: "config.list", filters: {} })
   for (const spec of converted.configs) {
     const there = configs.find((config) => config.Spec.Name === spec.Name)
     if (there) ask({ op: "config.update", name: there.ID, version: there.Version.Index, spec })
@@ -113,10 +112,8 @@ export function makeExternals(specs: StackSpecs, ask: ClusterRequest): ReadonlyA
   const made: string[] = []
   const externals = externalsOf(specs)
   for (const kind of ["network", "secret", "config"] as const) {
-    const there = list<{ readonly Name?: string; readonly Spec?: { readonly Name: string } }>(
-      ask({ op: `${kind}.list`, filters: {} }),
-    )
-    const known = new Set(there.map(({ Name, Spec }) => Name ?? Spec?.Name))
+    const there = ask({ op: `${kind}.list` as const, filters: {} })
+    const known = new Set(there.map((one) => ("Spec" in one ? one.Spec.Name : one.Name)))
     for (const name of externals[kind]) {
       if (known.has(name)) continue
       if (kind === "network") ask({ op: "network.create", spec: { Name: name, Driver: "overlay", Attachable: true } })
@@ -129,11 +126,11 @@ export function makeExternals(specs: StackSpecs, ask: ClusterRequest): ReadonlyA
 
 function deployServices(converted: StackSpecs, ask: ClusterRequest): void {
   const resolved = withReferenceIds(converted, {
-    secret: idByName(list<Named>(ask({ op: "secret.list", filters: {} }))),
-    config: idByName(list<Named>(ask({ op: "config.list", filters: {} }))),
+    secret: idByName(ask({ op: "secret.list", filters: {} })),
+    config: idByName(ask({ op: "config.list", filters: {} })),
   })
   if (Result.isFailure(resolved)) throw new StackError(resolved.failure.message)
-  const services = list<Service>(ask({ op: "service.list", filters: {}, status: false }))
+  const services = ask({ op: "service.list", filters: {}, status: false })
   for (const spec of resolved.success.services) {
     const there = services.find((service) => service.Spec.Name === spec.Name)
     if (!there) {
@@ -167,18 +164,13 @@ function create(spec: ServiceSpec, ask: ClusterRequest): void {
 /** Removes what carries the stack's label: services, secrets, configs, networks, in this order. */
 export function removeStack(stack: string, ask: ClusterRequest): void {
   const filters = { label: [`${namespaceLabel}=${stack}`] }
-  for (const { ID } of list<Meta>(ask({ op: "service.list", filters, status: false })))
-    ask({ op: "service.remove", name: ID })
-  for (const { ID } of list<Meta>(ask({ op: "secret.list", filters }))) ask({ op: "secret.remove", name: ID })
-  for (const { ID } of list<Meta>(ask({ op: "config.list", filters }))) ask({ op: "config.remove", name: ID })
-  for (const { Id } of list<{ readonly Id: string }>(ask({ op: "network.list", filters })))
-    ask({ op: "network.remove", name: Id })
+  for (const { ID } of ask({ op: "service.list", filters, status: false })) ask({ op: "service.remove", name: ID })
+  for (const { ID } of ask({ op: "secret.list", filters })) ask({ op: "secret.remove", name: ID })
+  for (const { ID } of ask({ op: "config.list", filters })) ask({ op: "config.remove", name: ID })
+  for (const { Id } of ask({ op: "network.list", filters })) ask({ op: "network.remove", name: Id })
 }
 
 type Named = Meta & { readonly Spec: { readonly Name: string } }
-
-/** The control API's lists are arrays of what their names say; their type is lost on the way through `unknown`. */
-const list = <T>(answer: unknown): ReadonlyArray<T> => (Array.isArray(answer) ? answer : [])
 
 const idByName = (objects: ReadonlyArray<Named>) => {
   const ids = new Map(objects.map((object) => [object.Spec.Name, object.ID]))

@@ -5,6 +5,7 @@ import { unknownMembers } from "../../core/go/json/walk.ts"
 import type { Node } from "../../core/model/node.ts"
 import { type Service, ServiceSpec } from "../../core/model/service.ts"
 import { isUp } from "../../machine/engine/container.ts"
+import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
 import { checkOptionNames, copy, shown } from "./arguments.ts"
@@ -46,13 +47,13 @@ export class TestCluster extends Cluster {
     return super.apply(copy(input), { ...callbacks, ...copying })
   }
 
-  override ask(request: ControlRequest, options: RequestOptions = {}): Answer<unknown> {
+  override ask<R extends ControlRequest>(request: R, options: RequestOptions = {}): Answer<AnswerTo<R>> {
     if (request.op === "service.create" || request.op === "service.update") {
       // The Engine API reads a body before a manager sees it. Requests here skip that step.
       const [unknown] = unknownMembers(request.spec, ServiceSpec)
       if (unknown !== undefined) throw new TypeError(`a service's spec has no field ${unknown}`)
       const read = readAs(ServiceSpec, request.spec, everyField)
-      if (Result.isFailure(read)) return read
+      if (Result.isFailure(read)) return Result.fail(read.failure)
     }
     return super.ask(request, options)
   }

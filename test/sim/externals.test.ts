@@ -24,7 +24,7 @@ describe("what a stack calls external", () => {
 
   it("is made once, and then the stack runs", () => {
     const cluster = new Cluster({ seed: "externals", managers: 1, workers: 0 })
-    const ask = (request: Parameters<Cluster["request"]>[0]) => cluster.request(request)
+    const ask = cluster.request.bind(cluster)
     expect(makeExternals(specs, ask)).toEqual(["network proxy", "secret mine", "secret real_pw", "config conf"])
     deploySpecs(specs, ask)
     cluster.converge()

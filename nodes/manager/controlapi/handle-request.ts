@@ -1,5 +1,6 @@
 import type { Answer } from "../../../core/errors.ts"
 import { admitNode, renewNode } from "./admission.ts"
+import type { ControlAnswers } from "./answers.ts"
 import type { ControlContext } from "./context.ts"
 import { createNetwork, inspectNetwork, listNetworks, removeNetwork } from "./networks.ts"
 import { inspectNode, leaveGroup, listNodes, removeNode, updateNode } from "./nodes.ts"
@@ -11,83 +12,56 @@ import { inspectSwarm, swarmInfo } from "./swarm.ts"
 import { unlockKey, updateSwarm } from "./swarm-update.ts"
 import { inspectTask, listTasks } from "./tasks.ts"
 
+type Op = ControlRequest["op"]
+type Requests = { [O in Op]: Extract<ControlRequest, { readonly op: O }> }
+
+const handlers: { readonly [O in Op]: (context: ControlContext, request: Requests[O]) => Answer<ControlAnswers[O]> } = {
+  "node.list": (context, request) => listNodes(context, request.filters),
+  "node.inspect": (context, request) => inspectNode(context, request.name),
+  "node.update": (context, request) => updateNode(context, request.name, request.version, request.spec),
+  "node.remove": (context, request) => removeNode(context, request.name, request.force),
+  "node.admit": (context, request) => admitNode(context, request),
+  "node.renew": (context, request) => renewNode(context, request.nodeId, request.lostMember),
+  "node.leave": (context, request) => leaveGroup(context, request.nodeId),
+  "service.list": (context, request) => listServices(context, request.filters, request.status),
+  "service.inspect": (context, request) => inspectService(context, request.name, request.insertDefaults),
+  "service.create": (context, request) => createService(context, request.spec),
+  "service.update": (context, request) => updateService(context, request),
+  "service.remove": (context, request) => removeService(context, request.name),
+  "task.list": (context, request) => listTasks(context, request.filters),
+  "task.inspect": (context, request) => inspectTask(context, request.name),
+  "network.list": (context, request) => listNetworks(context, request.filters),
+  "network.inspect": (context, request) => inspectNetwork(context, request),
+  "network.create": (context, request) => createNetwork(context, request.spec),
+  "network.remove": (context, request) => removeNetwork(context, request.name),
+  "secret.list": (context, request) => listData(context, "secrets", request.filters),
+  "secret.inspect": (context, request) => inspectData(context, "secrets", request.name),
+  "secret.create": (context, request) => createData(context, "secrets", request.spec),
+  "secret.update": (context, request) => updateData(context, "secrets", request.name, request.version, request.spec),
+  "secret.remove": (context, request) => removeData(context, "secrets", request.name),
+  "config.list": (context, request) => listData(context, "configs", request.filters),
+  "config.inspect": (context, request) => inspectData(context, "configs", request.name),
+  "config.create": (context, request) => createData(context, "configs", request.spec),
+  "config.update": (context, request) => updateData(context, "configs", request.name, request.version, request.spec),
+  "config.remove": (context, request) => removeData(context, "configs", request.name),
+  explain: (context, request) => explain(context, request.name),
+  capacity: (context, request) => showCapacity(context, request.service),
+  rebalance: (context, request) => rebalance(context, request.moves, request.dryRun),
+  plan: (context, request) => plan(context, request.requests, handleRequest),
+  "swarm.inspect": (context) => inspectSwarm(context),
+  "swarm.unlockkey": (context) => unlockKey(context),
+  "swarm.update": (context, request) => updateSwarm(context, request, request.secrets),
+  "swarm.info": (context) => swarmInfo(context),
+}
+
 /**
  * The control API (swarmkit manager/controlapi): executes a client's request in the transaction of the leader's control
  * cycle. Returns the body of the Engine API's response, or null.
  */
-export function handleRequest(context: ControlContext, request: ControlRequest): Answer<unknown> {
-  switch (request.op) {
-    case "node.list":
-      return listNodes(context, request.filters)
-    case "node.inspect":
-      return inspectNode(context, request.name)
-    case "node.update":
-      return updateNode(context, request.name, request.version, request.spec)
-    case "node.remove":
-      return removeNode(context, request.name, request.force)
-    case "node.admit":
-      return admitNode(context, request)
-    case "node.renew":
-      return renewNode(context, request.nodeId, request.lostMember)
-    case "node.leave":
-      return leaveGroup(context, request.nodeId)
-    case "service.list":
-      return listServices(context, request.filters, request.status)
-    case "service.inspect":
-      return inspectService(context, request.name, request.insertDefaults)
-    case "service.create":
-      return createService(context, request.spec)
-    case "service.update":
-      return updateService(context, request)
-    case "service.remove":
-      return removeService(context, request.name)
-    case "task.list":
-      return listTasks(context, request.filters)
-    case "task.inspect":
-      return inspectTask(context, request.name)
-    case "network.list":
-      return listNetworks(context, request.filters)
-    case "network.inspect":
-      return inspectNetwork(context, request)
-    case "network.create":
-      return createNetwork(context, request.spec)
-    case "network.remove":
-      return removeNetwork(context, request.name)
-    case "secret.list":
-      return listData(context, "secrets", request.filters)
-    case "secret.inspect":
-      return inspectData(context, "secrets", request.name)
-    case "secret.create":
-      return createData(context, "secrets", request.spec)
-    case "secret.update":
-      return updateData(context, "secrets", request.name, request.version, request.spec)
-    case "secret.remove":
-      return removeData(context, "secrets", request.name)
-    case "config.list":
-      return listData(context, "configs", request.filters)
-    case "config.inspect":
-      return inspectData(context, "configs", request.name)
-    case "config.create":
-      return createData(context, "configs", request.spec)
-    case "config.update":
-      return updateData(context, "configs", request.name, request.version, request.spec)
-    case "config.remove":
-      return removeData(context, "configs", request.name)
-    case "explain":
-      return explain(context, request.name)
-    case "capacity":
-      return showCapacity(context, request.service)
-    case "rebalance":
-      return rebalance(context, request.moves, request.dryRun)
-    case "plan":
-      return plan(context, request.requests, handleRequest)
-    case "swarm.inspect":
-      return inspectSwarm(context)
-    case "swarm.unlockkey":
-      return unlockKey(context)
-    case "swarm.update":
-      return updateSwarm(context, request, request.secrets)
-    case "swarm.info":
-      return swarmInfo(context)
-  }
+export function handleRequest<O extends Op>(
+  context: ControlContext,
+  request: Requests[O] & { readonly op: O },
+): Answer<ControlAnswers[O]> {
+  const op: O = request.op
+  return handlers[op](context, request)
 }

@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { type Answer, type ApiError, refuseRpc, rpcError } from "../../../core/errors.ts"
 import { newId } from "../../../core/id.ts"
 import type { Network, NetworkCreate } from "../../../core/model/network.ts"
+import type { ApiNetwork } from "../../../core/model/responses.ts"
 import { isAtMost } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
@@ -17,14 +18,14 @@ import type { ControlRequest, Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 import { nameTaken, networkSpecError } from "./validate-network.ts"
 
-export function listNetworks(context: ControlContext, filters: Filters): Answer<ReadonlyArray<object>> {
+export function listNetworks(context: ControlContext, filters: Filters): Answer<ReadonlyArray<ApiNetwork>> {
   const error = networkFilterError(filters)
   if (error) return Result.fail(error)
   return Result.succeed(swarmNetworks([...context.tx.all("networks")], filters))
 }
 
 /** Swarm networks in the form of GET /networks, filtered. */
-export function swarmNetworks(networks: ReadonlyArray<Network>, filters: Filters): ReadonlyArray<object> {
+export function swarmNetworks(networks: ReadonlyArray<Network>, filters: Filters): ReadonlyArray<ApiNetwork> {
   const shown = sortedById(networks).filter(({ ID, Spec }) => {
     const { Name, Driver, Labels } = Spec
     return swarmNetworkMatches(
@@ -38,7 +39,7 @@ export function swarmNetworks(networks: ReadonlyArray<Network>, filters: Filters
 export function inspectNetwork(
   { tx }: ControlContext,
   { name, node, verbose, usage }: Extract<ControlRequest, { readonly op: "network.inspect" }>,
-): Answer<object> {
+): Answer<ApiNetwork> {
   return Result.map(resolve(tx, "networks", name), (network) => {
     const Containers = node === undefined ? null : endpointsOn(tx, network, node)
     const Status = usage && renderNetworkStatus(network.Allocation?.IPAM, addressesOn(tx, network.ID))

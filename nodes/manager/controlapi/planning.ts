@@ -36,8 +36,19 @@ export function showCapacity(context: ControlContext, service: string | undefine
   }))
 }
 
+export interface Rebalanced {
+  readonly Moves: ReadonlyArray<{
+    readonly TaskID: string
+    readonly Service: string
+    readonly Slot: number
+    readonly From: string
+    readonly To: string
+  }>
+  readonly Plan?: Plan
+}
+
 /** Moves tasks to less busy nodes. A dry run only returns the moves and their effects. */
-export function rebalance(context: ControlContext, moves: number, dryRun: boolean): Answer<object> {
+export function rebalance(context: ControlContext, moves: number, dryRun: boolean): Answer<Rebalanced> {
   const { tx, now, random } = context
   if (!Number.isInteger(moves) || moves < 1) return Result.fail(apiError(400, "the number of moves must be at least 1"))
   const found = rebalancing(tx, now, moves)

@@ -1,6 +1,7 @@
 import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
 import type { Driver } from "../../../core/model/common.ts"
 import type { Ipam, Network } from "../../../core/model/network.ts"
+import type { ApiNetwork } from "../../../core/model/responses.ts"
 import { isOverlay, vxlanIds } from "../../../scheduler/allocator/networks.ts"
 import { withShownVersion } from "./context.ts"
 
@@ -16,7 +17,7 @@ function driverState(network: Network): Driver | undefined {
  * A swarm network in the form of GET /networks (moby BasicNetworkFromGRPC). Driver and addresses appear once they are
  * allocated.
  */
-export function renderNetwork(network: Network): object {
+export function renderNetwork(network: Network): ApiNetwork {
   const { Spec } = network
   const driver = driverState(network)
   return {
@@ -40,7 +41,7 @@ export function renderNetwork(network: Network): object {
   }
 }
 
-const renderIpam = (ipam: Ipam | undefined): object => ({
+const renderIpam = (ipam: Ipam | undefined): ApiNetwork["IPAM"] => ({
   Driver: ipam ? (ipam.Driver ?? "default") : "",
   Options: orNull(ipam?.Options),
   Config: ipam?.Config ?? null,

@@ -1,5 +1,7 @@
+import type { Version } from "../../../core/model/common.ts"
 import type { Privileges } from "../../../core/model/container-spec.ts"
 import { defaultRestartPolicy, defaultStopGracePeriod, defaultUpdateConfig } from "../../../core/model/defaults.ts"
+import type { ApiService } from "../../../core/model/responses.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -9,7 +11,7 @@ import { withShownVersion } from "./context.ts"
 export function renderService(
   service: Service,
   more: { readonly spec?: ServiceSpec; readonly status?: ServiceStatus } = {},
-): object {
+): ApiService {
   return {
     ID: service.ID,
     Version: withShownVersion(service).Version,
@@ -20,26 +22,25 @@ export function renderService(
     Endpoint: { Spec: {}, ...service.Endpoint },
     ...(service.UpdateStatus && { UpdateStatus: service.UpdateStatus }),
     ...(more.status && { ServiceStatus: more.status }),
-    ...(service.JobStatus && { JobStatus: { ...service.JobStatus, JobIteration: renderIteration(service) } }),
+    ...(service.JobStatus && {
+      JobStatus: { ...service.JobStatus, JobIteration: renderIteration(service.JobStatus.JobIteration) },
+    }),
   }
 }
 
 /** The first iteration is number 0, which Go leaves out. */
-const renderIteration = (service: Service): object => {
-  const { Index = 0 } = service.JobStatus?.JobIteration ?? {}
-  return Index === 0 ? {} : { Index }
-}
+export const renderIteration = (iteration: Version): Version => (iteration.Index === 0 ? ({} as Version) : iteration)
 
 /**
  * A service spec in the form of the Engine API: privileges always have their first two members, and credentials are
  * hidden.
  */
-const renderServiceSpec = (spec: ServiceSpec): object => ({
+const renderServiceSpec = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
   TaskTemplate: renderTaskSpec(spec.TaskTemplate),
 })
 
-export function renderTaskSpec(spec: TaskSpec): object {
+export function renderTaskSpec(spec: TaskSpec): TaskSpec {
   if (spec.ContainerSpec === undefined) return spec
   const { PullOptions, ...container } = spec.ContainerSpec
   const { Privileges } = container

@@ -1,13 +1,14 @@
 import type { NetworkAttachment } from "../../../core/model/network.ts"
+import type { ApiTask } from "../../../core/model/responses.ts"
 import type { Task, TaskStatus } from "../../../core/model/task.ts"
 import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { withShownVersion } from "./context.ts"
 import { renderAttachedNetwork } from "./render-network.ts"
-import { renderTaskSpec } from "./render-service.ts"
+import { renderIteration, renderTaskSpec } from "./render-service.ts"
 
 /** A task in the form of the Engine API, with its spec and networks included. */
-export function renderTask(reader: Reader, task: Task): object {
+export function renderTask(reader: Reader, task: Task): ApiTask {
   return {
     ID: task.ID,
     Version: withShownVersion(task).Version,
@@ -25,16 +26,16 @@ export function renderTask(reader: Reader, task: Task): object {
       NetworksAttachments: task.NetworksAttachments.map((attachment) => renderAttachment(reader, attachment)),
     }),
     ...(task.GenericResources?.length && { GenericResources: task.GenericResources }),
-    ...(task.JobIteration && { JobIteration: task.JobIteration.Index === 0 ? {} : task.JobIteration }),
+    ...(task.JobIteration && { JobIteration: renderIteration(task.JobIteration) }),
   }
 }
 
 /** A service's template names its runtime, a task's spec does not. */
-function renderSpec({ Runtime: _, ...spec }: TaskSpec): object {
+function renderSpec({ Runtime: _, ...spec }: TaskSpec): TaskSpec {
   return renderTaskSpec(spec)
 }
 
-function renderStatus(status: TaskStatus): object {
+function renderStatus(status: TaskStatus): TaskStatus {
   const { ContainerStatus, PortStatus, Err, ...rest } = status
   return {
     ...rest,

@@ -3,6 +3,7 @@ import { type Answer, type ApiError, outOfSequence, refuseRpc, rpcError } from "
 import { newId } from "../../../core/id.ts"
 import { toRfc3339 } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
+import type { ApiService } from "../../../core/model/responses.ts"
 import type { JobStatus, Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import {
@@ -26,7 +27,7 @@ export function listServices(
   context: ControlContext,
   filters: Filters,
   status: boolean,
-): Answer<ReadonlyArray<object>> {
+): Answer<ReadonlyArray<ApiService>> {
   const error = unknownFilter(filters, ["name", "id", "label", "mode", "runtime"])
   if (error) return Result.fail(error)
   const services = sortedById(context.tx.all("services")).filter((service) => matches(service, filters))
@@ -45,7 +46,7 @@ function matches(service: Service, filters: Filters): boolean {
   )
 }
 
-export function inspectService(context: ControlContext, name: string, insertDefaults: boolean): Answer<object> {
+export function inspectService(context: ControlContext, name: string, insertDefaults: boolean): Answer<ApiService> {
   return Result.map(resolve(context.tx, "services", name), (service) =>
     renderService(service, insertDefaults ? { spec: withDefaults(service.Spec) } : {}),
   )

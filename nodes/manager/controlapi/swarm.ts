@@ -2,24 +2,25 @@ import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
 import type { Cluster } from "../../../core/model/cluster.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
+import type { ApiSwarm } from "../../../core/model/responses.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { ControlContext } from "./context.ts"
 import { withShownVersion } from "./context.ts"
 import { sortedById } from "./filters.ts"
 
 /** GET /swarm. */
-export function inspectSwarm(context: ControlContext): Answer<object> {
+export function inspectSwarm(context: ControlContext): Answer<ApiSwarm> {
   const cluster = clusterOf(context.tx)
   if (cluster === undefined) return refuse(500, "swarm not found")
-  const { JoinTokens } = cluster
-  return Result.succeed({ ...renderCluster(cluster), ...(JoinTokens && { JoinTokens }) })
+  const { JoinTokens = { Worker: "", Manager: "" } } = cluster
+  return Result.succeed({ ...renderCluster(cluster), JoinTokens })
 }
 
 /** The Swarm section of GET /info on a manager. */
 export interface SwarmInfo {
   readonly Nodes: number
   readonly Managers: number
-  readonly Cluster: object | undefined
+  readonly Cluster: Omit<ApiSwarm, "JoinTokens"> | undefined
   readonly RemoteManagers: ReadonlyArray<{ readonly NodeID: string; readonly Addr: string }>
 }
 
@@ -42,7 +43,7 @@ export function clusterOf(reader: Reader): Cluster | undefined {
   return undefined
 }
 
-function renderCluster(cluster: Cluster): object {
+function renderCluster(cluster: Cluster): Omit<ApiSwarm, "JoinTokens"> {
   const { DefaultAddrPool } = cluster
   return {
     ID: cluster.ID,

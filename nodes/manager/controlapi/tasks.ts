@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
+import type { ApiTask } from "../../../core/model/responses.ts"
 import { type Task, taskStates } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
@@ -20,7 +21,7 @@ import { resolve } from "./resolve.ts"
 
 const filterKeys = ["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"]
 
-export function listTasks(context: ControlContext, filters: Filters): Answer<ReadonlyArray<object>> {
+export function listTasks(context: ControlContext, filters: Filters): Answer<ReadonlyArray<ApiTask>> {
   const { tx } = context
   const error = unknownFilter(filters, filterKeys)
   if (error) return Result.fail(error)
@@ -82,6 +83,6 @@ function isUpToDate(reader: Reader, task: Task): boolean {
   return service !== undefined && !isTaskDirty(reader, service, task)
 }
 
-export function inspectTask(context: ControlContext, name: string): Answer<object> {
+export function inspectTask(context: ControlContext, name: string): Answer<ApiTask> {
   return Result.map(resolve(context.tx, "tasks", name), (task) => renderTask(context.tx, task))
 }

@@ -1,0 +1,84 @@
+import type {
+  ClusterSpec,
+  Endpoint,
+  Ipam,
+  JobStatus,
+  Meta,
+  PortConfig,
+  ServiceSpec,
+  TaskSpec,
+  TaskState,
+  TaskStatus,
+  UpdateStatus,
+  Version,
+} from "./index.ts"
+
+/* Objects as the Engine API returns them, where that differs from how the store keeps them. */
+
+/** A service of GET /services. `Status` requires `status=true`. */
+export interface ApiService extends Meta {
+  readonly Spec: ServiceSpec
+  readonly PreviousSpec?: ServiceSpec
+  readonly Endpoint?: Endpoint
+  readonly UpdateStatus?: UpdateStatus
+  readonly JobStatus?: JobStatus
+  readonly ServiceStatus?: {
+    readonly RunningTasks?: number
+    readonly DesiredTasks?: number
+    readonly CompletedTasks?: number
+  }
+}
+
+/** A task of GET /tasks, including its spec. */
+export interface ApiTask extends Meta {
+  readonly Labels?: Readonly<Record<string, string>>
+  readonly Spec: TaskSpec
+  readonly ServiceID: string
+  readonly Slot?: number
+  readonly NodeID?: string
+  readonly Status: TaskStatus & { readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> | null } }
+  readonly DesiredState: TaskState
+  readonly JobIteration?: Version
+}
+
+/** A local or swarm network of GET /networks. */
+export interface ApiNetwork {
+  readonly Name: string
+  readonly Id: string
+  readonly Created: string
+  readonly Scope: string
+  readonly Driver: string
+  readonly EnableIPv4?: boolean
+  readonly EnableIPv6?: boolean
+  readonly IPAM: {
+    readonly Driver: string
+    readonly Options: Readonly<Record<string, string>> | null
+    readonly Config: NonNullable<Ipam["Config"]> | null
+  }
+  readonly Attachable?: boolean
+  readonly ConfigFrom?: { readonly Network: string }
+  readonly ConfigOnly?: boolean
+  /** By container ID. Only `inspect` fills it. */
+  readonly Containers?: object | null
+  readonly Options?: Readonly<Record<string, string>> | null
+  readonly Internal?: boolean
+  readonly Ingress?: boolean
+  readonly Labels?: Readonly<Record<string, string>> | null
+}
+
+/** GET /swarm. */
+export interface ApiSwarm extends Meta {
+  readonly Spec: ClusterSpec
+  readonly TLSInfo?: TlsInfo
+  readonly RootRotationInProgress?: boolean
+  readonly DefaultAddrPool?: ReadonlyArray<string> | null
+  readonly SubnetSize?: number
+  readonly DataPathPort?: number
+  readonly JoinTokens: { readonly Worker: string; readonly Manager: string }
+}
+
+export interface TlsInfo {
+  readonly TrustRoot?: string
+  readonly CertIssuerSubject?: string
+  readonly CertIssuerPublicKey?: string
+}
