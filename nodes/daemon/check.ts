@@ -141,7 +141,7 @@ function checkDataDir(path: string): ReadonlyArray<Finding> {
  */
 export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<Finding>> = Effect.fnUntraced(
   function* ({ engine, dataDir }) {
-    if (engine.type === "simulated") return []
+    if (engine.type === "simulated" || !existsSync(dataDir)) return []
     const folder = `${taskFilesFolder(dataDir)}-check-${process.pid}`
     yield* Effect.promise(() => mountTmpfs(folder).catch(() => undefined))
     const Source = join(folder, "probe")
