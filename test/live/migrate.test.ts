@@ -129,8 +129,17 @@ describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in it
     expect(await starts()).toBe(4)
     expect(await site.docker("inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", "notes-store")).toBe("always")
     expect(await site.docker("exec", "notes-store", "wget", "-qO-", "http://store/")).toContain("start")
+    // This time the stopped container still has the name of the stack's network when it goes back.
+    expect(await migrate(file)).toEqual(succeeded)
+    expect(await starts()).toBe(5)
+    const labels = ["project=notes", "service=other", "config-hash=1"].map((one) => `--label=com.docker.compose.${one}`)
+    await site.docker("create", "--name", "late", "--network", "none", ...labels, "busybox:1.36")
+    expect((await migrate("--finish")).output).toContain("docker compose has created late since the move")
+    await site.docker("rm", "late")
+    expect(await migrate("--back")).toEqual(succeeded)
+    expect(await starts()).toBe(6)
     expect(await migrate(file, "--finish")).toEqual(succeeded)
-    expect([await starts(), await site.docker("ps", "-aqf", "name=notes-store")]).toEqual([5, ""])
+    expect([await starts(), await site.docker("ps", "-aqf", "name=notes-store")]).toEqual([7, ""])
   })
 
   it("shows the swarm to a task that mounts the engine's socket, also after its own restart", async () => {

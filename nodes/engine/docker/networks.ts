@@ -170,8 +170,8 @@ export class Networks {
       for (const { HostConfig, NetworkSettings } of containers) {
         // A name stays there when the container is disconnected, and may have meant another network.
         if (HostConfig.NetworkMode?.match(/^[0-9a-f]{64}$/)) used.add(HostConfig.NetworkMode)
-        // A container that never ran has its networks by name alone.
-        for (const [name, { NetworkID = "" }] of Object.entries(NetworkSettings.Networks)) used.add(name).add(NetworkID)
+        // A container that never ran has its networks by name alone. A stopped one may have the ID of an earlier network with that name.
+        for (const [name, { NetworkID }] of Object.entries(NetworkSettings.Networks)) used.add(NetworkID || name)
       }
       for (const { Id, Name, Labels } of yield* this.#own({})) {
         const id = Labels?.[networkLabel] ?? ""
