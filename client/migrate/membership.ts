@@ -67,7 +67,8 @@ export function leaveSteps(context: SwarmContext): ReadonlyArray<MigrationStep> 
       title: `the engine of ${host.name} leaves the old swarm`,
       run: () =>
         index === 0
-          ? leaveSwarm(docker.engine)
+          ? // A busy engine may answer with a timeout, and leave all the same.
+            waitFor(context, () => leaveSwarm(docker.engine).then(() => undefined))
           : leave(context, docker, host, host.engine, "docker -H unix:///var/run/docker.sock"),
     }))
     .toReversed()
