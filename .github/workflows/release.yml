@@ -3,10 +3,37 @@ on:
   push:
     tags: ["v*.*.*"]
 permissions:
-  contents: write
+  contents: read
 jobs:
-  release:
+  package:
     runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # The package carries SQLite for the Node that it is built with, and only Node 20 has none of its own.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20.20.2
+          package-manager-cache: false
+      - name: Check the tag
+        run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
+      - run: npm run release -- package page
+      - run: tar -tzf release/drydock-*.tgz | grep better_sqlite3.node
+      - uses: actions/upload-artifact@v4
+        with:
+          name: package
+          path: release/drydock*
+
+  # The archive, the Debian package and the image, each built and tried on its own processor, from the same package.
+  hosts:
+    needs: package
+    strategy:
+      matrix:
+        include:
+          - { architecture: x64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -16,23 +43,38 @@ jobs:
         with:
           node-version: 24.16.0
           package-manager-cache: false
-      - run: echo "HOST_NODE=$(command -v node)" >> "$GITHUB_ENV"
-      # The package carries SQLite for the Node that it is built with, and only Node 20 has none of its own.
-      - uses: actions/setup-node@v5
+      - uses: actions/download-artifact@v5
         with:
-          node-version: 20.20.2
-          package-manager-cache: false
-      - name: Check the tag
-        run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
-      - run: npm run release -- --node "$HOST_NODE"
+          name: package
+          path: ${{ runner.temp }}/package
+      - run: npm run release -- --package "$RUNNER_TEMP"/package/drydock-*.tgz archive deb image
       - name: Try it
         run: |
-          tar -tzf release/drydock-*.tgz | grep better_sqlite3.node
           docker run --rm "drydock:${GITHUB_REF_NAME#v}" --version
           sudo apt-get update
           sudo apt-get install --yes ./release/*.deb
           sudo systemctl start drydock
           docker -H unix:///run/drydock.sock swarm init --advertise-addr 127.0.0.1
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.architecture }}
+          path: release/drydock*
+
+  publish:
+    needs: hosts
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v5
+        with:
+          path: release
+          merge-multiple: true
+      - run: sha256sum drydock* > SHA256SUMS
+        working-directory: release
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}

@@ -33,6 +33,11 @@ describe("a release", () => {
     await project.run(`ls ${files.join(" ")}; grep ^preact LICENSES.txt; grep ^fflate LICENSES.txt`)
   })
 
+  it("refuses a Node for a processor that it does not know", async () => {
+    const { status, stderr } = await release("archive --node packaging/drydock.sh")
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining("for x64 or arm64") })
+  })
+
   describe.skipIf(lacksTestbed())("with other tools", () => {
     it("has a manual page that man shows without a warning", async () => {
       const archive = released(`-linux-${process.arch}.tar.gz`)

@@ -1,6 +1,7 @@
 // The archive for hosts: the package with a Node, laid out as a prefix such as /usr/local.
-import { existsSync, realpathSync } from "node:fs"
+import { existsSync, readdirSync, realpathSync, rmSync } from "node:fs"
 import { basename, join } from "node:path"
+import { runOn } from "./architecture.mjs"
 import { copy, ReleaseError, run, tarball, write } from "./files.mjs"
 
 /** What every system with glibc has. */
@@ -17,16 +18,17 @@ export const makeArchive = (release) =>
 
 /** Makes the folder that archive, deb and image consist of. */
 export async function hostTree(release) {
-  const tree = join(release.work, `drydock-${release.version}-linux-${process.arch}`)
+  const tree = join(release.work, `drydock-${release.version}-linux-${release.architecture.node}`)
   addNode(release.node, tree)
   copy(release.package, join(tree, "lib/drydock"))
-  checkSqlite(tree)
+  removeForeignSqlite(tree, release.architecture)
+  checkSqlite(tree, release.architecture)
   copy("packaging/drydock.sh", join(tree, "bin/drydock"))
   copy("packaging/drydock.service", join(tree, "lib/systemd/system/drydock.service"))
   copy("docs", join(tree, "share/doc/drydock"))
   copy("LICENSE", join(tree, "LICENSE"))
   for (const [shell, path] of Object.entries(completionFiles)) {
-    write(join(tree, path), run(join(tree, "bin/drydock"), ["completion", shell]))
+    write(join(tree, path), run(process.execPath, [join(tree, "lib/drydock/dist/cli/main.js"), "completion", shell]))
   }
   // It reads dist/, which the package's build has only just made.
   const { manualPage } = await import("./manual-page.mjs")
@@ -36,7 +38,7 @@ export async function hostTree(release) {
 
 function addNode(node, tree) {
   const remedy = "name one of Node's own builds for Linux with --node"
-  const needed = [...run("ldd", [node]).matchAll(/^\s*(lib\S+) =>/gm)].map(([, name]) => name)
+  const needed = [...run("readelf", ["--dynamic", node]).matchAll(/\(NEEDED\).*\[(lib\S+)\]/g)].map(([, name]) => name)
   const foreign = needed.filter((name) => !systemLibrary.test(name))
   if (foreign.length > 0) throw new ReleaseError(`${node} needs ${foreign.join(", ")}, which hosts may lack: ${remedy}`)
   const file = realpathSync(node)
@@ -46,9 +48,17 @@ function addNode(node, tree) {
   copy(licence, join(tree, "lib/node.LICENSE"))
 }
 
-function checkSqlite(tree) {
+/** The package carries SQLite for the processor that it was built on. */
+function removeForeignSqlite(tree, architecture) {
+  const folder = join(tree, "lib/drydock/dist/raft/storage/sqlite/prebuilt")
+  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+    if (!name.startsWith(`linux-${architecture.node}-`)) rmSync(join(folder, name), { recursive: true })
+  }
+}
+
+function checkSqlite(tree, architecture) {
   const script = `
     const { SqliteLogStorage } = await import("./drydock/dist/library/sqlite.js")
     new SqliteLogStorage(process.argv[1]).close()`
-  run("./node", ["--input-type=module", "--eval", script, `${tree}.db`], { cwd: join(tree, "lib") })
+  runOn(architecture, "./node", ["--input-type=module", "--eval", script, `${tree}.db`], { cwd: join(tree, "lib") })
 }

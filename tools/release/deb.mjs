@@ -9,7 +9,7 @@ export function makeDeb(release) {
   const files = readdirSync(root, { recursive: true })
     .filter((path) => lstatSync(join(root, path)).isFile())
     .sort()
-  const architecture = run("dpkg", ["--print-architecture"]).trim()
+  const architecture = release.architecture.debian
   const control = {
     Package: "drydock",
     // Debian sorts 1.0.0~rc.1 before 1.0.0.

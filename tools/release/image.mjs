@@ -16,6 +16,7 @@ export function makeImage(release) {
   const name = `drydock:${release.version}`
   run("docker", [
     ...["buildx", "build", "--load", "--provenance=false", "--tag", name],
+    ...["--platform", `linux/${release.architecture.debian}`],
     ...["--label", `org.opencontainers.image.version=${release.version}`],
     ...["--build-arg", `SOURCE_DATE_EPOCH=${release.epoch}`],
     ...(release.base === undefined ? [] : ["--build-arg", `BASE=${release.base}`]),
@@ -26,5 +27,5 @@ export function makeImage(release) {
   mkdirSync(saved)
   run("docker", ["save", "--output", `${saved}.tar`, name])
   run("tar", ["-xf", `${saved}.tar`, "-C", saved])
-  tarball(`${saved}/.`, `${release.prefix}-image-${process.arch}.tar.gz`, release)
+  tarball(`${saved}/.`, `${release.prefix}-image-${release.architecture.node}.tar.gz`, release)
 }

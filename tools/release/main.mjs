@@ -4,6 +4,7 @@ import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
+import { readArchitecture } from "./architecture.mjs"
 import { hostTree, makeArchive } from "./archive.mjs"
 import { makeDeb } from "./deb.mjs"
 import { copy, ReleaseError, run, tarball, write } from "./files.mjs"
@@ -14,7 +15,7 @@ const usage = `Usage: npm run release -- [OPTIONS] [package] [page] [archive] [d
 Makes the parts that are named, or all, and SHA256SUMS. The image needs a Docker engine.
 
   --out FOLDER     where they go, in the place of an earlier release (default: release)
-  --node FILE      the Node for archive, deb and image (default: this one)
+  --node FILE      the Node for archive, deb and image, x64 or arm64 (default: this one)
   --base IMAGE     the image's base (default: the Dockerfile's)
   --package FILE   start from this package instead of building one
   --fast           compress quickly`
@@ -51,7 +52,10 @@ async function makeRelease(names, options, work) {
   const { version, description } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"))
   const prefix = join(out, `drydock-${version}`)
   const release = { ...options, out, node, work, epoch, version, description, prefix, package: folder }
-  if (names.some((name) => name !== "package" && name !== "page")) release.tree = await hostTree(release)
+  if (names.some((name) => name !== "package" && name !== "page")) {
+    release.architecture = readArchitecture(node)
+    release.tree = await hostTree(release)
+  }
 
   const made = () =>
     readdirSync(out)
