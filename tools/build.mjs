@@ -11,6 +11,9 @@ const day_ms = 86_400_000
 /** For a package: nothing that this build did not make. */
 const isClean = process.argv.includes("--clean")
 
+/** Only the command: no type check, no library, no interpreters. */
+const isDemo = process.argv.includes("--demo")
+
 /** Removes what was last written before an instant. The page in dist/web has a build of its own. */
 function removeOlder(folder, instant) {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
@@ -27,12 +30,14 @@ function removeOlder(folder, instant) {
 mkdirSync(dist, { recursive: true })
 // File systems may count in seconds.
 const begun = Math.floor(Date.now() / 1_000) * 1_000
-for (const script of [
-  "node_modules/typescript/bin/tsc -p tsconfig.build.json",
+const compile = "node_modules/typescript/bin/tsc -p tsconfig.build.json"
+const demo = [
+  `${compile} --noCheck --declaration false --sourceMap false`,
   "tools/compile-schemas.mjs",
-  "tools/runtimes.mjs",
-  "tools/bundle.mjs",
-]) {
+  "tools/bundle.mjs --demo",
+]
+const everything = [compile, "tools/compile-schemas.mjs", "tools/runtimes.mjs", "tools/bundle.mjs"]
+for (const script of isDemo ? demo : everything) {
   const { status } = spawnSync(process.execPath, script.split(" "), { cwd: root, stdio: "inherit" })
   if (status !== 0) process.exit(status ?? 1)
 }

@@ -44,6 +44,8 @@ export const command = declare({
   async run(cli, { flags }) {
     const { daemonConfig } = await import("./options.ts")
     const config = daemonConfig(flags, cli.env)
+    const { prepareSqlite } = await import("./sqlite.ts")
+    prepareSqlite()
     if (flags.check) {
       const { runChecks } = await import("./check.ts")
       if (!(await runChecks(cli, config))) throw new CliError("")

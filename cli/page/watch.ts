@@ -3,6 +3,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { addressOf } from "../../client/address.ts"
 import { CliError } from "../../client/errors.ts"
+import { buildInClone } from "../../core/platform/clone.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { linkLength_max, runToLink } from "../../sim/session/run-link.ts"
 import type { Cli } from "../cli.ts"
@@ -12,6 +13,7 @@ import { serveCluster } from "./server.ts"
 /** Serves the page for the cluster, or for a recording, until the user interrupts. */
 export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<void> {
   const folder = fileURLToPath(new URL("../../web", import.meta.url))
+  buildInClone("page")
   if (!existsSync(join(folder, "index.html"))) throw new CliError("the page is not built yet: npm run web:build")
   const link = replay === "" ? undefined : await linkOf(replay)
   const page = await serveCluster(folder, await addressOf(cli.host, cli.tls), port).catch((error: Error) => {

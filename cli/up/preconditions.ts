@@ -4,6 +4,7 @@ import { socketPathBytes_max } from "../../nodes/daemon/api/listen.ts"
 import { parseEngine } from "../../nodes/daemon/config.ts"
 import { listenError } from "../../nodes/daemon/platform/listen-check.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
+import { prepareSqlite } from "../daemon/sqlite.ts"
 import type { State, StateFolder } from "./state.ts"
 
 /** The port on which nodes are reached by each other. */
@@ -24,6 +25,7 @@ No Docker here? drydock up --engine sim:`)
 
 /** Checks that managers can keep their log: their daemons would refuse to begin a swarm. */
 export function checkSqlite(): void {
+  prepareSqlite()
   const lacking = missingSqlite()
   if (lacking) throw new CliError(`${lacking.message}, and managers keep their log in it: ${lacking.remedy}`)
 }
