@@ -1,5 +1,5 @@
 // From a release's files to the first rehearsal, for each way to install, each in an empty home:
-//   npm run release && npm run bench:install -- [--release FOLDER] [WAY...]
+//   npm run release && npm run bench -- install [--release FOLDER] [WAY...]
 // The image is loaded into the engine of DOCKER_HOST, if that is set. A git URL is measured only when it is named.
 import { spawnSync } from "node:child_process"
 import { copyFileSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"

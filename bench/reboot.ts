@@ -1,4 +1,4 @@
-// What a planned reboot makes of a task with `condition: on-failure`: npm run bench:reboot. It depends on what the host stops first, so both orders are
+// What a planned reboot makes of a task with `condition: on-failure`: npm run bench -- reboot. It depends on what the host stops first, so both orders are
 // tried, on a manager and a worker with real engines.
 import { setTimeout as pause } from "node:timers/promises"
 import { LiveCluster } from "../testbed/cluster.ts"

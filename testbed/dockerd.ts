@@ -34,6 +34,7 @@ export interface Dockerd {
 
 /** Why no engine can be started here; undefined if one can. On CI it must be possible. */
 export function missingDockerd(): string | undefined {
+  if (process.env.DRYDOCK_ENGINES === "simulated") return "real engines are a tier of their own: npm run test:live"
   const reason = missing()
   if (reason !== undefined && process.env.CI === "true") throw new Error(reason)
   if (reason !== undefined) process.stderr.write(`skipped: ${reason}\n`)
@@ -42,8 +43,6 @@ export function missingDockerd(): string | undefined {
 }
 
 function missing(): string | undefined {
-  if (process.env.DRYDOCK_ENGINES === "simulated" && process.env.CI !== "true")
-    return "npm run test:live has the tests of real engines"
   if (process.getuid?.() !== 0) return "a real engine needs root"
   const found = (command: string) => spawnSync("sh", ["-c", `command -v ${command}`]).status === 0
   const missing = ["dockerd", "docker", "ip", "nsenter", busybox].filter((command) => !found(command))

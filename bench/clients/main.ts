@@ -10,7 +10,7 @@ import { differences } from "./differences.ts"
 import { readReport, type Suite, suites } from "./suites.ts"
 import { addImages, startReal, startSimulated } from "./targets.ts"
 
-const usage = `Usage: npm run conformance:clients -- [--reports FOLDER] [--only PATTERN] NAME=FOLDER...
+const usage = `Usage: npm run bench -- clients [--reports FOLDER] [--only PATTERN] NAME=FOLDER...
 
 Runs the own test suites of client libraries against a real engine and a simulated one, and lists what passes only with
 the real one. NAME: ${Object.keys(suites).join(", ")}. FOLDER: its repository, with its dependencies installed.

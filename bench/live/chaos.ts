@@ -1,4 +1,4 @@
-// Real daemons in trouble: npm run chaos:live -- --minutes 2 [--seed S] [--managers 3] [--workers 2] [--writers 4]
+// Real daemons in trouble: npm run chaos -- live --minutes 2 [--seed S] [--managers 3] [--workers 2] [--writers 4]
 //   [--engine sim:|docker] [--setups tidied-rules] [--off 100]
 // Kills (-9), stops, pauses processes, steps their wall clocks and cuts links at random while clients write; then heals
 // everything and looks whether what was acknowledged is there, one manager leads, all managers hold the same, and every
@@ -77,7 +77,7 @@ async function run(): Promise<boolean> {
     lan?.remove()
   }
   if (!ok && cluster) log(`logs and data are left in ${cluster.folder}`)
-  log(ok ? "all is well" : `FAILED: npm run chaos:live -- --seed ${options.seed} --minutes ${options.minutes}`)
+  log(ok ? "all is well" : `FAILED: npm run chaos -- live --seed ${options.seed} --minutes ${options.minutes}`)
   return ok
 }
 

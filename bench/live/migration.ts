@@ -15,7 +15,7 @@ import { readOptions } from "./options.ts"
 /*
  * `drydock migrate` on real engines under load: there, back, and there again while it is killed five times. Fails if a stateless service loses a request.
  *
- *   npm run bench:migration -- --managers 3 --workers 2
+ *   npm run bench -- migration --managers 3 --workers 2
  */
 
 const { managers, workers } = readOptions(process.argv.slice(2), { managers: 2, workers: 1 })

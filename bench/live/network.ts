@@ -1,4 +1,4 @@
-// npm run bench:network -- --rounds 3 --seconds 4
+// npm run bench -- network --rounds 3 --seconds 4
 // Throughput and new connections per second between two hosts: bare, with VXLAN alone, and between containers on
 // networks of Docker's own swarm and of Drydock. Then how long it takes until a new task gets requests from every node.
 // Hosts are network namespaces of this machine and share its processors, so only the ratios say something.

@@ -1,4 +1,4 @@
-// npm run chaos:redeploy -- --minutes 10 [--faults 8] [--seed S] [--managers 1] [--workers 4] [--services 10] [--users 3]
+// npm run chaos -- redeploy --minutes 10 [--faults 8] [--seed S] [--managers 1] [--workers 4] [--services 10] [--users 3]
 //   [--setups tidied-rules]: on hosts with these set-ups (setups/index.ts)
 //   [--as swarm --faults 0]: the calm part on Docker's own swarm; [--mode dnsrr]: on Drydock in the same way
 // Hosts with a real engine each. Users deploy, scale and drain all the time, while clients ask every service by name and

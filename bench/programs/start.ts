@@ -1,4 +1,4 @@
-// What a start of a user's program costs, and what an idle server does: npm run bench:programs. Linux only.
+// What a start of a user's program costs, and what an idle server does: npm run bench -- programs. Linux only.
 import { readFileSync } from "node:fs"
 import { setImmediate as turn } from "node:timers/promises"
 import { Cluster } from "../../sim/index.ts"

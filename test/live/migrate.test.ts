@@ -28,7 +28,7 @@ volumes:
 
 const succeeded = { exitCode: 0, output: expect.not.stringMatching(/In the way|To go on/) }
 
-/** One host, and each test goes on from the one before. Several hosts, load and interruptions: `npm run bench:migration`. */
+/** One host, and each test goes on from the one before. Several hosts, load and interruptions: `npm run bench -- migration`. */
 describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in its own swarm mode", () => {
   let site: Site
   const poll = (what: string, attempt: () => Promise<string>) => eventually(what, attempt, { every_ms: 500 })

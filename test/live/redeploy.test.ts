@@ -4,7 +4,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { startFleet } from "../../testbed/fleet.ts"
 import { play } from "../../testbed/redeploy/play.ts"
 
-/** `npm run chaos:redeploy` plays longer, and lets hosts fail. */
+/** `npm run chaos -- redeploy` plays longer, and lets hosts fail. */
 describe.skipIf(missingDockerd() !== undefined)("while services are updated and scaled, and nodes drained", () => {
   it("no request fails, and nothing is left of tasks that are gone", async () => {
     const fleet = await startFleet({ managers: 1, workers: 2 })

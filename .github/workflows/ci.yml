@@ -1,0 +1,32 @@
+name: CI
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  check:
+    name: ${{ matrix.job }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lint, in-process, processes, engines, browser, planted, install, conformance, smoke]
+    # .ci/run installs Debian's packages, and its tests start engines in network namespaces.
+    container:
+      image: node:20.20.2-bookworm
+      options: --privileged --init
+      # An engine's overlay file system cannot lie on the container's own.
+      volumes: [/tmp]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run ${{ matrix.job }}

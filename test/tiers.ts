@@ -1,0 +1,27 @@
+import { readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+
+/** What a test needs decides its tier. CONTRIBUTING.md describes them. */
+export type Tier = "in-process" | "processes" | "engines" | "conformance" | "browser" | "planted" | "install"
+
+const startsProcesses = /"node:child_process"|\/(tmux|watched-simulation|node-process|process|testbed\/cluster)\.ts"/
+
+/** The tiers of a test file, by its path from the root and by what it imports. */
+export function tiersOf(path: string): ReadonlyArray<Tier> {
+  if (path.startsWith("test/install/")) return ["install"]
+  if (path.startsWith("test/conformance/")) return ["conformance"]
+  if (path.includes("/planted-")) return ["planted"]
+  const text = readFileSync(path, "utf8")
+  if (/\bmissingBrowser\(/.test(text)) return ["browser"]
+  // Contract suites have a half for simulated engines, which runs without real ones too.
+  if (/\bmissingDockerd\(/.test(text))
+    return /^test\/(live|parity)\//.test(path) ? ["engines"] : ["engines", "processes"]
+  return startsProcesses.test(text) ? ["processes"] : ["in-process"]
+}
+
+/** The test files of these tiers. */
+export const filesOf = (tiers: ReadonlyArray<string>): Array<string> =>
+  readdirSync("test", { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".test.ts"))
+    .map((name) => join("test", name))
+    .filter((path) => tiersOf(path).some((tier) => tiers.includes(tier)))

@@ -1,0 +1,31 @@
+// Builds, then runs one benchmark: npm run bench -- NAME [OPTIONS]
+import { runBuilt } from "./run-built.mjs"
+
+const gc = "--expose-gc"
+
+runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
+  clients: { file: "bench/clients/main.js", about: "the test suites of Docker's client libraries" },
+  cluster: { file: "bench/cluster.js", about: "a large simulated cluster", node: [gc, "--max-old-space-size=3500"] },
+  compose: { file: "bench/compose.js", about: "loading compose files" },
+  "compose-up": { file: "bench/live/compose.js", about: "compose up and down, beside docker compose" },
+  "first-start": { file: "bench/first-start.js", about: "npm start in a fresh clone, beside an earlier commit" },
+  install: { file: "bench/install.js", about: "installing the package" },
+  live: { file: "bench/live/compare.js", about: "real daemons, beside Docker's swarm" },
+  load: { file: "bench/programs/load.js", about: "a simulated engine's latency under load" },
+  migration: { file: "bench/live/migration.js", about: "migrating a real swarm under load" },
+  network: { file: "bench/live/network.js", about: "the data plane on real engines" },
+  networks: { file: "bench/networks.js", about: "network records in a large simulated cluster" },
+  page: { file: "bench/page.js", about: "the web page's size and frame rate", needs: ["page"] },
+  programs: { file: "bench/programs/start.js", about: "starting programs in simulated containers" },
+  projects: { file: "bench/programs/projects.js", about: "compose projects on a simulated engine" },
+  quiet: { file: "bench/quiet-hour.js", about: "simulating an hour in which nothing happens" },
+  raft: { file: "bench/raft.js", about: "Raft's throughput" },
+  reboot: { file: "bench/reboot.js", about: "how tasks exit when a real host reboots" },
+  rehearsal: { file: "bench/rehearsal.js", about: "rehearsals, beside real clusters" },
+  "rehearsal-speed": { file: "bench/rehearsal-speed.js", about: "the CPU time of rehearsals" },
+  scheduler: { file: "bench/scheduler.js", about: "placing tasks", node: [gc] },
+  snapshots: { file: "bench/snapshots.js", about: "Raft snapshots" },
+  startup: { file: "bench/startup.js", about: "starting the command" },
+  watch: { file: "bench/watch.js", about: "the live screen's CPU use" },
+  wire: { file: "bench/wire.js", about: "links between nodes" },
+})

@@ -1,0 +1,12 @@
+// Builds, then runs chaos: npm run chaos -- [SUITE] [OPTIONS]. The default suite is raft.
+import { runBuilt } from "./run-built.mjs"
+
+const args = process.argv.slice(2)
+const hasSuite = args.length > 0 && !args[0].startsWith("-")
+
+runBuilt("npm run chaos -- [SUITE] [OPTIONS]", hasSuite ? args : ["raft", ...args], {
+  raft: { file: "sim/chaos/main.js", about: "simulated Raft groups" },
+  cluster: { file: "sim/chaos/main.js", about: "whole simulated clusters", args: ["--cluster"] },
+  live: { file: "bench/live/chaos.js", about: "real daemons" },
+  redeploy: { file: "bench/live/redeploy.js", about: "repeated deployments on real engines, under load" },
+})
