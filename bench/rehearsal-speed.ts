@@ -1,4 +1,4 @@
-// What it costs to rehearse a stack: npm run bench -- rehearsal-speed [-- --apps 10]. Each app has ten services and brings ten nodes.
+// What it costs to rehearse a stack: npm run bench -- rehearsal-speed [--apps 10]. Each app has ten services and brings ten nodes.
 import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"

@@ -1,4 +1,4 @@
-// Whether rehearsals tell the truth: npm run bench -- rehearsal [-- --only update]. The same things happen to a service on four real engines, with
+// Whether rehearsals tell the truth: npm run bench -- rehearsal [--only update]. The same things happen to a service on four real engines, with
 // Drydock and with Docker's own swarm, and in a rehearsal. Compared is how long requests failed, how long replicas were missing, and what was left.
 // With --startup MILLISECONDS, the time that an engine takes to start a container, only the rehearsals are played.
 

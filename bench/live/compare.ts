@@ -1,4 +1,4 @@
-// Drydock beside a real Swarm: npm run bench -- live [-- --rounds 3 --only create]. Both make a cluster of three managers
+// Drydock beside a real Swarm: npm run bench -- live [--rounds 3 --only create]. Both make a cluster of three managers
 // and one worker of the same four engines (dockerd, each in a network namespace of its own), one after the other in
 // each round; what is compared is the median of the rounds. "The engine alone": the same containers, without a cluster.
 

@@ -1,5 +1,5 @@
 // How long /_ping takes while containers loop, write without end or build, and how much memory the simulation needs. Linux only.
-// npm run bench -- load [-- PATTERN]
+// npm run bench -- load [PATTERN]
 
 import { execFileSync } from "node:child_process"
 import { randomBytes } from "node:crypto"
