@@ -6,6 +6,8 @@ import { type GoList, getList, getObject, type List, postObject } from "./call.t
 export interface InspectedContainer {
   readonly Id: string
   readonly Name: string
+  /** The image's ID. */
+  readonly Image: string
   readonly State: {
     readonly Status: string
     readonly Running: boolean
@@ -15,12 +17,26 @@ export interface InspectedContainer {
     readonly Health?: { readonly Status: string }
   }
   readonly Config: {
+    readonly Image: string
+    readonly Env?: ReadonlyArray<string> | null
+    readonly Labels: Readonly<Record<string, string>>
     readonly Tty: boolean
     readonly OpenStdin: boolean
     readonly Healthcheck?: { readonly Test?: GoList<string> } | null
   }
-  readonly HostConfig?: { readonly LogConfig?: { readonly Type?: string } }
+  readonly HostConfig?: {
+    readonly LogConfig?: { readonly Type?: string }
+    readonly RestartPolicy?: { readonly Name: string; readonly MaximumRetryCount: number }
+  }
+  readonly Mounts?: ReadonlyArray<{
+    readonly Type: string
+    readonly Name?: string
+    readonly Source: string
+    readonly Destination: string
+  }> | null
   readonly NetworkSettings: {
+    /** By name. */
+    readonly Networks: Readonly<Record<string, { readonly Aliases?: ReadonlyArray<string> | null }>>
     /** By "80/tcp". */
     readonly Ports: Readonly<Record<string, GoList<{ readonly HostIp: string; readonly HostPort: string }>>> | null
   }
@@ -56,7 +72,12 @@ export interface Stats {
   readonly memory_stats: {
     readonly usage?: number
     readonly limit?: number
-    readonly stats?: { readonly inactive_file?: number; readonly total_inactive_file?: number }
+    readonly stats?: {
+      readonly inactive_file?: number
+      readonly total_inactive_file?: number
+      readonly anon?: number
+      readonly rss?: number
+    }
   }
   readonly pids_stats: { readonly current?: number }
   readonly networks?: Readonly<Record<string, { readonly rx_bytes: number; readonly tx_bytes: number }>>

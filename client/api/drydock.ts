@@ -1,3 +1,4 @@
+import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
@@ -42,6 +43,9 @@ export const rebalanceTasks = (engine: Engine, options?: RequestOptions): Promis
 
 export const examineNetwork = (engine: Engine, id: string, options?: RequestOptions): Promise<Examination> =>
   getObject(engine, at("drydock/networks", id, "/doctor"), options)
+
+/** Daemons on real hosts only. */
+export const inspectHost = (engine: Engine): Promise<HostReport> => getObject(engine, "/drydock/host")
 
 /** Simulated clusters only. */
 export const listMachines = (engine: Engine, options?: RequestOptions): Promise<List<Machine>> =>

@@ -6,6 +6,7 @@ import { getList, getObject, type List, postObject } from "./call.ts"
 export interface InspectedImage {
   readonly Id: string
   readonly RepoTags?: ReadonlyArray<string> | null
+  readonly RepoDigests?: ReadonlyArray<string> | null
   readonly Os: string
   readonly Architecture: string
   readonly Variant?: string

@@ -44,6 +44,12 @@ export type DataKind = "secret" | "config"
 export const listData = (engine: Engine, kind: DataKind, options?: RequestOptions): Promise<List<Secret | Config>> =>
   getList(engine, `/${kind}s`, options)
 
+export const listSecrets = (engine: Engine, options?: RequestOptions): Promise<List<Secret>> =>
+  getList(engine, "/secrets", options)
+
+export const listConfigs = (engine: Engine, options?: RequestOptions): Promise<List<Config>> =>
+  getList(engine, "/configs", options)
+
 export const inspectData = (
   engine: Engine,
   kind: DataKind,

@@ -94,7 +94,7 @@ function* objectRefusals({ inventory, plan, surveys, newSubnets }: CheckInput): 
     const id = Spec.NetworkAttachmentSpec?.ContainerID ?? ""
     const container = surveys.flatMap(({ others = [] }) => others).find(({ Id }) => Id === id)
     const name = container ? containerName(container) : id.slice(0, 12)
-    yield `network ${first?.Network.Spec.Name}: the container ${name} on ${hostnameOf(nodes, NodeID)} is not a task, and would lose it. Stop it, and recreate it through Drydock afterwards`
+    yield `network ${first?.Network?.Spec?.Name}: the container ${name} on ${hostnameOf(nodes, NodeID)} is not a task, and would lose it. Stop it, and recreate it through Drydock afterwards`
   }
   for (const {
     Spec: { Name, Driver, Templating },
@@ -113,8 +113,8 @@ const containerName = ({ Names: [name = ""] }: ContainerSummary): string => name
 function fixedSubnet({ Name, IPAM }: ListedNetwork, { tasks, attachments, swarm }: Inventory): string | undefined {
   const asked = [...tasks, ...attachments]
     .flatMap(({ NetworksAttachments = [] }) => NetworksAttachments)
-    .find(({ Network }) => Network.Spec.Name === Name)
-  if (asked) return asked.Network.Spec.IPAMOptions?.Configs?.[0]?.Subnet
+    .find(({ Network }) => Network?.Spec?.Name === Name)
+  if (asked) return asked.Network?.Spec?.IPAMOptions?.Configs?.[0]?.Subnet
   const pools = (swarm.DefaultAddrPool?.length ? swarm.DefaultAddrPool : defaultPool).flatMap(
     (one) => parseCidr(one) ?? [],
   )

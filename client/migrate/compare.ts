@@ -102,7 +102,7 @@ function comparables(inventory: Inventory): ReadonlyMap<string, Comparable> {
         kind: "network" as const,
         name: network.Name,
         fields: { ...networkSpec(network) },
-        createdAt: network.Created ?? "",
+        createdAt: network.Created,
         changedAt: network.Created,
       })),
     ...nodes.map(comparableNode),

@@ -1,12 +1,12 @@
 import { descope, type LoadedStack, type StackSpecs } from "../../compose/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
-import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
-import { at, type Engine } from "../engine-client.ts"
+import * as api from "../api/index.ts"
+import type { Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
-import type { ContainerSummary } from "../types.ts"
+import { withoutNulls } from "../without-nulls.ts"
 import type { MigrationContext } from "./context.ts"
-import { type ListedNetwork, read, readInventory } from "./inventory.ts"
+import { type ListedNetwork, readInventory } from "./inventory.ts"
 import { isInSwarm } from "./membership.ts"
 import type { ProjectMigration, Proposal } from "./plan.ts"
 import { checkProject, type ProjectContainer, projectLabel, serviceOf } from "./project-checks.ts"
@@ -33,14 +33,14 @@ export interface ProjectTools {
 }
 
 export async function projectContainers(engine: Engine, project: string): Promise<ReadonlyArray<ProjectContainer>> {
-  const listed = await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json", {
+  const listed = await api.listContainers(engine, {
     query: { all: true },
     filters: [["label", `${projectLabel}=${project}`]],
   })
   const found: Array<ProjectContainer> = []
   // Tasks have the label, too, if compose has built their image.
   for (const { Id, Labels } of listed)
-    if (Labels?.["com.docker.compose.config-hash"]) found.push(await read(engine, at("containers", Id, "/json")))
+    if (Labels?.["com.docker.compose.config-hash"]) found.push(withoutNulls(await api.inspectContainer(engine, Id)))
   return found
 }
 
@@ -60,17 +60,17 @@ export async function planProject(
   const stack = await readStack(options.source)
   const { namespace, services } = stack.specs
   const engine = connect(daemon)
-  const report = await engine.get<HostReport>("/drydock/host").catch((error: unknown) => {
+  const report = await api.inspectHost(engine).catch((error: unknown) => {
     throw new CliError(noDaemon(daemon, error))
   })
   const containers = await projectContainers(engine, namespace)
   if (!containers.some(({ State }) => State.Running))
     throw new CliError(`no container of the project ${namespace} runs there: name another with -p`)
   const swarm = (await isInSwarm(engine)) ? await readInventory(engine) : undefined
-  const networks: Array<ListedNetwork & { readonly Containers?: object }> = []
-  for (const { Id, Name, Scope } of await read<ReadonlyArray<ListedNetwork>>(engine, "/networks"))
+  const networks: Array<ListedNetwork> = []
+  for (const { Id, Name, Scope } of await api.listNetworks(engine))
     if (Scope !== "swarm" && stack.specs.networks.some(({ name }) => name === Name))
-      networks.push(await read(engine, at("networks", Id)))
+      networks.push(withoutNulls(await api.inspectNetwork(engine, Id)))
   const images: Record<string, string> = {}
   for (const container of containers.filter(({ State }) => State.Running))
     images[serviceOf(container)] = await exactImage(engine, container)
@@ -87,7 +87,7 @@ export async function planProject(
       .map(({ Id, State, HostConfig, NetworkSettings }) => ({
         id: Id,
         isRunning: State.Running,
-        restartPolicy: HostConfig.RestartPolicy,
+        restartPolicy: HostConfig?.RestartPolicy ?? { Name: "no", MaximumRetryCount: 0 },
         aliases: Object.fromEntries(
           Object.entries(NetworkSettings.Networks).map(([name, { Aliases = [] }]) => [name, Aliases]),
         ),
@@ -114,10 +114,7 @@ export async function planProject(
 
 /** Tasks pull their tag, and a newer database may not read the volume. */
 async function exactImage(engine: Engine, { Image, Config }: ProjectContainer): Promise<string> {
-  const { RepoDigests = [] } = await read<{ readonly RepoDigests?: ReadonlyArray<string> }>(
-    engine,
-    `/images/${Image}/json`,
-  )
+  const { RepoDigests = [] } = withoutNulls(await api.inspectImage(engine, Image))
   const [name = ""] = Config.Image.split("@")
   const digest = RepoDigests.find((one) => one.startsWith(`${name.replace(/:[^/]*$/, "")}@`))?.split("@")[1]
   return digest === undefined ? Image : `${name}@${digest}`

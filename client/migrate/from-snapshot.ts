@@ -3,7 +3,7 @@ import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import type { HostReport } from "../../nodes/daemon/api/migration.ts"
+import * as api from "../api/index.ts"
 import type { MigrationContext } from "./context.ts"
 import { readInventory, readObjects } from "./inventory.ts"
 import { readSecretFile } from "./objects.ts"
@@ -68,7 +68,7 @@ export async function planSnapshot(
       .map(({ Name, TaskTemplate }) => `${Name}: no node meets ${TaskTemplate.Placement?.Constraints?.join(", ")}`),
   ]
   // Only a daemon knows this route.
-  const report = await target.get<HostReport>("/drydock/host").catch(() => undefined)
+  const report = await api.inspectHost(target).catch(() => undefined)
   const shared = (spec: ServiceSpec): Mount | undefined =>
     mountsOf(spec).find((mount) => isData(mount) && !mount.ReadOnly && (report?.swarmNodeId || mayBeRemote(mount)))
   const isHeld = (spec: ServiceSpec): boolean => isJobMode(modeOf(spec)) || shared(spec) !== undefined

@@ -1,5 +1,6 @@
 import { overlap, parseCidr } from "../../core/ip.ts"
 import { freeAddressing } from "../../nodes/network/free-addressing.ts"
+import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import { type CheckInput, checkMigration } from "./checks.ts"
@@ -67,14 +68,12 @@ export async function planSwarm({ connect }: MigrationContext, options: SwarmOpt
 }
 
 async function managerId(engine: Engine, target: string): Promise<string> {
-  const { Components = [] } = await engine
-    .get<{ readonly Components?: ReadonlyArray<{ readonly Name: string }> }>("/version")
-    .catch((error: unknown) => {
-      throw new CliError(
-        `no engine answers at ${target}${reasonOf(error)}: name a manager of the swarm with -H or --context`,
-      )
-    })
-  if (Components.some(({ Name }) => Name === "Drydock"))
+  const { Components } = await api.getVersion(engine).catch((error: unknown) => {
+    throw new CliError(
+      `no engine answers at ${target}${reasonOf(error)}: name a manager of the swarm with -H or --context`,
+    )
+  })
+  if (Components?.some(({ Name }) => Name === "Drydock"))
     throw new CliError(`${target} is Drydock already: name the engine itself with -H or --context`)
   const { NodeID = "", ControlAvailable } = await membershipOf(engine)
   if (!ControlAvailable)

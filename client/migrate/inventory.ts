@@ -1,34 +1,10 @@
 import type { NetworkCreate } from "../../core/model/network.ts"
-import { at, type Engine, type RequestOptions } from "../engine-client.ts"
-import type { Config, Node, Secret, Service, Swarm, Task } from "../types.ts"
-import { withoutNulls } from "../without-nulls.ts"
+import * as api from "../api/index.ts"
+import type { Engine } from "../engine-client.ts"
+import type { Config, NetworkSummary, Node, Secret, Service, Swarm, Task } from "../types.ts"
+import { type WithoutNulls, withoutNulls } from "../without-nulls.ts"
 
-export interface ListedNetwork extends NetworkCreate {
-  readonly Id: string
-  readonly Created?: string
-}
-
-/** Only tasks tell which subnets a network was asked to have. */
-export interface AttachedTask extends Task {
-  readonly Spec: Task["Spec"] & { readonly NetworkAttachmentSpec?: { readonly ContainerID?: string } }
-  readonly NetworksAttachments?: ReadonlyArray<{
-    readonly Network: {
-      readonly Spec: {
-        readonly Name: string
-        readonly IPAMOptions?: { readonly Configs?: ReadonlyArray<{ readonly Subnet?: string }> }
-      }
-    }
-  }>
-}
-
-export interface EngineInfo {
-  readonly Swarm?: {
-    readonly NodeID?: string
-    readonly NodeAddr?: string
-    readonly LocalNodeState?: string
-    readonly ControlAvailable?: boolean
-  }
-}
+export type ListedNetwork = WithoutNulls<NetworkSummary>
 
 /** What the specs of services refer to. */
 export interface SwarmObjects {
@@ -40,44 +16,39 @@ export interface SwarmObjects {
 
 /** All that a manager tells of its swarm. */
 export interface Inventory extends SwarmObjects {
-  readonly swarm: Swarm & { readonly SubnetSize?: number; readonly DefaultAddrPool?: ReadonlyArray<string> }
+  readonly swarm: Swarm
   readonly services: ReadonlyArray<Service>
-  readonly tasks: ReadonlyArray<AttachedTask>
+  readonly tasks: ReadonlyArray<Task>
   /** Of containers that are no tasks, on the swarm's networks. */
-  readonly attachments: ReadonlyArray<AttachedTask>
+  readonly attachments: ReadonlyArray<Task>
   readonly plugins: ReadonlyArray<Service>
   /** By ID, also of "host" and "bridge", which are not listed. */
   readonly networkNames: ReadonlyMap<string, string>
 }
 
-/** GET, without the nulls that Docker says for what is absent. */
-export const read = async <A>(engine: Engine, path: string, options?: RequestOptions): Promise<A> =>
-  (withoutNulls(await engine.get(path, options)) ?? []) as A
-
-export const membershipOf = async (engine: Engine): Promise<NonNullable<EngineInfo["Swarm"]>> =>
-  (await engine.get<EngineInfo>("/info")).Swarm ?? {}
+export const membershipOf = async (engine: Engine): Promise<api.SwarmInfo> => (await api.getInfo(engine)).Swarm ?? {}
 
 export const readObjects = async (engine: Engine): Promise<SwarmObjects> => ({
-  nodes: await read(engine, "/nodes"),
-  networks: await read(engine, "/networks", { filters: [["scope", "swarm"]] }),
-  secrets: await read(engine, "/secrets"),
-  configs: await read(engine, "/configs"),
+  nodes: withoutNulls(await api.listNodes(engine)),
+  networks: withoutNulls(await api.listNetworks(engine, { filters: [["scope", "swarm"]] })),
+  secrets: withoutNulls(await api.listSecrets(engine)),
+  configs: withoutNulls(await api.listConfigs(engine)),
 })
 
 export async function readInventory(engine: Engine): Promise<Inventory> {
   const objects = await readObjects(engine)
-  const services = await read<ReadonlyArray<Service>>(engine, "/services")
+  const services = withoutNulls(await api.listServices(engine))
   const networkNames = new Map(objects.networks.map(({ Id, Name }) => [Id, Name]))
   for (const id of services.flatMap(networksOf))
-    if (!networkNames.has(id)) networkNames.set(id, (await engine.get<ListedNetwork>(at("networks", id))).Name)
+    if (!networkNames.has(id)) networkNames.set(id, (await api.inspectNetwork(engine, id)).Name)
   return {
     ...objects,
     services: services.toSorted((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)),
     networkNames,
-    swarm: await read(engine, "/swarm"),
-    tasks: await read(engine, "/tasks"),
-    attachments: await read(engine, "/tasks", { filters: [["runtime", "attachment"]] }),
-    plugins: await read(engine, "/services", { filters: [["runtime", "plugin"]] }),
+    swarm: withoutNulls(await api.inspectSwarm(engine)),
+    tasks: withoutNulls(await api.listTasks(engine)),
+    attachments: withoutNulls(await api.listTasks(engine, { filters: [["runtime", "attachment"]] })),
+    plugins: withoutNulls(await api.listServices(engine, { filters: [["runtime", "plugin"]] })),
   }
 }
 

@@ -1,9 +1,8 @@
 import { shellWord } from "../../core/shell-word.ts"
-import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import { showHostPort } from "../../nodes/daemon/config.ts"
+import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
-import type { Swarm } from "../types.ts"
 import { copiedSettings, objectKey, recordCopies } from "./compare.ts"
 import type { Connect, SwarmContext } from "./context.ts"
 import { membershipOf, readInventory } from "./inventory.ts"
@@ -75,7 +74,7 @@ export function leaveSteps(context: SwarmContext): ReadonlyArray<MigrationStep> 
 }
 
 async function addressesOf(connect: Connect, { address, daemon }: PlannedHost, port: number) {
-  const host = daemon ? (await connect(daemon).get<HostReport>("/drydock/host")).listenHost : "0.0.0.0"
+  const host = daemon ? (await api.inspectHost(connect(daemon))).listenHost : "0.0.0.0"
   return { ListenAddr: showHostPort({ host, port }), AdvertiseAddr: `${address}:${port}` }
 }
 
@@ -98,7 +97,7 @@ async function found(context: SwarmContext, host: PlannedHost): Promise<void> {
 /** As a worker, to be promoted: a printed token then opens less. */
 async function join({ user, plan, drydock, connect }: SwarmContext, host: PlannedHost): Promise<void> {
   if ((await drydock.node(host.name))?.Status.State === "ready") return
-  const JoinToken = (await drydock.engine.get<Swarm>("/swarm")).JoinTokens.Worker
+  const JoinToken = (await api.inspectSwarm(drydock.engine)).JoinTokens.Worker
   const remote = `${plan.hosts[0]?.address}:${plan.port}`
   const own = await addressesOf(connect, host, plan.port)
   if (host.daemon === undefined) {

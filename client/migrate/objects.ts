@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs"
+import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { frames } from "../stream.ts"
@@ -115,7 +116,7 @@ async function startReader(
 async function readMounted(engine: Engine, containerId: string, { ID, Spec }: Secret): Promise<Buffer> {
   // The ID marks the end: a connection that breaks must not pass for a shorter secret.
   const body = { AttachStdout: true, Cmd: ["sh", "-c", 'cat "/run/secrets/$1" && printf %s "$1"', "sh", ID] }
-  const { Id } = await engine.post<{ readonly Id: string }>(at("containers", containerId, "/exec"), { body })
+  const { Id } = await api.createExec(engine, containerId, { body })
   const stream = engine.stream(at("exec", Id, "/start"), {
     method: "POST",
     body: {},

@@ -1,5 +1,5 @@
+import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
-import type { ContainerSummary } from "../types.ts"
 import { isRunning } from "./inventory.ts"
 import type { Awaited, SwarmClient } from "./swarm-client.ts"
 
@@ -13,8 +13,7 @@ export async function checkRunning(
   // Only an engine knows of a health check that comes with the image.
   const healthy = new Set<string>()
   for (const engine of engines)
-    for (const { Id, Status } of await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json"))
-      if (Status.includes("(healthy)")) healthy.add(Id)
+    for (const { Id, Status } of await api.listContainers(engine)) if (Status.includes("(healthy)")) healthy.add(Id)
   const checked: Array<string> = []
   const unchecked: Array<string> = []
   for (const { name } of services) {

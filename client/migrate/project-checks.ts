@@ -2,6 +2,8 @@ import { basename } from "node:path"
 import { type LoadedStack, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
+import type { InspectedContainer } from "../api/index.ts"
+import type { WithoutNulls } from "../without-nulls.ts"
 import { isAnonymous } from "./checks.ts"
 import type { Inventory } from "./inventory.ts"
 import type { Objections, ProjectMigration } from "./plan.ts"
@@ -9,28 +11,7 @@ import { mountsOf } from "./specs.ts"
 
 export const projectLabel = "com.docker.compose.project"
 
-/** Of GET /containers/ID/json. */
-export interface ProjectContainer {
-  readonly Id: string
-  readonly Name: string
-  readonly Image: string
-  readonly State: { readonly Running: boolean; readonly Health?: { readonly Status: string } }
-  readonly Config: {
-    readonly Image: string
-    readonly Env?: ReadonlyArray<string>
-    readonly Labels: Readonly<Record<string, string>>
-  }
-  readonly HostConfig: { readonly RestartPolicy: ProjectMigration["containers"][number]["restartPolicy"] }
-  readonly Mounts?: ReadonlyArray<{
-    readonly Type: string
-    readonly Name?: string
-    readonly Source: string
-    readonly Destination: string
-  }>
-  readonly NetworkSettings: {
-    readonly Networks: Readonly<Record<string, { readonly Aliases?: ReadonlyArray<string> }>>
-  }
-}
+export type ProjectContainer = WithoutNulls<InspectedContainer>
 
 /** The name of its service in the stack. */
 export const serviceOf = ({ Config: { Labels } }: ProjectContainer): string =>

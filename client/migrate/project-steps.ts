@@ -1,16 +1,16 @@
 import { namespaceLabel } from "../../compose/index.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
-import type { ContainerSummary } from "../types.ts"
 import type { Migration, MigrationContext } from "./context.ts"
 import { deployCommand, type ProjectTools, projectContainers } from "./from-project.ts"
-import { type ListedNetwork, read, readObjects } from "./inventory.ts"
+import { readObjects } from "./inventory.ts"
 import { isInSwarm, leaveSwarm } from "./membership.ts"
 import { checkRunning } from "./outcome.ts"
 import type { ProjectMigration } from "./plan.ts"
-import { type ProjectContainer, serviceOf } from "./project-checks.ts"
+import { serviceOf } from "./project-checks.ts"
 import { ranTwice, waitFor } from "./run-steps.ts"
 import { parked, stopped } from "./specs.ts"
 import { SwarmClient } from "./swarm-client.ts"
@@ -88,8 +88,7 @@ const onThisHost = (name: string) => ({ name, hosts: ["this"] })
 const unlessGone = (request: Promise<unknown>): Promise<unknown> =>
   request.catch((error: unknown) => (isNotFound(error) ? undefined : Promise.reject(error)))
 
-const localNetworks = (engine: Engine): Promise<ReadonlyArray<ListedNetwork>> =>
-  read(engine, "/networks", { filters: [["scope", "local"]] })
+const localNetworks = (engine: Engine) => api.listNetworks(engine, { filters: [["scope", "local"]] })
 
 async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
   for (const { id } of plan.containers.toReversed()) {
@@ -104,7 +103,7 @@ async function stopContainers({ engine, plan }: ProjectContext): Promise<void> {
 
 /** No step leaves a container running beside its task: somebody has started it. */
 async function stopSecondWriters({ engine, plan }: ProjectContext): Promise<void> {
-  const running = await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json")
+  const running = await api.listContainers(engine)
   const twice = (await projectContainers(engine, plan.source.name)).filter(
     (container) =>
       container.State.Running &&
@@ -124,7 +123,7 @@ async function startContainers(context: ProjectContext): Promise<void> {
     return undefined
   })
   for (const { id, isRunning, restartPolicy, aliases } of plan.containers) {
-    const inspect = () => read<ProjectContainer>(engine, at("containers", id, "/json"))
+    const inspect = () => api.inspectContainer(engine, id)
     const { NetworkSettings, Name: name, State } = await inspect()
     for (const { Name } of State.Running ? [] : plan.networks.filter(({ Name }) => Name in aliases)) {
       if (Name in NetworkSettings.Networks)

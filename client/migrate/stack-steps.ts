@@ -1,6 +1,5 @@
-import { at } from "../engine-client.ts"
+import * as api from "../api/index.ts"
 import { CliError } from "../errors.ts"
-import type { ContainerSummary } from "../types.ts"
 import type { SwarmContext } from "./context.ts"
 import { handOver, type PortPhase } from "./handovers.ts"
 import { networksOf, readObjects } from "./inventory.ts"
@@ -173,9 +172,7 @@ const awaitNoContainer = (
 ): Promise<void> =>
   waitFor(context, async () => {
     for (const { name, engine } of context.plan.hosts) {
-      const containers = engine
-        ? await context.connect(engine).get<ReadonlyArray<ContainerSummary>>("/containers/json")
-        : []
+      const containers = engine ? await api.listContainers(context.connect(engine)) : []
       for (const { Labels } of containers) {
         const move = moves.find((one) => one.name === Labels?.["com.docker.swarm.service.name"])
         const owner = move?.id === Labels?.["com.docker.swarm.service.id"] ? "docker" : "drydock"
@@ -198,9 +195,7 @@ async function examineNetworks(context: SwarmContext, moves: ReadonlyArray<Servi
   for (const { Id, Name, Ingress } of (await readObjects(drydock.engine)).networks) {
     if (!(Ingress ? isPublished : used.has(Id))) continue
     await waitFor({ ...context, timeout_ms: examination_ms }, async () => {
-      const { findings } = await drydock.engine.get<{ readonly findings: ReadonlyArray<string> }>(
-        at("drydock/networks", Id, "/doctor"),
-      )
+      const { findings } = await api.examineNetwork(drydock.engine, Id)
       return findings.length === 0 ? undefined : `network ${Name}: ${findings.join("; ")}`
     })
   }

@@ -1,6 +1,7 @@
 import { shellWord } from "../../core/shell-word.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
-import { at, type Engine } from "../engine-client.ts"
+import * as api from "../api/index.ts"
+import type { Engine } from "../engine-client.ts"
 import { messageOf } from "../errors.ts"
 import type { ContainerSummary } from "../types.ts"
 import type { Connect } from "./context.ts"
@@ -30,7 +31,7 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
       const engine = connect(host.engine)
       if ((await membershipOf(engine)).NodeID !== host.nodeId)
         return failed(`${host.engine} is the engine of another host`)
-      const all = await engine.get<ReadonlyArray<ContainerSummary>>("/containers/json")
+      const all = await api.listContainers(engine)
       containers = await withMemory(engine, all.filter(isTask))
       others = all.filter((one) => !isTask(one))
     }
@@ -40,7 +41,7 @@ export async function surveyHost(connect: Connect, host: PlannedHost): Promise<H
   if (host.daemon === undefined) return { host, problems: [], containers, others }
   try {
     const daemon = connect(host.daemon)
-    const report = await daemon.get<HostReport>("/drydock/host")
+    const report = await api.inspectHost(daemon)
     if (report.swarmNodeId !== host.nodeId) return failed(`the daemon at ${host.daemon} runs beside another engine`)
     const problems = [...report.problems]
     if ((await membershipOf(daemon)).LocalNodeState !== "inactive")
@@ -60,10 +61,6 @@ export const noDaemon = (target: string, error: unknown): string =>
 
 export const reasonOf = (error: unknown): string => ` (${withoutAdvice(messageOf(error))})`
 
-interface Stats {
-  readonly memory_stats?: { readonly stats?: { readonly anon?: number; readonly rss?: number } }
-}
-
 const isTask = ({ Labels }: ContainerSummary): boolean => Labels?.[serviceIdLabel] !== undefined
 
 async function withMemory(
@@ -74,7 +71,7 @@ async function withMemory(
   for (const container of containers) {
     const query = { stream: false, "one-shot": true }
     // It may have ended meanwhile.
-    const used = await engine.get<Stats>(at("containers", container.Id, "/stats"), { query }).catch(() => undefined)
+    const used = await api.getStats(engine, container.Id, { query }).catch(() => undefined)
     const { anon, rss } = used?.memory_stats?.stats ?? {}
     found.push({ ...container, memory_bytes: anon ?? rss ?? 0 })
   }

@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from "node:util"
 import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isOnNode, isTerminal } from "../../core/model/task-state.ts"
+import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import type { Node, Service, Task } from "../types.ts"
-import { hostnameOf, isRunning, read } from "./inventory.ts"
+import { withoutNulls } from "../without-nulls.ts"
+import { hostnameOf, isRunning } from "./inventory.ts"
 import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
 import { currentTasks } from "./slots.ts"
 import { isBeingPlaced, isStopped, resumed, stopped, withFirstSlots } from "./specs.ts"
@@ -33,22 +35,22 @@ export class SwarmClient {
     this.#waiting = waiting
   }
 
-  services(): Promise<ReadonlyArray<Service>> {
-    return read(this.engine, "/services")
+  async services(): Promise<ReadonlyArray<Service>> {
+    return withoutNulls(await api.listServices(this.engine))
   }
 
   /** By its whole name: the API would also take it for the beginning of an ID. */
   async service(name: string): Promise<Service | undefined> {
-    const found = await read<ReadonlyArray<Service>>(this.engine, "/services", { filters: [["name", name]] })
+    const found = withoutNulls(await api.listServices(this.engine, { filters: [["name", name]] }))
     return found.find(({ Spec }) => Spec.Name === name)
   }
 
   async tasks(service: Service | undefined): Promise<ReadonlyArray<Task>> {
-    return service ? await read(this.engine, "/tasks", { filters: [["service", service.ID]] }) : []
+    return service ? withoutNulls(await api.listTasks(this.engine, { filters: [["service", service.ID]] })) : []
   }
 
-  nodes(): Promise<ReadonlyArray<Node>> {
-    return read(this.engine, "/nodes")
+  async nodes(): Promise<ReadonlyArray<Node>> {
+    return withoutNulls(await api.listNodes(this.engine))
   }
 
   /** Of a host that joined twice, the node that is ready. */

@@ -1,6 +1,6 @@
 import { isOnNode } from "../../core/model/task-state.ts"
+import * as api from "../api/index.ts"
 import { CliError } from "../errors.ts"
-import type { Swarm } from "../types.ts"
 import { type Difference, lostChanges, lostRemovals, objectKey } from "./compare.ts"
 import type { Migration, SwarmContext } from "./context.ts"
 import { staleConstraints } from "./differences.ts"
@@ -23,7 +23,7 @@ export async function verifySwarms(
   const old = await readInventory(docker.engine)
   if (old.swarm.ID !== plan.clusterId) throw new CliError(`${engine} is not in the swarm for which the plan was made`)
   const isFounded = await isInSwarm(drydock.engine)
-  if (isFounded && (await drydock.engine.get<Swarm>("/swarm")).Spec.Labels?.[originLabel] !== plan.clusterId)
+  if (isFounded && (await api.inspectSwarm(drydock.engine)).Spec.Labels?.[originLabel] !== plan.clusterId)
     throw new CliError(`${daemon} is in a swarm that this migration has not made`)
   if (isFounded) await stopSecondWriters(context)
   if (way === "finish") return await verifyMoved(context, old)

@@ -32,13 +32,23 @@ export interface ApiService extends Meta {
 /** A task of GET /tasks, including its spec. */
 export interface ApiTask extends Meta {
   readonly Labels?: Readonly<Record<string, string>>
-  readonly Spec: TaskSpec
+  /** `NetworkAttachmentSpec`: of a container that is on a swarm's network without being a service's task. */
+  readonly Spec: TaskSpec & { readonly NetworkAttachmentSpec?: { readonly ContainerID?: string } }
   readonly ServiceID: string
   readonly Slot?: number
   readonly NodeID?: string
   readonly Status: TaskStatus & { readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> | null } }
   readonly DesiredState: TaskState
   readonly JobIteration?: Version
+  /** Only these show which subnets a network was asked to have. */
+  readonly NetworksAttachments?: ReadonlyArray<{
+    readonly Network?: {
+      readonly Spec?: {
+        readonly Name: string
+        readonly IPAMOptions?: { readonly Configs?: ReadonlyArray<{ readonly Subnet?: string }> }
+      }
+    }
+  }>
 }
 
 /** A local or swarm network of GET /networks. */
