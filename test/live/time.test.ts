@@ -100,4 +100,11 @@ describe.skipIf(cannot !== undefined)("daemons whose wall clocks are set", () =>
       await answering(worker())
     })
   })
+
+  it("say in docker info and in the log why a manager cannot renew its certificate", async () => {
+    await logging(manager(), "the root certificate is valid only from", () => switchOff(cluster, 21 * 365, [manager()]))
+    expect(await manager().get("/info")).toMatchObject({
+      Warnings: expect.arrayContaining([expect.stringContaining("This node's certificate expired at")]),
+    })
+  })
 })

@@ -86,7 +86,8 @@ export class Faults {
         // Setting the clock right again is a step in the other direction.
         const step = kind === "clock forward" ? step_s : -step_s
         node.clock?.step(step)
-        await this.#wait(length_ms)
+        // A daemon needs up to two seconds to see its fake clock change.
+        await this.#wait(2_000 + length_ms)
         return node.clock?.step(-step)
       }
       case "cut off":
