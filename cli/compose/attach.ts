@@ -1,10 +1,10 @@
+import { dockerSettings } from "../../client/compose/environment.ts"
+import { inspectContainer, unless } from "../../client/compose/state.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { objectsOf, subscribe } from "../../client/stream.ts"
 import type { Cli } from "../cli.ts"
 import { converse } from "../container/converse.ts"
-import { dockerSettings } from "./environment.ts"
-import { inspectContainer, unless } from "./state.ts"
 
 export interface AttachOptions {
   readonly isTerminal: boolean

@@ -1,3 +1,6 @@
+import { isTrue } from "../../client/compose/environment.ts"
+import type { OpenProject } from "../../client/compose/open.ts"
+import { projectFlags } from "../../client/compose/read-project.ts"
 import { CliError, interrupted } from "../../client/errors.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { resolve } from "../../core/platform/path.ts"
@@ -5,9 +8,6 @@ import { bool, type Flag, type FlagTable, int } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import type { Command, Input } from "../command.ts"
 import { withParts } from "../written.ts"
-import { isTrue } from "./environment.ts"
-import type { OpenProject } from "./open.ts"
-import { projectFlags } from "./project.ts"
 
 /**
  * Defines a command of `compose`. It has the project's options besides its own, takes SIGTERM as it takes ctrl-C, and

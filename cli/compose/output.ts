@@ -1,13 +1,13 @@
+import { warn } from "../../client/compose/report.ts"
+import { unless } from "../../client/compose/state.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { ResponseError } from "../../client/errors.ts"
+import { branchOf } from "../../client/interruptible.ts"
 import { frames } from "../../client/stream.ts"
 import { type EngineProject, scopedName } from "../../compose/engine/project.ts"
 import type { ProjectContainer } from "../../compose/engine/state.ts"
 import type { Cli } from "../cli.ts"
-import { branchOf } from "../interruptible.ts"
 import { drawn } from "../written.ts"
-import { warn } from "./report.ts"
-import { unless } from "./state.ts"
 
 const newline = 0x0a
 const colours = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94]

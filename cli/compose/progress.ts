@@ -1,9 +1,9 @@
+import { type Environment, isTrue } from "../../client/compose/environment.ts"
 import { CliError } from "../../client/errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, type FlagValues, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { drawn as drawing, withParts } from "../written.ts"
-import { type Environment, isTrue } from "./environment.ts"
 
 /** How it is told what goes on, as docker compose has it. */
 export const progressFlags = {

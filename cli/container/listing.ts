@@ -1,9 +1,9 @@
+import { familiarName } from "../../client/image-names.ts"
 import type { ContainerPort, ContainerSummary } from "../../client/types.ts"
 import { quote } from "../../core/go/quote.ts"
 import { localGoTime } from "../../core/go/time.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { ago, ellipsis, shortId } from "../format/human.ts"
-import { familiarName } from "../format/image.ts"
 import { labelFields } from "../format/labels.ts"
 import type { Listing, Row } from "../format/listing.ts"
 

@@ -1,8 +1,8 @@
+import { familiarName } from "../../client/image-names.ts"
 import type { ImageSummary } from "../../client/types.ts"
 import { localGoTime } from "../../core/go/time.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { ago, shortId } from "../format/human.ts"
-import { familiarName } from "../format/image.ts"
 import type { Listing, Row } from "../format/listing.ts"
 
 /** Table of `image ls`. */

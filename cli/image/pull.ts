@@ -1,13 +1,13 @@
 import { CliError } from "../../client/errors.ts"
+import { splitTag } from "../../client/image-names.ts"
+import { interruptible } from "../../client/interruptible.ts"
+import { registryAuth } from "../../client/registry-auth.ts"
 import { type ProgressMessage, progressOf } from "../../client/stream.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
-import { splitTag } from "../format/image.ts"
-import { interruptible } from "../interruptible.ts"
-import { registryAuth } from "../service/registry-auth.ts"
 import { drawn } from "../written.ts"
 
 export const command = define({

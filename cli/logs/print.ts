@@ -1,8 +1,8 @@
 import type { Query } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
+import { interruptible } from "../../client/interruptible.ts"
 import { frames } from "../../client/stream.ts"
 import type { Cli } from "../cli.ts"
-import { interruptible } from "../interruptible.ts"
 
 export interface LogSource {
   readonly path: string

@@ -1,3 +1,4 @@
+import { dockerSocket, namedEndpoint } from "../../client/endpoint.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
@@ -7,7 +8,6 @@ import type { PlannedHost } from "../../client/migrate/plan.ts"
 import type { Node } from "../../client/types.ts"
 import { parseHostPort } from "../../nodes/daemon/config.ts"
 import type { Cli } from "../cli.ts"
-import { dockerSocket, namedEndpoint } from "../connection/host.ts"
 
 export function connector(env: Cli["env"]): Connect {
   const clients = new Map<string, Engine>()

@@ -1,13 +1,18 @@
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
+import { fileReader } from "../../client/files/read.ts"
 import { type ReadFile, textLengthMax } from "../../compose/index.ts"
 import { shellWord } from "../../core/shell-word.ts"
+import { type BaselineOptions, baselineOf, EarlierScenarios, EarlierTests } from "../../rehearsal/baseline.ts"
 import { statementsOf } from "../../rehearsal/finding.ts"
 import type { Player } from "../../rehearsal/job.ts"
 import { type OpenedRehearsal, readSources, type Sources } from "../../rehearsal/open.ts"
 import { runOptions } from "../../rehearsal/play.ts"
+import { prepare } from "../../rehearsal/prepare.ts"
 import { diagnose, type Report, rehearse } from "../../rehearsal/rehearse.ts"
 import { asText, hasFailed, type Played } from "../../rehearsal/report/document.ts"
+import { OwnFiles, withoutOutsideFiles } from "../../rehearsal/report/foreign-files.ts"
+import { withHiddenValues } from "../../rehearsal/report/hidden-values.ts"
 import { asHtml } from "../../rehearsal/report/html.ts"
 import { reportJson } from "../../rehearsal/report/json.ts"
 import { asJunit } from "../../rehearsal/report/junit.ts"
@@ -16,6 +21,7 @@ import { explanation } from "../../rehearsal/report/pages.ts"
 import { asSarif } from "../../rehearsal/report/sarif.ts"
 import { scenariosDocument } from "../../rehearsal/report/scenarios.ts"
 import { testSummary, testsDocument } from "../../rehearsal/report/tests.ts"
+import { rewrite, write, writeNew } from "../../rehearsal/report/write.ts"
 import type { TestOutcome } from "../../rehearsal/run-test.ts"
 import { start } from "../../rehearsal/scenario.ts"
 import { ThreadPool } from "../../rehearsal/thread-pool.ts"
@@ -23,13 +29,7 @@ import { duration } from "../../rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
 import type { Cli, Playable } from "../cli.ts"
 import { command as declare } from "../command.ts"
-import { fileReader } from "../compose/read.ts"
 import { drawn } from "../written.ts"
-import { type BaselineOptions, baselineOf, EarlierScenarios, EarlierTests } from "./baseline.ts"
-import { OwnFiles, withoutOutsideFiles } from "./foreign-files.ts"
-import { withHiddenValues } from "./hidden-values.ts"
-import { prepare } from "./prepare.ts"
-import { rewrite, write, writeNew } from "./write.ts"
 
 /** Whether a file is a project for one host: docker compose finds it by itself. */
 const isProjectFile = (path: string): boolean => /(^|\/)(docker-)?compose\.ya?ml$/.test(path)
@@ -120,7 +120,7 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   const opened = await prepare(cli, flags, sources, (path) => fileReader(cli)(path))
   if (flags.record !== "") {
     // Everything else is played by threads: this one does without the simulation.
-    const { recordingOf } = await import("./record.ts")
+    const { recordingOf } = await import("../../rehearsal/record.ts")
     writeNew(flags.record, recordingOf(opened, flags.only, flags.seed || 1))
     cli.err(`Warning: ${flags.record} has all that the stack has, including secrets, passwords and files\n`)
     cli.out(`See it with: drydock watch --replay ${shellWord(flags.record)}\n`)
@@ -198,7 +198,7 @@ async function playTests(invocation: Invocation, opened: OpenedRehearsal, player
 const foundIn = ({ findings }: Report, opened: OpenedRehearsal, seed: string | number): ReadonlyArray<Playable> =>
   statementsOf(findings).map(({ text, detail, findings: [finding] }) => {
     const scenario = finding.outcomes[0]?.scenario ?? start
-    const record = async () => (await import("./record.ts")).recordScenario(opened, scenario, seed)
+    const record = async () => (await import("../../rehearsal/record.ts")).recordScenario(opened, scenario, seed)
     return { text, ...(detail && { detail }), record }
   })
 

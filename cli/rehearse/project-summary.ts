@@ -1,9 +1,9 @@
+import { projectFlags } from "../../client/compose/read-project.ts"
 import { shownLine, shownText } from "../../core/shown-text.ts"
+import { type Moment, type ProjectReport, rehearseProject } from "../../rehearsal/project/rehearse.ts"
 import type { Item, Played } from "../../rehearsal/report/document.ts"
 import { counted } from "../../rehearsal/words.ts"
 import type { Cli } from "../cli.ts"
-import { projectFlags } from "../compose/project.ts"
-import { type Moment, type ProjectReport, rehearseProject } from "./project.ts"
 
 /** `drydock rehearse compose.yaml`. */
 export async function playProject(cli: Cli, paths: ReadonlyArray<string>, seed: string): Promise<Played> {

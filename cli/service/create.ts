@@ -1,4 +1,5 @@
 import * as api from "../../client/api/index.ts"
+import { registryAuth } from "../../client/registry-auth.ts"
 import type { ServiceSpec } from "../../core/model/index.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
@@ -7,7 +8,6 @@ import { mergeEnv } from "./options/environment.ts"
 import { omitEmpty } from "./options/key-value.ts"
 import { resolveNetworks } from "./options/network.ts"
 import { resolveConfigs, resolveSecrets } from "./options/reference.ts"
-import { registryAuth } from "./registry-auth.ts"
 import { buildSpec, type CreateFlagValues, createFlags } from "./spec.ts"
 import { waitOnService } from "./wait.ts"
 

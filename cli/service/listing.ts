@@ -1,8 +1,8 @@
+import { familiarImage } from "../../client/image-names.ts"
 import type { Service } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
 import type { PortConfig } from "../../core/model/index.ts"
 import { shortId } from "../format/human.ts"
-import { familiarImage } from "../format/image.ts"
 import type { Listing, Row } from "../format/listing.ts"
 
 /** Table of `service ls` and `stack services`. */

@@ -1,12 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import { engineNow } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
+import { familiarImage } from "../../client/image-names.ts"
 import type { Task } from "../../client/types.ts"
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { bool, filters, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { ago, capitalize, ellipsis, shortId } from "../format/human.ts"
-import { familiarImage } from "../format/image.ts"
 import { isTable, type Listing, type ListStyle, type Row, renderList } from "../format/listing.ts"
 
 /** Options that `service ps`, `node ps` and `stack ps` share. */

@@ -88,7 +88,7 @@ export const command = declare({
 
 /** Loaded only when it is asked for. */
 const snapshotOf = async (cli: Cli, name: string) =>
-  (await (await import("../rehearse/like.ts")).snapshotFrom(cli, name)).like
+  (await (await import("../../rehearsal/snapshot/like.ts")).snapshotFrom(cli, name)).like
 
 /** Short enough to be typed again. */
 const newSeed = (now: number): string => (now % 36 ** 5).toString(36)

@@ -1,5 +1,8 @@
 import * as Result from "effect/Result"
+import { failWith, sayRead, warn } from "../../client/compose/report.ts"
+import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
+import { readFile } from "../../client/files/read.ts"
 import {
   type ComposeError,
   decodeText,
@@ -10,11 +13,8 @@ import {
 } from "../../compose/index.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
-import { readFile } from "../compose/read.ts"
-import { failWith, sayRead, warn } from "../compose/report.ts"
-import { processEnvironment } from "../environment.ts"
 
-export { readFile } from "../compose/read.ts"
+export { readFile } from "../../client/files/read.ts"
 
 /** Rules for reading compose files: those of `docker stack`, or the Compose Specification. */
 const compats = ["swarm", "spec"] as const
@@ -70,7 +70,7 @@ export async function loadFiles(cli: Cli, options: LoadOptions): Promise<LoadedS
 
 /** `.env`, profiles, include and the rest: as `docker compose` reads files, then as a stack. */
 async function loadBySpec(cli: Cli, options: LoadOptions): Promise<LoadedStack> {
-  const { readProject } = await import("../compose/project.ts")
+  const { readProject } = await import("../../client/compose/read-project.ts")
   const { loadProject } = await import("../../compose/spec/load.ts")
   const { stackOf } = await import("../../compose/spec/stack.ts")
   const choice = {

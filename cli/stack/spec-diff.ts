@@ -1,6 +1,6 @@
+import { taggedImage } from "../../client/image-names.ts"
 import { imageLabel } from "../../compose/index.ts"
 import { explicitMembers, type ServiceSpec } from "../../core/model/service.ts"
-import { taggedImage } from "../format/image.ts"
 
 /** A value that a deploy would change; `undefined` if it does not exist. */
 export interface Change {

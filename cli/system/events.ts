@@ -1,8 +1,8 @@
+import { interruptible } from "../../client/interruptible.ts"
 import { linesOf } from "../../client/stream.ts"
 import { filters, inspectFormat, text } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
 import { command as define, noArgs } from "../command.ts"
-import { interruptible } from "../interruptible.ts"
 import { eventPrinter } from "./event-format.ts"
 
 const { short: _, ...format } = inspectFormat()

@@ -2,11 +2,11 @@ import * as Schema from "effect/Schema"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import { leftOut } from "../../rehearsal/snapshot/left-out.ts"
+import { listSwarm } from "../../rehearsal/snapshot/like.ts"
 import { type Snapshot, type SwarmLists, snapshotOf, snapshotText } from "../../rehearsal/snapshot/snapshot.ts"
 import { vxlanIds } from "../../scheduler/allocator/networks.ts"
 import { bool } from "../args/flag.ts"
 import { command as declare, noArgs } from "../command.ts"
-import { listSwarm } from "../rehearse/like.ts"
 
 export const command = declare({
   usage: "[OPTIONS]",

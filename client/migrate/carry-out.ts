@@ -1,8 +1,8 @@
+import { bulletList } from "../caller.ts"
 import { CliError } from "../errors.ts"
 import type { Migration, MigrationContext } from "./context.ts"
 import type { Journal } from "./journal.ts"
 import { goBack, goForward } from "./run-steps.ts"
-import { bulletList } from "./user.ts"
 
 export const noWayBack = "After --finish there is no way back."
 

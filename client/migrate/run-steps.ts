@@ -1,5 +1,5 @@
+import type { Clock, User } from "../caller.ts"
 import { CliError, ConnectionError, interrupted } from "../errors.ts"
-import type { Clock, User } from "./user.ts"
 
 /** `run` and `undo` look at what is there and do what is missing, so either may follow a part of either. */
 export interface MigrationStep {

@@ -7,7 +7,7 @@ import { extract } from "../../machine/files/extract.ts"
 import { disk, entriesBelow, entryAt } from "./files.ts"
 import { basename, dirname, resolve } from "./path.ts"
 
-/** As `cli/container/archive.ts` has it, for the page's own files. */
+/** As `client/files/archive.ts` has it, for the page's own files. */
 export async function packContext(
   context: string,
   { name, content }: { readonly name: string; readonly content?: string },
@@ -32,7 +32,7 @@ export const isFolder = (path: string): boolean => existing(path).type === "fold
 
 export const packPath = (path: string, name: string): Buffer => pack(entriesBelow(existing(path), bytesOf(name)))
 
-/** As `cli/container/unpack.ts` has it. */
+/** As `client/files/unpack.ts` has it. */
 export async function unpackTo(
   chunks: AsyncIterable<Buffer>,
   path: string,

@@ -1,4 +1,4 @@
-import type { lookUpImages as onNode } from "../../cli/rehearse/look-up.ts"
+import type { lookUpImages as onNode } from "../../rehearsal/registry/look-up.ts"
 
 /** A page may ask no registry. */
 export const lookUpImages: typeof onNode = async () => ({

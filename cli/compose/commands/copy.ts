@@ -1,15 +1,15 @@
 import * as api from "../../../client/api/index.ts"
+import { openNamed } from "../../../client/compose/open.ts"
+import { allContainers, containerOf, isOneOff, nameOf, numberOf, serviceOf } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { copyFrom, copyInto } from "../../../client/files/copy.ts"
+import { splitTag } from "../../../client/image-names.ts"
 import { writeFileSync } from "../../../core/platform/files.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { bool, int, list, text } from "../../args/flag.ts"
 import { exactly } from "../../command.ts"
-import { copyFrom, copyInto } from "../../container/copy.ts"
-import { splitTag } from "../../format/image.ts"
 import { composeCommand } from "../command.ts"
-import { openNamed } from "../open.ts"
-import { allContainers, containerOf, isOneOff, nameOf, numberOf, serviceOf } from "../state.ts"
 
 /** "web:/path"; a path of this machine begins with a dot or a slash, or has no colon. */
 function placeOf(text: string): { readonly service?: string; readonly path: string } {

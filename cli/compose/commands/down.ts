@@ -1,5 +1,10 @@
 import * as api from "../../../client/api/index.ts"
+import { execute } from "../../../client/compose/execute.ts"
+import { chosenContainers, type OpenProject, openNamed } from "../../../client/compose/open.ts"
+import { warn } from "../../../client/compose/report.ts"
+import { allContainers, builtImages, isUp, readImages, readState, serviceOf } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
+import { taggedImage } from "../../../client/image-names.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { planned } from "../../../compose/engine/operation.ts"
 import { planDown, planStop } from "../../../compose/engine/plan.ts"
@@ -8,12 +13,7 @@ import { orphansOf } from "../../../compose/engine/state.ts"
 import { bool, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
-import { taggedImage } from "../../format/image.ts"
 import { ask, composeCommand, hidden, orphansFlag, removesOrphans, timeoutFlag } from "../command.ts"
-import { execute } from "../execute.ts"
-import { chosenContainers, type OpenProject, openNamed } from "../open.ts"
-import { warn } from "../report.ts"
-import { allContainers, builtImages, isUp, readImages, readState, serviceOf } from "../state.ts"
 
 export const down = composeCommand({
   usage: "[OPTIONS] [SERVICES]",

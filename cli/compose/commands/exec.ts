@@ -1,13 +1,13 @@
+import { assignments, dockerSettings } from "../../../client/compose/environment.ts"
+import { openNamed } from "../../../client/compose/open.ts"
+import { requestOf } from "../../../client/compose/perform.ts"
+import { containerOf, inspectContainer } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
+import { runIn } from "../../../client/exec.ts"
 import { bool, int, list, text } from "../../args/flag.ts"
 import { atLeast, exactly } from "../../command.ts"
-import { runIn } from "../../container/exec.ts"
 import { attachTo } from "../attach.ts"
 import { composeCommand, hidden } from "../command.ts"
-import { assignments, dockerSettings } from "../environment.ts"
-import { openNamed } from "../open.ts"
-import { requestOf } from "../perform.ts"
-import { containerOf, inspectContainer } from "../state.ts"
 
 export const exec = composeCommand({
   usage: "[OPTIONS] SERVICE COMMAND [ARGS...]",

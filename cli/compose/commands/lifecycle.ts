@@ -1,3 +1,8 @@
+import { restartServices } from "../../../client/compose/bring-up.ts"
+import { execute } from "../../../client/compose/execute.ts"
+import { chosenContainers, type OpenProject, openNamed } from "../../../client/compose/open.ts"
+import { allContainers, projectContainers, stateOf } from "../../../client/compose/state.ts"
+import { deadlineIn } from "../../../client/compose/wait-for.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import { planReadiness, planStart, planStop } from "../../../compose/engine/plan.ts"
@@ -5,12 +10,7 @@ import { replicasOf, selectedServices, withOnly } from "../../../compose/engine/
 import type { ProjectContainer } from "../../../compose/engine/state.ts"
 import { bool, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
-import { restartServices } from "../bring-up.ts"
 import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
-import { execute } from "../execute.ts"
-import { chosenContainers, type OpenProject, openNamed } from "../open.ts"
-import { allContainers, projectContainers, stateOf } from "../state.ts"
-import { deadlineIn } from "../wait-for.ts"
 
 /** A project that is known by its name alone has the services that have containers. */
 function checkServices({ project }: OpenProject, services: ReadonlyArray<string>): void {

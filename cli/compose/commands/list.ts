@@ -1,18 +1,18 @@
 import * as api from "../../../client/api/index.ts"
+import { openNamed } from "../../../client/compose/open.ts"
+import { allContainers, inspectImage, nameOf, projectContainers, serviceOf } from "../../../client/compose/state.ts"
 import { engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { familiarImage, splitTag } from "../../../client/image-names.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { humanSize } from "../../../core/go/units.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { bool, filters, format, text } from "../../args/flag.ts"
 import { atLeast, noArgs } from "../../command.ts"
 import { ago, shortId } from "../../format/human.ts"
-import { familiarImage, splitTag } from "../../format/image.ts"
 import { alignColumns } from "../../format/tabwriter.ts"
 import { showVolumes } from "../../volume/ls.ts"
 import { composeCommand } from "../command.ts"
-import { openNamed } from "../open.ts"
-import { allContainers, inspectImage, nameOf, projectContainers, serviceOf } from "../state.ts"
 
 const { short: _, ...filterFlag } = filters()
 

@@ -1,16 +1,16 @@
+import { type EngineEvent, Monitor } from "../../../client/compose/monitor.ts"
+import { openNamed } from "../../../client/compose/open.ts"
+import { inspectContainer, projectContainers, stateOf } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
+import { interruptible } from "../../../client/interruptible.ts"
 import { objectsOf } from "../../../client/stream.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { bool, int, text } from "../../args/flag.ts"
 import { timestamp } from "../../args/timestamp.ts"
 import { atLeast } from "../../command.ts"
-import { interruptible } from "../../interruptible.ts"
 import { logFlags } from "../../logs/flags.ts"
 import { composeCommand } from "../command.ts"
-import { type EngineEvent, Monitor } from "../monitor.ts"
-import { openNamed } from "../open.ts"
 import { LogPrinter, type LogSource } from "../output.ts"
-import { inspectContainer, projectContainers, stateOf } from "../state.ts"
 
 const { details: _, ...ownFlags } = logFlags
 

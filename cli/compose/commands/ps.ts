@@ -1,6 +1,19 @@
 import * as api from "../../../client/api/index.ts"
+import { dockerSettings } from "../../../client/compose/environment.ts"
+import { openNamed } from "../../../client/compose/open.ts"
+import {
+  allContainers,
+  containerOf,
+  isOneOff,
+  isUp,
+  nameOf,
+  numberOf,
+  projectContainers,
+  serviceOf,
+} from "../../../client/compose/state.ts"
 import { engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
+import { interruptible } from "../../../client/interruptible.ts"
 import type { ContainerSummary } from "../../../client/types.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { GoStruct } from "../../../core/go/template/functions.ts"
@@ -12,12 +25,8 @@ import { containerRow } from "../../container/listing.ts"
 import { usageListing, usageOf } from "../../container/usage.ts"
 import { isTable, type Listing, type Row, renderList } from "../../format/listing.ts"
 import { alignColumns } from "../../format/tabwriter.ts"
-import { interruptible } from "../../interruptible.ts"
 import { drawn } from "../../written.ts"
 import { composeCommand } from "../command.ts"
-import { dockerSettings } from "../environment.ts"
-import { openNamed } from "../open.ts"
-import { allContainers, containerOf, isOneOff, isUp, nameOf, numberOf, projectContainers, serviceOf } from "../state.ts"
 
 const { short: _, ...filterFlag } = filters("Filter services by a property (supported filters: status)")
 

@@ -1,17 +1,17 @@
+import { bringUp, createProject, upFlags } from "../../../client/compose/bring-up.ts"
+import { isTrue } from "../../../client/compose/environment.ts"
+import { execute } from "../../../client/compose/execute.ts"
+import { runInForeground } from "../../../client/compose/foreground.ts"
+import { openProject } from "../../../client/compose/open.ts"
+import { deadlineIn } from "../../../client/compose/wait-for.ts"
 import { CliError } from "../../../client/errors.ts"
+import { interruptible } from "../../../client/interruptible.ts"
 import { planReadiness } from "../../../compose/engine/plan.ts"
 import { mapServices, type Selection, selectedServices } from "../../../compose/engine/project.ts"
 import type { Project } from "../../../compose/spec/types.ts"
 import { bool, type FlagValues, int, list, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
-import { interruptible } from "../../interruptible.ts"
-import { bringUp, createProject, upFlags } from "../bring-up.ts"
 import { composeCommand, refuseTogether, removesOrphans, waitFlags } from "../command.ts"
-import { isTrue } from "../environment.ts"
-import { execute } from "../execute.ts"
-import { runInForeground } from "../foreground.ts"
-import { openProject } from "../open.ts"
-import { deadlineIn } from "../wait-for.ts"
 
 const ownFlags = {
   "abort-on-container-exit": bool("Stops all containers if any container was stopped. Incompatible with -d"),
@@ -96,7 +96,7 @@ export const up = composeCommand({
     if (project.services.size === 0 && !flags["all-resources"]) throw new CliError("no service selected")
     const selection = { services, noDependencies: flags["no-deps"] }
     const attached = attachedServices(project, selection, flags)
-    const watcher = flags.watch ? await import("../watch.ts") : undefined
+    const watcher = flags.watch ? await import("../../../client/compose/watch.ts") : undefined
     const created = await createProject(
       cli,
       opened,
@@ -164,7 +164,7 @@ export const watch = composeCommand({
   examples: [["drydock compose watch web", "Keep a service as its sources are while you work on them"]],
   async run(cli, { flags, args }) {
     const opened = await openProject(cli, flags, args)
-    const watcher = (await import("../watch.ts")).projectWatcher(cli, opened, flags)
+    const watcher = (await import("../../../client/compose/watch.ts")).projectWatcher(cli, opened, flags)
     const project = mapServices(opened.project, (service) =>
       service.build && service.develop ? { ...service, pull_policy: "build" } : service,
     )

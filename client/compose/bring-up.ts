@@ -1,0 +1,243 @@
+import { bool, type FlagValues, list, text } from "../../cli/args/flag.ts"
+import type { Cli } from "../../cli/cli.ts"
+import { ask, orphansFlag, refuseTogether } from "../../cli/compose/command.ts"
+import { labels } from "../../compose/engine/labels.ts"
+import { leftOut } from "../../compose/engine/left-out.ts"
+import type { PlannedOperation } from "../../compose/engine/operation.ts"
+import { planStart } from "../../compose/engine/plan.ts"
+import { planUp, type RecreatePolicy, upError } from "../../compose/engine/plan-up.ts"
+import {
+  type EngineProject,
+  mapServices,
+  type Selection,
+  selectedServices,
+  withDependents,
+  withOnly,
+} from "../../compose/engine/project.ts"
+import { orphansOf, type ProjectContainer, type ProjectState } from "../../compose/engine/state.ts"
+import type { Project } from "../../compose/spec/types.ts"
+import * as api from "../api/index.ts"
+import { CliError } from "../errors.ts"
+import { isTrue } from "./environment.ts"
+import { execute } from "./execute.ts"
+import { withPlatform } from "./images/build.ts"
+import { ensureImages } from "./images/ensure.ts"
+import { chosenContainers, hashOf, networkHashOf, type OpenProject, volumeHashOf } from "./open.ts"
+import { warn } from "./report.ts"
+import { readState } from "./state.ts"
+
+/** What `up` and `create` share. */
+export const upFlags = {
+  build: bool("Build images before starting containers"),
+  "force-recreate": bool("Recreate containers even if their configuration and image haven't changed"),
+  "no-build": bool("Don't build an image, even if it's policy"),
+  "no-recreate": bool("If containers already exist, don't recreate them. Incompatible with --force-recreate."),
+  pull: text('Pull image before running ("always"|"missing"|"never")'),
+  "quiet-pull": bool("Pull without printing progress information"),
+  ...orphansFlag,
+  scale: list("Scale SERVICE to NUM instances. Overrides the scale setting in the Compose file if present."),
+  yes: bool('Assume "yes" as answer to all prompts and run non-interactively', { short: "y" }),
+} as const
+
+type UpFlags = Partial<FlagValues<typeof upFlags>>
+
+export interface BringUpOptions extends Partial<Selection> {
+  /** For what the named services depend on. */
+  readonly recreateDependencies?: RecreatePolicy | undefined
+  /** Services whose containers are replaced in any case. */
+  readonly forced?: ReadonlyArray<string>
+  readonly renewVolumes?: boolean
+  readonly quietBuild?: boolean
+  readonly timeout?: number | undefined
+  /** A service whose containers are left as they are, though it gets its image, networks and volumes. */
+  readonly without?: string
+}
+
+/** A project whose containers exist. */
+export interface CreatedProject extends OpenProject {
+  readonly images: ProjectState["images"]
+  /** What is left to do until it runs. */
+  readonly starts: ReadonlyArray<PlannedOperation>
+}
+
+/** Brings a project to what its file says, as far as its options do not say otherwise. */
+export async function bringUp(
+  cli: Cli,
+  opened: OpenProject,
+  flags: UpFlags,
+  options: BringUpOptions,
+): Promise<CreatedProject> {
+  const created = await createProject(cli, opened, flags, options)
+  await execute(cli, created, created.starts)
+  return created
+}
+
+/** The first half of that: images, then networks, volumes and containers. Nothing starts unless all can be created. */
+export async function createProject(
+  cli: Cli,
+  given: OpenProject,
+  flags: UpFlags,
+  options: BringUpOptions,
+): Promise<CreatedProject> {
+  refuseTogether(flags, [
+    ["build", "no-build"],
+    ["force-recreate", "no-recreate"],
+  ])
+  const { services = [], renewVolumes = false, recreateDependencies = "changed" } = options
+  const keys = selectedServices(given.project, options)
+  const opened = { ...given, project: withOnly(withFlags(given, flags), keys) }
+  warn(cli, leftOut(opened.project))
+  const build = flags["no-build"] ? undefined : { quiet: flags["quiet-pull"] || options.quietBuild === true }
+  const images = await ensureImages(cli, opened, build)
+  const project = withOnly(
+    opened.project,
+    keys.filter((key) => key !== options.without),
+  )
+  const state = await readState(cli, project, images)
+  const error = upError(project, state)
+  if (error !== undefined) throw new CliError(error)
+  await checkNetworks(cli, project, state)
+  const recreate = (key: string): RecreatePolicy => {
+    if (flags["no-recreate"]) return "never"
+    if (services.length > 0 && !services.includes(key)) return recreateDependencies
+    return flags["force-recreate"] || renewVolumes || options.forced?.includes(key) ? "always" : "changed"
+  }
+  const plan = planUp(project, state, {
+    ...{ hashOf, networkHashOf, renewVolumes, recreate },
+    orphans: orphansToRemove(cli, opened, state, flags["remove-orphans"] ?? false),
+    replacedVolumes: await volumesToReplace(cli, project, state, flags.yes ?? false),
+  })
+  const isStart = ({ operation: { op } }: PlannedOperation) => op === "start" || op === "wait"
+  await execute(
+    cli,
+    opened,
+    plan.filter((one) => !isStart(one)),
+    { timeout: options.timeout, images },
+  )
+  return { ...opened, images, starts: plan.filter(isStart) }
+}
+
+/** Restarts services, and those that depend on them with `restart: true`. */
+export async function restartServices(
+  cli: Cli,
+  opened: OpenProject,
+  { services, noDependencies }: Selection,
+  timeout?: number,
+): Promise<void> {
+  const { whole, disabled } = opened
+  const named = services.length > 0 ? services : [...opened.project.services.keys()]
+  const all = noDependencies ? named : withDependents(whole, named, ({ restart }) => restart === true)
+  const profiles = named.flatMap((key) => disabled.get(key)?.profiles ?? [])
+  const project = withOnly(
+    whole,
+    all.filter((key) => disabled.get(key)?.profiles?.some((profile) => profiles.includes(profile)) ?? true),
+  )
+  const containers = await chosenContainers(cli, { ...opened, project }, [])
+  const existing = withOnly(
+    project,
+    containers.map(({ service }) => service),
+  )
+  await execute(cli, opened, planStart(existing, containers, "restart"), { timeout })
+}
+
+/** The project as if its file said what `--scale`, `--pull` and `--build` do. */
+function withFlags({ project, env }: OpenProject, { scale = [], pull, build }: UpFlags): EngineProject {
+  if (pull && !["policy", "always", "never", "build", "missing", "if_not_present"].includes(pull))
+    throw new CliError(`invalid --pull option ${JSON.stringify(pull)}`)
+  const counts = new Map(scale.map((pair) => readScale(project, pair)))
+  return mapServices(project, (service, key) => ({
+    ...withPlatform(service, key, env),
+    ...(counts.has(key) && { scale: counts.get(key) ?? 1 }),
+    ...(pull && pull !== "policy" && { pull_policy: pull }),
+    ...(build && service.build && { pull_policy: "build" }),
+  }))
+}
+
+/** "web=3" */
+function readScale(project: Project, pair: string): readonly [string, number] {
+  const [name = "", count] = pair.split("=")
+  if (count === undefined) throw new CliError(`invalid --scale option ${JSON.stringify(pair)}. Should be SERVICE=NUM`)
+  if (!/^\d+$/.test(count)) throw new CliError(`strconv.Atoi: parsing ${JSON.stringify(count)}: invalid syntax`)
+  if (!project.services.has(name)) throw new CliError(`no such service: ${name}: not found`)
+  return [name, Number(count)]
+}
+
+function orphansToRemove(
+  cli: Cli,
+  { whole, env }: OpenProject,
+  state: ProjectState,
+  remove: boolean,
+): ReadonlyArray<ProjectContainer> {
+  const orphans = isTrue(env.COMPOSE_IGNORE_ORPHANS) ? [] : orphansOf(whole, state)
+  if (remove || orphans.length === 0) return orphans
+  warn(cli, [
+    `Found orphan containers ([${orphans.map(({ name }) => name).join(" ")}]) for this project. If you removed or renamed this service in your compose file, you can run this command with the --remove-orphans flag to clean it up.`,
+  ])
+  return []
+}
+
+/** External networks must be there, and the project's own must not be somebody else's. */
+async function checkNetworks(cli: Cli, project: Project, { networks }: ProjectState): Promise<void> {
+  for (const [key, { name = key, external }] of project.networks) {
+    const found = networks.get(name) ?? [...networks.values()].find(({ id }) => id === name)
+    if (external && found === undefined) {
+      // A worker learns of an overlay network only when a container attaches to it.
+      const { Swarm } = await api.getInfo(cli.engine)
+      if (Swarm?.LocalNodeState !== "active" || Swarm.ControlAvailable)
+        throw new CliError(`network ${name} declared as external, but could not be found`)
+    }
+    if (external || found === undefined) continue
+    const { [labels.project]: owner, [labels.network]: label = "" } = found.labels
+    const by = owner === undefined ? "by compose" : `for project "${project.name}"`
+    if (owner !== project.name)
+      warn(cli, [
+        `a network with name ${name} exists but was not created ${by}.\nSet \`external: true\` to use an existing network`,
+      ])
+    if (label !== key)
+      throw new CliError(
+        `network ${name} was found but has incorrect label ${labels.network} set to "${label}" (expected: "${key}")`,
+      )
+  }
+}
+
+/** Checks the project's volumes, and asks whether those that are not as the file says may lose their data. */
+async function volumesToReplace(
+  cli: Cli,
+  project: Project,
+  state: ProjectState,
+  yes: boolean,
+): Promise<ReadonlyArray<string>> {
+  const replaced: Array<string> = []
+  for (const [key, volume] of project.volumes) {
+    const { name = key, external } = volume
+    const found = state.volumes.get(name)
+    if (external && found === undefined) throw new CliError(`external volume "${name}" not found`)
+    if (external || found === undefined) continue
+    const { [labels.project]: owner, [labels.configHash]: hash } = found.labels
+    const how =
+      owner === undefined
+        ? "not created by Docker Compose"
+        : `created for project "${owner}" (expected "${project.name}")`
+    if (owner !== project.name)
+      warn(cli, [`volume "${name}" already exists but was ${how}. Use \`external: true\` to use an existing volume`])
+    if (hash === undefined || hash === volumeHashOf(volume)) continue
+    if (
+      !yes &&
+      !(await ask(
+        cli,
+        `Volume "${name}" exists but doesn't match configuration in compose file. Recreate (data will be lost)?`,
+      ))
+    )
+      continue
+    const other = state.containers.find(
+      ({ service, isOneOff, mounts }) =>
+        (isOneOff || !project.services.has(service)) && mounts.some(({ Name }) => Name === name),
+    )
+    if (other)
+      throw new CliError(
+        `cannot recreate volume "${name}": it is in use by ${other.name}, which this command does not recreate`,
+      )
+    replaced.push(name)
+  }
+  return replaced
+}

@@ -1,0 +1,192 @@
+import type { Cli } from "../../cli/cli.ts"
+import { containerBody } from "../../compose/engine/container-body.ts"
+import { labels } from "../../compose/engine/labels.ts"
+import { type MountPoint, withInherited } from "../../compose/engine/mounts.ts"
+import type { Operation } from "../../compose/engine/operation.ts"
+import { imageOf } from "../../compose/engine/project.ts"
+import { asHashed, type ContainersOf, referencedServices, sharingError } from "../../compose/engine/references.ts"
+import { containersOf, mountedImageIds, type ProjectState } from "../../compose/engine/state.ts"
+import type { Project, Service } from "../../compose/spec/types.ts"
+import { bytesOf } from "../../core/files/bytes.ts"
+import { resolve } from "../../core/platform/path.ts"
+import { type ArchiveEntry, pack } from "../../core/tar/tar.ts"
+import { drydockVersion } from "../../core/version.ts"
+import * as api from "../api/index.ts"
+import { at } from "../engine-client.ts"
+import { CliError, messageOf } from "../errors.ts"
+import { proxyVariables } from "./environment.ts"
+import { hashOf, type OpenProject } from "./open.ts"
+import { readText } from "./read-project.ts"
+import { projectContainers, stateOf, unless } from "./state.ts"
+
+/** Creates a service's container. One that it replaces goes once the new one is there, and leaves it its anonymous volumes and its name. */
+export async function createContainer(
+  cli: Cli,
+  opened: OpenProject,
+  { service: key, number, name, replaces, renewVolumes }: Extract<Operation, { readonly op: "create container" }>,
+  { images = new Map(), timeout }: { readonly images?: ProjectState["images"]; readonly timeout?: number | undefined },
+): Promise<void> {
+  const { engine } = cli
+  const { project } = opened
+  const service = project.services.get(key) ?? {}
+  const replaced = service.container_name ?? [key, number].join(project.separator ?? "-")
+  const id = await makeContainer(cli, opened, key, service, {
+    ...{ name, images },
+    labels: {
+      [labels.number]: String(number),
+      [labels.oneOff]: "False",
+      ...(replaces && { [labels.replace]: replaced }),
+    },
+    ...(replaces && {
+      interimName: `${replaces.id.slice(0, 12)}_${name}`,
+      inherited: renewVolumes ? [] : replaces.mounts,
+    }),
+  })
+  if (replaces === undefined) return
+  await unless([404], engine.post(at("containers", replaces.id, "/stop"), { query: { t: timeout } }))
+  await unless([404], engine.delete(at("containers", replaces.id), { query: { force: 1 } }))
+  await engine.post(at("containers", id, "/rename"), { query: { name } })
+}
+
+interface CreateOptions {
+  /** The container's name, also on its networks. */
+  readonly name: string
+  /** What it is called while its predecessor exists. */
+  readonly interimName?: string
+  readonly labels: Readonly<Record<string, string>>
+  readonly images: ProjectState["images"]
+  /** The mounts of its predecessor. */
+  readonly inherited?: ReadonlyArray<MountPoint>
+  /** For `run`. */
+  readonly oneOff?: { readonly noAliases: boolean; readonly autoRemove: boolean }
+}
+
+/** Creates a container of a service, with the project's labels, and the contents of its secrets and configs. Its ID. */
+export async function makeContainer(
+  cli: Cli,
+  opened: OpenProject,
+  key: string,
+  service: Service,
+  { name, interimName = name, labels: own, images, inherited = [], oneOff }: CreateOptions,
+): Promise<string> {
+  const { project, env, progress } = opened
+  const image = imageOf(project, key)
+  const referenced = await referencedContainers(cli, project, service)
+  const complete: Service = {
+    ...withInherited(service, inherited, images.get(image)?.volumes ?? []),
+    environment: new Map<string, string | null>([...proxyVariables(cli), ...(service.environment ?? [])]),
+    security_opt: (service.security_opt ?? []).map((option) => withSeccompProfile(opened, option)),
+  }
+  const body = containerBody(project, key, complete, {
+    ...{ name, image, containersOf: referenced, noAliases: oneOff?.noAliases ?? false },
+    labels: {
+      ...labelsOf(opened, key, service, images),
+      [labels.configHash]: hashOf(asHashed(service, referenced)),
+      ...own,
+    },
+  })
+  const networks = Object.entries(body.NetworkingConfig.EndpointsConfig)
+  const { Id, Warnings } = await api.createContainer(cli.engine, {
+    query: { name: interimName, platform: service.platform || env.DOCKER_DEFAULT_PLATFORM || undefined },
+    body: {
+      ...body,
+      ...(oneOff && { AttachStdin: service.stdin_open, StdinOnce: service.stdin_open }),
+      HostConfig: { ...body.HostConfig, AutoRemove: oneOff?.autoRemove },
+      NetworkingConfig: { EndpointsConfig: Object.fromEntries(networks.slice(0, 1)) },
+    },
+  })
+  for (const warning of Warnings ?? []) progress.tell({ id: key, text: warning, end: "warned" })
+  try {
+    // Older engines take one network at a time.
+    for (const [network, EndpointConfig] of networks.slice(1))
+      await cli.engine.post(at("networks", network, "/connect"), { body: { Container: Id, EndpointConfig } })
+    await putContents(cli, opened, key, Id)
+  } catch (error) {
+    // By its hash, the next `up` would take it for complete.
+    await cli.engine.delete(at("containers", Id), { query: { force: 1 } })
+    throw error
+  }
+  return Id
+}
+
+function labelsOf(
+  { project, files, envFiles, directory }: OpenProject,
+  key: string,
+  service: Service,
+  images: ProjectState["images"],
+): Readonly<Record<string, string>> {
+  const dependencies = [...(service.depends_on ?? [])].map(
+    ([other, { condition = "service_started", restart = false }]) => `${other}:${condition}:${restart}`,
+  )
+  const mounted = mountedImageIds(service, images)
+  return {
+    [labels.project]: project.name,
+    [labels.service]: key,
+    [labels.image]: images.get(imageOf(project, key))?.id ?? "",
+    [labels.version]: drydockVersion,
+    [labels.configFiles]: files.join(","),
+    [labels.workingDir]: directory,
+    [labels.dependsOn]: dependencies.join(","),
+    ...(envFiles.length > 0 && { [labels.envFiles]: envFiles.join(",") }),
+    ...(mounted !== "" && { [labels.mountedImages]: mounted }),
+  }
+}
+
+/** The containers that a service refers to, as they are now. Throws CliError if one is missing that it shares something with. */
+export async function referencedContainers(cli: Cli, project: Project, service: Service): Promise<ContainersOf> {
+  const services = referencedServices(service)
+  const all = services.length === 0 ? [] : (await projectContainers(cli, project.name, services)).map(stateOf)
+  const error = sharingError(service, (other) => containersOf(all, other).length > 0)
+  if (error !== undefined) throw new CliError(error)
+  return (other) => containersOf(all, other)
+}
+
+/** The engine takes a seccomp profile's text, not its path. */
+function withSeccompProfile({ directory }: OpenProject, option: string): string {
+  const path = /^seccomp[=:](?!(?:unconfined|builtin)$)(.+)$/.exec(option)?.[1]
+  if (path === undefined) return option
+  try {
+    return `seccomp=${readText(resolve(directory, path), path).replace(/\s*\n\s*/g, "")}`
+  } catch (error) {
+    throw new CliError(`opening seccomp profile (${path}) failed: ${messageOf(error)}`)
+  }
+}
+
+/** Writes the secrets and configs of a service that are no files of this machine into its container: anew at each start. */
+export async function putContents(cli: Cli, opened: OpenProject, key: string, containerId: string): Promise<void> {
+  const { project } = opened
+  const service = project.services.get(key) ?? {}
+  const entries = [
+    ...entriesOf(opened, "secret", project.secrets, service.secrets, "run/secrets/"),
+    ...entriesOf(opened, "config", project.configs, service.configs, ""),
+  ]
+  if (entries.length === 0) return
+  if (service.read_only)
+    throw new CliError(
+      `cannot create a secret or config in read-only service ${key}: \`file\` is the sole supported option`,
+    )
+  await cli.engine.put(at("containers", containerId, "/archive"), { query: { path: "/" }, body: pack(entries) })
+}
+
+function entriesOf(
+  { variables }: OpenProject,
+  kind: "secret" | "config",
+  known: Project["secrets"],
+  references: Service["secrets"] = [],
+  folder: string,
+): ReadonlyArray<ArchiveEntry> {
+  return references.flatMap(({ source = "", target = source, mode = "0444", uid = "0", gid = "0" }): ArchiveEntry[] => {
+    const { file, content, environment, external } = known.get(source) ?? {}
+    if (file !== undefined) return []
+    if (external) throw new CliError(`unsupported external ${kind} ${source}`)
+    const text = content ?? variables.get(`${kind}s.${source}`)
+    if (text === undefined)
+      throw new CliError(
+        `environment variable ${JSON.stringify(environment ?? "")} required by ${kind} ${JSON.stringify(source)} is not set`,
+      )
+    const data = Buffer.from(text).toString("latin1")
+    const path = target.startsWith("/") ? target.slice(1) : folder + target
+    const owner = { uid: Number(uid), gid: Number(gid), mode: Number.parseInt(mode, 8), time: Date.now() }
+    return [[bytesOf(path), { type: "file", data, ...owner }]]
+  })
+}

@@ -1,0 +1,49 @@
+import * as Result from "effect/Result"
+import type { Cli } from "../../cli/cli.ts"
+import { readFileSync } from "../../core/platform/files.ts"
+import { join } from "../../core/platform/path.ts"
+
+export type Environment = Readonly<Record<string, string>>
+
+/** A switch in a variable, as docker compose reads it. */
+export const isTrue = (value = ""): boolean => /^(1|t|true|y)$/i.test(value.trim())
+
+/** NAME=VALUE of options. A name alone takes its value from `env`; null if that has none. */
+export const assignments = (given: ReadonlyArray<string>, env: Environment): ReadonlyMap<string, string | null> =>
+  new Map(
+    given.map((pair) => {
+      const [name = "", value] = pair.split(/=(.*)/s)
+      return [name, value ?? (Object.hasOwn(env, name) ? env[name] : undefined) ?? null]
+    }),
+  )
+
+export const withValues = (all: Iterable<readonly [string, string | null]>): Environment =>
+  Object.fromEntries([...all].flatMap(([name, value]) => (value === null ? [] : [[name, value]])))
+
+export const dockerConfigFolder = ({ env }: Cli): string => env.DOCKER_CONFIG || join(env.HOME ?? "/", ".docker")
+
+interface DockerSettings {
+  readonly proxies?: Readonly<Record<string, Environment>>
+  readonly psFormat?: string
+  readonly detachKeys?: string
+}
+
+/** What docker's config.json says; nothing if it cannot be read. */
+export function dockerSettings(cli: Cli): DockerSettings {
+  // A rehearsal's engine has no address, and no settings.
+  if (cli.host === "") return {}
+  const read = Result.try((): DockerSettings | null =>
+    JSON.parse(String(readFileSync(join(dockerConfigFolder(cli), "config.json"), "utf8"))),
+  )
+  return Result.getOrUndefined(read) ?? {}
+}
+
+/** HTTP_PROXY and its like for containers and builds. */
+export function proxyVariables(cli: Cli): ReadonlyArray<readonly [string, string]> {
+  const { proxies } = dockerSettings(cli)
+  const own = proxies?.[cli.host] ?? proxies?.default
+  return ["http", "https", "no", "ftp", "all"].flatMap((kind) => {
+    const value = own?.[`${kind}Proxy`]
+    return value ? [`${kind.toUpperCase()}_PROXY`, `${kind}_proxy`].map((name) => [name, value] as const) : []
+  })
+}

@@ -1,0 +1,241 @@
+import * as Result from "effect/Result"
+import type { Cli } from "../../../cli/cli.ts"
+import { withBases } from "../../../compose/engine/images.ts"
+import { labels } from "../../../compose/engine/labels.ts"
+import { type EngineProject, imageOf, selectedServices, topologicalOrder } from "../../../compose/engine/project.ts"
+import type { Build, Project, Service } from "../../../compose/spec/types.ts"
+import { existsSync } from "../../../core/platform/files.ts"
+import { relative, resolve } from "../../../core/platform/path.ts"
+import { drydockVersion } from "../../../core/version.ts"
+import { at } from "../../engine-client.ts"
+import { CliError } from "../../errors.ts"
+import { packContext } from "../../files/archive.ts"
+import { readFile } from "../../files/read.ts"
+import { splitTag } from "../../image-names.ts"
+import { interruptible } from "../../interruptible.ts"
+import { registryConfig } from "../../registry-auth.ts"
+import { progressOf } from "../../stream.ts"
+import { canRunBuildx, hasBuildx, runBuildx } from "../buildx.ts"
+import { assignments, type Environment, isTrue, proxyVariables, withValues } from "../environment.ts"
+import type { OpenProject } from "../open.ts"
+import { isSimulated } from "../state.ts"
+import {
+  type BuildOptions,
+  type BuildTarget,
+  bakeFile,
+  buildKitFeature,
+  entitlementsOf,
+  isRemote,
+  namedBases,
+} from "./bake.ts"
+import { pushImages } from "./registry.ts"
+
+/** A service that is built, for DOCKER_DEFAULT_PLATFORM unless it names a platform. This counts for its hash. */
+export function withPlatform(
+  service: Service,
+  key: string,
+  { DOCKER_DEFAULT_PLATFORM: platform }: Environment,
+): Service {
+  if (!platform || service.build === undefined || service.platform !== undefined) return service
+  if (service.build.platforms?.includes(platform) === false)
+    throw new CliError(
+      `service "${key}" build.platforms does not support value set by DOCKER_DEFAULT_PLATFORM: ${platform}`,
+    )
+  return { ...service, platform }
+}
+
+/** Builds the images of services, and those that they are built from. Throws CliError when one fails. */
+export async function buildImages(
+  cli: Cli,
+  opened: OpenProject,
+  keys: ReadonlyArray<string>,
+  options: BuildOptions,
+): Promise<void> {
+  const { whole, progress } = opened
+  const targets = withBases(whole, distinctBuilds(whole, keys)).map((key) => targetOf(cli, opened, key, options))
+  if (options.print) return cli.out(bakeFile(whole, targets, options))
+  const quiet = options.quiet || progress.mode === "quiet"
+  const own = { ...options, quiet }
+  const builder = progress.isDry ? undefined : await builderFor(cli, targets, options)
+  if (builder === "bake") await buildWithBake(cli, opened, targets, own)
+  if (builder === "bake each")
+    for (const target of inOrder(whole, targets)) await buildWithBake(cli, opened, [target], own)
+  if (builder === "classic") await buildClassically(cli, opened, inOrder(whole, targets), own)
+  if (!options.check) for (const { image } of targets) progress.tell({ id: image, status: "Built", end: "done" })
+}
+
+/** One service of those that build the same image from the same sources. */
+function distinctBuilds(project: EngineProject, keys: ReadonlyArray<string>): ReadonlyArray<string> {
+  const identity = (key: string): string => {
+    const { build, platform } = project.services.get(key) ?? {}
+    return JSON.stringify([imageOf(project, key), build, platform], (_, value: unknown) =>
+      value instanceof Map ? [...value] : typeof value === "bigint" ? String(value) : value,
+    )
+  }
+  return [...new Map(keys.toSorted().map((key) => [identity(key), key])).values()]
+}
+
+function targetOf(cli: Cli, { whole, env }: OpenProject, key: string, options: BuildOptions): BuildTarget {
+  const { build: own = {}, platform, image } = withPlatform(whole.services.get(key) ?? {}, key, env)
+  const { context = ".", dockerfile = "Dockerfile", dockerfile_inline: inline, platforms = [] } = own
+  const { ssh, provenance, sbom, isToRun } = options
+  const path = resolve(context, dockerfile)
+  const build: Build = {
+    ...own,
+    args: new Map<string, string | null>([
+      ...proxyVariables(cli),
+      ...(own.args ?? []),
+      ...assignments(options.args ?? [], env),
+    ]),
+    // By these, `down --rmi local` knows what was built for the project.
+    labels: new Map([
+      ...(own.labels ?? []),
+      [labels.project, whole.name],
+      [labels.service, key],
+      [labels.version, drydockVersion],
+    ]),
+    platforms: platforms.length === 0 || (isToRun && platforms.length > 1) ? (platform ? [platform] : []) : platforms,
+    ...(options.pull && { pull: true }),
+    ...(options.noCache && { no_cache: true }),
+    ...(ssh && { ssh: [...(own.ssh ?? []), ssh] }),
+    ...(provenance && { provenance }),
+    ...(sbom && { sbom }),
+  }
+  return {
+    ...{ key, build, image: imageOf(whole, key), isPushed: options.push === true && image !== undefined },
+    // The builder says what is wrong with a context that lacks its Dockerfile.
+    dockerfile: inline ?? new TextDecoder().decode(Result.getOrUndefined(readFile(path))),
+  }
+}
+
+/**
+ * BuildKit where buildx is installed, as docker compose does. A simulated engine builds most of it sooner without, and
+ * cannot pass the result of one build to another.
+ */
+async function builderFor(
+  cli: Cli,
+  targets: ReadonlyArray<BuildTarget>,
+  { check, builder }: BuildOptions,
+): Promise<"bake" | "bake each" | "classic"> {
+  const feature = check
+    ? "--check"
+    : builder
+      ? "--builder"
+      : targets.map(({ build, dockerfile }) => buildKitFeature(build, dockerfile)).find(Boolean)
+  const { DOCKER_BUILDKIT: wish } = cli.env
+  const isOff = Boolean(wish) && !isTrue(wish)
+  if (isOff && feature)
+    throw new CliError(`the classic builder doesn't support ${feature}, set DOCKER_BUILDKIT=1 to use BuildKit`)
+  if (isOff || !canRunBuildx || !(feature || hasBuildx(cli))) return "classic"
+  if (!(await isSimulated(cli))) return "bake"
+  return feature ? "bake each" : "classic"
+}
+
+async function buildWithBake(
+  cli: Cli,
+  { whole, progress, env, variables }: OpenProject,
+  targets: ReadonlyArray<BuildTarget>,
+  options: BuildOptions,
+): Promise<void> {
+  if (options.memory !== undefined) cli.err("WARNING: --memory is not supported by BuildKit and will be ignored\n")
+  const secrets = targets
+    .flatMap(({ build }) => build.secrets ?? [])
+    .flatMap(({ source = "" }) => {
+      const name = whole.secrets.get(source)?.environment
+      return name === undefined ? [] : [[name, variables.get(`secrets.${source}`) ?? env[name] ?? ""] as const]
+    })
+  const mode = options.quiet
+    ? "quiet"
+    : progress.mode === "json"
+      ? "rawjson"
+      : progress.mode === "tty"
+        ? "auto"
+        : "plain"
+  progress.leave()
+  await runBuildx(cli, {
+    args: [
+      ...["bake", "--file", "-", "--progress", mode],
+      // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
+      ...["--allow=fs=*", "--allow=ssh"],
+      ...new Set(targets.flatMap(({ build }) => entitlementsOf(build).map((name) => `--allow=${name}`))),
+      ...(options.builder ? [`--builder=${options.builder}`] : []),
+    ],
+    // On standard input, build arguments are not there for every user of the host to read.
+    input: bakeFile(whole, targets, options),
+    env: {
+      ...Object.fromEntries(secrets),
+      // An attestation has the time of its build, and would make an unchanged image another one.
+      ...(options.isToRun && { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" }),
+    },
+    isDrawn: mode === "auto",
+  })
+}
+
+/** Each after those that it depends on, or is built from. */
+function inOrder(project: Project, targets: ReadonlyArray<BuildTarget>): ReadonlyArray<BuildTarget> {
+  const byKey = (key: string) => targets.filter((target) => target.key === key)
+  const before = (key: string) => [
+    ...withBases(project, [key]),
+    ...byKey(key).flatMap((target) => namedBases(target, targets).map((base) => base.key)),
+  ]
+  return topologicalOrder(selectedServices(project), before).flatMap(byKey)
+}
+
+async function buildClassically(
+  cli: Cli,
+  opened: OpenProject,
+  targets: ReadonlyArray<BuildTarget>,
+  options: BuildOptions,
+): Promise<void> {
+  const { progress } = opened
+  for (const target of targets) {
+    progress.tellAmong({ id: target.key, text: "Building" })
+    progress.leave()
+    await buildOnEngine(cli, target, options)
+  }
+  await pushImages(
+    cli,
+    opened,
+    targets.flatMap(({ key, isPushed }) => (isPushed ? [key] : [])),
+  )
+}
+
+/** POST /build: the engine's classic builder. */
+async function buildOnEngine(
+  cli: Cli,
+  { image, build, dockerfile: content }: BuildTarget,
+  { quiet, memory }: BuildOptions,
+): Promise<void> {
+  const { context = ".", dockerfile: path = "Dockerfile" } = build
+  const remote = isRemote(context) ? context : undefined
+  if (!remote && !existsSync(context))
+    throw new CliError(`unable to prepare context: path ${JSON.stringify(context)} not found`)
+  const inside = remote ? path : relative(context, resolve(context, path))
+  const dockerfile =
+    build.dockerfile_inline !== undefined || inside.startsWith("..")
+      ? { name: ".dockerfile.compose", content }
+      : { name: inside }
+  const request = {
+    method: "POST",
+    query: {
+      ...{ t: image, remote, dockerfile: dockerfile.name, target: build.target, platform: build.platforms?.[0] },
+      ...{ memory, rm: 1, nocache: build.no_cache ? 1 : undefined, pull: build.pull ? 1 : undefined },
+      ...{
+        networkmode: build.network,
+        extrahosts: build.extra_hosts?.join(",").replaceAll("=", ":"),
+        shmsize: build.shm_size,
+      },
+      buildargs: JSON.stringify(withValues(build.args ?? [])),
+      labels: JSON.stringify(Object.fromEntries(build.labels ?? [])),
+      cachefrom: build.cache_from && JSON.stringify(build.cache_from),
+    },
+    headers: registryConfig(cli),
+    ...(!remote && { body: await packContext(context, dockerfile) }),
+  } as const
+  await interruptible(cli, async (signal) => {
+    for await (const { stream } of progressOf(cli.engine.stream("/build", { ...request, signal })))
+      if (stream !== undefined && !quiet) cli.out(stream)
+  })
+  for (const [repo, tag = "latest"] of (build.tags ?? []).map(splitTag))
+    await cli.engine.post(at("images", image, "/tag"), { query: { repo, tag } })
+}

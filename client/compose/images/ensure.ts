@@ -1,0 +1,55 @@
+import type { Cli } from "../../../cli/cli.ts"
+import { mustBuild, mustPull } from "../../../compose/engine/images.ts"
+import { type EngineProject, imageOf } from "../../../compose/engine/project.ts"
+import type { ProjectState } from "../../../compose/engine/state.ts"
+import { taggedImage } from "../../image-names.ts"
+import type { OpenProject } from "../open.ts"
+import { isSimulated, readImages } from "../state.ts"
+import type { BuildOptions } from "./bake.ts"
+import { buildImages } from "./build.ts"
+import { mountPulls, type Pull, pullImages } from "./registry.ts"
+
+/** Pulls and builds what the services' policies ask for, each image once; without `build`, nothing is built. The images that are there then. */
+export async function ensureImages(
+  cli: Cli,
+  opened: OpenProject,
+  build: BuildOptions | undefined,
+): Promise<ProjectState["images"]> {
+  const { project } = opened
+  let images = await readImages(cli, project)
+  const buildable = new Set(
+    [...project.services].flatMap(([key, service]) =>
+      build && service.build ? [taggedImage(imageOf(project, key))] : [],
+    ),
+  )
+  const canBuild = ({ image }: Pull) => buildable.has(taggedImage(image))
+  let pulls = neededPulls(project, images, canBuild)
+  // A simulated registry has every image, and none of them has the project's sources.
+  if (pulls.some(canBuild) && (await isSimulated(cli))) pulls = pulls.filter((pull) => !canBuild(pull))
+  const failures = await pullImages(cli, opened, pulls, { quiet: false, canBuild })
+  for (const [pull, error] of failures) if (!canBuild(pull)) throw error
+  if (pulls.length > 0) images = await readImages(cli, project)
+  const built = [...project.services].flatMap(([key, service]) =>
+    mustBuild(service, images.get(imageOf(project, key))) ? [key] : [],
+  )
+  if (build === undefined || built.length === 0) return images
+  await buildImages(cli, opened, built, { ...build, isToRun: true })
+  return readImages(cli, project)
+}
+
+function neededPulls(
+  project: EngineProject,
+  images: ProjectState["images"],
+  canBuild: (pull: Pull) => boolean,
+): ReadonlyArray<Pull> {
+  const all = [...project.services].flatMap(([key, service]) => {
+    const own = { id: key, image: imageOf(project, key), platform: service.platform }
+    const mounted = mountPulls(key, service).filter(({ image }) => !images.has(image))
+    // Of an image that can be built, the service that builds it says whether it is pulled.
+    const isPulled = mustPull(service, images.get(own.image)) && (service.build !== undefined || !canBuild(own))
+    return [...(isPulled ? [own] : []), ...mounted.filter((pull) => !canBuild(pull))]
+  })
+  return [
+    ...new Map(all.toReversed().map((pull: Pull) => [`${taggedImage(pull.image)} ${pull.platform}`, pull])).values(),
+  ].reverse()
+}

@@ -1,0 +1,105 @@
+import type { Cli } from "../../../cli/cli.ts"
+import type { Progress } from "../../../cli/compose/progress.ts"
+import { pullImage } from "../../../cli/image/pull.ts"
+import { mountSources } from "../../../compose/engine/project.ts"
+import type { Service } from "../../../compose/spec/types.ts"
+import { at } from "../../engine-client.ts"
+import { CliError, interrupted } from "../../errors.ts"
+import { splitTag } from "../../image-names.ts"
+import { interruptible } from "../../interruptible.ts"
+import { registryAuth } from "../../registry-auth.ts"
+import { progressOf } from "../../stream.ts"
+import { limiter } from "../execute.ts"
+import type { OpenProject } from "../open.ts"
+
+export interface Pull {
+  /** Under which name it is told of. */
+  readonly id: string
+  readonly image: string
+  readonly platform?: string | undefined
+}
+
+/** The images that a service mounts. */
+export const mountPulls = (key: string, service: Service): ReadonlyArray<Pull> =>
+  mountSources(service, "image").map((image, index) => ({ id: `${key}:volume ${index}`, image }))
+
+/** Pulls images at the same time, and tells of it. Those that failed, with their errors. */
+export async function pullImages(
+  cli: Cli,
+  { progress, env }: OpenProject,
+  pulls: ReadonlyArray<Pull>,
+  { quiet, canBuild }: { readonly quiet: boolean; readonly canBuild: (pull: Pull) => boolean },
+): Promise<ReadonlyMap<Pull, CliError>> {
+  const tell = quiet ? () => {} : progress.tell
+  const failures = new Map<Pull, CliError>()
+  await eachImage(progress, pulls, async (pull) => {
+    const { id, image, platform = env.DOCKER_DEFAULT_PLATFORM } = pull
+    tell({ id, text: "Pulling" })
+    const error = await failureOf(progress, () => pullImage(cli, image, platform))
+    if (error === undefined) return tell({ id, text: "Pulled", end: "done" })
+    failures.set(pull, error)
+    tell({
+      id,
+      status: error.message,
+      ...(canBuild(pull) ? { text: "Warning", end: "warned" } : { text: "Error", end: "failed" }),
+    })
+  })
+  return failures
+}
+
+/** Pushes the images of those services that build and name one, with all their tags. */
+export async function pushImages(
+  cli: Cli,
+  { whole, progress }: OpenProject,
+  keys: ReadonlyArray<string>,
+  { quiet = false, ignoreFailures = false } = {},
+): Promise<void> {
+  const tell = quiet ? () => {} : progress.tell
+  await eachImage(progress, keys, async (id) => {
+    const { build, image } = whole.services.get(id) ?? {}
+    if (build === undefined || image === undefined) return tell({ id, text: "Skipped", end: "done" })
+    tell({ id, text: "Pushing" })
+    const error = await failureOf(progress, async () => {
+      for (const tag of new Set([image, ...(build.tags ?? [])])) await pushImage(cli, tag)
+    })
+    if (error !== undefined && !ignoreFailures) throw error
+    tell(error ? { id, text: "Error", status: error.message, end: "failed" } : { id, text: "Pushed", end: "done" })
+  })
+}
+
+function pushImage(cli: Cli, image: string): Promise<void> {
+  const [name, tag = "latest"] = splitTag(image)
+  const request = { method: "POST", query: { tag }, headers: registryAuth(cli, image) } as const
+  return interruptible(cli, async (signal) => {
+    for await (const _ of progressOf(cli.engine.stream(at("images", name, "/push"), { ...request, signal })));
+  })
+}
+
+/** As many at a time as `--parallel` allows; after an error no further one begins. */
+async function eachImage<A>(
+  { parallel, during }: Progress,
+  all: ReadonlyArray<A>,
+  act: (one: A) => Promise<void>,
+): Promise<void> {
+  const limited = limiter(parallel)
+  const errors: Array<unknown> = []
+  await during(
+    Promise.all(
+      all.map((one) =>
+        limited(async () => errors.length > 0 || act(one).catch((error: unknown) => errors.push(error))),
+      ),
+    ),
+  )
+  if (errors.length > 0) throw errors[0]
+}
+
+/** The engine's refusal, if any. An interruption is thrown. */
+async function failureOf({ isDry }: Progress, act: () => Promise<void>): Promise<CliError | undefined> {
+  try {
+    if (!isDry) await act()
+    return undefined
+  } catch (error) {
+    if (error instanceof CliError && error.exitCode !== interrupted) return error
+    throw error
+  }
+}

@@ -1,0 +1,243 @@
+import type { Cli } from "../../cli/cli.ts"
+import type { LogPrinter, LogSource } from "../../cli/compose/output.ts"
+import { labels } from "../../compose/engine/labels.ts"
+import type { InspectedContainer } from "../api/index.ts"
+import { at, type Query } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
+import { objectsOf, subscribe } from "../stream.ts"
+import type { ContainerSummary } from "../types.ts"
+import { inspectContainer, isUp, projectContainers, stateOf, unless } from "./state.ts"
+
+export interface EngineEvent {
+  readonly Action: string
+  readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> }
+  readonly timeNano: number
+}
+
+export interface MonitorOptions {
+  readonly printer: LogPrinter
+  /** Whether a container's output is printed. */
+  readonly shows: (container: LogSource) => boolean
+  /** Whether its end is told of, and waited for. */
+  readonly follows: (container: LogSource) => boolean
+  /** Which part of the existing logs is printed; without it, only what is written from now on. */
+  readonly history?: Query
+  readonly onExit?: (container: LogSource, exitCode: number) => void
+}
+
+interface Tracked {
+  source: LogSource
+  /** "created": just now by somebody else, who is expected to start it. */
+  state: "stopped" | "created" | "running" | "restarting"
+  hasRun: boolean
+  /** The end of its last run, in seconds by the engine's clock. */
+  since?: string
+  /** Until all is printed that is known of it. */
+  output: Promise<unknown>
+  /** Its next run is printed by a stream that was attached beforehand. */
+  isAttached?: boolean
+}
+
+/** `docker restart` looks like a stop until the container starts again. */
+const restartGrace_ms = 1000
+/** For the last lines of a run. Its log does not end if it was opened when the next run had begun. */
+const lastLines_ms = 500
+
+/**
+ * Follows a project's containers by the engine's events: through restarts and replacements, whoever causes them.
+ * Containers of `run` do not count.
+ */
+export class Monitor {
+  readonly #cli: Cli
+  readonly #options: MonitorOptions
+  readonly #tracked = new Map<string, Tracked>()
+  readonly #closed = new AbortController()
+  readonly #waiting: Array<() => void> = []
+  readonly #attached: Array<{ destroy(): void }> = []
+  #failure: unknown
+  /** Somebody has signalled a container since the last look. */
+  #wasSignalled = false
+
+  constructor(cli: Cli, options: MonitorOptions) {
+    this.#cli = cli
+    this.#options = options
+  }
+
+  /** Resolves once nothing can be missed. */
+  async open(project: string): Promise<void> {
+    const filters = [
+      ["type", "container"],
+      ["label", `${labels.project}=${project}`],
+      ["label", `${labels.oneOff}=False`],
+    ] as const
+    const events = await subscribe(this.#cli.engine, "/events", { filters, signal: this.#closed.signal })
+    await Promise.all((await projectContainers(this.#cli, project)).map((one) => this.#begin(one)))
+    this.#guard(this.#listen(events))
+  }
+
+  close(): void {
+    this.#closed.abort()
+    for (const stream of this.#attached) stream.destroy()
+    this.#wake()
+  }
+
+  /** The caller has started a container, whose events may still be on their way. */
+  expect(name: string): void {
+    for (const one of this.#tracked.values()) if (one.source.name === name && !one.hasRun) one.state = "running"
+  }
+
+  /**
+   * Resolves when the containers that are followed have ended and their output is printed. `isFinal`: the caller has
+   * stopped them, and none is expected back.
+   */
+  async ended(isFinal = false): Promise<void> {
+    const followed = () => [...this.#tracked.values()].filter(({ source }) => this.#options.follows(source))
+    const isLive = ({ state }: Tracked) => (isFinal ? state === "running" : state !== "stopped")
+    while (!this.#closed.signal.aborted) {
+      if (followed().some(isLive)) await new Promise<void>((resolve) => this.#waiting.push(resolve))
+      else if (this.#wasSignalled && !isFinal) {
+        this.#wasSignalled = false
+        await this.#pause(restartGrace_ms)
+      } else break
+    }
+    await Promise.all(followed().map(({ output, isAttached }) => isAttached || output))
+    if (this.#failure !== undefined) throw this.#failure
+  }
+
+  /** In steps, so that no timer keeps the process after `close`. */
+  async #pause(time_ms: number): Promise<void> {
+    for (let left = time_ms; left > 0 && !this.#closed.signal.aborted; left -= 50) await this.#cli.sleep(50)
+  }
+
+  #wake(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve()
+  }
+
+  #guard(work: Promise<unknown>): Promise<unknown> {
+    return work.catch((error: unknown) => {
+      if (!this.#closed.signal.aborted) this.#failure = error
+      this.close()
+    })
+  }
+
+  #track(source: LogSource): Tracked {
+    const one = this.#tracked.get(source.id) ?? { source, state: "stopped", hasRun: false, output: Promise.resolve() }
+    one.source = source
+    this.#tracked.set(source.id, one)
+    return one
+  }
+
+  #inspect({ source }: Tracked): Promise<InspectedContainer | undefined> {
+    return unless([404], inspectContainer(this.#cli, source.id))
+  }
+
+  async #begin(container: ContainerSummary): Promise<void> {
+    const { history, shows, printer } = this.#options
+    const one = this.#track(stateOf(container))
+    one.hasRun = isUp(container.State)
+    if (one.hasRun) one.state = container.State === "restarting" ? "restarting" : "running"
+    const inspected = shows(one.source) ? await this.#inspect(one) : undefined
+    if (inspected === undefined) return
+    const finished = Date.parse(inspected.State.FinishedAt)
+    if (finished > 0) {
+      // The last lines of a run may reach its log after its end.
+      const logged = one.hasRun
+        ? 0
+        : await printer.endOfLog(one.source, inspected.Config.Tty === true, this.#closed.signal)
+      one.since = ((Math.max(finished, logged) + 1) / 1000).toFixed(3)
+    }
+    if (history === undefined && keepsNoLog(inspected)) {
+      one.isAttached = one.state !== "running"
+      one.output = this.#guard(printer.print(one.source, await this.#attach(one), inspected.Config.Tty === true, false))
+    } else if (history || one.hasRun) this.#printRun(one, history ?? { tail: 0 })
+  }
+
+  async #attach({ source }: Tracked): Promise<AsyncIterable<Buffer>> {
+    const stream = await this.#cli.engine.hijack(at("containers", source.id, "/attach"), {
+      query: { stream: 1, stdout: 1, stderr: 1 },
+    })
+    if (this.#closed.signal.aborted) stream.destroy()
+    else this.#attached.push(stream)
+    return stream
+  }
+
+  #printRun(one: Tracked, query: Query): void {
+    const { printer, history } = this.#options
+    const print = async (): Promise<void> => {
+      const inspected = await this.#inspect(one)
+      if (inspected === undefined || this.#closed.signal.aborted) return
+      const isTerminal = inspected.Config.Tty === true
+      if (history || !keepsNoLog(inspected))
+        await printer.log(one.source, isTerminal, { until: history?.until, ...query, follow: 1 }, this.#closed.signal)
+      // Not waited for: if the run has just ended, the stream stays open for the next one.
+      else
+        this.#guard(
+          unless(
+            [404, 409],
+            this.#attach(one).then((body) => printer.print(one.source, body, isTerminal, false)),
+          ),
+        )
+    }
+    one.output = this.#guard(one.output.then(print))
+  }
+
+  async #listen(events: AsyncIterable<Buffer>): Promise<void> {
+    for await (const event of objectsOf<EngineEvent>(events)) {
+      await this.#handle(event)
+      this.#wake()
+    }
+    throw new CliError(`${this.#cli.host} ended the stream of events`)
+  }
+
+  async #handle({ Action, Actor: { ID: id, Attributes = {} }, timeNano }: EngineEvent): Promise<void> {
+    const { printer, shows, follows } = this.#options
+    const {
+      name = id,
+      [labels.service]: service = "",
+      [labels.number]: number,
+      [labels.replace]: replaced,
+    } = Attributes
+    const one = this.#track({ id, name, service, number: Number(number) })
+    switch (Action) {
+      case "create":
+        one.state = "created"
+        if (replaced !== undefined && follows(one.source))
+          printer.status({ ...one.source, name: replaced }, "has been recreated")
+        return
+      case "start":
+        if (shows(one.source) && !one.isAttached) this.#printRun(one, { since: one.since })
+        Object.assign(one, { state: "running", hasRun: true, isAttached: false })
+        return
+      case "kill":
+        this.#wasSignalled = true
+        return
+      case "die":
+        return this.#exited(one, Number(Attributes.exitCode ?? 0), timeNano / 1e6)
+      case "stop":
+        // A container that is stopped between two restarts does not die again.
+        if (one.state === "restarting" && !isUp((await this.#inspect(one))?.State.Status ?? "")) one.state = "stopped"
+        return
+      case "destroy":
+        one.state = "stopped"
+    }
+  }
+
+  async #exited(one: Tracked, exitCode: number, at_ms: number): Promise<void> {
+    const { printer, follows, onExit } = this.#options
+    const { Status = "", StartedAt = "" } = (await this.#inspect(one))?.State ?? {}
+    const isBack = isUp(Status) || Date.parse(StartedAt) > at_ms + 1
+    const { source, output } = one
+    one.state = isBack ? "restarting" : "stopped"
+    one.since = (Math.floor(at_ms) / 1000).toFixed(3)
+    if (follows(source)) {
+      const printed = isBack ? Promise.race([output, this.#pause(lastLines_ms)]) : output
+      one.output = Promise.all([
+        output,
+        printed.then(() => printer.status(source, `exited with code ${exitCode}${isBack ? " (restarting)" : ""}`)),
+      ])
+    }
+    onExit?.(source, exitCode)
+  }
+}
+
+const keepsNoLog = ({ HostConfig }: InspectedContainer): boolean => HostConfig?.LogConfig?.Type === "none"

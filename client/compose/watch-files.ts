@@ -1,0 +1,91 @@
+import { existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:fs"
+import { dirname, join } from "node:path"
+import { setTimeout as pause } from "node:timers/promises"
+import { CliError, messageOf } from "../errors.ts"
+
+/** Editors write a file in several steps. */
+const quiet_ms = 100
+/** A file that never rests does not hold up the others for longer than this many pauses. */
+const pausesMax = 10
+
+/** What vanishes meanwhile, or may not be read, is passed over. */
+const isPassedOver = (error: unknown): boolean =>
+  ["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")
+
+/** A path and all below it, as far as its folders are entered. */
+export function pathsBelow(path: string, enters: (folder: string) => boolean): ReadonlyArray<string> {
+  try {
+    const entries = lstatSync(path).isDirectory() && enters(path) ? readdirSync(path) : []
+    return [path, ...entries.flatMap((name) => pathsBelow(join(path, name), enters))]
+  } catch (error) {
+    if (isPassedOver(error)) return []
+    throw error
+  }
+}
+
+/**
+ * What changes at or below some paths from now on, in batches of absolute paths, until the signal aborts. Folders are
+ * watched, not files, from above each path: so a file may be replaced, as editors do, or come later. Node's recursive
+ * mode would watch each file of an ignored node_modules.
+ */
+export function changesIn(
+  roots: ReadonlyArray<string>,
+  enters: (folder: string) => boolean,
+  signal: AbortSignal,
+): AsyncIterable<ReadonlyArray<string>> {
+  const watchers = new Map<string, FSWatcher>()
+  const changed = new Set<string>()
+  let events = 0
+  let wake = (): void => {}
+  const watchFolder = (folder: string): boolean => {
+    if (signal.aborted || !(enters(folder) || roots.some((root) => root.startsWith(join(folder, "/"))))) return false
+    const before = watchers.get(folder)
+    try {
+      const watcher = watch(folder, (_, name) => {
+        changed.add(join(folder, name ?? ""))
+        events++
+        wake()
+      })
+      watchers.set(
+        folder,
+        watcher.on("error", () => watcher.close()),
+      )
+    } catch (error) {
+      throw isPassedOver(error) ? error : new CliError(`cannot watch ${folder}: ${messageOf(error)}`)
+    }
+    before?.close()
+    return true
+  }
+  /** Paths that were there at the last look. One that came and went between two looks is no change. */
+  const known = new Set<string>()
+  const look = (path: string): ReadonlyArray<string> => {
+    const found = pathsBelow(path, watchFolder)
+    for (const one of found) known.add(one)
+    if (found.length > 0) return found
+    watchers.get(path)?.close()
+    watchers.delete(path)
+    return known.delete(path) ? [path] : []
+  }
+  signal.addEventListener("abort", () => {
+    for (const watcher of watchers.values()) watcher.close()
+    wake()
+  })
+  const existingAbove = (path: string): string =>
+    existsSync(dirname(path)) ? dirname(path) : existingAbove(dirname(path))
+  for (const start of new Set([...roots.map(existingAbove), ...roots])) if (!watchers.has(start)) look(start)
+  return (async function* () {
+    while (!signal.aborted) {
+      if (changed.size === 0)
+        await new Promise<void>((resolve) => {
+          wake = resolve
+        })
+      for (let pauses = 0; events > 0 && pauses < pausesMax; pauses++) {
+        events = 0
+        await pause(quiet_ms)
+      }
+      const batch = new Set([...changed].flatMap(look))
+      changed.clear()
+      if (batch.size > 0 && !signal.aborted) yield [...batch]
+    }
+  })()
+}

@@ -1,0 +1,241 @@
+import type { Cli } from "../../cli/cli.ts"
+import { undrawn } from "../../cli/compose/progress.ts"
+import { imageOf, mountSources, withDependents, withOnly } from "../../compose/engine/project.ts"
+import { goText } from "../../compose/scalar-text.ts"
+import { child, itemsOf } from "../../compose/spec/nodes.ts"
+import type { Service } from "../../compose/spec/types.ts"
+import { existsSync, realpathSync, statSync } from "../../core/platform/files.ts"
+import { relative, resolve } from "../../core/platform/path.ts"
+import { at } from "../engine-client.ts"
+import { CliError, messageOf } from "../errors.ts"
+import { runIn } from "../exec.ts"
+import { isFolder, matcher, packFiles } from "../files/archive.ts"
+import { isLinkIn } from "../files/copy.ts"
+import { bringUp, restartServices } from "./bring-up.ts"
+import { buildImages } from "./images/build.ts"
+import { chosenContainers, type OpenProject } from "./open.ts"
+import { requestOf } from "./perform.ts"
+import { readText } from "./read-project.ts"
+import { warn } from "./report.ts"
+import { builtImages, unless } from "./state.ts"
+import { changesIn, pathsBelow } from "./watch-files.ts"
+
+type Trigger = NonNullable<NonNullable<Service["develop"]>["watch"]>[number]
+
+/** An entry of a service's `develop.watch`. */
+interface WatchRule extends Trigger {
+  readonly service: string
+  readonly path: string
+  /** Whether a change of this path counts. */
+  readonly matches: (path: string) => boolean
+  /** Whether one may count below this folder. */
+  readonly enters: (folder: string) => boolean
+}
+
+export interface WatchOptions {
+  /** Builds print nothing. */
+  readonly quiet: boolean
+  /** A rebuild removes the images that it has replaced. */
+  readonly prune: boolean
+}
+
+/** Git's and editors' own files. */
+const scratch =
+  /(^|\/)(\.git|\.idea)(\/|$)|(^|\/)(4913|\.#[^/]*|#[^/]*#|\.[^/]*\.(sw[pxon]|kate-swp))$|(~|___jb_(old|tmp)___|-go-tmp-umask)$/
+
+const isWithin = (folder: string, path: string): boolean => !/^\.\.(\/|$)/.test(relative(folder, path))
+const syncs = ({ action = "" }: Trigger): boolean => action.startsWith("sync")
+const real = (path: string): string => (existsSync(path) ? String(realpathSync(path)) : path)
+
+/** Whether a path is matched by patterns like those of a .dockerignore in `folder`. */
+function matchedBy(folder: string, patterns: string): (path: string) => boolean {
+  const isLeftIn = matcher(patterns)
+  return (path) => isWithin(folder, path) && !isLeftIn(relative(folder, path))
+}
+
+function ruleOf(key: string, service: Service, trigger: Trigger): WatchRule {
+  const path = real(trigger.path ?? ".")
+  const { context, dockerfile = "Dockerfile" } = service.build ?? {}
+  const file =
+    context && [`${dockerfile}.dockerignore`, ".dockerignore"].map((name) => resolve(context, name)).find(existsSync)
+  const lists = [
+    [path, trigger.ignore?.join("\n") ?? ""],
+    [real(context ?? path), file ? readText(file, file) : ""],
+  ] as const
+  const ignores = lists.map(([folder, patterns]) => ({
+    matches: matchedBy(folder, patterns),
+    hasExceptions: /^\s*!/m.test(patterns),
+  }))
+  const isIncluded = trigger.include?.length ? matchedBy(path, trigger.include.join("\n")) : () => true
+  // To copy into a bind mount would change the source again.
+  const bound = syncs(trigger) ? mountSources(service, "bind").map(real) : []
+  const isOwn = (one: string) =>
+    isWithin(path, one) && !scratch.test(relative(path, one)) && !bound.some((source) => isWithin(source, one))
+  return {
+    ...{ ...trigger, service: key, path },
+    matches: (one) => isOwn(one) && isIncluded(one) && !ignores.some(({ matches }) => matches(one)),
+    enters: (folder) =>
+      isOwn(folder) && !ignores.some(({ matches, hasExceptions }) => !hasExceptions && matches(folder)),
+  }
+}
+
+const rulesOf = (cli: Cli, { project, tree }: OpenProject): ReadonlyArray<WatchRule> =>
+  [...project.services].flatMap(([key, service]) =>
+    (service.develop?.watch ?? []).flatMap((trigger, index) => {
+      const { action, path = "." } = trigger
+      if (action === "rebuild" && service.build === undefined)
+        throw new CliError(`can't watch service "${key}" with action rebuild without a build context`)
+      if (syncs(trigger) && mountSources(service, "bind").some((source) => isWithin(source, path))) {
+        warn(cli, [`path '${path}' also declared by a bind mount volume, this path won't be monitored!`])
+        return []
+      }
+      const older = child(itemsOf(["services", key, "develop", "watch"].reduce(child, tree))[index], "x-initialSync")
+      if (older === undefined || goText(older) !== "true") return [ruleOf(key, service, trigger)]
+      warn(cli, ["x-initialSync is DEPRECATED, please use the official `initial_sync` attribute"])
+      return [ruleOf(key, service, { ...trigger, initial_sync: true })]
+    }),
+  )
+
+/**
+ * What keeps containers as their sources are, until its signal aborts: changes are copied into them, or have them
+ * rebuilt or restarted. Changes before `started` wait for it. Throws CliError at once if there is nothing to watch.
+ */
+export function projectWatcher(
+  cli: Cli,
+  given: OpenProject,
+  options: WatchOptions,
+): (signal: AbortSignal, started?: Promise<unknown>) => Promise<void> {
+  const opened = { ...given, progress: undrawn(given.progress) }
+  const rules = rulesOf(cli, opened)
+  if (rules.length === 0)
+    throw new CliError("none of the selected services is configured for watch, consider setting a 'develop' section")
+  const watch = async (signal: AbortSignal, started?: Promise<unknown>): Promise<void> => {
+    const batches = changesIn(
+      rules.map(({ path }) => path),
+      (folder) => rules.some(({ enters }) => enters(folder)),
+      signal,
+    )
+    await started
+    for (const rule of rules)
+      if (rule.initial_sync && syncs(rule))
+        await sync(cli, opened, rule, pathsBelow(rule.path, rule.enters).filter(rule.matches))
+    cli.out("Watch enabled\n")
+    for await (const changed of batches) {
+      try {
+        await apply(
+          cli,
+          opened,
+          rules.filter(({ matches }) => changed.some(matches)),
+          changed,
+          options,
+        )
+      } catch (error) {
+        if (!signal.aborted) warn(cli, [`Error handling changed files: ${messageOf(error)}`])
+      }
+    }
+    cli.out("Watch disabled\n")
+  }
+  return (signal, started) => {
+    // After an error, too, no folder stays watched.
+    const ended = new AbortController()
+    return watch(AbortSignal.any([signal, ended.signal]), started).finally(() => ended.abort())
+  }
+}
+
+const named = (services: ReadonlyArray<string>): string => `service(s) [${services.map((key) => `"${key}"`).join(" ")}]`
+
+async function apply(
+  cli: Cli,
+  opened: OpenProject,
+  rules: ReadonlyArray<WatchRule>,
+  changed: ReadonlyArray<string>,
+  options: WatchOptions,
+): Promise<void> {
+  const servicesTo = (verb: string) => [
+    ...new Set(rules.flatMap(({ action, service }) => (action?.endsWith(verb) ? [service] : []))),
+  ]
+  const [rebuilt, restarted] = [servicesTo("rebuild"), servicesTo("restart")]
+  if (rebuilt.length > 0) await rebuild(cli, opened, rebuilt, options)
+  for (const rule of rules.filter(syncs)) {
+    const own = changed.filter(rule.matches)
+    cli.out(`Syncing service "${rule.service}" after ${own.length} changes were detected\n`)
+    await sync(cli, opened, rule, own)
+  }
+  if (restarted.length > 0) {
+    await restartServices(cli, opened, { services: restarted, noDependencies: false })
+    cli.out(`${named(restarted)} restarted\n`)
+  }
+  for (const { service, action, exec } of rules)
+    if (action === "sync+exec" && exec)
+      for (const { id, isRunning } of await chosenContainers(cli, opened, [service])) {
+        const code = isRunning ? await runIn(cli, id, requestOf(exec)) : 0
+        if (code !== 0) throw new CliError(`exit code ${code}`)
+      }
+}
+
+async function rebuild(
+  cli: Cli,
+  opened: OpenProject,
+  services: ReadonlyArray<string>,
+  { quiet, prune }: WatchOptions,
+): Promise<void> {
+  cli.out(`Rebuilding ${named(services)} after changes were detected...\n`)
+  await buildImages(cli, opened, services, { quiet, isToRun: true })
+  cli.out(`${named(services)} successfully built\n`)
+  // Those that run the same image, or restart with these, follow.
+  const images = services.map((key) => imageOf(opened.project, key))
+  const users = [...opened.project.services.keys()].filter((key) => images.includes(imageOf(opened.project, key)))
+  const project = withOnly(
+    opened.project,
+    withDependents(opened.project, users, ({ restart }) => restart === true),
+  )
+  await bringUp(cli, { ...opened, project }, { "no-build": true, pull: "never" }, { forced: services })
+  for (const { Id } of prune ? await builtImages(cli, project.name, true) : [])
+    await unless([404, 409], cli.engine.delete(at("images", Id)))
+}
+
+/** Paths for one `rm`, well within what a command line may have. */
+const removedAtOnce = 500
+
+/** Copies paths into a service's containers, in one archive; those that are gone here go there, too. */
+async function sync(
+  cli: Cli,
+  opened: OpenProject,
+  { service, path: root, target = "/" }: WatchRule,
+  paths: ReadonlyArray<string>,
+): Promise<void> {
+  const there = (path: string) => resolve("/", target, relative(root, path))
+  const gone = paths
+    .filter((path) => !existsSync(path))
+    .map(there)
+    .filter((path) => path !== "/")
+  // The target folder keeps its owner and mode, and may be a link.
+  const files = paths
+    .filter((path) => existsSync(path) && (path !== root || !statSync(path).isDirectory()))
+    .map((path) => ({ path, name: there(path).slice(1) }))
+  for (const { id, isRunning } of await chosenContainers(cli, opened, [service])) {
+    for (let from = 0; isRunning && from < gone.length; from += removedAtOnce)
+      await runIn(cli, id, { Cmd: ["rm", "-rf", ...gone.slice(from, from + removedAtOnce)] })
+    if (files.length > 0) await putFiles(cli, id, files)
+  }
+}
+
+/** A folder that is a link in the container stays one, and its files go where it leads. */
+async function putFiles(cli: Cli, id: string, files: Parameters<typeof packFiles>[0]): Promise<void> {
+  const put = (chosen: typeof files, noOverwriteDirNonDir: boolean) =>
+    cli.engine.put(at("containers", id, "/archive"), {
+      query: { path: "/", copyUIDGID: true, noOverwriteDirNonDir },
+      body: packFiles(chosen, []),
+    })
+  try {
+    await put(files, true)
+  } catch (error) {
+    if (!/cannot overwrite/.test(messageOf(error))) throw error
+    const links = new Set<string>()
+    for (const { path, name } of files) if (isFolder(path) && (await isLinkIn(cli, id, `/${name}`))) links.add(name)
+    await put(
+      files.filter(({ name }) => !links.has(name)),
+      false,
+    )
+  }
+}

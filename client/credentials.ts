@@ -1,0 +1,156 @@
+import { spawnSync } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import type { Cli } from "../cli/cli.ts"
+import type { AuthConfig } from "../core/registry-auth.ts"
+import { dockerConfig } from "./context.ts"
+import { messageOf } from "./errors.ts"
+
+/** Credentials from `docker login`: in docker's config.json, or with the helpers that are named there. */
+interface DockerConfig {
+  readonly auths?: Readonly<Record<string, StoredAuth | null>> | null
+  readonly credsStore?: string | null
+  readonly credHelpers?: Readonly<Record<string, string>> | null
+}
+
+interface StoredAuth extends AuthConfig {
+  /** Base64 of "NAME:PASSWORD". */
+  readonly auth?: string
+}
+
+type User = Pick<Cli, "env" | "err">
+
+/** Warnings that were printed already, by environment: a project asks once for each of its images. */
+const said = new WeakMap<Cli["env"], Set<string>>()
+
+function warn({ env, err }: User, text: string): void {
+  const texts = said.get(env) ?? new Set()
+  said.set(env, texts)
+  if (!texts.has(text)) err(text)
+  texts.add(text)
+}
+
+/** Under this name docker keeps what belongs to Docker Hub. */
+const hub = "https://index.docker.io/v1/"
+
+/** A registry's key in docker's configuration. */
+const keyOf = (domain: string): string => (domain === "docker.io" || domain === "index.docker.io" ? hub : domain)
+
+/** The credentials for a registry ("docker.io", "host:5000"), found as docker finds them. */
+export function credentialsOf(cli: User, domain: string): AuthConfig | undefined {
+  const registry = keyOf(domain)
+  const config = readConfig(cli)
+  const own = entryOf(fromEnvironment(cli), registry)
+  if (own !== undefined) return own
+  const kept = entryOf(config.auths, registry)
+  const helper = config.credHelpers?.[registry] ?? config.credsStore
+  // Without its helper, docker goes on with what the file has.
+  return helper ? askHelper(cli, helper, registry, kept) : kept
+}
+
+/** The credentials of all registries, for builds, which may need any of them. */
+export function allCredentials(cli: User): Readonly<Record<string, AuthConfig>> {
+  const config = readConfig(cli)
+  const stored = Object.keys(config.auths ?? {})
+  const listed = config.credsStore ? (run(cli, config.credsStore, "list", "") ?? {}) : {}
+  const names = new Set([
+    ...[...stored, ...Object.keys(listed), ...Object.keys(config.credHelpers ?? {})],
+    ...Object.keys(fromEnvironment(cli)),
+  ])
+  return Object.fromEntries(
+    [...names].flatMap((name) => {
+      const found = credentialsOf(cli, name)
+      return found === undefined ? [] : [[name, found]]
+    }),
+  )
+}
+
+function readConfig(cli: User): DockerConfig {
+  const file = join(dockerConfig(cli.env), "config.json")
+  try {
+    return objectIn(readFileSync(file, "utf8"))
+  } catch (error) {
+    const [{ code }, message] = [error as NodeJS.ErrnoException, reasonOf(error)]
+    if (code !== "ENOENT" && code !== "ENOTDIR") warn(cli, `WARNING: Error loading config file ${file}: ${message}\n`)
+    return {}
+  }
+}
+
+/** The message of `JSON.parse` quotes the text around the error, which may be a password. */
+const reasonOf = (error: unknown): string => (error instanceof SyntaxError ? "it is no valid JSON" : messageOf(error))
+
+/** DOCKER_AUTH_CONFIG is JSON like config.json, and comes first. */
+function fromEnvironment(cli: User): NonNullable<DockerConfig["auths"]> {
+  const text = cli.env.DOCKER_AUTH_CONFIG
+  if (!text) return {}
+  try {
+    return objectIn(text).auths ?? {}
+  } catch {
+    warn(cli, "WARNING: DOCKER_AUTH_CONFIG is no JSON object\n")
+    return {}
+  }
+}
+
+/** Programs that fill such a file write null for what they have not, and an empty file is none. */
+function objectIn(text: string): DockerConfig {
+  if (text.trim() === "") return {}
+  const read: DockerConfig | null = JSON.parse(text)
+  if (!isObject(read)) throw new Error("it is no JSON object")
+  const { auths, credHelpers } = read
+  for (const [name, table] of Object.entries({ auths, credHelpers }))
+    if (!isObject(table ?? {})) throw new Error(`${name} is no JSON object`)
+  for (const [name, entry] of Object.entries(auths ?? {}))
+    if (!isObject(entry ?? {}) || !Object.values(entry ?? {}).every((value) => typeof value === "string" || !value))
+      throw new Error(`auths has no login for ${JSON.stringify(name)}, but something else`)
+  return read
+}
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
+
+/** Old configurations have addresses in place of names: "https://host:5000/v1/". */
+function entryOf(given: DockerConfig["auths"], registry: string): AuthConfig | undefined {
+  const auths = given ?? {}
+  const key =
+    auths[registry] === undefined ? Object.keys(auths).find((name) => hostnameOf(name) === registry) : registry
+  const { auth, username, password, identitytoken, registrytoken } = (key && auths[key]) || {}
+  const [, name, secret] = /^([^:]+):(.*)$/s.exec(Buffer.from(auth ?? "", "base64").toString("utf8")) ?? []
+  const found = withoutEmpty({
+    ...(auth ? { username: name, password: secret?.replace(/^\0+|\0+$/g, "") } : { username, password }),
+    ...{ identitytoken, registrytoken },
+  })
+  return Object.keys(found).length === 0 ? undefined : { ...found, serveraddress: key ?? registry }
+}
+
+const hostnameOf = (name: string): string => name.replace(/^[^:/]+:\/\//, "").replace(/\/.*$/s, "")
+
+const withoutEmpty = (auth: Readonly<Record<keyof AuthConfig, string | undefined> | object>): AuthConfig =>
+  Object.fromEntries(Object.entries(auth).filter(([, value]) => typeof value === "string" && value !== ""))
+
+/** `docker-credential-NAME get`. `kept`: what the file has for the registry. */
+function askHelper(cli: User, helper: string, registry: string, kept: AuthConfig | undefined): AuthConfig | undefined {
+  const found = run(cli, helper, "get", registry)
+  if (found === undefined) return kept
+  const { Username = "", Secret = "" } = found
+  const { username: _, password: __, identitytoken: ___, serveraddress: ____, ...rest } = kept ?? {}
+  const own = Username === "<token>" ? { identitytoken: Secret } : { username: Username, password: Secret }
+  const auth = withoutEmpty({ ...rest, ...own })
+  return Object.keys(auth).length === 0 ? undefined : { ...auth, serveraddress: registry }
+}
+
+/** Runs a credential helper: {} if it has nothing; undefined, with a warning, if it fails. */
+function run(cli: User, helper: string, action: "get" | "list", input: string): Record<string, string> | undefined {
+  const program = `docker-credential-${helper}`
+  // No timeout: the helper may ask its user for a passphrase.
+  const env = { ...process.env, ...cli.env }
+  const asked = spawnSync(program, [action], { input, encoding: "utf8", env, stdio: ["pipe", "pipe", "inherit"] })
+  if (asked.status !== 0 && /credentials not found/.test(asked.stdout ?? "")) return {}
+  try {
+    if (asked.error) throw asked.error
+    if (asked.status !== 0) throw new Error(asked.stdout.trim() || `it ended with ${asked.status ?? asked.signal}`)
+    return JSON.parse(asked.stdout)
+  } catch (error) {
+    const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "it is not on PATH" : reasonOf(error)
+    warn(cli, `WARNING: ${program} gives no registry passwords: ${reason}\n`)
+    return undefined
+  }
+}

@@ -1,0 +1,48 @@
+import { join } from "node:path"
+import type { ConnectionOptions } from "../cli/global-options.ts"
+import type { TlsOptions } from "../nodes/engine/client/client.ts"
+import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificates } from "./context.ts"
+import { CliError } from "./errors.ts"
+
+const simulatedCluster = "tcp://127.0.0.1:2375"
+export const dockerSocket = "unix:///var/run/docker.sock"
+
+/** The environment with --config and --context in it, so that they hold for registry passwords and child processes too. */
+export function withOptions(env: Env, host: string, { config, context }: ConnectionOptions): Env {
+  if (host && context) throw new CliError("conflicting options: cannot specify both --host and --context")
+  const { DOCKER_HOST: _, ...withoutHost } = env
+  return {
+    // The default context is what DOCKER_HOST says.
+    ...(context && context !== "default" ? withoutHost : env),
+    ...(context && { DOCKER_CONTEXT: context }),
+    ...(config && { DOCKER_CONFIG: config }),
+  }
+}
+
+/** Selects the engine: --host, DOCKER_HOST, docker's current context, or `fallback`. */
+export function chooseEndpoint(
+  flag: string,
+  env: Env,
+  options: ConnectionOptions = {},
+  fallback = simulatedCluster,
+): Endpoint {
+  const named = flag || env.DOCKER_HOST
+  const context = named ? undefined : contextEndpoint(env)
+  return { host: named || context?.host || fallback, tls: context?.tls ?? tlsFiles(env, options) }
+}
+
+/** The engine that a word names: an address, or a docker context. */
+export const namedEndpoint = (name: string, env: Env): Endpoint =>
+  chooseEndpoint(name.includes(":") ? name : "", { ...env, DOCKER_HOST: "", DOCKER_CONTEXT: name }, {}, dockerSocket)
+
+/** Certificates from DOCKER_CERT_PATH (~/.docker by default) if options or variables ask for TLS, like the docker CLI. */
+export function tlsFiles(env: Env, options: ConnectionOptions = {}): TlsOptions | undefined {
+  const verifies = options.tlsverify ?? Boolean(env.DOCKER_TLS_VERIFY)
+  if (!verifies && options.tlsverify === undefined && !(options.tls ?? env.DOCKER_TLS)) return undefined
+  const folder = env.DOCKER_CERT_PATH || dockerConfig(env)
+  const ca = options.tlscacert || (verifies ? join(folder, "ca.pem") : undefined)
+  return {
+    ...readCertificates(folder, { ca, cert: options.tlscert, key: options.tlskey }),
+    rejectUnauthorized: verifies,
+  }
+}

@@ -1,0 +1,88 @@
+import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs"
+import { join } from "node:path"
+import { Readable } from "node:stream"
+import { pipeline } from "node:stream/promises"
+import dockerignore, { type Ignore } from "@balena/dockerignore"
+import tar from "tar-stream"
+import { CliError } from "../errors.ts"
+
+/** A file of this machine, and its path in an archive. */
+interface Packed {
+  readonly path: string
+  readonly name: string
+}
+
+/** The folder that an image is built from, without what its .dockerignore leaves out. `dockerfile` may lie elsewhere. */
+export async function packContext(
+  context: string,
+  dockerfile: { readonly name: string; readonly content?: string },
+): Promise<Readable> {
+  const lists = [`${dockerfile.name}.dockerignore`, ".dockerignore"].map((name) => join(context, name))
+  const list = lists.find(existsSync)
+  const patterns = list === undefined ? "" : readFileSync(list, "utf8")
+  const isLeftIn = patterns === "" ? () => true : matcher(patterns)
+  // Below a folder that is left out, only exceptions and the Dockerfile can be left in.
+  const isEntered = (name: string): boolean =>
+    isLeftIn(name) || /^\s*!/m.test(patterns) || dockerfile.name.startsWith(`${name}/`)
+  const files = [...filesBelow(context, "", isEntered)].filter(({ name }) => isLeftIn(name) || name === dockerfile.name)
+  const { content } = dockerfile
+  return packFiles(files, content === undefined ? [] : [[dockerfile.name, content]])
+}
+
+/** Whether a path is not left out. Patterns are those of a .dockerignore. */
+export function matcher(patterns: string): (name: string) => boolean {
+  // Its types name a default export, which it has only for bundlers.
+  const make = dockerignore as unknown as (options: object) => Ignore
+  const ignored = make({ ignorecase: false }).add(patterns)
+  return (name) => name === "" || !ignored.ignores(name)
+}
+
+function* filesBelow(
+  path: string,
+  name: string,
+  isEntered: (folder: string) => boolean = () => true,
+): Generator<Packed> {
+  if (name !== "") yield { path, name }
+  if (!lstatSync(path).isDirectory() || !isEntered(name)) return
+  for (const entry of readdirSync(path).sort())
+    yield* filesBelow(join(path, entry), name === "" ? entry : `${name}/${entry}`, isEntered)
+}
+
+/** Whether a path is a folder. Throws CliError if there is nothing. */
+export function isFolder(path: string): boolean {
+  if (!existsSync(path)) throw new CliError(`lstat ${path}: no such file or directory`)
+  return lstatSync(path).isDirectory()
+}
+
+/** A file or folder with all that is in it, called `name` in the archive; "" for only what is in a folder. */
+export const packPath = (path: string, name: string, keepOwners = false): Readable =>
+  packFiles([...filesBelow(path, name)], [], keepOwners)
+
+export function packFiles(
+  files: ReadonlyArray<Packed>,
+  texts: ReadonlyArray<readonly [name: string, text: string]>,
+  keepOwners = false,
+): Readable {
+  const archive = tar.pack()
+  const write = async (): Promise<void> => {
+    for (const file of files) await add(archive, file, keepOwners)
+    for (const [name, text] of texts) archive.entry({ name }, text)
+    archive.finalize()
+  }
+  write().catch((error: Error) => archive.destroy(error))
+  return Readable.from(archive)
+}
+
+async function add(archive: tar.Pack, { path, name }: Packed, keepOwners: boolean): Promise<void> {
+  const stat = lstatSync(path)
+  const owner = keepOwners ? { uid: stat.uid, gid: stat.gid } : { uid: 0, gid: 0 }
+  const header = { name, mode: stat.mode & 0o7777, mtime: stat.mtime, ...owner }
+  if (stat.isDirectory()) archive.entry({ ...header, type: "directory" })
+  else if (stat.isSymbolicLink()) archive.entry({ ...header, type: "symlink", linkname: readlinkSync(path) })
+  else if (stat.isFile()) {
+    const { size } = stat
+    if (size === 0) archive.entry({ ...header, size }, "")
+    // A file that grows meanwhile is taken as long as it was.
+    else await pipeline(createReadStream(path, { end: size - 1 }), archive.entry({ ...header, size }))
+  }
+}

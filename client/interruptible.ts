@@ -1,0 +1,28 @@
+import type { Cli } from "../cli/cli.ts"
+import { CliError, interrupted } from "./errors.ts"
+
+/**
+ * Does something until it ends or the user interrupts, which aborts the signal. Throws CliError with the exit code of
+ * that then.
+ *
+ * @example
+ * await interruptible(cli, async (signal) => {
+ *   for await (const chunk of cli.engine.stream("/events", { signal })) cli.out(chunk)
+ * })
+ */
+export async function interruptible(cli: Cli, act: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+  const controller = new AbortController()
+  const forget = cli.onInterrupt(() => controller.abort())
+  try {
+    await act(controller.signal)
+  } catch (error) {
+    // An interrupted operation may fail with any error.
+    if (!controller.signal.aborted) throw error
+  } finally {
+    forget()
+  }
+  if (controller.signal.aborted) throw new CliError("", interrupted)
+}
+
+/** A signal that follows another, for one of many listeners: Node warns of more than ten on one. */
+export const branchOf = (signal: AbortSignal): AbortSignal => AbortSignal.any([signal])

@@ -1,0 +1,113 @@
+/*
+ * A stack may name any file of the machine that it is rehearsed on, and what is said of it may become a comment that everybody reads. A checkout
+ * has secrets, too: environment files, the token in .git/config, credentials that an earlier step of the job has written.
+ */
+
+import type { Cli } from "../../cli/cli.ts"
+import type { SourceFile } from "../../compose/index.ts"
+import { existsSync, realpathSync } from "../../core/platform/files.ts"
+import { basename, dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
+import type { OpenedRehearsal } from "../open.ts"
+import type { Report } from "../rehearse.ts"
+
+/** Which files belong to a rehearsal, by the files that the command line names. */
+export class OwnFiles {
+  /** As the command line has them. */
+  readonly paths: ReadonlyArray<string>
+  readonly #cwd: string
+  readonly #named: ReadonlyArray<string>
+  /** The repository of each named file, or its folder. */
+  readonly #roots: ReadonlyArray<string>
+
+  constructor(cwd: string, paths: ReadonlyArray<string>) {
+    const named = (paths.length === 0 ? ["-"] : paths).map((path) => resolve(cwd, path))
+    this.paths = paths
+    this.#cwd = cwd
+    this.#named = named.map((path) => join(real(dirname(path)), basename(path)))
+    this.#roots = named.map((path) => real(repositoryOf(dirname(path))))
+  }
+
+  /** Whether its lines may be shown: it is named itself, or a YAML file in the repository. Links count as what they lead to. */
+  has(path: string): boolean {
+    const file = this.#real(path)
+    if (!existsSync(file)) return true
+    const isSource = this.#named.includes(file) || /\.ya?ml$/i.test(file)
+    return isSource && !file.includes("/.git/") && this.#isBelowRoot(file)
+  }
+
+  /** Whether a file of a Git repository has led out of it. Without Git, nothing tells where a project ends. */
+  isOutside(path: string): boolean {
+    return !this.#isBelowRoot(this.#real(path)) && this.#roots.some((root) => existsSync(join(root, ".git")))
+  }
+
+  #real(path: string): string {
+    const file = resolve(this.#cwd, path)
+    return existsSync(file) ? real(file) : join(real(dirname(file)), basename(file))
+  }
+
+  #isBelowRoot(file: string): boolean {
+    return this.#roots.some((root) => file.startsWith(join(root, "/")))
+  }
+}
+
+/** A report with the texts of files outside the repository left empty: so no change of theirs is shown or written. */
+export function withoutOutsideFiles(
+  cli: Cli,
+  own: OwnFiles,
+  report: Report,
+  stack: OpenedRehearsal["stack"],
+): { readonly report: Report; readonly stack: OpenedRehearsal["stack"] } {
+  const emptied = (file: SourceFile): SourceFile => (own.isOutside(file.path) ? { ...file, text: "" } : file)
+  for (const [i, { path, text }] of report.mended.files.entries())
+    if (own.isOutside(path) && text !== stack.files[i]?.text)
+      cli.err(
+        `Warning: changes of ${path} are neither shown nor written: it lies outside the repository. Name it with -f\n`,
+      )
+  const files = report.mended.files.map(emptied)
+  return {
+    report: { ...report, mended: { ...report.mended, files, text: files[0]?.text ?? "" } },
+    stack: { ...stack, files: stack.files.map(emptied) },
+  }
+}
+
+/** What the system says of a file, and not what stands in it. */
+const aboutFile = /^(no such|permission|is a|not a|too many|file name|nobody|nothing|larger|E[A-Z]+)/
+
+const hint = "this is not what is expected there (a rehearsal shows nothing of such files)"
+
+/** An error message without what it quotes of files that are not the rehearsal's own. `read`: paths that it may name, whatever characters they have. */
+export function unquoted(message: string, own: OwnFiles, read: ReadonlyArray<string>): string {
+  const known = read.filter(isAbsolute).map((path) => `${path.replace(/\W/g, "\\$&")}(?=[ :)])|`)
+  // "invalid env file (/a/b): variable '...", "failed to read /a/b: line 1: ...", "/a/b is no snapshot: ..."
+  const quoting = new RegExp(`^(.*?)(${known.join("")}/[^\\s:()'"]+)([^:]*(?:: line \\d+)?): (.+)$`)
+  let isHidden = false
+  return message
+    .split("\n")
+    .flatMap((line) => {
+      const [, file = "", place = "", text = ""] = /^([^\s:][^:]*)(:\d+(?::\d+)?): (.*)$/.exec(line) ?? []
+      if (file !== "") isHidden = !own.has(file)
+      else if (isHidden) return []
+      if (isHidden) return [`${file}${place}: ${hint}`]
+      const [all = "", before = "", path = "", after = "", rest = ""] = quoting.exec(text || line) ?? []
+      if (all === "" || path === file || aboutFile.test(rest) || !existsSync(path)) return [line]
+      isHidden = true
+      return [`${file}${file && `${place}: `}${before}${path}${after}: ${hint}`]
+    })
+    .join("\n")
+}
+
+/** The nearest folder above that is a Git repository; without any the folder itself. */
+function repositoryOf(folder: string): string {
+  for (let above = folder; ; above = dirname(above)) {
+    if (existsSync(join(above, ".git"))) return above
+    if (dirname(above) === above) return folder
+  }
+}
+
+const real = (path: string): string => {
+  try {
+    return realpathSync(path)
+  } catch {
+    return path
+  }
+}

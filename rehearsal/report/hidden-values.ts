@@ -1,0 +1,91 @@
+import type { Cli } from "../../cli/cli.ts"
+import { withParts } from "../../cli/written.ts"
+import { CliError } from "../../client/errors.ts"
+import { type OwnFiles, unquoted } from "./foreign-files.ts"
+import { escaped } from "./junit.ts"
+import { plain } from "./markdown.ts"
+
+/** Shorter values say little, and stand in every report by chance. */
+const length_min = 8
+const confidential = /pass|pwd|secret|token|key|cred|auth/i
+/** Where the shell stands and stood: a report names files there. */
+const folders = new Set(["PWD", "OLDPWD"])
+
+type Hide = (text: string) => string
+
+/**
+ * Does something whose output others may read: reports become comments and pages. Values of variables that the files name, or that sound like
+ * secrets, are shown as "${NAME}". `act` tells its `onRead` of each file.
+ */
+export async function withHiddenValues<A>(
+  cli: Cli,
+  own: OwnFiles,
+  act: (cli: Cli, hide: Hide) => Promise<A>,
+): Promise<A> {
+  const read: Array<{ readonly path: string; readonly text: string }> = []
+  let hiding: Hide | undefined
+  const onRead = (path: string, bytes: Uint8Array): void => {
+    const text = new TextDecoder().decode(bytes)
+    if (read.some((file) => file.path === path && file.text === text)) return
+    read.push({ path, text })
+    hiding = undefined
+  }
+  const hide: Hide = (text) => {
+    hiding ??= hidingValues(
+      [...own.paths, ...read.flatMap((file) => (own.has(file.path) ? file.text : []))],
+      cli.env,
+      read.flatMap((file) => (own.has(file.path) ? [] : file.text)),
+    )
+    return hiding(text)
+  }
+  const hidden = (write: Cli["out"]) => (text: string | Uint8Array) =>
+    write(typeof text === "string" ? hide(text) : text)
+  try {
+    return await act(withParts(cli, { out: hidden(cli.out), err: hidden(cli.err), onRead }), hide)
+  } catch (error) {
+    // What is wrong with a stack, also when a thread has found it, is no fault of this program.
+    const refusal = error instanceof Error && error.name === "StackError" ? new CliError(error.message) : error
+    if (!(refusal instanceof CliError)) throw error
+    const paths = read.map(({ path }) => path)
+    throw new CliError(hide(unquoted(refusal.message, own, paths)), refusal.exitCode)
+  }
+}
+
+/** `texts` are public; `foreign` ones are not, and may set variables. Values are also found as JSON, HTML or Markdown has them. */
+export function hidingValues(texts: ReadonlyArray<string>, env: Cli["env"], foreign: ReadonlyArray<string> = []): Hide {
+  const named = namesIn([...texts, ...foreign])
+  const assigned = foreign.flatMap(assignmentsIn)
+  // A set is walked with what is added meanwhile: one variable may be made of others.
+  const used = namesIn(texts)
+  for (const name of used)
+    for (const inner of namesIn(assigned.flatMap(([one, value]) => (one === name ? value : [])))) used.add(inner)
+  const variables = [
+    ...Object.entries(env).filter(([name]) => named.has(name) || (confidential.test(name) && !folders.has(name))),
+    ...assigned.filter(([name]) => used.has(name)),
+  ]
+  // What the file says itself, or its name, is known to whoever sees it: "production" is no secret.
+  const isSecret = (value: string): boolean => value.length >= length_min && !texts.some((text) => text.includes(value))
+  const forms = variables.flatMap(([name, value = ""]) => {
+    if (!isSecret(value)) return []
+    const written = [value, JSON.stringify(value).slice(1, -1), escaped(value), plain(value)]
+    const parts = randomPartsOf(value).filter(isSecret)
+    return [...new Set([...written, ...parts])].map((form) => [form, `\${${name}}`] as const)
+  })
+  // A value may be a part of another.
+  forms.sort(([a], [b]) => b.length - a.length)
+  return (text) => forms.reduce((shown, [form, name]) => shown.replaceAll(form, () => name), text)
+}
+
+const namesIn = (texts: ReadonlyArray<string>): Set<string> =>
+  new Set(texts.flatMap((text) => [...text.matchAll(/\$\{?(\w+)/g)].map(([, name = ""]) => name)))
+
+/** A value may be split at its colons, quoted for a shell, or put in lower case. Words and numbers stand in reports anyway. */
+const randomPartsOf = (value: string): ReadonlyArray<string> =>
+  (value.match(/[A-Za-z\d]+/g) ?? [])
+    .filter((part) => !/^([A-Z]?[a-z]+|[A-Z]+|\d+)$/.test(part))
+    .flatMap((part) => [part, part.toLowerCase()])
+
+const assignmentsIn = (text: string): ReadonlyArray<readonly [name: string, value: string]> =>
+  [...text.matchAll(/^[ \t]*(?:export )?(\w+)[ \t]*[=:][ \t]*(?:"([^"]*)"|'([^']*)'|(.*))/gm)].map(
+    ([, name = "", double, single, bare = ""]) => [name, double ?? single ?? bare.replace(/ #.*/, "").trim()],
+  )

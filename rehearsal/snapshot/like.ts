@@ -1,0 +1,63 @@
+import * as Result from "effect/Result"
+import type { Cli } from "../../cli/cli.ts"
+import * as api from "../../client/api/index.ts"
+import { namedEndpoint } from "../../client/endpoint.ts"
+import type { Engine } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
+import { httpEngine } from "../../client/http.ts"
+import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
+import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "./snapshot.ts"
+
+/** Asks a swarm for all that a copy of it needs. Nothing is changed. */
+export async function listSwarm(engine: Engine): Promise<SwarmLists> {
+  const [nodes, networks, secrets, configs, services, tasks] = await Promise.all([
+    api.listNodes(engine),
+    api.listNetworks(engine),
+    api.listData(engine, "secret"),
+    api.listData(engine, "config"),
+    api.listServices(engine),
+    api.listTasks(engine),
+  ])
+  const unlisted = await unlistedNetworks(engine, services, networks)
+  return { nodes, networks: [...networks, ...unlisted], secrets, configs, services, tasks }
+}
+
+/** Services refer to "host" and "bridge" by IDs of the swarm, which Docker does not list. Every engine has these networks by itself. */
+async function unlistedNetworks(
+  engine: Engine,
+  services: SwarmLists["services"],
+  listed: SwarmLists["networks"],
+): Promise<SwarmLists["networks"]> {
+  const used = services.flatMap(({ Spec }) => Spec.TaskTemplate.Networks ?? Spec.Networks ?? [])
+  const ids = new Set(used.flatMap(({ Target }) => Target ?? []))
+  return await Promise.all(
+    [...ids]
+      .filter((id) => !listed.some(({ Id }) => Id === id))
+      .map(async (Id) => {
+        const { Name } = await api.inspectNetwork(engine, Id)
+        return { Id, Name, Scope: "local" }
+      }),
+  )
+}
+
+/** A folder may be called like a docker context. */
+export const isSnapshotFile = (name: string): boolean => existsSync(name) && !statSync(name).isDirectory()
+
+/**
+ * The swarm behind a docker context or an address, with the engine that told of it, or the one that `drydock snapshot` has written into a file.
+ */
+export async function snapshotFrom(
+  cli: Cli,
+  name: string,
+): Promise<{ readonly like: Snapshot; readonly engine?: Engine }> {
+  if (isSnapshotFile(name)) {
+    const bytes = readFileSync(name)
+    cli.onRead?.(name, bytes)
+    const read = readSnapshot(bytes.toString("utf8"))
+    if (Result.isFailure(read)) throw new CliError(`${name} is no snapshot: ${read.failure}`)
+    return { like: read.success }
+  }
+  const { host, tls } = namedEndpoint(name, cli.env)
+  const engine = httpEngine(host, "drydock", tls)
+  return { like: snapshotOf(await listSwarm(engine)), engine }
+}

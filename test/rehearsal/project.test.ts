@@ -1,0 +1,61 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, describe, expect, it } from "vitest"
+import { drydock } from "../cli/helper.ts"
+
+const folder = mkdtempSync(join(tmpdir(), "drydock-project-"))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const rehearse = (services: string) => {
+  writeFileSync(join(folder, "compose.yaml"), `services:\n${services}`)
+  return drydock(["rehearse", join(folder, "compose.yaml")], {}, { cwd: folder })
+}
+
+const checked = "healthcheck: { test: ['CMD', 'true'], interval: 2s }"
+
+describe("the rehearsal of a project on one host", () => {
+  it("shows in which order services start, and what they wait for", async () => {
+    const { stdout } = await rehearse(`
+  web: { image: nginx, restart: always, depends_on: { db: { condition: service_healthy }, migrate: { condition: service_completed_successfully } } }
+  migrate: { image: busybox, command: sleep 3, depends_on: [db] }
+  db: { image: postgres, environment: { POSTGRES_PASSWORD: x }, restart: always, ${checked} }
+`)
+    const told = stdout
+      .split("\n")
+      .flatMap((line) => /^ +\+[\d.]+s {2}(.*)$/.exec(line)?.[1]?.replace(/ +/g, " ") ?? [])
+    expect(told[0]).toBe("db starts")
+    expect(told).toContain("migrate starts, after db has started")
+    expect(told.at(-1)).toBe("web starts, after db is healthy, migrate has done its work")
+    expect(told.indexOf("db is healthy")).toBeLessThan(told.length - 1)
+  })
+
+  it("finds services that nobody starts again, after a failure and after the host's restart", async () => {
+    const { stdout, exitCode } = await rehearse(`
+  web: { image: nginx, depends_on: [db] }
+  db: { image: redis, restart: unless-stopped }
+`)
+    expect(exitCode).toBe(1)
+    expect(stdout).toContain("✗ web stays down when it fails: nothing starts it again")
+    expect(stdout).toContain("✗ web stays down when the host restarts")
+    expect(stdout).not.toContain("db stays down")
+  })
+
+  it("says that after a restart of the host nobody waits for anybody", async () => {
+    const { stdout, exitCode } = await rehearse(`
+  web: { image: nginx, restart: always, depends_on: { db: { condition: service_healthy } } }
+  db: { image: redis, restart: always, ${checked} }
+`)
+    expect(exitCode).toBe(0)
+    expect(stdout).toContain("· web starts before what it needs is healthy when the host restarts")
+  })
+
+  it("says why a project does not come up", async () => {
+    const { stdout, exitCode } = await rehearse(`
+  web: { image: nginx, depends_on: { migrate: { condition: service_completed_successfully } } }
+  migrate: { image: busybox, command: 'false' }
+`)
+    expect(exitCode).toBe(1)
+    expect(stdout).toContain(`✗ it does not come up: service "migrate" didn't complete successfully: exit 1`)
+  })
+})
