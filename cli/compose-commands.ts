@@ -2,7 +2,7 @@ import { type Group, named } from "./table.ts"
 
 export const compose: Group = {
   summary: "Run projects of the Compose Specification on one engine",
-  options: async () => (await import("../client/compose/read-project.ts")).projectFlags,
+  options: async () => (await import("./compose/project.ts")).projectFlags,
   commands: {
     attach: {
       summary: "Attach local standard input, output, and error streams to a service's running container",

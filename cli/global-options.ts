@@ -1,4 +1,4 @@
-import { bool, type FlagValues, text } from "./args/flag.ts"
+import { bool, text } from "./args/flag.ts"
 
 /** Options that may stand anywhere; a command's own option of the same name comes first. */
 export const globals = {
@@ -15,9 +15,6 @@ const connectionFlags = {
   tlskey: text("Path to TLS key file (default ~/.docker/key.pem)"),
   tlsverify: bool("Use TLS and verify the remote"),
 }
-
-/** What a command line says about the way to the cluster, besides --host. Options that were not given are absent. */
-export type ConnectionOptions = Partial<FlagValues<typeof connectionFlags>>
 
 /** Options before the command. They are docker's, which passes all of its own on to a plugin. */
 export const rootFlags = {

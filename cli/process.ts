@@ -1,12 +1,12 @@
 import { writeSync } from "node:fs"
 import { setTimeout as delay } from "node:timers/promises"
 import type { Endpoint } from "../client/context.ts"
+import type { ConnectionOptions } from "../client/endpoint.ts"
 import { chooseEndpoint, withOptions } from "../client/endpoint.ts"
 import type { Engine } from "../client/engine-client.ts"
 import { httpEngine } from "../client/http.ts"
 import { drydockVersion } from "../core/version.ts"
 import type { Cli, Console, Signals } from "./cli.ts"
-import type { ConnectionOptions } from "./global-options.ts"
 
 /** Process environment of a command line. Tests provide their own. */
 export interface ProcessContext {

@@ -18,6 +18,6 @@ const writesText =
 export const guardedOutput = (cli: Cli): Cli =>
   withParts(cli, { out: cli.isTerminal ? writesText(cli.out) : cli.out, err: writesText(cli.err) })
 
-/** A Cli with some parts replaced. Lazy parts, such as the engine's client, stay lazy. */
-export const withParts = (cli: Cli, parts: Partial<Cli>): Cli =>
-  new Proxy(cli, { get: (target, key) => Reflect.get(Object.hasOwn(parts, key) ? parts : target, key) })
+/** A Cli with some parts replaced or added. Lazy parts, such as the engine's client, stay lazy. */
+export const withParts = <Parts extends Partial<Cli>>(cli: Cli, parts: Parts & Partial<Cli>): Cli & Parts =>
+  new Proxy(cli, { get: (target, key) => Reflect.get(Object.hasOwn(parts, key) ? parts : target, key) }) as Cli & Parts

@@ -1,16 +1,31 @@
-/** Whoever follows a migration and decides about it. Texts end with a newline. */
+import type { TlsOptions } from "../nodes/engine/client/client.ts"
+import type { Engine } from "./engine-client.ts"
+
+/** Whoever follows a long operation and decides about it. */
 export interface User {
-  report(text: string): void
-  warn(text: string): void
-  /** Resolves if the user wants to go on despite the warning, and throws otherwise. */
-  confirm(warning: string): Promise<void>
+  /** Progress and results. Bytes are what a container wrote, and need not be text. */
+  out(text: string | Uint8Array): void
+  /** Warnings. */
+  err(text: string | Uint8Array): void
+  /** Whether the user wants to go on. */
+  confirm(question: string): Promise<boolean>
   /** Calls back when the user wants to stop, until the returned function is called. */
   onInterrupt(act: () => void): () => void
 }
 
 export interface Clock {
+  /** Milliseconds since the epoch. */
   now(): number
   sleep(milliseconds: number): Promise<void>
 }
 
-export const bulletList = (items: ReadonlyArray<string>): string => items.map((item) => ` - ${item}\n`).join("")
+/** What an operation on one engine needs from its caller: a command line, or a rehearsal. */
+export interface Caller extends User, Clock {
+  readonly engine: Engine
+  /** The engine's address; "" if it has none. */
+  readonly host: string
+  readonly tls?: TlsOptions | undefined
+  /** Locates docker's configuration and registry credentials. */
+  readonly env: Readonly<Record<string, string | undefined>>
+  readonly cwd: string
+}

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import type { Cli } from "../cli/cli.ts"
 import type { AuthConfig } from "../core/registry-auth.ts"
+import type { Caller } from "./caller.ts"
 import { dockerConfig } from "./context.ts"
 import { messageOf } from "./errors.ts"
 
@@ -18,12 +18,12 @@ interface StoredAuth extends AuthConfig {
   readonly auth?: string
 }
 
-type User = Pick<Cli, "env" | "err">
+type Owner = Pick<Caller, "env" | "err">
 
 /** Warnings that were printed already, by environment: a project asks once for each of its images. */
-const said = new WeakMap<Cli["env"], Set<string>>()
+const said = new WeakMap<Caller["env"], Set<string>>()
 
-function warn({ env, err }: User, text: string): void {
+function warn({ env, err }: Owner, text: string): void {
   const texts = said.get(env) ?? new Set()
   said.set(env, texts)
   if (!texts.has(text)) err(text)
@@ -37,41 +37,42 @@ const hub = "https://index.docker.io/v1/"
 const keyOf = (domain: string): string => (domain === "docker.io" || domain === "index.docker.io" ? hub : domain)
 
 /** The credentials for a registry ("docker.io", "host:5000"), found as docker finds them. */
-export function credentialsOf(cli: User, domain: string): AuthConfig | undefined {
+export function credentialsOf(caller: Owner, domain: string): AuthConfig | undefined {
   const registry = keyOf(domain)
-  const config = readConfig(cli)
-  const own = entryOf(fromEnvironment(cli), registry)
+  const config = readConfig(caller)
+  const own = entryOf(fromEnvironment(caller), registry)
   if (own !== undefined) return own
   const kept = entryOf(config.auths, registry)
   const helper = config.credHelpers?.[registry] ?? config.credsStore
   // Without its helper, docker goes on with what the file has.
-  return helper ? askHelper(cli, helper, registry, kept) : kept
+  return helper ? askHelper(caller, helper, registry, kept) : kept
 }
 
 /** The credentials of all registries, for builds, which may need any of them. */
-export function allCredentials(cli: User): Readonly<Record<string, AuthConfig>> {
-  const config = readConfig(cli)
+export function allCredentials(caller: Owner): Readonly<Record<string, AuthConfig>> {
+  const config = readConfig(caller)
   const stored = Object.keys(config.auths ?? {})
-  const listed = config.credsStore ? (run(cli, config.credsStore, "list", "") ?? {}) : {}
+  const listed = config.credsStore ? (run(caller, config.credsStore, "list", "") ?? {}) : {}
   const names = new Set([
     ...[...stored, ...Object.keys(listed), ...Object.keys(config.credHelpers ?? {})],
-    ...Object.keys(fromEnvironment(cli)),
+    ...Object.keys(fromEnvironment(caller)),
   ])
   return Object.fromEntries(
     [...names].flatMap((name) => {
-      const found = credentialsOf(cli, name)
+      const found = credentialsOf(caller, name)
       return found === undefined ? [] : [[name, found]]
     }),
   )
 }
 
-function readConfig(cli: User): DockerConfig {
-  const file = join(dockerConfig(cli.env), "config.json")
+function readConfig(caller: Owner): DockerConfig {
+  const file = join(dockerConfig(caller.env), "config.json")
   try {
     return objectIn(readFileSync(file, "utf8"))
   } catch (error) {
     const [{ code }, message] = [error as NodeJS.ErrnoException, reasonOf(error)]
-    if (code !== "ENOENT" && code !== "ENOTDIR") warn(cli, `WARNING: Error loading config file ${file}: ${message}\n`)
+    if (code !== "ENOENT" && code !== "ENOTDIR")
+      warn(caller, `WARNING: Error loading config file ${file}: ${message}\n`)
     return {}
   }
 }
@@ -80,13 +81,13 @@ function readConfig(cli: User): DockerConfig {
 const reasonOf = (error: unknown): string => (error instanceof SyntaxError ? "it is no valid JSON" : messageOf(error))
 
 /** DOCKER_AUTH_CONFIG is JSON like config.json, and comes first. */
-function fromEnvironment(cli: User): NonNullable<DockerConfig["auths"]> {
-  const text = cli.env.DOCKER_AUTH_CONFIG
+function fromEnvironment(caller: Owner): NonNullable<DockerConfig["auths"]> {
+  const text = caller.env.DOCKER_AUTH_CONFIG
   if (!text) return {}
   try {
     return objectIn(text).auths ?? {}
   } catch {
-    warn(cli, "WARNING: DOCKER_AUTH_CONFIG is no JSON object\n")
+    warn(caller, "WARNING: DOCKER_AUTH_CONFIG is no JSON object\n")
     return {}
   }
 }
@@ -127,8 +128,13 @@ const withoutEmpty = (auth: Readonly<Record<keyof AuthConfig, string | undefined
   Object.fromEntries(Object.entries(auth).filter(([, value]) => typeof value === "string" && value !== ""))
 
 /** `docker-credential-NAME get`. `kept`: what the file has for the registry. */
-function askHelper(cli: User, helper: string, registry: string, kept: AuthConfig | undefined): AuthConfig | undefined {
-  const found = run(cli, helper, "get", registry)
+function askHelper(
+  caller: Owner,
+  helper: string,
+  registry: string,
+  kept: AuthConfig | undefined,
+): AuthConfig | undefined {
+  const found = run(caller, helper, "get", registry)
   if (found === undefined) return kept
   const { Username = "", Secret = "" } = found
   const { username: _, password: __, identitytoken: ___, serveraddress: ____, ...rest } = kept ?? {}
@@ -138,10 +144,10 @@ function askHelper(cli: User, helper: string, registry: string, kept: AuthConfig
 }
 
 /** Runs a credential helper: {} if it has nothing; undefined, with a warning, if it fails. */
-function run(cli: User, helper: string, action: "get" | "list", input: string): Record<string, string> | undefined {
+function run(caller: Owner, helper: string, action: "get" | "list", input: string): Record<string, string> | undefined {
   const program = `docker-credential-${helper}`
   // No timeout: the helper may ask its user for a passphrase.
-  const env = { ...process.env, ...cli.env }
+  const env = { ...process.env, ...caller.env }
   const asked = spawnSync(program, [action], { input, encoding: "utf8", env, stdio: ["pipe", "pipe", "inherit"] })
   if (asked.status !== 0 && /credentials not found/.test(asked.stdout ?? "")) return {}
   try {
@@ -150,7 +156,7 @@ function run(cli: User, helper: string, action: "get" | "list", input: string): 
     return JSON.parse(asked.stdout)
   } catch (error) {
     const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "it is not on PATH" : reasonOf(error)
-    warn(cli, `WARNING: ${program} gives no registry passwords: ${reason}\n`)
+    warn(caller, `WARNING: ${program} gives no registry passwords: ${reason}\n`)
     return undefined
   }
 }

@@ -1,8 +1,18 @@
 import { join } from "node:path"
-import type { ConnectionOptions } from "../cli/global-options.ts"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificates } from "./context.ts"
 import { CliError } from "./errors.ts"
+
+/** What a command line says about the way to the cluster, besides --host. Options that were not given are absent. */
+export interface ConnectionOptions {
+  readonly config?: string
+  readonly context?: string
+  readonly tls?: boolean
+  readonly tlscacert?: string
+  readonly tlscert?: string
+  readonly tlskey?: string
+  readonly tlsverify?: boolean
+}
 
 const simulatedCluster = "tcp://127.0.0.1:2375"
 export const dockerSocket = "unix:///var/run/docker.sock"

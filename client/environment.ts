@@ -1,5 +1,7 @@
-import type { Cli } from "../cli/cli.ts"
+import type { Caller } from "./caller.ts"
 
 /** The variables that are set. */
-export const processEnvironment = (cli: Cli): Readonly<Record<string, string>> =>
-  Object.fromEntries(Object.entries(cli.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])))
+export const processEnvironment = (caller: Pick<Caller, "env">): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.entries(caller.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+  )

@@ -1,8 +1,8 @@
-import type { Cli } from "../cli/cli.ts"
-import { converse } from "../cli/container/converse.ts"
-import { printStream } from "../cli/logs/print.ts"
+import type { Duplex } from "node:stream"
 import * as api from "./api/index.ts"
+import type { Caller } from "./caller.ts"
 import { at } from "./engine-client.ts"
+import { printStream } from "./output.ts"
 
 /** The body of POST /containers/ID/exec, as far as it is the user's choice. */
 export interface ExecRequest {
@@ -18,25 +18,25 @@ export interface ExecRequest {
 export interface ExecOptions {
   /** Does not wait for the command. */
   readonly detach?: boolean
-  /** Passes standard input to the command. */
-  readonly isInteractive?: boolean
+  /** Takes over the command's input and output until it ends. `resize` is the API path for its terminal's size. */
+  readonly converse?: ((stream: Duplex, resize: string) => Promise<void>) | undefined
 }
 
 /**
  * Runs a command in a container and returns its exit code.
  *
  * @example
- * const code = await runIn(cli, "web", { Cmd: ["ls", "/"] })
+ * const code = await runIn(caller, "web", { Cmd: ["ls", "/"] })
  */
 export async function runIn(
-  cli: Cli,
+  caller: Pick<Caller, "engine" | "out" | "err">,
   container: string,
   request: ExecRequest,
-  { detach = false, isInteractive = false }: ExecOptions = {},
+  { detach = false, converse }: ExecOptions = {},
 ): Promise<number> {
-  const { engine } = cli
+  const { engine } = caller
   const Tty = request.Tty === true
-  const isTyped = isInteractive && !detach && cli.console !== undefined
+  const isTyped = converse !== undefined && !detach
   const attached = { AttachStdin: isTyped, AttachStdout: !detach, AttachStderr: !detach }
   const { Id } = await api.createExec(engine, container, {
     body: { ...request, ...attached },
@@ -48,10 +48,10 @@ export async function runIn(
   const body = { Detach: false, Tty }
   if (isTyped) {
     const stream = await engine.hijack(at("exec", Id, "/start"), { body })
-    await converse(cli, stream, { isTerminal: Tty, isInteractive, resize: at("exec", Id, "/resize") })
+    await converse(stream, at("exec", Id, "/resize"))
   } else {
     const { signal } = new AbortController()
-    await printStream(cli, engine.stream(at("exec", Id, "/start"), { method: "POST", body, signal }), Tty)
+    await printStream(caller, engine.stream(at("exec", Id, "/start"), { method: "POST", body, signal }), Tty)
   }
   return (await api.inspectExec(engine, Id)).ExitCode ?? 0
 }

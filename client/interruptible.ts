@@ -1,4 +1,4 @@
-import type { Cli } from "../cli/cli.ts"
+import type { Caller } from "./caller.ts"
 import { CliError, interrupted } from "./errors.ts"
 
 /**
@@ -6,13 +6,16 @@ import { CliError, interrupted } from "./errors.ts"
  * that then.
  *
  * @example
- * await interruptible(cli, async (signal) => {
- *   for await (const chunk of cli.engine.stream("/events", { signal })) cli.out(chunk)
+ * await interruptible(caller, async (signal) => {
+ *   for await (const chunk of caller.engine.stream("/events", { signal })) caller.out(chunk)
  * })
  */
-export async function interruptible(cli: Cli, act: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+export async function interruptible(
+  caller: Pick<Caller, "onInterrupt">,
+  act: (signal: AbortSignal) => Promise<unknown>,
+): Promise<void> {
   const controller = new AbortController()
-  const forget = cli.onInterrupt(() => controller.abort())
+  const forget = caller.onInterrupt(() => controller.abort())
   try {
     await act(controller.signal)
   } catch (error) {

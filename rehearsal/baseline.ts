@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
-import type { Cli } from "../cli/cli.ts"
+import type { Caller } from "../client/caller.ts"
 import { CliError } from "../client/errors.ts"
 import { readFile } from "../client/files/read.ts"
 import { decodeText, type ReadFile } from "../compose/index.ts"
@@ -38,7 +38,7 @@ export interface BaselineOptions<Earlier> {
 
 /** A report in a file, or what the same files give at a git revision. Undefined: the revision has no such stack, so that everything is new. */
 export async function baselineOf<Earlier>(
-  cli: Cli,
+  caller: Pick<Caller, "err">,
   name: string,
   { paths, open, schema, play }: BaselineOptions<Earlier>,
 ): Promise<Earlier | undefined> {
@@ -68,6 +68,6 @@ export async function baselineOf<Earlier>(
   } catch (error) {
     if (!(error instanceof Error && error.name === "StackError")) throw error
   }
-  cli.err(`Warning: ${name} has no such stack that could be deployed: every problem is new\n`)
+  caller.err(`Warning: ${name} has no such stack that could be deployed: every problem is new\n`)
   return undefined
 }

@@ -1,7 +1,8 @@
 import * as Result from "effect/Result"
-import type { Cli } from "../cli/cli.ts"
+import type { Caller } from "../client/caller.ts"
 import { processEnvironment } from "../client/environment.ts"
 import { CliError } from "../client/errors.ts"
+import type { ReadObserver } from "../client/files/read.ts"
 import { credentialsFor } from "../client/registry-auth.ts"
 import { parseImage, type ReadFile } from "../compose/index.ts"
 import type { Orchestrator } from "../sim/cluster/failure-detector.ts"
@@ -20,7 +21,7 @@ export interface PrepareFlags {
 
 /** A stack with all that the swarm and the registries tell of it. Nothing else in a rehearsal uses the network. */
 export async function prepare(
-  cli: Cli,
+  caller: Pick<Caller, "env" | "err" | "now"> & ReadObserver,
   flags: PrepareFlags,
   sources: Sources,
   readFile: ReadFile,
@@ -31,11 +32,11 @@ export async function prepare(
     throw new CliError(
       `--offline asks no swarm: write ${swarm} down with 'drydock snapshot', and give that file to --like`,
     )
-  const { like, engine } = swarm === undefined ? {} : await snapshotFrom(cli, swarm)
+  const { like, engine } = swarm === undefined ? {} : await snapshotFrom(caller, swarm)
   const read =
     sources.stack.length === 0 && like
       ? openSnapshot(like, as)
-      : openRehearsal(sources, { ...flags, like, as, env: processEnvironment(cli), readFile })
+      : openRehearsal(sources, { ...flags, like, as, env: processEnvironment(caller), readFile })
   const images = read.stack.specs.services.flatMap(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Image ?? [])
   const found = flags.offline
     ? { images: [], assumed: ["all images exist (--offline)"] }
@@ -43,7 +44,7 @@ export async function prepare(
         images.filter((image) => !read.madeUpImages.has(image)),
         {
           engine,
-          credentials: (image) => credentialsFor(cli, image),
+          credentials: (image) => credentialsFor(caller, image),
           withheld: withheldFrom(read.named, flags.registry),
         },
       )
@@ -52,7 +53,7 @@ export async function prepare(
     // What the file says of images counts more.
     images: [...found.images, ...(read.images ?? [])],
     assumed: [...read.assumed, ...found.assumed],
-    today: new Date(cli.now()).toISOString().slice(0, 10),
+    today: new Date(caller.now()).toISOString().slice(0, 10),
   }
 }
 

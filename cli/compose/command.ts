@@ -1,6 +1,6 @@
+import type { Caller } from "../../client/caller.ts"
 import { isTrue } from "../../client/compose/environment.ts"
 import type { OpenProject } from "../../client/compose/open.ts"
-import { projectFlags } from "../../client/compose/read-project.ts"
 import { CliError, interrupted } from "../../client/errors.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { resolve } from "../../core/platform/path.ts"
@@ -8,13 +8,17 @@ import { bool, type Flag, type FlagTable, int } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import type { Command, Input } from "../command.ts"
 import { withParts } from "../written.ts"
+import { projectFlags } from "./project.ts"
+
+/** A command line that can run projects. */
+export type ComposeCli = Cli & Caller
 
 /**
  * Defines a command of `compose`. It has the project's options besides its own, takes SIGTERM as it takes ctrl-C, and
  * with `--progress json` reports its error as JSON.
  */
 export const composeCommand = <const F extends FlagTable>(
-  own: Omit<Command<F>, "run"> & { run(cli: Cli, input: Input<F> & Input<typeof projectFlags>): Promise<void> },
+  own: Omit<Command<F>, "run"> & { run(cli: ComposeCli, input: Input<F> & Input<typeof projectFlags>): Promise<void> },
 ): Command => ({
   ...own,
   // Its own come first for their letters, and last for their names.
@@ -31,7 +35,8 @@ export const composeCommand = <const F extends FlagTable>(
       return () => void listeners.delete(act)
     }
     try {
-      await own.run(withParts(cli, { cwd: logicalDirectory(cli), ...(signals && { onInterrupt }) }), input)
+      const confirm = (question: string) => ask(cli, question)
+      await own.run(withParts(cli, { cwd: logicalDirectory(cli), confirm, ...(signals && { onInterrupt }) }), input)
     } catch (error) {
       const asJson = (input.flags.progress || cli.env.COMPOSE_PROGRESS) === "json"
       if (!asJson || !(error instanceof CliError) || error.message === "") throw error
@@ -71,7 +76,7 @@ export function refuseTogether<F extends object>(
 }
 
 /** Asks a question; the end of the input is a no. */
-export async function ask(cli: Cli, question: string): Promise<boolean> {
+async function ask(cli: Cli, question: string): Promise<boolean> {
   cli.out(cli.console?.isTerminal ? `? ${question} (y/N) ` : question)
   const answer = (cli.console ? await readLine(cli.console.open(false)) : String(await cli.stdin(0))).trim()
   return isTrue(answer) || answer.toLowerCase() === "yes"

@@ -1,34 +1,17 @@
+import type { LogOutput, LogSource } from "../../client/compose/monitor.ts"
 import { warn } from "../../client/compose/report.ts"
 import { unless } from "../../client/compose/state.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { ResponseError } from "../../client/errors.ts"
 import { branchOf } from "../../client/interruptible.ts"
+import { lineWriter } from "../../client/output.ts"
 import { frames } from "../../client/stream.ts"
 import { type EngineProject, scopedName } from "../../compose/engine/project.ts"
-import type { ProjectContainer } from "../../compose/engine/state.ts"
 import type { Cli } from "../cli.ts"
 import { drawn } from "../written.ts"
 
 const newline = 0x0a
 const colours = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94]
-
-/** Cuts what is written into lines; `end` passes on an unfinished last one. */
-export function lineWriter(onLine: (line: string) => void): { readonly write: Cli["out"]; readonly end: () => void } {
-  const decoder = new TextDecoder()
-  let rest = ""
-  return {
-    write(chunk) {
-      const lines = (typeof chunk === "string" ? chunk : decoder.decode(chunk, { stream: true })).split("\n")
-      lines[0] = rest + lines[0]
-      rest = lines.pop() ?? ""
-      for (const line of lines) onLine(line)
-    },
-    end() {
-      if (rest !== "") onLine(rest)
-      rest = ""
-    },
-  }
-}
 
 export interface OutputStyle {
   readonly noPrefix: boolean
@@ -38,10 +21,8 @@ export interface OutputStyle {
   readonly isMerged?: boolean
 }
 
-export type LogSource = Pick<ProjectContainer, "id" | "name" | "service" | "number">
-
 /** Prints the output of a project's containers, each line after its container's name. */
-export class LogPrinter {
+export class LogPrinter implements LogOutput {
   readonly #cli: Cli
   readonly #project: EngineProject
   readonly #style: OutputStyle

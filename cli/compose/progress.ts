@@ -1,4 +1,5 @@
 import { type Environment, isTrue } from "../../client/compose/environment.ts"
+import type { Progress, ProgressLine } from "../../client/compose/progress.ts"
 import { CliError } from "../../client/errors.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, type FlagValues, int, text } from "../args/flag.ts"
@@ -14,32 +15,6 @@ export const progressFlags = {
   parallel: int("Control max parallelism, -1 for unlimited"),
   progress: text("Set type of progress output (auto, tty, plain, json, quiet)"),
 } as const
-
-/** Something that happens to an object, such as "Container shop-web-1". */
-export interface ProgressLine {
-  readonly id: string
-  readonly text?: string
-  readonly status?: string
-  /** Where it is done, it has ended this way. */
-  readonly end?: "done" | "failed" | "warned"
-}
-
-export interface Progress {
-  readonly isDry: boolean
-  /** "tty", "plain", "json" or "quiet". */
-  readonly mode: string
-  /** Operations at the same time; undefined: as many as there are. */
-  readonly parallel: number | undefined
-  readonly tell: (step: ProgressLine) => void
-  /** The same where containers write meanwhile: nothing is drawn over. */
-  readonly tellAmong: (step: ProgressLine) => void
-  /** Shows how the time passes, until something is done. */
-  readonly during: <A>(work: Promise<A>) => Promise<A>
-  /** Something else is written now: what was drawn stays above it. */
-  readonly leave: () => void
-  /** For containers' own output, which may have colours. */
-  readonly hasColours: boolean
-}
 
 /** What the options and COMPOSE_PROGRESS, COMPOSE_ANSI and COMPOSE_PARALLEL_LIMIT ask for. Throws CliError for other words. */
 export function progressFor(given: Cli, flags: FlagValues<typeof progressFlags>, env: Environment): Progress {
@@ -70,14 +45,6 @@ export function progressFor(given: Cli, flags: FlagValues<typeof progressFlags>,
     tellAmong,
   }
 }
-
-/** The same for when containers write to the terminal: in plain lines, or not at all. */
-export const undrawn = (progress: Progress, isSilent = false): Progress => ({
-  ...progress,
-  mode: progress.mode === "tty" ? "plain" : progress.mode,
-  tell: isSilent ? () => {} : progress.tellAmong,
-  during: (work) => work,
-})
 
 const dryPrefix = "DRY-RUN MODE - "
 

@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream"
+import { type ExecRequest, runIn } from "../../client/exec.ts"
+import { printStream } from "../../client/output.ts"
 import type { Cli } from "../cli.ts"
-import { printStream } from "../logs/print.ts"
 
 export interface Conversation {
   /** Whether the process has a terminal: its output is one stream then. */
@@ -36,4 +37,19 @@ export async function converse(
     if (input) console?.close()
     stream.destroy()
   }
+}
+
+/** Runs a command in a container and returns its exit code. `isInteractive`: it gets this command's standard input. */
+export function runOnConsole(
+  cli: Cli,
+  container: string,
+  request: ExecRequest,
+  { detach = false, isInteractive = false }: { readonly detach?: boolean; readonly isInteractive?: boolean },
+): Promise<number> {
+  if (!isInteractive || cli.console === undefined) return runIn(cli, container, request, { detach })
+  const isTerminal = request.Tty === true
+  return runIn(cli, container, request, {
+    detach,
+    converse: (stream, resize) => converse(cli, stream, { isTerminal, isInteractive, resize }),
+  })
 }

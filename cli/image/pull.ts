@@ -1,12 +1,10 @@
 import { CliError } from "../../client/errors.ts"
 import { splitTag } from "../../client/image-names.ts"
-import { interruptible } from "../../client/interruptible.ts"
-import { registryAuth } from "../../client/registry-auth.ts"
-import { type ProgressMessage, progressOf } from "../../client/stream.ts"
+import { fullName, pull } from "../../client/pull.ts"
+import type { ProgressMessage } from "../../client/stream.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { bool, text } from "../args/flag.ts"
-import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { drawn } from "../written.ts"
 
@@ -30,37 +28,16 @@ export const command = define({
     const isDefault = isBare && !flags["all-tags"]
     if (isDefault && !flags.quiet) cli.out("Using default tag: latest\n")
     const reference = fullName(isDefault ? `${name}:latest` : name)
-    await pull(cli, reference, name, flags)
+    const show = cli.isTerminal ? onTerminal() : plainLine
+    await pull(cli, reference, name, {
+      platform: flags.platform,
+      onProgress: (message) => {
+        if (!flags.quiet) cli.out(drawn(show(message)))
+      },
+    })
     cli.out(`${reference}\n`)
   },
 })
-
-/** Downloads an image in silence, the latest if none is named. */
-export const pullImage = (cli: Cli, name: string, platform = ""): Promise<void> => {
-  const isBare = !name.includes("@") && splitTag(name)[1] === undefined
-  return pull(cli, fullName(isBare ? `${name}:latest` : name), name, { platform, quiet: true })
-}
-
-interface PullStyle {
-  readonly platform: string
-  readonly quiet: boolean
-}
-
-async function pull(cli: Cli, reference: string, name: string, { platform, quiet }: PullStyle): Promise<void> {
-  const [bare = "", digest] = reference.split("@")
-  const [fromImage, tag] = splitTag(bare)
-  const query = {
-    fromImage,
-    tag: digest ?? tag,
-    platform: platform === "" ? undefined : platform,
-  }
-  const options = { method: "POST", query, headers: registryAuth(cli, name) } as const
-  const show = cli.isTerminal ? onTerminal() : plainLine
-  await interruptible(cli, async (signal) => {
-    const messages = progressOf(cli.engine.stream("/images/create", { ...options, signal }))
-    for await (const message of messages) if (!quiet) cli.out(drawn(show(message)))
-  })
-}
 
 const shown = ({ id = "", status = "" }: ProgressMessage): string => shownLine(`${id === "" ? "" : `${id}: `}${status}`)
 
@@ -83,14 +60,6 @@ function onTerminal(): (message: ProgressMessage) => string {
     const text = `${shown(message)} ${message.progress === undefined ? progressBar(progressDetail) : shownLine(message.progress)}`
     return `${isNew ? "\n" : ""}\u001b[${up}A\u001b[2K\r${text}\r\u001b[${up}B`
   }
-}
-
-/** With the registry and, of Docker's own, the folder that familiar names leave out. */
-function fullName(name: string): string {
-  const [first = "", ...rest] = name.split("/")
-  if (rest.length > 0 && (/[.:]/.test(first) || first === "localhost"))
-    return first === "docker.io" && rest.length === 1 ? `docker.io/library/${rest[0]}` : name
-  return rest.length === 0 ? `docker.io/library/${name}` : `docker.io/${name}`
 }
 
 const width = 50

@@ -1,11 +1,11 @@
 import { resolve } from "node:path"
 import * as Result from "effect/Result"
-import { bulletList } from "../../client/caller.ts"
 import { currentContext } from "../../client/context.ts"
 import { dockerSocket, namedEndpoint } from "../../client/endpoint.ts"
 import { CliError } from "../../client/errors.ts"
 import { readFile } from "../../client/files/read.ts"
 import { carryOut, noWayBack, stepsUntil, undo } from "../../client/migrate/carry-out.ts"
+import { bulletList, requireConfirmation } from "../../client/migrate/confirm.ts"
 import type { Connect, Migration, MigrationContext } from "../../client/migrate/context.ts"
 import { planProject } from "../../client/migrate/from-project.ts"
 import { planSnapshot } from "../../client/migrate/from-snapshot.ts"
@@ -69,12 +69,10 @@ const contextOf = (cli: Cli, connect: Connect, flags: MigrateFlags): MigrationCo
   connect,
   clock: cli,
   user: {
-    report: (text) => cli.out(text),
-    warn: (text) => cli.err(text),
+    out: (text) => cli.out(text),
+    err: (text) => cli.err(text),
     onInterrupt: (act) => cli.onInterrupt(act),
-    async confirm(warning) {
-      if (!flags.yes && !(await confirmed(cli, warning))) throw new CliError("\nNothing was changed.")
-    },
+    confirm: async (warning) => flags.yes || confirmed(cli, warning),
   },
   registryAuth: (image) => registryAuth(cli, image),
   helperImage: flags["helper-image"],
@@ -135,10 +133,10 @@ async function isAccepted(
   { text, warnings, refusals }: Proposal<unknown>,
   flags: MigrateFlags,
 ): Promise<boolean> {
-  context.user.report(`${text}\n${warnings.length > 0 ? `Know before you begin\n${bulletList(warnings)}\n` : ""}`)
+  context.user.out(`${text}\n${warnings.length > 0 ? `Know before you begin\n${bulletList(warnings)}\n` : ""}`)
   if (refusals.length > 0) throw new CliError(`In the way\n${bulletList(refusals)}\nNothing was changed.`)
   if (flags["dry-run"]) return false
-  await context.user.confirm(flags.finish ? noWayBack : "Nothing has been changed yet.")
+  await requireConfirmation(context.user, flags.finish ? noWayBack : "Nothing has been changed yet.")
   return true
 }
 
@@ -177,8 +175,11 @@ async function resume(
   if (flags["dry-run"]) return
   if (flags.back && journal.isFinishing) throw new CliError(`${noWayBack} Go on with: ${commandOf(flags)}`)
   if (flags.back)
-    await context.user.confirm("Services return to what they were before the move. Their volumes stay as they are now.")
-  if (flags.finish && !journal.isFinishing) await context.user.confirm(noWayBack)
+    await requireConfirmation(
+      context.user,
+      "Services return to what they were before the move. Their volumes stay as they are now.",
+    )
+  if (flags.finish && !journal.isFinishing) await requireConfirmation(context.user, noWayBack)
   await run(cli, context, migration, journal, flags)
 }
 

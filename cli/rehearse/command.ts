@@ -29,7 +29,7 @@ import { duration } from "../../rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
 import type { Cli, Playable } from "../cli.ts"
 import { command as declare } from "../command.ts"
-import { drawn } from "../written.ts"
+import { drawn, withParts } from "../written.ts"
 
 /** Whether a file is a project for one host: docker compose finds it by itself. */
 const isProjectFile = (path: string): boolean => /(^|\/)(docker-)?compose\.ya?ml$/.test(path)
@@ -81,8 +81,9 @@ export const command = declare({
     if (flags.seeds === 0) throw new CliError("--seeds must be at least 1")
     const piped = paths.includes("-") ? await cli.stdin(textLengthMax) : undefined
     const own = new OwnFiles(cli.cwd, paths)
-    await withHiddenValues(cli, own, async (shown, hide) => {
-      if (piped) shown.onRead?.("-", piped)
+    await withHiddenValues(cli, own, async (output, hide) => {
+      const shown = withParts(cli, output)
+      if (piped) shown.onRead("-", piped)
       const read: ReadFile = (path) => (path === "-" && piped ? Result.succeed(piped) : fileReader(shown)(path))
       const sources = paths.length === 0 ? { stack: [], said: [] } : readSources(paths, read)
       const played = await play({ cli: shown, flags, paths, own }, sources)

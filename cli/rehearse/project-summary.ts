@@ -1,31 +1,21 @@
-import { projectFlags } from "../../client/compose/read-project.ts"
 import { shownLine, shownText } from "../../core/shown-text.ts"
+import { projectDocument } from "../../rehearsal/project/document.ts"
 import { type Moment, type ProjectReport, rehearseProject } from "../../rehearsal/project/rehearse.ts"
-import type { Item, Played } from "../../rehearsal/report/document.ts"
-import { counted } from "../../rehearsal/words.ts"
+import type { Played } from "../../rehearsal/report/document.ts"
 import type { Cli } from "../cli.ts"
+import { openProject } from "../compose/open.ts"
+import { type ProjectFlags, projectFlags } from "../compose/project.ts"
 
 /** `drydock rehearse compose.yaml`. */
 export async function playProject(cli: Cli, paths: ReadonlyArray<string>, seed: string): Promise<Played> {
   const started = performance.now()
   const defaults = Object.fromEntries(Object.entries(projectFlags).map(([name, { initial }]) => [name, initial]))
   // Every option as it is when it is not given, but the file.
-  const flags = { ...defaults, file: paths } as unknown as Parameters<typeof rehearseProject>[1]
-  const report = await rehearseProject(cli, flags, seed || "1")
-  const name = paths.join(", ")
-  const failed =
-    report.failure === undefined
-      ? []
-      : [{ level: "problem", title: "it does not come up", advice: report.failure } as const]
-  const location = { file: paths[0] ?? "", position: { line: 1, column: 1 } }
-  const items = [...failed, ...report.findings].map(
-    ({ level, title, advice }): Item => ({ verdict: level, subject: title, text: title, details: [advice], location }),
-  )
-  const problems = items.flatMap(({ verdict, text }) => (verdict === "problem" ? text : []))
-  const headline = `${name}: ${counted(problems.length, "problem")} in ${counted(report.scenarios, "scenario")} on one host`
-  const cases = [{ name: "the project runs on one host", seconds: 0, failure: problems.join("\n") || undefined }]
-  const text = projectSummary(report, headline, cli.isTerminal ? performance.now() - started : undefined)
-  return { document: { name, headline, items, cases, sections: [] }, json: report, text }
+  const flags = { ...defaults, file: paths } as unknown as ProjectFlags
+  const report = await rehearseProject(cli, await openProject(cli, flags), seed || "1")
+  const document = projectDocument(report, paths)
+  const text = projectSummary(report, document.headline, cli.isTerminal ? performance.now() - started : undefined)
+  return { document, json: report, text }
 }
 
 /** The report as text. `took_ms` is only shown to people. */

@@ -1,7 +1,7 @@
-import { checkFormat } from "../../client/compose/report.ts"
 import { configJson, configYaml } from "../../compose/index.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
 import { command as define, noArgs } from "../command.ts"
+import { checkFormat } from "../compose/report.ts"
 import { checkCompat, loadFiles } from "./files.ts"
 
 export const command = define({

@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { failWith, sayRead, warn } from "../../client/compose/report.ts"
+import { sayRead, warn } from "../../client/compose/report.ts"
 import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
 import { readFile } from "../../client/files/read.ts"
@@ -13,6 +13,7 @@ import {
 } from "../../compose/index.ts"
 import { dirname, resolve } from "../../core/platform/path.ts"
 import type { Cli } from "../cli.ts"
+import { failWith } from "../compose/report.ts"
 
 export { readFile } from "../../client/files/read.ts"
 

@@ -1,6 +1,3 @@
-import { bool, type FlagValues, list, text } from "../../cli/args/flag.ts"
-import type { Cli } from "../../cli/cli.ts"
-import { ask, orphansFlag, refuseTogether } from "../../cli/compose/command.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { leftOut } from "../../compose/engine/left-out.ts"
 import type { PlannedOperation } from "../../compose/engine/operation.ts"
@@ -17,6 +14,7 @@ import {
 import { orphansOf, type ProjectContainer, type ProjectState } from "../../compose/engine/state.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import * as api from "../api/index.ts"
+import type { Caller } from "../caller.ts"
 import { CliError } from "../errors.ts"
 import { isTrue } from "./environment.ts"
 import { execute } from "./execute.ts"
@@ -26,20 +24,20 @@ import { chosenContainers, hashOf, networkHashOf, type OpenProject, volumeHashOf
 import { warn } from "./report.ts"
 import { readState } from "./state.ts"
 
-/** What `up` and `create` share. */
-export const upFlags = {
-  build: bool("Build images before starting containers"),
-  "force-recreate": bool("Recreate containers even if their configuration and image haven't changed"),
-  "no-build": bool("Don't build an image, even if it's policy"),
-  "no-recreate": bool("If containers already exist, don't recreate them. Incompatible with --force-recreate."),
-  pull: text('Pull image before running ("always"|"missing"|"never")'),
-  "quiet-pull": bool("Pull without printing progress information"),
-  ...orphansFlag,
-  scale: list("Scale SERVICE to NUM instances. Overrides the scale setting in the Compose file if present."),
-  yes: bool('Assume "yes" as answer to all prompts and run non-interactively', { short: "y" }),
-} as const
-
-type UpFlags = Partial<FlagValues<typeof upFlags>>
+/** The options that `up` and `create` share, by their names on the command line. */
+interface UpFlags {
+  readonly build?: boolean
+  readonly "force-recreate"?: boolean
+  readonly "no-build"?: boolean
+  readonly "no-recreate"?: boolean
+  readonly pull?: string
+  readonly "quiet-pull"?: boolean
+  readonly "remove-orphans"?: boolean
+  /** SERVICE=NUM */
+  readonly scale?: ReadonlyArray<string>
+  /** The user is not asked to confirm. */
+  readonly yes?: boolean
+}
 
 export interface BringUpOptions extends Partial<Selection> {
   /** For what the named services depend on. */
@@ -62,41 +60,37 @@ export interface CreatedProject extends OpenProject {
 
 /** Brings a project to what its file says, as far as its options do not say otherwise. */
 export async function bringUp(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   flags: UpFlags,
   options: BringUpOptions,
 ): Promise<CreatedProject> {
-  const created = await createProject(cli, opened, flags, options)
-  await execute(cli, created, created.starts)
+  const created = await createProject(caller, opened, flags, options)
+  await execute(caller, created, created.starts)
   return created
 }
 
 /** The first half of that: images, then networks, volumes and containers. Nothing starts unless all can be created. */
 export async function createProject(
-  cli: Cli,
+  caller: Caller,
   given: OpenProject,
   flags: UpFlags,
   options: BringUpOptions,
 ): Promise<CreatedProject> {
-  refuseTogether(flags, [
-    ["build", "no-build"],
-    ["force-recreate", "no-recreate"],
-  ])
   const { services = [], renewVolumes = false, recreateDependencies = "changed" } = options
   const keys = selectedServices(given.project, options)
   const opened = { ...given, project: withOnly(withFlags(given, flags), keys) }
-  warn(cli, leftOut(opened.project))
+  warn(caller, leftOut(opened.project))
   const build = flags["no-build"] ? undefined : { quiet: flags["quiet-pull"] || options.quietBuild === true }
-  const images = await ensureImages(cli, opened, build)
+  const images = await ensureImages(caller, opened, build)
   const project = withOnly(
     opened.project,
     keys.filter((key) => key !== options.without),
   )
-  const state = await readState(cli, project, images)
+  const state = await readState(caller, project, images)
   const error = upError(project, state)
   if (error !== undefined) throw new CliError(error)
-  await checkNetworks(cli, project, state)
+  await checkNetworks(caller, project, state)
   const recreate = (key: string): RecreatePolicy => {
     if (flags["no-recreate"]) return "never"
     if (services.length > 0 && !services.includes(key)) return recreateDependencies
@@ -104,12 +98,12 @@ export async function createProject(
   }
   const plan = planUp(project, state, {
     ...{ hashOf, networkHashOf, renewVolumes, recreate },
-    orphans: orphansToRemove(cli, opened, state, flags["remove-orphans"] ?? false),
-    replacedVolumes: await volumesToReplace(cli, project, state, flags.yes ?? false),
+    orphans: orphansToRemove(caller, opened, state, flags["remove-orphans"] ?? false),
+    replacedVolumes: await volumesToReplace(caller, project, state, flags.yes ?? false),
   })
   const isStart = ({ operation: { op } }: PlannedOperation) => op === "start" || op === "wait"
   await execute(
-    cli,
+    caller,
     opened,
     plan.filter((one) => !isStart(one)),
     { timeout: options.timeout, images },
@@ -119,7 +113,7 @@ export async function createProject(
 
 /** Restarts services, and those that depend on them with `restart: true`. */
 export async function restartServices(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   { services, noDependencies }: Selection,
   timeout?: number,
@@ -132,12 +126,12 @@ export async function restartServices(
     whole,
     all.filter((key) => disabled.get(key)?.profiles?.some((profile) => profiles.includes(profile)) ?? true),
   )
-  const containers = await chosenContainers(cli, { ...opened, project }, [])
+  const containers = await chosenContainers(caller, { ...opened, project }, [])
   const existing = withOnly(
     project,
     containers.map(({ service }) => service),
   )
-  await execute(cli, opened, planStart(existing, containers, "restart"), { timeout })
+  await execute(caller, opened, planStart(existing, containers, "restart"), { timeout })
 }
 
 /** The project as if its file said what `--scale`, `--pull` and `--build` do. */
@@ -163,26 +157,26 @@ function readScale(project: Project, pair: string): readonly [string, number] {
 }
 
 function orphansToRemove(
-  cli: Cli,
+  caller: Caller,
   { whole, env }: OpenProject,
   state: ProjectState,
   remove: boolean,
 ): ReadonlyArray<ProjectContainer> {
   const orphans = isTrue(env.COMPOSE_IGNORE_ORPHANS) ? [] : orphansOf(whole, state)
   if (remove || orphans.length === 0) return orphans
-  warn(cli, [
+  warn(caller, [
     `Found orphan containers ([${orphans.map(({ name }) => name).join(" ")}]) for this project. If you removed or renamed this service in your compose file, you can run this command with the --remove-orphans flag to clean it up.`,
   ])
   return []
 }
 
 /** External networks must be there, and the project's own must not be somebody else's. */
-async function checkNetworks(cli: Cli, project: Project, { networks }: ProjectState): Promise<void> {
+async function checkNetworks(caller: Caller, project: Project, { networks }: ProjectState): Promise<void> {
   for (const [key, { name = key, external }] of project.networks) {
     const found = networks.get(name) ?? [...networks.values()].find(({ id }) => id === name)
     if (external && found === undefined) {
       // A worker learns of an overlay network only when a container attaches to it.
-      const { Swarm } = await api.getInfo(cli.engine)
+      const { Swarm } = await api.getInfo(caller.engine)
       if (Swarm?.LocalNodeState !== "active" || Swarm.ControlAvailable)
         throw new CliError(`network ${name} declared as external, but could not be found`)
     }
@@ -190,7 +184,7 @@ async function checkNetworks(cli: Cli, project: Project, { networks }: ProjectSt
     const { [labels.project]: owner, [labels.network]: label = "" } = found.labels
     const by = owner === undefined ? "by compose" : `for project "${project.name}"`
     if (owner !== project.name)
-      warn(cli, [
+      warn(caller, [
         `a network with name ${name} exists but was not created ${by}.\nSet \`external: true\` to use an existing network`,
       ])
     if (label !== key)
@@ -202,7 +196,7 @@ async function checkNetworks(cli: Cli, project: Project, { networks }: ProjectSt
 
 /** Checks the project's volumes, and asks whether those that are not as the file says may lose their data. */
 async function volumesToReplace(
-  cli: Cli,
+  caller: Caller,
   project: Project,
   state: ProjectState,
   yes: boolean,
@@ -219,12 +213,11 @@ async function volumesToReplace(
         ? "not created by Docker Compose"
         : `created for project "${owner}" (expected "${project.name}")`
     if (owner !== project.name)
-      warn(cli, [`volume "${name}" already exists but was ${how}. Use \`external: true\` to use an existing volume`])
+      warn(caller, [`volume "${name}" already exists but was ${how}. Use \`external: true\` to use an existing volume`])
     if (hash === undefined || hash === volumeHashOf(volume)) continue
     if (
       !yes &&
-      !(await ask(
-        cli,
+      !(await caller.confirm(
         `Volume "${name}" exists but doesn't match configuration in compose file. Recreate (data will be lost)?`,
       ))
     )

@@ -1,27 +1,27 @@
 import { spawn } from "node:child_process"
 import { delimiter } from "node:path"
-import type { Cli } from "../../cli/cli.ts"
-import { lineWriter } from "../../cli/compose/output.ts"
 import { existsSync } from "../../core/platform/files.ts"
 import { join } from "../../core/platform/path.ts"
+import type { Caller } from "../caller.ts"
 import { contextEndpoint } from "../context.ts"
 import { CliError } from "../errors.ts"
 import { interruptible } from "../interruptible.ts"
+import { lineWriter } from "../output.ts"
 import { dockerConfigFolder, type Environment } from "./environment.ts"
 
 /** A page cannot. */
 export const canRunBuildx: boolean = true
 
 /** Whether docker and its buildx plugin are installed, in the places where docker looks. */
-export function hasBuildx(cli: Cli): boolean {
+export function hasBuildx(caller: Caller): boolean {
   const system = ["/usr/local/lib", "/usr/local/libexec", "/usr/lib", "/usr/libexec", "/opt/homebrew/lib"].map(
     (folder) => `${folder}/docker`,
   )
   const isIn = (folders: ReadonlyArray<string>, name: string) =>
     folders.some((folder) => existsSync(join(folder, name)))
   return (
-    isIn(cli.env.PATH?.split(delimiter) ?? [], "docker") &&
-    isIn([dockerConfigFolder(cli), ...system], "cli-plugins/docker-buildx")
+    isIn(caller.env.PATH?.split(delimiter) ?? [], "docker") &&
+    isIn([dockerConfigFolder(caller), ...system], "cli-plugins/docker-buildx")
   )
 }
 
@@ -34,24 +34,24 @@ interface BuildxCall {
 }
 
 /** Runs `docker buildx`, with its progress on standard output. Throws CliError if it fails, or is not there. */
-export const runBuildx = (cli: Cli, { args, input, env, isDrawn }: BuildxCall): Promise<void> =>
-  interruptible(cli, (signal) => {
+export const runBuildx = (caller: Caller, { args, input, env, isDrawn }: BuildxCall): Promise<void> =>
+  interruptible(caller, (signal) => {
     // DOCKER_HOST would hide the certificates of a context.
-    const isContext = cli.tls && contextEndpoint(cli.env)?.host === cli.host
+    const isContext = caller.tls && contextEndpoint(caller.env)?.host === caller.host
     const child = spawn("docker", ["buildx", ...args], {
-      cwd: cli.cwd,
-      env: { ...cli.env, ...env, ...(!isContext && { DOCKER_HOST: cli.host }) },
+      cwd: caller.cwd,
+      env: { ...caller.env, ...env, ...(!isContext && { DOCKER_HOST: caller.host }) },
       stdio: ["pipe", "pipe", isDrawn ? "inherit" : "pipe"],
     })
     signal.addEventListener("abort", () => child.kill("SIGTERM"))
     // It may have ended before it has read all.
     child.stdin?.on("error", () => {}).end(input)
-    child.stdout?.setEncoding("utf8").on("data", cli.out)
+    child.stdout?.setEncoding("utf8").on("data", caller.out)
     const failure: Array<string> = []
     const { write, end } = lineWriter((line) => {
       if (failure.length > 0 || /^(ERROR: |unknown flag|docker: )/.test(line))
         failure.push(line.replace(/^ERROR: /, ""))
-      else cli.out(`${line}\n`)
+      else caller.out(`${line}\n`)
     })
     child.stderr?.on("data", write)
     return new Promise<void>((resolve, reject) => {

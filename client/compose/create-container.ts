@@ -1,4 +1,3 @@
-import type { Cli } from "../../cli/cli.ts"
 import { containerBody } from "../../compose/engine/container-body.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { type MountPoint, withInherited } from "../../compose/engine/mounts.ts"
@@ -12,6 +11,7 @@ import { resolve } from "../../core/platform/path.ts"
 import { type ArchiveEntry, pack } from "../../core/tar/tar.ts"
 import { drydockVersion } from "../../core/version.ts"
 import * as api from "../api/index.ts"
+import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { proxyVariables } from "./environment.ts"
@@ -21,16 +21,16 @@ import { projectContainers, stateOf, unless } from "./state.ts"
 
 /** Creates a service's container. One that it replaces goes once the new one is there, and leaves it its anonymous volumes and its name. */
 export async function createContainer(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   { service: key, number, name, replaces, renewVolumes }: Extract<Operation, { readonly op: "create container" }>,
   { images = new Map(), timeout }: { readonly images?: ProjectState["images"]; readonly timeout?: number | undefined },
 ): Promise<void> {
-  const { engine } = cli
+  const { engine } = caller
   const { project } = opened
   const service = project.services.get(key) ?? {}
   const replaced = service.container_name ?? [key, number].join(project.separator ?? "-")
-  const id = await makeContainer(cli, opened, key, service, {
+  const id = await makeContainer(caller, opened, key, service, {
     ...{ name, images },
     labels: {
       [labels.number]: String(number),
@@ -63,7 +63,7 @@ interface CreateOptions {
 
 /** Creates a container of a service, with the project's labels, and the contents of its secrets and configs. Its ID. */
 export async function makeContainer(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   key: string,
   service: Service,
@@ -71,10 +71,10 @@ export async function makeContainer(
 ): Promise<string> {
   const { project, env, progress } = opened
   const image = imageOf(project, key)
-  const referenced = await referencedContainers(cli, project, service)
+  const referenced = await referencedContainers(caller, project, service)
   const complete: Service = {
     ...withInherited(service, inherited, images.get(image)?.volumes ?? []),
-    environment: new Map<string, string | null>([...proxyVariables(cli), ...(service.environment ?? [])]),
+    environment: new Map<string, string | null>([...proxyVariables(caller), ...(service.environment ?? [])]),
     security_opt: (service.security_opt ?? []).map((option) => withSeccompProfile(opened, option)),
   }
   const body = containerBody(project, key, complete, {
@@ -86,7 +86,7 @@ export async function makeContainer(
     },
   })
   const networks = Object.entries(body.NetworkingConfig.EndpointsConfig)
-  const { Id, Warnings } = await api.createContainer(cli.engine, {
+  const { Id, Warnings } = await api.createContainer(caller.engine, {
     query: { name: interimName, platform: service.platform || env.DOCKER_DEFAULT_PLATFORM || undefined },
     body: {
       ...body,
@@ -99,11 +99,11 @@ export async function makeContainer(
   try {
     // Older engines take one network at a time.
     for (const [network, EndpointConfig] of networks.slice(1))
-      await cli.engine.post(at("networks", network, "/connect"), { body: { Container: Id, EndpointConfig } })
-    await putContents(cli, opened, key, Id)
+      await caller.engine.post(at("networks", network, "/connect"), { body: { Container: Id, EndpointConfig } })
+    await putContents(caller, opened, key, Id)
   } catch (error) {
     // By its hash, the next `up` would take it for complete.
-    await cli.engine.delete(at("containers", Id), { query: { force: 1 } })
+    await caller.engine.delete(at("containers", Id), { query: { force: 1 } })
     throw error
   }
   return Id
@@ -133,9 +133,9 @@ function labelsOf(
 }
 
 /** The containers that a service refers to, as they are now. Throws CliError if one is missing that it shares something with. */
-export async function referencedContainers(cli: Cli, project: Project, service: Service): Promise<ContainersOf> {
+export async function referencedContainers(caller: Caller, project: Project, service: Service): Promise<ContainersOf> {
   const services = referencedServices(service)
-  const all = services.length === 0 ? [] : (await projectContainers(cli, project.name, services)).map(stateOf)
+  const all = services.length === 0 ? [] : (await projectContainers(caller, project.name, services)).map(stateOf)
   const error = sharingError(service, (other) => containersOf(all, other).length > 0)
   if (error !== undefined) throw new CliError(error)
   return (other) => containersOf(all, other)
@@ -153,7 +153,12 @@ function withSeccompProfile({ directory }: OpenProject, option: string): string 
 }
 
 /** Writes the secrets and configs of a service that are no files of this machine into its container: anew at each start. */
-export async function putContents(cli: Cli, opened: OpenProject, key: string, containerId: string): Promise<void> {
+export async function putContents(
+  caller: Caller,
+  opened: OpenProject,
+  key: string,
+  containerId: string,
+): Promise<void> {
   const { project } = opened
   const service = project.services.get(key) ?? {}
   const entries = [
@@ -165,7 +170,7 @@ export async function putContents(cli: Cli, opened: OpenProject, key: string, co
     throw new CliError(
       `cannot create a secret or config in read-only service ${key}: \`file\` is the sole supported option`,
     )
-  await cli.engine.put(at("containers", containerId, "/archive"), { query: { path: "/" }, body: pack(entries) })
+  await caller.engine.put(at("containers", containerId, "/archive"), { query: { path: "/" }, body: pack(entries) })
 }
 
 function entriesOf(

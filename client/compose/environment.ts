@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
-import type { Cli } from "../../cli/cli.ts"
 import { readFileSync } from "../../core/platform/files.ts"
 import { join } from "../../core/platform/path.ts"
+import type { Caller } from "../caller.ts"
 
 export type Environment = Readonly<Record<string, string>>
 
@@ -20,7 +20,8 @@ export const assignments = (given: ReadonlyArray<string>, env: Environment): Rea
 export const withValues = (all: Iterable<readonly [string, string | null]>): Environment =>
   Object.fromEntries([...all].flatMap(([name, value]) => (value === null ? [] : [[name, value]])))
 
-export const dockerConfigFolder = ({ env }: Cli): string => env.DOCKER_CONFIG || join(env.HOME ?? "/", ".docker")
+export const dockerConfigFolder = ({ env }: Pick<Caller, "env">): string =>
+  env.DOCKER_CONFIG || join(env.HOME ?? "/", ".docker")
 
 interface DockerSettings {
   readonly proxies?: Readonly<Record<string, Environment>>
@@ -29,19 +30,19 @@ interface DockerSettings {
 }
 
 /** What docker's config.json says; nothing if it cannot be read. */
-export function dockerSettings(cli: Cli): DockerSettings {
+export function dockerSettings(caller: Pick<Caller, "env" | "host">): DockerSettings {
   // A rehearsal's engine has no address, and no settings.
-  if (cli.host === "") return {}
+  if (caller.host === "") return {}
   const read = Result.try((): DockerSettings | null =>
-    JSON.parse(String(readFileSync(join(dockerConfigFolder(cli), "config.json"), "utf8"))),
+    JSON.parse(String(readFileSync(join(dockerConfigFolder(caller), "config.json"), "utf8"))),
   )
   return Result.getOrUndefined(read) ?? {}
 }
 
 /** HTTP_PROXY and its like for containers and builds. */
-export function proxyVariables(cli: Cli): ReadonlyArray<readonly [string, string]> {
-  const { proxies } = dockerSettings(cli)
-  const own = proxies?.[cli.host] ?? proxies?.default
+export function proxyVariables(caller: Pick<Caller, "env" | "host">): ReadonlyArray<readonly [string, string]> {
+  const { proxies } = dockerSettings(caller)
+  const own = proxies?.[caller.host] ?? proxies?.default
   return ["http", "https", "no", "ftp", "all"].flatMap((kind) => {
     const value = own?.[`${kind}Proxy`]
     return value ? [`${kind.toUpperCase()}_PROXY`, `${kind}_proxy`].map((name) => [name, value] as const) : []

@@ -1,5 +1,5 @@
-import type { Cli } from "../../cli/cli.ts"
 import type { Operation, PlannedOperation } from "../../compose/engine/operation.ts"
+import type { Caller } from "../caller.ts"
 import { taggedImage } from "../image-names.ts"
 import type { OpenProject } from "./open.ts"
 import { type PerformOptions, perform } from "./perform.ts"
@@ -55,7 +55,7 @@ export function limiter(count = Number.POSITIVE_INFINITY): <A>(job: () => Promis
  * ends all waiting and what has not begun.
  */
 export async function execute(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   plan: ReadonlyArray<PlannedOperation>,
   options: PerformOptions = {},
@@ -71,7 +71,7 @@ export async function execute(
     const id = `${noun} ${operation.op === "remove image" ? taggedImage(name) : name}`
     if (doing) tell({ id, status: doing })
     try {
-      const outcome = isDry ? undefined : await perform(cli, opened, operation, { ...options, signal })
+      const outcome = isDry ? undefined : await perform(caller, opened, operation, { ...options, signal })
       if (done) tell({ id, status: outcome ?? done, end: outcome === undefined ? "done" : "warned" })
     } catch (error) {
       failed.abort(error)

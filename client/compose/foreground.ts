@@ -1,13 +1,12 @@
-import type { Cli } from "../../cli/cli.ts"
-import { LogPrinter, type LogSource, type OutputStyle } from "../../cli/compose/output.ts"
-import { undrawn } from "../../cli/compose/progress.ts"
 import { planStop } from "../../compose/engine/plan.ts"
+import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, interrupted } from "../errors.ts"
 import type { CreatedProject } from "./bring-up.ts"
 import { execute } from "./execute.ts"
-import { Monitor } from "./monitor.ts"
+import { type LogOutput, type LogSource, Monitor } from "./monitor.ts"
 import { chosenContainers, type OpenProject } from "./open.ts"
+import { undrawn } from "./progress.ts"
 import { unless } from "./state.ts"
 import type { Deadline } from "./wait-for.ts"
 
@@ -16,7 +15,8 @@ export interface ForegroundOptions {
   readonly services: ReadonlyArray<string>
   /** Whose output is shown. */
   readonly attached: ReadonlyArray<string>
-  readonly style: OutputStyle
+  /** Gets the containers whose output is shown from the start. */
+  readonly printerFor: (containers: ReadonlyArray<LogSource>) => LogOutput
   readonly timeout: number | undefined
   readonly deadline: Deadline | undefined
   /** The end, or the failure, of one container ends all. */
@@ -28,10 +28,14 @@ export interface ForegroundOptions {
 }
 
 /** Starts containers and shows what they write, until all have ended, one ends that must not, or the user interrupts. */
-export async function runInForeground(cli: Cli, created: CreatedProject, options: ForegroundOptions): Promise<void> {
+export async function runInForeground(
+  caller: Caller,
+  created: CreatedProject,
+  options: ForegroundOptions,
+): Promise<void> {
   const { project, progress } = created
   const { services, attached, abortOn, timeout, deadline } = options
-  const containers = await chosenContainers(cli, created, [])
+  const containers = await chosenContainers(caller, created, [])
   const followed =
     services.length > 0
       ? services
@@ -40,7 +44,7 @@ export async function runInForeground(cli: Cli, created: CreatedProject, options
         : [...project.services.keys()]
   const shows = ({ service }: LogSource) => attached.includes(service)
   const follows = ({ service }: LogSource) => followed.includes(service)
-  const printer = new LogPrinter(cli, project, containers.filter(shows), options.style)
+  const printer = options.printerFor(containers.filter(shows))
   const stopping = new AbortController()
   const { signal } = stopping
   const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve))
@@ -56,25 +60,25 @@ export async function runInForeground(cli: Cli, created: CreatedProject, options
     )
       return
     codes.first = exitCode
-    cli.err("Aborting on container exit...\n")
+    caller.err("Aborting on container exit...\n")
     stopping.abort()
   }
   const onHookOutput = (name: string, line: string): void => {
     for (const one of containers) if (one.name === name) printer.hookLine(one, line)
   }
-  const monitor = new Monitor(cli, { printer, shows, follows, onExit })
-  const forget = cli.onInterrupt(() => {
-    if (codes.interrupt !== undefined) return void killAll(cli, created, services).catch(() => monitor.close())
+  const monitor = new Monitor(caller, { printer, shows, follows, onExit })
+  const forget = caller.onInterrupt(() => {
+    if (codes.interrupt !== undefined) return void killAll(caller, created, services).catch(() => monitor.close())
     codes.interrupt = interrupted
-    cli.out("Gracefully Stopping... press Ctrl+C again to force\n")
+    caller.out("Gracefully Stopping... press Ctrl+C again to force\n")
     stopping.abort()
   })
   try {
     await monitor.open(project.name)
     const names = containers.filter(shows).map((one) => printer.shortName(one))
-    if (names.length > 0) cli.out(`Attaching to ${names.join(", ")}\n`)
+    if (names.length > 0) caller.out(`Attaching to ${names.join(", ")}\n`)
     const onStarted = (name: string) => monitor.expect(name)
-    const started = execute(cli, { ...created, progress: undrawn(progress, true) }, created.starts, {
+    const started = execute(caller, { ...created, progress: undrawn(progress, true) }, created.starts, {
       signal,
       deadline,
       onStarted,
@@ -87,8 +91,8 @@ export async function runInForeground(cli: Cli, created: CreatedProject, options
     if (signal.aborted) {
       // A start that is under way would come after its stop.
       await started.catch(() => {})
-      const plan = planStop(project, await chosenContainers(cli, created, services))
-      await execute(cli, { ...created, progress: undrawn(progress) }, plan, { timeout, onHookOutput })
+      const plan = planStop(project, await chosenContainers(caller, created, services))
+      await execute(caller, { ...created, progress: undrawn(progress) }, plan, { timeout, onHookOutput })
       await monitor.ended(true)
     }
   } finally {
@@ -100,7 +104,7 @@ export async function runInForeground(cli: Cli, created: CreatedProject, options
   if (code) throw new CliError("", code)
 }
 
-async function killAll(cli: Cli, opened: OpenProject, services: ReadonlyArray<string>): Promise<void> {
-  const containers = await chosenContainers(cli, opened, services)
-  await Promise.all(containers.map(({ id }) => unless([404, 409], cli.engine.post(at("containers", id, "/kill")))))
+async function killAll(caller: Caller, opened: OpenProject, services: ReadonlyArray<string>): Promise<void> {
+  const containers = await chosenContainers(caller, opened, services)
+  await Promise.all(containers.map(({ id }) => unless([404, 409], caller.engine.post(at("containers", id, "/kill")))))
 }

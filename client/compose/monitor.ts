@@ -1,7 +1,7 @@
-import type { Cli } from "../../cli/cli.ts"
-import type { LogPrinter, LogSource } from "../../cli/compose/output.ts"
 import { labels } from "../../compose/engine/labels.ts"
+import type { ProjectContainer } from "../../compose/engine/state.ts"
 import type { InspectedContainer } from "../api/index.ts"
+import type { Caller } from "../caller.ts"
 import { at, type Query } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import { objectsOf, subscribe } from "../stream.ts"
@@ -14,8 +14,23 @@ export interface EngineEvent {
   readonly timeNano: number
 }
 
+export type LogSource = Pick<ProjectContainer, "id" | "name" | "service" | "number">
+
+/** Shows the output of containers. */
+export interface LogOutput {
+  shortName(source: LogSource): string
+  status(source: LogSource, status: string): void
+  hookLine(source: LogSource, line: string): void
+  /** Shows a container's log until it ends or the signal aborts. */
+  log(source: LogSource, isTerminal: boolean, query: Query, signal: AbortSignal): Promise<void>
+  /** When the last message in a container's log was written, in milliseconds; 0 if that is not known. */
+  endOfLog(source: LogSource, isTerminal: boolean, signal: AbortSignal): Promise<number>
+  /** Shows a stream of logs or attach. `isStamped`: each message begins with its time. */
+  print(source: LogSource, body: AsyncIterable<Buffer>, isTerminal: boolean, isStamped: boolean): Promise<void>
+}
+
 export interface MonitorOptions {
-  readonly printer: LogPrinter
+  readonly printer: LogOutput
   /** Whether a container's output is printed. */
   readonly shows: (container: LogSource) => boolean
   /** Whether its end is told of, and waited for. */
@@ -48,7 +63,7 @@ const lastLines_ms = 500
  * Containers of `run` do not count.
  */
 export class Monitor {
-  readonly #cli: Cli
+  readonly #caller: Caller
   readonly #options: MonitorOptions
   readonly #tracked = new Map<string, Tracked>()
   readonly #closed = new AbortController()
@@ -58,8 +73,8 @@ export class Monitor {
   /** Somebody has signalled a container since the last look. */
   #wasSignalled = false
 
-  constructor(cli: Cli, options: MonitorOptions) {
-    this.#cli = cli
+  constructor(caller: Caller, options: MonitorOptions) {
+    this.#caller = caller
     this.#options = options
   }
 
@@ -70,8 +85,8 @@ export class Monitor {
       ["label", `${labels.project}=${project}`],
       ["label", `${labels.oneOff}=False`],
     ] as const
-    const events = await subscribe(this.#cli.engine, "/events", { filters, signal: this.#closed.signal })
-    await Promise.all((await projectContainers(this.#cli, project)).map((one) => this.#begin(one)))
+    const events = await subscribe(this.#caller.engine, "/events", { filters, signal: this.#closed.signal })
+    await Promise.all((await projectContainers(this.#caller, project)).map((one) => this.#begin(one)))
     this.#guard(this.#listen(events))
   }
 
@@ -106,7 +121,7 @@ export class Monitor {
 
   /** In steps, so that no timer keeps the process after `close`. */
   async #pause(time_ms: number): Promise<void> {
-    for (let left = time_ms; left > 0 && !this.#closed.signal.aborted; left -= 50) await this.#cli.sleep(50)
+    for (let left = time_ms; left > 0 && !this.#closed.signal.aborted; left -= 50) await this.#caller.sleep(50)
   }
 
   #wake(): void {
@@ -128,7 +143,7 @@ export class Monitor {
   }
 
   #inspect({ source }: Tracked): Promise<InspectedContainer | undefined> {
-    return unless([404], inspectContainer(this.#cli, source.id))
+    return unless([404], inspectContainer(this.#caller, source.id))
   }
 
   async #begin(container: ContainerSummary): Promise<void> {
@@ -153,7 +168,7 @@ export class Monitor {
   }
 
   async #attach({ source }: Tracked): Promise<AsyncIterable<Buffer>> {
-    const stream = await this.#cli.engine.hijack(at("containers", source.id, "/attach"), {
+    const stream = await this.#caller.engine.hijack(at("containers", source.id, "/attach"), {
       query: { stream: 1, stdout: 1, stderr: 1 },
     })
     if (this.#closed.signal.aborted) stream.destroy()
@@ -186,7 +201,7 @@ export class Monitor {
       await this.#handle(event)
       this.#wake()
     }
-    throw new CliError(`${this.#cli.host} ended the stream of events`)
+    throw new CliError(`${this.#caller.host} ended the stream of events`)
   }
 
   async #handle({ Action, Actor: { ID: id, Attributes = {} }, timeNano }: EngineEvent): Promise<void> {

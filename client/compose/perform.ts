@@ -1,6 +1,3 @@
-import type { Cli } from "../../cli/cli.ts"
-import { lineWriter } from "../../cli/compose/output.ts"
-import { withParts } from "../../cli/written.ts"
 import { endpoints } from "../../compose/engine/container-body.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
@@ -10,10 +7,12 @@ import { goText } from "../../compose/scalar-text.ts"
 import { child, fieldsOf } from "../../compose/spec/nodes.ts"
 import type { Hook } from "../../compose/spec/types.ts"
 import { drydockVersion } from "../../core/version.ts"
+import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, isNotFound, ResponseError } from "../errors.ts"
 import { type ExecRequest, runIn } from "../exec.ts"
 import { branchOf } from "../interruptible.ts"
+import { lineWriter } from "../output.ts"
 import { createContainer, putContents, referencedContainers } from "./create-container.ts"
 import { networkHashOf, type OpenProject, volumeHashOf } from "./open.ts"
 import { unless } from "./state.ts"
@@ -37,12 +36,12 @@ export type Outcome = string | undefined
 
 /** Asks the engine for one thing, and waits until it is done. */
 export async function perform(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   operation: Operation,
   options: PerformOptions,
 ): Promise<Outcome> {
-  const { engine } = cli
+  const { engine } = caller
   const { project } = opened
   const query = { t: options.timeout }
   switch (operation.op) {
@@ -51,26 +50,26 @@ export async function perform(
     case "create network":
       // Another command of the same project may just have created it.
       await unless([409], engine.post("/networks/create", { body: networkBody(opened, operation) }))
-      for (const container of operation.reconnect) await reconnect(cli, opened, operation.name, container)
+      for (const container of operation.reconnect) await reconnect(caller, opened, operation.name, container)
       return
     case "create volume":
       await engine.post("/volumes/create", { body: volumeBody(project, operation) })
       return
     case "create container":
-      await createContainer(cli, opened, operation, options)
+      await createContainer(caller, opened, operation, options)
       return
     case "start":
-      await putContents(cli, opened, operation.service, operation.name)
+      await putContents(caller, opened, operation.service, operation.name)
       await engine.post(at("containers", operation.name, "/start"))
       options.onStarted?.(operation.name)
-      return untilAborted(options.signal, runHooks(cli, opened, operation, "post_start", options))
+      return untilAborted(options.signal, runHooks(caller, opened, operation, "post_start", options))
     case "restart":
-      await unless([409], runHooks(cli, opened, operation, "pre_stop", options))
+      await unless([409], runHooks(caller, opened, operation, "pre_stop", options))
       await engine.post(at("containers", operation.name, "/restart"), { query })
-      return runHooks(cli, opened, operation, "post_start", options)
+      return runHooks(caller, opened, operation, "post_start", options)
     case "stop":
       if (!operation.isRunning) return
-      await unless([404, 409], runHooks(cli, opened, operation, "pre_stop", options))
+      await unless([404, 409], runHooks(caller, opened, operation, "pre_stop", options))
       await unless([404], engine.post(at("containers", operation.id, "/stop"), { query }))
       return
     case "remove":
@@ -81,7 +80,7 @@ export async function perform(
       )
       return
     case "wait":
-      return waitFor(cli, opened, operation, options)
+      return waitFor(caller, opened, operation, options)
     case "replace network":
       await engine.delete(at("networks", operation.name))
       return
@@ -114,7 +113,7 @@ const hookLinesKept = 10
 
 /** Runs a service's hooks in its container, one after the other. Throws CliError when one fails. */
 async function runHooks(
-  cli: Cli,
+  caller: Caller,
   { whole }: OpenProject,
   { service, name }: Startable,
   when: "post_start" | "pre_stop",
@@ -126,7 +125,7 @@ async function runHooks(
       last = [...last.slice(1 - hookLinesKept), line]
       onHookOutput?.(name, line)
     })
-    const code = await runIn(withParts(cli, { out: write, err: write }), name, requestOf(hook))
+    const code = await runIn({ engine: caller.engine, out: write, err: write }, name, requestOf(hook))
     end()
     if (code !== 0) throw new CliError([`${service} hook exited with status ${code}`, ...last].join("\n"))
   }
@@ -146,18 +145,20 @@ function untilAborted(signal: AbortSignal | undefined, work: Promise<undefined>)
 
 /** Moves a stopped container to a network that was created anew, with its names there: it still has the ID of the old one. */
 async function reconnect(
-  cli: Cli,
+  caller: Caller,
   { whole }: OpenProject,
   network: string,
   { id, name, service: key }: ProjectContainer,
 ): Promise<void> {
   const service = whole.services.get(key) ?? {}
-  const own = endpoints(whole, key, service, { name, containersOf: await referencedContainers(cli, whole, service) })
+  const own = endpoints(whole, key, service, { name, containersOf: await referencedContainers(caller, whole, service) })
   await unless(
     [404, 500],
-    cli.engine.post(at("networks", network, "/disconnect"), { body: { Container: id, Force: true } }),
+    caller.engine.post(at("networks", network, "/disconnect"), { body: { Container: id, Force: true } }),
   )
-  await cli.engine.post(at("networks", network, "/connect"), { body: { Container: id, EndpointConfig: own[network] } })
+  await caller.engine.post(at("networks", network, "/connect"), {
+    body: { Container: id, EndpointConfig: own[network] },
+  })
 }
 
 /** What somebody else uses stays. */

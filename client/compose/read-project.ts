@@ -1,7 +1,4 @@
 import * as Result from "effect/Result"
-import { bool, type FlagValues, list, text } from "../../cli/args/flag.ts"
-import type { Cli } from "../../cli/cli.ts"
-import { progressFlags } from "../../cli/compose/progress.ts"
 import {
   type ComposeError,
   decodeText,
@@ -12,25 +9,18 @@ import {
 } from "../../compose/index.ts"
 import { existsSync, statSync } from "../../core/platform/files.ts"
 import { dirname, join, relative, resolve } from "../../core/platform/path.ts"
+import type { Caller } from "../caller.ts"
 import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
-import { fileReader } from "../files/read.ts"
+import { fileReader, type ReadObserver } from "../files/read.ts"
 import { type Environment, isTrue } from "./environment.ts"
 import { sayRead, warn } from "./report.ts"
 
-/** Options that select the project. Like docker, they can precede the subcommand. */
-export const projectFlags = {
-  "all-resources": bool("Include all resources, even those not used by services"),
-  ...progressFlags,
-  compatibility: bool("Run compose in backward compatibility mode"),
-  "env-file": list("Specify an alternate environment file"),
-  file: list("Compose configuration files", { short: "f" }),
-  profile: list("Specify a profile to enable"),
-  "project-directory": text(
-    "Specify an alternate working directory\n(default: the path of the, first specified, Compose file)",
-  ),
-  "project-name": text("Project name", { short: "p" }),
-} as const
+/** Reading a project needs no engine. */
+export interface ProjectReader extends Pick<Caller, "env" | "cwd" | "err" | "now">, ReadObserver {
+  /** The content of the file "-", or a little more than `limit` bytes of it. */
+  stdin(limit: number): Promise<Buffer>
+}
 
 export interface ProjectChoice {
   readonly envFiles: ReadonlyArray<string>
@@ -39,16 +29,6 @@ export interface ProjectChoice {
   readonly directory: string
   readonly name: string
 }
-
-export type ProjectFlags = FlagValues<typeof projectFlags>
-
-export const choiceOf = (flags: ProjectFlags): ProjectChoice => ({
-  envFiles: flags["env-file"],
-  files: flags.file,
-  profiles: flags.profile,
-  directory: flags["project-directory"],
-  name: flags["project-name"],
-})
 
 export type LoadChoices = Omit<
   ProjectInput,
@@ -62,8 +42,8 @@ const fail = (message: string): never => {
   throw new CliError(message)
 }
 
-export const readText = (path: string, shown: string, cli: Pick<Cli, "onRead"> = {}): string => {
-  const read = fileReader(cli)(path, shown)
+export const readText = (path: string, shown: string, caller: ReadObserver = {}): string => {
+  const read = fileReader(caller)(path, shown)
   if (Result.isFailure(read)) return fail(read.failure)
   return Result.getOrElse(decodeText(read.success), ({ at, message }) =>
     fail(`${shown}:${at.line}:${at.column}: ${message}`),
@@ -71,37 +51,37 @@ export const readText = (path: string, shown: string, cli: Pick<Cli, "onRead"> =
 }
 
 /** Absolute paths of `--env-file` or COMPOSE_ENV_FILES. No shell expands the tilde of `--env-file=~/.env`. */
-export const namedEnvFiles = (cli: Cli, { envFiles }: ProjectChoice): ReadonlyArray<string> =>
-  (envFiles.length > 0 ? envFiles : (cli.env.COMPOSE_ENV_FILES ?? "").split(",").filter((path) => path !== "")).map(
+export const namedEnvFiles = (caller: ProjectReader, { envFiles }: ProjectChoice): ReadonlyArray<string> =>
+  (envFiles.length > 0 ? envFiles : (caller.env.COMPOSE_ENV_FILES ?? "").split(",").filter((path) => path !== "")).map(
     (path) =>
       resolve(
-        cli.cwd,
-        path.replace(/^~(?=\/)/, (tilde) => cli.env.HOME ?? tilde),
+        caller.cwd,
+        path.replace(/^~(?=\/)/, (tilde) => caller.env.HOME ?? tilde),
       ),
   )
 
 /** The environment files in use: those that were named, or a folder's `.env`. */
-const envFilesOf = (cli: Cli, choice: ProjectChoice, directory: string): ReadonlyArray<string> => {
-  const named = namedEnvFiles(cli, choice)
+const envFilesOf = (caller: ProjectReader, choice: ProjectChoice, directory: string): ReadonlyArray<string> => {
+  const named = namedEnvFiles(caller, choice)
   for (const path of named) {
     if (!existsSync(path)) fail(`couldn't find env file: ${path}`)
     if (statSync(path).isDirectory()) fail(`${path} is a directory`)
   }
-  if (named.length > 0 || isTrue(cli.env.COMPOSE_DISABLE_ENV_FILE)) return named
+  if (named.length > 0 || isTrue(caller.env.COMPOSE_DISABLE_ENV_FILE)) return named
   const own = join(directory, ".env")
   return isFile(own) ? [own] : []
 }
 
-const environmentOf = (cli: Cli, env: Environment, files: ReadonlyArray<string>): Environment =>
+const environmentOf = (caller: ProjectReader, env: Environment, files: ReadonlyArray<string>): Environment =>
   dotEnvOver(
     env,
-    files.map((path) => ({ path, text: readText(path, path, cli) })),
+    files.map((path) => ({ path, text: readText(path, path, caller) })),
     fail,
   )
 
-function directoryOf(cli: Cli, { directory }: ProjectChoice, files: ReadonlyArray<string>): string {
+function directoryOf(caller: ProjectReader, { directory }: ProjectChoice, files: ReadonlyArray<string>): string {
   const first = files.find((path) => path !== "-")
-  return resolve(cli.cwd, directory || (first === undefined ? "." : dirname(first)))
+  return resolve(caller.cwd, directory || (first === undefined ? "." : dirname(first)))
 }
 
 /** The environment before the project's files are known, which may itself name them. */
@@ -110,15 +90,15 @@ export interface EarlyEnvironment {
   readonly files: ReadonlyArray<string>
 }
 
-export function earlyEnvironment(cli: Cli, choice: ProjectChoice): EarlyEnvironment {
-  const files = envFilesOf(cli, choice, directoryOf(cli, choice, choice.files))
-  return { files, env: environmentOf(cli, { PWD: cli.cwd, ...processEnvironment(cli) }, files) }
+export function earlyEnvironment(caller: ProjectReader, choice: ProjectChoice): EarlyEnvironment {
+  const files = envFilesOf(caller, choice, directoryOf(caller, choice, choice.files))
+  return { files, env: environmentOf(caller, { PWD: caller.cwd, ...processEnvironment(caller) }, files) }
 }
 
-const sourceOf = async (cli: Cli, path: string): Promise<SourceFile> => {
-  const shown = path === "-" ? path : relative(cli.cwd, path).startsWith("..") ? path : relative(cli.cwd, path)
+const sourceOf = async (caller: ProjectReader, path: string): Promise<SourceFile> => {
+  const shown = path === "-" ? path : relative(caller.cwd, path).startsWith("..") ? path : relative(caller.cwd, path)
   if (path !== "-") return { path: shown, text: readText(path, path) }
-  const decoded = decodeText(await cli.stdin(stdinMax))
+  const decoded = decodeText(await caller.stdin(stdinMax))
   return { path, text: Result.getOrElse(decoded, ({ at, message }) => fail(`-:${at.line}: ${message}`)) }
 }
 
@@ -136,45 +116,45 @@ type Load<T> = (input: ProjectInput) => Result.Result<T, ReadonlyArray<ComposeEr
 
 /** Finds, reads and loads a project. Warnings go to stderr. */
 export async function readProject<T extends Pick<LoadedProject, "warnings" | "read">>(
-  cli: Cli,
+  caller: ProjectReader,
   choice: ProjectChoice,
   { isQuiet = false, ...choices }: LoadChoices,
   load: Load<T>,
-  early: EarlyEnvironment = earlyEnvironment(cli, choice),
+  early: EarlyEnvironment = earlyEnvironment(caller, choice),
 ): Promise<Result.Result<T, ReadonlyArray<ComposeError>>> {
-  const { paths, warnings } = discover(cli, choice.files, choice.directory, early.env)
+  const { paths, warnings } = discover(caller, choice.files, choice.directory, early.env)
   if (paths.length === 0) fail(noFile)
-  const directory = directoryOf(cli, choice, paths)
+  const directory = directoryOf(caller, choice, paths)
   // The .env beside a file that was found elsewhere only adds what is not set yet.
-  const late = envFilesOf(cli, choice, directory).filter((path) => !early.files.includes(path))
-  const env = environmentOf(cli, early.env, late)
+  const late = envFilesOf(caller, choice, directory).filter((path) => !early.files.includes(path))
+  const env = environmentOf(caller, early.env, late)
   const files: Array<SourceFile> = []
-  for (const path of paths) files.push(await sourceOf(cli, path))
-  warn(cli, warnings)
+  for (const path of paths) files.push(await sourceOf(caller, path))
+  warn(caller, warnings)
   const loaded = load({
     files,
     paths,
     directory,
     env,
-    readFile: fileReader(cli),
+    readFile: fileReader(caller),
     name: choice.name !== "" ? choice.name : (env.COMPOSE_PROJECT_NAME ?? ""),
     profiles: profilesOf(choice.profiles, env),
     ...choices,
   })
   if (Result.isFailure(loaded)) return loaded
-  warn(cli, loaded.success.warnings)
+  warn(caller, loaded.success.warnings)
   if (!isQuiet)
     sayRead(
-      cli,
+      caller,
       [...files.map((file) => file.path), ...loaded.success.read.filter((path) => !isEnvFile(path))],
-      [...early.files, ...late, ...loaded.success.read.filter(isEnvFile)].map((path) => shorter(cli, path)),
+      [...early.files, ...late, ...loaded.success.read.filter(isEnvFile)].map((path) => shorter(caller, path)),
     )
   return loaded
 }
 
 const isEnvFile = (path: string): boolean => !/\.ya?ml$/.test(path)
-const shorter = (cli: Cli, path: string): string => {
-  const short = relative(cli.cwd, path)
+const shorter = (caller: ProjectReader, path: string): string => {
+  const short = relative(caller.cwd, path)
   return short.startsWith("..") ? path : short
 }
 
@@ -221,16 +201,16 @@ const searchUpwards = (start: string): Discovered => {
 
 /** Finds a project's files: those given, those in COMPOSE_FILE, or the default ones. */
 const discover = (
-  cli: Cli,
+  caller: ProjectReader,
   given: ReadonlyArray<string>,
   projectDirectory: string,
   env: Readonly<Record<string, string>>,
 ): Discovered => {
-  const absolute = (path: string): string => (path === "-" ? path : resolve(cli.cwd, path))
+  const absolute = (path: string): string => (path === "-" ? path : resolve(caller.cwd, path))
   if (given.length > 0) return { paths: given.map(absolute), warnings: [] }
   const listed = env.COMPOSE_FILE
   if (listed !== undefined && listed !== "") {
     return { paths: listed.split(env.COMPOSE_PATH_SEPARATOR || ":").map(absolute), warnings: [] }
   }
-  return searchUpwards(projectDirectory === "" ? cli.cwd : resolve(cli.cwd, projectDirectory))
+  return searchUpwards(projectDirectory === "" ? caller.cwd : resolve(caller.cwd, projectDirectory))
 }

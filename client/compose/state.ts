@@ -1,24 +1,26 @@
-import type { Cli } from "../../cli/cli.ts"
 import { imageReferences, type LocalImage } from "../../compose/engine/images.ts"
 import { labels } from "../../compose/engine/labels.ts"
 import { type EngineProject, volumeName } from "../../compose/engine/project.ts"
 import type { ProjectContainer, ProjectState } from "../../compose/engine/state.ts"
 import type { Project } from "../../compose/spec/types.ts"
 import * as api from "../api/index.ts"
+import type { Caller } from "../caller.ts"
 import { engineNow } from "../engine-client.ts"
 import { CliError, ResponseError } from "../errors.ts"
 import type { ContainerSummary, ImageSummary } from "../types.ts"
 
+export type WithEngine = Pick<Caller, "engine">
+
 const byName = (a: ContainerSummary, b: ContainerSummary): number => (nameOf(a) < nameOf(b) ? -1 : 1)
 
 /** All containers of a project, as the engine lists them. */
-export async function allContainers(cli: Cli, project: string): Promise<ReadonlyArray<ContainerSummary>> {
+export async function allContainers(caller: WithEngine, project: string): Promise<ReadonlyArray<ContainerSummary>> {
   // A container of `docker run` inherits the project's label from an image that was built for it, but has no hash.
   const filters = [
     ["label", `${labels.project}=${project}`],
     ["label", labels.configHash],
   ] as const
-  const all = await api.listContainers(cli.engine, { query: { all: 1 }, filters })
+  const all = await api.listContainers(caller.engine, { query: { all: 1 }, filters })
   return all.toSorted(byName)
 }
 
@@ -26,22 +28,22 @@ export const isOneOff = ({ Labels }: ContainerSummary): boolean => Labels?.[labe
 
 /** The containers of a project, or of some of its services; without those of `run`. */
 export const projectContainers = async (
-  cli: Cli,
+  caller: WithEngine,
   project: string,
   services: ReadonlyArray<string> = [],
 ): Promise<ReadonlyArray<ContainerSummary>> =>
-  (await allContainers(cli, project)).filter(
+  (await allContainers(caller, project)).filter(
     (container) => !isOneOff(container) && (services.length === 0 || services.includes(serviceOf(container))),
   )
 
 /** The running container of a service with a number, the first if none is given; those of `run` come last. Throws CliError if there is none. */
 export async function containerOf(
-  cli: Cli,
+  caller: WithEngine,
   project: string,
   service: string,
   index: number | undefined,
 ): Promise<ContainerSummary> {
-  const running = (await allContainers(cli, project))
+  const running = (await allContainers(caller, project))
     .filter((one) => serviceOf(one) === service && isUp(one.State))
     .toSorted((a, b) => Number(isOneOff(a)) - Number(isOneOff(b)) || numberOf(a) - numberOf(b))
   const found = index ? running.find((one) => !isOneOff(one) && numberOf(one) === index) : running[0]
@@ -78,15 +80,17 @@ export async function unless<A>(statuses: ReadonlyArray<number>, request: Promis
 
 /** What the engine has of a project, with the images that the caller has read. */
 export async function readState(
-  cli: Cli,
+  caller: WithEngine,
   project: Project,
   images: ProjectState["images"] = new Map(),
 ): Promise<ProjectState> {
   const [containers, networks, ...volumes] = await Promise.all([
-    allContainers(cli, project.name),
-    api.listNetworks(cli.engine),
+    allContainers(caller, project.name),
+    api.listNetworks(caller.engine),
     // One by one: for a list, an engine asks all its plugins, which may take long.
-    ...[...project.volumes.keys()].map((key) => unless([404], api.inspectVolume(cli.engine, volumeName(project, key)))),
+    ...[...project.volumes.keys()].map((key) =>
+      unless([404], api.inspectVolume(caller.engine, volumeName(project, key))),
+    ),
   ])
   const resources = (all: ReadonlyArray<Labelled | undefined>) =>
     new Map(all.flatMap((one) => (one ? [[one.Name, { id: one.Id, labels: one.Labels ?? {} }] as const] : [])))
@@ -107,22 +111,25 @@ export function stateOf(container: ContainerSummary): ProjectContainer {
   }
 }
 
-export const inspectContainer = (cli: Cli, id: string): Promise<api.InspectedContainer> =>
-  api.inspectContainer(cli.engine, id)
+export const inspectContainer = (caller: WithEngine, id: string): Promise<api.InspectedContainer> =>
+  api.inspectContainer(caller.engine, id)
 
-export const inspectImage = (cli: Cli, reference: string): Promise<api.InspectedImage | undefined> =>
-  unless([404], api.inspectImage(cli.engine, reference))
+export const inspectImage = (caller: WithEngine, reference: string): Promise<api.InspectedImage | undefined> =>
+  unless([404], api.inspectImage(caller.engine, reference))
 
 /** The project's images that the engine has. */
-export async function readImages(cli: Cli, project: EngineProject): Promise<ProjectState["images"]> {
+export async function readImages(
+  caller: Pick<Caller, "engine" | "now">,
+  project: EngineProject,
+): Promise<ProjectState["images"]> {
   const images = new Map<string, LocalImage>()
   const read = async (reference: string): Promise<void> => {
-    const image = await inspectImage(cli, reference)
+    const image = await inspectImage(caller, reference)
     if (image === undefined) return
     images.set(reference, {
       id: image.Id,
       platform: [image.Os, image.Architecture, image.Variant].filter(Boolean).join("/"),
-      age_ms: engineNow(cli) - (Date.parse(image.Metadata?.LastTagTime ?? "") || Number.NEGATIVE_INFINITY),
+      age_ms: engineNow(caller) - (Date.parse(image.Metadata?.LastTagTime ?? "") || Number.NEGATIVE_INFINITY),
       volumes: Object.keys(image.Config?.Volumes ?? {}),
     })
   }
@@ -131,13 +138,17 @@ export async function readImages(cli: Cli, project: EngineProject): Promise<Proj
 }
 
 /** The images that were built for a project: those that have a name, or those that have lost it. */
-export const builtImages = (cli: Cli, project: string, dangling: boolean): Promise<ReadonlyArray<ImageSummary>> =>
-  api.listImages(cli.engine, {
+export const builtImages = (
+  caller: WithEngine,
+  project: string,
+  dangling: boolean,
+): Promise<ReadonlyArray<ImageSummary>> =>
+  api.listImages(caller.engine, {
     filters: [
       ["label", `${labels.project}=${project}`],
       ["dangling", String(dangling)],
     ],
   })
 
-export const isSimulated = async (cli: Cli): Promise<boolean> =>
-  (await api.getInfo(cli.engine)).OperatingSystem === "Drydock"
+export const isSimulated = async (caller: WithEngine): Promise<boolean> =>
+  (await api.getInfo(caller.engine)).OperatingSystem === "Drydock"

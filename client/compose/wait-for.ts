@@ -1,9 +1,9 @@
-import type { Cli } from "../../cli/cli.ts"
-import type { ProgressLine } from "../../cli/compose/progress.ts"
 import type { Operation } from "../../compose/engine/operation.ts"
 import type { InspectedContainer } from "../api/index.ts"
+import type { Caller } from "../caller.ts"
 import { CliError } from "../errors.ts"
 import type { OpenProject } from "./open.ts"
+import type { ProgressLine } from "./progress.ts"
 import { warn } from "./report.ts"
 import { inspectContainer, nameOf, projectContainers } from "./state.ts"
 
@@ -16,8 +16,8 @@ export interface Deadline {
 }
 
 /** `--wait-timeout`, from now on; 0 is none. */
-export const deadlineIn = (cli: Cli, seconds: number | undefined): Deadline | undefined =>
-  seconds !== undefined && seconds > 0 ? { at: cli.now() + seconds * 1000, seconds } : undefined
+export const deadlineIn = (caller: Caller, seconds: number | undefined): Deadline | undefined =>
+  seconds !== undefined && seconds > 0 ? { at: caller.now() + seconds * 1000, seconds } : undefined
 
 const between_ms = 200
 /** What ends at once has ended by then: docker compose does not look earlier either. */
@@ -25,31 +25,31 @@ const first_ms = 500
 
 /** Waits until a service's containers meet a condition, or the signal aborts. Throws CliError if they never will, and must. */
 export async function waitFor(
-  cli: Cli,
+  caller: Caller,
   { project, progress }: OpenProject,
   wait: Wait,
   { signal, deadline }: { readonly signal?: AbortSignal; readonly deadline?: Deadline | undefined },
 ): Promise<undefined> {
   const { service, condition, required } = wait
-  const containers = await projectContainers(cli, project.name, [service])
+  const containers = await projectContainers(caller, project.name, [service])
   const say = (status: string, end?: ProgressLine["end"]): undefined => {
     for (const one of containers) progress.tell({ id: `Container ${nameOf(one)}`, status, ...(end && { end }) })
   }
   if (containers.length === 0 && required) throw new CliError(`${project.name} is missing dependency ${service}`)
   say("Waiting")
-  if (condition === "ready") await cli.sleep(first_ms)
+  if (condition === "ready") await caller.sleep(first_ms)
   let failure: string | undefined
   for (;;) {
     const verdicts = await Promise.all(
-      containers.map(async ({ Id }) => verdictOf(await inspectContainer(cli, Id), wait)),
+      containers.map(async ({ Id }) => verdictOf(await inspectContainer(caller, Id), wait)),
     )
     if (verdicts.every((verdict) => verdict === true))
       return say(condition === "completed" ? "Exited" : "Healthy", "done")
     if (signal?.aborted) return
     failure = verdicts.find((verdict) => typeof verdict === "string")
     if (failure !== undefined) break
-    if (deadline && cli.now() > deadline.at) throw new CliError(`application not healthy after ${deadline.seconds}s`)
-    await cli.sleep(between_ms)
+    if (deadline && caller.now() > deadline.at) throw new CliError(`application not healthy after ${deadline.seconds}s`)
+    await caller.sleep(between_ms)
   }
   if (required) {
     if (condition !== "ready") say(condition === "healthy" ? "Error" : failure, "failed")
@@ -59,7 +59,7 @@ export async function waitFor(
     condition === "healthy"
       ? `dependency "${service}" failed to start: ${failure}`
       : failure.replace("service", "dependency")
-  warn(cli, [`optional ${what}`])
+  warn(caller, [`optional ${what}`])
   return say(`Skipped: optional ${what}`, "warned")
 }
 

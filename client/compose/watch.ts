@@ -1,11 +1,10 @@
-import type { Cli } from "../../cli/cli.ts"
-import { undrawn } from "../../cli/compose/progress.ts"
 import { imageOf, mountSources, withDependents, withOnly } from "../../compose/engine/project.ts"
 import { goText } from "../../compose/scalar-text.ts"
 import { child, itemsOf } from "../../compose/spec/nodes.ts"
 import type { Service } from "../../compose/spec/types.ts"
 import { existsSync, realpathSync, statSync } from "../../core/platform/files.ts"
 import { relative, resolve } from "../../core/platform/path.ts"
+import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, messageOf } from "../errors.ts"
 import { runIn } from "../exec.ts"
@@ -15,6 +14,7 @@ import { bringUp, restartServices } from "./bring-up.ts"
 import { buildImages } from "./images/build.ts"
 import { chosenContainers, type OpenProject } from "./open.ts"
 import { requestOf } from "./perform.ts"
+import { undrawn } from "./progress.ts"
 import { readText } from "./read-project.ts"
 import { warn } from "./report.ts"
 import { builtImages, unless } from "./state.ts"
@@ -79,19 +79,19 @@ function ruleOf(key: string, service: Service, trigger: Trigger): WatchRule {
   }
 }
 
-const rulesOf = (cli: Cli, { project, tree }: OpenProject): ReadonlyArray<WatchRule> =>
+const rulesOf = (caller: Caller, { project, tree }: OpenProject): ReadonlyArray<WatchRule> =>
   [...project.services].flatMap(([key, service]) =>
     (service.develop?.watch ?? []).flatMap((trigger, index) => {
       const { action, path = "." } = trigger
       if (action === "rebuild" && service.build === undefined)
         throw new CliError(`can't watch service "${key}" with action rebuild without a build context`)
       if (syncs(trigger) && mountSources(service, "bind").some((source) => isWithin(source, path))) {
-        warn(cli, [`path '${path}' also declared by a bind mount volume, this path won't be monitored!`])
+        warn(caller, [`path '${path}' also declared by a bind mount volume, this path won't be monitored!`])
         return []
       }
       const older = child(itemsOf(["services", key, "develop", "watch"].reduce(child, tree))[index], "x-initialSync")
       if (older === undefined || goText(older) !== "true") return [ruleOf(key, service, trigger)]
-      warn(cli, ["x-initialSync is DEPRECATED, please use the official `initial_sync` attribute"])
+      warn(caller, ["x-initialSync is DEPRECATED, please use the official `initial_sync` attribute"])
       return [ruleOf(key, service, { ...trigger, initial_sync: true })]
     }),
   )
@@ -101,12 +101,12 @@ const rulesOf = (cli: Cli, { project, tree }: OpenProject): ReadonlyArray<WatchR
  * rebuilt or restarted. Changes before `started` wait for it. Throws CliError at once if there is nothing to watch.
  */
 export function projectWatcher(
-  cli: Cli,
+  caller: Caller,
   given: OpenProject,
   options: WatchOptions,
 ): (signal: AbortSignal, started?: Promise<unknown>) => Promise<void> {
   const opened = { ...given, progress: undrawn(given.progress) }
-  const rules = rulesOf(cli, opened)
+  const rules = rulesOf(caller, opened)
   if (rules.length === 0)
     throw new CliError("none of the selected services is configured for watch, consider setting a 'develop' section")
   const watch = async (signal: AbortSignal, started?: Promise<unknown>): Promise<void> => {
@@ -118,22 +118,22 @@ export function projectWatcher(
     await started
     for (const rule of rules)
       if (rule.initial_sync && syncs(rule))
-        await sync(cli, opened, rule, pathsBelow(rule.path, rule.enters).filter(rule.matches))
-    cli.out("Watch enabled\n")
+        await sync(caller, opened, rule, pathsBelow(rule.path, rule.enters).filter(rule.matches))
+    caller.out("Watch enabled\n")
     for await (const changed of batches) {
       try {
         await apply(
-          cli,
+          caller,
           opened,
           rules.filter(({ matches }) => changed.some(matches)),
           changed,
           options,
         )
       } catch (error) {
-        if (!signal.aborted) warn(cli, [`Error handling changed files: ${messageOf(error)}`])
+        if (!signal.aborted) warn(caller, [`Error handling changed files: ${messageOf(error)}`])
       }
     }
-    cli.out("Watch disabled\n")
+    caller.out("Watch disabled\n")
   }
   return (signal, started) => {
     // After an error, too, no folder stays watched.
@@ -145,7 +145,7 @@ export function projectWatcher(
 const named = (services: ReadonlyArray<string>): string => `service(s) [${services.map((key) => `"${key}"`).join(" ")}]`
 
 async function apply(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   rules: ReadonlyArray<WatchRule>,
   changed: ReadonlyArray<string>,
@@ -155,33 +155,33 @@ async function apply(
     ...new Set(rules.flatMap(({ action, service }) => (action?.endsWith(verb) ? [service] : []))),
   ]
   const [rebuilt, restarted] = [servicesTo("rebuild"), servicesTo("restart")]
-  if (rebuilt.length > 0) await rebuild(cli, opened, rebuilt, options)
+  if (rebuilt.length > 0) await rebuild(caller, opened, rebuilt, options)
   for (const rule of rules.filter(syncs)) {
     const own = changed.filter(rule.matches)
-    cli.out(`Syncing service "${rule.service}" after ${own.length} changes were detected\n`)
-    await sync(cli, opened, rule, own)
+    caller.out(`Syncing service "${rule.service}" after ${own.length} changes were detected\n`)
+    await sync(caller, opened, rule, own)
   }
   if (restarted.length > 0) {
-    await restartServices(cli, opened, { services: restarted, noDependencies: false })
-    cli.out(`${named(restarted)} restarted\n`)
+    await restartServices(caller, opened, { services: restarted, noDependencies: false })
+    caller.out(`${named(restarted)} restarted\n`)
   }
   for (const { service, action, exec } of rules)
     if (action === "sync+exec" && exec)
-      for (const { id, isRunning } of await chosenContainers(cli, opened, [service])) {
-        const code = isRunning ? await runIn(cli, id, requestOf(exec)) : 0
+      for (const { id, isRunning } of await chosenContainers(caller, opened, [service])) {
+        const code = isRunning ? await runIn(caller, id, requestOf(exec)) : 0
         if (code !== 0) throw new CliError(`exit code ${code}`)
       }
 }
 
 async function rebuild(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   services: ReadonlyArray<string>,
   { quiet, prune }: WatchOptions,
 ): Promise<void> {
-  cli.out(`Rebuilding ${named(services)} after changes were detected...\n`)
-  await buildImages(cli, opened, services, { quiet, isToRun: true })
-  cli.out(`${named(services)} successfully built\n`)
+  caller.out(`Rebuilding ${named(services)} after changes were detected...\n`)
+  await buildImages(caller, opened, services, { quiet, isToRun: true })
+  caller.out(`${named(services)} successfully built\n`)
   // Those that run the same image, or restart with these, follow.
   const images = services.map((key) => imageOf(opened.project, key))
   const users = [...opened.project.services.keys()].filter((key) => images.includes(imageOf(opened.project, key)))
@@ -189,9 +189,9 @@ async function rebuild(
     opened.project,
     withDependents(opened.project, users, ({ restart }) => restart === true),
   )
-  await bringUp(cli, { ...opened, project }, { "no-build": true, pull: "never" }, { forced: services })
-  for (const { Id } of prune ? await builtImages(cli, project.name, true) : [])
-    await unless([404, 409], cli.engine.delete(at("images", Id)))
+  await bringUp(caller, { ...opened, project }, { "no-build": true, pull: "never" }, { forced: services })
+  for (const { Id } of prune ? await builtImages(caller, project.name, true) : [])
+    await unless([404, 409], caller.engine.delete(at("images", Id)))
 }
 
 /** Paths for one `rm`, well within what a command line may have. */
@@ -199,7 +199,7 @@ const removedAtOnce = 500
 
 /** Copies paths into a service's containers, in one archive; those that are gone here go there, too. */
 async function sync(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   { service, path: root, target = "/" }: WatchRule,
   paths: ReadonlyArray<string>,
@@ -213,17 +213,17 @@ async function sync(
   const files = paths
     .filter((path) => existsSync(path) && (path !== root || !statSync(path).isDirectory()))
     .map((path) => ({ path, name: there(path).slice(1) }))
-  for (const { id, isRunning } of await chosenContainers(cli, opened, [service])) {
+  for (const { id, isRunning } of await chosenContainers(caller, opened, [service])) {
     for (let from = 0; isRunning && from < gone.length; from += removedAtOnce)
-      await runIn(cli, id, { Cmd: ["rm", "-rf", ...gone.slice(from, from + removedAtOnce)] })
-    if (files.length > 0) await putFiles(cli, id, files)
+      await runIn(caller, id, { Cmd: ["rm", "-rf", ...gone.slice(from, from + removedAtOnce)] })
+    if (files.length > 0) await putFiles(caller, id, files)
   }
 }
 
 /** A folder that is a link in the container stays one, and its files go where it leads. */
-async function putFiles(cli: Cli, id: string, files: Parameters<typeof packFiles>[0]): Promise<void> {
+async function putFiles(caller: Caller, id: string, files: Parameters<typeof packFiles>[0]): Promise<void> {
   const put = (chosen: typeof files, noOverwriteDirNonDir: boolean) =>
-    cli.engine.put(at("containers", id, "/archive"), {
+    caller.engine.put(at("containers", id, "/archive"), {
       query: { path: "/", copyUIDGID: true, noOverwriteDirNonDir },
       body: packFiles(chosen, []),
     })
@@ -232,7 +232,7 @@ async function putFiles(cli: Cli, id: string, files: Parameters<typeof packFiles
   } catch (error) {
     if (!/cannot overwrite/.test(messageOf(error))) throw error
     const links = new Set<string>()
-    for (const { path, name } of files) if (isFolder(path) && (await isLinkIn(cli, id, `/${name}`))) links.add(name)
+    for (const { path, name } of files) if (isFolder(path) && (await isLinkIn(caller, id, `/${name}`))) links.add(name)
     await put(
       files.filter(({ name }) => !links.has(name)),
       false,

@@ -1,10 +1,12 @@
-import type { Cli } from "../../cli/cli.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, resolve } from "../../core/platform/path.ts"
+import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
 import { isFolder, packPath } from "./archive.ts"
 import { unpackTo } from "./unpack.ts"
+
+type Copier = Pick<Caller, "engine" | "cwd" | "out" | "err">
 
 export interface CopyOptions {
   /** A link stands for what it leads to. */
@@ -25,9 +27,9 @@ interface PathStat {
 const isDirectory = ({ mode }: PathStat): boolean => Math.floor(mode / 2 ** 31) % 2 === 1
 const isLink = ({ mode }: PathStat): boolean => Math.floor(mode / 2 ** 27) % 2 === 1
 
-async function statIn(cli: Cli, container: string, path: string): Promise<PathStat | undefined> {
+async function statIn(caller: Copier, container: string, path: string): Promise<PathStat | undefined> {
   try {
-    const headers = await cli.engine.head(at("containers", container, "/archive"), { query: { path } })
+    const headers = await caller.engine.head(at("containers", container, "/archive"), { query: { path } })
     const stat: PathStat = JSON.parse(
       Buffer.from(String(headers["x-docker-container-path-stat"]), "base64").toString("utf8"),
     )
@@ -38,14 +40,14 @@ async function statIn(cli: Cli, container: string, path: string): Promise<PathSt
   }
 }
 
-export async function isLinkIn(cli: Cli, container: string, path: string): Promise<boolean> {
-  const stat = await statIn(cli, container, path)
+export async function isLinkIn(caller: Copier, container: string, path: string): Promise<boolean> {
+  const stat = await statIn(caller, container, path)
   return stat !== undefined && isLink(stat)
 }
 
 /** Copies a file or folder into a container, with the rules of `docker cp`: DIR/. is what is in DIR. */
 export async function copyInto(
-  cli: Cli,
+  caller: Copier,
   container: string,
   {
     from,
@@ -55,22 +57,22 @@ export async function copyInto(
     followLink,
   }: CopyOptions & { readonly from: string; readonly to: string },
 ): Promise<void> {
-  const named = resolve(cli.cwd, from)
+  const named = resolve(caller.cwd, from)
   // As for a shell, LINK/ and LINK/. are the folder.
   const path = (followLink || /\/\.?$/.test(from)) && existsSync(named) ? String(realpathSync(named)) : named
   const isFolderHere = isFolder(path)
   let target = to.startsWith("/") ? to : `/${to}`
-  let stat = await statIn(cli, container, target)
+  let stat = await statIn(caller, container, target)
   if (stat !== undefined && isLink(stat) && stat.linkTarget) {
     target = stat.linkTarget
-    stat = await statIn(cli, container, target)
+    stat = await statIn(caller, container, target)
   }
   const isInto = stat !== undefined && isDirectory(stat)
   if (stat === undefined && target.endsWith("/") && !isFolderHere) throw new CliError("no such directory")
   if (stat !== undefined && !isInto && isFolderHere) throw new CliError("cannot copy directory")
   const isContent = isFolderHere && /(^|\/)\.$/.test(from)
   const [folder, name] = isInto ? [target, isContent ? "" : basename(named)] : [dirname(target), basename(target)]
-  await cli.engine.put(at("containers", container, "/archive"), {
+  await caller.engine.put(at("containers", container, "/archive"), {
     query: { path: folder, noOverwriteDirNonDir: true, copyUIDGID: keepOwners ? true : undefined },
     body: packPath(path, name, sendOwners === true),
   })
@@ -78,18 +80,18 @@ export async function copyInto(
 
 /** Copies a file or folder out of a container; "-": its archive to standard output. */
 export async function copyFrom(
-  cli: Cli,
+  caller: Copier,
   container: string,
   { from, to, followLink }: CopyOptions & { readonly from: string; readonly to: string },
 ): Promise<void> {
-  const stat = followLink ? await statIn(cli, container, from) : undefined
+  const stat = followLink ? await statIn(caller, container, from) : undefined
   const path = (stat && isLink(stat) && stat.linkTarget) || from
   const { signal } = new AbortController()
-  const archive = cli.engine.stream(at("containers", container, "/archive"), { query: { path }, signal })
-  if (to === "-") for await (const chunk of archive) cli.out(chunk)
+  const archive = caller.engine.stream(at("containers", container, "/archive"), { query: { path }, signal })
+  if (to === "-") for await (const chunk of archive) caller.out(chunk)
   else {
-    const target = `${resolve(cli.cwd, to)}${to.endsWith("/") ? "/" : ""}`
+    const target = `${resolve(caller.cwd, to)}${to.endsWith("/") ? "/" : ""}`
     const leftOut = await unpackTo(archive, target, { name: basename(from), isContent: /(^|\/)\.$/.test(from) })
-    for (const name of leftOut) cli.err(`${JSON.stringify(name)} is left out: it is a device or a pipe\n`)
+    for (const name of leftOut) caller.err(`${JSON.stringify(name)} is left out: it is a device or a pipe\n`)
   }
 }

@@ -1,5 +1,4 @@
 import * as Result from "effect/Result"
-import type { Cli } from "../../cli/cli.ts"
 import { closeSync, constants, fstatSync, openSync, readSync } from "../../core/platform/files.ts"
 import { messageOf } from "../errors.ts"
 
@@ -78,9 +77,14 @@ export const readFile = (path: string, shown: string = path): Result.Result<Uint
   }
 }
 
-/** `readFile`, of which the command's `onRead` hears. */
+export interface ReadObserver {
+  /** Is notified of each file that a stack or project is read from. */
+  readonly onRead?: (path: string, bytes: Uint8Array) => void
+}
+
+/** `readFile` that notifies an observer. */
 export const fileReader =
-  ({ onRead }: Pick<Cli, "onRead">) =>
+  ({ onRead }: ReadObserver) =>
   (path: string, shown?: string): Result.Result<Uint8Array, string> => {
     const read = readFile(path, shown)
     if (Result.isSuccess(read)) onRead?.(path, read.success)

@@ -1,5 +1,5 @@
-import { bulletList } from "../caller.ts"
 import { CliError } from "../errors.ts"
+import { bulletList, requireConfirmation } from "./confirm.ts"
 import type { Migration, MigrationContext } from "./context.ts"
 import type { Journal } from "./journal.ts"
 import { goBack, goForward } from "./run-steps.ts"
@@ -34,8 +34,8 @@ export async function carryOut(
   if (finish && !journal.isFinishing) {
     const notes = await migration.verify("finish")
     if (notes.length > 0) {
-      context.user.report(`Know before you finish\n${bulletList(notes)}`)
-      await context.user.confirm(noWayBack)
+      context.user.out(`Know before you finish\n${bulletList(notes)}`)
+      await requireConfirmation(context.user, noWayBack)
     }
     journal.isFinishing = true
     journal.record(journal.done)

@@ -132,7 +132,7 @@ async function deploy(
   const swarm = new SwarmClient(engine, context)
   const objects = await readObjects(engine)
   for (const Spec of missing.services) {
-    user.report(`Creating service ${Spec.Name}\n`)
+    user.out(`Creating service ${Spec.Name}\n`)
     const spec = translate({ Spec }, { nodes: [], networkNames: new Map() }, objects)
     const headers = options.withRegistryAuth ? registryAuth(spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
     await swarm.start(options.isHeld(spec) ? parked(spec) : spec, headers)
@@ -149,10 +149,10 @@ async function deploy(
   await swarm.awaitCreated(awaited)
   await swarm.awaitRunning(servers, context.settle_ms)
   const held = missing.services.filter(options.isHeld).map(({ Name }) => Name)
-  user.report(`The services are created and set to run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
+  user.out(`The services are created and set to run${held.length > 0 ? `, but for ${held.join(", ")}` : ""}.\n`)
   const others = missing.services
     .map(({ Name }) => Name)
     .filter((name) => !held.includes(name) && !servers.some((server) => server.name === name))
-  if (others.length > 0) user.report(` - not checked, since their tasks may end by design: ${others.join(", ")}\n`)
-  user.report(await checkRunning(swarm, servers, []))
+  if (others.length > 0) user.out(` - not checked, since their tasks may end by design: ${others.join(", ")}\n`)
+  user.out(await checkRunning(swarm, servers, []))
 }

@@ -102,7 +102,7 @@ async function join({ user, plan, drydock, connect }: SwarmContext, host: Planne
   const own = await addressesOf(connect, host, plan.port)
   if (host.daemon === undefined) {
     const words = ["--token", JoinToken, "--listen-addr", own.ListenAddr, "--advertise-addr", own.AdvertiseAddr, remote]
-    user.report(
+    user.out(
       `   On ${host.name}, start 'drydock daemon', and type:\n      docker -H ${localDaemon} swarm join ${words.map(shellWord).join(" ")}\n`,
     )
     return
@@ -135,7 +135,7 @@ async function leave(
       if (ControlAvailable) return `${name} is still a manager`
       await leaveSwarm(engine)
     } else if (node && node.Status.State !== "down") {
-      if (!isTold) context.user.report(`   On ${name}, type:\n      ${command} swarm leave\n`)
+      if (!isTold) context.user.out(`   On ${name}, type:\n      ${command} swarm leave\n`)
       isTold = true
       return `${name} has not left`
     }

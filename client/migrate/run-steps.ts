@@ -34,17 +34,17 @@ export async function goForward(
         ? user.onInterrupt(() => {
             isInterrupted = true
             forget?.()
-            user.warn(
+            user.err(
               `\nStopping after ${stacks.join(", ")}. Another ctrl-C stops at once, and services may then be away until you go on.\n`,
             )
           })
         : undefined
-    user.report(`[${progress.done + 1}/${steps.length}] ${titleOf(step)}\n`)
+    user.out(`[${progress.done + 1}/${steps.length}] ${titleOf(step)}\n`)
     try {
       await persistently(waiting, step.run)
     } catch (error) {
       if (!stacks || !(error instanceof CliError)) throw error
-      user.warn(`${withoutAdvice(error.message)}\n`)
+      user.err(`${withoutAdvice(error.message)}\n`)
       await goBack(waiting, steps, progress, first)
       throw new CliError(`${stacks.join(", ")}: not moved, and running as before.`)
     } finally {
@@ -66,7 +66,7 @@ export async function goBack(
     const step = steps[index]
     progress.record(index)
     if (step?.undo === undefined) continue
-    waiting.user.report(`[${index + 1}/${steps.length}] undoing: ${titleOf(step)}\n`)
+    waiting.user.out(`[${index + 1}/${steps.length}] undoing: ${titleOf(step)}\n`)
     await persistently(waiting, step.undo)
   }
 }
@@ -80,7 +80,7 @@ async function persistently({ user, clock }: Waiting, act: () => Promise<unknown
       return await act()
     } catch (error) {
       if (!(error instanceof ConnectionError) || attempt === attempts_max) throw error
-      user.report(`   trying again: ${withoutAdvice(error.message)}\n`)
+      user.out(`   trying again: ${withoutAdvice(error.message)}\n`)
       await clock.sleep(1_000)
     }
   }
@@ -124,6 +124,6 @@ export async function waitFor(
       throw new CliError(`gave up after ${Math.round(timeout_ms / 1_000)} s: ${reason}`)
     if (clock.now() - reported < report_ms) continue
     reported = clock.now()
-    user.report(`   waiting: ${reason}\n`)
+    user.out(`   waiting: ${reason}\n`)
   }
 }

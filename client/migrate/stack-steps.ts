@@ -38,7 +38,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
   // That the new tasks do not run may be the very reason to go back.
   const despite = (error: unknown): void => {
     if (!(error instanceof CliError)) throw error
-    user.warn(`${error.message}. Going back all the same, with a gap on the host ports.\n`)
+    user.err(`${error.message}. Going back all the same, with a gap on the host ports.\n`)
   }
   const steps: ReadonlyArray<MigrationStep | false> = [
     {

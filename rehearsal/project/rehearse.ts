@@ -1,7 +1,6 @@
-import type { Cli } from "../../cli/cli.ts"
-import { withParts } from "../../cli/written.ts"
+import type { Caller } from "../../client/caller.ts"
 import { bringUp } from "../../client/compose/bring-up.ts"
-import { type OpenProject, openProject } from "../../client/compose/open.ts"
+import type { OpenProject } from "../../client/compose/open.ts"
 import { projectContainers, serviceOf } from "../../client/compose/state.ts"
 import { messageOf } from "../../client/errors.ts"
 import { labels } from "../../compose/engine/labels.ts"
@@ -34,17 +33,15 @@ export interface ProjectReport {
   readonly scenarios: number
 }
 
+/** What a rehearsal takes from its caller. The engine and the clock are simulated, and nothing is printed. */
+type Origin = Pick<Caller, "env" | "cwd" | "onInterrupt">
+
 /** How long is watched what becomes of the others when something ends. */
 const watch_ms = 60_000
 
 /** Plays a project on one simulated host: how it starts, what happens when a service dies, and when the host restarts. */
-export async function rehearseProject(
-  cli: Cli,
-  flags: Parameters<typeof openProject>[1],
-  seed: string,
-): Promise<ProjectReport> {
-  const opened = await openProject(cli, flags)
-  const play = () => started(cli, opened, seed)
+export async function rehearseProject(caller: Origin, opened: OpenProject, seed: string): Promise<ProjectReport> {
+  const play = () => started(caller, opened, seed)
   const first = await play()
   const start = momentsOf(first, opened.project)
   if (first.failure !== undefined) return { start, failure: first.failure, findings: [], scenarios: 1 }
@@ -58,25 +55,36 @@ export async function rehearseProject(
 
 interface Played {
   readonly host: SimulatedHost
-  readonly cli: Cli
+  readonly caller: Caller
   readonly begun: number
   readonly failure?: string
 }
 
 /** `up --detach` on a new host. Images that have to be built are there. */
-async function started(cli: Cli, opened: OpenProject, seed: string): Promise<Played> {
+async function started(caller: Origin, opened: OpenProject, seed: string): Promise<Played> {
   const host = await SimulatedHost.start(seed)
-  const silent = { out: () => {}, err: () => {}, now: () => host.now, sleep: (ms: number) => host.sleep(ms) }
-  const inside = withParts(cli, { ...silent, engine: host.engine, host: "" })
+  const inside: Caller = {
+    engine: host.engine,
+    host: "",
+    env: caller.env,
+    cwd: caller.cwd,
+    out: () => {},
+    err: () => {},
+    // A new host has nothing that could be lost, so nothing is asked.
+    confirm: () => Promise.resolve(false),
+    onInterrupt: (act) => caller.onInterrupt(act),
+    now: () => host.now,
+    sleep: (ms) => host.sleep(ms),
+  }
   const quiet = { ...opened, progress: { ...opened.progress, isDry: false, tell: () => {} } }
   const project = { ...opened.project, services: withImages(opened.project) }
   const begun = host.now
   try {
     await host.during(bringUp(inside, { ...quiet, project }, { "no-build": true, "quiet-pull": true }, {}))
     await host.during(host.sleep(watch_ms))
-    return { host, cli: inside, begun }
+    return { host, caller: inside, begun }
   } catch (error) {
-    return { host, cli: inside, begun, failure: messageOf(error) }
+    return { host, caller: inside, begun, failure: messageOf(error) }
   }
 }
 
@@ -119,15 +127,15 @@ function momentsOf({ host, begun }: Played, project: Project): ReadonlyArray<Mom
 const hasEnded = (moments: ReadonlyArray<Moment>, key: string): boolean =>
   moments.some(({ service, what }) => service === key && what.startsWith("ends"))
 
-const running = async ({ host, cli }: Played, project: Project): Promise<ReadonlySet<string>> => {
-  const containers = await host.during(projectContainers(cli, project.name))
+const running = async ({ host, caller }: Played, project: Project): Promise<ReadonlySet<string>> => {
+  const containers = await host.during(projectContainers(caller, project.name))
   return new Set(containers.filter(({ State }) => State === "running").map(serviceOf))
 }
 
 /** A service's program fails: who starts it again, and what do those do that need it? */
 async function withoutOne(played: Played, project: Project, key: string): Promise<ReadonlyArray<Finding>> {
-  const { host, cli } = played
-  const all = await host.during(projectContainers(cli, project.name, [key]))
+  const { host, caller } = played
+  const all = await host.during(projectContainers(caller, project.name, [key]))
   for (const { Id } of all) host.fail(Id)
   await host.during(host.sleep(watch_ms))
   const left = await running(played, project)

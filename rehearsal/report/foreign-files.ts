@@ -3,7 +3,7 @@
  * has secrets, too: environment files, the token in .git/config, credentials that an earlier step of the job has written.
  */
 
-import type { Cli } from "../../cli/cli.ts"
+import type { Caller } from "../../client/caller.ts"
 import type { SourceFile } from "../../compose/index.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
@@ -52,7 +52,7 @@ export class OwnFiles {
 
 /** A report with the texts of files outside the repository left empty: so no change of theirs is shown or written. */
 export function withoutOutsideFiles(
-  cli: Cli,
+  caller: Pick<Caller, "err">,
   own: OwnFiles,
   report: Report,
   stack: OpenedRehearsal["stack"],
@@ -60,7 +60,7 @@ export function withoutOutsideFiles(
   const emptied = (file: SourceFile): SourceFile => (own.isOutside(file.path) ? { ...file, text: "" } : file)
   for (const [i, { path, text }] of report.mended.files.entries())
     if (own.isOutside(path) && text !== stack.files[i]?.text)
-      cli.err(
+      caller.err(
         `Warning: changes of ${path} are neither shown nor written: it lies outside the repository. Name it with -f\n`,
       )
   const files = report.mended.files.map(emptied)

@@ -1,6 +1,6 @@
-import type { Cli } from "../../cli/cli.ts"
-import { withParts } from "../../cli/written.ts"
+import type { Caller } from "../../client/caller.ts"
 import { CliError } from "../../client/errors.ts"
+import type { ReadObserver } from "../../client/files/read.ts"
 import { type OwnFiles, unquoted } from "./foreign-files.ts"
 import { escaped } from "./junit.ts"
 import { plain } from "./markdown.ts"
@@ -11,6 +11,7 @@ const confidential = /pass|pwd|secret|token|key|cred|auth/i
 /** Where the shell stands and stood: a report names files there. */
 const folders = new Set(["PWD", "OLDPWD"])
 
+type Output = Pick<Caller, "out" | "err">
 type Hide = (text: string) => string
 
 /**
@@ -18,9 +19,9 @@ type Hide = (text: string) => string
  * secrets, are shown as "${NAME}". `act` tells its `onRead` of each file.
  */
 export async function withHiddenValues<A>(
-  cli: Cli,
+  caller: Output & Pick<Caller, "env">,
   own: OwnFiles,
-  act: (cli: Cli, hide: Hide) => Promise<A>,
+  act: (output: Output & Required<ReadObserver>, hide: Hide) => Promise<A>,
 ): Promise<A> {
   const read: Array<{ readonly path: string; readonly text: string }> = []
   let hiding: Hide | undefined
@@ -33,15 +34,15 @@ export async function withHiddenValues<A>(
   const hide: Hide = (text) => {
     hiding ??= hidingValues(
       [...own.paths, ...read.flatMap((file) => (own.has(file.path) ? file.text : []))],
-      cli.env,
+      caller.env,
       read.flatMap((file) => (own.has(file.path) ? [] : file.text)),
     )
     return hiding(text)
   }
-  const hidden = (write: Cli["out"]) => (text: string | Uint8Array) =>
+  const hidden = (write: Caller["out"]) => (text: string | Uint8Array) =>
     write(typeof text === "string" ? hide(text) : text)
   try {
-    return await act(withParts(cli, { out: hidden(cli.out), err: hidden(cli.err), onRead }), hide)
+    return await act({ out: hidden(caller.out), err: hidden(caller.err), onRead }, hide)
   } catch (error) {
     // What is wrong with a stack, also when a thread has found it, is no fault of this program.
     const refusal = error instanceof Error && error.name === "StackError" ? new CliError(error.message) : error
@@ -52,7 +53,11 @@ export async function withHiddenValues<A>(
 }
 
 /** `texts` are public; `foreign` ones are not, and may set variables. Values are also found as JSON, HTML or Markdown has them. */
-export function hidingValues(texts: ReadonlyArray<string>, env: Cli["env"], foreign: ReadonlyArray<string> = []): Hide {
+export function hidingValues(
+  texts: ReadonlyArray<string>,
+  env: Caller["env"],
+  foreign: ReadonlyArray<string> = [],
+): Hide {
   const named = namesIn([...texts, ...foreign])
   const assigned = foreign.flatMap(assignmentsIn)
   // A set is walked with what is added meanwhile: one variable may be made of others.

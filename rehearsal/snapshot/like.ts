@@ -1,9 +1,10 @@
 import * as Result from "effect/Result"
-import type { Cli } from "../../cli/cli.ts"
 import * as api from "../../client/api/index.ts"
+import type { Caller } from "../../client/caller.ts"
 import { namedEndpoint } from "../../client/endpoint.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
+import type { ReadObserver } from "../../client/files/read.ts"
 import { httpEngine } from "../../client/http.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
 import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "./snapshot.ts"
@@ -47,17 +48,17 @@ export const isSnapshotFile = (name: string): boolean => existsSync(name) && !st
  * The swarm behind a docker context or an address, with the engine that told of it, or the one that `drydock snapshot` has written into a file.
  */
 export async function snapshotFrom(
-  cli: Cli,
+  caller: Pick<Caller, "env"> & ReadObserver,
   name: string,
 ): Promise<{ readonly like: Snapshot; readonly engine?: Engine }> {
   if (isSnapshotFile(name)) {
     const bytes = readFileSync(name)
-    cli.onRead?.(name, bytes)
+    caller.onRead?.(name, bytes)
     const read = readSnapshot(bytes.toString("utf8"))
     if (Result.isFailure(read)) throw new CliError(`${name} is no snapshot: ${read.failure}`)
     return { like: read.success }
   }
-  const { host, tls } = namedEndpoint(name, cli.env)
+  const { host, tls } = namedEndpoint(name, caller.env)
   const engine = httpEngine(host, "drydock", tls)
   return { like: snapshotOf(await listSwarm(engine)), engine }
 }

@@ -2,12 +2,12 @@ import * as Effect from "effect/Effect"
 import { bool, type FlagValues } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { atLeast, type Command, command, exactly, type Input } from "../../cli/command.ts"
+import { runOnConsole } from "../../cli/container/converse.ts"
 import { start } from "../../cli/container/lifecycle.ts"
-import { pullImage } from "../../cli/image/pull.ts"
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, interrupted } from "../../client/errors.ts"
-import { runIn } from "../../client/exec.ts"
+import { pullImage } from "../../client/pull.ts"
 import type { LocalEngine } from "../../machine/api/local-engine.ts"
 import type { Streams } from "./async-program.ts"
 import { containerOf, processFlags, processOf, runFlags } from "./run-flags.ts"
@@ -128,7 +128,7 @@ async function exec(cli: Cli, attendant: Attendant, { flags, args }: Input<typeo
   const [name = "", ...Cmd] = args
   const request = { ...processOf(flags, cli), Cmd, Privileged: flags.privileged }
   const engine = attendant.engineOf(cli)
-  if (engine === undefined || flags.detach) return exitWith(await runIn(cli, name, request, flags))
+  if (engine === undefined || flags.detach) return exitWith(await runOnConsole(cli, name, request, flags))
   const body = { ...request, AttachStdin: flags.interactive }
   const { Id } = await api.createExec(cli.engine, name, { body })
   const begun = cli.engine.post(at("exec", Id, "/start"), {

@@ -1,8 +1,6 @@
 import * as Result from "effect/Result"
 import * as api from "../../../client/api/index.ts"
-import { separatorOf } from "../../../client/compose/open.ts"
-import { choiceOf, type ProjectFlags, readProject } from "../../../client/compose/read-project.ts"
-import { checkFormat, failWith } from "../../../client/compose/report.ts"
+import { readProject } from "../../../client/compose/read-project.ts"
 import { CliError } from "../../../client/errors.ts"
 import { registryAuth } from "../../../client/registry-auth.ts"
 import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
@@ -29,6 +27,9 @@ import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
 import { alignColumns } from "../../format/tabwriter.ts"
 import { composeCommand } from "../command.ts"
+import { separatorOf } from "../open.ts"
+import { choiceOf, type ProjectFlags } from "../project.ts"
+import { checkFormat, failWith } from "../report.ts"
 
 const flags = {
   environment: bool("Print environment used for interpolation."),

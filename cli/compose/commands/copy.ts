@@ -1,5 +1,4 @@
 import * as api from "../../../client/api/index.ts"
-import { openNamed } from "../../../client/compose/open.ts"
 import { allContainers, containerOf, isOneOff, nameOf, numberOf, serviceOf } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
@@ -10,6 +9,7 @@ import { resolve } from "../../../core/platform/path.ts"
 import { bool, int, list, text } from "../../args/flag.ts"
 import { exactly } from "../../command.ts"
 import { composeCommand } from "../command.ts"
+import { openNamed } from "../open.ts"
 
 /** "web:/path"; a path of this machine begins with a dot or a slash, or has no colon. */
 function placeOf(text: string): { readonly service?: string; readonly path: string } {

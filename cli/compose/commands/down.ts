@@ -1,19 +1,15 @@
 import * as api from "../../../client/api/index.ts"
+import { takeDown, takeDownAll } from "../../../client/compose/down.ts"
 import { execute } from "../../../client/compose/execute.ts"
-import { chosenContainers, type OpenProject, openNamed } from "../../../client/compose/open.ts"
-import { warn } from "../../../client/compose/report.ts"
-import { allContainers, builtImages, isUp, readImages, readState, serviceOf } from "../../../client/compose/state.ts"
+import { chosenContainers } from "../../../client/compose/open.ts"
+import { allContainers, isUp, serviceOf } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
-import { taggedImage } from "../../../client/image-names.ts"
-import { labels } from "../../../compose/engine/labels.ts"
 import { planned } from "../../../compose/engine/operation.ts"
-import { planDown, planStop } from "../../../compose/engine/plan.ts"
-import { imageOf } from "../../../compose/engine/project.ts"
-import { orphansOf } from "../../../compose/engine/state.ts"
+import { planStop } from "../../../compose/engine/plan.ts"
 import { bool, text } from "../../args/flag.ts"
-import type { Cli } from "../../cli.ts"
 import { atLeast } from "../../command.ts"
-import { ask, composeCommand, hidden, orphansFlag, removesOrphans, timeoutFlag } from "../command.ts"
+import { composeCommand, hidden, orphansFlag, removesOrphans, timeoutFlag } from "../command.ts"
+import { openNamed } from "../open.ts"
 
 export const down = composeCommand({
   usage: "[OPTIONS] [SERVICES]",
@@ -37,47 +33,10 @@ export const down = composeCommand({
     if (rmi !== "" && rmi !== "local" && rmi !== "all")
       throw new CliError(`invalid value for --rmi: ${JSON.stringify(rmi)}`)
     const opened = await openNamed(cli, flags, args)
-    const { project, whole } = opened
-    const { name, services } = project
-    if (args.length > 0 && !args.some((key) => services.has(key)))
-      return warn(cli, [`none of the services ${args.join(", ")} is running in project "${name}"`])
-    const withOrphans = removesOrphans(opened, input)
-    const state = await readState(cli, project)
-    // Without a file, a service that has only containers of `run` is not known, and would keep them.
-    const orphans = opened.files.length === 0 && args.length === 0 ? state.containers : orphansOf(whole, state)
-    const plan = planDown(project, state, {
-      ...{ services: args, volumes: flags.volumes || flags.volume, ...(withOrphans && { orphans }) },
-      images: rmi === "" ? [] : await imagesToRemove(cli, opened, rmi, withOrphans && args.length === 0),
-    })
-    if (plan.length === 0 && services.size === 0)
-      warn(cli, [`Warning: No resource found to remove for project ${JSON.stringify(name)}.`])
-    await execute(cli, opened, plan, { timeout })
+    const volumes = flags.volumes || flags.volume
+    await takeDown(cli, opened, { services: args, rmi, timeout, volumes, withOrphans: removesOrphans(opened, input) })
   },
 })
-
-/** For `--rmi`: what was built for the project's services, or for its orphans too; with "all", also what was pulled. */
-async function imagesToRemove(
-  cli: Cli,
-  { project }: OpenProject,
-  which: string,
-  withOrphans: boolean,
-): Promise<ReadonlyArray<string>> {
-  const [present, built] = await Promise.all([readImages(cli, project), builtImages(cli, project.name, false)])
-  const named = [...project.services].flatMap(([key, { image }]) =>
-    which === "all" || image === undefined ? [imageOf(project, key)] : [],
-  )
-  const used = [...present.keys()].map(taggedImage)
-  const labelled = built
-    .filter(({ Labels }) => withOrphans || project.services.has(Labels?.[labels.service] ?? ""))
-    .flatMap(({ RepoTags }) => RepoTags?.find((tag) => used.includes(tag)) ?? RepoTags?.[0] ?? [])
-  return [
-    ...new Set(
-      [...named.filter((image) => present.has(image)), ...labelled].map((image) =>
-        image.includes("@") ? image : taggedImage(image),
-      ),
-    ),
-  ]
-}
 
 export const rm = composeCommand({
   usage: "[OPTIONS] [SERVICE...]",
@@ -97,7 +56,7 @@ export const rm = composeCommand({
     if (chosen.length === 0) return cli.err("No stopped containers\n")
     const question = `Going to remove ${chosen.map(({ name }) => name).join(", ")}`
     if (flags.force) cli.out(`${question}\n`)
-    else if (!(await ask(cli, question))) return
+    else if (!(await cli.confirm(question))) return
     const plan = planned((add) =>
       chosen.map(({ name, id }) => add(name, { op: "remove", name, id, volumes: flags.volumes })),
     )
@@ -125,12 +84,7 @@ export const wait = composeCommand({
     const ends = running.map(end)
     const codes = flags["down-project"] ? [await Promise.race(ends)] : await Promise.all(ends)
     if (flags["down-project"]) {
-      const state = await readState(cli, opened.whole)
-      await execute(
-        cli,
-        opened,
-        planDown(opened.whole, state, { services: [], orphans: state.containers, volumes: false }),
-      )
+      await takeDownAll(cli, opened)
       await Promise.allSettled(ends)
     }
     const code = codes.find((one) => one !== 0)

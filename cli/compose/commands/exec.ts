@@ -1,13 +1,13 @@
 import { assignments, dockerSettings } from "../../../client/compose/environment.ts"
-import { openNamed } from "../../../client/compose/open.ts"
 import { requestOf } from "../../../client/compose/perform.ts"
 import { containerOf, inspectContainer } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
-import { runIn } from "../../../client/exec.ts"
 import { bool, int, list, text } from "../../args/flag.ts"
 import { atLeast, exactly } from "../../command.ts"
+import { runOnConsole } from "../../container/converse.ts"
 import { attachTo } from "../attach.ts"
 import { composeCommand, hidden } from "../command.ts"
+import { openNamed } from "../open.ts"
 
 export const exec = composeCommand({
   usage: "[OPTIONS] SERVICE COMMAND [ARGS...]",
@@ -43,7 +43,7 @@ export const exec = composeCommand({
       DetachKeys: dockerSettings(cli).detachKeys,
       Tty: !flags["no-tty"] && !flags["no-TTY"] && !flags.detach && cli.isTerminal && cli.console?.isTerminal === true,
     }
-    const code = await runIn(cli, Id, request, { detach: flags.detach, isInteractive: flags.interactive })
+    const code = await runOnConsole(cli, Id, request, { detach: flags.detach, isInteractive: flags.interactive })
     if (code !== 0) throw new CliError("", code)
   },
 })

@@ -1,18 +1,16 @@
 import { buildImages } from "../../../client/compose/images/build.ts"
-import { mountPulls, type Pull, pullImages, pushImages } from "../../../client/compose/images/registry.ts"
-import { type OpenProject, openProject } from "../../../client/compose/open.ts"
-import type { projectFlags } from "../../../client/compose/read-project.ts"
-import { readImages } from "../../../client/compose/state.ts"
-import { CliError, messageOf } from "../../../client/errors.ts"
-import { taggedImage } from "../../../client/image-names.ts"
-import { isPresent } from "../../../compose/engine/images.ts"
-import { imageOf, selectedServices } from "../../../compose/engine/project.ts"
-import type { Service } from "../../../compose/spec/types.ts"
+import { pullServices } from "../../../client/compose/images/pull.ts"
+import { pushImages } from "../../../client/compose/images/registry.ts"
+import type { OpenProject } from "../../../client/compose/open.ts"
+import { CliError } from "../../../client/errors.ts"
+import { selectedServices } from "../../../compose/engine/project.ts"
 import { bool, bytes, list, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { atLeast, type Input } from "../../command.ts"
 import { composeCommand, hidden } from "../command.ts"
+import { openProject } from "../open.ts"
 import { progressFlags } from "../progress.ts"
+import type { projectFlags } from "../project.ts"
 
 /** docker-compose 1 had `--parallel` without a number after `build` and `pull`. */
 const bareParallel = { parallel: { ...progressFlags.parallel, implied: "-1" } }
@@ -85,38 +83,14 @@ export const pull = composeCommand({
   async run(cli, input) {
     const { flags } = input
     const [opened, services] = await openForImages(cli, input)
-    const { project, progress } = opened
-    const images = await readImages(cli, project)
-    const canBuild = ({ image }: Pull) =>
-      [...project.services.values()].some((other) => other.build && other.image === image)
-    const pulls: Array<Pull> = []
-    const whySkipped = (own: Pull, service: Service): string | undefined => {
-      const policy = flags.policy || service.pull_policy
-      const first = pulls.find(({ image }) => image === own.image)
-      const isKept =
-        (policy === "missing" || policy === "if_not_present") && !taggedImage(own.image).endsWith(":latest")
-      if (service.image === undefined) return " - No image to be pulled"
-      if (policy === "never" || policy === "build") return ""
-      if (isKept && isPresent(service, images.get(own.image))) return " - Image is already present locally"
-      if (flags["ignore-buildable"] && canBuild(own)) return " - Image can be built"
-      return first && ` - Image is already being pulled by ${first.id}`
-    }
-    for (const id of selectedServices(project, { services, noDependencies: !flags["include-deps"] })) {
-      const service = project.services.get(id) ?? {}
-      const own = { id, image: imageOf(project, id), platform: service.platform }
-      pulls.push(...mountPulls(id, service).filter((mounted) => !images.has(mounted.image) && !canBuild(mounted)))
-      const why = whySkipped(own, service)
-      if (why === undefined) pulls.push(own)
-      else if (!flags.quiet) progress.tell({ id, text: `Skipped${why}`, end: "done" })
-    }
-    const failures = await pullImages(cli, opened, pulls, { quiet: flags.quiet, canBuild })
-    const toBuild = [...failures.keys()].filter(canBuild).map(({ id }) => id)
-    if (toBuild.length > 0)
-      cli.err(
-        `WARNING: Some service image(s) must be built from source by running:\n    drydock compose build ${toBuild.join(" ")}\n`,
-      )
-    if (failures.size > 0 && !flags["ignore-pull-failures"])
-      throw new CliError([...failures.values()].map(messageOf).join("\n"))
+    await pullServices(cli, opened, {
+      services,
+      noDependencies: !flags["include-deps"],
+      policy: flags.policy,
+      quiet: flags.quiet,
+      ignoreBuildable: flags["ignore-buildable"],
+      ignoreFailures: flags["ignore-pull-failures"],
+    })
   },
 })
 

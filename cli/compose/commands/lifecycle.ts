@@ -1,22 +1,15 @@
 import { restartServices } from "../../../client/compose/bring-up.ts"
 import { execute } from "../../../client/compose/execute.ts"
-import { chosenContainers, type OpenProject, openNamed } from "../../../client/compose/open.ts"
-import { allContainers, projectContainers, stateOf } from "../../../client/compose/state.ts"
-import { deadlineIn } from "../../../client/compose/wait-for.ts"
+import { checkServices, onEach, startServices } from "../../../client/compose/lifecycle.ts"
+import { chosenContainers } from "../../../client/compose/open.ts"
+import { allContainers, stateOf } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
-import { CliError } from "../../../client/errors.ts"
-import { planReadiness, planStart, planStop } from "../../../compose/engine/plan.ts"
-import { replicasOf, selectedServices, withOnly } from "../../../compose/engine/project.ts"
+import { planStop } from "../../../compose/engine/plan.ts"
 import type { ProjectContainer } from "../../../compose/engine/state.ts"
 import { bool, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
 import { composeCommand, orphansFlag, removesOrphans, timeoutFlag, waitFlags } from "../command.ts"
-
-/** A project that is known by its name alone has the services that have containers. */
-function checkServices({ project }: OpenProject, services: ReadonlyArray<string>): void {
-  const missing = services.find((key) => !project.services.has(key))
-  if (missing !== undefined) throw new CliError(`no such service: ${missing}`)
-}
+import { openNamed } from "../open.ts"
 
 export const start = composeCommand({
   usage: "[OPTIONS] [SERVICE...]",
@@ -25,20 +18,7 @@ export const start = composeCommand({
   examples: [["drydock compose start web", "Start the containers of a service"]],
   async run(cli, { flags, args }) {
     const opened = await openNamed(cli, flags, args)
-    const { name, services } = opened.project
-    if (opened.files.length === 0 && services.size === 0)
-      throw new CliError(`no container found for project "${name}": not found`)
-    checkServices(opened, args)
-    const chosen = selectedServices(opened.project, { services: args })
-    const containers = (await projectContainers(cli, name)).map(stateOf)
-    const first = chosen.find((key) => replicasOf(services.get(key)) > 0)
-    if (containers.length === 0 && first !== undefined)
-      throw new CliError(`service "${first}" has no container to start`)
-    const idle = containers.filter(({ isRunning, isPaused }) => !isRunning || isPaused)
-    const project = withOnly(opened.project, chosen)
-    const deadline = () => deadlineIn(cli, flags["wait-timeout"])
-    await execute(cli, opened, planStart(project, idle, "start"), { deadline: deadline() })
-    if (flags.wait) await execute(cli, opened, planReadiness(project), { deadline: deadline() })
+    await startServices(cli, opened, args, { wait: flags.wait, waitTimeout: flags["wait-timeout"] })
   },
 })
 
@@ -53,28 +33,6 @@ export const stop = composeCommand({
     await execute(cli, opened, plan, { timeout: flags.timeout })
   },
 })
-
-interface Act {
-  readonly doing?: string
-  readonly done: string
-  readonly act: (container: ProjectContainer) => Promise<void>
-}
-
-/** Does one thing to containers, all at the same time, and tells of it. */
-async function onEach(
-  { progress }: OpenProject,
-  containers: ReadonlyArray<ProjectContainer>,
-  { doing, done, act }: Act,
-): Promise<void> {
-  await Promise.all(
-    containers.map(async (container) => {
-      const id = `Container ${container.name}`
-      if (doing) progress.tell({ id, status: doing })
-      if (!progress.isDry) await act(container)
-      progress.tell({ id, status: done, end: "done" })
-    }),
-  )
-}
 
 export const restart = composeCommand({
   usage: "[OPTIONS] [SERVICE...]",

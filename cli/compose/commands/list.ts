@@ -1,5 +1,4 @@
 import * as api from "../../../client/api/index.ts"
-import { openNamed } from "../../../client/compose/open.ts"
 import { allContainers, inspectImage, nameOf, projectContainers, serviceOf } from "../../../client/compose/state.ts"
 import { engineNow } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
@@ -13,6 +12,7 @@ import { ago, shortId } from "../../format/human.ts"
 import { alignColumns } from "../../format/tabwriter.ts"
 import { showVolumes } from "../../volume/ls.ts"
 import { composeCommand } from "../command.ts"
+import { openNamed } from "../open.ts"
 
 const { short: _, ...filterFlag } = filters()
 

@@ -1,5 +1,4 @@
-import { type EngineEvent, Monitor } from "../../../client/compose/monitor.ts"
-import { openNamed } from "../../../client/compose/open.ts"
+import { type EngineEvent, type LogSource, Monitor } from "../../../client/compose/monitor.ts"
 import { inspectContainer, projectContainers, stateOf } from "../../../client/compose/state.ts"
 import { CliError } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
@@ -10,7 +9,8 @@ import { timestamp } from "../../args/timestamp.ts"
 import { atLeast } from "../../command.ts"
 import { logFlags } from "../../logs/flags.ts"
 import { composeCommand } from "../command.ts"
-import { LogPrinter, type LogSource } from "../output.ts"
+import { openNamed } from "../open.ts"
+import { LogPrinter } from "../output.ts"
 
 const { details: _, ...ownFlags } = logFlags
 

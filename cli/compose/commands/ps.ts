@@ -1,6 +1,5 @@
 import * as api from "../../../client/api/index.ts"
 import { dockerSettings } from "../../../client/compose/environment.ts"
-import { openNamed } from "../../../client/compose/open.ts"
 import {
   allContainers,
   containerOf,
@@ -27,6 +26,7 @@ import { isTable, type Listing, type Row, renderList } from "../../format/listin
 import { alignColumns } from "../../format/tabwriter.ts"
 import { drawn } from "../../written.ts"
 import { composeCommand } from "../command.ts"
+import { openNamed } from "../open.ts"
 
 const { short: _, ...filterFlag } = filters("Filter services by a property (supported filters: status)")
 

@@ -3,7 +3,8 @@ import { bringUp } from "../../../client/compose/bring-up.ts"
 import { makeContainer } from "../../../client/compose/create-container.ts"
 import { assignments, withValues } from "../../../client/compose/environment.ts"
 import { execute } from "../../../client/compose/execute.ts"
-import { type OpenProject, openProject } from "../../../client/compose/open.ts"
+import type { OpenProject } from "../../../client/compose/open.ts"
+import { undrawn } from "../../../client/compose/progress.ts"
 import { readText } from "../../../client/compose/read-project.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
@@ -22,7 +23,7 @@ import type { Cli } from "../../cli.ts"
 import { atLeast, type Input } from "../../command.ts"
 import { attachTo } from "../attach.ts"
 import { composeCommand, hidden, orphansFlag } from "../command.ts"
-import { undrawn } from "../progress.ts"
+import { openProject } from "../open.ts"
 
 const flags = {
   build: bool("Build image before starting container"),

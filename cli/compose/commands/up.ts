@@ -1,8 +1,7 @@
-import { bringUp, createProject, upFlags } from "../../../client/compose/bring-up.ts"
+import { bringUp, createProject } from "../../../client/compose/bring-up.ts"
 import { isTrue } from "../../../client/compose/environment.ts"
 import { execute } from "../../../client/compose/execute.ts"
 import { runInForeground } from "../../../client/compose/foreground.ts"
-import { openProject } from "../../../client/compose/open.ts"
 import { deadlineIn } from "../../../client/compose/wait-for.ts"
 import { CliError } from "../../../client/errors.ts"
 import { interruptible } from "../../../client/interruptible.ts"
@@ -11,7 +10,29 @@ import { mapServices, type Selection, selectedServices } from "../../../compose/
 import type { Project } from "../../../compose/spec/types.ts"
 import { bool, type FlagValues, int, list, text } from "../../args/flag.ts"
 import { atLeast } from "../../command.ts"
-import { composeCommand, refuseTogether, removesOrphans, waitFlags } from "../command.ts"
+import { composeCommand, orphansFlag, refuseTogether, removesOrphans, waitFlags } from "../command.ts"
+import { openProject } from "../open.ts"
+import { LogPrinter } from "../output.ts"
+
+/** What `up` and `create` share. */
+const upFlags = {
+  build: bool("Build images before starting containers"),
+  "force-recreate": bool("Recreate containers even if their configuration and image haven't changed"),
+  "no-build": bool("Don't build an image, even if it's policy"),
+  "no-recreate": bool("If containers already exist, don't recreate them. Incompatible with --force-recreate."),
+  pull: text('Pull image before running ("always"|"missing"|"never")'),
+  "quiet-pull": bool("Pull without printing progress information"),
+  ...orphansFlag,
+  scale: list("Scale SERVICE to NUM instances. Overrides the scale setting in the Compose file if present."),
+  yes: bool('Assume "yes" as answer to all prompts and run non-interactively', { short: "y" }),
+} as const
+
+function checkUpFlags(flags: FlagValues<typeof upFlags>): void {
+  refuseTogether(flags, [
+    ["build", "no-build"],
+    ["force-recreate", "no-recreate"],
+  ])
+}
 
 const ownFlags = {
   "abort-on-container-exit": bool("Stops all containers if any container was stopped. Incompatible with -d"),
@@ -97,6 +118,7 @@ export const up = composeCommand({
     const selection = { services, noDependencies: flags["no-deps"] }
     const attached = attachedServices(project, selection, flags)
     const watcher = flags.watch ? await import("../../../client/compose/watch.ts") : undefined
+    checkUpFlags(flags)
     const created = await createProject(
       cli,
       opened,
@@ -113,9 +135,14 @@ export const up = composeCommand({
       if (flags.wait) await execute(cli, created, planReadiness(created.project), { deadline: deadline() })
       return
     }
+    const style = {
+      timestamps,
+      noPrefix: flags["no-log-prefix"],
+      hasColours: progress.hasColours && !flags["no-color"],
+    }
     await runInForeground(cli, created, {
       ...{ services, attached, timeout, exitCodeFrom, deadline: deadline() },
-      style: { timestamps, noPrefix: flags["no-log-prefix"], hasColours: progress.hasColours && !flags["no-color"] },
+      printerFor: (containers) => new LogPrinter(cli, created.project, containers, style),
       abortOn: flags["abort-on-container-failure"]
         ? "failure"
         : flags["abort-on-container-exit"] || exitCodeFrom !== ""
@@ -132,7 +159,9 @@ export const create = composeCommand({
   flags: upFlags,
   examples: [["drydock compose create", "Create the containers of a project, and start none"]],
   async run(cli, { flags, args }) {
-    await createProject(cli, await openProject(cli, flags, args), flags, { services: args })
+    const opened = await openProject(cli, flags, args)
+    checkUpFlags(flags)
+    await createProject(cli, opened, flags, { services: args })
   },
 })
 

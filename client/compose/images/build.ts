@@ -1,5 +1,4 @@
 import * as Result from "effect/Result"
-import type { Cli } from "../../../cli/cli.ts"
 import { withBases } from "../../../compose/engine/images.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { type EngineProject, imageOf, selectedServices, topologicalOrder } from "../../../compose/engine/project.ts"
@@ -7,6 +6,7 @@ import type { Build, Project, Service } from "../../../compose/spec/types.ts"
 import { existsSync } from "../../../core/platform/files.ts"
 import { relative, resolve } from "../../../core/platform/path.ts"
 import { drydockVersion } from "../../../core/version.ts"
+import type { Caller } from "../../caller.ts"
 import { at } from "../../engine-client.ts"
 import { CliError } from "../../errors.ts"
 import { packContext } from "../../files/archive.ts"
@@ -46,21 +46,21 @@ export function withPlatform(
 
 /** Builds the images of services, and those that they are built from. Throws CliError when one fails. */
 export async function buildImages(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   keys: ReadonlyArray<string>,
   options: BuildOptions,
 ): Promise<void> {
   const { whole, progress } = opened
-  const targets = withBases(whole, distinctBuilds(whole, keys)).map((key) => targetOf(cli, opened, key, options))
-  if (options.print) return cli.out(bakeFile(whole, targets, options))
+  const targets = withBases(whole, distinctBuilds(whole, keys)).map((key) => targetOf(caller, opened, key, options))
+  if (options.print) return caller.out(bakeFile(whole, targets, options))
   const quiet = options.quiet || progress.mode === "quiet"
   const own = { ...options, quiet }
-  const builder = progress.isDry ? undefined : await builderFor(cli, targets, options)
-  if (builder === "bake") await buildWithBake(cli, opened, targets, own)
+  const builder = progress.isDry ? undefined : await builderFor(caller, targets, options)
+  if (builder === "bake") await buildWithBake(caller, opened, targets, own)
   if (builder === "bake each")
-    for (const target of inOrder(whole, targets)) await buildWithBake(cli, opened, [target], own)
-  if (builder === "classic") await buildClassically(cli, opened, inOrder(whole, targets), own)
+    for (const target of inOrder(whole, targets)) await buildWithBake(caller, opened, [target], own)
+  if (builder === "classic") await buildClassically(caller, opened, inOrder(whole, targets), own)
   if (!options.check) for (const { image } of targets) progress.tell({ id: image, status: "Built", end: "done" })
 }
 
@@ -75,7 +75,7 @@ function distinctBuilds(project: EngineProject, keys: ReadonlyArray<string>): Re
   return [...new Map(keys.toSorted().map((key) => [identity(key), key])).values()]
 }
 
-function targetOf(cli: Cli, { whole, env }: OpenProject, key: string, options: BuildOptions): BuildTarget {
+function targetOf(caller: Caller, { whole, env }: OpenProject, key: string, options: BuildOptions): BuildTarget {
   const { build: own = {}, platform, image } = withPlatform(whole.services.get(key) ?? {}, key, env)
   const { context = ".", dockerfile = "Dockerfile", dockerfile_inline: inline, platforms = [] } = own
   const { ssh, provenance, sbom, isToRun } = options
@@ -83,7 +83,7 @@ function targetOf(cli: Cli, { whole, env }: OpenProject, key: string, options: B
   const build: Build = {
     ...own,
     args: new Map<string, string | null>([
-      ...proxyVariables(cli),
+      ...proxyVariables(caller),
       ...(own.args ?? []),
       ...assignments(options.args ?? [], env),
     ]),
@@ -113,7 +113,7 @@ function targetOf(cli: Cli, { whole, env }: OpenProject, key: string, options: B
  * cannot pass the result of one build to another.
  */
 async function builderFor(
-  cli: Cli,
+  caller: Caller,
   targets: ReadonlyArray<BuildTarget>,
   { check, builder }: BuildOptions,
 ): Promise<"bake" | "bake each" | "classic"> {
@@ -122,22 +122,22 @@ async function builderFor(
     : builder
       ? "--builder"
       : targets.map(({ build, dockerfile }) => buildKitFeature(build, dockerfile)).find(Boolean)
-  const { DOCKER_BUILDKIT: wish } = cli.env
+  const { DOCKER_BUILDKIT: wish } = caller.env
   const isOff = Boolean(wish) && !isTrue(wish)
   if (isOff && feature)
     throw new CliError(`the classic builder doesn't support ${feature}, set DOCKER_BUILDKIT=1 to use BuildKit`)
-  if (isOff || !canRunBuildx || !(feature || hasBuildx(cli))) return "classic"
-  if (!(await isSimulated(cli))) return "bake"
+  if (isOff || !canRunBuildx || !(feature || hasBuildx(caller))) return "classic"
+  if (!(await isSimulated(caller))) return "bake"
   return feature ? "bake each" : "classic"
 }
 
 async function buildWithBake(
-  cli: Cli,
+  caller: Caller,
   { whole, progress, env, variables }: OpenProject,
   targets: ReadonlyArray<BuildTarget>,
   options: BuildOptions,
 ): Promise<void> {
-  if (options.memory !== undefined) cli.err("WARNING: --memory is not supported by BuildKit and will be ignored\n")
+  if (options.memory !== undefined) caller.err("WARNING: --memory is not supported by BuildKit and will be ignored\n")
   const secrets = targets
     .flatMap(({ build }) => build.secrets ?? [])
     .flatMap(({ source = "" }) => {
@@ -152,7 +152,7 @@ async function buildWithBake(
         ? "auto"
         : "plain"
   progress.leave()
-  await runBuildx(cli, {
+  await runBuildx(caller, {
     args: [
       ...["bake", "--file", "-", "--progress", mode],
       // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
@@ -182,7 +182,7 @@ function inOrder(project: Project, targets: ReadonlyArray<BuildTarget>): Readonl
 }
 
 async function buildClassically(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   targets: ReadonlyArray<BuildTarget>,
   options: BuildOptions,
@@ -191,10 +191,10 @@ async function buildClassically(
   for (const target of targets) {
     progress.tellAmong({ id: target.key, text: "Building" })
     progress.leave()
-    await buildOnEngine(cli, target, options)
+    await buildOnEngine(caller, target, options)
   }
   await pushImages(
-    cli,
+    caller,
     opened,
     targets.flatMap(({ key, isPushed }) => (isPushed ? [key] : [])),
   )
@@ -202,7 +202,7 @@ async function buildClassically(
 
 /** POST /build: the engine's classic builder. */
 async function buildOnEngine(
-  cli: Cli,
+  caller: Caller,
   { image, build, dockerfile: content }: BuildTarget,
   { quiet, memory }: BuildOptions,
 ): Promise<void> {
@@ -229,13 +229,13 @@ async function buildOnEngine(
       labels: JSON.stringify(Object.fromEntries(build.labels ?? [])),
       cachefrom: build.cache_from && JSON.stringify(build.cache_from),
     },
-    headers: registryConfig(cli),
+    headers: registryConfig(caller),
     ...(!remote && { body: await packContext(context, dockerfile) }),
   } as const
-  await interruptible(cli, async (signal) => {
-    for await (const { stream } of progressOf(cli.engine.stream("/build", { ...request, signal })))
-      if (stream !== undefined && !quiet) cli.out(stream)
+  await interruptible(caller, async (signal) => {
+    for await (const { stream } of progressOf(caller.engine.stream("/build", { ...request, signal })))
+      if (stream !== undefined && !quiet) caller.out(stream)
   })
   for (const [repo, tag = "latest"] of (build.tags ?? []).map(splitTag))
-    await cli.engine.post(at("images", image, "/tag"), { query: { repo, tag } })
+    await caller.engine.post(at("images", image, "/tag"), { query: { repo, tag } })
 }

@@ -1,7 +1,7 @@
-import type { Cli } from "../../../cli/cli.ts"
 import { mustBuild, mustPull } from "../../../compose/engine/images.ts"
 import { type EngineProject, imageOf } from "../../../compose/engine/project.ts"
 import type { ProjectState } from "../../../compose/engine/state.ts"
+import type { Caller } from "../../caller.ts"
 import { taggedImage } from "../../image-names.ts"
 import type { OpenProject } from "../open.ts"
 import { isSimulated, readImages } from "../state.ts"
@@ -11,12 +11,12 @@ import { mountPulls, type Pull, pullImages } from "./registry.ts"
 
 /** Pulls and builds what the services' policies ask for, each image once; without `build`, nothing is built. The images that are there then. */
 export async function ensureImages(
-  cli: Cli,
+  caller: Caller,
   opened: OpenProject,
   build: BuildOptions | undefined,
 ): Promise<ProjectState["images"]> {
   const { project } = opened
-  let images = await readImages(cli, project)
+  let images = await readImages(caller, project)
   const buildable = new Set(
     [...project.services].flatMap(([key, service]) =>
       build && service.build ? [taggedImage(imageOf(project, key))] : [],
@@ -25,16 +25,16 @@ export async function ensureImages(
   const canBuild = ({ image }: Pull) => buildable.has(taggedImage(image))
   let pulls = neededPulls(project, images, canBuild)
   // A simulated registry has every image, and none of them has the project's sources.
-  if (pulls.some(canBuild) && (await isSimulated(cli))) pulls = pulls.filter((pull) => !canBuild(pull))
-  const failures = await pullImages(cli, opened, pulls, { quiet: false, canBuild })
+  if (pulls.some(canBuild) && (await isSimulated(caller))) pulls = pulls.filter((pull) => !canBuild(pull))
+  const failures = await pullImages(caller, opened, pulls, { quiet: false, canBuild })
   for (const [pull, error] of failures) if (!canBuild(pull)) throw error
-  if (pulls.length > 0) images = await readImages(cli, project)
+  if (pulls.length > 0) images = await readImages(caller, project)
   const built = [...project.services].flatMap(([key, service]) =>
     mustBuild(service, images.get(imageOf(project, key))) ? [key] : [],
   )
   if (build === undefined || built.length === 0) return images
-  await buildImages(cli, opened, built, { ...build, isToRun: true })
-  return readImages(cli, project)
+  await buildImages(caller, opened, built, { ...build, isToRun: true })
+  return readImages(caller, project)
 }
 
 function neededPulls(

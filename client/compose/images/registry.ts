@@ -1,16 +1,16 @@
-import type { Cli } from "../../../cli/cli.ts"
-import type { Progress } from "../../../cli/compose/progress.ts"
-import { pullImage } from "../../../cli/image/pull.ts"
 import { mountSources } from "../../../compose/engine/project.ts"
 import type { Service } from "../../../compose/spec/types.ts"
+import type { Caller } from "../../caller.ts"
 import { at } from "../../engine-client.ts"
 import { CliError, interrupted } from "../../errors.ts"
 import { splitTag } from "../../image-names.ts"
 import { interruptible } from "../../interruptible.ts"
+import { pullImage } from "../../pull.ts"
 import { registryAuth } from "../../registry-auth.ts"
 import { progressOf } from "../../stream.ts"
 import { limiter } from "../execute.ts"
 import type { OpenProject } from "../open.ts"
+import type { Progress } from "../progress.ts"
 
 export interface Pull {
   /** Under which name it is told of. */
@@ -25,7 +25,7 @@ export const mountPulls = (key: string, service: Service): ReadonlyArray<Pull> =
 
 /** Pulls images at the same time, and tells of it. Those that failed, with their errors. */
 export async function pullImages(
-  cli: Cli,
+  caller: Caller,
   { progress, env }: OpenProject,
   pulls: ReadonlyArray<Pull>,
   { quiet, canBuild }: { readonly quiet: boolean; readonly canBuild: (pull: Pull) => boolean },
@@ -35,7 +35,7 @@ export async function pullImages(
   await eachImage(progress, pulls, async (pull) => {
     const { id, image, platform = env.DOCKER_DEFAULT_PLATFORM } = pull
     tell({ id, text: "Pulling" })
-    const error = await failureOf(progress, () => pullImage(cli, image, platform))
+    const error = await failureOf(progress, () => pullImage(caller, image, platform))
     if (error === undefined) return tell({ id, text: "Pulled", end: "done" })
     failures.set(pull, error)
     tell({
@@ -49,7 +49,7 @@ export async function pullImages(
 
 /** Pushes the images of those services that build and name one, with all their tags. */
 export async function pushImages(
-  cli: Cli,
+  caller: Caller,
   { whole, progress }: OpenProject,
   keys: ReadonlyArray<string>,
   { quiet = false, ignoreFailures = false } = {},
@@ -60,18 +60,18 @@ export async function pushImages(
     if (build === undefined || image === undefined) return tell({ id, text: "Skipped", end: "done" })
     tell({ id, text: "Pushing" })
     const error = await failureOf(progress, async () => {
-      for (const tag of new Set([image, ...(build.tags ?? [])])) await pushImage(cli, tag)
+      for (const tag of new Set([image, ...(build.tags ?? [])])) await pushImage(caller, tag)
     })
     if (error !== undefined && !ignoreFailures) throw error
     tell(error ? { id, text: "Error", status: error.message, end: "failed" } : { id, text: "Pushed", end: "done" })
   })
 }
 
-function pushImage(cli: Cli, image: string): Promise<void> {
+function pushImage(caller: Caller, image: string): Promise<void> {
   const [name, tag = "latest"] = splitTag(image)
-  const request = { method: "POST", query: { tag }, headers: registryAuth(cli, image) } as const
-  return interruptible(cli, async (signal) => {
-    for await (const _ of progressOf(cli.engine.stream(at("images", name, "/push"), { ...request, signal })));
+  const request = { method: "POST", query: { tag }, headers: registryAuth(caller, image) } as const
+  return interruptible(caller, async (signal) => {
+    for await (const _ of progressOf(caller.engine.stream(at("images", name, "/push"), { ...request, signal })));
   })
 }
 

@@ -1,0 +1,83 @@
+import * as Result from "effect/Result"
+import { type Environment, isTrue } from "../../client/compose/environment.ts"
+import { existingProject, type OpenProject } from "../../client/compose/open.ts"
+import {
+  type EarlyEnvironment,
+  earlyEnvironment,
+  namedEnvFiles,
+  noFile,
+  readProject,
+} from "../../client/compose/read-project.ts"
+import { warn } from "../../client/compose/report.ts"
+import { CliError } from "../../client/errors.ts"
+import { mapServices } from "../../compose/engine/project.ts"
+import { loadProject, type ProjectInput } from "../../compose/index.ts"
+import type { Service } from "../../compose/spec/types.ts"
+import type { Cli } from "../cli.ts"
+import { progressFor } from "./progress.ts"
+import { choiceOf, type ProjectFlags } from "./project.ts"
+import { failWith } from "./report.ts"
+
+export const separatorOf = ({ compatibility }: ProjectFlags, env: Environment): string =>
+  compatibility || isTrue(env.COMPOSE_COMPATIBILITY) ? "_" : "-"
+
+interface OpenOptions {
+  /** false: services' env_files are not read, and not missed. For commands that create no container. */
+  readonly resolveEnvironment?: boolean
+  readonly early?: EarlyEnvironment
+}
+
+/** Reads the project that the options choose. `services` must be in it; their profiles count as asked for. */
+export async function openProject(
+  cli: Cli,
+  flags: ProjectFlags,
+  services: ReadonlyArray<string> = [],
+  { resolveEnvironment = true, early }: OpenOptions = {},
+): Promise<OpenProject> {
+  const choice = choiceOf(flags)
+  const load = (input: ProjectInput) => Result.map(loadProject(input), (loaded) => ({ ...loaded, input }))
+  const choices = { services, resolveEnvironment, allResources: flags["all-resources"], isQuiet: true }
+  const loaded = await readProject(cli, choice, choices, load, early)
+  if (Result.isFailure(loaded)) return failWith(cli, loaded.failure, "config", false)
+  const { project, whole, disabled, root, env, variables, input } = loaded.success
+  const separator = separatorOf(flags, env)
+  // A container's hash covers the paths of its label files, though that of `config --hash` does not.
+  const withLabelFiles = (service: Service, key: string): Service => {
+    const { label_file } = whole.services.get(key) ?? {}
+    return label_file ? { ...service, label_file } : service
+  }
+  return {
+    ...{
+      project: mapServices({ ...project, separator }, withLabelFiles),
+      whole: { ...whole, separator },
+      disabled,
+      tree: root,
+      env,
+      variables,
+    },
+    ...{ files: input.paths, envFiles: namedEnvFiles(cli, choice), directory: input.directory },
+    progress: progressFor(cli, flags, env),
+  }
+}
+
+/** The same for what needs no file: a project that is only named is read from its containers. */
+export async function openNamed(
+  cli: Cli,
+  flags: ProjectFlags,
+  services: ReadonlyArray<string> = [],
+): Promise<OpenProject> {
+  const early = earlyEnvironment(cli, choiceOf(flags))
+  const { env } = early
+  // Whoever names a project and no file means no file that happens to lie here.
+  if (flags["project-name"] === "" || flags.file.length > 0) {
+    try {
+      return await openProject(cli, flags, services, { resolveEnvironment: false, early })
+    } catch (error) {
+      if (!(error instanceof CliError) || !env.COMPOSE_PROJECT_NAME) throw error
+      if (error.message !== noFile) warn(cli, [`going by the project's containers: ${error.message.split("\n")[0]}`])
+    }
+  }
+  const project = await existingProject(cli, (flags["project-name"] || env.COMPOSE_PROJECT_NAME || "").toLowerCase())
+  const none = { disabled: new Map(), variables: new Map(), files: [], envFiles: [] }
+  return { ...none, project, whole: project, env, directory: cli.cwd, progress: progressFor(cli, flags, env) }
+}

@@ -1,0 +1,76 @@
+import { labels } from "../../compose/engine/labels.ts"
+import { planDown } from "../../compose/engine/plan.ts"
+import { imageOf } from "../../compose/engine/project.ts"
+import { orphansOf } from "../../compose/engine/state.ts"
+import type { Caller } from "../caller.ts"
+import { taggedImage } from "../image-names.ts"
+import { execute } from "./execute.ts"
+import type { OpenProject } from "./open.ts"
+import { warn } from "./report.ts"
+import { builtImages, readImages, readState } from "./state.ts"
+
+export interface DownOptions {
+  /** Empty: the whole project. */
+  readonly services: ReadonlyArray<string>
+  /** Which images are removed, too; "" for none. */
+  readonly rmi: "" | "local" | "all"
+  readonly volumes: boolean
+  readonly withOrphans: boolean
+  readonly timeout: number | undefined
+}
+
+/** Stops and removes a project's containers and networks. */
+export async function takeDown(
+  caller: Caller,
+  opened: OpenProject,
+  { services: named, rmi, volumes, withOrphans, timeout }: DownOptions,
+): Promise<void> {
+  const { project, whole } = opened
+  const { name, services } = project
+  if (named.length > 0 && !named.some((key) => services.has(key)))
+    return warn(caller, [`none of the services ${named.join(", ")} is running in project "${name}"`])
+  const state = await readState(caller, project)
+  // Without a file, a service that has only containers of `run` is not known, and would keep them.
+  const orphans = opened.files.length === 0 && named.length === 0 ? state.containers : orphansOf(whole, state)
+  const plan = planDown(project, state, {
+    ...{ services: named, volumes, ...(withOrphans && { orphans }) },
+    images: rmi === "" ? [] : await imagesToRemove(caller, opened, rmi, withOrphans && named.length === 0),
+  })
+  if (plan.length === 0 && services.size === 0)
+    warn(caller, [`Warning: No resource found to remove for project ${JSON.stringify(name)}.`])
+  await execute(caller, opened, plan, { timeout })
+}
+
+/** Removes all containers and networks of a project, also those of orphans and of inactive profiles. Volumes stay. */
+export async function takeDownAll(caller: Caller, opened: OpenProject): Promise<void> {
+  const state = await readState(caller, opened.whole)
+  await execute(
+    caller,
+    opened,
+    planDown(opened.whole, state, { services: [], orphans: state.containers, volumes: false }),
+  )
+}
+
+/** For `--rmi`: what was built for the project's services, or for its orphans too; with "all", also what was pulled. */
+async function imagesToRemove(
+  caller: Caller,
+  { project }: OpenProject,
+  which: string,
+  withOrphans: boolean,
+): Promise<ReadonlyArray<string>> {
+  const [present, built] = await Promise.all([readImages(caller, project), builtImages(caller, project.name, false)])
+  const named = [...project.services].flatMap(([key, { image }]) =>
+    which === "all" || image === undefined ? [imageOf(project, key)] : [],
+  )
+  const used = [...present.keys()].map(taggedImage)
+  const labelled = built
+    .filter(({ Labels }) => withOrphans || project.services.has(Labels?.[labels.service] ?? ""))
+    .flatMap(({ RepoTags }) => RepoTags?.find((tag) => used.includes(tag)) ?? RepoTags?.[0] ?? [])
+  return [
+    ...new Set(
+      [...named.filter((image) => present.has(image)), ...labelled].map((image) =>
+        image.includes("@") ? image : taggedImage(image),
+      ),
+    ),
+  ]
+}

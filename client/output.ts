@@ -1,0 +1,40 @@
+import type { User } from "./caller.ts"
+import { CliError } from "./errors.ts"
+import { frames } from "./stream.ts"
+
+/** Prints what a process writes, as logs, attach and exec bring it. */
+export async function printStream(
+  user: Pick<User, "out" | "err">,
+  body: AsyncIterable<Buffer>,
+  tty: boolean,
+  format?: (line: Buffer) => Promise<Uint8Array>,
+): Promise<void> {
+  if (tty) {
+    for await (const chunk of body) user.out(chunk)
+    return
+  }
+  for await (const { output, data } of frames(body)) {
+    if (output === "error") throw new CliError(`error from daemon in stream: ${data.toString("utf8")}`)
+    const shown = format === undefined ? data : await format(data)
+    if (output === "stderr") user.err(shown)
+    else user.out(shown)
+  }
+}
+
+/** Cuts what is written into lines; `end` passes on an unfinished last one. */
+export function lineWriter(onLine: (line: string) => void): { readonly write: User["out"]; readonly end: () => void } {
+  const decoder = new TextDecoder()
+  let rest = ""
+  return {
+    write(chunk) {
+      const lines = (typeof chunk === "string" ? chunk : decoder.decode(chunk, { stream: true })).split("\n")
+      lines[0] = rest + lines[0]
+      rest = lines.pop() ?? ""
+      for (const line of lines) onLine(line)
+    },
+    end() {
+      if (rest !== "") onLine(rest)
+      rest = ""
+    },
+  }
+}
