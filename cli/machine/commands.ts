@@ -52,15 +52,17 @@ export const env = define({
 
 const listing: Listing = {
   type: "*machine.machineContext",
-  headers: { ID: "NAME", Name: "NAME", Role: "ROLE", State: "STATE", Leader: "LEADER", Address: "ADDRESS" },
-  columns: ["Name", "Role", "State", "Leader", "Address"],
+  headers: { ID: "NAME", Name: "NAME", Role: "ROLE", State: "STATE", Leader: "LEADER", IP: "IP", Address: "ADDRESS" },
+  columns: ["Name", "Role", "State", "Leader", "IP", "Address"],
 }
 
 export const ls = define({
   usage: "[OPTIONS]",
   arity: noArgs,
   flags: { format: format(), quiet: bool("Only display names", { short: "q" }) },
-  examples: [["drydock machine ls", "List all machines with their state and API address"]],
+  examples: [
+    ["drydock machine ls", "List all machines with their state, IP address (for --advertise-addr) and API address"],
+  ],
   async run(cli, { flags }) {
     const list = await machines(cli.engine, cli.host).list()
     const rows = [...list].sort(byName((machine) => machine.Name)).map(machineRow)
@@ -74,6 +76,7 @@ const machineRow = (machine: Machine): Row => ({
   Role: machine.Role,
   State: capitalize(machine.State),
   Leader: machine.Leader === true ? "*" : "",
+  IP: machine.Address ?? "",
   Address: machine.Port === undefined ? "" : `tcp://127.0.0.1:${machine.Port}`,
 })
 

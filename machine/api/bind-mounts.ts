@@ -26,6 +26,15 @@ export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
   return { files, missing, incomplete }
 }
 
+/** A user who edits a mounted file, or looks for what a container has written, must know that the mount is a copy. */
+export const copyWarnings = (mounts: ReadonlyArray<Mount>): ReadonlyArray<string> =>
+  mounts
+    .filter(({ Type, Source }) => Type === "bind" && Source && !Source.endsWith(".sock"))
+    .map(({ Target, ReadOnly }) => {
+      const writes = ReadOnly ? "" : ", and what the container writes there stays in the simulation"
+      return `the bind mount at ${Target} is a copy: later changes on your machine are not simulated${writes}`
+    })
+
 /** Fills the large files that are mounted by themselves. Returns warnings of what is still missing. */
 export const completeMounts = Effect.fnUntraced(function* (engine: LocalEngine, incomplete: HostFiles["incomplete"]) {
   const warnings: Array<string> = []

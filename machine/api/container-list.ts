@@ -4,14 +4,13 @@ import { humanDuration } from "../../core/go/units.ts"
 import { familiarName } from "../../core/image-name.ts"
 import { fromRfc3339, type Instant } from "../../core/instant.ts"
 import type { LocalNetwork } from "../../nodes/api/backend.ts"
-import { objectAt } from "../../nodes/api/json.ts"
 import { hasLabels, isOneOf, unknownFilter, valuesOf } from "../../nodes/manager/controlapi/filters.ts"
 import type { Filters } from "../../nodes/manager/controlapi/request.ts"
-import { isUp, type SimulatedContainer, wordsOf } from "../engine/container.ts"
+import { type SimulatedContainer, wordsOf } from "../engine/container.ts"
 import { healthSummary } from "./container-inspect.ts"
 import { mountPoints } from "./container-mounts.ts"
 import { endpoints } from "./container-networks.ts"
-import { listedPorts } from "./container-ports.ts"
+import { allPorts, exposedPorts, listedPorts } from "./container-ports.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
 const accepted =
@@ -65,14 +64,13 @@ export function containerMatches(
   filters: Filters,
   containers: ReadonlyArray<SimulatedContainer>,
 ): boolean {
-  const { Id, Name, Image, Request, State, Settings } = container
+  const { Id, Name, Image, Request, State } = container
   const network = (Request.networks ?? [{ id: "bridge", name: "bridge" }]).flatMap(({ id, name }) => [id, name])
   const place = containers.indexOf(container)
-  const exposed = isUp(State) ? Object.keys(objectAt(Settings?.Config, "ExposedPorts")) : []
   return (
     valuesOf(filters, "before").every((name) => place < placeOf(containers, name)) &&
     valuesOf(filters, "since").every((name) => place > placeOf(containers, name)) &&
-    hasPort(exposed, valuesOf(filters, "expose")) &&
+    hasPort(exposedPorts(container), valuesOf(filters, "expose")) &&
     hasPort(
       listedPorts(container).map(({ PublicPort, Type }) => `${PublicPort}/${Type}`),
       valuesOf(filters, "publish"),
@@ -123,7 +121,7 @@ export function renderListed(
     ImageID: container.ImageID,
     Command: commandLine(wordsOf(container)),
     Created: Math.floor(fromRfc3339(container.Created) / 1_000),
-    Ports: listedPorts(container),
+    Ports: allPorts(container),
     ...(around.size && {
       SizeRw: 0,
       SizeRootFs: engine.images().find(({ Id }) => Id === container.ImageID)?.Size ?? 0,

@@ -26,6 +26,22 @@ function hostAddress(bindings: Json, { TargetPort, PublishedPort, Protocol }: Po
   return String(found?.HostIp ?? "")
 }
 
+/** The ports that a running container or its image exposes, such as "6379/tcp". Docker lists none without a network of its own. */
+export function exposedPorts({ Defaults, Settings, State }: SimulatedContainer): ReadonlyArray<string> {
+  if (!isUp(State) || /^(host|none|container:.*)$/.test(String(Settings?.HostConfig.NetworkMode))) return []
+  const all = Object.keys({ ...Defaults?.ExposedPorts, ...objectAt(Settings?.Config, "ExposedPorts") })
+  return [...new Set(all.map((port) => (port.includes("/") ? port : `${port}/tcp`)))]
+}
+
+/** What `docker ps` lists: the published ports, then those that are only exposed. */
+export function allPorts(container: SimulatedContainer): ReadonlyArray<Partial<ListedPort>> {
+  const published = listedPorts(container)
+  const others = exposedPorts(container)
+    .filter((port) => !published.some(({ PrivatePort, Type }) => port === `${PrivatePort}/${Type}`))
+    .map((port) => ({ PrivatePort: Number.parseInt(port, 10), Type: port.replace(/.*\//, "") }))
+  return [...published, ...others]
+}
+
 /** The same as inspect shows it. */
 export function portBindings(container: SimulatedContainer): object {
   const bindings: Record<string, Array<{ readonly HostIp: string; readonly HostPort: string }>> = {}
@@ -34,5 +50,5 @@ export function portBindings(container: SimulatedContainer): object {
     const list = bindings[key] ?? []
     bindings[key] = [...list, { HostIp: IP, HostPort: String(PublicPort) }]
   }
-  return bindings
+  return { ...Object.fromEntries(exposedPorts(container).map((port) => [port, null])), ...bindings }
 }

@@ -17,7 +17,7 @@ import { hostnameOf, isUp, type SimulatedContainer } from "../engine/container.t
 import { cpusError } from "../engine/container-error.ts"
 import { networkOwner } from "../engine/local-sandbox.ts"
 import { signalNumber } from "../kernel/signals.ts"
-import { completeMounts, hostFoldersOf } from "./bind-mounts.ts"
+import { completeMounts, copyWarnings, hostFoldersOf } from "./bind-mounts.ts"
 import { engineBody } from "./body.ts"
 import { renderContainer } from "./container-inspect.ts"
 import { containerFilterError, containerMatches, renderListed } from "./container-list.ts"
@@ -159,7 +159,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const labels = { ...engine.image(String(body.Image))?.Settings.Labels, ...asked.labels }
   const whole = { ...asked, labels, ...(owner && { hostname: hostnameOf(owner) }) }
   yield* engine.request({ op: "create", containerId, container: whole, settings, files })
-  const warnings = yield* completeMounts(engine, incomplete)
+  const warnings = [...copyWarnings(mountsOf(asked)), ...(yield* completeMounts(engine, incomplete))]
   if (!isGuest) yield* providePackages(engine, containerId)
   return json({ Id: containerId, Warnings: [...hostConfigWarnings(host), ...warnings] }, 201)
 })

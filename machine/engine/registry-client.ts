@@ -101,7 +101,8 @@ export class RegistryClient {
     auth?: string,
   ): { readonly digest: string; readonly size: number } | string {
     const found = this.#find(reference, auth)
-    if (found === undefined) return "denied: requested access to the resource is denied"
+    if (found === undefined)
+      return "not simulated: pushing to Docker Hub or another outside registry. Run 'docker run -d -p 5000:5000 registry:2' and push to localhost:5000/NAME"
     if (typeof found === "string") return found
     const { name, tag, answer } = found
     const lengths = new Map<string, number>()

@@ -157,7 +157,7 @@ describe("the other lists", () => {
 
 describe("machines of a simulated cluster", () => {
   const machines = [
-    { Name: "manager2", Role: "manager", State: "running", Port: 2376, Leader: true },
+    { Name: "manager2", Role: "manager", State: "running", Port: 2376, Leader: true, Address: "10.0.0.2" },
     { Name: "worker1", Role: "worker", State: "crashed" },
   ]
 
@@ -171,7 +171,7 @@ describe("machines of a simulated cluster", () => {
       "POST /drydock/network/heal": { status: 204 },
     }
     expect((await drydock(["machine", "ls"], routes)).stdout).toBe(
-      "NAME       ROLE      STATE     LEADER    ADDRESS\nmanager2   manager   Running   *         tcp://127.0.0.1:2376\nworker1    worker    Crashed             \n",
+      "NAME       ROLE      STATE     LEADER    IP         ADDRESS\nmanager2   manager   Running   *         10.0.0.2   tcp://127.0.0.1:2376\nworker1    worker    Crashed                        \n",
     )
     expect((await drydock(["machine", "crash", "worker1"], routes)).stdout).toBe("worker1\n")
     expect((await drydock(["machine", "stop", "worker1"], routes)).stdout).toBe("worker1\n")

@@ -84,10 +84,11 @@ it("a large file that is mounted by itself is whole, and one in a folder is warn
   onTestFinished(() => rmSync(above, { recursive: true }))
   const bytes = Buffer.alloc(8 * 2 ** 20 + 1, "1234567")
   writeFileSync(join(above, "large"), bytes)
+  // The first warning says that a bind mount is a copy.
   const create = async (name: string, bind: string): Promise<unknown> =>
     JSON.parse(
       String(await ask("POST", `/containers/create?name=${name}`, { Image: "busybox", HostConfig: { Binds: [bind] } })),
-    ).Warnings
+    ).Warnings.slice(1)
   expect(await create("folder", `${above}:/mnt`)).toEqual([expect.stringContaining("large is not copied whole")])
   expect(await create("file", `${above}/large:/etc/shadow:ro`)).toEqual([])
   await ask("POST", "/containers/file/start")
