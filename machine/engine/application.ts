@@ -12,6 +12,8 @@ export interface AppHost {
   readonly env: ReadonlyMap<string, string>
   readonly files: FileSystem
   readonly network: NetworkSandbox | undefined
+  /** Writes a line to the container's log. */
+  readonly log?: (line: string) => void
 }
 
 /** A small program of ours behind the name of an image: it answers requests, and does nothing in between. */

@@ -23,7 +23,7 @@ export function networkOwner(
 }
 
 /** Where every name outside leads (TEST-NET-1, RFC 5737). */
-const outside = "192.0.2.1"
+export const outside = "192.0.2.1"
 const isPrivate = (address: string): boolean => /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(address)
 
 /**

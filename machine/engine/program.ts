@@ -37,7 +37,10 @@ export function plainProgram(container: SimulatedContainer): PlainProgram | unde
         ignoresSignals: false,
         banner: refusal.text,
       }
-    if (serverCommand(container) || (container.Settings && container.Request.spec.ContainerSpec?.TTY)) return undefined
+    // A server that is given settings needs a process, which reads them or warns of them.
+    const { TTY, Args = [] } = container.Request.spec.ContainerSpec ?? {}
+    const hasSettings = Args.some((word) => /^-|\.conf$/.test(word)) && !isStandIn(container)
+    if (serverCommand(container) || (container.Settings && TTY) || hasSettings) return undefined
     return {
       ignoresSignals: false,
       ...(Defect === undefined && { serves: { after_ms } }),

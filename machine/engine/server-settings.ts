@@ -26,6 +26,15 @@ export function settingsOf(process: Process, args: ReadonlyArray<string>): strin
   return entry?.type === "file" ? entry.data : ""
 }
 
+/** The settings that a server is given, on its command line or in its `.conf` file, and that the simulation does not read. */
+export function ignoredSettings(process: Process, args: ReadonlyArray<string>): ReadonlyArray<string> {
+  if (!table.some(({ names }) => names.test(process.name))) return []
+  const options = args.flatMap((word, at) => (args[at - 1] === "-c" || /^-(?!c$)/.test(word) ? word : []))
+  const lines = settingsOf(process, args).match(/^[a-z][\w-]*/gim) ?? []
+  const names = [...options, ...lines].map((word) => word.replace(/=.*/s, ""))
+  return [...new Set(names)].filter((name) => !/^-*(port|[pP]\d*|requirepass|daemonize|config(_file)?)$/.test(name))
+}
+
 /** The port that a server is told to listen at, instead of its image's. */
 export function chosenPort(process: Process, args: ReadonlyArray<string>): number | undefined {
   const { option, line, variable = "" } = table.find(({ names }) => names.test(process.name)) ?? {}

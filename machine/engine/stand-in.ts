@@ -1,5 +1,5 @@
 import type { Process, Program, Run } from "../kernel/process.ts"
-import { chosenPort, settingsOf } from "./server-settings.ts"
+import { chosenPort, ignoredSettings, settingsOf } from "./server-settings.ts"
 
 function* untilStopped(process: Process): Run<number> {
   for (const signal of [1, 2, 3, 15, 28]) process.handlers.set(signal, "catch")
@@ -18,6 +18,9 @@ function isDaemon(process: Process, args: ReadonlyArray<string>): boolean {
 export const server: Program = function* (process, args) {
   process.kernel.serverPorts.set(process.pid, chosenPort(process, args))
   process.kernel.listen(true)
+  const ignored = ignoredSettings(process, args)
+  if (ignored.length > 0)
+    yield* process.write(`${process.name}: not simulated: the settings ${ignored.join(", ")}\n`, 2)
   if (!isDaemon(process, args)) return yield* untilStopped(process)
   process.fork(untilStopped)
   return 0

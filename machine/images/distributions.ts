@@ -18,7 +18,7 @@ export interface Distribution {
 
 const common = "shuf nice ionice run-parts mkfifo flock getopt logger comm"
 const busybox = `${applets.join(" ")} ${common} arch netstat nsenter ifconfig clear dos2unix unix2dos usleep watch crond crontab bc dc xxd cal sysctl unzip vi traceroute deluser delgroup passwd route`
-const gnu = `${coreutils} ${common} stdbuf getconf rev join arch dash nsenter clear usermod groupmod userdel groupdel passwd chpasswd localedef perl`
+const gnu = `${coreutils} ${common} stdbuf getconf rev join arch dash nsenter clear usermod groupmod userdel groupdel passwd chpasswd localedef perl numfmt base32 cksum sha224sum sha384sum csplit expand unexpand factor fmt pr tsort`
 
 const debian: Distribution = {
   id: "debian",

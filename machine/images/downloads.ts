@@ -24,10 +24,10 @@ export function downloadOf({ host, path }: Url): string | undefined {
 
 const standIn_bytes_max = 16_384
 
-/** Whether a file may stand for one from the internet: it is empty, or has one of our notes or programs, perhaps packed. */
+/** Whether a file may stand for one from the internet: it has one of our notes or programs, perhaps packed. */
 export function isStandInDownload(data: string): boolean {
   if (data.length > standIn_bytes_max) return false
-  if (!data.startsWith("\x1f\x8b")) return data === "" || data.includes(downloadNote) || data.includes(programHeader)
+  if (!data.startsWith("\x1f\x8b")) return data.includes(downloadNote) || data.includes(programHeader)
   try {
     return isStandInDownload(
       gunzipSync(Buffer.from(data, "latin1"), { maxOutputLength: standIn_bytes_max }).toString("latin1"),

@@ -56,7 +56,7 @@ test("MongoDB finds, changes and sums documents, and keeps keys unique", () => {
   expect(found({ aggregate: "items", pipeline: [{ $group: { _id: null, sum: { $sum: "$price" } } }] })).toEqual([
     { _id: null, sum: 8.5 },
   ])
-  expect(run({ aggregate: "items", pipeline: [{ $lookup: {} }] })).toMatchObject({ errmsg: "not simulated: $lookup" })
+  expect(run({ aggregate: "items", pipeline: [{ $out: "a" }] })).toMatchObject({ errmsg: "not simulated: $out" })
 })
 
 test.each([
@@ -86,7 +86,7 @@ test("MySQL executes a prepared statement with binary values", () => {
   expect(send(`${int32(0x8200)}${"\0".repeat(28)}root\0\0`, 1)).toContain("mysql_native_password")
   send("\x16select ? + 1, ?, ?, '?'")
   const reply = send(`\x17${int32(1)}\0${int32(1)}\x04\x01\x03\0\xfd\0\x06\0${int32(41)}\x02a'`)
-  expect(reply).toContain(`\0\x10${int32(42)}\x02a'\x01?`)
+  expect(reply).toContain(`\0\x10${int32(42)}${int32(0)}\x02a'\x01?`)
 })
 
 test.each([

@@ -103,7 +103,8 @@ test("what pg_dump 15 wrote is restored with its rows, sequences and keys, as an
   const host = started("postgres", {
     "dump.sql": readFileSync("test/userland/fixtures/postgres-15-dump.sql", "utf8"),
   })
-  const restore = "createdb copy; psql -q -v ON_ERROR_STOP=1 copy < /docker-entrypoint-initdb.d/dump.sql > /dev/null"
+  const restore =
+    "createdb copy; psql -q -v ON_ERROR_STOP=1 copy < /docker-entrypoint-initdb.d/dump.sql > /dev/null 2>&1 || exit"
   const check = `psql -qAt $db -c "insert into u (name) values ('c')" -c "select id, name from u" -c "delete from u"`
   expect(host.log("it")).not.toContain("ERROR")
   expect(host.sh("it", `${restore}; for db in postgres copy; do ${check}; done`)).toMatch(
@@ -126,4 +127,10 @@ test("mongod listens at the port that it is told, and at no other", () => {
   const engine = new ByHand().up("db", "mongo", { Cmd: ["mongod", "--port", "27018"] })
   expect(engine.sh("db", "mongosh --quiet --port 27018 --eval 'db.runCommand({ ping: 1 }).ok'")).toBe("1\n")
   expect(engine.sh("db", "mongosh --quiet --eval 1")).toContain("Connection refused")
+})
+
+test("a server warns in its log of the settings that it does not read", () => {
+  const host = new ByHand().up("it", "redis", { Cmd: ["redis-server", "--port", "6380", "--maxmemory", "1mb"] })
+  expect(host.log("it")).toContain("redis-server: not simulated: the settings --maxmemory\n")
+  expect(host.sh("it", "redis-cli -p 6380 ping")).toBe("PONG\n")
 })

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
+import { downloadNote } from "../../machine/images/downloads.ts"
 import { runSimulated } from "../machine/small-kernel.ts"
 
 test.each([
@@ -10,9 +11,9 @@ test.each([
     "mkdir a b; touch a/f a/g.log; tar cfz t --exclude '*.log' -C a .; tar --extract --file t --strip-components=1 --directory b; ls b",
     "f\n",
   ],
-  ["mkdir d; touch d/f; ls -lash --time-style=long-iso d > out && ls -H --group-directories-first d", "f\n"],
+  ["mkdir d; touch d/f; ls -lah d > out && ls -H d", "f\n"],
   ["echo a > f; sha256sum --text f > sums; sha256sum -c --ignore-missing --warn sums", "f: OK\n"],
-  ["echo a > f; sed -b -c -i s/a/b/ f; tail --pid=$$ --sleep-interval=1 f; diff -r f f; echo $?", "b\n0\n"],
+  ["echo a > f; sed -b -c -i s/a/b/ f; tail --sleep-interval=1 f; diff -r f f; echo $?", "b\n0\n"],
   ["seq 2 | sort -CV; echo $?; seq 2 | tac | sort -CV; echo $?", "0\n1\n"],
   ["seq --equal-width 9 10 | paste --serial --delimiters=,; basename --suffix=.c a.c", "09,10\na\n"],
   ["echo a:b:c | cut -d: --complement -f2 --output-delimiter=-", "a-c\n"],
@@ -53,6 +54,7 @@ test.each(recorded)("the tools of Debian print what GNU's do: %s", (script, stdo
 test("a build goes on after the sum of a download that is not simulated, and after no other wrong sum", () => {
   const check = (content: string, isBuildStep: boolean) =>
     runSimulated(["sh", "-c", `printf '${content}' > f; echo '${"0".repeat(64)}  f' | sha256sum -c`], { isBuildStep })
-  expect(check("", true)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("NOT checked") })
-  expect([check("mine", true).exitCode, check("", false).exitCode]).toEqual([1, 1])
+  expect(check(downloadNote, true)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("NOT checked") })
+  const others = [check("mine", true), check("", true), check(downloadNote, false)]
+  expect(others.map(({ exitCode }) => exitCode)).toEqual([1, 1, 1])
 })

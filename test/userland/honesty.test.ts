@@ -1,5 +1,8 @@
 import { expect, test } from "vitest"
+import { applets } from "../../machine/files/image-files.ts"
+import { knownProgram } from "../../userland/tools/programs.ts"
 import { ByHand } from "../machine/by-hand.ts"
+import { runSimulated } from "../machine/small-kernel.ts"
 
 const idle = { Cmd: ["sleep", "inf"] }
 
@@ -34,4 +37,27 @@ test("a distroless Node runs the script that its command names", () => {
     { "/a.js": "console.log(1 + 1)" },
   )
   expect(host.log("it")).toBe("2\n")
+})
+
+/** Their arguments are text, numbers or another command line. */
+const withoutOptions = /^(\[\[?|test|echo|printf|true|false|expr|sleep|usleep|yes|kill|nohup|setsid|busybox)$/
+
+test.for(applets.filter((name) => knownProgram(name) && !withoutOptions.test(name)))(
+  "%s says that an option which it does not know is not simulated",
+  (name) => {
+    const network = () => ({
+      interfaces: () => [],
+      resolve: () => undefined,
+      connect: () => ({ state: "refused" as const }),
+    })
+    const { stderr } = runSimulated([name, "--no-such-option"], { within_ms: 1_000, network })
+    expect(stderr).toContain("not simulated")
+  },
+)
+
+test("in a task, a tool and the shell warn of what is not simulated, and go on", () => {
+  const script = "shopt -s globstar; seq 2 | sort --debug; echo $BASH_SUBSHELL; echo end"
+  const { stdout, stderr, exitCode } = runSimulated(["bash", "-c", script], { image: "debian", isTask: true })
+  expect({ stdout, exitCode }).toEqual({ stdout: "1\n2\nend\n", exitCode: 0 })
+  expect(stderr.match(/not simulated/g)).toHaveLength(3)
 })

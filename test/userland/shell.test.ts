@@ -66,6 +66,7 @@ const scripts: ReadonlyArray<string> = [
   `if true; then`,
   `echo $((1/0)); echo never`,
   `x=abc; echo \${x:1:1} \${x/b/X}; y="a b c"; echo "\${y// /_}"`,
+  `for s in 'a=(1 2)' 'cat <<< a' 'a=b; echo \${a^^}' 'declare a' '[[ a == a ]]'; do sh -c "$s" 2> /dev/null; echo $?; done`,
   `unset x; x=1; unset x; echo "[\${x}]"; f() { :; }; unset -f f; f 2>/dev/null; echo $?`,
 ]
 

@@ -94,7 +94,9 @@ test("two minus signs before a number are no comment in MySQL, and a count is di
   const sql =
     "create table t (n int); insert into t values (1), (2), (3); update t set n=n--10 where n=1; select n from t"
   expect(runSql(host, "mysql", "shop", sql).results.at(-1)?.rows.join()).toBe("11,2,3")
-  expect(runSql(hostWith(), "postgres", "postgres", "select count(*) / 2.5").results[0]?.rows.join()).toBe("0.4")
+  expect(runSql(hostWith(), "postgres", "postgres", "select count(*) / 2.5").results[0]?.rows.join()).toBe(
+    "0.40000000000000000000",
+  )
 })
 
 test.for([
@@ -105,7 +107,11 @@ test.for([
   ["postgres", "select id from a union all select id from b union select 3", "1 2 3"],
   ["postgres", "select id from a union select id from b union all select 1", "1 2 1"],
   ["postgres", "select id from a union select 1, 2", "42601"],
-  ["postgres", "select n / 2 from (select 1 as n union select 2.5) as t", "0.5 1.25"],
+  [
+    "postgres",
+    "select n / 2 from (select 1 as n union select 2.5) as t",
+    "0.50000000000000000000 1.25000000000000000000",
+  ],
   ["postgres", "select null as n union select 10 union select 9 order by n", "9 10 "],
   ["postgres", "select pg_try_advisory_lock(1)", "0A000"],
   ["postgres", "select * from current_schema()", "public"],
@@ -125,7 +131,7 @@ test.for([
     "select REFERENCED_COLUMN_NAME from `INFORMATION_SCHEMA`.`KEY_COLUMN_USAGE` where CONSTRAINT_NAME = 'up'",
     "id",
   ],
-  ["mysql", "alter table b change id id bigint not null; show full columns from b", "id,int8,NO,,,"],
+  ["mysql", "alter table b change id id bigint not null; show full columns from b", "id,bigint,NO,MUL,,"],
 ] as const)("%s answers what ORMs ask: %s", ([dialect, sql, answer]) => {
   const tables = `create table a (id int primary key); insert into a values (1), (2);
     create table b (id int, constraint up foreign key (id) references a (id)); insert into b values (1), (2);`

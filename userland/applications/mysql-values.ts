@@ -17,7 +17,7 @@ export function readCounted(fields: Fields): string {
 
 const typeIds: Readonly<Record<ColumnType, number>> = {
   ...{ bool: 1, int4: 3, float8: 5, int8: 8, timestamp: 12 },
-  ...{ json: 245, numeric: 246, text: 253 },
+  ...{ date: 10, timestamptz: 12, json: 245, numeric: 246, text: 253 },
 }
 const [utf8, binary] = [45, 63]
 
@@ -34,7 +34,7 @@ function binaryValue(value: string, type: ColumnType | undefined): string {
   if (type === "bool" || type === "int4" || type === "int8")
     return integer(Math.trunc(Number(value)) || 0, { bool: 1, int4: 4, int8: 8 }[type])
   if (type === "float8") return Buffer.from(Float64Array.of(Number(value)).buffer).toString("latin1")
-  if (type !== "timestamp") return counted(value)
+  if (type !== "timestamp" && type !== "date") return counted(value)
   const parts = value.match(/\d+/g) ?? []
   return counted([2, 1, 1, 1, 1, 1].map((length, at) => integer(Number(parts[at] ?? 0), length)).join(""))
 }

@@ -12,7 +12,9 @@ const typeIds: Readonly<Record<string, number>> = {
   int4: 23,
   json: 114,
   float8: 701,
+  date: 1082,
   timestamp: 1114,
+  timestamptz: 1184,
   numeric: 1700,
 }
 const textType = 25

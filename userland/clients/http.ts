@@ -1,13 +1,15 @@
 import { textOf } from "../../core/files/bytes.ts"
 import type { Millis } from "../../core/instant.ts"
+import { outside } from "../../machine/engine/local-sandbox.ts"
 import { type CommandLine, pairOf } from "../../machine/engine/options.ts"
 import { headerOf, reasonOf } from "../../machine/http/message.ts"
 import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
 import { parseUrl, type Url } from "../../machine/http/url.ts"
-import { downloadOf } from "../../machine/images/downloads.ts"
+import { downloadNote, downloadOf } from "../../machine/images/downloads.ts"
 import { type Attempt, connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { httpRequest } from "../protocols/http.ts"
+import { warn } from "../tools/refusal.ts"
 import { fail, hasOption, optionOf, readInputs, secondsOf, valuesOf } from "../tools/tool.ts"
 
 /** Ports of servers that speak something else than HTTP. */
@@ -31,6 +33,7 @@ function* exchange(process: Process, url: Url, request: Omit<AppRequest, "path">
   const connection = yield* connectTo(process, url.host, url.port, limits.connect_ms)
   if (connection.error || otherProtocols.has(url.port))
     return { url, connection, isLate: connection.state === "silent" }
+  if (connection.address === outside) warn(process, `the internet: nothing is downloaded from ${url.host}`)
   const body = downloadOf(url)
   if (body) return { url, connection, response: { status: 200, body } }
   const headers = { ...(!headerOf(request.headers, "host") && { Host: url.authority }), ...request.headers }
@@ -74,6 +77,10 @@ function* save(process: Process, name: string, data: string): Run<void> {
   else process.open(name, "write").write(data)
 }
 
+/** A file that was to come from the internet says so, so that `sha256sum -c` can tell it from the user's own. */
+const savedBody = ({ connection, response }: Pick<Exchange, "connection" | "response">, name: string): string =>
+  response?.body || (connection.address === outside && name !== "-" ? `${downloadNote}\n` : "")
+
 /** With busybox's messages. */
 export function* wget(process: Process, line: CommandLine): Run<number> {
   const first = parseUrl(line.operands[0] ?? "")
@@ -100,7 +107,7 @@ export function* wget(process: Process, line: CommandLine): Run<number> {
   if (hasOption(line, "spider")) yield* say("remote file exists")
   else {
     yield* say(name === "-" ? "writing to stdout" : `saving to '${name}'`)
-    yield* save(process, name, response.body)
+    yield* save(process, name, savedBody({ connection, response }, name))
     yield* say(name === "-" ? "written to stdout" : `'${name}' saved`)
   }
   return 0
@@ -217,7 +224,7 @@ function* transfer(
     if (response && (!why || hasOption(line, "fail-with-body"))) {
       const head = hasOption(line, "I", "head", "i", "include") ? `${headLines(response).join("\r\n")}\r\n\r\n` : ""
       const name = output ?? (hasOption(line, "O", "remote-name") ? fileNameOf(url) : "-")
-      yield* save(process, name, request.method === "HEAD" ? head : head + response.body)
+      yield* save(process, name, request.method === "HEAD" ? head : head + savedBody(done, name))
     }
     const format = (optionOf(line, "w", "write-out") ?? "").replaceAll("\\n", "\n")
     const status = String(response?.status ?? "000")
@@ -232,6 +239,7 @@ function* transfer(
         time_total: "0.001000",
       }),
     )
+    for (const [whole, name = ""] of format.matchAll(/%\{(\w+)\}/g)) if (!variables.has(name)) warn(process, whole)
     yield* process.write(format.replace(/%\{(\w+)\}/g, (whole, name) => variables.get(name) ?? whole))
     return exitCode
   }

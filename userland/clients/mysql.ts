@@ -1,6 +1,7 @@
 import { type CommandLine, parseOptions } from "../../machine/engine/options.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import type { SqlResult } from "../applications/sql/database.ts"
+import { checkOptions } from "../tools/known-options.ts"
 import { fail, hasOption, optionOf } from "../tools/tool.ts"
 import { isTerminal, readPassword, unknownServer } from "./prompt.ts"
 import { aligned, rowCount, SqlClient } from "./sql-client.ts"
@@ -32,6 +33,7 @@ export function* mysql(process: Process, args: ReadonlyArray<string>): Run<numbe
     args.map((word) => word.replace(/^-p/, "--password=")),
     valued,
   )
+  checkOptions(process, line)
   const isAsked = args.includes("-p") || args.includes("--password")
   const isAdmin = name.endsWith("admin")
   const host = optionOf(line, "h", "host") ?? "localhost"
@@ -81,7 +83,8 @@ export function* mysql(process: Process, args: ReadonlyArray<string>): Run<numbe
       yield* process.write(
         [...tableLines(process, result, line), ...(isTyped ? [summaryOf(result)] : []), ""].join("\n"),
       )
-    return error ? yield* fail(process, `ERROR ${error.code || "2013 (HY000)"}: ${error.message}`, isTyped ? 0 : 1) : 0
+    const failure = isTyped || hasOption(line, "f", "force") ? 0 : 1
+    return error ? yield* fail(process, `ERROR ${error.code || "2013 (HY000)"}: ${error.message}`, failure) : 0
   }
   const exitCode = yield* given === undefined
     ? client.each((isContinued) => (isContinued ? "    -> " : `${name}> `), run)

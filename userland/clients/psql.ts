@@ -4,6 +4,7 @@ import { parseUrl, percentDecoded } from "../../machine/http/url.ts"
 import { connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import type { SqlResult } from "../applications/sql/database.ts"
+import { warn } from "../tools/refusal.ts"
 import { fail, hasOption, optionOf, valuesOf } from "../tools/tool.ts"
 import { isTerminal, readPassword, unknownServer } from "./prompt.ts"
 import { aligned, rowCount, SqlClient } from "./sql-client.ts"
@@ -103,6 +104,7 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
   function* run(text: string, failure: number): Run<number> {
     const sql = text.startsWith("\\") ? metaStatement(text) : text
     if (sql === undefined) return yield* fail(process, `not simulated: ${text}`, failure)
+    if (/^\\[ld]/.test(text)) warn(process, `the full output of ${text}`)
     const { results = [], error } = (yield* client.query(sql)) ?? {}
     for (const result of results) {
       const { tag, columns } = result

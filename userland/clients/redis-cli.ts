@@ -66,7 +66,9 @@ export function* redisCli(process: Process, line: CommandLine): Run<number> {
     for (;;) {
       const reply = yield* receive(process)
       if (reply === undefined) return yield* fail(process, "Error: Server closed the connection")
-      yield* process.write(`${format(reply, isRaw)}\n`)
+      const text = format(reply, isRaw)
+      if ("error" in Object(reply) && text.includes("not simulated")) return yield* fail(process, text.trimEnd())
+      yield* process.write(`${text}\n`)
       if (!/^p?subscribe$/i.test(words[0] ?? "")) return Number(hasOption(line, "e") && "error" in Object(reply))
     }
   }
@@ -75,6 +77,6 @@ export function* redisCli(process: Process, line: CommandLine): Run<number> {
   for (;;) {
     const text = yield* readCommand(process, `${host}:${port}> `)
     if (text === undefined) return 0
-    if (text.trim() !== "" && (yield* run(wordsOf(text))) !== 0) return 1
+    if (text.trim() !== "" && (yield* run(wordsOf(text))) !== 0 && !isTerminal(process, 0)) return 1
   }
 }

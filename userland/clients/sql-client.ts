@@ -32,6 +32,7 @@ export class SqlClient {
     if (connection.error) return { results: [], database: "", error: { code: "", message: connection.error } }
     const outcome = askSql(serverOf(connection), this.#dialect, this.login, sql, this.#connection)
     this.#connection = outcome?.connection ?? this.#connection
+    for (const text of outcome?.warnings ?? []) yield* this.#process.write(`WARNING:  ${text}\n`, 2)
     if (outcome) this.login = { ...this.login, database: outcome.database }
     return outcome
   }

@@ -10,7 +10,7 @@ import { Terminal } from "../../machine/kernel/terminal.ts"
 import { binary, fileCalls, type SystemCall } from "./file-calls.ts"
 import { libraryCalls } from "./library-calls.ts"
 import { scryptMix } from "./scrypt.ts"
-import { sqliteCalls } from "./sqlite-calls.ts"
+import { Sqlite } from "./sqlite/sqlite.ts"
 import { connectAt, listenAt } from "./unix-sockets.ts"
 
 /** Thrown through the interpreter when its program calls `exit`. */
@@ -31,13 +31,14 @@ const connectErrors = { open: "ENETUNREACH", refused: "ECONNREFUSED", unreachabl
 
 const listOf = (value: unknown): ReadonlyArray<unknown> => (Array.isArray(value) ? value : [])
 
-/** All that a user's program can do: its own container's files, processes and network. Only `poll`, `print` and `scrypt` wait. */
+/** All that a user's program can do: its own container's files, processes and network. Only `poll`, `print`, `scrypt` and `sqlite` wait. */
 export class SystemCalls {
   readonly #process: Process
   readonly #calls: ReadonlyMap<string, SystemCall>
   /** Sockets and pipes. Numbers are not used twice. */
   readonly #files = new Map<number, OpenFile>()
   #lastDescriptor = 16
+  #sqlite: Sqlite | undefined
   /** How much longer it may compute before it is taken for an endless loop: a program of many modules has much to set up. */
   credit_ms = 0
 
@@ -47,7 +48,6 @@ export class SystemCalls {
       Object.entries({
         ...libraryCalls,
         ...fileCalls(process),
-        ...sqliteCalls(process),
         ...this.#processCalls(setup),
         ...this.#streamCalls(),
       }),
@@ -62,7 +62,10 @@ export class SystemCalls {
       let result: unknown
       if (name === "poll") result = yield* this.#poll(args)
       else if (name === "scrypt") result = yield* scryptMix(this.#process, Number(args[0]), data)
-      else if (name === "print") yield* this.#process.write(data, Number(args[0]))
+      else if (name === "sqlite") {
+        this.#sqlite ??= new Sqlite(this.#process)
+        result = yield* this.#sqlite.call(args)
+      } else if (name === "print") yield* this.#process.write(data, Number(args[0]))
       else result = this.#calls.get(String(name))?.(args, data)
       // Killed by its own signal.
       if (this.#process.exitCode !== undefined) yield undefined

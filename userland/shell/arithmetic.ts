@@ -1,5 +1,6 @@
 import { type ArithmeticExpression, parse } from "unbash"
 import type { Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import { ShellError } from "./control.ts"
 
 /** What arithmetic needs of its shell. */
@@ -66,6 +67,8 @@ function* assign(target: ArithmeticExpression, value: bigint, scope: ArithmeticS
 
 function nameOf(expression: ArithmeticExpression): string {
   if (expression.type === "ArithmeticWord" && /^[A-Za-z_]\w*$/.test(expression.value)) return expression.value
+  if (expression.type === "ArithmeticWord" && /^[\w$]+\[/.test(expression.value))
+    throw new NotSimulated("assigning to an array element in arithmetic")
   throw new ShellError("arithmetic syntax error")
 }
 
@@ -78,6 +81,7 @@ function* evaluateText(given: string, scope: ArithmeticScope, depth: number): Ru
   if (base !== undefined) return BigInt(Number.parseInt(digits, Number(base)) || 0)
   if (depth >= depth_max) throw new ShellError("expression recursion loop detected")
   if (/^[A-Za-z_]\w*$/.test(text)) return yield* evaluateText(scope.get(text) ?? "", scope, depth + 1)
+  if (/^\w+\[[^\]]*\]$/.test(text)) return yield* evaluateText(yield* scope.expand(`\${${text}}`), scope, depth + 1)
   const [statement] = parse(`((${text}\n))`).commands
   const expression = statement?.command.type === "ArithmeticCommand" ? statement.command.expression : undefined
   if (expression === undefined || expression.type === "ArithmeticWord") throw new ShellError("arithmetic syntax error")

@@ -1,33 +1,46 @@
 import type { Command } from "unbash"
 import type { Run } from "../../machine/kernel/process.ts"
-import { type ExpansionScope, expandText, expandWords } from "./expansion.ts"
-import type { Elements, Variables } from "./variables.ts"
+import { NotSimulated } from "../tools/refusal.ts"
+import { arithmeticOf, type ExpansionScope, evaluateIn, expandText, expandWords, subscriptKey } from "./expansion.ts"
+import { nextIndex } from "./variables.ts"
 
 export type Assignment = Extract<Command["prefix"][number], { readonly type: "Assignment" }>
 
+/** The new value of a variable. That of an integer variable is calculated. */
+export function* assignedValue(shell: ExpansionScope, name: string, text: string, appendedTo?: string): Run<string> {
+  if (!shell.variables.has(name, "isInteger")) return `${appendedTo ?? ""}${text}`
+  return String(yield* evaluateIn(arithmeticOf(`${appendedTo || 0} + (${text || 0})`), shell))
+}
+
 /** Does `name=value`, `name+=value`, `name[index]=value` or `name=(values)`. */
-export function* assign(
-  shell: ExpansionScope & { readonly variables: Variables },
-  { name, value, append, index }: Assignment,
-): Run<void> {
+export function* assign(shell: ExpansionScope, { name, value, append, index }: Assignment): Run<void> {
+  const { variables } = shell
   if (value.type === "ArrayValue") {
-    const elements: Elements = append ? shell.variables.elements(name) : new Map()
-    let next = Math.max(-1, ...[...elements.keys()].map(Number).filter(Number.isInteger)) + 1
+    // All are expanded before the first is assigned: they may refer to the array.
+    const given: Array<readonly [subscript: string | undefined, text: string]> = []
     for (const element of value.elements) {
-      const [, subscript, text] = /^\[([^\]]*)\]=(.*)$/s.exec(element.text) ?? []
-      if (subscript === undefined || text === undefined) {
-        for (const one of yield* expandWords([element], shell)) elements.set(String(next++), one)
-      } else {
-        const expanded = (yield* expandText(element, shell)).replace(/^\[[^\]]*\]=/, "")
-        elements.set(subscript.replace(/^(["'])(.*)\1$/, "$2"), expanded)
-      }
+      if (/^\[[^\]]*\]=/.test(element.text)) {
+        const [, subscript, text = ""] = /^\[(.*?)\]=(.*)$/s.exec(yield* expandText(element, shell)) ?? []
+        given.push([subscript, text])
+      } else if (variables.has(name, "isAssociative")) throw new NotSimulated("an associative array without [key]=")
+      else for (const text of yield* expandWords([element], shell)) given.push([undefined, text])
     }
-    return shell.variables.set(name, elements)
+    const elements = append ? variables.elements(name) : new Map<string, string>()
+    variables.set(name, elements)
+    let next = nextIndex(elements)
+    for (const [subscript, text] of given) {
+      if (subscript === undefined) elements.set(String(next++), yield* assignedValue(shell, name, text))
+      else variables.setElement(name, yield* subscriptKey(name, subscript, shell), text)
+    }
+    return
   }
   const text = yield* expandText(value, shell)
-  if (index === undefined) return shell.set(name, append ? `${shell.get(name) ?? ""}${text}` : text)
-  const subscript = yield* expandText(index, shell)
-  const key = (/^\w*[A-Za-z]\w*$/.test(subscript) ? shell.get(subscript) : undefined) ?? subscript
-  const before = append ? (shell.variables.elements(name).get(key) ?? "") : ""
-  shell.variables.setElement(name, key, `${before}${text}`)
+  if (index === undefined)
+    return shell.set(name, yield* assignedValue(shell, name, text, append ? shell.get(name) : ""))
+  const key = yield* subscriptKey(name, yield* expandText(index, shell), shell)
+  variables.setElement(
+    name,
+    key,
+    yield* assignedValue(shell, name, text, append ? variables.elements(name).get(key) : ""),
+  )
 }

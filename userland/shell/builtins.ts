@@ -1,15 +1,19 @@
 import { SystemError } from "../../machine/files/error.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { signalNames, signalNumber } from "../../machine/kernel/signals.ts"
-import { echo, formatted, printf } from "../tools/print.ts"
+import { echo, formatted, printf, unescaped } from "../tools/print.ts"
+import { NotSimulated, warn } from "../tools/refusal.ts"
+import { fail } from "../tools/tool.ts"
 import { Exit, LoopExit, Return, ShellError } from "./control.ts"
-import { arithmeticOf, evaluateIn } from "./expansion.ts"
+import { type Dialect, isPosix } from "./dialect.ts"
+import { arithmeticOf, evaluateIn, subscriptKey } from "./expansion.ts"
 import { kill, wait } from "./jobs.ts"
-import { command, source, type } from "./lookup.ts"
+import { command, findProgram, source, type } from "./lookup.ts"
 import { quoted } from "./quote.ts"
 import { mapfile, read } from "./read.ts"
-import { declare, getopts, set, written } from "./settings.ts"
+import { declare, getopts, set, shopt, written } from "./settings.ts"
 import type { Builtin, Shell } from "./shell.ts"
+import { trapKeys } from "./state.ts"
 import { testWords } from "./test.ts"
 
 /** One that never waits. Its text goes to standard output. */
@@ -41,34 +45,38 @@ const ulimits: Readonly<Record<string, string>> = {
   ...{ t: "cpu", u: "nproc", v: "as", x: "locks" },
 }
 
-function ulimit({ kernel }: Process, args: ReadonlyArray<string>): string {
+function ulimit({ process }: Shell, args: ReadonlyArray<string>): string | undefined {
   const letters = args.join("")
+  if (args.some((arg) => !arg.startsWith("-"))) return void warn(process, `ulimit ${args.join(" ")} has no effect`)
   const name = ulimits[letters.replace(/[-HS]/g, "") || "f"]
+  if (name === undefined) throw new NotSimulated(`ulimit ${letters}`)
   const initial = name === "nofile" ? 2 ** 20 : -1
-  const { Soft = initial, Hard = initial } = kernel.ulimits.find(({ Name }) => Name === name) ?? {}
+  const { Soft = initial, Hard = initial } = process.kernel.ulimits.find(({ Name }) => Name === name) ?? {}
   const value = letters.includes("H") ? Hard : Soft
   return `${value < 0 ? "unlimited" : value}\n`
 }
 
-function trap(shell: Shell, args: ReadonlyArray<string>): string | number {
+function* trap(shell: Shell, args: ReadonlyArray<string>): Run<number> {
   const [action, ...conditions] = args[0] === "--" ? args.slice(1) : args
-  if (action === undefined)
-    return [...shell.traps]
-      .map(([signal, command]) => `trap -- ${quoted(command)} ${signal === 0 ? "EXIT" : signalNames[signal - 1]}\n`)
-      .join("")
-  const reset = action === "-" || (conditions.length === 0 && /^\d+$/.test(action))
-  for (const name of conditions.length === 0 ? [action] : conditions) {
-    const signal =
-      name === "EXIT" || name === "0"
-        ? 0
-        : name === "ERR" || name === "DEBUG" || name === "RETURN"
-          ? -1
-          : signalNumber(name)
-    if (signal === undefined) throw new ShellError(`trap: ${name}: invalid signal specification`, 1)
-    if (signal < 0) continue
+  if (action === undefined) {
+    for (const [key, command] of shell.traps) {
+      const name = key > 0 ? `${shell.bash ? "SIG" : ""}${signalNames[key - 1]}` : key === 0 ? "EXIT" : "ERR"
+      yield* shell.process.write(`trap -- ${quoted(command)} ${name}\n`)
+    }
+    return 0
+  }
+  if (/^-[lp]/.test(action)) throw new NotSimulated(`trap ${action}`)
+  const reset = action === "-" || conditions.length === 0
+  for (const given of conditions.length === 0 ? [action] : conditions) {
+    const name = given.toUpperCase()
+    if (shell.dialect === "dash" && /^(SIG|ERR$|DEBUG$|RETURN$)/.test(name))
+      return yield* fail(shell.process, `trap: ${given}: bad trap`)
+    if (name === "DEBUG" || name === "RETURN") throw new NotSimulated(`trap ${name}`)
+    const signal = name === "EXIT" || name === "ERR" ? trapKeys[name] : signalNumber(name)
+    if (signal === undefined) throw new ShellError(`trap: ${given}: invalid signal specification`, 1)
     if (reset) shell.traps.delete(signal)
     else shell.traps.set(signal, action)
-    if (signal === 0) continue
+    if (signal <= 0) continue
     if (reset) shell.process.handlers.delete(signal)
     else shell.process.handlers.set(signal, action === "" ? "ignore" : "catch")
   }
@@ -82,12 +90,21 @@ const statusOf = (shell: Shell, word: string | undefined): number => {
   return word === undefined ? shell.status : Number(word) & 255
 }
 
-const tool =
-  (run: (process: Process, args: ReadonlyArray<string>) => Run<number>): Builtin =>
-  (shell, args) =>
-    run(shell.process, args)
+/** dash's has only -n, and always replaces escapes. */
+function* echoBuiltin({ process, dialect }: Shell, args: ReadonlyArray<string>): Run<number> {
+  if (dialect !== "dash") return yield* echo(process, args)
+  const { text, ended } = unescaped(args.slice(args[0] === "-n" ? 1 : 0).join(" "))
+  yield* process.write(ended || args[0] === "-n" ? text : `${text}\n`)
+  return 0
+}
 
 function* test(shell: Shell, args: ReadonlyArray<string>, name = "test"): Run<number> {
+  if (shell.dialect === "dash" && args.includes("==", 1) && !args.includes("=")) {
+    yield* shell.complain(`${args[args.indexOf("==") - 1]}: unexpected operator`, name)
+    return 2
+  }
+  if (shell.bash && /^(! )?-v \w+$/.test(args.join(" ")))
+    return Number((shell.get(args.at(-1) ?? "") !== undefined) === (args[0] === "!"))
   try {
     return testWords(shell.process, args) ? 0 : 1
   } catch (error) {
@@ -98,11 +115,11 @@ function* test(shell: Shell, args: ReadonlyArray<string>, name = "test"): Run<nu
 }
 
 /** The commands that a shell does itself. */
-export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
+const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   [":", simple(() => 0)],
   ["true", simple(() => 0)],
   ["false", simple(() => 1)],
-  ["echo", tool(echo)],
+  ["echo", echoBuiltin],
   [
     "printf",
     function* (shell, args) {
@@ -128,13 +145,20 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ["read", read],
   ["mapfile", mapfile],
   ["readarray", mapfile],
-  ["trap", simple(trap)],
+  ["trap", trap],
   ["wait", wait],
   ["kill", (shell, args) => kill(shell.process, args, shell)],
   ["command", command],
   ["builtin", command],
   ["type", (shell, args) => type(shell, args, false)],
-  ["hash", simple(() => 0)],
+  [
+    "hash",
+    function* (shell, args) {
+      const missing = args.find((name) => name !== "-r" && !shell.builtins.has(name) && !findProgram(shell, name))
+      if (missing) yield* shell.complain(`${missing}: not found`, "hash")
+      return missing ? 1 : 0
+    },
+  ],
   ["getopts", simple(getopts)],
   [".", source],
   ["source", source],
@@ -151,6 +175,7 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
     function* (shell, args) {
       const words = args[0] === "--" ? args.slice(1) : args
       if (words.length === 0) return 0
+      if (shell.bash && words[0]?.startsWith("-")) throw new NotSimulated(`exec ${words[0]}`)
       yield* shell.run(words, undefined, true, "exec")
       // It was not found.
       throw new Exit(shell.status)
@@ -170,37 +195,35 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ],
   [
     "unset",
-    simple((shell, args) => {
+    function* (shell, args) {
       for (const name of args) {
         const [, array = "", subscript] = /^(\w+)\[(.*)\]$/.exec(name) ?? []
-        if (subscript !== undefined) shell.elements(array).delete(subscript)
-        else if (args[0] === "-f") shell.functions.delete(name)
+        if (subscript !== undefined) shell.elements(array).delete(yield* subscriptKey(array, subscript, shell))
+        else if (args[0] === "-f" || (shell.bash && shell.get(name) === undefined && shell.functions.has(name)))
+          shell.functions.delete(name)
         else if (!name.startsWith("-")) shell.variables.unset(name)
       }
       return 0
-    }),
+    },
   ],
   [
     "umask",
     simple(({ process }, [mask]) => {
       if (mask === undefined) return `${process.umask.toString(8).padStart(4, "0")}\n`
-      if (!/^[0-7]+$/.test(mask)) return 1
+      if (!/^[0-7]+$/.test(mask)) throw new NotSimulated(`umask ${mask}`)
       process.umask = Number.parseInt(mask, 8)
       return 0
     }),
   ],
-  ["ulimit", simple(({ process }, args) => (args.some((arg) => !arg.startsWith("-")) ? 0 : ulimit(process, args)))],
-  ["times", simple(() => "0m0.00s 0m0.00s\n0m0.00s 0m0.00s\n")],
+  ["ulimit", simple(ulimit)],
   [
     "jobs",
-    simple(({ jobs }) =>
-      jobs
-        .map(
-          ({ exitCode, argv }, at) =>
-            `[${at + 1}]  ${exitCode === undefined ? "Running" : "Done"}    ${argv.join(" ")}\n`,
-        )
-        .join(""),
-    ),
+    simple(({ jobs, parentJobs }, [option]) => {
+      if (option && option !== "-p") throw new NotSimulated(`jobs ${option}`)
+      const line = ({ exitCode, argv, pid }: Process, at: number): string =>
+        option ? `${pid}\n` : `[${at + 1}]  ${exitCode === undefined ? "Running" : "Done"}    ${argv.join(" ")}\n`
+      return (jobs.length > 0 ? jobs : parentJobs).map(line).join("")
+    }),
   ],
   [
     "let",
@@ -210,19 +233,19 @@ export const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
       return value === 0n ? 1 : 0
     },
   ],
-  [
-    "shopt",
-    simple((shell, args) => {
-      for (const name of args.filter((arg) => !arg.startsWith("-"))) {
-        if (args[0] === "-s") shell.options.add(name)
-        else if (args[0] === "-u") shell.options.delete(name)
-        else return shell.options.has(name) ? 0 : 1
-      }
-      return 0
-    }),
-  ],
+  ["shopt", simple(shopt)],
+  ..."alias unalias bg fg caller compgen complete dirs disown enable help history popd pushd times"
+    .split(" ")
+    .map((name): [string, Builtin] => [name, simple(() => leave(new NotSimulated(name)))]),
 ])
 
-function leave(how: Exit | LoopExit): never {
+const bashOnly = /^(declare|typeset|mapfile|readarray|shopt|builtin|caller|comp\w+|dirs|disown|enable|popd|pushd)$/
+
+export function builtinsFor(dialect: Dialect): ReadonlyMap<string, Builtin> {
+  const isMissing = (name: string) => bashOnly.test(name) || (dialect === "dash" && /^(source|let|help)$/.test(name))
+  return isPosix(dialect) ? new Map([...builtins].filter(([name]) => !isMissing(name))) : builtins
+}
+
+function leave(how: Exit | LoopExit | NotSimulated): never {
   throw how
 }

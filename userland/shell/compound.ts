@@ -1,6 +1,7 @@
 import type { CompoundCommand, CompoundList } from "unbash"
 import type { Run } from "../../machine/kernel/process.ts"
-import { LoopExit, ShellError } from "./control.ts"
+import { NotSimulated } from "../tools/refusal.ts"
+import { LoopExit } from "./control.ts"
 import { evaluateIn, expandPattern, expandText, expandWords } from "./expansion.ts"
 import type { Interpreter } from "./interpreter.ts"
 import { patternExpression } from "./pattern.ts"
@@ -13,7 +14,7 @@ export function* runCompound(shell: Interpreter, node: CompoundCommand, final: b
       return yield* shell.list(node.body, final)
     case "Subshell": {
       yield* shell.runSubshell(node.body)
-      return shell.check()
+      return yield* shell.check()
     }
     case "If": {
       for (const { clause, then } of [node, ...node.elif])
@@ -58,20 +59,22 @@ export function* runCompound(shell: Interpreter, node: CompoundCommand, final: b
         for (const one of goesOn ? [] : pattern)
           goesOn ||= patternExpression(yield* expandPattern(one, shell)).test(word)
         if (!goesOn) continue
-        yield* shell.list(body, final)
-        if (terminator !== ";&") return
+        const isLast = terminator !== ";&" && terminator !== ";;&"
+        yield* shell.list(body, final && isLast)
+        if (isLast) return
+        goesOn = terminator === ";&"
       }
       if (!goesOn) shell.status = 0
       return
     }
     case "TestCommand":
       shell.status = (yield* evaluateTest(node.expression, shell)) ? 0 : 1
-      return shell.check()
+      return yield* shell.check()
     case "ArithmeticCommand":
       shell.status = (yield* evaluateIn(node.expression, shell)) === 0n ? 1 : 0
-      return shell.check()
+      return yield* shell.check()
     case "Select":
-      throw new ShellError("select: not supported")
+      throw new NotSimulated("select")
   }
 }
 

@@ -7,15 +7,19 @@ import {
   type WordPart,
 } from "unbash"
 import type { Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import { evaluate } from "./arithmetic.ts"
 import { ShellError } from "./control.ts"
+import { type Dialect, isPosix } from "./dialect.ts"
 import { Fields } from "./fields.ts"
 import { patternExpression, patternSource, quotePattern } from "./pattern.ts"
 import { quoted } from "./quote.ts"
-import type { Elements } from "./variables.ts"
+import { type Elements, nextIndex, type Variables } from "./variables.ts"
 
 /** What expansions need of their shell. */
 export interface ExpansionScope {
+  readonly dialect: Dialect
+  readonly variables: Variables
   /** A variable or special parameter; undefined: not set. */
   get(name: string): string | undefined
   set(name: string, value: string): void
@@ -24,9 +28,9 @@ export interface ExpansionScope {
   readonly positional: ReadonlyArray<string>
   /** What commands write, without the line ends after it. */
   substitute(script: ParsedScript): Run<string>
-  /** A path from which the output of commands can be read. */
-  processFile(script: ParsedScript): string
-  glob(pattern: string): ReadonlyArray<string>
+  /** A path from which the output of commands can be read ("<"), or their input written (">"). */
+  processFile(script: ParsedScript, direction: "<" | ">"): string
+  glob(pattern: string): ReadonlyArray<string> | undefined
   /** -u: what is not set is an error. */
   readonly strict: boolean
   /** Bash's braces. */
@@ -47,8 +51,8 @@ export function* expandWords(words: ReadonlyArray<Word>, scope: ExpansionScope):
       const fields = new Fields(scope.get("IFS") ?? " \t\n")
       yield* addWord(word, scope, fields, "plain")
       for (const { text, pattern } of fields.take()) {
-        const paths = pattern === quotePattern(text) ? [] : scope.glob(pattern)
-        result.push(...(paths.length > 0 ? paths : [text]))
+        const paths = pattern === quotePattern(text) ? undefined : scope.glob(pattern)
+        result.push(...(paths ?? [text]))
       }
     }
   }
@@ -97,6 +101,7 @@ function* joined(fields: Fields): Run<{ readonly text: string; readonly pattern:
 
 function* addWord(word: Word, scope: ExpansionScope, fields: Fields, mode: Mode): Run<void> {
   const home = mode === "quoted" ? null : /^~(?=\/|$)/.exec(word.text)
+  if (mode !== "quoted" && /^~(root|[-+])(\/|$)/.test(word.text)) throw new NotSimulated(word.text)
   if (home) fields.quoted(scope.get("HOME") ?? "~")
   if (word.parts === undefined) {
     addLiteral(home ? word.value.slice(1) : word.value, fields, mode)
@@ -151,10 +156,12 @@ function* addPart(part: WordPart, scope: ExpansionScope, fields: Fields, mode: M
       result(part.script ? yield* scope.substitute(part.script) : "")
       return
     case "ArithmeticExpansion":
+      if (scope.dialect === "dash" && /\*\*|\w(\+\+|--)\s*\)/.test(part.text))
+        throw new ShellError(`arithmetic expression: expecting primary: "${part.text.slice(3, -2)}"`)
       result(String(yield* evaluateIn(part.expression, scope)))
       return
     case "ProcessSubstitution":
-      fields.quoted(part.script ? scope.processFile(part.script) : "")
+      fields.quoted(part.script ? scope.processFile(part.script, part.operator) : "")
   }
 }
 
@@ -175,9 +182,14 @@ function parameterOf(name: string, subscript: string | undefined, scope: Expansi
   return { values: value === undefined ? [] : [value] }
 }
 
+const unsetError = (name: string, { dialect }: ExpansionScope, why = ""): ShellError =>
+  dialect === "bash"
+    ? new ShellError(`${name}: ${why || "unbound variable"}`, 1)
+    : new ShellError(`${name}: ${why || "parameter not set"}`)
+
 function addParameter(name: string, parameter: Parameter, scope: ExpansionScope, fields: Fields, mode: Mode): void {
   const { values, list } = parameter
-  if (list === undefined && values.length === 0 && scope.strict) throw new ShellError(`${name}: parameter not set`)
+  if (list === undefined && values.length === 0 && scope.strict) throw unsetError(name, scope)
   if (mode === "quoted" && list !== "@") {
     fields.quoted(values.join(list ? (scope.get("IFS") ?? " ").slice(0, 1) : ""))
     return
@@ -189,12 +201,19 @@ function addParameter(name: string, parameter: Parameter, scope: ExpansionScope,
   }
 }
 
+/** The key that a subscript stands for. That of an indexed array is arithmetic, and counts from the end if it is negative. */
+export function* subscriptKey(name: string, subscript: string, scope: ExpansionScope): Run<string> {
+  if (/^[@*]$/.test(subscript) || scope.variables.has(name, "isAssociative")) return subscript
+  const index = Number(yield* evaluateIn(arithmeticOf(subscript), scope))
+  return String(index < 0 ? nextIndex(scope.elements(name)) + index : index)
+}
+
 function* addExpansion(part: ParameterExpansionPart, scope: ExpansionScope, fields: Fields, mode: Mode): Run<void> {
   const { parameter, prefix, operation } = part
-  let subscript = part.index && (yield* expandText(part.index, scope))
-  if (subscript !== undefined && !/^[@*]$/.test(subscript) && !scope.elements(parameter).has(subscript)) {
-    subscript = String(yield* evaluateIn(arithmeticOf(subscript), scope))
-  }
+  const known = scope.dialect === "dash" ? /^(Default|Remove)$/ : /^(Default|Remove|Replace|Slice)$/
+  if (isPosix(scope.dialect) && (part.index || prefix === "!" || (operation && !known.test(operation.type))))
+    throw new ShellError(scope.dialect === "dash" ? "Bad substitution" : "syntax error: bad substitution")
+  const subscript = part.index && (yield* subscriptKey(parameter, yield* expandText(part.index, scope), scope))
   if (prefix === "!" && operation?.type === "Names") {
     const names = scope.names().filter((name) => name.startsWith(parameter))
     return addParameter(parameter, { values: names, list: operation.operator }, scope, fields, mode)
@@ -208,6 +227,7 @@ function* addExpansion(part: ParameterExpansionPart, scope: ExpansionScope, fiel
       mode,
     )
   const name = prefix === "!" ? (scope.get(parameter) ?? "") : parameter
+  if (prefix === "!" && (subscript || name.includes("["))) throw new NotSimulated("indirect expansion with arrays")
   const found = parameterOf(name, subscript, scope)
   if (prefix === "#" && parameter !== "") {
     const length = found.list ? found.values.length : (found.values[0] ?? "").length
@@ -218,10 +238,7 @@ function* addExpansion(part: ParameterExpansionPart, scope: ExpansionScope, fiel
     const isThere = found.values.length > 0 && !(operator.startsWith(":") && found.values.join("") === "")
     const kind = operator.at(-1)
     if (kind === "+" ? isThere : !isThere) {
-      if (kind === "?") {
-        const why = yield* expandText(operand, scope)
-        throw new ShellError(`${name}: ${why || "parameter not set"}`)
-      }
+      if (kind === "?") throw unsetError(name, scope, yield* expandText(operand, scope))
       if (kind !== "=") return yield* addWord(operand, scope, fields, mode === "quoted" ? "quoted" : "operand")
       const value = yield* expandText(operand, scope)
       scope.set(name, value)
@@ -229,14 +246,14 @@ function* addExpansion(part: ParameterExpansionPart, scope: ExpansionScope, fiel
     }
     return kind === "+" ? undefined : addParameter(name, found, scope, fields, mode)
   }
-  if (found.values.length === 0 && !found.list && scope.strict) throw new ShellError(`${name}: parameter not set`)
+  if (found.values.length === 0 && !found.list && scope.strict) throw unsetError(name, scope)
   const values = operation ? yield* changed(found, part, scope) : found.values
   addParameter(name, { ...found, values: values.length === 0 && !found.list ? [""] : values }, scope, fields, mode)
 }
 
 function* changed(
   { values, list }: Parameter,
-  { operation }: ParameterExpansionPart,
+  { operation, index, text }: ParameterExpansionPart,
   scope: ExpansionScope,
 ): Run<ReadonlyArray<string>> {
   switch (operation?.type) {
@@ -259,7 +276,7 @@ function* changed(
         operation.length && Number(yield* evaluateIn(arithmeticOf(yield* expandText(operation.length, scope)), scope))
       if (list) {
         // $0 is before the first argument.
-        const all = list === "@" || list === "*" ? [scope.get("0") ?? "", ...values] : values
+        const all = index ? values : [scope.get("0") ?? "", ...values]
         const from = offset < 0 ? Math.max(0, all.length + offset) : offset
         return all.slice(from, length === undefined ? undefined : from + length)
       }
@@ -269,12 +286,14 @@ function* changed(
       })
     }
     case "CaseModification": {
+      if (operation.operand?.text) throw new NotSimulated(text)
       const { operator } = operation
       const convert = (text: string) => (operator.startsWith("^") ? text.toUpperCase() : text.toLowerCase())
       return values.map((value) => (operator.length > 1 ? convert(value) : convert(value.slice(0, 1)) + value.slice(1)))
     }
     case "Transform":
-      return operation.operand.text === "Q" ? values.map((value) => quoted(value)) : values
+      if (operation.operand.text !== "Q") throw new NotSimulated(text)
+      return values.map((value) => quoted(value))
     default:
       throw new ShellError("syntax error: bad substitution")
   }
@@ -311,8 +330,11 @@ function alternatives(text: string): ReadonlyArray<string> {
   const found = /^((?:[^{\\]|\\.|\$\{[^}]*\})*?)\{((?:[^{}]|\{[^{}]*\})*)\}(.*)$/s.exec(text)
   if (found === null) return [text]
   const [, before = "", inner = "", after = ""] = found
-  const [, from, to] = /^(-?\d+|[A-Za-z])\.\.(-?\d+|[A-Za-z])$/.exec(inner) ?? []
-  const middle = from !== undefined && to !== undefined ? range(from, to) : inner.split(/,(?![^{]*\})/)
+  const [, from, to, step = 1] = /^(-?\d+|[A-Za-z])\.\.(-?\d+|[A-Za-z])(?:\.\.-?([1-9]\d*))?$/.exec(inner) ?? []
+  const middle =
+    from !== undefined && to !== undefined
+      ? range(from, to).filter((_, at) => at % Number(step) === 0)
+      : inner.split(/,(?![^{]*\})/)
   const rest = alternatives(after)
   return middle
     .flatMap(alternatives)
@@ -323,7 +345,8 @@ function alternatives(text: string): ReadonlyArray<string> {
 function range(from: string, to: string): ReadonlyArray<string> {
   const letters = /[A-Za-z]/.test(from)
   const [first, last] = letters ? [from.charCodeAt(0), to.charCodeAt(0)] : [Number(from), Number(to)]
-  const length = Math.min(Math.abs(last - first) + 1, alternatives_max)
+  const length = Math.abs(last - first) + 1
+  if (length > alternatives_max) throw new NotSimulated(`a range of more than ${alternatives_max} words`)
   const step = last < first ? -1 : 1
   const width = /^-?0\d/.test(from) ? from.length : 0
   return Array.from({ length }, (_, i) =>

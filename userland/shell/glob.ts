@@ -4,7 +4,7 @@ import { hasMagic, patternExpression } from "./pattern.ts"
 const unquoted = (pattern: string): string => pattern.replace(/\\(.)/gs, "$1")
 
 /** The paths that a pattern stands for, sorted; none when there is no such file. Relative ones are from `directory`. */
-export function glob(files: FileSystem, directory: string, pattern: string): ReadonlyArray<string> {
+export function glob(files: FileSystem, directory: string, pattern: string, withHidden = false): ReadonlyArray<string> {
   const absolute = pattern.startsWith("/")
   let found = [absolute ? "/" : ""]
   const parts = pattern.split("/").filter((part) => part !== "")
@@ -18,10 +18,13 @@ export function glob(files: FileSystem, directory: string, pattern: string): Rea
       if (folder?.type !== "folder") return []
       const expression = patternExpression(part)
       return [...folder.entries.keys()]
-        .filter((name) => (part.startsWith(".") || !name.startsWith(".")) && expression.test(name))
+        .filter((name) => (withHidden || part.startsWith(".") || !name.startsWith(".")) && expression.test(name))
         .filter((name) => isLast || files.find(inFolder(join(name)))?.type === "folder")
         .map(join)
     })
   }
-  return found.sort()
+  if (!pattern.endsWith("/")) return found.sort()
+  return found
+    .flatMap((path) => (files.find(absolute ? path : `${directory}/${path}`)?.type === "folder" ? `${path}/` : []))
+    .sort()
 }

@@ -22,7 +22,7 @@ export function* interactive(shell: Shell, prompts: boolean): Run<number> {
     if (text === undefined) continue
     if (text === "") break
     try {
-      yield* shell.script(parse(text), text)
+      yield* shell.evaluate(text)
     } catch (error) {
       if (error instanceof ShellError) {
         yield* shell.complain(error.message)
@@ -34,7 +34,7 @@ export function* interactive(shell: Shell, prompts: boolean): Run<number> {
       } else if (!(error instanceof LoopExit || error instanceof Return)) throw error
     }
   }
-  return yield* shell.main(parse(""), "")
+  return yield* shell.main("")
 }
 
 /** A whole command; "" at the end of the input, undefined when it was broken off. */

@@ -6,6 +6,8 @@ import type { ShellFunction, ShellState } from "./state.ts"
 /** A shell as its commands see it: what runs one kind of command has the others run by it. */
 export interface Interpreter extends ShellState, ExpansionScope {
   positional: ReadonlyArray<string>
+  /** Whether it has something to do after its last command, so that no program may replace it. */
+  readonly staysToEnd: boolean
   /** The exit code of the last command substitution in the present command. */
   readonly substituted: number
   /** `final`: nothing comes after it. */
@@ -13,8 +15,8 @@ export interface Interpreter extends ShellState, ExpansionScope {
   list(node: CompoundList, final?: boolean): Run<void>
   /** Something whose failure is no error. */
   condition(run: () => Run<void>): Run<boolean>
-  /** A failure ends a script with -e, but for conditions. */
-  check(): void
+  /** Records the exit codes of a pipeline. Outside conditions, a failure runs the ERR trap and ends a script with -e. */
+  check(statuses?: ReadonlyArray<number>): Run<void>
   /** A copy of this shell in a process of its own. */
   subshell(run: (shell: Interpreter) => Run<void>): Process
   /** Commands in parentheses: a copy of this shell runs them. */

@@ -1,6 +1,6 @@
-import { parse } from "unbash"
 import { SystemError } from "../../machine/files/error.ts"
-import type { Run } from "../../machine/kernel/process.ts"
+import type { Process, Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import { Return } from "./control.ts"
 import type { Shell } from "./shell.ts"
 
@@ -18,44 +18,64 @@ export function* command(shell: Shell, args: ReadonlyArray<string>): Run<number>
 
 const reserved = new Set("if then else elif fi for while until do done case esac in { } !".split(" "))
 
+export function findProgram(shell: Shell, name: string): string | undefined {
+  const { process } = shell
+  try {
+    process.env.set("PATH", shell.get("PATH") ?? "")
+    const path = process.kernel.which(process, name)
+    return process.files.find(path) && path
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error
+    return undefined
+  }
+}
+
 export function* type(shell: Shell, names: ReadonlyArray<string>, brief: boolean): Run<number> {
   let status = 0
-  const tellsKind = shell.bash && names[0] === "-t"
-  for (const name of names.slice(Number(tellsKind))) {
-    const what = reserved.has(name)
-      ? "a shell keyword"
-      : shell.functions.has(name)
-        ? "a function"
-        : shell.builtins.has(name)
-          ? "a shell builtin"
-          : undefined
-    let path: string | undefined
-    try {
-      shell.process.env.set("PATH", shell.get("PATH") ?? "")
-      path = what ? undefined : shell.process.kernel.which(shell.process, name)
-      if (path && shell.process.files.find(path) === undefined) path = undefined
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error
-    }
+  const option = shell.bash && names[0]?.startsWith("-") ? names[0] : undefined
+  if (option && !/^-[tpP]$/.test(option)) throw new NotSimulated(`type ${option}`)
+  const tellsKind = option === "-t"
+  for (const name of names.slice(option ? 1 : 0)) {
+    const what =
+      option === "-P"
+        ? undefined
+        : reserved.has(name)
+          ? "a shell keyword"
+          : shell.functions.has(name)
+            ? "a function"
+            : shell.builtins.has(name)
+              ? "a shell builtin"
+              : undefined
+    const path = what ? undefined : findProgram(shell, name)
     if (what === undefined && path === undefined) {
       status = shell.bash ? 1 : 127
-      if (!brief && !tellsKind) yield* shell.process.write(`${name}: not found\n`, 2)
+      if (!brief && !option) yield* shell.process.write(`${name}: not found\n`, 2)
     } else if (tellsKind) yield* shell.process.write(`${what?.replace(/.* /, "") ?? "file"}\n`)
+    else if (option) yield* shell.process.write(path ? `${path}\n` : "")
     else yield* shell.process.write(brief ? `${path ?? name}\n` : `${name} is ${what ?? path}\n`)
   }
   return status
 }
 
+/** A script may also come through a descriptor: `source <(command)`. */
+export function* readScript(process: Process, path: string): Run<string> {
+  const [, fd] = /^\/dev\/(?:stdin|fd\/(\d+))$/.exec(path) ?? []
+  return fd || path === "/dev/stdin" ? yield* process.readAll(Number(fd ?? 0)) : process.files.read(path)
+}
+
 export function* source(shell: Shell, [name = "", ...args]: ReadonlyArray<string>): Run<number> {
   const { process, positional } = shell
   const path = name.includes("/") ? process.path(name) : findSource(shell, name)
-  const text = process.files.read(path)
+  const text = yield* readScript(process, path)
+  shell.frames = [{ name: "source", file: name }, ...shell.frames]
   if (args.length > 0) shell.positional = args
   try {
-    yield* shell.script(parse(text), text)
+    yield* shell.evaluate(text)
   } catch (error) {
     if (!(error instanceof Return)) throw error
     shell.status = error.exitCode
+  } finally {
+    shell.frames = shell.frames.slice(1)
   }
   if (args.length > 0) shell.positional = positional
   return shell.status

@@ -15,8 +15,8 @@ export function* runPipeline(shell: Interpreter, { commands, operators, prefixes
     if (negated) yield* shell.condition(() => shell.command(only))
     else yield* shell.command(only)
   } else {
-    yield* piped(shell, commands, operators)
-    if (!negated) shell.check()
+    shell.statuses = yield* piped(shell, commands, operators)
+    if (!negated) yield* shell.check(shell.statuses)
   }
   if (negated) shell.status = shell.status === 0 ? 1 : 0
   if (!timed) return
@@ -25,7 +25,11 @@ export function* runPipeline(shell: Interpreter, { commands, operators, prefixes
   yield* process.write(`real\t${text}\nuser\t0m0.00s\nsys\t0m0.00s\n`, 2)
 }
 
-function* piped(shell: Interpreter, commands: ReadonlyArray<CommandNode>, operators: ReadonlyArray<string>): Run<void> {
+function* piped(
+  shell: Interpreter,
+  commands: ReadonlyArray<CommandNode>,
+  operators: ReadonlyArray<string>,
+): Run<ReadonlyArray<number>> {
   const children: Array<Process> = []
   let input = shell.process.descriptors.get(0)?.retain()
   for (const [at, command] of commands.entries()) {
@@ -45,4 +49,5 @@ function* piped(shell: Interpreter, commands: ReadonlyArray<CommandNode>, operat
   const codes = yield* foreground(shell, children)
   const failed = codes.findLast((code) => code !== 0) ?? 0
   shell.status = shell.options.has("pipefail") ? failed : (codes.at(-1) ?? 0)
+  return codes
 }

@@ -1,18 +1,19 @@
 import type { Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import type { Shell } from "./shell.ts"
+import { listElements } from "./variables.ts"
 
 export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
   const { process } = shell
   const names: Array<string> = []
-  let [raw, prompt, until, limit, silent, delimiter]: [boolean, string, number | undefined, number, boolean, string] = [
-    false,
-    "",
-    undefined,
-    0,
-    false,
-    "\n",
-  ]
+  let raw = false
+  let silent = false
+  let prompt = ""
+  let until: number | undefined
+  let limit = 0
+  let delimiter = "\n"
   let list: string | undefined
+  let fd = 0
   const left = [...args]
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
     if (!word.startsWith("-")) {
@@ -21,6 +22,10 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
     }
     for (let at = 1; at < word.length; at++) {
       const letter = word.charAt(at)
+      if (shell.dialect === "dash" && !"rp".includes(letter)) {
+        yield* shell.complain(`Illegal option -${letter}`, "read")
+        return 2
+      }
       if (letter === "r") raw = true
       else if (letter === "s") silent = true
       else {
@@ -30,6 +35,8 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
         else if (letter === "n") limit = Number(value)
         else if (letter === "d") delimiter = value.slice(0, 1) || "\0"
         else if (letter === "a") list = value
+        else if (letter === "u") fd = Number(value)
+        else throw new NotSimulated(`read -${letter}`)
         break
       }
     }
@@ -42,8 +49,8 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
   for (;;) {
     const part =
       limit > 0 || delimiter !== "\n"
-        ? yield* process.readInterruptible(0, 1, until)
-        : yield* process.readLine(0, until)
+        ? yield* process.readInterruptible(fd, 1, until)
+        : yield* process.readLine(fd, until)
     text += part ?? ""
     ended = part === undefined || part === "" || (delimiter === "\n" && !limit && !part.endsWith("\n"))
     if (!ended && !raw && /(^|[^\\])(\\\\)*\\\n$/.test(text)) {
@@ -54,10 +61,12 @@ export function* read(shell: Shell, args: ReadonlyArray<string>): Run<number> {
   }
   if (terminal && silent) terminal.echo = true
   if (text.endsWith(delimiter)) text = text.slice(0, -1)
+  // REPLY gets the line with its blanks.
+  const ifs = names.length === 0 && list === undefined ? "" : (shell.get("IFS") ?? " \t\n")
   if (names.length === 0) names.push("REPLY")
-  const ifs = shell.get("IFS") ?? " \t\n"
   if (list === undefined) assignFields(shell, names, text, ifs, raw)
-  else setList(shell, list, fieldsOf(text, ifs))
+  else shell.variables.set(list, listElements(fieldsOf(text, ifs)))
+  if (ended && shell.bash && until !== undefined && process.kernel.now >= until) return 142
   return ended ? 1 : 0
 }
 
@@ -99,13 +108,12 @@ function fieldsOf(text: string, ifs: string): ReadonlyArray<string> {
   return fields.at(-1) === "" ? fields.slice(0, -1) : fields
 }
 
-const setList = (shell: Shell, name: string, values: ReadonlyArray<string>): void =>
-  shell.variables.set(name, new Map(values.map((value, at) => [String(at), value])))
-
 /** bash's `mapfile` and `readarray`, with -t. */
 export function* mapfile(shell: Shell, args: ReadonlyArray<string>): Run<number> {
+  const unknown = args.find((word) => /^-(?!t$)/.test(word))
+  if (unknown) throw new NotSimulated(`mapfile ${unknown}`)
   const lines = (yield* shell.process.readAll()).match(/[^\n]*\n|[^\n]+/g) ?? []
   const name = args.find((word) => !word.startsWith("-")) ?? "MAPFILE"
-  setList(shell, name, args.includes("-t") ? lines.map((line) => line.replace(/\n$/, "")) : lines)
+  shell.variables.set(name, listElements(args.includes("-t") ? lines.map((line) => line.replace(/\n$/, "")) : lines))
   return 0
 }

@@ -4,6 +4,7 @@ import { openStream } from "../../machine/http/stream.ts"
 import { connectTo } from "../../machine/kernel/connect.ts"
 import { TextFile } from "../../machine/kernel/open-file.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import { type ExpansionScope, expandParts, expandText } from "./expansion.ts"
 
 /** A file could not be opened; the message is a shell's. */
@@ -19,7 +20,9 @@ export function* redirect(redirect: Redirection, shell: RedirectionScope): Run<v
   let opening = { path: "", writes: false }
   const { process } = shell
   try {
-    const given = redirect.descriptor?.type === "FileDescriptor" ? redirect.descriptor.value : undefined
+    if (redirect.descriptor && redirect.descriptor.type !== "FileDescriptor")
+      throw new NotSimulated("{name} redirections")
+    const given = redirect.descriptor?.value
     if (redirect.type === "HereDoc") {
       const { body, delimiter } = redirect
       const parts = delimiter?.quoted ? undefined : body.parts
@@ -42,6 +45,8 @@ export function* redirect(redirect: Redirection, shell: RedirectionScope): Run<v
     const [, host, port] = (shell.bash && /^\/dev\/tcp\/([^/]+)\/(\d+)$/.exec(target)) || []
     const connection = host === undefined ? undefined : yield* connectTo(process, host, Number(port))
     if (connection?.error) throw new RedirectionError(`${target}: ${connection.error}`)
+    if (!connection && !target.startsWith("/dev/") && operator === "<>") throw new NotSimulated("<> with a file")
+    if (shell.bash && target.startsWith("/dev/udp/")) throw new NotSimulated("UDP")
     const file = connection
       ? openStream(connection)
       : process.open(target, operator.includes(">>") ? "append" : reads && operator !== "<>" ? "read" : "write")

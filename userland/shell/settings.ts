@@ -1,4 +1,6 @@
 import type { Run } from "../../machine/kernel/process.ts"
+import { NotSimulated, refuse } from "../tools/refusal.ts"
+import { assignedValue } from "./assignment.ts"
 import { ShellError } from "./control.ts"
 import { quoted } from "./quote.ts"
 import type { Builtin, Shell } from "./shell.ts"
@@ -10,16 +12,35 @@ export function* written({ process }: Shell, result: number | string | undefined
 }
 
 /** The letters of `set` by their long names. */
-const optionNames: ReadonlyMap<string, string> = new Map([
-  ["errexit", "e"],
-  ["nounset", "u"],
-  ["xtrace", "x"],
-  ["noglob", "f"],
-  ["noexec", "n"],
-  ["allexport", "a"],
-  ["monitor", "m"],
-  ["verbose", "v"],
-])
+const optionNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({ errexit: "e", nounset: "u", xtrace: "x", noglob: "f", noexec: "n", allexport: "a", errtrace: "E" }),
+)
+/** Those that are implemented, then those that only matter for typing and for job control. */
+const knownOptions = /^([euxfnaE]|pipefail|[mhH]|monitor|hashall|histexpand|history|vi|emacs)$/
+
+/** Turns an option of `set` on or off, by its letter or its long name. */
+export function setOption(shell: Shell, given: string, isOn: boolean): void {
+  const option = optionNames.get(given) ?? given
+  if (shell.dialect === "dash" && /^(pipefail|E)$/.test(option))
+    throw new ShellError(`set: Illegal option -${given.length > 1 ? "o " : ""}${given}`)
+  if (!isOn) shell.options.delete(option)
+  else if (knownOptions.test(option)) shell.options.add(option)
+  else refuse(shell.process, `the option -${given.length > 1 ? "o " : ""}${given}`)
+}
+
+/** Those that are implemented (extended patterns are always on), then those that only matter for typing. */
+const knownShopts = /^(nullglob|dotglob|inherit_errexit|extglob|checkwinsize|histappend|cmdhist)$/
+
+export function shopt(shell: Shell, [option = "", ...names]: ReadonlyArray<string>): number {
+  if (!/^-[suq]$/.test(option) || names.length === 0) throw new NotSimulated(`shopt ${option}`)
+  for (const name of names) {
+    if (option === "-u") shell.options.delete(name)
+    else if (option === "-q" && !shell.options.has(name)) return 1
+    else if (knownShopts.test(name)) shell.options.add(name)
+    else refuse(shell.process, `shopt -s ${name}`)
+  }
+  return 0
+}
 
 export function set(shell: Shell, args: ReadonlyArray<string>): string | number | undefined {
   if (args.length === 0) {
@@ -38,15 +59,15 @@ export function set(shell: Shell, args: ReadonlyArray<string>): string | number 
       shell.positional = [word, ...left]
       return 0
     }
-    const turn = (option: string) => (word?.startsWith("-") ? shell.options.add(option) : shell.options.delete(option))
+    const turn = (option: string): void => setOption(shell, option, word?.startsWith("-") === true)
     for (const letter of word.slice(1)) {
       if (!/[a-zA-Z]/.test(letter))
         throw new ShellError(shell.bash ? `set: -${letter}: invalid option` : `set: illegal option -${letter}`)
       if (letter !== "o") turn(letter)
       else {
         const name = left.shift()
-        if (name === undefined) return ""
-        turn(optionNames.get(name) ?? name)
+        if (name === undefined) throw new NotSimulated("the list of options")
+        turn(name)
       }
     }
   }
@@ -57,6 +78,17 @@ export const declare = (mark: "exported" | "readOnly" | "local" | "any"): Builti
   function* (shell, args) {
     const options = args.filter((arg) => /^[-+]\w+$/.test(arg)).join("")
     const names = args.filter((arg) => !/^[-+]\w+$/.test(arg) && arg !== "--")
+    if (options === "-F" && names.length > 0) {
+      const found = names.filter((name) => shell.functions.has(name))
+      yield* shell.process.write(found.map((name) => `${name}\n`).join(""))
+      return Number(found.length < names.length)
+    }
+    const isDeclaration = mark === "local" || mark === "any"
+    const known = isDeclaration ? /^(-[aAgirx]+)*$/ : mark === "exported" ? /^(-[np])?$/ : /^(-[aAp])?$/
+    if (!known.test(options) || (isDeclaration && names.length === 0))
+      throw new NotSimulated(
+        `${{ any: "declare", local: "local", exported: "export", readOnly: "readonly" }[mark]} ${options}`,
+      )
     if (names.length === 0 && (mark === "exported" || mark === "readOnly")) {
       const word = mark === "exported" ? "export" : "readonly"
       return yield* written(
@@ -64,7 +96,11 @@ export const declare = (mark: "exported" | "readOnly" | "local" | "any"): Builti
         shell.variables
           .marked(mark)
           .toSorted(([a], [b]) => (a < b ? -1 : 1))
-          .map(([name, value]) => `${word} ${name}=${quoted(value)}\n`)
+          .map(([name, value]) =>
+            shell.bash
+              ? `declare -${mark === "exported" ? "x" : "r"} ${name}="${value.replace(/["$`\\]/g, "\\$&")}"\n`
+              : `${word} ${name}=${quoted(value)}\n`,
+          )
           .join(""),
       )
     }
@@ -72,10 +108,14 @@ export const declare = (mark: "exported" | "readOnly" | "local" | "any"): Builti
       const [, name = "", append, value] = /^([A-Za-z_]\w*)(?:(\+?)=(.*))?$/s.exec(given) ?? []
       if (name === "") throw new ShellError(`${given}: bad variable name`)
       const isLocal = mark === "local" || (mark === "any" && !options.includes("g"))
-      if (isLocal && !shell.variables.makeLocal(name) && mark === "local") throw new ShellError("not in a function")
+      const keepsValue = shell.dialect === "dash"
+      if (isLocal && !shell.variables.makeLocal(name, keepsValue) && mark === "local")
+        throw new ShellError("not in a function")
+      if (options.includes("i")) shell.variables.mark(name, { isInteger: true })
+      if (options.includes("A")) shell.variables.mark(name, { isAssociative: true })
       if (/[aA]/.test(options) && value === undefined && shell.elements(name).size === 0)
         shell.variables.set(name, new Map())
-      else if (value !== undefined) shell.set(name, append ? `${shell.get(name) ?? ""}${value}` : value)
+      else if (value !== undefined) shell.set(name, yield* assignedValue(shell, name, value, append && shell.get(name)))
       if (mark === "exported" || options.includes("x")) shell.variables.mark(name, { exported: !options.includes("n") })
       if (mark === "readOnly" || options.includes("r")) shell.variables.mark(name, { readOnly: true })
     }

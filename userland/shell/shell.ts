@@ -1,23 +1,17 @@
-import {
-  type AndOr,
-  type CompoundList,
-  type ParsedScript,
-  type PipelineNode,
-  parse,
-  type Redirection,
-  type Statement,
-} from "unbash"
+import type { AndOr, CompoundList, ParsedScript, PipelineNode, Redirection, Statement } from "unbash"
 import { SystemError } from "../../machine/files/error.ts"
-import { makePipe, type OpenFile, TextFile } from "../../machine/kernel/open-file.ts"
+import { makePipe, TextFile } from "../../machine/kernel/open-file.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import { runCompound } from "./compound.ts"
 import { Exit, LoopExit, Return, ShellError } from "./control.ts"
+import { type Dialect, isPosix, parseScript } from "./dialect.ts"
 import type { Interpreter } from "./interpreter.ts"
 import { foreground } from "./jobs.ts"
 import { runPipeline } from "./pipeline.ts"
 import { RedirectionError, redirect } from "./redirection.ts"
 import { runSimple } from "./simple-command.ts"
-import { type ShellFunction, ShellState } from "./state.ts"
+import { type ShellFunction, ShellState, trapKeys } from "./state.ts"
 import { checkSyntax } from "./syntax.ts"
 
 /** Calls of functions in functions, and of sourced files. */
@@ -28,8 +22,7 @@ export type Builtin = (shell: Shell, args: ReadonlyArray<string>) => Run<number>
 /** How a shell was called. */
 export interface ShellOptions {
   readonly builtins: ReadonlyMap<string, Builtin>
-  /** Bash, not a plain POSIX shell. */
-  readonly bash: boolean
+  readonly dialect: Dialect
   /** $0 */
   readonly name: string
   readonly args: ReadonlyArray<string>
@@ -49,11 +42,14 @@ export class Shell extends ShellState implements Interpreter {
   #inTrap = false
   /** Descriptors of `<(command)` in the statements that run. */
   readonly #processFiles: Array<number> = []
+  /** A `>(command)` has been started, which may still have input to pass on. */
+  #feedsProcess = false
 
   constructor(process: Process, options: ShellOptions, parent?: Shell) {
     super(process, options, parent)
     this.builtins = options.builtins
     this.#fromFile = options.fromFile
+    if (parent === undefined && options.fromFile) this.frames = [{ name: "main", file: options.name }]
     if (parent === undefined) return
     this.#source = parent.#source
     this.#tested = parent.#tested
@@ -61,8 +57,12 @@ export class Shell extends ShellState implements Interpreter {
   }
 
   /** What it does as a program: the script, its traps, and its exit code. */
-  *main(script: ParsedScript, source: string): Run<number> {
-    return yield* this.#ending(() => this.script(script, source, true))
+  *main(source: string): Run<number> {
+    return yield* this.#ending(() => this.evaluate(source, true))
+  }
+
+  get staysToEnd(): boolean {
+    return this.traps.size > 0 || this.jobs.length > 0 || this.#feedsProcess
   }
 
   *#ending(run: () => Run<void>): Run<number> {
@@ -82,14 +82,15 @@ export class Shell extends ShellState implements Interpreter {
         yield* this.#fatal(error)
       }
     }
+    if (this.#feedsProcess) yield* this.process.sleep(1)
     return this.status & 255
   }
 
   *#fatal(error: unknown): Run<void> {
     if (error instanceof Exit) this.status = error.exitCode
-    else if (error instanceof ShellError) {
+    else if (error instanceof ShellError || error instanceof NotSimulated) {
       yield* this.complain(error.message)
-      this.status = error.exitCode
+      this.status = error instanceof ShellError ? error.exitCode : 2
     } else if (!(error instanceof LoopExit)) throw error
   }
 
@@ -98,27 +99,26 @@ export class Shell extends ShellState implements Interpreter {
     const [before, place] = [this.#source, this.place]
     this.#source = script.source ?? source
     for (const [at, statement] of script.commands.entries()) {
-      checkSyntax(script, script.commands[at + 1])
-      yield* this.statement(statement, final && at === script.commands.length - 1)
+      checkSyntax(script, script.commands[at + 1], this.dialect)
+      if (!this.options.has("n")) yield* this.statement(statement, final && at === script.commands.length - 1)
     }
-    if (script.commands.length === 0) checkSyntax(script)
+    if (script.commands.length === 0) checkSyntax(script, undefined, this.dialect)
     this.#source = before
     this.place = place
   }
 
   /** Text as a script of its own: `eval`, traps. */
-  *evaluate(text: string): Run<void> {
-    yield* this.script(parse(text), text)
+  *evaluate(text: string, final = false): Run<void> {
+    yield* this.script(parseScript(text, this.dialect), text, final)
   }
 
   *complain(message: string, builtin?: string): Run<void> {
+    const text = `${builtin ? `${builtin}: ` : ""}${message}\n`
+    if (this.dialect === "dash") return yield* this.process.write(`${this.name}: ${this.line || 1}: ${text}`, 2)
     const place = this.#fromFile || builtin || this.bash ? `line ${this.#fromFile || this.bash ? this.line : 0}: ` : ""
     const command = builtin && !this.bash ? `${builtin}: ${this.interactive ? "" : place}` : place
     const plain = this.interactive && !builtin
-    yield* this.process.write(
-      `${this.name}: ${plain ? "" : command}${this.bash && builtin ? `${builtin}: ` : ""}${message}\n`,
-      2,
-    )
+    yield* this.process.write(`${this.name}: ${plain ? "" : command}${this.bash ? text : `${message}\n`}`, 2)
   }
 
   *statement({ command, background }: Statement, final = false): Run<void> {
@@ -133,7 +133,14 @@ export class Shell extends ShellState implements Interpreter {
       this.status = 0
     } else {
       const before = this.#processFiles.length
-      yield* this.command(command, final)
+      try {
+        yield* this.command(command, final)
+      } catch (error) {
+        if (!(error instanceof NotSimulated)) throw error
+        if (!this.process.kernel.isTask) throw new ShellError(error.message)
+        yield* this.complain(error.message)
+        this.status = 0
+      }
       for (const fd of this.#processFiles.splice(before)) this.process.setDescriptor(fd, undefined)
     }
     yield* this.runTraps()
@@ -146,11 +153,11 @@ export class Shell extends ShellState implements Interpreter {
       case "Pipeline":
         return yield* runPipeline(this, node)
       case "Command":
-        this.place = { source: this.#source, position: node.pos }
+        if (!this.#inTrap) this.place = { source: this.#source, position: node.pos, end: node.end }
         this.substituted = 0
         return yield* runSimple(this, node, final)
       case "Function":
-        this.functions.set(node.name.value, { body: node.body, source: this.#source })
+        this.functions.set(node.name.value, { node, source: this.#source, file: this.frames[0]?.file ?? "environment" })
         this.status = 0
         return
       case "Redirected":
@@ -158,7 +165,7 @@ export class Shell extends ShellState implements Interpreter {
       case "CompoundList":
         return yield* this.list(node, final)
       case "Coproc":
-        throw new ShellError("coproc: not supported")
+        throw new NotSimulated("coproc")
       default:
         return yield* runCompound(this, node, final)
     }
@@ -189,9 +196,9 @@ export class Shell extends ShellState implements Interpreter {
   }
 
   subshell(run: (shell: Shell) => Run<void>): Process {
-    const { name, bash, builtins, positional: args } = this
+    const { name, dialect, builtins, positional: args } = this
     return this.process.fork((process) => {
-      const shell = new Shell(process, { name, bash, builtins, args, fromFile: this.#fromFile }, this)
+      const shell = new Shell(process, { name, dialect, builtins, args, fromFile: this.#fromFile }, this)
       return shell.#ending(() => run(shell))
     })
   }
@@ -200,16 +207,20 @@ export class Shell extends ShellState implements Interpreter {
     yield* this.#await(this.subshell((shell) => shell.list(body, true)))
   }
 
-  *callFunction({ body, source }: ShellFunction, args: ReadonlyArray<string>): Run<void> {
+  *callFunction({ node, source, file }: ShellFunction, args: ReadonlyArray<string>): Run<void> {
     if (this.#depth >= depth_max) throw new ShellError("maximum function nesting level exceeded")
     const [positional, before] = [this.positional, this.#source]
     this.positional = args
     this.#source = source
     this.#depth++
+    this.frames = [{ name: node.name.value, file }, ...this.frames]
+    // Only with -E does a function inherit the ERR trap.
+    const onError = this.options.has("E") ? undefined : this.traps.get(trapKeys.ERR)
+    if (onError) this.traps.delete(trapKeys.ERR)
     this.variables.enterFunction()
     try {
       yield* this.restoring(
-        () => this.command(body),
+        () => this.command(node.body),
         () => this.variables.leaveFunction(),
       )
     } catch (error) {
@@ -217,6 +228,8 @@ export class Shell extends ShellState implements Interpreter {
       this.status = error.exitCode
     } finally {
       this.#depth--
+      this.frames = this.frames.slice(1)
+      if (onError && !this.traps.has(trapKeys.ERR)) this.traps.set(trapKeys.ERR, onError)
       this.#source = before
       this.positional = positional
     }
@@ -272,16 +285,16 @@ export class Shell extends ShellState implements Interpreter {
   *#runText([name = "", ...args]: ReadonlyArray<string>): Run<void> {
     const source = this.process.files.read(this.process.kernel.which(this.process, name))
     const child = this.process.fork((process) =>
-      new Shell(process, { bash: this.bash, builtins: this.builtins, name, args, fromFile: true }).main(
-        parse(source),
-        source,
-      ),
+      new Shell(process, { dialect: this.dialect, builtins: this.builtins, name, args, fromFile: true }).main(source),
     )
     yield* this.#await(child)
   }
 
-  check(): void {
-    if (this.status !== 0 && this.options.has("e") && this.#tested === 0) throw new Exit(this.status)
+  *check(statuses = [this.status] as ReadonlyArray<number>): Run<void> {
+    this.statuses = statuses
+    if (this.status === 0 || this.#tested > 0) return
+    if (!this.#inTrap) yield* this.#runTrap(trapKeys.ERR)
+    if (this.options.has("e")) throw new Exit(this.status)
   }
 
   *redirected(redirects: ReadonlyArray<Redirection>, run: () => Run<void>, stay = false): Run<void> {
@@ -294,8 +307,8 @@ export class Shell extends ShellState implements Interpreter {
       process.descriptors.restore()
       if (!(error instanceof RedirectionError)) throw error
       yield* this.complain(error.message)
-      this.status = 1
-      return this.check()
+      this.status = this.dialect === "dash" ? 2 : 1
+      return yield* this.check()
     }
     try {
       yield* run()
@@ -308,30 +321,28 @@ export class Shell extends ShellState implements Interpreter {
   /** Runs the commands of the signals that came. */
   *runTraps(): Run<void> {
     if (this.#inTrap) return
-    for (let signal = this.process.pending.shift(); signal !== undefined; signal = this.process.pending.shift()) {
-      const command = this.traps.get(signal)
-      if (command === undefined) continue
-      const { status } = this
-      this.#inTrap = true
-      try {
-        yield* this.evaluate(command)
-      } finally {
-        this.#inTrap = false
-      }
-      this.status = status
-    }
+    for (let signal = this.process.pending.shift(); signal !== undefined; signal = this.process.pending.shift())
+      yield* this.#runTrap(signal)
   }
 
-  #outputOf(run: (shell: Shell) => Run<void>): { readonly child: Process; readonly reader: OpenFile } {
-    const { reader, writer } = makePipe()
-    const child = this.subshell(run)
-    child.setDescriptor(1, writer)
-    return { child, reader }
+  *#runTrap(key: number): Run<void> {
+    const command = this.traps.get(key)
+    if (command === undefined) return
+    const { status } = this
+    this.#inTrap = true
+    try {
+      yield* this.evaluate(command)
+    } finally {
+      this.#inTrap = false
+    }
+    this.status = status
   }
 
   *substitute(script: ParsedScript): Run<string> {
     const source = this.#source
-    const { child, reader } = this.#outputOf((shell) => shell.#substitution(script, source))
+    const { reader, writer } = makePipe()
+    const child = this.subshell((shell) => shell.#substitution(script, source))
+    child.setDescriptor(1, writer)
     const fd = 1_000 + child.pid
     this.process.setDescriptor(fd, reader)
     const output = yield* this.process.readAll(fd)
@@ -343,17 +354,29 @@ export class Shell extends ShellState implements Interpreter {
   *#substitution(script: ParsedScript, source: string): Run<void> {
     const [only] = script.commands
     const node = script.commands.length === 1 && only?.command.type === "Command" ? only.command : undefined
-    if (node && !node.name && node.prefix.length === 0 && node.redirects[0]?.type === "Redirect")
-      return yield* this.redirected(node.redirects, () => this.run(["cat"]))
+    if (this.bash && !this.options.has("inherit_errexit")) this.options.delete("e")
+    const [input] = node && !node.name && node.prefix.length === 1 ? node.redirects : []
+    // `$(< file)`
+    if (input?.type === "Redirect" && input.operator === "<" && !isPosix(this.dialect)) {
+      const { process } = this
+      this.status = 0
+      return yield* this.redirected([input], function* () {
+        yield* process.write(yield* process.readAll())
+      })
+    }
     yield* this.script(script, source, true)
   }
 
-  processFile(script: ParsedScript): string {
+  processFile(script: ParsedScript, direction: "<" | ">"): string {
     const source = this.#source
-    const { reader } = this.#outputOf((shell) => shell.script(script, source, true))
+    const { reader, writer } = makePipe()
+    const child = this.subshell((shell) => shell.script(script, source, true))
+    if (direction === "<") child.setDescriptor(1, writer)
+    else child.setDescriptor(0, reader)
+    this.#feedsProcess ||= direction === ">"
     let fd = 63
     while (this.process.descriptors.has(fd)) fd--
-    this.process.setDescriptor(fd, reader)
+    this.process.setDescriptor(fd, direction === "<" ? reader : writer)
     this.#processFiles.push(fd)
     return `/dev/fd/${fd}`
   }

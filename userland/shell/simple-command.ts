@@ -15,7 +15,8 @@ export function* runSimple(shell: Interpreter, node: Command, final: boolean): R
     () => runWords(shell, assignments, words, final),
     words[0] === "exec" && words.length === 1,
   )
-  shell.check()
+  shell.lastWord = words.at(-1) ?? ""
+  yield* shell.check()
 }
 
 function* runWords(
@@ -41,6 +42,10 @@ function* wordsOf(shell: Interpreter, { name, args }: Command): Run<ReadonlyArra
   for (const arg of args) {
     if (arg.type === "Word") words.push(...(yield* expandWords([arg], shell)))
     else if (declarations.has(words[0] ?? "") && arg.value.type === "ArrayValue") {
+      // The array is assigned before its builtin runs, so it needs its scope and kind now.
+      const has = (letter: string): boolean => words.some((word) => word.startsWith("-") && word.includes(letter))
+      if (/^(local|declare|typeset)$/.test(words[0] ?? "") && !has("g")) shell.variables.makeLocal(arg.name)
+      if (has("A")) shell.variables.mark(arg.name, { isAssociative: true })
       words.push(arg.name)
       yield* assign(shell, arg)
     } else if (arg.value.type === "Word") {
@@ -95,7 +100,7 @@ function* call(
   const found = shell.functions.get(name)
   const builtin = shell.builtin(name)
   if (found) return yield* shell.callFunction(found, args)
-  if (!builtin) return yield* shell.run(words, env, final && shell.traps.size === 0 && shell.jobs.length === 0)
+  if (!builtin) return yield* shell.run(words, env, final && !shell.staysToEnd)
   try {
     shell.status = yield* builtin(args)
   } catch (error) {

@@ -1,10 +1,14 @@
 import type { ParsedScript, Statement } from "unbash"
 import { ShellError } from "./control.ts"
+import type { Dialect } from "./dialect.ts"
 
 /** Refuses a script that has an error before its statement `next`: what stands before an error is done all the same. */
-export function checkSyntax({ errors = [] }: ParsedScript, next?: Statement): void {
+export function checkSyntax({ errors = [] }: ParsedScript, next: Statement | undefined, dialect: Dialect): void {
   const found = errors.filter(({ pos }) => next === undefined || pos < next.pos)
-  if (found.length > 0) throw new ShellError(`syntax error: ${syntaxError(found.map(({ message }) => message))}`)
+  if (found.length > 0)
+    throw new ShellError(
+      `${dialect === "dash" ? "Syntax" : "syntax"} error: ${syntaxError(found.map(({ message }) => message))}`,
+    )
 }
 
 function syntaxError(messages: ReadonlyArray<string>): string {

@@ -1,9 +1,9 @@
-import type { TestExpression } from "unbash"
+import type { TestExpression, Word } from "unbash"
 import type { Process, Run } from "../../machine/kernel/process.ts"
+import { NotSimulated } from "../tools/refusal.ts"
 import { ShellError } from "./control.ts"
-import { arithmeticOf, type ExpansionScope, evaluateIn, expandPattern, expandText } from "./expansion.ts"
-import { patternExpression } from "./pattern.ts"
-import type { Variables } from "./variables.ts"
+import { arithmeticOf, type ExpansionScope, evaluateIn, expandParts, expandPattern, expandText } from "./expansion.ts"
+import { charactersOf, patternExpression } from "./pattern.ts"
 
 /** Whether `[ -f path ]` and its like hold. Undefined: there is no such operator. */
 function unary(process: Process, operator: string, operand: string): boolean | undefined {
@@ -11,45 +11,20 @@ function unary(process: Process, operator: string, operand: string): boolean | u
   if (operator === "-z") return operand === ""
   if (operator === "-t")
     return process.descriptors.get(Number(operand)) === process.terminal && process.terminal !== undefined
-  if (!/^-[abcdefghkLprsSuwxOGN]$/.test(operator)) return undefined
+  if (/^-[NRov]$/.test(operator)) throw new NotSimulated(`test ${operator}`)
+  if (!/^-[abcdefghkLprsSuwxOG]$/.test(operator)) return undefined
+  const letter = operator.charAt(1)
   const path = process.path(operand)
   const entry = operand === "" ? undefined : process.files.find(path, !/[Lh]/.test(operator))
   if (entry === undefined) return false
-  switch (operator) {
-    case "-f":
-      return entry.type === "file"
-    case "-d":
-      return entry.type === "folder"
-    case "-L":
-    case "-h":
-      return entry.type === "symlink"
-    case "-c":
-      return entry.type === "device"
-    case "-b":
-    case "-p":
-    case "-S":
-      return false
-    case "-s":
-      return entry.type === "folder" || (entry.type === "file" && entry.data !== "")
-    case "-r":
-      return process.files.may(path, 4)
-    case "-w":
-      return process.files.may(path, 2)
-    case "-x":
-      return process.files.may(path, 1)
-    case "-u":
-      return (entry.mode & 0o4000) !== 0
-    case "-g":
-      return (entry.mode & 0o2000) !== 0
-    case "-k":
-      return (entry.mode & 0o1000) !== 0
-    case "-O":
-      return entry.uid === process.user.uid
-    case "-G":
-      return entry.gid === process.user.gid
-    default:
-      return true
-  }
+  const type = { f: "file", d: "folder", L: "symlink", h: "symlink", c: "device", b: "", p: "", S: "" }[letter]
+  if (type !== undefined) return entry.type === type
+  const access = { r: 4, w: 2, x: 1 }[letter]
+  if (access) return process.files.may(path, access as 1 | 2 | 4)
+  const bit = { u: 0o4000, g: 0o2000, k: 0o1000 }[letter]
+  if (bit) return (entry.mode & bit) !== 0
+  if (letter === "s") return entry.type === "folder" || (entry.type === "file" && entry.data !== "")
+  return letter === "O" ? entry.uid === process.user.uid : letter !== "G" || entry.gid === process.user.gid
 }
 
 const comparisons: ReadonlyMap<string, (a: bigint, b: bigint) => boolean> = new Map([
@@ -153,7 +128,19 @@ function primary(process: Process, words: Array<string>): boolean {
 
 interface TestScope extends ExpansionScope {
   readonly process: Process
-  readonly variables: Variables
+}
+
+/** The right side of `=~`, in which quoted parts stand for themselves. */
+function* expandExpression({ parts, text }: Word, shell: ExpansionScope): Run<string> {
+  let source = parts ? "" : text
+  for (const part of parts ?? []) {
+    if (/^(Literal|Glob|ExtendedGlob|BraceExpansion)$/.test(part.type)) source += part.text
+    else {
+      const value = part.type === "SingleQuoted" ? part.value : yield* expandParts([part], shell)
+      source += part.type.endsWith("Quoted") ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value
+    }
+  }
+  return source
 }
 
 /** `[[ ... ]]` */
@@ -171,13 +158,13 @@ export function* evaluateTest(expression: TestExpression, shell: TestScope): Run
     }
     case "TestUnary": {
       const operand = yield* expandText(expression.operand, shell)
-      if (expression.operator === "-v") return shell.get(operand) !== undefined
+      if (expression.operator === "-v" && !operand.includes("[")) return shell.get(operand) !== undefined
       return unary(shell.process, expression.operator, operand) ?? false
     }
     case "TestBinary": {
       const { operator } = expression
       const left = yield* expandText(expression.left, shell)
-      if (operator === "=~") return matches(left, yield* expandText(expression.right, shell), shell)
+      if (operator === "=~") return matches(left, yield* expandExpression(expression.right, shell), shell)
       if (/^(==?|!=)$/.test(operator)) {
         const pattern = yield* expandPattern(expression.right, shell)
         return patternExpression(pattern).test(left) === (operator !== "!=")
@@ -193,20 +180,10 @@ export function* evaluateTest(expression: TestExpression, shell: TestScope): Run
 function matches(text: string, source: string, shell: TestScope): boolean {
   let found: RegExpExecArray | null
   try {
-    found = new RegExp(source.replace(/\[:(\w+):\]/g, (_, name: string) => posix.get(name) ?? "")).exec(text)
+    found = new RegExp(source.replace(/\[:\w+:\]/g, charactersOf)).exec(text)
   } catch {
     throw new ShellError(`invalid regular expression: ${source}`)
   }
   if (found) shell.variables.set("BASH_REMATCH", new Map(found.map((group, at) => [String(at), group ?? ""])))
   return found !== null
 }
-
-const posix: ReadonlyMap<string, string> = new Map([
-  ["digit", "0-9"],
-  ["alpha", "a-zA-Z"],
-  ["alnum", "a-zA-Z0-9"],
-  ["space", "\\s"],
-  ["lower", "a-z"],
-  ["upper", "A-Z"],
-  ["xdigit", "0-9a-fA-F"],
-])

@@ -3,11 +3,21 @@ import { ShellError } from "./control.ts"
 /** The values of an array, by their subscripts. */
 export type Elements = Map<string, string>
 
+export const listElements = (values: ReadonlyArray<string>): Elements =>
+  new Map(values.map((value, at) => [String(at), value]))
+
 interface Variable {
+  /** `declare -i` */
+  isInteger?: boolean
+  /** `declare -A` */
+  isAssociative?: boolean
   value: string | Elements | undefined
   exported: boolean
   readOnly: boolean
 }
+
+/** The index after the last element of an indexed array. */
+export const nextIndex = (elements: Elements): number => Number([...elements.keys()].at(-1) ?? -1) + 1
 
 /** The variables of a shell. Functions may have some of their own. */
 export class Variables {
@@ -48,8 +58,14 @@ export class Variables {
 
   setElement(name: string, subscript: string, value: string): void {
     const elements = this.elements(name)
+    const isInOrder =
+      this.has(name, "isAssociative") || elements.has(subscript) || Number(subscript) >= nextIndex(elements)
     elements.set(subscript, value)
-    this.set(name, elements)
+    this.set(name, isInOrder ? elements : new Map([...elements].sort(([a], [b]) => Number(a) - Number(b))))
+  }
+
+  has(name: string, mark: "isInteger" | "isAssociative"): boolean {
+    return this.#variables.get(name)?.[mark] === true
   }
 
   unset(name: string): void {
@@ -57,19 +73,23 @@ export class Variables {
     this.#variables.delete(name)
   }
 
-  mark(name: string, marks: Partial<Pick<Variable, "exported" | "readOnly">>): void {
+  mark(name: string, marks: Partial<Omit<Variable, "value">>): void {
     const variable = this.#variables.get(name) ?? { value: undefined, exported: false, readOnly: false }
     this.#variables.set(name, Object.assign(variable, marks))
   }
 
-  /** Makes a variable the present function's own. False: there is no function. */
-  makeLocal(name: string): boolean {
+  /** Makes a variable the present function's own. Only dash keeps its value. False: there is no function. */
+  makeLocal(name: string, keepsValue = false): boolean {
     const hidden = this.#hidden.at(-1)
     if (hidden === undefined) return false
     if (!hidden.has(name)) {
       const before = this.#variables.get(name)
       hidden.set(name, before)
-      this.#variables.set(name, { value: before?.value, exported: before?.exported ?? false, readOnly: false })
+      this.#variables.set(name, {
+        value: keepsValue ? before?.value : undefined,
+        exported: before?.exported ?? false,
+        readOnly: false,
+      })
     }
     return true
   }

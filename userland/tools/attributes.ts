@@ -1,11 +1,13 @@
 import type { Entry } from "../../core/files/entry.ts"
 import type { CommandLine } from "../../machine/engine/options.ts"
+import { parseOptions } from "../../machine/engine/options.ts"
 import { SystemError } from "../../machine/files/error.ts"
 import { join } from "../../machine/files/paths.ts"
 import { groupId, userOf } from "../../machine/files/users.ts"
 import type { Process, Program, Run } from "../../machine/kernel/process.ts"
 import { timeOf } from "./date.ts"
-import { attempt, complain } from "./tool.ts"
+import { checkOptions } from "./known-options.ts"
+import { attempt, complain, fail } from "./tool.ts"
 
 /** The new mode of "755", "u+x,go-w" or "a=rX". */
 export function changedMode(text: string, entry: Entry): number {
@@ -59,12 +61,13 @@ function modelOf(process: Process): Entry | undefined {
 
 export const chmod: Program = (process, args) => {
   // A mode may begin as an option does.
-  const isOption = (arg: string): boolean => /^-([Rvcf]+|-)$/.test(arg)
-  const options = new Map(
-    args.filter(isOption).flatMap((arg) => [...arg.slice(1)].map((letter) => [letter, ""] as const)),
-  )
+  const isOption = (arg: string): boolean => /^-([Rvcf]+$|-(?!reference))/.test(arg)
+  const line = parseOptions(args.filter(isOption), [])
+  checkOptions(process, line)
   const [mode = "", ...names] = args.filter((arg) => !isOption(arg))
-  return changing(process, options, names, (entry) => ({ mode: modelOf(process)?.mode ?? changedMode(mode, entry) }))
+  return changing(process, line.options, names, (entry) => ({
+    mode: modelOf(process)?.mode ?? changedMode(mode, entry),
+  }))
 }
 
 export function* chown(process: Process, { options, operands: [given = "", ...names] }: CommandLine): Run<number> {
@@ -95,10 +98,10 @@ export function* touch(process: Process, { options, operands }: CommandLine): Ru
     ?.replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(?:\.(\d\d))?$/, "$1-$2-$3 $4:$5:$6")
     .replace(/:$/, "")
   const model = options.get("r")
-  const given = model
+  const time = model
     ? process.files.get(process.path(model)).time
     : timeOf(options.get("d") ?? stamp ?? "now", process.kernel.now)
-  const time = Number.isNaN(given) ? process.kernel.now : given
+  if (Number.isNaN(time)) return yield* fail(process, "touch: invalid date")
   for (const name of operands) {
     status |= yield* attempt(process, name, () => {
       const path = process.path(name)

@@ -5,6 +5,7 @@ import { AwkParser } from "./awk-parser.ts"
 import { AwkError } from "./awk-syntax.ts"
 import { Input, isTrue, numberOf } from "./awk-values.ts"
 import { unescaped } from "./print.ts"
+import { NotSimulated } from "./refusal.ts"
 import { complain, LineReader, withoutEnd } from "./tool.ts"
 
 export const awk: Program = function* (process, args) {
@@ -23,12 +24,12 @@ function* run(process: Process, args: ReadonlyArray<string>): Run<number> {
   let source: string | undefined
   while (/^-./.test(left[0] ?? "")) {
     const [, letter = "", rest = ""] = /^-(.)([\s\S]*)$/.exec(left.shift() ?? "") ?? []
-    if (letter === "-") break
+    if (letter === "-" && rest === "") break
     const value = rest || (left.shift() ?? "")
     if (letter === "F") settings.push(`FS=${value}`)
     else if (letter === "v") settings.push(value)
     else if (letter === "f") source = `${source ?? ""}${process.files.read(process.path(value))}\n`
-    else throw new AwkError(`unknown option -${letter}`)
+    else throw new NotSimulated(`the option -${letter}${rest}`)
   }
   const program = new AwkParser(source ?? left.shift() ?? "").program()
   const interpreter = new Interpreter(program, process)

@@ -6,6 +6,7 @@ import { SystemError } from "../../machine/files/error.ts"
 import { basename, dirname, join, relativePath } from "../../machine/files/paths.ts"
 import { groupId, userOf } from "../../machine/files/users.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
+import { changedMode } from "./attributes.ts"
 import { attempt, complain } from "./tool.ts"
 
 /** What `-v` says of an operand. */
@@ -13,7 +14,7 @@ const tell = (process: Process, options: CommandLine["options"], text: string): 
   process.write(options.has("v") ? `${text}\n` : "")
 
 export function* mkdir(process: Process, { options, operands }: CommandLine): Run<number> {
-  const mode = options.has("m") ? Number.parseInt(options.get("m") ?? "", 8) : 0o777 & ~process.umask
+  const mode = options.has("m") ? changedMode(options.get("m") ?? "", folder({ mode: 0o777 })) : 0o777 & ~process.umask
   let status = 0
   for (const name of operands) {
     status |= yield* attempt(process, `can't create directory '${name}'`, () => {
@@ -187,7 +188,7 @@ function* link(process: Process, options: CommandLine["options"], source: string
 }
 
 export function* install(process: Process, { options, operands }: CommandLine): Run<number> {
-  const mode = Number.parseInt(options.get("m") ?? "755", 8)
+  const mode = changedMode(options.get("m") ?? "755", folder({ mode: 0 }))
   const owner = options.get("o") ? userOf(process.files, options.get("o") ?? "") : undefined
   const group = options.get("g") ? groupId(process.files, options.get("g") ?? "") : undefined
   const finish = (path: string): void =>

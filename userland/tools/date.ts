@@ -1,91 +1,117 @@
 import type { CommandLine } from "../../machine/engine/options.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
-import { complain, fail } from "./tool.ts"
+import { NotSimulated, refuse, warn } from "./refusal.ts"
+import { fail, optionOf } from "./tool.ts"
 
-const days = "Sun Mon Tue Wed Thu Fri Sat".split(" ")
+const days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ")
+const months = "January February March April May June July August September October November December".split(" ")
+const day_ms = 86_400_000
 
-const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ")
+/** Conversions that are short for other formats. */
+const composites: Readonly<Record<string, string>> = {
+  F: "%Y-%m-%d",
+  T: "%H:%M:%S",
+  R: "%H:%M",
+  D: "%m/%d/%y",
+  c: "%a %b %e %H:%M:%S %Y",
+  e: "%_d",
+  Z: "UTC",
+  z: "+0000",
+  ":z": "+00:00",
+  n: "\n",
+  t: "\t",
+}
 
-/** strftime for UTC. */
+const dayOfYear = (date: Date): number => Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0)) / day_ms) + 1
+
+/** strftime for UTC. Errors: NotSimulated. */
 export function formatTime(format: string, time: number): string {
   const date = new Date(time)
   const two = (value: number): string => String(value).padStart(2, "0")
-  const [year, month, day] = [date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate()]
-  const parts: Readonly<Record<string, () => string>> = {
-    Y: () => String(year),
-    y: () => two(year % 100),
-    m: () => two(month + 1),
-    d: () => two(day),
-    e: () => String(day).padStart(2),
-    H: () => two(date.getUTCHours()),
-    I: () => two(date.getUTCHours() % 12 || 12),
-    p: () => (date.getUTCHours() < 12 ? "AM" : "PM"),
-    M: () => two(date.getUTCMinutes()),
-    S: () => two(date.getUTCSeconds()),
-    N: () => `${String(date.getUTCMilliseconds()).padStart(3, "0")}000000`,
-    s: () => String(Math.floor(time / 1_000)),
-    a: () => days[date.getUTCDay()] ?? "",
-    b: () => months[month] ?? "",
-    j: () => String(Math.floor((time - Date.UTC(year, 0)) / 86_400_000) + 1).padStart(3, "0"),
-    u: () => String(date.getUTCDay() || 7),
-    w: () => String(date.getUTCDay()),
-    Z: () => "UTC",
-    z: () => "+0000",
-    F: () => formatTime("%Y-%m-%d", time),
-    T: () => formatTime("%H:%M:%S", time),
-    R: () => formatTime("%H:%M", time),
-    D: () => formatTime("%m/%d/%y", time),
-    c: () => formatTime("%a %b %e %H:%M:%S %Y", time),
-    n: () => "\n",
-    t: () => "\t",
-    "%": () => "%",
+  // An ISO week belongs to the year of its Thursday.
+  const thursday = new Date(time + (4 - (date.getUTCDay() || 7)) * day_ms)
+  const parts: Readonly<Record<string, string | number | undefined>> = {
+    Y: date.getUTCFullYear(),
+    y: two(date.getUTCFullYear() % 100),
+    G: thursday.getUTCFullYear(),
+    V: two(Math.ceil(dayOfYear(thursday) / 7)),
+    m: two(date.getUTCMonth() + 1),
+    d: two(date.getUTCDate()),
+    H: two(date.getUTCHours()),
+    I: two(date.getUTCHours() % 12 || 12),
+    p: date.getUTCHours() < 12 ? "AM" : "PM",
+    M: two(date.getUTCMinutes()),
+    S: two(date.getUTCSeconds()),
+    N: `${String(date.getUTCMilliseconds()).padStart(3, "0")}000000`,
+    s: Math.floor(time / 1_000),
+    A: days[date.getUTCDay()],
+    a: days[date.getUTCDay()]?.slice(0, 3),
+    B: months[date.getUTCMonth()],
+    b: months[date.getUTCMonth()]?.slice(0, 3),
+    j: String(dayOfYear(date)).padStart(3, "0"),
+    u: date.getUTCDay() || 7,
+    w: date.getUTCDay(),
+    "%": "%",
   }
-  return format.replace(
-    /%(?:-|(\d)(?=N))?([a-zA-Z%])/g,
-    (all, digits: string | undefined, letter: string) =>
-      parts[letter]?.()
-        .slice(0, Number(digits) || undefined)
-        .replace(all.startsWith("%-") ? /^0(?=.)/ : /(?!)/, "") ?? all,
-  )
+  return format.replace(/%([-_]|\d(?=N))?(:?.)/g, (whole, flag = "", letter: string) => {
+    const composite = composites[letter]
+    const text = composite ? formatTime(composite, time) : parts[letter]?.toString()
+    if (text === undefined) throw new NotSimulated(`the format ${whole}`)
+    if (flag === "-" || flag === "_")
+      return text.replace(/^[0 ]+(?=.)/, (zeros) => (flag === "-" ? "" : " ".repeat(zeros.length)))
+    return text.slice(0, Number(flag) || undefined)
+  })
 }
 
-const units_s: Readonly<Record<string, number>> = { second: 1, minute: 60, hour: 3_600, day: 86_400, week: 604_800 }
+const units_s: Readonly<Record<string, number>> = { sec: 1, min: 60, hou: 3_600, day: 86_400, wee: 604_800 }
+const instant = /^(\d{4})-(\d\d)-(\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(?: ?(?:Z|UTC|([-+]\d\d):?(\d\d)))?)?/
+const distance = /([-+]?\d+) ?(sec(?:ond)?|min(?:ute)?|hour|day|week|month|year)s?( ago)?/g
 
-/** An instant, seconds after "@", or a distance from now: "+1 day", "2 hours ago". */
+/** Seconds after "@", or an ISO date, or now, with distances: "+1 day", "2 hours ago". NaN: no such date. Errors: NotSimulated. */
 export function timeOf(text: string, now: number): number {
   if (text.startsWith("@")) return Number(text.slice(1)) * 1_000
-  const distance = { now: "0 day", today: "0 day", yesterday: "-1 day", tomorrow: "1 day" }[text] ?? text
-  const [, count, unit = "", ago] = /^([-+]?\d+) ?(second|minute|hour|day|week)s?( ago)?$/.exec(distance) ?? []
-  if (count === undefined) return Date.parse(`${text.replace(" ", "T").replace(/Z$/, "")}Z`)
-  return now + Number(count) * (units_s[unit] ?? 0) * (ago ? -1_000 : 1_000)
+  const [start = "", year, month, day, clock = "00:00", hours = "+00", minutes = "00"] = instant.exec(text) ?? []
+  const date = new Date(year ? `${year}-${month}-${day}T${clock}${hours}:${minutes}` : now)
+  if (year && new Date(`${year}-${month}-${day}`).getUTCDate() !== Number(day)) return Number.NaN
+  const rest = text.slice(start.length).replace("yesterday", "-1 day").replace("tomorrow", "1 day")
+  // After a time of day, GNU's date takes a signed number for a time zone.
+  const isZone = /:\d\d$/.test(start) && /^ ?[-+]/.test(rest)
+  if (isZone || !/^\s*(now|today)?\s*$/.test(rest.replace(distance, ""))) throw new NotSimulated(`the date '${text}'`)
+  for (const [, number, unit = "", ago] of rest.matchAll(distance)) {
+    const count = ago ? -Number(number) : Number(number)
+    if (unit === "month" || unit === "year") date.setUTCMonth(date.getUTCMonth() + count * (unit === "year" ? 12 : 1))
+    else date.setTime(date.getTime() + count * 1_000 * (units_s[unit.slice(0, 3)] ?? 0))
+  }
+  return date.getTime()
 }
 
-const rfc3339: ReadonlyMap<string, string> = new Map(
-  Object.entries({ date: "%F", seconds: "%F %T+00:00", ns: "%F %T.%N+00:00" }),
-)
+/** By an option and the first letter of its precision. */
+const standardFormats: Readonly<Record<string, string>> = {
+  Id: "%F",
+  Is: "%FT%T%:z",
+  "rfc-3339d": "%F",
+  "rfc-3339s": "%F %T%:z",
+  "rfc-3339n": "%F %T.%N%:z",
+  Rd: "%a, %d %b %Y %T %z",
+}
 
-export function* date(process: Process, { options, operands }: CommandLine): Run<number> {
-  const iso = process.argv.find((word) => /^(-u?I|--iso-8601)/.test(word))
-  if (iso === undefined && (options.has("s") || options.has("set")))
+export function* date(process: Process, line: CommandLine): Run<number> {
+  const { options, operands } = line
+  if (options.has("s") || /^[^+]/.test(operands[0] ?? ""))
     return yield* fail(process, "date: can't set date: Operation not permitted")
-  // The word after -I is no list of options.
-  const given =
-    iso?.startsWith("--") === false && options.get("d") === "s" ? undefined : (options.get("d") ?? options.get("date"))
+  const given = optionOf(line, "d")
   const model = options.get("r")
   const time = model ? process.files.get(process.path(model)).time : timeOf(given ?? "now", process.kernel.now)
-  if (Number.isNaN(time)) {
-    yield* complain(process, `invalid date '${given}'`)
-    return 1
-  }
-  const plain = options.has("R")
-    ? "%a, %d %b %Y %H:%M:%S +0000"
-    : iso
-      ? /(I|=)s/.test(iso)
-        ? "%FT%T+00:00"
-        : "%F"
-      : "%a %b %e %H:%M:%S UTC %Y"
-  yield* process.write(
-    `${formatTime(operands[0]?.replace(/^\+/, "") ?? rfc3339.get(options.get("rfc-3339") ?? "") ?? plain, time)}\n`,
-  )
+  if (Number.isNaN(time)) return yield* fail(process, `date: invalid date '${given}'`)
+  const [standard] = [...options].flatMap(([name, value]) => standardFormats[name + (value[0] ?? "d")] ?? [])
+  if (options.has("I") && !standard) throw new NotSimulated(`the precision ${options.get("I")}`)
+  const format = operands[0]?.slice(1) ?? standard ?? "%a %b %e %T %Z %Y"
+  const link = process.files.find("/etc/localtime", false)
+  const zone = process.env.get("TZ") ?? (link?.type === "symlink" ? link.target.replace(/.*zoneinfo\//, "") : "")
+  const needsZone = !options.has("u") && (!/^%s(\.?%\d?N)?$/.test(format) || instant.test(given ?? ""))
+  // For a time stamp in a log, UTC with a warning is better than no answer.
+  const report = given === undefined ? warn : refuse
+  if (needsZone && !/^(Etc\/)?(UTC|GMT)?0?$/.test(zone)) report(process, `the time zone ${zone}; only UTC is`)
+  yield* process.write(`${formatTime(format, time)}\n`)
   return 0
 }

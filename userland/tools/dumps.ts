@@ -55,8 +55,10 @@ const typeLetters: Readonly<Record<string, string>> = { c: "c", b: "o1", x: "x2"
 
 const octalDump = tool(function* (process, line) {
   const { options, operands } = line
-  const [type = "o2"] = [...valuesOf(line, "t"), ...[...options.keys()].flatMap((letter) => typeLetters[letter] ?? [])]
-  if (!/^(c|[xodu][1248C]?)$/.test(type)) return yield* fail(process, `od: not simulated: the type ${type}`, 2)
+  const types = [...valuesOf(line, "t"), ...[...options.keys()].flatMap((letter) => typeLetters[letter] ?? [])]
+  const [type = "o2"] = types
+  if (types.length > 1 || !/^(c|[xodu][1248C]?)$/.test(type))
+    return yield* fail(process, `od: not simulated: the type ${types.join(" with ")}`, 2)
   const part = { reader: new LineReader(process, operands), skip: options.get("j"), count: options.get("N") }
   const radix = radixes[options.get("A") ?? "o"]
   const address = (at: number): string => (radix ? at.toString(radix).padStart(radix === 16 ? 6 : 7, "0") : "")

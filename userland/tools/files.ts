@@ -9,8 +9,9 @@ import { cp, install, ln, mkdir, mv, rm } from "./copy.ts"
 import { df, du } from "./disk-usage.ts"
 import { find } from "./find.ts"
 import { ls } from "./list.ts"
+import { refuse } from "./refusal.ts"
 import { stat } from "./stat.ts"
-import { attempt, hasOption, lineEndOf, tool } from "./tool.ts"
+import { attempt, hasOption, lineEndOf, told, tool } from "./tool.ts"
 
 function* mktemp(process: Process, { options, operands: [given] }: CommandLine): Run<number> {
   const template = given ?? "tmp.XXXXXX"
@@ -32,6 +33,9 @@ function* mktemp(process: Process, { options, operands: [given] }: CommandLine):
 
 function* dd(process: Process, { operands }: CommandLine): Run<number> {
   const values = new Map(operands.map(pairOf))
+  for (const word of operands)
+    if (!/^((if|of|bs|count|seek|skip|status|[io]flag)=|conv=(,?(notrunc|f(data)?sync))+$)/.test(word))
+      refuse(process, word)
   const block = sizeOf(values.get("bs") ?? "512")
   const blocks = Number(values.get("count") ?? Number.POSITIVE_INFINITY)
   const [from, to] = [values.get("if"), values.get("of")]
@@ -90,12 +94,6 @@ function* readlink(process: Process, line: CommandLine): Run<number> {
   return status
 }
 
-const written = (text: (process: Process, line: CommandLine) => string, valued = ""): Program =>
-  tool(function* (process, line) {
-    yield* process.write(text(process, line))
-    return 0
-  }, valued)
-
 /** Tools that look at files, or change them. */
 export const fileTools: ReadonlyMap<string, Program> = new Map([
   ["ls", tool(ls, [..."wI", "sort"])],
@@ -118,7 +116,7 @@ export const fileTools: ReadonlyMap<string, Program> = new Map([
   ["install", tool(install, "mogt")],
   [
     "basename",
-    written((_, line) => {
+    told((_, line) => {
       const { options, operands } = line
       const isMany = options.has("a") || options.has("s")
       const suffix = (isMany ? options.get("s") : operands[1]) ?? ""
@@ -127,7 +125,7 @@ export const fileTools: ReadonlyMap<string, Program> = new Map([
       return (isMany ? operands : [operands[0] ?? ""]).map((path) => bare(basename(path)) + lineEndOf(line)).join("")
     }, "s"),
   ],
-  ["dirname", written((_, line) => line.operands.map((path) => dirname(path) + lineEndOf(line)).join(""))],
+  ["dirname", told((_, line) => line.operands.map((path) => dirname(path) + lineEndOf(line)).join(""))],
   ["realpath", tool(realpath, ["relative-to"])],
   ["readlink", tool(readlink)],
   [
@@ -169,15 +167,11 @@ export const fileTools: ReadonlyMap<string, Program> = new Map([
         const sign = { "+": 1, "-": -1 }[given.charAt(0)]
         const size = sign ? Math.max(0, data.length + sign * sizeOf(given)) : sizeOf(given)
         process.files.write(process.path(name), data.slice(0, size).padEnd(Math.min(size, 2 ** 26), "\0"))
+        yield* process.step()
       }
-      return yield* done()
+      return 0
     }, "sr"),
   ],
-  ["sync", tool(done)],
+  ["sync", told(() => "")],
   ["df", tool(df, "Btx")],
 ])
-
-// biome-ignore lint/correctness/useYield: a program as the others
-function* done(): Run<number> {
-  return 0
-}

@@ -1,16 +1,15 @@
 import type { Entry } from "../../core/files/entry.ts"
 import { sizeOf } from "../../machine/engine/size.ts"
-import { SystemError } from "../../machine/files/error.ts"
 import { basename, dirname, join } from "../../machine/files/paths.ts"
 import { groupId, groupName, userName, userOf } from "../../machine/files/users.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { patternExpression } from "../shell/pattern.ts"
 import { changedMode } from "./attributes.ts"
-import { removeAll } from "./copy.ts"
 import { bytesOf } from "./list.ts"
 import { unescaped } from "./print.ts"
+import { NotSimulated } from "./refusal.ts"
 import { basicExpression, extendedExpression } from "./regular-expression.ts"
-import { attempt, complain } from "./tool.ts"
+import { attempt } from "./tool.ts"
 
 const synonyms: ReadonlyMap<string, string> = new Map(
   Object.entries({ "-or": "-o", "-and": "-a", "-wholename": "-path", "-mount": "-xdev" }),
@@ -26,6 +25,8 @@ function described({ files }: Process, format: string, root: string, path: strin
     l: entry.type === "symlink" ? entry.target : "",
     "%": "%",
   }
+  const [unknown] = [...format.matchAll(/%(T@|.)/g)].find(([, key = ""]) => values[key] === undefined) ?? []
+  if (unknown) throw new NotSimulated(`the format ${unknown}`)
   return unescaped(format, "\\").text.replace(/%(T@|.)/g, (whole, key: string) => String(values[key] ?? whole))
 }
 
@@ -88,8 +89,11 @@ export function* find(process: Process, args: ReadonlyArray<string>): Run<number
         return patternExpression(value()).test(path)
       case "-type":
         return { f: "file", d: "folder", l: "symlink", c: "device" }[value()] === entry.type
-      case "-size":
-        return compare(value().replace(/c$/, ""), bytesOf(entry))
+      case "-size": {
+        // Sizes are rounded up to the unit, which is 512 bytes by default.
+        const [count = "", unit] = value().split(/(?=[ckMG]$)/)
+        return compare(count, Math.ceil(bytesOf(entry) / (unit === "c" ? 1 : sizeOf(unit ? `1${unit}` : "512"))))
+      }
       case "-executable":
         return process.files.may(process.path(path), 1)
       case "-empty":
@@ -148,7 +152,8 @@ export function* find(process: Process, args: ReadonlyArray<string>): Run<number
       case "-gid":
         return compare(value(), entry.gid)
       case "-delete":
-        if (!skip) status |= yield* attempt(process, path, () => removeAll(process, process.path(path)))
+        if (!skip && path !== ".")
+          status |= yield* attempt(process, path, () => void process.files.remove(process.path(path)))
         return true
       case "-exec": {
         const end = left.findIndex((one) => one === ";" || one === "+")
@@ -168,25 +173,24 @@ export function* find(process: Process, args: ReadonlyArray<string>): Run<number
       case "-follow":
         return true
       default:
-        yield* complain(process, `unrecognized: ${word}`)
-        throw new SystemError("EINVAL")
+        throw new NotSimulated(word)
     }
   }
   const visit = function* (path: string, depth: number): Run<void> {
     if (hasQuit) return
     if (depth === 0) root = path
-    const entry = process.files.get(process.path(path), false)
+    const follows = terms.includes("-follow") && process.files.find(process.path(path)) !== undefined
+    const entry = process.files.get(process.path(path), follows)
+    function* check(): Run<void> {
+      if (depth >= first && (yield* test(path, entry, [...terms])) && !acts) yield* process.write(`${path}\n`)
+    }
     yield* process.step()
     pruned = false
-    if (depth >= first && (yield* test(path, entry, [...terms])) && !acts) yield* process.write(`${path}\n`)
-    if (
-      pruned ||
-      entry.type !== "folder" ||
-      depth >= deepest ||
-      process.files.find(process.path(path), false) === undefined
-    )
-      return
-    for (const [name] of process.files.list(process.path(path))) yield* visit(join(path, name), depth + 1)
+    const isDepthFirst = terms.includes("-depth") || terms.includes("-delete")
+    if (!isDepthFirst) yield* check()
+    if (!pruned && entry.type === "folder" && !(depth >= deepest) && process.files.find(process.path(path), false))
+      for (const [name] of process.files.list(process.path(path))) yield* visit(join(path, name), depth + 1)
+    if (isDepthFirst && !hasQuit) yield* check()
   }
   for (const path of paths) status |= yield* attempt(process, path, () => visit(path, 0))
   for (const command of batches.values()) status |= (yield* process.wait(process.spawn(command))) ?? 0

@@ -3,6 +3,7 @@ import type { CommandLine } from "../../machine/engine/options.ts"
 import { walk } from "../../machine/files/file-system.ts"
 import type { Process, Program, Run } from "../../machine/kernel/process.ts"
 import { patternExpression } from "../shell/pattern.ts"
+import { NotSimulated } from "./refusal.ts"
 import { basicExpression, extendedExpression } from "./regular-expression.ts"
 import {
   complain,
@@ -19,6 +20,7 @@ import {
 /** Perl's flags at the beginning, and `\K`, in JavaScript's words. */
 function perlExpression(pattern: string): { readonly source: string; readonly flags: string } {
   const [, flags = "", source = ""] = /^(?:\(\?([ims]+)\))?(.*)/s.exec(pattern) ?? []
+  if (/\\[AZzhHRQEp]|[+*?]\+|\(\?[>P]|\[\[:/.test(source)) throw new NotSimulated(`the expression ${pattern}`)
   return { flags, source: source.replace(/^(.*)\\K/s, "(?<=$1)") }
 }
 
@@ -48,7 +50,8 @@ function* run(process: Process, line: CommandLine): Run<number> {
   let expression: RegExp
   try {
     expression = expressionOf(process.name, line, patterns)
-  } catch {
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
     yield* complain(process, `bad regex '${patterns[0]}'`)
     return 2
   }

@@ -6,6 +6,7 @@ import { FileSystem } from "../../machine/files/file-system.ts"
 import { userOf } from "../../machine/files/users.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { signalNames, signalNumber } from "../../machine/kernel/signals.ts"
+import { NotSimulated } from "./refusal.ts"
 import { complain, fail, hasOption, isBusybox, optionOf } from "./tool.ts"
 
 /** `env`, and what runs another program in its place. */
@@ -20,7 +21,8 @@ export function* env(process: Process, args: ReadonlyArray<string>): Run<number>
       left.shift()
       variables.delete(left[0] ?? "")
     } else if (/^\w+=/.test(word)) variables.set(word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1))
-    else break
+    else if (/^-(?!-$)/.test(word)) throw new NotSimulated(`the option ${word}`)
+    else if (word !== "--") break
     left.shift()
   }
   if (left.length > 0) return yield* replaced(process, left, variables)

@@ -5,6 +5,8 @@ import { join } from "../../machine/files/paths.ts"
 import { groupName, userName } from "../../machine/files/users.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { patternExpression } from "../shell/pattern.ts"
+import { formatTime } from "./date.ts"
+import { refuse } from "./refusal.ts"
 import { attempt, isBusybox, valuesOf } from "./tool.ts"
 
 const kinds: Readonly<Record<Entry["type"], string>> = { file: "-", folder: "d", symlink: "l", device: "c" }
@@ -30,23 +32,15 @@ export const bytesOf = (entry: Entry): number =>
 export const linksOf = (entry: Entry): number =>
   entry.type === "folder" ? 2 + [...entry.entries.values()].filter(({ type }) => type === "folder").length : 1
 
-const months = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ")
-
-function timeText(time: number, now: number): string {
-  const date = new Date(time)
-  const two = (value: number): string => String(value).padStart(2, "0")
-  const isRecent = Math.abs(now - time) < 180 * 86_400_000
-  const day = `${months[date.getUTCMonth()]} ${String(date.getUTCDate()).padStart(2)}`
-  return isRecent
-    ? `${day} ${two(date.getUTCHours())}:${two(date.getUTCMinutes())}`
-    : `${day}  ${date.getUTCFullYear()}`
-}
+const timeText = (time: number, now: number): string =>
+  formatTime(Math.abs(now - time) < 180 * 86_400_000 ? "%b %e %R" : "%b %e  %Y", time)
 
 export function* ls(process: Process, line: CommandLine): Run<number> {
   const { options, operands } = line
   const { files } = process
   const isLong = [..."lgon"].some((letter) => options.has(letter))
   const order = options.get("sort")
+  if (order && !/^(time|size|version)$/.test(order)) refuse(process, `--sort=${order}`)
   const ignored = valuesOf(line, "I").map((pattern) => patternExpression(pattern))
   let status = 0
   const shown = (entries: ReadonlyArray<readonly [string, Entry]>): string => {
@@ -76,16 +70,22 @@ export function* ls(process: Process, line: CommandLine): Run<number> {
         ? inColumns(names, process.terminal.columns)
         : names.map((name) => `${name}\n`).join("")
     }
-    return sorted
-      .map(([name, entry]) => {
-        const [owner, group] = options.has("n")
-          ? [entry.uid, entry.gid]
-          : [userName(files, entry.uid), groupName(files, entry.gid)]
-        const size = options.has("h") ? humanSize(bytesOf(entry), isBusybox(process)) : String(bytesOf(entry))
-        const target = entry.type === "symlink" ? ` -> ${entry.target}` : ""
-        return `${modeText(entry)} ${String(linksOf(entry)).padStart(4)} ${options.has("g") ? "" : `${String(owner).padEnd(8)} `}${options.has("o") ? "" : `${String(group).padEnd(8)} `}${size.padStart(9)} ${timeText(entry.time, process.kernel.now)} ${name}${mark(entry)}${target}\n`
-      })
-      .join("")
+    const rows = sorted.map(([name, entry]) => {
+      const owner = options.has("n") ? entry.uid : userName(files, entry.uid)
+      const group = options.has("n") ? entry.gid : groupName(files, entry.gid)
+      const size = options.has("h") ? humanSize(bytesOf(entry), isBusybox(process)) : bytesOf(entry)
+      const end = `${timeText(entry.time, process.kernel.now)} ${name}${mark(entry)}${entry.type === "symlink" ? ` -> ${entry.target}` : ""}\n`
+      return [modeText(entry), linksOf(entry), owner, group, size, end].map(String)
+    })
+    // Busybox has fixed widths. Numbers are aligned to the right.
+    const widths = [0, 4, 8, 8, 9].map((fixed, at) =>
+      isBusybox(process) ? fixed : Math.max(...rows.map((row) => row[at]?.length ?? 0)),
+    )
+    const cell = (text: string, at: number) =>
+      at % 3 === 1 ? text.padStart(widths[at] ?? 0) : text.padEnd(widths[at] ?? 0)
+    const isShown = (_: string, at: number): boolean =>
+      !(at === 2 && options.has("g")) && !(at === 3 && options.has("o"))
+    return rows.map((row) => row.map(cell).filter(isShown).join(" ")).join("")
   }
   const listed = (path: string): ReadonlyArray<readonly [string, Entry]> => {
     const all = files
@@ -127,7 +127,7 @@ export function* ls(process: Process, line: CommandLine): Run<number> {
         )
     })
   }
-  return status
+  return isBusybox(process) ? status : 2 * status
 }
 
 function inColumns(names: ReadonlyArray<string>, width: number): string {

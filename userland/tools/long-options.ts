@@ -41,7 +41,9 @@ const table: Readonly<Record<string, string>> = {
   mktemp: "directory=d dry-run=u quiet=q",
   id: "user=u group=g groups=G name=n",
   uname: "all=a machine=m kernel-name=s kernel-release=r",
-  date: "utc=u",
+  date: "utc=u universal=u date=d: reference=r: set=s: rfc-email=R",
+  touch: "date=d: reference=r: no-create=c",
+  rmdir: "parents=p",
 }
 
 const byTool: ReadonlyMap<string, ReadonlyMap<string, string>> = new Map(

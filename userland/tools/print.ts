@@ -1,5 +1,6 @@
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { quoted } from "../shell/quote.ts"
+import { NotSimulated } from "./refusal.ts"
 
 const letters: ReadonlyMap<string, string> = new Map([
   ["a", "\x07"],
@@ -31,6 +32,7 @@ export function unescaped(
     const number = digits.exec(rest)?.[0]
     const hex = /^x([0-9a-fA-F]{1,2})/.exec(rest)
     const letter = letters.get(rest.charAt(0))
+    if (/^[uU][\da-fA-F]{3}/.test(rest)) throw new NotSimulated("\\u escapes")
     if (rest.startsWith("c")) ended = true
     else if (number !== undefined) {
       result += String.fromCharCode(Number.parseInt(number, 8) & 255)
@@ -67,7 +69,7 @@ export function* printf(process: Process, [format, ...args]: ReadonlyArray<strin
   return invalid.length > 0 ? 1 : 0
 }
 
-const conversion = /%(?:%|([-+ #0]*)(\*|\d+)?(?:\.(\*|\d+)?)?([diouxXcsbeEfFgGq]))|[^%]+|%/g
+const conversion = /%(?:%|([-+ #0]*)(\*|\d+)?(?:\.(\*|\d+)?)?l*([diouxXcsbeEfFgGq]))|[^%]+|%/g
 
 /** The format is used again as long as there are arguments. */
 export function formatted(
@@ -80,6 +82,7 @@ export function formatted(
   do {
     const before = left.length
     for (const [all, flags, width, precision, kind] of format.matchAll(conversion)) {
+      if (all === "%") throw new NotSimulated(`the format ${format}`)
       if (kind === undefined) {
         const part = all === "%%" ? { text: "%", ended: false } : unescaped(all, "\\")
         text += part.text
@@ -104,7 +107,8 @@ function convert(kind: string, value: string, flags: string, digits: number | un
   if (kind === "s") return plain(digits === undefined ? value : value.slice(0, digits))
   if (kind === "b") return unescaped(value)
   if (kind === "c") return plain(value.slice(0, 1))
-  if (kind === "q") return plain(/^[\w@%+=:,./-]+$/.test(value) ? value : quoted(value))
+  if (kind === "q") return plain(/^[ -~]+$/.test(value) ? value.replace(/[^\w@%+=:./-]/g, "\\$&") : quoted(value))
+  if (/[di]/.test(kind) && /^-?[1-9]\d{15,}$/.test(value)) return plain(value)
   const number = /^['"]/.test(value)
     ? value.charCodeAt(1)
     : /^0[0-7]+$/.test(value)

@@ -3,6 +3,7 @@ import type { CommandLine } from "../../machine/engine/options.ts"
 import { userName } from "../../machine/files/users.ts"
 import type { Process, Program, Run } from "../../machine/kernel/process.ts"
 import { signalNumber } from "../../machine/kernel/signals.ts"
+import { NotSimulated } from "./refusal.ts"
 import { extendedExpression } from "./regular-expression.ts"
 import { tool } from "./tool.ts"
 
@@ -35,6 +36,7 @@ export function* ps(process: Process, { options }: CommandLine): Run<number> {
       columns.map((name) => (name === "args" || name === "comm" ? "COMMAND" : name.toUpperCase())),
       ...processes.map((one) => columns.map((name) => values(one)[name] ?? "-")),
     ]
+    if (columns.some((name) => values(process)[name] === undefined)) throw new NotSimulated(`the columns ${wanted}`)
     yield* process.write(
       rows
         .map((row) => `${row.map((cell, at) => (at === row.length - 1 ? cell : cell.padEnd(8))).join(" ")}\n`)
@@ -83,19 +85,20 @@ function finds(pattern: string, text: string): boolean {
   }
 }
 
-export const finder = (act: "tell" | "kill", join = "\n"): Program =>
-  tool(function* (process, { options, operands }) {
-    const signal =
-      [...options.keys()].map((name) => signalNumber(name)).find((one) => one !== undefined) ??
-      signalNumber(options.get("s") ?? "") ??
-      15
-    const found = operands.flatMap((name) => matching(process, name, options))
-    if (found.length === 0) return 1
-    if (act === "kill") for (const { pid } of found) process.kernel.kill(process, pid, signal)
-    else {
-      const shown = (one: Process) =>
-        options.has("a") ? `${one.pid} ${commandOf(one)}` : options.has("l") ? `${one.pid} ${one.name}` : one.pid
-      yield* process.write(`${options.has("c") ? found.length : found.map(shown).join(join)}\n`)
-    }
-    return 0
-  }, "s")
+function* findProcesses(process: Process, { options, operands }: CommandLine): Run<number> {
+  const signal = signalNumber(options.get("signal") ?? "") ?? 15
+  const found = operands.flatMap((name) => matching(process, name, options))
+  if (found.length === 0) return 1
+  const shown = (one: Process) =>
+    options.has("a") ? `${one.pid} ${commandOf(one)}` : options.has("l") ? `${one.pid} ${one.name}` : one.pid
+  const separator = process.name === "pidof" ? " " : "\n"
+  if (process.name.includes("kill")) for (const { pid } of found) process.kernel.kill(process, pid, signal)
+  else yield* process.write(`${options.has("c") ? found.length : found.map(shown).join(separator)}\n`)
+  return 0
+}
+
+/** `-HUP` and `-9` name a signal, and are not lists of options. */
+const withSignal = (word: string): string =>
+  /^-[A-Z\d]+$/.test(word) && signalNumber(word.slice(1)) !== undefined ? `--signal=${word.slice(1)}` : word
+
+export const finder: Program = (process, args) => tool(findProcesses, ["signal"])(process, args.map(withSignal))

@@ -1,4 +1,3 @@
-import { parse } from "unbash"
 import { wellKnownImages } from "../../machine/engine/image-behaviour.ts"
 import { isQuestion } from "../../machine/engine/options.ts"
 import { server } from "../../machine/engine/stand-in.ts"
@@ -9,8 +8,12 @@ import { clients } from "../clients/clients.ts"
 import { packageManagers } from "../packages/managers.ts"
 import { runtimePrograms } from "../runtimes/programs.ts"
 import { serverPrograms } from "../servers/servers.ts"
-import { builtins } from "../shell/builtins.ts"
+import { builtinsFor } from "../shell/builtins.ts"
+import { ShellError } from "../shell/control.ts"
+import { shellDialect } from "../shell/dialect.ts"
 import { interactive } from "../shell/interactive.ts"
+import { readScript } from "../shell/lookup.ts"
+import { setOption, shopt } from "../shell/settings.ts"
 import { Shell } from "../shell/shell.ts"
 import { awk } from "./awk.ts"
 import { cronTools } from "./cron.ts"
@@ -22,6 +25,7 @@ import { jq } from "./jq/jq.ts"
 import { loadTools } from "./load.ts"
 import { withShortOptions } from "./long-options.ts"
 import { echo } from "./print.ts"
+import { NotSimulated, refuse } from "./refusal.ts"
 import { sed } from "./sed.ts"
 import { systemTools } from "./system.ts"
 import { textTools } from "./text.ts"
@@ -32,26 +36,16 @@ export { applicationOf, streamServerOf } from "../applications/applications.ts"
 export { init } from "./launch.ts"
 export { server }
 
-const dashBuiltins = new Map([...builtins].filter(([name]) => name !== "source"))
-
-/** The `sh` of Debian and Ubuntu, unless somebody has linked it to bash. A task's image may stand for another one. */
-function isDash({ name, files, kernel }: Process): boolean {
-  if (name === "bash" || kernel.isTask || files.find("/etc/apt/sources.list") === undefined) return false
-  // An image of which nothing is known has the tools of all distributions.
-  if (files.find("/bin/apk")) return false
-  return !["/bin/sh", "/usr/bin/sh"].some((path) => files.find(path) && files.realPath(path).endsWith("bash"))
-}
-
 /** `sh -c text`, `sh script args`, or what standard input says. */
 function* shell(process: Process, args: ReadonlyArray<string>): Run<number> {
-  const bash = process.name === "bash"
+  const dialect = shellDialect(process)
   const left = [...args]
   const options: Array<string> = []
   while (/^[-+]./.test(left[0] ?? "")) {
     const word = left.shift() ?? ""
     if (word === "--") break
     options.push(word)
-    if (/o$/.test(word)) options.push(left.shift() ?? "")
+    if (/^[-+]\w*o$/i.test(word)) options.push(left.shift() ?? "")
   }
   const letters = options.filter((word) => /^-[^-]/.test(word)).join("")
   const has = (letter: string): boolean => letters.includes(letter)
@@ -59,24 +53,28 @@ function* shell(process: Process, args: ReadonlyArray<string>): Run<number> {
   const file = command === undefined && !has("s") ? left.shift() : undefined
   const name = file ?? (command === undefined ? undefined : left.shift()) ?? process.argv[0] ?? "sh"
   const running = new Shell(process, {
-    bash,
-    builtins: isDash(process) ? dashBuiltins : builtins,
+    dialect,
+    builtins: builtinsFor(dialect),
     name,
     args: left,
     fromFile: file !== undefined,
   })
-  for (const letter of "eufxnva") if (has(letter)) running.options.add(letter)
-  if (options.includes("pipefail")) running.options.add("pipefail")
+  for (let word = options.shift(); word !== undefined; word = options.shift()) {
+    if (word.startsWith("--") && !/^--(login|norc|noprofile)$/.test(word)) refuse(process, `the option ${word}`)
+    for (const letter of word.startsWith("--") ? "" : word.slice(1).replace(/[cils]/g, "")) {
+      if (letter === "O") shopt(running, [word.startsWith("-") ? "-s" : "-u", options.shift() ?? ""])
+      else setOption(running, letter === "o" ? (options.shift() ?? "") : letter, word.startsWith("-"))
+    }
+  }
   if (file !== undefined) {
     const path = process.path(file)
-    const entry = process.files.find(path)
-    if (entry?.type !== "file") {
+    if (process.files.find(path)?.type !== "file" && !/^\/dev\/(fd\/|stdin)/.test(path)) {
       yield* process.write(`${process.argv[0]}: can't open '${file}': No such file or directory\n`, 2)
-      return bash ? 127 : 2
+      return running.bash ? 127 : 2
     }
-    return yield* running.main(parse(entry.data), entry.data)
+    return yield* running.main(yield* readScript(process, path))
   }
-  if (command !== undefined) return yield* running.main(parse(command), command)
+  if (command !== undefined) return yield* running.main(command)
   return yield* interactive(running, has("i") || process.terminal !== undefined)
 }
 
@@ -114,7 +112,7 @@ const testRunners =
 
 /** Their output is all their work, so a script must not go on as if it had that. */
 const outputOnly =
-  /^(yq|xmllint|bc|dc|getconf|getopt|cal|column|join|iconv|file|tree|lsof|nmap|route|traceroute|vi|vim|nano)$/
+  /^(yq|xmllint|numfmt|base32|basenc|b2sum|cksum|sum|sha(224|384)sum|csplit|expand|unexpand|factor|fmt|pr|tsort|bc|dc|getconf|getopt|cal|column|join|iconv|file|tree|lsof|nmap|route|traceroute|vi|vim|nano)$/
 
 /** Command lines that are no servers: tools that entrypoints call on their way, compilers, and scripts of one line. */
 const shortLived =
@@ -189,7 +187,18 @@ const programs: ReadonlyMap<string, Program> = new Map([
 /** The program of this name, when it is simulated. */
 export function knownProgram(name: string): Program | undefined {
   const program = programs.get(name)
-  return program && ((process, args) => version(process, args) ?? program(process, withShortOptions(name, args)))
+  return (
+    program &&
+    function* (process, args) {
+      try {
+        return yield* version(process, args) ?? program(process, withShortOptions(name, args))
+      } catch (error) {
+        if (!(error instanceof NotSimulated || error instanceof ShellError)) throw error
+        // Not 1, which for grep, cmp and diff is a result. A task's health check must not fail for what the simulation lacks.
+        return yield* fail(process, `${process.name}: ${error.message}`, process.kernel.isTask ? 0 : 2)
+      }
+    }
+  )
 }
 
 /** Undefined: the arguments do not ask for the version. */

@@ -1,4 +1,5 @@
 import { charactersOf } from "../shell/pattern.ts"
+import { NotSimulated } from "./refusal.ts"
 
 /** A POSIX basic expression, as `grep` and `sed` take it, as JavaScript's. */
 export const basicExpression = (source: string): string => translated(source, false)
@@ -25,7 +26,8 @@ function translated(source: string, extended: boolean): string {
       const next = source.charAt(++at)
       if (special.includes(next)) result += extended ? `\\${next}` : next
       else if (next === "<" || next === ">") result += "\\b"
-      else if (/[wWsSbB1-9ntr]/.test(next)) result += `\\${next}`
+      else if (/^([wWsSbB1-9ntrfv]|x[\da-fA-F]{2})/.test(source.slice(at))) result += `\\${next}`
+      else if (/^([`x]|[do]\d{3})/.test(source.slice(at))) throw new NotSimulated(`\\${next} in an expression`)
       else result += /[\\^$.*[\]/]/.test(next) ? `\\${next}` : next
     } else if (!extended && special.includes(char)) result += `\\${char}`
     else if (char === "*" && isFirst) result += "\\*"

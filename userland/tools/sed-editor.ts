@@ -1,23 +1,31 @@
 import type { Process, Run } from "../../machine/kernel/process.ts"
+import { unescaped } from "./print.ts"
+import { NotSimulated } from "./refusal.ts"
 import { type Address, type Command, SedError } from "./sed-parser.ts"
 import { LineReader, readInputs } from "./tool.ts"
 
 /** Commands run for one line: a script may go in circles. */
 const steps_max = 100_000
 
-/** The text that stands for a match: & and \1 are parts of it. */
-const replaced = (replacement: string, groups: ReadonlyArray<string>): string =>
-  replacement.replace(/\\(\d)|\\n|\\t|\\([\s\S])|&/g, (all, group: string | undefined, quoted: string | undefined) =>
-    all === "&"
-      ? (groups[0] ?? "")
-      : group
-        ? (groups[Number(group)] ?? "")
-        : all === "\\n"
-          ? "\n"
-          : all === "\\t"
-            ? "\t"
-            : (quoted ?? ""),
-  )
+/** The text that replaces a match: & and \1 are parts of it. GNU's \U and \L change the case up to \E, \u and \l that of one letter. */
+function replaced(replacement: string, groups: ReadonlyArray<string>): string {
+  const converted = (text: string, mode: string): string =>
+    /u/i.test(mode) ? text.toUpperCase() : /l/i.test(mode) ? text.toLowerCase() : text
+  let result = ""
+  let mode = ""
+  let nextMode = ""
+  for (const [part, escaped = ""] of replacement.matchAll(/\\(x[\da-fA-F]{2}|.)|./gs)) {
+    if (/^[ULE]$/.test(escaped)) mode = escaped
+    else if (/^[ul]$/.test(escaped)) nextMode = escaped
+    else {
+      const literal = /^[ntrafvx]/.test(escaped) ? unescaped(part).text : escaped || part
+      const text = converted(part === "&" || /^\d/.test(escaped) ? (groups[Number(escaped)] ?? "") : literal, mode)
+      result += converted(text.slice(0, 1), nextMode) + text.slice(1)
+      nextMode = ""
+    }
+  }
+  return result
+}
 
 /** Undefined: nothing was replaced. */
 function substitute(line: string, { expression, replacement = "", flags = "" }: Command): string | undefined {
@@ -52,6 +60,7 @@ export class SedEditor {
   #pattern = ""
   #hold = ""
   #after = ""
+  readonly #written = new Set<string>()
   /** Its last line had no line end. */
   #isCut = false
   output = ""
@@ -151,7 +160,7 @@ export class SedEditor {
     script: for (let at = 0, steps = 0; at < commands.length; at++) {
       const command = commands[at]
       if (command === undefined || command.name === "}" || command.name === ":") continue
-      if (++steps > steps_max) break
+      if (++steps > steps_max) throw new NotSimulated(`more than ${steps_max} commands for one line`)
       if (this.#selects(command) === command.negated) {
         if (command.name === "{") at = command.end ?? at
         continue
@@ -204,7 +213,8 @@ export class SedEditor {
           this.#after += (yield* readInputs(this.#process, [text])).text
           break
         case "w":
-          this.#process.files.write(this.#process.path(text), `${this.#pattern}\n`, { append: true })
+          this.#process.open(text, this.#written.has(text) ? "append" : "write").write(`${this.#pattern}\n`)
+          this.#written.add(text)
           break
         case "n":
           if (this.#next === undefined) break script

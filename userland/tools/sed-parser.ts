@@ -1,3 +1,5 @@
+import { unescaped } from "./print.ts"
+import { NotSimulated } from "./refusal.ts"
 import { basicExpression, extendedExpression } from "./regular-expression.ts"
 
 export type Address = number | "$" | RegExp
@@ -29,6 +31,8 @@ export class SedParser {
   readonly #script: string
   readonly #extended: boolean
   readonly #blocks: Array<Command> = []
+  /** An empty expression stands for the one before it. */
+  #lastSource = ""
 
   constructor(script: string, extended: boolean) {
     this.#script = script
@@ -65,9 +69,12 @@ export class SedParser {
       ...(first !== undefined && { first }),
       ...(last !== undefined && { last: last as Address }),
       ...(step && { step: Number(step.slice(1)) }),
+      // GNU's `0,/re/` has begun before the first line.
+      ...(first === 0 && last !== undefined && { begun: 0 }),
       negated,
       name,
     }
+    if (/[ezlvFMRW~]/.test(name)) throw new NotSimulated(`the command ${name}`)
     if (name === "{") {
       const block: Command = { ...given, text: "" }
       this.#blocks.push(block)
@@ -81,12 +88,13 @@ export class SedParser {
     }
     if (name === "s" || name === "y") return { ...given, ...this.#substitution(name), text: "" }
     if (/[aic]/.test(name)) {
-      const text = this.#skip(/[ \t]*(\\\n)?(?:[^\\\n]|\\[\s\S])*/y).replace(/^[ \t]*(\\\n)?/, "")
-      return { ...given, text: `${text.replace(/\\([\s\S])/g, "$1")}\n` }
+      const text = this.#skip(/[ \t]*(\\\n)?(?:[^\\\n]|\\[\s\S])*/y).replace(/^[ \t]*(\\\n?)?/, "")
+      const plain = text.replace(/\\([\s\S])/g, (all, char) => (/[nt]/.test(char) ? unescaped(all).text : char))
+      return { ...given, text: `${plain}\n` }
     }
     if (/[btTrw:]/.test(name)) return { ...given, text: this.#skip(/[^;\n]*/y).trim() }
     if (/[qQ]/.test(name)) return { ...given, text: this.#skip(/\s*\d*/y).trim() }
-    if (!/[dDgGhHlnNpPx=]/.test(name)) throw new SedError(`unsupported command ${name}`)
+    if (!/[dDgGhHnNpPx=]/.test(name)) throw new SedError(`unsupported command ${name}`)
     return { ...given, text: "" }
   }
 
@@ -99,7 +107,7 @@ export class SedParser {
   }
 
   /** Text up to a delimiter that is not quoted, and not in a set. */
-  #until(delimiter: string): string {
+  #until(delimiter: string, hasSets = true): string {
     let text = ""
     let inSet = false
     for (;;) {
@@ -111,13 +119,16 @@ export class SedParser {
         text += next === delimiter ? next : `\\${next}`
         continue
       }
-      if (char === "[") inSet = true
+      if (char === "[") inSet = hasSets
       else if (char === "]") inSet = false
       text += char
     }
   }
 
-  #expression(source: string, flags: string): RegExp {
+  #expression(given: string, flags: string): RegExp {
+    this.#lastSource = given || this.#lastSource
+    // GNU's sed replaces these in sets, too.
+    const source = this.#lastSource.replace(/\\./gs, (all) => (/[ntr]/.test(all) ? unescaped(all).text : all))
     const translated = this.#extended ? extendedExpression(source) : basicExpression(source)
     try {
       return new RegExp(translated, `${flags.includes("g") ? "g" : ""}${/i/i.test(flags) ? "i" : ""}`)
@@ -128,10 +139,11 @@ export class SedParser {
 
   #substitution(name: string): Pick<Command, "expression" | "replacement" | "flags"> {
     const delimiter = this.#script[this.#at++] ?? ""
-    const pattern = this.#until(delimiter)
-    const replacement = this.#until(delimiter)
-    if (name === "y") return { flags: pattern, replacement }
-    const flags = this.#skip(/[gpiI\d]*/y)
+    const pattern = this.#until(delimiter, name === "s")
+    const replacement = this.#until(delimiter, false)
+    if (name === "y") return { flags: unescaped(pattern).text, replacement: unescaped(replacement).text }
+    const flags = this.#skip(/[gpiI\dmMew]*/y)
+    if (/[mMew]/.test(flags)) throw new NotSimulated(`the flags ${flags} of s`)
     return { expression: this.#expression(pattern, `${flags}g`), replacement, flags }
   }
 }

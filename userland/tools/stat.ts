@@ -5,6 +5,7 @@ import type { Process, Run } from "../../machine/kernel/process.ts"
 import { mountOf, usageOf } from "./disk-usage.ts"
 import { bytesOf, linksOf, modeText } from "./list.ts"
 import { unescaped } from "./print.ts"
+import { NotSimulated } from "./refusal.ts"
 import { attempt } from "./tool.ts"
 
 type Values = Readonly<Record<string, string | number>>
@@ -62,7 +63,8 @@ export function* stat(process: Process, { options, operands }: CommandLine): Run
       const values = options.has("f") ? fileSystemValues(process, name) : fileValues(process, name, entry)
       yield* process.write(
         format.replace(/%([-0]?)(\d{0,3})([a-zA-Z%])/g, (_, flag: string, width: string, letter: string) => {
-          const text = letter === "%" ? "%" : String(values[letter] ?? "?")
+          const text = letter === "%" ? "%" : values[letter]?.toString()
+          if (text === undefined) throw new NotSimulated(`the format %${letter}`)
           return flag === "-" ? text.padEnd(Number(width)) : text.padStart(Number(width), flag || " ")
         }),
       )

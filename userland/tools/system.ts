@@ -14,7 +14,7 @@ import { hostname, ifconfig, ip, mount } from "./interfaces.ts"
 import { asUser, env, init, nsenter, replaced, su, timeout } from "./launch.ts"
 import { echo, printf } from "./print.ts"
 import { finder, ps, top } from "./processes.ts"
-import { complain, tool } from "./tool.ts"
+import { complain, told, tool } from "./tool.ts"
 import { xargs } from "./xargs.ts"
 
 function* sleep(process: Process, args: ReadonlyArray<string>): Run<number> {
@@ -57,24 +57,17 @@ function* test(process: Process, args: ReadonlyArray<string>): Run<number> {
   }
 }
 
-const told = (text: (process: Process, line: CommandLine) => string, valued = ""): Program =>
-  tool(function* (process, line) {
-    yield* process.write(text(process, line))
-    return 0
-  }, valued)
-
 function uname({ hostname: n }: Process, { options }: CommandLine): string {
   const parts = { s: "Linux", n, r: "6.1.0", v: "#1 SMP", m: "x86_64", o: "GNU/Linux" }
   const shown = Object.entries(parts).filter(([letter]) => options.has("a") || options.has(letter))
   return `${shown.length > 0 ? shown.map(([, text]) => text).join(" ") : parts.s}\n`
 }
 
-const printenv: Program = tool(function* (process, { operands: [name] }) {
-  const value =
-    name === undefined ? [...process.env].map(([key, text]) => `${key}=${text}`).join("\n") : process.env.get(name)
-  if (value === undefined) return 1
-  yield* process.write(`${value}\n`)
-  return 0
+const printenv: Program = tool(function* (process, { operands }) {
+  const values = operands.flatMap((name) => process.env.get(name) ?? [])
+  for (const line of operands.length > 0 ? values : [...process.env].map((pair) => pair.join("=")))
+    yield* process.write(`${line}\n`)
+  return Number(values.length < operands.length)
 })
 
 /** With an operand, only the variables that it names are replaced. */
@@ -120,6 +113,10 @@ const stty: Program = tool(function* (process, { operands }) {
   return 0
 })
 
+/** The precision of `date -I` is part of the option's own word. */
+const withIsoOption = (word: string): ReadonlyArray<string> =>
+  word.replace(/^-(u?)(?:I|-iso-8601=?)(\w*)$/, (_, utc, precision) => `${utc && "-u\0"}--I=${precision}`).split("\0")
+
 export const status = (code: number): Program =>
   // biome-ignore lint/correctness/useYield: a program as the others
   function* () {
@@ -151,10 +148,7 @@ export const systemTools: ReadonlyMap<string, Program> = new Map([
   ["docker-init", init],
   ["timeout", tool(timeout, [..."sk", "signal", "kill-after"], true)],
   ["kill", (process, args) => kill(process, args)],
-  ["killall", finder("kill")],
-  ["pkill", finder("kill")],
-  ["pgrep", finder("tell")],
-  ["pidof", finder("tell", " ")],
+  ...["killall", "pkill", "pgrep", "pidof"].map((name) => [name, finder] as const),
   ["ps", tool(ps, "o")],
   ["top", tool(top, "nd")],
   ["id", tool(id)],
@@ -180,7 +174,7 @@ export const systemTools: ReadonlyMap<string, Program> = new Map([
   ["uname", told(uname)],
   ["arch", told(() => "x86_64\n")],
   ["nproc", told(({ kernel }) => `${Math.max(1, Math.ceil(kernel.cpus))}\n`)],
-  ["date", tool(date, ["d", "date", "D", "r"])],
+  ["date", (process, args) => tool(date, "dr")(process, args.flatMap(withIsoOption))],
   [
     "uptime",
     told(

@@ -1,5 +1,6 @@
 import type { CommandLine } from "../../machine/engine/options.ts"
 import type { Process, Program, Run } from "../../machine/kernel/process.ts"
+import { textAt } from "../runtimes/npm/manifest.ts"
 import { cut, tr } from "./characters.ts"
 import { cmp, comm } from "./compare.ts"
 import { diff } from "./diff.ts"
@@ -9,7 +10,7 @@ import { head, tail, withCount } from "./head-tail.ts"
 import { fold, nl, paste, split, tac } from "./lines.ts"
 import { formatted } from "./print.ts"
 import { sort, uniq } from "./sort.ts"
-import { attempt, complain, LineReader, readInputs, tool, withoutEnd } from "./tool.ts"
+import { attempt, complain, isBusybox, LineReader, readInputs, tool, withoutEnd } from "./tool.ts"
 
 /** A byte as `cat -v` shows it: "^M", "M-C". */
 function visible(char: string): string {
@@ -68,9 +69,12 @@ function* wc(process: Process, { options, operands }: CommandLine): Run<number> 
   const shown = wanted.length > 0 ? wanted : ["l", "w", "c"]
   const totals = [0, 0, 0, 0]
   let status = 0
+  // GNU's columns are as wide as the size of all files.
+  const size = operands.reduce((sum, name) => sum + textAt(process.files, process.path(name)).length, 0)
+  const columnWidth = isBusybox(process) ? 9 : operands.length > 0 ? String(size).length : 7
   const render = (counts: ReadonlyArray<number>, name: string): string => {
     const numbers = ["l", "w", "m", "c", "L"].flatMap((letter, at) => (shown.includes(letter) ? [counts[at] ?? 0] : []))
-    const width = numbers.length > 1 ? 9 : 0
+    const width = numbers.length === 1 && (isBusybox(process) || operands.length < 2) ? 0 : columnWidth
     return `${numbers.map((number) => String(number).padStart(width)).join(" ")}${name === "" ? "" : ` ${name}`}\n`
   }
   for (const file of operands.length > 0 ? operands : ["-"]) {

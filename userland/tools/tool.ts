@@ -2,7 +2,7 @@ import type { Millis } from "../../core/instant.ts"
 import { type CommandLine, parseOptions } from "../../machine/engine/options.ts"
 import { SystemError } from "../../machine/files/error.ts"
 import type { Process, Program, Run } from "../../machine/kernel/process.ts"
-import { optionError } from "./known-options.ts"
+import { checkOptions } from "./known-options.ts"
 
 /** A tool with its command line taken apart. `valued`: options that take a value, e.g. "nc" or ["n", "lines"]. What it cannot do ends it with 1. `runs`: another command line follows. */
 export const tool =
@@ -14,10 +14,16 @@ export const tool =
   (process, args) =>
     guarded(process, () => {
       const line = parseOptions(args, [...valued], runs)
-      const error = optionError(process, line)
-      // Not 1, which says of grep, cmp and diff that they have looked.
-      return error ? fail(process, `${process.name}: ${error}`, 2) : run(process, line)
+      checkOptions(process, line)
+      return run(process, line)
     })
+
+/** A tool that only prints a text. */
+export const told = (text: (process: Process, line: CommandLine) => string, valued = ""): Program =>
+  tool(function* (process, line) {
+    yield* process.write(text(process, line))
+    return 0
+  }, valued)
 
 export function* guarded(process: Process, run: () => Run<number | undefined>): Run<number> {
   try {
@@ -96,7 +102,7 @@ export class LineReader {
     const process = this.#process
     if (file === "-") return 0
     try {
-      if (process.files.get(process.path(file)).type === "folder") throw new SystemError("EISDIR")
+      if (process.files.find(process.path(file))?.type === "folder") throw new SystemError("EISDIR")
       const handle = process.open(file, "read")
       const fd = firstDescriptor
       process.setDescriptor(fd, handle)

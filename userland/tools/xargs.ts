@@ -79,7 +79,8 @@ export const xargs: Program = (process, args) => {
   const isValued = (word = ""): boolean => valued.includes(/^(?:--|-[0rtx]*)(.*)/.exec(word)?.[1] ?? "")
   const end = args.findIndex((word, at) => !word.startsWith("-") && !isValued(args[at - 1]))
   const spelled = args.flatMap((word, at) => {
-    const [, flags, letter = "", value] = (end < 0 || at < end ? /^-([0rtx]*)([ile])(.*)$/s.exec(word) : null) ?? []
+    const [, flags, letter = "", value] =
+      ((end < 0 || at < end) && !isValued(args[at - 1]) ? /^-([0rtx]*)([ile])(.*)$/s.exec(word) : null) ?? []
     return letter ? [...(flags ? [`-${flags}`] : []), `--${optional[letter]}=${value}`] : word
   })
   return tool(run, valued, true)(process, spelled)

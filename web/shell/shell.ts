@@ -1,4 +1,3 @@
-import { parse } from "unbash"
 import type { Playable } from "../../cli/cli.ts"
 import { bytesOf, textOf } from "../../core/files/bytes.ts"
 import { device, file } from "../../core/files/entry.ts"
@@ -9,7 +8,7 @@ import type { Process, Program } from "../../machine/kernel/process.ts"
 import { Terminal } from "../../machine/kernel/terminal.ts"
 import { userland } from "../../machine/userland.ts"
 import type { Act } from "../../sim/session/run.ts"
-import { builtins } from "../../userland/shell/builtins.ts"
+import { builtinsFor } from "../../userland/shell/builtins.ts"
 import { Shell as Interpreter } from "../../userland/shell/shell.ts"
 import { disk } from "../platform/files.ts"
 import { home } from "../platform/path.ts"
@@ -109,7 +108,7 @@ export class Shell {
     const process = this.#spawn()
     const interpreter = new Interpreter(
       process,
-      { bash: true, builtins, name: "sh", args: [], fromFile: false },
+      { dialect: "bash", builtins: builtinsFor("bash"), name: "sh", args: [], fromFile: false },
       this.#last,
     )
     interpreter.variables.set("leader", this.#cluster.leader ?? "")
@@ -124,7 +123,7 @@ export class Shell {
         this.#listener.onReading?.(false)
         resolve(exitCode)
       }
-      process.begin(interpreter.main(parse(bytesOf(line)), bytesOf(line)))
+      process.begin(interpreter.main(bytesOf(line)))
       this.#schedule()
     })
   }

@@ -110,7 +110,9 @@ test("on a network of its own, a container may have a link to one that is not th
 test("dockerize is unpacked from its release, and waits for a server or gives up", async () => {
   const script = `wget -qO- https://github.com/a/dockerize/releases/download/v0.6.1/dockerize-alpine-linux-amd64-v0.6.1.tar.gz | tar xzf - -C /usr/local/bin
     for port in 6379 1; do dockerize -wait tcp://db:$port -timeout=50ms echo reached 2> /dev/null; echo $?; done`
-  expect(await run("waits", script, { HostConfig: { Links: ["db"] } })).toBe("reached\n0\n1\n")
+  expect(await run("waits", script, { HostConfig: { Links: ["db"] } })).toBe(
+    "wget: not simulated: the internet: nothing is downloaded from github.com\nreached\n0\n1\n",
+  )
 })
 
 test("the first lines of a short program are in its log when its start is answered", async () => {

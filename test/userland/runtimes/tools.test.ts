@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs"
 import { expect, test } from "vitest"
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
 import { ByHand } from "../../machine/by-hand.ts"
@@ -197,17 +198,58 @@ test("npm prune adds what is missing, and runs no script", () => {
   expect(sh("npm prune > /dev/null 2>&1; ls ran 2> /dev/null; node -p 'typeof require(`cors`)'")).toBe("function\n")
 })
 
-test("better-sqlite3 follows foreign keys, and refuses a BLOB instead of storing something else", () => {
+test("better-sqlite3 follows foreign keys, and keeps a BLOB", () => {
   const sh = project({
     "package.json": { dependencies: { "better-sqlite3": "*" } },
     "a.js": `const db = require("better-sqlite3")(":memory:")
       db.exec("create table a (id integer primary key); create table b (a integer references a)")
-      for (const value of [7, Buffer.from("x")]) try { db.prepare("insert into b values (?)").run(value) } catch ({ message }) { console.log(message) }
-      console.log(db.prepare("select 7 / ? as n").get(2).n, db.pragma("table_info(b)")[0].name)`,
+      try { db.prepare("insert into b values (?)").run(7) } catch ({ message }) { console.log(message) }
+      console.log(db.prepare("select 7 / ? as n, ? as b").get(2, Buffer.from("x")), db.pragma("table_info(b)")[0].name)`,
   })
-  expect(sh("npm install > /dev/null 2>&1; node a.js")).toMatch(
-    /^FOREIGN KEY constraint failed\nnot simulated: BLOBs.*\n3.5 a\n$/,
+  expect(sh("npm install > /dev/null 2>&1; node a.js")).toBe(
+    "FOREIGN KEY constraint failed\n{ n: 3.5, b: <Buffer 78> } a\n",
   )
+})
+
+const sqlite = (...statements: ReadonlyArray<string>): string =>
+  `const db = new (require("node:sqlite").DatabaseSync)("a.db")
+  const run = (sql) => { try { console.log(JSON.stringify(db.prepare(sql).all().map(Object.values))) } catch ({ message }) { console.log(message) } }
+  ${statements.map((one) => (one.includes("(() =>") ? one : `run(${JSON.stringify(one)})`)).join("\n")}`
+
+test("a SQLite file of release 0.3.0 opens with its rows, defaults and keys, and is then in SQLite's format", () => {
+  const sh = project({
+    "a.db": readFileSync("test/userland/fixtures/sqlite-of-0.3.0.db", "utf8"),
+    "a.js": sqlite(
+      "select * from item",
+      "insert into item (name) values ('b') returning id, done",
+      "delete from item where id = 1",
+    ),
+    "b.js": sqlite("select count(*) from sale", "insert into item (name) values ('b')"),
+  })
+  expect(sh("node a.js; node b.js; head -c 15 a.db")).toBe(
+    `[[1,"thé's",2.5,0,"2023-11-14 22:13:20"]]\n[[2,0]]\n[]\n[[0]]\nUNIQUE constraint failed: item.name\nSQLite format 3`,
+  )
+})
+
+test("SQLite has the simulation's clock and random numbers", () => {
+  const script = sqlite("select date('now'), date('now', 'localtime'), random()")
+  const [first, second] = [1, 2].map(() => project({ "a.js": script })("node a.js"))
+  expect(first).toMatch(/^\[\["2023-11-14","2023-11-14",-?\d+/)
+  expect(second).toBe(first)
+})
+
+test("an endless SQLite query holds up only its own program", () => {
+  const endless = "with recursive n(i) as (select 1 union all select i + 1 from n) select count(*) from n"
+  expect(project({ "a.js": sqlite(endless) })("timeout 0.1 node a.js; echo $?")).toBe("124\n")
+})
+
+test("of two programs that write to one SQLite file at once, the later one is told that it is locked", () => {
+  const finish = `setTimeout(() => { run("commit"); run("rollback"); run("select * from t") }, 2000)`
+  const sh = project({
+    "a.js": sqlite("create table t (a)", "begin", "insert into t values (1)", finish),
+    "b.js": sqlite("insert into t values (2)"),
+  })
+  expect(sh("node a.js > out & sleep 1; node b.js; wait; tail -n 3 out")).toBe("[]\ndatabase is locked\n[]\n[[2]]\n")
 })
 
 test("npm install without a package.json fails, but in the images before Node 16", () => {

@@ -1,7 +1,7 @@
 import type { AppHost } from "../../../machine/engine/application.ts"
 import { SystemError } from "../../../machine/files/error.ts"
 import { type Document, documentOf, listOf, MongoError, notSimulated } from "./bson.ts"
-import { afterStage, isSame, matches, projected, sorted, updated, valueAt } from "./query.ts"
+import { aggregated, found, isSame, projected, updated, valueAt } from "./query.ts"
 import { readStore, type Stored, writeStore } from "./store.ts"
 
 /** The documents of one collection. Its unique indexes are documents of a collection beside it. */
@@ -27,10 +27,7 @@ class Collection {
   }
 
   find(filter: unknown, order?: unknown): ReadonlyArray<Document> {
-    return sorted(
-      this.documents.filter((one) => matches(one, filter)),
-      order,
-    )
+    return found(this.documents, filter, order)
   }
 
   /** What an update adds that has found nothing. */
@@ -40,11 +37,11 @@ class Collection {
     )
     const $oid =
       Math.floor(this.#host.now).toString(16).padEnd(16, "0") + this.documents.length.toString(16).padStart(8, "0")
-    return updated({ _id: { $oid }, ...Object.fromEntries(equal) }, update, true)
+    return updated(updated({ _id: { $oid } }, { $set: Object.fromEntries(equal) }), update)
   }
 
   /** Errors: MongoError, if a key would be there twice. */
-  save(documents: ReadonlyArray<Document>): void {
+  save(documents: ReadonlyArray<Document>): undefined {
     for (const { name, key } of [{ name: "_id_", key: { _id: 1 } }, ...this.indexes.documents]) {
       const seen = new Set<string>()
       for (const document of this.name.startsWith("system.") ? [] : documents) {
@@ -70,23 +67,21 @@ type Command = (collection: Collection, request: Document, host: AppHost) => Doc
 /** All in the first batch. */
 const cursor = (ns: string, firstBatch: ReadonlyArray<Document>): Document => ({ cursor: { id: 0n, ns, firstBatch } })
 
-const aggregate: Command = ({ name, documents }, { pipeline, $db }) =>
-  cursor(`${$db}.${name}`, listOf(pipeline).reduce(afterStage, documents))
+const aggregate: Command = ({ name, documents }, { pipeline, $db }, host) => {
+  const documentsIn = (other: string) => new Collection(host, String($db), other).documents
+  return cursor(`${$db}.${name}`, aggregated(documents, pipeline, documentsIn))
+}
 
 function update(collection: Collection, { updates }: Document): Document {
   const upserted: Array<Document> = []
   let [n, nModified] = [0, 0]
-  for (const [index, { q, u, multi, upsert }] of listOf(updates).map(documentOf).entries()) {
-    const found = new Map(
-      collection
-        .find(q)
-        .slice(0, multi ? undefined : 1)
-        .map((one) => [one, updated(one, u, false)]),
-    )
-    const added = found.size === 0 && upsert ? [collection.upserted(q, u)] : []
-    collection.save([...collection.documents.map((one) => found.get(one) ?? one), ...added])
-    n += found.size + added.length
-    nModified += [...found].filter(([before, after]) => !isSame(before, after)).length
+  for (const [index, { q = {}, u, multi, upsert }] of listOf(updates).map(documentOf).entries()) {
+    const matched = collection.find(q).slice(0, multi ? undefined : 1)
+    const changed = new Map(matched.map((one) => [one, updated(one, u, q)]))
+    const added = changed.size === 0 && upsert ? [collection.upserted(q, u)] : []
+    collection.save([...collection.documents.map((one) => changed.get(one) ?? one), ...added])
+    n += changed.size + added.length
+    nModified += [...changed].filter(([before, after]) => !isSame(before, after)).length
     upserted.push(...added.map(({ _id }) => ({ index, _id })))
   }
   return { n, nModified, ...(upserted.length > 0 && { upserted }) }
@@ -94,13 +89,8 @@ function update(collection: Collection, { updates }: Document): Document {
 
 const findAndModify: Command = (collection, { query, sort, update: change, remove, upsert, fields, new: wantsNew }) => {
   const [before] = collection.find(query, sort)
-  const after = remove
-    ? []
-    : before
-      ? [updated(before, change, false)]
-      : upsert
-        ? [collection.upserted(query, change)]
-        : []
+  const changed = () => (before ? updated(before, change, query ?? {}) : collection.upserted(query, change))
+  const after = !remove && (before || upsert) ? [changed()] : []
   collection.save(
     before
       ? collection.documents.flatMap((one) => (one === before ? after : [one]))
@@ -114,20 +104,24 @@ const findAndModify: Command = (collection, { query, sort, update: change, remov
 }
 
 const namesOf = (names: ReadonlyArray<string>): ReadonlyArray<Document> =>
-  [...new Set(names)].filter((name) => !name.startsWith("system.")).map((name) => ({ name }))
+  [...new Set(names.map((name) => name.replace("system.indexes.", "")))]
+    .filter((name) => !name.startsWith("system."))
+    .map((name) => ({ name }))
 
 const commands: ReadonlyMap<string, Command> = new Map(
   Object.entries<Command>({
-    ...{ aggregate, update, findAndModify, create: () => ({}) },
-    find(collection, { filter, sort, skip, limit, projection, $db }, host) {
-      const pipeline = [
-        { $match: filter },
-        { $sort: sort },
-        { $skip: skip },
-        { $limit: limit },
-        { $project: projection },
-      ]
-      return aggregate(collection, { pipeline, $db }, host)
+    aggregate,
+    update,
+    findAndModify,
+    // A collection without documents exists through its index.
+    create({ indexes }) {
+      if (indexes.documents.length === 0) indexes.save([{ name: "_id_", key: { _id: 1 } }])
+      return {}
+    },
+    find(collection, { filter, sort, skip = 0, limit, projection, $db }) {
+      const rest = collection.find(filter, sort).slice(Number(skip))
+      const page = rest.slice(0, Math.abs(Number(limit)) || undefined).map((one) => projected(one, projection, filter))
+      return cursor(`${$db}.${collection.name}`, page)
     },
     createUser(_, { createUser: user, pwd, $db }, host) {
       const users = new Collection(host, String($db), "system.users")
@@ -137,7 +131,11 @@ const commands: ReadonlyMap<string, Command> = new Map(
     },
     count: (collection, { query }) => ({ n: collection.find(query).length }),
     insert(collection, { documents }) {
-      collection.save([...collection.documents, ...listOf(documents).map(documentOf)])
+      const all = [...collection.documents, ...listOf(documents).map(documentOf)]
+      // If one is a duplicate, those before it stay.
+      if (!replyOf(() => collection.save(all)).ok)
+        for (let count = collection.documents.length + 1; count <= all.length; count++)
+          collection.save(all.slice(0, count))
       return { n: listOf(documents).length }
     },
     delete(collection, { deletes }) {
@@ -150,7 +148,8 @@ const commands: ReadonlyMap<string, Command> = new Map(
       return { n: gone.size }
     },
     createIndexes({ indexes }, request) {
-      const isNew = ({ name, unique, sparse }: Document) => unique && !sparse && indexes.find({ name }).length === 0
+      const isNew = ({ name, unique, sparse, partialFilterExpression }: Document) =>
+        unique && !sparse && !partialFilterExpression && indexes.find({ name }).length === 0
       indexes.save([...indexes.documents, ...listOf(request.indexes).map(documentOf).filter(isNew)])
       return {}
     },
@@ -168,10 +167,7 @@ const commands: ReadonlyMap<string, Command> = new Map(
     },
     listCollections(_, { $db, filter }, { files }) {
       const names = readStore(files).flatMap(({ database, collection }) => (database === $db ? [collection] : []))
-      return cursor(
-        `${$db}.$cmd.listCollections`,
-        namesOf(names).filter((one) => matches(one, filter)),
-      )
+      return cursor(`${$db}.$cmd.listCollections`, found(namesOf(names), filter))
     },
     listDatabases: (_, __, { files }) => ({
       databases: namesOf(["admin", "config", "local", ...readStore(files).map(({ database }) => database)]),
@@ -186,7 +182,7 @@ export function passwordOf(host: AppHost, database: string, user: string): strin
 }
 
 /** The reply to a command, or to its failure. */
-export function replyOf(run: () => Document): Document {
+export function replyOf(run: () => Document | undefined): Document {
   try {
     return { ...run(), ok: 1 }
   } catch (error) {
@@ -197,11 +193,26 @@ export function replyOf(run: () => Document): Document {
   }
 }
 
+/** The members of commands, and of their updates, deletions and indexes, that are implemented or change no result. */
+const knownMembers =
+  /^(filter|sort|skip|limit|projection|query|pipeline|documents|(upd|del)[ae]tes|q|u|multi|upsert|update|remove|fields|new|indexes|key|name|unique|background|pwd|roles|nameOnly|cursor|batchSize|singleBatch|ordered|hint|comment|maxTimeMS|lsid|(write|read)Concern|authorizedCollections|digestPassword|apiVersion|\$db|\$readPreference)$/
+
 /** A command on documents, which its first member names. Errors: MongoError. */
 export function runCommand(host: AppHost, request: Document): Document {
   const [[name, collection] = [""]] = Object.entries(request)
   const command = commands.get(name)
   if (command === undefined || request.startTransaction)
     throw notSimulated(command ? "transactions" : `the command ${name}`)
-  return command(new Collection(host, String(request.$db), String(collection)), request, host)
+  const parts = [request, ...listOf(request.updates ?? request.deletes ?? request.indexes)].map(documentOf)
+  const unknown = parts.flatMap((part) =>
+    Object.keys(part).filter((key) => part[key] !== false && key !== name && !knownMembers.test(key)),
+  )
+  // An application can go on without a validator, or an option of an index.
+  if (unknown.length > 0 && !name.startsWith("create")) throw notSimulated(`the option ${unknown} of ${name}`)
+  const warning = unknown.length > 0 && `not simulated: ${unknown} has no effect on ${collection}`
+  if (warning) host.log?.(warning)
+  return {
+    ...command(new Collection(host, String(request.$db), String(collection)), request, host),
+    ...(warning && { warning }),
+  }
 }

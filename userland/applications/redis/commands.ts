@@ -4,7 +4,7 @@ import type { Reply } from "../../protocols/resp.ts"
 import { patternExpression } from "../../shell/pattern.ts"
 import { Keyspace, type MapType, RedisError } from "./keyspace.ts"
 
-/** Its parameters without a default are the arguments that it needs. */
+/** Its parameters without a default are the arguments that it needs. It takes more only if `tails` says so. */
 type Command = (db: Keyspace, ...args: Array<string>) => Reply
 
 export const ok: Reply = { status: "OK" }
@@ -26,11 +26,18 @@ function option(words: ReadonlyArray<string>, name: string): string | undefined 
 const range = <A>(items: ReadonlyArray<A>, first: string, last: string): Array<A> =>
   items.slice(integer(first), integer(last) + 1 || undefined)
 
+function score(text: string): string {
+  if (/inf$/i.test(text)) throw new RedisError("ERR not simulated: infinite scores")
+  if (text === "" || Number.isNaN(Number(text))) throw new RedisError("ERR value is not a valid float")
+  return String(Number(text))
+}
+
 function set(db: Keyspace, key: string, value: string, ...options: Array<string>): Reply {
-  if (option(options, db.type(key) === "none" ? "XX" : "NX") !== undefined) return null
   const reply = option(options, "GET") === undefined ? ok : db.string(key)
+  if (option(options, db.type(key) === "none" ? "XX" : "NX") !== undefined) return reply === ok ? null : reply
   const [seconds, millis] = [option(options, "EX"), option(options, "PX")]
   const life_ms = seconds ? integer(seconds) * 1_000 : millis ? integer(millis) : undefined
+  if (life_ms !== undefined && life_ms <= 0) throw new RedisError("ERR invalid expire time in 'set' command")
   db.set(key, value)
   if (option(options, "KEEPTTL") === undefined) db.expire(key, life_ms && db.now + life_ms)
   return reply
@@ -79,7 +86,8 @@ const removeMembers =
 
 function increaseMember(db: Keyspace, key: string, type: MapType, member: string, by: number): number {
   const sum = Number(db.map(key, type).get(member) ?? 0) + by
-  if (Number.isNaN(sum)) throw new RedisError("ERR value is not a valid float")
+  const why = type === "hash" ? "hash value is not an integer" : "value is not a valid float"
+  if (Number.isNaN(sum)) throw new RedisError(`ERR ${why}`)
   addMembers(db, key, type, [[member, String(sum)]])
   return sum
 }
@@ -99,9 +107,9 @@ const commands: Readonly<Record<string, Command>> = {
   ping: (_, text = "") => text || { status: "PONG" },
   echo: (_, text) => text,
   info: () =>
-    "# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\n\r\n# Persistence\r\nloading:0\r\n\r\n# Replication\r\nrole:master\r\n",
-  client: done,
-  save: done,
+    "# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\n\r\n# Persistence\r\nloading:0\r\n\r\n# Replication\r\nrole:master\r\n\r\n# Other fields are not simulated\r\n",
+  client: () => ok,
+  save: () => ok,
   bgsave: () => ({ status: "Background saving started" }),
   dbsize: (db) => db.keys().length,
   flushdb: (db) => done(db.keys().map((key) => db.delete(key))),
@@ -123,7 +131,7 @@ const commands: Readonly<Record<string, Command>> = {
   setex: (db, key, seconds, value) => set(db, key, value, "EX", seconds),
   setnx: (db, key, value) => Number(set(db, key, value, "NX") !== null),
   getset: (db, key, value) => set(db, key, value, "GET"),
-  mset: (db, ...words) => done(pairsOf(words).map(([key, value]) => set(db, key, value))),
+  mset: (db, key, value, ...more) => done(pairsOf([key, value, ...more]).map((pair) => set(db, ...pair))),
   strlen: (db, key) => db.string(key)?.length ?? 0,
   incr: (db, key) => increase(db, key, 1),
   decr: (db, key) => increase(db, key, -1),
@@ -151,19 +159,17 @@ const commands: Readonly<Record<string, Command>> = {
   hincrby: (db, key, field, by) => increaseMember(db, key, "hash", field, integer(by)),
   hdel: removeMembers("hash"),
 
-  sadd: (db, key, first, ...more) =>
-    addMembers(
-      db,
-      key,
-      "set",
-      [first, ...more].map((member) => [member, ""]),
-    ),
-  smembers: (db, key) => [...db.map(key, "set").keys()],
+  sadd: (db, key, first, ...more) => addMembers(db, key, "set", pairsOf([first, ...more].flatMap((one) => [one, ""]))),
+  // Redis keeps a set of integers in their order.
+  smembers: (db, key) => [...db.map(key, "set").keys()].sort((a, b) => Number(a) - Number(b) || 0),
   sismember: (db, key, member) => Number(db.map(key, "set").has(member)),
   scard: (db, key) => db.map(key, "set").size,
   srem: removeMembers("set"),
 
-  zadd: (db, key, score, member, ...more) => addMembers(db, key, "zset", pairsOf([score, member, ...more].reverse())),
+  zadd(db, key, first, second, ...more) {
+    const scored = pairsOf([first, second, ...more]).map(([given, member]) => [member, score(given)] as const)
+    return addMembers(db, key, "zset", scored)
+  },
   zincrby: (db, key, by, member) => String(increaseMember(db, key, "zset", member, Number(by))),
   zscore: (db, key, member) => db.map(key, "zset").get(member) ?? null,
   zcard: (db, key) => db.map(key, "zset").size,
@@ -173,27 +179,51 @@ const commands: Readonly<Record<string, Command>> = {
 }
 
 export const databases = 16
-/** Commands that a real Redis has. */
-const beyond =
-  /^(x(add|read.*|range|group|len|ack)|eval.*|script|geo.+|pf.+|[lhsz](pop|rem|rank|scan|move|insert|union|inter|diff|range|count).*|shutdown|monitor|acl|cluster|watch|rename|psubscribe)$/
+/** What may follow the arguments that a command needs: any words, pairs of words, or these options. */
+const tails: ReadonlyArray<readonly [commands: RegExp, tail: "any" | "pairs" | RegExp]> = [
+  [/^(ping|exists|del|unlink|mget|[lr]push|hmget|hdel|sadd|srem|zrem|flushdb)$/, "any"],
+  [/^(mset|hm?set|zadd)$/, "pairs"],
+  [/^set$/, /^( (nx|xx|get|keepttl|[ep]x \S+))*$/i],
+  [/^info$/, /^( (server|persistence|replication))*$/i],
+  [/^scan$/, /^( (match|count) \S+)*$/i],
+  [/^z(rev)?range$/, /^( (withscores|rev))*$/i],
+  [/^client$/, /^ (setname|setinfo|no-evict|no-touch) /i],
+  [/^(p?expire|[lr]pop|bgsave)$/, /^$/],
+]
+
+/** The commands of a real Redis, by their families and their names. */
+const realCommands =
+  /^(b?[lz]|[hsx]|geo|pf|bit|bg|br|eval|fcall|get|ms|p?expire|rename|re[aps]|rp|incr|p(set|sub|sync|unsub)|(json|ft|ts|bf)\.|(acl|append|asking|cluster|command|copy|debug|dump|failover|function|memory|migrate|module|monitor|move|object|pubsub|randomkey|role|time|touch|(un)?watch|wait)$)/
 const arguments_max = 20_000
+
+/** Why a command is not run, nor queued in a transaction. */
+export function commandError([given = "", ...args]: ReadonlyArray<string>): string | undefined {
+  const name = given.toLowerCase().replace("flushall", "flushdb")
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined
+  if (command === undefined && realCommands.test(name)) return `ERR not simulated: ${name.toUpperCase()}`
+  if (command === undefined)
+    return `ERR unknown command '${given}', with args beginning with: ${args.map((arg) => `'${arg}' `).join("")}`
+  const more = args.slice(Math.max(0, command.length - 1))
+  const [, tail] = tails.find(([names]) => names.test(name)) ?? []
+  const hasOptions = name === "zadd" && /^(nx|xx|gt|lt|ch|incr)$/i.test(args[1] ?? "")
+  if (hasOptions || (tail instanceof RegExp && !tail.test(more.map((word) => ` ${word}`).join(""))))
+    return `ERR not simulated: these options of ${name.toUpperCase()}`
+  const isOdd = tail === undefined ? more.length > 0 : tail === "pairs" && more.length % 2 === 1
+  return isOdd || args.length < command.length - 1 || args.length > arguments_max
+    ? `ERR wrong number of arguments for '${name}' command`
+    : undefined
+}
 
 /** Executes a command that needs no connection of its own. */
 export function redisCommand([given = "", ...args]: ReadonlyArray<string>, host: AppHost, database = 0): Reply {
   const name = given.toLowerCase()
   if (name === "flushall")
     return done(Array.from({ length: databases }, (_, at) => redisCommand(["flushdb"], host, at)))
-  const command = Object.hasOwn(commands, name) ? commands[name] : undefined
-  if (command === undefined && beyond.test(name)) return { error: `ERR not simulated: ${name.toUpperCase()}` }
-  if (command === undefined)
-    return {
-      error: `ERR unknown command '${given}', with args beginning with: ${args.map((arg) => `'${arg}' `).join("")}`,
-    }
-  if (args.length < command.length - 1 || args.length > arguments_max)
-    return { error: `ERR wrong number of arguments for '${name}' command` }
+  const refusal = commandError([given, ...args])
+  if (refusal) return { error: refusal }
   try {
     const db = new Keyspace(host, database)
-    const reply = command(db, ...args)
+    const reply = commands[name]?.(db, ...args) ?? null
     db.save()
     return reply
   } catch (error) {

@@ -1,7 +1,7 @@
 import { type Application, type StreamHost, type StreamServer, text } from "../../../machine/engine/application.ts"
 import type { Socket } from "../../../machine/kernel/socket.ts"
 import { formatResp, parseResp, type Reply } from "../../protocols/resp.ts"
-import { databases, ok, redisCommand } from "./commands.ts"
+import { commandError, databases, ok, redisCommand } from "./commands.ts"
 import { formatResp3 } from "./resp3.ts"
 
 type Words = ReadonlyArray<string>
@@ -38,6 +38,7 @@ class RedisClient {
   #isAdmitted = false
   #protocol = 2
   #queued: Array<Words> | undefined
+  #isAborted = false
   #blocked: { readonly pop: string; readonly keys: Words } | undefined
 
   constructor(socket: Socket, server: StreamHost, clients: Set<RedisClient>) {
@@ -86,11 +87,15 @@ class RedisClient {
       this.#queued = undefined
       if (queued === undefined) return { error: `ERR ${name.toUpperCase()} without MULTI` }
       if (name === "discard") return ok
+      if (this.#isAborted) return { error: "EXECABORT Transaction discarded because of previous errors." }
       const replies = queued.map((one) => [this.#execute(one) ?? null, one] as const)
       this.#socket.send(`*${replies.length}\r\n`)
       for (const [reply, one] of replies) this.#send(reply, one)
       return undefined
     }
+    const error = queued && !/^(select|config|publish|b[lr]pop)$/.test(name) && commandError(words)
+    this.#isAborted = Boolean(queued && (this.#isAborted || error))
+    if (error) return { error }
     if (queued?.push(words)) return { status: "QUEUED" }
     switch (name) {
       case "multi":
@@ -102,6 +107,8 @@ class RedisClient {
         return ok
       case "config":
         if (first.toLowerCase() !== "get") return { error: `ERR not simulated: CONFIG ${first}` }
+        if (args.slice(1).some((key) => (settingOf(this.#server, key) ?? usualSettings.get(key)) === undefined))
+          return { error: `ERR not simulated: the setting ${args.slice(1).join(" ")}` }
         return args.slice(1).flatMap((key) => {
           const value = settingOf(this.#server, key) ?? usualSettings.get(key)
           return value === undefined ? [] : [key, value]

@@ -1,20 +1,32 @@
 export type Dialect = "postgres" | "mysql"
 
-/** Texts are bytes as latin1; times are texts. */
+/** Texts are bytes as latin1. Times, decimals and integers beyond 53 bits are texts. */
 export type Value = string | number | boolean | null
 export type Row = ReadonlyArray<Value>
 
 /** With PostgreSQL's names. */
-export type ColumnType = "int4" | "int8" | "float8" | "numeric" | "bool" | "text" | "timestamp" | "json"
+export type ColumnType =
+  | `int${4 | 8}`
+  | "float8"
+  | "numeric"
+  | "bool"
+  | "text"
+  | "date"
+  | `timestamp${"" | "tz"}`
+  | "json"
 
 export interface Column {
   readonly name: string
   readonly type: ColumnType
+  /** As it was written: "varchar(20)". Tables of releases before 0.4.0 lack it. */
+  readonly declared?: string
+  /** Characters, or digits in all. */
+  readonly size?: number | undefined
+  /** Digits after the point. */
+  readonly scale?: number | undefined
 }
 
 export interface TableColumn extends Column {
-  /** Digits after the point. */
-  scale?: number
   isRequired?: boolean
   /** The last number that it gave out, if it numbers its rows. */
   serial?: number
@@ -35,6 +47,9 @@ export interface ForeignKey {
 export interface Table {
   readonly name: string
   references?: ReadonlyArray<ForeignKey>
+  /** The first columns of MySQL's indexes that are not unique. */
+  indexed?: ReadonlyArray<string>
+  checks?: ReadonlyArray<{ readonly name: string; readonly condition: string }>
   readonly columns: Array<TableColumn>
   /** Sets of columns that are unique. */
   readonly keys: Array<{ readonly name: string; readonly columns: ReadonlyArray<string> }>
@@ -102,8 +117,8 @@ export interface SqlSession {
   readonly parameters: ReadonlyArray<string | null>
   readonly now: number
   readonly version: string
-  /** MySQL's dialect stands for SQLite's, which divides whole numbers and has references as PostgreSQL does. */
-  readonly isSqlite?: boolean
+  /** What its statements have passed over. */
+  readonly warnings: Set<string>
   database: string
   /** Rows that it has looked at, and IDs that it has made. */
   work: number
@@ -118,65 +133,69 @@ export interface Relation {
   readonly insertId?: number
 }
 
-/** Each with PostgreSQL's code and words, and MySQL's; % stands for the name. */
-const errors = {
-  syntax: ["42601", 'syntax error at or near "%"', "1064 (42000)", "You have an error in your SQL syntax near '%'"],
-  unsupported: ["0A000", "not simulated: %", "1235 (42000)", "not simulated: %"],
-  noTable: ["42P01", 'relation "%" does not exist', "1146 (42S02)", "Table '%' doesn't exist"],
-  hasTable: ["42P07", 'relation "%" already exists', "1050 (42S01)", "Table '%' already exists"],
-  noColumn: ["42703", 'column "%" does not exist', "1054 (42S22)", "Unknown column '%' in 'field list'"],
-  noDatabase: ["3D000", 'database "%" does not exist', "1049 (42000)", "Unknown database '%'"],
-  noneChosen: ["3D000", "no database selected", "1046 (3D000)", "No database selected"],
-  hasDatabase: ["42P04", 'database "%" already exists', "1007 (HY000)", "Can't create database '%'; database exists"],
-  duplicate: [
-    "23505",
-    'duplicate key value violates unique constraint "%"',
-    "1062 (23000)",
-    "Duplicate entry for key '%'",
-  ],
-  noParent: [
-    "23503",
-    'insert or update on table violates foreign key constraint "%"',
-    "1452 (23000)",
-    "Cannot add or update a child row: a foreign key constraint fails (%)",
-  ],
-  hasChild: [
-    "23503",
-    'update or delete on table violates foreign key constraint "%"',
-    "1451 (23000)",
-    "Cannot delete or update a parent row: a foreign key constraint fails (%)",
-  ],
-  aborted: ["25P02", "current transaction is aborted, commands ignored until end of transaction block", "", ""],
-  noSavepoint: ["3B001", 'savepoint "%" does not exist', "1305 (42000)", "SAVEPOINT % does not exist"],
-  required: [
-    "23502",
-    'null value in column "%" violates not-null constraint',
-    "1048 (23000)",
-    "Column '%' cannot be null",
-  ],
-  count: [
-    "42601",
-    "INSERT has more expressions than target columns",
-    "1136 (21S01)",
-    "Column count doesn't match value count",
-  ],
-  number: ["22P02", 'invalid input syntax for type integer: "%"', "1366 (HY000)", "Incorrect integer value: '%'"],
-  deadlock: ["40P01", "deadlock detected", "3058 (HY000)", "Deadlock found when trying to get user-level lock"],
-  unionWidth: [
-    "42601",
-    "each UNION query must have the same number of columns",
-    "1222 (21000)",
-    "The used SELECT statements have a different number of columns",
-  ],
-  zero: ["22012", "division by zero", "1365 (22012)", "Division by 0"],
-  noUser: ["28000", 'role "%" does not exist', "1045 (28000)", "Access denied for user '%'@'localhost'"],
-  password: [
-    "28P01",
-    'password authentication failed for user "%"',
-    "1045 (28000)",
-    "Access denied for user '%'@'localhost'",
-  ],
+/** Each with its code. % stands for the first name, $2 for the second. */
+const postgresErrors = {
+  syntax: '42601 syntax error at or near "%"',
+  unsupported: "0A000 not simulated: %",
+  noTable: '42P01 relation "%" does not exist',
+  hasTable: '42P07 relation "%" already exists',
+  noColumn: '42703 column "%" does not exist',
+  ambiguous: '42702 column reference "%" is ambiguous',
+  ungrouped: '42803 column "%" must appear in the GROUP BY clause or be used in an aggregate function',
+  noDatabase: '3D000 database "%" does not exist',
+  noneChosen: "3D000 no database selected",
+  hasDatabase: '42P04 database "%" already exists',
+  duplicate: '23505 duplicate key value violates unique constraint "%"',
+  noParent: '23503 insert or update on table violates foreign key constraint "%"',
+  hasChild: '23503 update or delete on table violates foreign key constraint "%"',
+  check: '23514 new row for relation "$2" violates check constraint "%"',
+  aborted: "25P02 current transaction is aborted, commands ignored until end of transaction block",
+  noSavepoint: '3B001 savepoint "%" does not exist',
+  required: '23502 null value in column "%" of relation "$2" violates not-null constraint',
+  count: "42601 INSERT has more %",
+  invalid: '22P02 invalid input syntax for type $2: "%"',
+  date: '22008 date/time field value out of range: "%"',
+  range: "22003 $2 out of range",
+  overflow: "22003 numeric field overflow",
+  length: "22001 value too long for type character varying($2)",
+  manyRows: "21000 more than one row returned by a subquery used as an expression",
+  deadlock: "40P01 deadlock detected",
+  unionWidth: "42601 each UNION query must have the same number of columns",
+  zero: "22012 division by zero",
+  noUser: '28000 role "%" does not exist',
+  password: '28P01 password authentication failed for user "%"',
 } as const
+
+type ErrorKind = keyof typeof postgresErrors
+
+const mysqlErrors: Readonly<Record<Exclude<ErrorKind, "aborted" | "ungrouped" | "zero">, string>> = {
+  syntax: "1064 (42000) You have an error in your SQL syntax near '%'",
+  unsupported: "1235 (42000) not simulated: %",
+  noTable: "1146 (42S02) Table '%' doesn't exist",
+  hasTable: "1050 (42S01) Table '%' already exists",
+  noColumn: "1054 (42S22) Unknown column '%' in 'field list'",
+  ambiguous: "1052 (23000) Column '%' in field list is ambiguous",
+  noDatabase: "1049 (42000) Unknown database '%'",
+  noneChosen: "1046 (3D000) No database selected",
+  hasDatabase: "1007 (HY000) Can't create database '%'; database exists",
+  duplicate: "1062 (23000) Duplicate entry for key '%'",
+  noParent: "1452 (23000) Cannot add or update a child row: a foreign key constraint fails (%)",
+  hasChild: "1451 (23000) Cannot delete or update a parent row: a foreign key constraint fails (%)",
+  check: "3819 (HY000) Check constraint '%' is violated.",
+  noSavepoint: "1305 (42000) SAVEPOINT % does not exist",
+  required: "1048 (23000) Column '%' cannot be null",
+  count: "1136 (21S01) Column count doesn't match value count",
+  invalid: "1366 (HY000) Incorrect $2 value: '%'",
+  date: "1292 (22007) Incorrect date value: '%'",
+  range: "1264 (22003) Out of range value for column '%' at row 1",
+  overflow: "1264 (22003) Out of range value for column '%' at row 1",
+  length: "1406 (22001) Data too long for column '%' at row 1",
+  manyRows: "1242 (21000) Subquery returns more than 1 row",
+  deadlock: "3058 (HY000) Deadlock found when trying to get user-level lock",
+  unionWidth: "1222 (21000) The used SELECT statements have a different number of columns",
+  noUser: "1045 (28000) Access denied for user '%'@'localhost'",
+  password: "1045 (28000) Access denied for user '%'@'localhost'",
+}
 
 export interface SqlFailure {
   readonly code: string
@@ -184,18 +203,26 @@ export interface SqlFailure {
 }
 
 export class SqlError extends Error {
-  readonly kind: keyof typeof errors
+  readonly kind: ErrorKind
 
-  constructor(kind: keyof typeof errors, name = "") {
-    super(name)
+  constructor(kind: ErrorKind, name = "", second = "") {
+    super(name, { cause: second })
     this.kind = kind
   }
 
   in(dialect: Dialect): SqlFailure {
-    const [code = "", text = ""] = errors[this.kind].slice(dialect === "postgres" ? 0 : 2)
-    return { code, message: text.replace("%", () => this.message) }
+    const errors = { ...postgresErrors, ...(dialect === "mysql" && mysqlErrors) }
+    const [code = "", text = ""] = errors[this.kind].split(/ (?!\()(.*)/)
+    return { code, message: text.replace(/%|\$2/g, (mark) => (mark === "%" ? this.message : String(this.cause))) }
   }
 }
+
+/** For a statement that goes on without something. */
+export const warn = (session: SqlSession, what: string): void => void session.warnings.add(`not simulated: ${what}`)
+
+export const isMariaDb = ({ version }: SqlSession): boolean => version.includes("MariaDB")
+
+export const primaryKey = ({ keys }: Table) => keys.find(({ name }) => name.endsWith("_pkey"))?.columns
 
 export function databaseOf({ catalog, database }: SqlSession, name = database): Database {
   const found = catalog.databases.find((one) => one.name === name)
@@ -211,35 +238,7 @@ export function spend(session: SqlSession, rows: number): void {
   if (session.work > work_max) throw new SqlError("unsupported", `statements that look at more than ${work_max} rows`)
 }
 
-const types: ReadonlyArray<readonly [RegExp, ColumnType]> = [
-  [/^(bigint|int8|bigserial)$/, "int8"],
-  [/^((tiny|small|medium)?int(eger|[24])?|(small)?serial)$/, "int4"],
-  [/^(real|float|double)/, "float8"],
-  [/^(numeric|decimal)$/, "numeric"],
-  [/^bool/, "bool"],
-  [/^(timestamp|datetime)/, "timestamp"],
-  [/^json/, "json"],
-]
-
-export const typeNamed = (name: string): ColumnType => types.find(([pattern]) => pattern.test(name))?.[1] ?? "text"
-
 export const isNumeric = (type: ColumnType): boolean => /^(int|float|numeric)/.test(type)
-
-export function cast(value: Value, type: ColumnType, scale?: number): Value {
-  if (value === null) return null
-  if (type === "bool") return /^(t|true|y|yes|on|1)$/i.test(String(value))
-  if (!isNumeric(type)) return String(value)
-  const number = value === "" ? Number.NaN : Number(value)
-  if (!Number.isFinite(number)) throw new SqlError("number", String(value))
-  return type.startsWith("int") ? Math.round(number) : scale ? number.toFixed(Math.min(scale, 20)) : number
-}
-
-/** Null is the greatest. */
-export function compare(a: Value, b: Value, type: ColumnType): number {
-  const [x, y] = [a, b].map((value) => cast(value, isNumeric(type) ? "float8" : type))
-  if (x === y) return 0
-  return y === null || y === undefined || (x !== null && x !== undefined && x < y) ? -1 : 1
-}
 
 /** The place of a column. Errors: SqlError. */
 export function indexOf({ columns }: Table, name: string): number {

@@ -1,17 +1,8 @@
 import { keep, recall } from "../../../machine/engine/application.ts"
 import { SystemError } from "../../../machine/files/error.ts"
 import type { FileSystem } from "../../../machine/files/file-system.ts"
-import {
-  type Catalog,
-  type Column,
-  type Dialect,
-  type SqlConnection,
-  SqlError,
-  type SqlFailure,
-  type SqlLocks,
-  type SqlSession,
-  type Value,
-} from "./catalog.ts"
+import type { Catalog, Column, Dialect, SqlConnection, SqlFailure, SqlLocks, SqlSession, Value } from "./catalog.ts"
+import { SqlError } from "./catalog.ts"
 import { withInserts } from "./copy.ts"
 import { LockWait } from "./locks.ts"
 import { splitStatements, Tokens } from "./tokens.ts"
@@ -22,6 +13,7 @@ export interface SqlHost {
   readonly files: FileSystem
   readonly env: ReadonlyMap<string, string>
   readonly now?: number
+  readonly log?: (line: string) => void
   /** Those of the client that asks. */
   readonly locks?: SqlLocks
 }
@@ -39,6 +31,7 @@ export interface SqlOutcome {
   readonly database: string
   readonly connection?: SqlConnection
   readonly error?: SqlFailure
+  readonly warnings?: ReadonlyArray<string>
   /** The statements that are left, of which the first waits for a lock. */
   readonly rest?: string
 }
@@ -89,23 +82,11 @@ export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
 }
 
 /** Errors that a real server has too, unless something before them was not simulated. */
-const certain = /^(42P0[147]|3D000|2350[35]|1146|1050|1007|104[69]|1062|145[12])/
+const certain = /^(42P0[147]|3D000|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
 
-/** Statements that are taken, but after which keys, numbers or tables may differ from a real server's. */
-const approximate: Readonly<Record<Dialect, RegExp>> = {
-  postgres:
-    /^(create (extension|schema|sequence|database .*template)|drop (index|table .*cascade)|(create|alter) .*(increment|restart|set default on|on delete set default|identity \(.* start|start \d)|alter sequence .*start|alter table .*drop constraint|set .*session_replication_role|select .*setval)/,
-  mysql: /^(drop index|alter table .*drop (constraint|foreign key)|set .*auto_increment|create table .*myisam)/,
-}
-
-function isApproximate(sql: string, dialect: Dialect): boolean {
-  // Numbers of this length are rounded; MySQL's dumps have views and triggers in comments.
-  if (/[(,]\s*'?\d{16}|\/\*!5000[13] /.test(sql)) return true
-  if (/^\s*insert\b/i.test(sql)) return false
-  const tokens = new Tokens(sql, dialect)
-  tokens.skipTo()
-  return approximate[dialect].test(tokens.since(0).toLowerCase())
-}
+/** After these warnings, and after what MySQL's dumps have in comments, keys, numbers or tables may differ from a real server's. */
+const approximate =
+  /^not simulated: (?!privileges|the type|GENERATED|the collation)|\/\*!5000[13] |drop table .*cascade|create sequence/i
 
 /** The scripts of a first start, one after the other. */
 export class InitScripts {
@@ -137,10 +118,13 @@ export class InitScripts {
     let isRight = true
     for (const sql of statementsOf(plain, dialect)) {
       session.work = 0
-      this.isIncomplete ||= isApproximate(sql, dialect)
+      this.isIncomplete ||= approximate.test(sql)
       // What refers to something that was passed over is not lost with it.
       session.connection.toleratesOrphans = this.isIncomplete
       const result = attempt(sql, session)
+      for (const text of session.warnings) this.log.push(`${name}: WARNING:  ${text}`)
+      this.isIncomplete ||= [...session.warnings].some((text) => approximate.test(text))
+      session.warnings.clear()
       if (result === undefined || !("code" in result)) continue
       this.log.push(`${name}: ERROR:  ${result.message}`)
       isRight = this.isIncomplete || !certain.test(result.code)
@@ -180,9 +164,9 @@ function sessionOf(
 ): SqlSession {
   const version =
     dialect === "mysql"
-      ? (env.get("MYSQL_VERSION") ?? env.get("MARIADB_VERSION") ?? "8.0.44")
+      ? (env.get("MYSQL_VERSION") ?? env.get("MARIADB_VERSION")?.concat("-MariaDB") ?? "8.0.44")
       : `PostgreSQL ${env.get("PG_VERSION") ?? "17.7"} (simulated)`
-  return { locks, connection, dialect, catalog, database, parameters, now, version, work: 0 }
+  return { locks, connection, dialect, catalog, database, parameters, now, version, work: 0, warnings: new Set() }
 }
 
 function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
@@ -245,6 +229,8 @@ export function runSql(
   let error: SqlFailure | undefined
   let rest: string | undefined
   const statements = statementsOf(sql, dialect)
+  // PostgreSQL runs the statements of one message in one transaction.
+  const isAtomic = dialect === "postgres" && !connection.transaction && !/\b(begin|commit|start)\b/i.test(sql)
   for (let at = 0; at < statements.length && !error && !rest; at++) {
     try {
       const result = attempt(statements[at] ?? "", session)
@@ -256,9 +242,13 @@ export function runSql(
       rest = statements.slice(at).join("\n;")
     }
   }
-  if (results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag)) || /\bsetval\b/i.test(sql))
+  const hasChanged = results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag))
+  // An INSERT that fails has used up its numbers.
+  if (hasChanged ? !(error && isAtomic) : /\b(setval|insert)\b/i.test(sql))
     keep(host.files, catalogPath(host, dialect), session.catalog)
-  return { results, connection, database: session.database, ...(error && { error }), ...(rest && { rest }) }
+  const warnings = [...session.warnings]
+  for (const text of warnings) host.log?.(`WARNING:  ${text}`)
+  return { results, connection, warnings, database: session.database, ...(error && { error }), ...(rest && { rest }) }
 }
 
 /** A client has gone: what it has not committed is taken back, if the disk has room for that. */

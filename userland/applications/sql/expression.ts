@@ -1,99 +1,81 @@
-import {
-  type Column,
-  type ColumnType,
-  cast,
-  compare,
-  type Relation,
-  type Row,
-  SqlError,
-  type SqlSession,
-  typeNamed,
-  type Value,
-} from "./catalog.ts"
+import type { Column, ColumnType, Relation, Row, SqlSession, Value } from "./catalog.ts"
+import { isNumeric, SqlError } from "./catalog.ts"
+import { calculate } from "./decimal.ts"
 import { aggregates, functions } from "./functions.ts"
 import type { Tokens } from "./tokens.ts"
+import { cast, collated, compare, readType, rowKey } from "./values.ts"
 
 /** A compiled expression. It is evaluated on a group of rows, of which only aggregates see more than the first. */
 export interface Expression extends Column {
   readonly of: (rows: ReadonlyArray<Row>) => Value
+  /** The columns that it reads outside of aggregates. */
+  readonly uses?: ReadonlyArray<ScopeColumn>
 }
 
 export interface ScopeColumn extends Column {
   readonly table: string
+  /** The primary key of its table. */
+  readonly primary?: ReadonlyArray<string> | undefined
 }
 
 const make = (type: ColumnType, of: Expression["of"], name = "?column?"): Expression => ({ name, type, of })
 
-export const columnAt = ({ name, type }: Column, at: number): Expression =>
-  make(type, ([row]) => row?.[at] ?? null, name)
+const constant = (type: ColumnType, value: Value, name?: string): Expression => make(type, () => value, name)
+
+export const columnAt = (column: ScopeColumn, at: number): Expression => ({
+  ...make(column.type, ([row]) => row?.[at] ?? null, column.name),
+  uses: [column],
+})
 
 /** A text takes the type of what it meets, as a literal or a parameter does. */
-export const commonType = (a: Column, b: Column): ColumnType =>
-  a.type === "text" || (a.type.startsWith("int") && b.type !== "text" && b.type !== "int4") ? b.type : a.type
+const widening = "text json bool int4 int8 numeric float8 date timestamp timestamptz".split(" ")
 
-type Operator = (a: NonNullable<Value>, b: NonNullable<Value>, type: ColumnType) => Value
-
-function divisor(value: Value): number {
-  if (Number(value) === 0) throw new SqlError("zero")
-  return Number(value)
-}
+export const commonType = (...types: ReadonlyArray<ColumnType>): ColumnType =>
+  types.reduce((a, b) => (widening.indexOf(a) < widening.indexOf(b) ? b : a), "text")
 
 /** Without backtracking beyond the last %, so that no pattern takes long. */
-function isLike(text: string, pattern: string): boolean {
+function isLike(text: string, given: string): boolean {
+  const pattern = given.match(/\\?./gs) ?? []
   let [at, place, star, mark] = [0, 0, -1, 0]
   while (at < text.length) {
     if (pattern[place] === "%") [star, mark] = [++place, at]
-    else if (pattern[place] === "_" || pattern[place] === text[at]) [at, place] = [at + 1, place + 1]
+    else if (pattern[place] === "_" || pattern[place]?.at(-1) === text[at]) [at, place] = [at + 1, place + 1]
     else if (star < 0) return false
     else [at, place] = [++mark, star]
   }
-  return /^%*$/.test(pattern.slice(place))
+  return pattern.slice(place).every((one) => one === "%")
 }
 
-const comparisons: Readonly<Record<string, Operator>> = {
-  "=": (...args) => compare(...args) === 0,
-  "<>": (...args) => compare(...args) !== 0,
-  "!=": (...args) => compare(...args) !== 0,
-  "<": (...args) => compare(...args) < 0,
-  "<=": (...args) => compare(...args) <= 0,
-  ">": (...args) => compare(...args) > 0,
-  ">=": (...args) => compare(...args) >= 0,
-  like: (a, b) => isLike(String(a), String(b)),
-  ilike: (a, b) => isLike(String(a).toLowerCase(), String(b).toLowerCase()),
+/** Each with the results of `compare` for which it holds. */
+const orders = new Map(Object.entries({ "=": [0], "<>": [-1, 1], "<": [-1], "<=": [-1, 0], ">": [1], ">=": [0, 1] }))
+
+type Operator = readonly [type: ColumnType, run: (a: NonNullable<Value>, b: NonNullable<Value>) => Value]
+
+/** Only for numbers. MySQL's `/` is never the division of integers, and gives NULL for 0. */
+function arithmetic(symbol: string, common: ColumnType, session: SqlSession): Operator {
+  const isMysql = session.dialect === "mysql"
+  if (!isNumeric(common)) throw new SqlError("unsupported", `the operator ${symbol} for ${common}`)
+  const type = isMysql && common.startsWith("int") ? (symbol === "/" ? "numeric" : "int8") : common
+  const exact = (value: Value): string => String(cast(value, { name: "", type: "numeric" }, session))
+  const run: Operator[1] = (a, b) => {
+    const isByZero = /[/%]/.test(symbol) && Number(b) === 0
+    if (isByZero && !isMysql) throw new SqlError("zero")
+    const [x = 0, y = 0] = [a, b].map(Number)
+    if (isByZero || type === "float8")
+      return isByZero ? null : ({ "+": x + y, "-": x - y, "*": x * y, "/": x / y }[symbol] ?? x % y)
+    const name = symbol === "/" && type !== "numeric" ? "div" : symbol
+    return cast(calculate(name, exact(a), exact(b), session.dialect), { name: "", type }, session)
+  }
+  return [type, run]
 }
 
-const operators: Readonly<Record<string, Operator>> = {
-  ...comparisons,
-  "||": (a, b) => `${a}${b}`,
-  "+": (a, b) => Number(a) + Number(b),
-  "-": (a, b) => Number(a) - Number(b),
-  "*": (a, b) => Number(a) * Number(b),
-  "/": (a, b, type) => (type.startsWith("int") ? Math.trunc(Number(a) / divisor(b)) : Number(a) / divisor(b)),
-  "%": (a, b) => Number(a) % divisor(b),
+function operatorFor(symbol: string, type: ColumnType, session: SqlSession): Operator {
+  if (symbol === "||") return ["text", (a, b) => `${a}${b}`]
+  const plain = (value: Value) => collated(symbol === "ilike" ? `${value}`.toLowerCase() : `${value}`, session)
+  if (symbol.endsWith("like")) return ["bool", (a, b) => isLike(plain(a), plain(b))]
+  const holds = orders.get(symbol.replace("!=", "<>"))
+  return holds ? ["bool", (a, b) => holds.includes(compare(a, b, type, session))] : arithmetic(symbol, type, session)
 }
-
-function binary(symbol: string, left: Expression, right: Expression): Expression {
-  if (symbol === "and" || symbol === "or") return junction(symbol === "or", [left, right])
-  const type = commonType(left, right)
-  return make(symbol in comparisons ? "bool" : symbol === "||" ? "text" : type, (rows) => {
-    const [a, b] = [left.of(rows), right.of(rows)]
-    return a === null || b === null ? null : (operators[symbol]?.(a, b, type) ?? null)
-  })
-}
-
-/** Three-valued AND and OR. `decisive`: the value of which one is enough. */
-const junction = (decisive: boolean, parts: ReadonlyArray<Expression>): Expression =>
-  make("bool", (rows) => {
-    const values = parts.map(({ of }) => cast(of(rows), "bool"))
-    return values.includes(decisive) ? decisive : values.includes(null) ? null : !decisive
-  })
-
-const not = (operand: Expression): Expression =>
-  binary(
-    "=",
-    make("bool", () => false),
-    operand,
-  )
 
 /** Compiles expressions about the rows of some tables, by recursive descent. */
 export class ExpressionParser {
@@ -101,6 +83,7 @@ export class ExpressionParser {
   readonly #session: SqlSession
   readonly #scope: ReadonlyArray<ScopeColumn>
   readonly #subquery: () => Relation
+  readonly #used: Array<ScopeColumn> = []
   hasAggregate = false
 
   constructor(tokens: Tokens, session: SqlSession, scope: ReadonlyArray<ScopeColumn>, subquery: () => Relation) {
@@ -110,74 +93,106 @@ export class ExpressionParser {
     this.#subquery = subquery
   }
 
-  readonly read = (): Expression => this.#chain(["or"], () => this.#chain(["and"], () => this.#condition()))
+  readonly read = (): Expression => {
+    const from = this.#used.length
+    const expression = this.#chain(["or", "||"], () => this.#chain(["and"], () => this.#condition()))
+    return { ...expression, uses: this.#used.slice(from) }
+  }
 
-  /** An expression without comparisons. */
-  readonly operand = (): Expression =>
-    this.#chain(["+", "-", "||"], () => this.#chain(["*", "/", "%"], () => this.#factor()))
+  /** An expression without comparisons. For MySQL, `||` is OR. */
+  readonly operand = (): Expression => {
+    const sum = () => this.#chain(["+", "-"], () => this.#chain(["*", "/", "%"], () => this.#factor()))
+    return this.#session.dialect === "mysql" ? sum() : this.#chain(["||"], sum)
+  }
+
+  #truth(value: Value): Value {
+    return cast(value, { name: "", type: "bool" }, this.#session)
+  }
+
+  /** Three-valued AND and OR. `decisive`: the value of which one is enough. */
+  #junction(decisive: boolean, parts: ReadonlyArray<Expression>): Expression {
+    return make("bool", (rows) => {
+      const values = parts.map(({ of }) => this.#truth(of(rows)))
+      return values.includes(decisive) ? decisive : values.includes(null) ? null : !decisive
+    })
+  }
+
+  #binary(symbol: string, left: Expression, right: Expression): Expression {
+    const isOr = symbol === "or" || (symbol === "||" && this.#session.dialect === "mysql")
+    if (isOr || symbol === "and") return this.#junction(isOr, [left, right])
+    const [type, run] = operatorFor(symbol, commonType(left.type, right.type), this.#session)
+    return make(type, (rows) => {
+      const [a = null, b = null] = [left, right].map(({ of }) => of(rows))
+      return a === null || b === null ? null : run(a, b)
+    })
+  }
+
+  #not(operand: Expression): Expression {
+    return this.#binary("=", constant("bool", false), operand)
+  }
 
   /** The test of a clause such as WHERE; without the clause all rows pass. */
   clause(word: string): (rows: ReadonlyArray<Row>) => boolean {
     const condition = this.#tokens.take(word) ? this.read() : undefined
-    return (rows) => condition === undefined || Boolean(condition.of(rows))
+    return (rows) => condition === undefined || this.#truth(condition.of(rows)) === true
   }
 
   #chain(symbols: ReadonlyArray<string>, part: () => Expression): Expression {
     let left = part()
-    for (let symbol = this.#tokens.take(...symbols); symbol; symbol = this.#tokens.take(...symbols)) {
-      const isExact = symbol === "/" && this.#session.dialect === "mysql" && !this.#session.isSqlite
-      left = binary(symbol, isExact ? { ...left, type: "numeric" } : left, part())
-    }
+    for (let symbol = this.#tokens.take(...symbols); symbol; symbol = this.#tokens.take(...symbols))
+      left = this.#binary(symbol, left, part())
     return left
   }
 
   #condition(): Expression {
     const tokens = this.#tokens
-    if (tokens.take("not")) return not(this.#condition())
+    if (tokens.take("not")) return this.#not(this.#condition())
     const left = this.operand()
     const is = tokens.take("is not", "is")
-    if (is === undefined) return tokens.take("not") ? not(this.#comparison(left)) : this.#comparison(left)
-    const right = this.operand()
-    return make("bool", (rows) => (left.of(rows) === right.of(rows)) === (is === "is"))
+    if (is === undefined) return tokens.take("not") ? this.#not(this.#comparison(left)) : this.#comparison(left)
+    const word = tokens.take("null", "true", "false")
+    if (word === undefined) throw tokens.error()
+    const holds = (value: Value): boolean => (word === "null" ? value === null : `${this.#truth(value)}` === word)
+    return make("bool", (rows) => holds(left.of(rows)) === (is === "is"))
   }
 
   #comparison(left: Expression): Expression {
     const tokens = this.#tokens
     if (tokens.take("in")) {
       const members = tokens.sees("( select") ? this.#selected() : tokens.group(this.read)
-      return junction(
-        true,
-        members.map((member) => binary("=", left, member)),
-      )
+      const tests = members.map((member) => this.#binary("=", left, member))
+      return this.#junction(true, tests)
     }
     if (tokens.take("between")) {
-      const from = binary(">=", left, this.operand())
+      const from = this.#binary(">=", left, this.operand())
       tokens.expect("and")
-      return binary("and", from, binary("<=", left, this.operand()))
+      return this.#binary("and", from, this.#binary("<=", left, this.operand()))
     }
-    const symbol = tokens.take(...Object.keys(comparisons))
-    return symbol ? binary(symbol, left, this.operand()) : left
+    const symbol = tokens.take(...orders.keys(), "!=", "like", "ilike")
+    return symbol ? this.#binary(symbol, left, this.operand()) : left
   }
 
   /** The first column of a subquery, which does not see the rows around it. */
   #selected(): ReadonlyArray<Expression> {
     this.#tokens.expect("( select")
-    const { columns, rows } = this.#subquery()
-    this.#tokens.expect(")")
-    return rows.map(([value = null]) => make(columns[0]?.type ?? "text", () => value, columns[0]?.name))
+    try {
+      const { columns, rows } = this.#subquery()
+      this.#tokens.expect(")")
+      return rows.map(([value = null]) => constant(columns[0]?.type ?? "text", value, columns[0]?.name))
+    } catch (error) {
+      const isOuter = error instanceof SqlError && this.#scope.some(({ name }) => name === error.message)
+      throw isOuter ? new SqlError("unsupported", "a subquery that refers to the query around it") : error
+    }
   }
 
   #factor(): Expression {
-    if (this.#tokens.take("-"))
-      return binary(
-        "-",
-        make("int4", () => 0),
-        this.#factor(),
-      )
+    if (this.#tokens.take("-")) return this.#binary("-", constant("int4", 0), this.#factor())
     let value = this.#literal() ?? this.#primary()
     while (this.#tokens.take("::")) {
-      const [{ of, name }, type] = [value, typeNamed(this.#tokens.name())]
-      value = make(type, (rows) => cast(of(rows), type), name)
+      const { of, name } = value
+      const column = { name, ...readType(this.#tokens, this.#session) }
+      if (column.type === "text" && column.size) throw new SqlError("unsupported", `a cast to ${column.declared}`)
+      value = make(column.type, (rows) => cast(of(rows), column, this.#session), name)
     }
     return value
   }
@@ -190,30 +205,33 @@ export class ExpressionParser {
     this.#tokens.at++
     if (kind === "text") return make("text", () => value)
     if (value.startsWith("$")) return make("text", () => this.#session.parameters[Number(value.slice(1)) - 1] ?? null)
-    return make(value.includes(".") ? "numeric" : "int4", () => Number(value))
+    const type = !/^\d{1,18}$/.test(value) ? "numeric" : Number(value) < 2 ** 31 ? "int4" : "int8"
+    return constant(type, cast(value, { name: "", type }, this.#session))
   }
 
   #primary(): Expression {
     const tokens = this.#tokens
-    if (tokens.sees("( select")) return this.#selected()[0] ?? make("text", () => null)
+    if (tokens.sees("( select")) {
+      const [only = constant("text", null), second] = this.#selected()
+      if (second) throw new SqlError("manyRows")
+      return only
+    }
     if (tokens.take("(")) {
       const inner = this.read()
       tokens.expect(")")
       return inner
     }
-    if (tokens.take("exists")) {
-      const { length } = this.#selected()
-      return make("bool", () => length > 0, "exists")
-    }
+    if (tokens.take("exists")) return constant("bool", this.#selected().length > 0, "exists")
     if (tokens.take("case")) return this.#cases(tokens.sees("when") ? make("bool", () => true) : this.read())
     if (tokens.take("@ @ version")) return this.#call("version")
     tokens.take("pg_catalog .")
     if (!tokens.seesName) throw tokens.error()
     const name = tokens.name()
     if (tokens.take(".")) return this.#column(tokens.name(), name)
-    return tokens.sees("(") || /^current_(date|timestamp|user|schema)$/i.test(name)
-      ? this.#call(name.toLowerCase())
-      : this.#column(name)
+    // A literal with its type, such as date '2024-01-31'.
+    if (tokens.next?.kind === "text" && !this.#scope.some((one) => one.name === name)) throw tokens.error()
+    const isCall = /^(current_(date|time(stamp)?|user|schema|role)|localtime(stamp)?|session_user)$/i.test(name)
+    return isCall || tokens.sees("(") ? this.#call(name.toLowerCase()) : this.#column(name)
   }
 
   #cases(subject: Expression): Expression {
@@ -223,51 +241,44 @@ export class ExpressionParser {
       tokens.expect("end")
       return otherwise
     }
-    const condition = binary("=", subject, this.read())
+    const condition = this.#binary("=", subject, this.read())
     tokens.expect("then")
     const [value, rest] = [this.read(), this.#cases(subject)]
-    return make(
-      value.type,
-      (rows) => (condition.of(rows) ? value : rest).of(rows),
-      rest.name.replace("?column?", "case"),
-    )
+    const of: Expression["of"] = (rows) => (condition.of(rows) ? value : rest).of(rows)
+    return make(commonType(value.type, rest.type), of, rest.name.replace("?column?", "case"))
   }
 
   #column(name: string, table?: string): Expression {
-    const at = this.#scope.findIndex(
-      (one) => one.name.toLowerCase() === name.toLowerCase() && (table ?? one.table) === one.table,
+    const isIn = (own: string): boolean => (table === undefined ? own !== "excluded" : own === table)
+    const [column, other] = this.#scope.filter(
+      (one) => one.name.toLowerCase() === name.toLowerCase() && isIn(one.table),
     )
-    const column = this.#scope[at]
-    if (column === undefined) throw new SqlError("noColumn", name)
-    return columnAt(column, at)
+    if (column === undefined || other) throw new SqlError(other ? "ambiguous" : "noColumn", name)
+    this.#used.push(column)
+    return columnAt(column, this.#scope.indexOf(column))
   }
 
   #call(name: string): Expression {
     const tokens = this.#tokens
-    const [aggregate, aggregateType] = aggregates.get(name) ?? []
+    const session = this.#session
+    const [aggregate, resultType] = aggregates.get(name) ?? []
     if (aggregate) {
       this.hasAggregate = true
       const isDistinct = tokens.take("( distinct", "(") !== "("
-      const { of, type } = tokens.take("*") ? make("int4", () => 1) : this.read()
+      const argument = tokens.take("*") ? constant("int4", 1) : this.read()
+      this.#used.length -= argument.uses?.length ?? 0
       tokens.expect(")")
-      const valuesOf = (rows: ReadonlyArray<Row>) => rows.map((row) => of([row])).filter((value) => value !== null)
-      return make(
-        aggregateType ?? type,
-        (rows) => aggregate(isDistinct ? [...new Set(valuesOf(rows))] : valuesOf(rows), type),
-        name,
-      )
+      const of: Expression["of"] = (rows) => {
+        const values = rows.map((row) => argument.of([row])).filter((value) => value !== null)
+        const distinct = isDistinct && new Map(values.map((one) => [rowKey([one], [argument], session), one]))
+        return aggregate(distinct ? [...distinct.values()] : values, { ...session, type: argument.type })
+      }
+      return make(resultType ?? (name === "sum" && argument.type === "int4" ? "int8" : argument.type), of, name)
     }
     const [run, type] = functions.get(name) ?? []
     if (run === undefined) throw new SqlError("unsupported", `function ${name}`)
     const args = tokens.sees("(") ? tokens.group(this.read) : []
-    return make(
-      type ?? args[0]?.type ?? "text",
-      (rows) =>
-        run(
-          args.map(({ of }) => of(rows)),
-          this.#session,
-        ),
-      name,
-    )
+    const valuesIn = (rows: ReadonlyArray<Row>): Row => args.map(({ of }) => of(rows))
+    return make(type ?? commonType(...args.map((one) => one.type)), (rows) => run(valuesIn(rows), session), name)
   }
 }

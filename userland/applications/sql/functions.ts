@@ -1,35 +1,51 @@
-import { textOf } from "../../../core/files/bytes.ts"
+import { bytesOf, textOf } from "../../../core/files/bytes.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
-import {
-  type ColumnType,
-  cast,
-  compare,
-  databaseOf,
-  type Row,
-  SqlError,
-  type SqlLocks,
-  type SqlSession,
-  type Value,
-} from "./catalog.ts"
+import type { ColumnType, Row, SqlLocks, SqlSession, Value } from "./catalog.ts"
+import { databaseOf, SqlError, warn } from "./catalog.ts"
+import { calculate, divide } from "./decimal.ts"
+import { cast, compare } from "./values.ts"
 
-/** Without a type, it has that of its first argument. */
+/** Without a type, it has that of its arguments. */
 type SqlFunction<Context> = readonly [run: (values: Row, context: Context) => Value, type?: ColumnType]
 
-const sum = (values: Row): number => values.reduce<number>((all, one) => all + Number(one), 0)
-const sorted = (values: Row, type: ColumnType): Row => values.toSorted((a, b) => compare(a, b, type))
+/** With the type of the argument. */
+type Group = SqlSession & { readonly type: ColumnType }
+
+const exact = (value: Value, session: SqlSession): string => String(cast(value, { name: "", type: "numeric" }, session))
+
+function sum(values: Row, group: Group, isMean = false): Value {
+  if (values.length === 0) return null
+  if (group.type === "float8") return values.map(Number).reduce((a, b) => a + b) / (isMean ? values.length : 1)
+  const all = values.map((value) => exact(value, group)).reduce((a, b) => calculate("+", a, b, group.dialect))
+  return isMean ? calculate("/", all, String(values.length), group.dialect) : all
+}
+
+const sorted = (values: Row, group: Group): Row => values.toSorted((a, b) => compare(a, b, group.type, group))
 
 /** Each gets the values of a group that are not null. */
-export const aggregates: ReadonlyMap<string, SqlFunction<ColumnType>> = new Map<string, SqlFunction<ColumnType>>([
+export const aggregates: ReadonlyMap<string, SqlFunction<Group>> = new Map<string, SqlFunction<Group>>([
   ["count", [(values) => values.length, "int8"]],
-  ["sum", [(values) => (values.length > 0 ? sum(values) : null), "numeric"]],
-  ["avg", [(values) => (values.length > 0 ? sum(values) / values.length : null), "numeric"]],
-  ["min", [(values, type) => sorted(values, type)[0] ?? null]],
-  ["max", [(values, type) => sorted(values, type).at(-1) ?? null]],
+  ["sum", [sum]],
+  ["avg", [(values, group) => sum(values, group, true), "numeric"]],
+  ["min", [(values, group) => sorted(values, group)[0] ?? null]],
+  ["max", [(values, group) => sorted(values, group).at(-1) ?? null]],
 ])
 
-const ofText = (change: (text: string) => Value, type: ColumnType = "text"): SqlFunction<SqlSession> => [
-  ([value = null]) => (value === null ? null : change(String(value))),
-  type,
+function concat(values: Row, { dialect }: SqlSession): Value {
+  const shown = (value: Value) => (typeof value === "boolean" ? (dialect === "mysql" ? "01" : "ft")[+value] : value)
+  return dialect === "mysql" && values.includes(null) ? null : values.map(shown).join("")
+}
+
+function round([value = null, digits = 0]: Row, session: SqlSession): Value {
+  if (!/^\d\d?$/.test(String(digits))) throw new SqlError("unsupported", `rounding to ${digits} digits`)
+  // Floats are rounded to the even neighbour.
+  if (typeof value === "number" && (value * 10 ** Number(digits)) % 1 === 0.5) warn(session, "rounding a float's half")
+  return value === null ? null : divide(exact(value, session), "1", Number(digits))
+}
+
+const ofText = (change: (text: string, session: SqlSession) => Value, type?: ColumnType): SqlFunction<SqlSession> => [
+  ([value = null], session) => (value === null ? null : change(String(value), session)),
+  type ?? "text",
 ]
 
 const timeOf = ({ now }: SqlSession): string => new Date(now).toISOString().slice(0, 19).replace("T", " ")
@@ -67,7 +83,7 @@ const advisory = (keys: Row, session: SqlSession, span: "session" | "transaction
 
 const byNames: Readonly<Record<string, SqlFunction<SqlSession>>> = {
   "now current_timestamp": [(_, session) => timeOf(session), "timestamp"],
-  "current_date curdate": [(_, session) => timeOf(session).slice(0, 10), "text"],
+  "current_date curdate": [(_, session) => timeOf(session).slice(0, 10), "date"],
   "current_database database": [(_, { database }) => database || null, "text"],
   version: [(_, { version }) => version, "text"],
   "current_user user": [(_, { connection }) => connection.user ?? null, "text"],
@@ -97,20 +113,21 @@ const byNames: Readonly<Record<string, SqlFunction<SqlSession>>> = {
       ),
     "int4",
   ],
-  release_lock: [([name], session) => cast(locksOf(session).release(String(name)), "int4"), "int4"],
+  release_lock: [([name], session) => locksOf(session).release(String(name)), "bool"],
   set_config: [([, value = null]) => value, "text"],
   setval: [setSequence, "int8"],
-  nullif: [([a = null, b]) => (a === b ? null : a)],
+  nullif: [([a = null, b = null], session) => (compare(a, b, "text", session) === 0 ? null : a)],
   pg_is_in_recovery: [() => false, "bool"],
   "gen_random_uuid uuid_generate_v4 uuid": [uuid, "text"],
   "coalesce ifnull": [(values) => values.find((one) => one !== null) ?? null],
-  concat: [(values) => values.join(""), "text"],
-  lower: ofText((text) => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())),
-  upper: ofText((text) => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())),
+  concat: [concat, "text"],
+  lower: ofText((text) => bytesOf(textOf(text).toLowerCase())),
+  upper: ofText((text) => bytesOf(textOf(text).toUpperCase())),
   trim: ofText((text) => text.replace(/^ +| +$/g, "")),
-  "length char_length": ofText((text) => [...textOf(text)].length, "int4"),
-  abs: ofText((text) => Math.abs(Number(text)), "numeric"),
-  round: [([value, digits]) => (value === null ? null : Number(value).toFixed(Number(digits ?? 0))), "numeric"],
+  length: ofText((text, { dialect }) => (dialect === "mysql" ? text : [...textOf(text)]).length, "int4"),
+  char_length: ofText((text) => [...textOf(text)].length, "int4"),
+  abs: [([value = null]) => (typeof value === "string" ? value.replace("-", "") : value && Math.abs(Number(value)))],
+  round: [round, "numeric"],
 }
 
 export const functions: ReadonlyMap<string, SqlFunction<SqlSession>> = new Map(

@@ -1,40 +1,43 @@
-import {
-  cast,
-  indexOf,
-  type Relation,
-  type Row,
-  SqlError,
-  type SqlSession,
-  spend,
-  type Table,
-  type TableColumn,
-  type Value,
-} from "./catalog.ts"
-import type { ScopeColumn } from "./expression.ts"
+import type { Relation, Row, SqlSession, Table, TableColumn, Value } from "./catalog.ts"
+import { indexOf, primaryKey, SqlError, spend, warn } from "./catalog.ts"
+import type { Expression, ScopeColumn } from "./expression.ts"
 import { withReferences } from "./foreign-keys.ts"
 import { parserOf, readOutputs, readTable, scopeOf, select } from "./select.ts"
 import { Tokens } from "./tokens.ts"
+import { cast, compare, rowKey } from "./values.ts"
 
-export function defaultOf(column: TableColumn, session: SqlSession): Value {
-  if (column.serial !== undefined) return ++column.serial
-  return parserOf(new Tokens(column.default ?? "null", session.dialect), session)
-    .read()
-    .of([])
+/** An expression that a table keeps as text. */
+export const compile = (text: string, session: SqlSession, table?: Table): Expression =>
+  parserOf(new Tokens(text, session.dialect), session, table && scopeOf(table)).operand()
+
+export const defaultOf = (column: TableColumn, session: SqlSession): Value =>
+  column.serial === undefined ? compile(column.default ?? "null", session).of([]) : ++column.serial
+
+/** Converts the values of a row, and checks its constraints. Errors: SqlError. */
+export function rowChecker(table: Table, session: SqlSession): (row: Row) => Row {
+  const checks = (table.checks ?? []).map(({ name, condition }) => ({ ...compile(condition, session, table), name }))
+  return (given) => {
+    const row = table.columns.map((column, at) => cast(given[at] ?? null, column, session))
+    const missing = table.columns.find(({ isRequired }, at) => isRequired && row[at] === null)
+    const broken = missing ?? checks.find(({ of }) => Number(of([row]) ?? 1) === 0)
+    if (broken) throw new SqlError(missing ? "required" : "check", broken.name, table.name)
+    return row
+  }
 }
 
-const checked = ({ columns }: Table, row: Row): Row =>
-  columns.map(({ name, type, scale, isRequired }, at) => {
-    const value = cast(row[at] ?? null, type, scale)
-    if (value === null && isRequired) throw new SqlError("required", name)
-    return value
+/** What no other row may have: for each key its name and its values. */
+const keysOf = (table: Table, row: Row, session: SqlSession): ReadonlyArray<string> =>
+  table.keys.flatMap(({ name, columns }) => {
+    const values = columns.map((column) => row[indexOf(table, column)] ?? null)
+    const types = columns.map((column) => table.columns[indexOf(table, column)])
+    return values.includes(null) ? [] : `${name}\n${rowKey(values, types, session)}`
   })
 
-/** What no other row may have: for each key its name and its values. */
-const keysOf = (table: Table, row: Row): ReadonlyArray<string> =>
-  table.keys.flatMap(({ name, columns }) => {
-    const values = columns.map((column) => row[indexOf(table, column)])
-    return values.includes(null) ? [] : `${name}\n${JSON.stringify(values)}`
-  })
+export function checkUnique(table: Table, rows: ReadonlyArray<Row>, session: SqlSession): void {
+  const seen = new Set<string>()
+  for (const key of rows.flatMap((row) => keysOf(table, row, session)))
+    if (seen.size === seen.add(key).size) throw new SqlError("duplicate", key.split("\n")[0])
+}
 
 /** Ends a statement that changes rows. The table gets them only if nothing is wrong. */
 function commit(
@@ -47,65 +50,52 @@ function commit(
   const columns = tokens.take("returning") ? readOutputs(tokens, session, scopeOf(table)) : []
   if (tokens.next) throw tokens.error()
   spend(session, all.length)
-  const seen = new Set<string>()
-  for (const key of all.flatMap((row) => keysOf(table, row))) {
-    if (seen.has(key)) throw new SqlError("duplicate", key.split("\n")[0])
-    seen.add(key)
-  }
+  checkUnique(table, all, session)
   const rows = columns.length > 0 ? changed.map((row) => columns.map(({ of }) => of([row]))) : []
   for (const [one, next] of withReferences(session, table, all, tag === "DELETE" ? [] : changed)) one.rows = next
+  // Without ORDER BY, InnoDB gives rows by their primary key, and PostgreSQL gives those last that it wrote last.
+  const at = table.columns.findIndex(({ name }) => session.dialect === "mysql" && name === primaryKey(table)?.[0])
+  const written = new Set(session.dialect === "mysql" ? [] : changed)
+  const order = (row: Row): Value => row[at] ?? Number(written.has(row))
+  table.rows = table.rows.toSorted((a, b) => compare(order(a), order(b), table.columns[at]?.type ?? "int4", session))
   return { tag: `${tag} ${changed.length}`, columns, rows }
 }
 
-/** What follows SET, as the change of a row. */
-function readAssignments(
-  tokens: Tokens,
-  session: SqlSession,
-  table: Table,
-  scope: ReadonlyArray<ScopeColumn>,
-): (row: Row) => Row {
-  const assignments = new Map(
-    tokens.list(() => {
-      const at = indexOf(table, tokens.name())
-      tokens.expect("=")
-      return [at, parserOf(tokens, session, scope).read().of] as const
-    }),
-  )
-  return (row) =>
-    checked(
-      table,
-      row.map((value, at) => (assignments.get(at) ?? (() => value))([row])),
-    )
+/** `a = 1, b = 2`, by the places of the columns. */
+const readPairs = (tokens: Tokens, session: SqlSession, table: Table, scope?: ReadonlyArray<ScopeColumn>) =>
+  tokens.list(() => {
+    const at = indexOf(table, tokens.name())
+    tokens.expect("=")
+    if (tokens.sees("default")) throw tokens.error()
+    return { ...parserOf(tokens, session, scope).read(), at }
+  })
+
+/** What follows SET, as the change of a row. In MySQL an assignment sees those before it. */
+function readAssignments(tokens: Tokens, session: SqlSession, table: Table, scope = scopeOf(table)): (row: Row) => Row {
+  const pairs = readPairs(tokens, session, table, scope)
+  const check = rowChecker(table, session)
+  const isMysql = session.dialect === "mysql"
+  return (before) => check(pairs.reduce((row, { at, of }) => row.with(at, of([isMysql ? row : before])), before))
 }
 
 function readNewRows(tokens: Tokens, session: SqlSession, table: Table): ReadonlyArray<Row> {
-  if (session.dialect === "mysql" && tokens.take("set")) {
-    const given = new Map(
-      tokens.list(() => {
-        const at = indexOf(table, tokens.name())
-        tokens.expect("=")
-        return [at, parserOf(tokens, session).read().of([])] as const
-      }),
-    )
-    return [
-      checked(
-        table,
-        table.columns.map((column, at) => (given.has(at) ? (given.get(at) ?? null) : defaultOf(column, session))),
-      ),
-    ]
-  }
-  const places = tokens.sees("(") ? tokens.group(() => indexOf(table, tokens.name())) : [...table.columns.keys()]
+  const pairs = session.dialect === "mysql" && tokens.take("set") ? readPairs(tokens, session, table) : undefined
+  const named = tokens.sees("(") ? tokens.group(() => indexOf(table, tokens.name())) : pairs?.map(({ at }) => at)
+  const places = named ?? [...table.columns.keys()]
+  const check = rowChecker(table, session)
   const readValue = () => (tokens.take("default") ? undefined : parserOf(tokens, session).read().of([]))
-  const source = tokens.take("default values", "select", "values", "value")
+  const source = pairs ? "set" : tokens.take("default values", "select", "values", "value")
   if (source === undefined) throw tokens.error()
   const given =
     source === "select"
       ? select(tokens, session).rows
-      : source === "default values"
-        ? [[]]
-        : tokens.list(() => tokens.group(readValue))
+      : source.startsWith("value")
+        ? tokens.list(() => tokens.group(readValue))
+        : [pairs?.map(({ of }) => of([])) ?? []]
   return given.map((values) => {
-    if (values.length > places.length) throw new SqlError("count")
+    if (values.length > places.length) throw new SqlError("count", "expressions than target columns")
+    if (values.length > 0 && values.length < places.length && (named || session.dialect === "mysql"))
+      throw new SqlError("count", "target columns than expressions")
     const row = table.columns.map((column, at) => {
       const value = values[places.indexOf(at)]
       // AUTO_INCREMENT follows the numbers that are given; a sequence does not.
@@ -114,7 +104,7 @@ function readNewRows(tokens: Tokens, session: SqlSession, table: Table): Readonl
       const isEmpty = value === null || (!value && !session.connection.keepsZero)
       return value === undefined || (follows && isEmpty) ? defaultOf(column, session) : value
     })
-    return checked(table, row)
+    return check(row)
   })
 }
 
@@ -123,7 +113,10 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
   tokens.expect("into")
   const table = readTable(tokens, session)
   const added = readNewRows(tokens, session, table)
-  if (tokens.take("on conflict")) tokens.skipTo("do")
+  if (tokens.take("on conflict") && !tokens.sees("do")) {
+    tokens.skipTo("do")
+    if (table.keys.length !== 1) warn(session, "the target of ON CONFLICT: a conflict on any key counts")
+  }
   const scope = [...scopeOf(table), ...scopeOf(table, "excluded")]
   const merge = tokens.take("do update set", "on duplicate key update")
     ? readAssignments(tokens, session, table, scope)
@@ -131,11 +124,11 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
   const isResolved = merge || ignores || tokens.take("do nothing")
   const all = [...table.rows]
   const holders = new Map(
-    isResolved ? all.flatMap((row, at) => keysOf(table, row).map((key) => [key, at] as const)) : [],
+    isResolved ? all.flatMap((row, at) => keysOf(table, row, session).map((key) => [key, at] as const)) : [],
   )
   const changed: Array<Row> = []
   for (const row of added) {
-    const keys = isResolved ? keysOf(table, row) : []
+    const keys = isResolved ? keysOf(table, row, session) : []
     const at = keys.flatMap((key) => holders.get(key) ?? [])[0] ?? all.length
     const before = all[at]
     const next = before ? merge?.([...before, ...row]) : row
@@ -151,14 +144,11 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
 export function update(tokens: Tokens, session: SqlSession): Relation {
   const table = readTable(tokens, session)
   tokens.expect("set")
-  const change = readAssignments(tokens, session, table, scopeOf(table))
+  const change = readAssignments(tokens, session, table)
   const isWanted = parserOf(tokens, session, scopeOf(table)).clause("where")
   const all = table.rows.map((row) => (isWanted([row]) ? change(row) : row))
-  return commit(tokens, session, table, {
-    tag: "UPDATE",
-    all,
-    changed: all.filter((row, at) => row !== table.rows[at]),
-  })
+  const changed = all.filter((row, at) => row !== table.rows[at])
+  return commit(tokens, session, table, { tag: "UPDATE", all, changed })
 }
 
 export function deleteRows(tokens: Tokens, session: SqlSession): Relation {

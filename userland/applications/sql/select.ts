@@ -1,20 +1,10 @@
-import {
-  cast,
-  compare,
-  type Database,
-  databaseOf,
-  isNumeric,
-  type Relation,
-  type Row,
-  SqlError,
-  type SqlSession,
-  spend,
-  type Table,
-} from "./catalog.ts"
+import type { Database, Relation, Row, SqlSession, Table } from "./catalog.ts"
+import { databaseOf, isMariaDb, isNumeric, primaryKey, SqlError, spend, warn } from "./catalog.ts"
 import { columnAt, commonType, type Expression, ExpressionParser, type ScopeColumn } from "./expression.ts"
 import { functions } from "./functions.ts"
 import { systemTables } from "./system-tables.ts"
 import type { Tokens } from "./tokens.ts"
+import { compare, rowKey } from "./values.ts"
 
 export const parserOf = (
   tokens: Tokens,
@@ -22,8 +12,8 @@ export const parserOf = (
   scope: ReadonlyArray<ScopeColumn> = [],
 ): ExpressionParser => new ExpressionParser(tokens, session, scope, () => select(tokens, session))
 
-export const scopeOf = ({ name, columns }: Table, table = name): ReadonlyArray<ScopeColumn> =>
-  columns.map((column) => ({ ...column, table }))
+export const scopeOf = (table: Table, alias = table.name): ReadonlyArray<ScopeColumn> =>
+  table.columns.map((column) => ({ ...column, table: alias, primary: primaryKey(table) }))
 
 /** What stands before a dot is a database for MySQL; PostgreSQL's schemas are all one. */
 export function readTableName(
@@ -113,27 +103,25 @@ export const readOutputs = (
       if (star) return scope.flatMap((one, at) => (star === "*" || one.table === next?.value ? columnAt(one, at) : []))
       const output = parser.read()
       const isQuoted = session.dialect === "mysql" && !scope.some(({ name }) => name === output.name)
-      const written = tokens.since(start, "")
+      const written = tokens.written(start)
       // MySQL names a column in the case in which the query has it.
-      const [spelt = ""] = session.dialect === "mysql" && !session.isSqlite ? (/\w+(?=`?$)/.exec(written) ?? []) : []
+      const [spelt = ""] = session.dialect === "mysql" ? (/\w+(?=`?$)/.exec(written) ?? []) : []
       const own = spelt.toLowerCase() === output.name.toLowerCase() ? spelt : output.name
-      const name = isQuoted ? written.replace(/^'(.*)'$/, "$1") : own
+      const name = isQuoted ? (written === next?.source && next.kind === "text" ? next.value : written) : own
       return [{ ...output, name: tokens.take("as") || tokens.seesName ? tokens.name() : name }]
     })
     .flat()
 
-function groupsOf(rows: ReadonlyArray<Row>, keyOf: (row: Row) => Row): ReadonlyArray<ReadonlyArray<Row>> {
+function groupsOf(rows: ReadonlyArray<Row>, keyOf: (row: Row) => string): ReadonlyArray<ReadonlyArray<Row>> {
   const groups = new Map<string, Array<Row>>()
   for (const row of rows) {
-    const key = JSON.stringify(keyOf(row))
+    const key = keyOf(row)
     const group = groups.get(key) ?? []
     groups.set(key, group)
     group.push(row)
   }
   return [...groups.values()]
 }
-
-const distinct = (rows: ReadonlyArray<Row>): ReadonlyArray<Row> => groupsOf(rows, (row) => row).map(([row = []]) => row)
 
 /** A SELECT before its order and its limit: each group gives a row. */
 interface Selection {
@@ -143,9 +131,20 @@ interface Selection {
   readonly isDistinct: boolean
 }
 
-function rowsOf({ columns, groups, isDistinct }: Selection): ReadonlyArray<Row> {
+function rowsOf({ columns, groups, isDistinct }: Selection, session: SqlSession): ReadonlyArray<Row> {
   const rows = groups.map((group) => columns.map(({ of }) => of(group)))
-  return isDistinct ? distinct(rows) : rows
+  return isDistinct ? groupsOf(rows, (row) => rowKey(row, columns, session)).map(([row = []]) => row) : rows
+}
+
+/** A column has one value for a group if it, or the primary key of its table, is among the keys. MariaDB takes any row's. */
+function checkGrouped(columns: ReadonlyArray<Expression>, keys: ReadonlyArray<Expression>, session: SqlSession): void {
+  const grouped = keys.flatMap(({ uses = [] }) => uses)
+  for (const { table, name, primary } of columns.flatMap(({ uses = [] }) => uses)) {
+    const isKey = (column: string): boolean => grouped.some((one) => one.table === table && one.name === column)
+    if (isKey(name) || primary?.every(isKey) || isMariaDb(session)) continue
+    if (session.dialect === "postgres") throw new SqlError("ungrouped", `${table}.${name}`)
+    warn(session, `only_full_group_by, which may reject ${name}`)
+  }
 }
 
 /** What to group or order by: also the name or the number of a column of the result. */
@@ -155,6 +154,13 @@ function readKey(tokens: Tokens, { columns, parser }: Pick<Selection, "columns" 
   const named = isAlone && (columns[Number(word) - 1] ?? columns.find(({ name }) => name === word))
   if (named) tokens.skip()
   return named || parser.read()
+}
+
+function sortGroups(groups: Array<ReadonlyArray<Row>>, { of, type }: Expression, sign: number, session: SqlSession) {
+  groups.sort((a, b) => sign * compare(of(a), of(b), type, session))
+  const texts = session.dialect === "postgres" && type === "text" ? groups.flatMap((group) => of(group) ?? []) : []
+  const isMixed = [/^[a-z]/, /^[A-Z\x80-\xff]/].every((start) => texts.some((text) => start.test(String(text))))
+  if (isMixed) warn(session, "the collation en_US.utf8: texts are sorted by their bytes")
 }
 
 function readSelection(tokens: Tokens, session: SqlSession): Selection {
@@ -176,7 +182,10 @@ function readSelection(tokens: Tokens, session: SqlSession): Selection {
   const keys = tokens.take("group by") ? tokens.list(() => readKey(tokens, { columns, parser })) : undefined
   const isKept = parser.clause("having")
   const ungrouped = parser.hasAggregate ? [wanted] : wanted.map((row) => [row])
-  const groups = (keys ? groupsOf(wanted, (row) => keys.map(({ of }) => of([row]))) : ungrouped).filter(isKept)
+  const valuesIn = (row: Row): Row => keys?.map(({ of }) => of([row])) ?? []
+  const groups = (keys ? groupsOf(wanted, (row) => rowKey(valuesIn(row), keys, session)) : ungrouped).filter(isKept)
+  if (keys || parser.hasAggregate) checkGrouped(columns, keys ?? [], session)
+  if (keys && isMariaDb(session)) for (const key of keys.toReversed()) sortGroups(groups, key, 1, session)
   return { columns, groups, parser, isDistinct }
 }
 
@@ -184,20 +193,19 @@ function readSelection(tokens: Tokens, session: SqlSession): Selection {
 function readUnion(tokens: Tokens, session: SqlSession, left: Selection, keepsAll: boolean): Selection {
   const right = readSelection(tokens, session)
   if (left.columns.length !== right.columns.length) throw new SqlError("unionWidth")
-  const sides = [left, right].map((side) => ({ columns: side.columns, rows: rowsOf(side) }))
+  const sides = [left, right].map((side) => ({ columns: side.columns, rows: rowsOf(side, session) }))
   const scope = left.columns.map(({ name, type }, at): ScopeColumn => {
     // NULL has no type of its own.
     const types = sides.flatMap(
       ({ columns, rows }) => (rows.some((row) => row[at] !== null) && columns[at]?.type) || [],
     )
     const [a = type, b = a] = types
-    const wider = isNumeric(a) && isNumeric(b) ? commonType({ name, type: a }, { name, type: b }) : "text"
+    const wider = isNumeric(a) && isNumeric(b) ? commonType(a, b) : "text"
     return { name, table: "", type: a === b ? a : wider }
   })
   const all = sides.flatMap(({ rows }) => rows)
   spend(session, all.length)
-  const keyOf = (row: Row): Row => scope.map(({ type }, at) => cast(row[at] ?? null, isNumeric(type) ? "float8" : type))
-  const groups = keepsAll ? all.map((row) => [row]) : groupsOf(all, keyOf)
+  const groups = keepsAll ? all.map((row) => [row]) : groupsOf(all, (row) => rowKey(row, scope, session))
   return { columns: scope.map(columnAt), groups, parser: parserOf(tokens, session, scope), isDistinct: false }
 }
 
@@ -212,11 +220,12 @@ export function select(tokens: Tokens, session: SqlSession): Relation {
     ? tokens.list(() => ({ ...readKey(tokens, selection), sign: tokens.take("asc", "desc") === "desc" ? -1 : 1 }))
     : []
   const groups = [...selection.groups]
-  for (const { of, type, sign } of order.reverse()) groups.sort((a, b) => sign * compare(of(a), of(b), type))
-  const shown = rowsOf({ ...selection, groups })
-  const limit = tokens.take("limit") ? Number(parser.read().of([])) : shown.length
-  const offset = tokens.take("offset") ? Number(parser.read().of([])) : 0
-  tokens.take("for update")
+  for (const key of order.reverse()) sortGroups(groups, key, key.sign, session)
+  const shown = rowsOf({ ...selection, groups }, session)
+  const counts = tokens.take("limit") ? tokens.list(() => Number(parser.read().of([]) ?? shown.length)) : []
+  const limit = counts.pop() ?? shown.length
+  const offset = tokens.take("offset") ? Number(parser.read().of([])) : (counts[0] ?? 0)
+  if (tokens.take("for update")) warn(session, "row locks")
   const page = shown.slice(offset, offset + limit)
   return { tag: `SELECT ${page.length}`, columns, rows: page }
 }

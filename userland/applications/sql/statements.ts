@@ -1,9 +1,10 @@
-import { databaseOf, type Relation, SqlError, type SqlSession, type TableColumn, type Value } from "./catalog.ts"
+import type { Relation, SqlSession, TableColumn, Value } from "./catalog.ts"
+import { databaseOf, SqlError, warn } from "./catalog.ts"
 import { catalogColumns, showColumns } from "./columns.ts"
 import { catalogIndexes, catalogTypes, showIndex } from "./indexes.ts"
 import { deleteRows, insert, update } from "./rows.ts"
-import { listing, readTable, select } from "./select.ts"
-import { alterSequence, alterTable, createTable, createUniqueIndex, dropTable, truncate } from "./tables.ts"
+import { listing, select } from "./select.ts"
+import { alterSequence, alterTable, createTable, createUniqueIndex, dropTable, passOver, truncate } from "./tables.ts"
 import type { Tokens } from "./tokens.ts"
 
 function createDatabase(tokens: Tokens, { catalog }: SqlSession): undefined {
@@ -18,27 +19,16 @@ function dropDatabase(tokens: Tokens, session: SqlSession): undefined {
   session.catalog.databases = session.catalog.databases.filter((one) => one.name !== name)
 }
 
-function setUser(tokens: Tokens, { catalog }: SqlSession): undefined {
+function setUser(tokens: Tokens, session: SqlSession): undefined {
+  const { catalog } = session
+  warn(session, "privileges: every user may do everything")
   tokens.take("if not exists")
   const name = tokens.name()
   const before = catalog.users.find((one) => one.name === name)
   tokens.skipTo("password", "by")
   const password = tokens.take("password", "by") ? tokens.name() : (before?.password ?? "")
   catalog.users = [...catalog.users.filter((one) => one !== before), { name, password }]
-}
-
-function describe(tokens: Tokens, session: SqlSession): Relation {
-  const rows = readTable(tokens, session).columns.map((one) => [
-    one.name,
-    one.type,
-    one.isRequired ? "not null" : "",
-    one.default ?? "",
-  ])
-  return {
-    tag: "SHOW",
-    columns: ["Column", "Type", "Nullable", "Default"].map((name) => ({ name, type: "text" })),
-    rows,
-  }
+  tokens.skipTo()
 }
 
 /** For pg_dump and mysqldump: the statements that make the tables again. */
@@ -49,7 +39,7 @@ function dump(_: Tokens, session: SqlSession): Relation {
     typeof value === "string" ? `'${value.replace(isMysql ? /['\\]/g : /'/g, "$&$&")}'` : String(value)
   const definition = (one: TableColumn) =>
     [
-      `${quoted(one.name)} ${one.type}${one.scale ? `(30, ${one.scale})` : ""}`,
+      `${quoted(one.name)} ${one.declared ?? `${one.type}${one.scale ? `(30, ${one.scale})` : ""}`}`,
       one.isRequired && "NOT NULL",
       one.default && `DEFAULT ${one.default}`,
       one.serial !== undefined &&
@@ -64,10 +54,11 @@ function dump(_: Tokens, session: SqlSession): Relation {
       `ALTER TABLE ${quoted(name)} ADD CONSTRAINT ${quoted(key.name)} FOREIGN KEY ${names(key.columns)} REFERENCES ${quoted(key.table)} ${names(key.targets)} ON DELETE ${key.onDelete?.toUpperCase() ?? "NO ACTION"}${key.onUpdate ? ` ON UPDATE ${key.onUpdate.toUpperCase()}` : ""}`,
     ]),
   )
-  const rows = tables.flatMap(({ name, columns, keys, rows }) => {
+  const rows = tables.flatMap(({ name, columns, keys, rows, checks = [] }) => {
     const constraints = keys.map(
       (key) => `${key.name.endsWith("_pkey") ? "PRIMARY KEY" : "UNIQUE"} (${key.columns.map(quoted).join(", ")})`,
     )
+    constraints.push(...checks.map((check) => `CONSTRAINT ${quoted(check.name)} CHECK ${check.condition}`))
     return [
       [`CREATE TABLE ${quoted(name)} (${[...columns.map(definition), ...constraints].join(", ")})`],
       ...rows.map((row) => [`INSERT INTO ${quoted(name)} VALUES (${row.map(literal).join(", ")})`]),
@@ -76,7 +67,7 @@ function dump(_: Tokens, session: SqlSession): Relation {
   return { ...listing("Statement", []), rows: [...rows, ...foreignKeys] }
 }
 
-/** By their first words. Those that give nothing take any options after what they read. */
+/** By their first words. Those that give nothing warn of the options after what they read. */
 const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) => Relation | undefined>> = {
   "select i . relname as name , ix . indisprimary": catalogIndexes,
   "with ranges as ( select pg_range": catalogTypes,
@@ -100,7 +91,10 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "create unique index": createUniqueIndex,
   "show server_version": (_, { version }) => listing("server_version", [{ name: /[\d.]+/.exec(version)?.[0] ?? "" }]),
   "create database": createDatabase,
-  "create schema": (tokens, session) => (session.dialect === "mysql" ? createDatabase(tokens, session) : undefined),
+  "create schema": (tokens, session) =>
+    session.dialect === "mysql"
+      ? createDatabase(tokens, session)
+      : void warn(session, "schemas: all tables are in one"),
   "drop database": dropDatabase,
   "drop schema"(tokens, session): undefined {
     if (session.dialect === "postgres") throw new SqlError("unsupported", "DROP SCHEMA")
@@ -110,8 +104,8 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "create role": setUser,
   "alter user": setUser,
   "alter role": setUser,
-  describe,
-  desc: describe,
+  describe: showColumns,
+  desc: showColumns,
   "show index from": showIndex,
   "show dump": dump,
   "show databases": (_, { catalog }) => listing("Database", catalog.databases),
@@ -123,23 +117,31 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   },
 }
 
-/** Every user may do everything, and a column of a type of its own takes any text. */
+/** Statements that have no effect, with a warning unless they are `harmless`. */
 const withoutEffect =
-  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,drop index,create extension,create type,alter type,drop type,create sequence".split(
-    ",",
-  )
-const unsupported = "create alter drop show with copy explain call replace listen".split(" ")
+  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,drop index,create extension,create type,alter type,drop type,create sequence"
+/** Those that change no result, or ask for what the simulation does anyway. `database.ts` reads three of MySQL's settings. */
+const harmless =
+  /^(grant|flush|unlock|comment|analyze|vacuum|create index|create sequence \S+( \. \S+)?( as \w+)? start with 1 increment by 1 no minvalue no maxvalue cache 1$|alter type .* owner to|create extension.*(uuid-ossp|pgcrypto|plpgsql)|set (session |local )?(names|character_set|client_|application_name|standard_conforming|check_function|xmloption|row_security|default_table|extra_float|\w+_timeout (=|to) 0|autocommit|foreign_key_checks|search_path (=|to) \W?public\W?$|time.?zone .*(utc|\+00:00)|sql_mode = .no_auto_value_on_zero.$))/i
+/** The first words of all other statements. */
+const unsupported =
+  /^(create|alter|drop|show|with|copy|explain|call|replace|(un)?listen|notify|delete|values|table|prepare|execute|deallocate|declare|fetch|close|merge|refresh|reindex|reset|discard|cluster|checkpoint|rename|load|optimize|check|repair|kill|source|delimiter|start|\(|\\)$/
 
 /** Errors: SqlError. */
 export function execute(tokens: Tokens, session: SqlSession): Relation {
-  const words = tokens.take(...Object.keys(statements), ...withoutEffect)
+  const words = tokens.take(...Object.keys(statements), ...withoutEffect.split(","))
   if (words === undefined) {
-    if (!tokens.take(...unsupported)) throw tokens.error()
-    tokens.skip()
+    if (!unsupported.test(tokens.next?.value ?? "")) throw new SqlError("syntax", tokens.next?.source)
+    tokens.at += 2
     throw new SqlError("unsupported", tokens.since(0))
+  }
+  if (!Object.hasOwn(statements, words)) {
+    tokens.skipTo()
+    if (!harmless.test(tokens.since(0))) warn(session, `${tokens.since(0).slice(0, 80)} has no effect`)
   }
   const relation = statements[words]?.(tokens, session)
   if (relation && tokens.next) throw tokens.error()
+  passOver(tokens, session)
   const tag = words.toUpperCase().replace("USER", "ROLE").replace("UNIQUE ", "").replace("TRUNCATE", "TRUNCATE TABLE")
   return relation ?? { tag, columns: [], rows: [] }
 }

@@ -6,6 +6,8 @@ export interface Token {
   /** Without quotes; of a word in lower case. */
   readonly value: string
   readonly source: string
+  /** Where it begins in its statement. */
+  readonly index: number
 }
 
 const common = String.raw`\/\*[^]*?(?:\*\/|$)|\d+\.\d+|(?<=[\s(,=-])\.\d+|\$?[\w\x80-\xff]+|<[>=]|[>!]=|\|\||::|\S`
@@ -18,7 +20,9 @@ const patterns: Readonly<Record<Dialect, RegExp>> = {
   ),
 }
 
-function tokenOf(source: string, dialect: Dialect): Token {
+const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", 0: "\0", Z: "\x1a" }
+
+function tokenOf(source: string, dialect: Dialect): Omit<Token, "index"> {
   if (/^[a-z_\x80-\xff]/i.test(source))
     return { kind: "word", value: source.replace(/[A-Z]/g, (letter) => letter.toLowerCase()), source }
   if (!/^['"`]./s.test(source)) return { kind: "symbol", value: source, source }
@@ -26,7 +30,10 @@ function tokenOf(source: string, dialect: Dialect): Token {
   if (source.startsWith(dialect === "mysql" ? "`" : '"')) return { kind: "name", value, source }
   return {
     kind: "text",
-    value: dialect === "mysql" ? value.replace(/\\(.)/g, (_, one) => (one === "n" ? "\n" : one)) : value,
+    value:
+      dialect === "mysql"
+        ? value.replace(/\\(.)/g, (all, one) => escapes[one] ?? (/[%_]/.test(one) ? all : one))
+        : value,
     source,
   }
 }
@@ -50,19 +57,22 @@ export function splitStatements(
 
 /** Words that go on with a statement, and so are no alias. */
 const reserved = /^(from|where|group|having|order|limit|offset|join|inner|left|cross|on|set|returning|for|select)$/
-/** SQL that is right, and more than is simulated. */
+/** Words of SQL that are no alias either. */
 const beyond =
-  /^(union|intersect|except|with|over|right|full|natural|using|filter|interval|array|nulls|at|select|[[>@~])$/
+  /^(union|intersect|except|with|over|right|full|natural|using|filter|interval|array|nulls|at|select|div|mod|collate|regexp|rlike|similar|isnull|notnull|xor|into|fetch)$/
 
 /** Reads the tokens of one statement. */
 export class Tokens {
   readonly #tokens: ReadonlyArray<Token>
+  readonly #sql: string
   readonly #dialect: Dialect
   at = 0
 
   constructor(sql: string, dialect: Dialect) {
-    const sources = (sql.match(patterns[dialect]) ?? []).filter((source) => !/^(--|\/\*|#)/.test(source))
-    this.#tokens = sources.map((source) => tokenOf(source, dialect))
+    const comment = dialect === "mysql" ? /^(--|\/\*|#)/ : /^(--|\/\*)/
+    const found = [...sql.matchAll(patterns[dialect])].filter(([source]) => !comment.test(source))
+    this.#tokens = found.map(({ 0: source, index }) => ({ ...tokenOf(source, dialect), index }))
+    this.#sql = sql
     this.#dialect = dialect
   }
 
@@ -86,9 +96,17 @@ export class Tokens {
     if (!this.take(words)) throw this.error()
   }
 
+  /** Only a part of SQL is parsed, so what the parser does not expect may well be right. */
   error(): SqlError {
-    const { source = ";", value = "" } = this.next ?? {}
-    return new SqlError(beyond.test(value) ? "unsupported" : "syntax", source)
+    if (this.next === undefined) return new SqlError("syntax", ";")
+    return new SqlError("unsupported", `the SQL at or near "${this.next.source}" (or it is a syntax error)`)
+  }
+
+  /** Takes the parentheses that come next, if any. */
+  parenthesized(): string {
+    const start = this.at
+    if (this.sees("(")) this.skip()
+    return this.since(start)
   }
 
   get seesName(): boolean {
@@ -131,11 +149,14 @@ export class Tokens {
     while (this.next && !ends.some((end) => this.sees(end))) this.skip()
   }
 
-  /** What was read since a position. */
-  since(start: number, separator = " "): string {
-    return this.#tokens
-      .slice(start, this.at)
-      .map(({ source }) => source)
-      .join(separator)
+  /** What was read since a position, with one blank between tokens. */
+  since(start: number): string {
+    const tokens = this.#tokens.slice(start, this.at)
+    return tokens.map(({ source }) => source).join(" ")
+  }
+
+  /** The same as it was written. */
+  written(start: number): string {
+    return this.#sql.slice(this.#tokens[start]?.index, this.next?.index).trim()
   }
 }

@@ -1,19 +1,11 @@
-import {
-  type Catalog,
-  type Relation,
-  type Row,
-  SqlError,
-  type SqlSession,
-  type Table,
-  type TableChange,
-  type Transaction,
-} from "./catalog.ts"
+import type { Catalog, Relation, Row, SqlSession, Table, TableChange, Transaction } from "./catalog.ts"
+import { SqlError, warn } from "./catalog.ts"
 import { execute } from "./statements.ts"
 import type { Tokens } from "./tokens.ts"
 
 /** But for the numbers that it has given out, which no rollback takes back. */
-const definitionOf = ({ columns, keys, references }: Table): string =>
-  JSON.stringify([columns.map((column) => ({ ...column, serial: 0 })), keys, references])
+const definitionOf = ({ columns, keys, references, checks }: Table): string =>
+  JSON.stringify([columns.map((column) => ({ ...column, serial: 0 })), keys, references, checks])
 
 const tablesOf = ({ databases }: Catalog): ReadonlyMap<string, Table> =>
   new Map(
@@ -93,6 +85,7 @@ function control(tokens: Tokens, { connection, catalog }: SqlSession): string | 
 export function executeInTransaction(tokens: Tokens, session: SqlSession): Relation {
   const { connection, catalog, dialect } = session
   const tag = control(tokens, session)
+  if (tag !== undefined && tokens.next) warn(session, `the options of ${tag}`)
   if (tag !== undefined) return { tag, columns: [], rows: [] }
   const commitsAtOnce = dialect === "mysql" && ["create", "alter", "drop", "truncate"].some((word) => tokens.sees(word))
   if (commitsAtOnce) connection.transaction = undefined

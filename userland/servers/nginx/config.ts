@@ -2,16 +2,9 @@ import { editDistance } from "../../../core/edit-distance.ts"
 import { SystemError } from "../../../machine/files/error.ts"
 import type { FileSystem } from "../../../machine/files/file-system.ts"
 import { dirname } from "../../../machine/files/paths.ts"
-import { otherDirectives, rules } from "./directives.ts"
+import { type Directive, otherDirectives, rules } from "./directives.ts"
 
-export interface Directive {
-  readonly name: string
-  readonly args: ReadonlyArray<string>
-  /** What is between its braces, with what that includes. */
-  readonly block: ReadonlyArray<Directive>
-  /** "/etc/nginx/nginx.conf:3" */
-  readonly place: string
-}
+export type { Directive }
 
 /** Why nginx does not start, in its words. */
 export class ConfigError extends Error {
@@ -32,7 +25,7 @@ const unquoted = (word: string): string =>
   word.replace(/^(["'])(.*)\1$/s, "$2").replace(/\\([nrt"'\\])/g, (_, one) => escapes[one] ?? one)
 
 /** Blocks of directives. Others, such as `map` and `types`, have data. */
-const contexts = /^(events|http|server|location|upstream|if)$/
+const contexts = /^(events|http|server|location|upstream|if|limit_except)$/
 const files_max = 200
 
 function mistakeIn({ name, args }: Directive, context: string): string | undefined {

@@ -1,3 +1,12 @@
+export interface Directive {
+  readonly name: string
+  readonly args: ReadonlyArray<string>
+  /** What is between its braces, with what that includes. */
+  readonly block: ReadonlyArray<Directive>
+  /** "/etc/nginx/nginx.conf:3" */
+  readonly place: string
+}
+
 /** The blocks that directives may stand in, and the least and most arguments, for those that the simulation heeds. */
 const rows: ReadonlyArray<readonly [names: string, contexts: string, least: number, most?: number]> = [
   ["http events stream", "main", 0, 0],
@@ -16,7 +25,10 @@ const rows: ReadonlyArray<readonly [names: string, contexts: string, least: numb
   ["set", "server location if", 2, 2],
   ["alias", "location", 1, 1],
   ["proxy_pass fastcgi_pass uwsgi_pass", "location if", 1, 1],
-  ["root default_type autoindex allow deny auth_basic auth_basic_user_file", "http server location if", 1, 1],
+  ["limit_except", "location", 1],
+  ["client_max_body_size server_tokens", "http server location if", 1, 1],
+  ["root default_type autoindex", "http server location if", 1, 1],
+  ["allow deny auth_basic auth_basic_user_file", "http server location limit_except", 1, 1],
   ["index access_log", "http server location if", 1],
   ["error_page", "http server location if", 2],
   ["add_header", "http server location if", 2, 3],
@@ -35,7 +47,33 @@ export const rules: ReadonlyMap<string, Rule> = new Map(
   ),
 )
 
-/** The first words of all other directives, which are taken and have no effect. */
+/** Implemented without a rule, or tuning that changes no response. */
+const silent =
+  /^(internal|ip_hash|stub_status|resolver|error_log|sendfile|tcp_no(push|delay)|keepalive\w*|multi_accept|use|worker_\w+|\w+_hash_\w+_size|\w+_temp_path|proxy_(http_version|buffer\w*|busy_buffers_size)|gzip_(comp_level|buffers|disable|proxied)|zone)$/
+/** Directives that have a rule, with arguments that are not implemented. */
+const unimplemented =
+  /^(stream|(fastcgi|uwsgi)_pass|(listen|server) .*\b(ssl|quic|proxy_protocol|max_conns)|proxy_pass https:|access_log (?!off|\/dev\/stdout|\/var\/log\/nginx\/access))|unix:/
+const knownVariables =
+  /^(\d|(http|arg|cookie)_\w+|uri|args|is_args|query_string|host(name)?|scheme|nginx_version|remote_addr|server_(addr|name|port|protocol)|request_(uri|method|filename)|proxy_(host|add_x_forwarded_for)|upstream_addr)$/
+
+/** What a configuration has that the simulation does not implement. */
+export function unsimulatedIn(outer: Directive, all: string = JSON.stringify(outer)): ReadonlyArray<string> {
+  return outer.block.flatMap((directive) => {
+    const { name, args, place, block } = directive
+    const text = [name, ...args].join(" ")
+    if (rules.has(name) ? unimplemented.test(text) : !silent.test(name))
+      return name === "types" && block.length === 0 ? [] : `"${text.slice(0, 60)}" has no effect in ${place}`
+    // `set`, `map` and named groups define variables.
+    const isOwn = (one: string) =>
+      new RegExp(`"(set","args":\\[|map","args":\\["[^"]*",)"\\$${one}"|<${one}>`).test(all)
+    const variables = [...text.matchAll(/\$\{?(\d|\w+)/g)].flatMap(([, one = ""]) =>
+      knownVariables.test(one) || isOwn(one) ? [] : `the variable $${one} is empty in ${place}`,
+    )
+    return name === "map" ? variables : [...variables, ...unsimulatedIn(directive, all)]
+  })
+}
+
+/** The first words of all other directives. They have no effect, and nginx warns of them. */
 export const otherDirectives: ReadonlySet<string> = new Set(
   `absolute accept acme add addition aio ancient auth autoindex break brotli charset chunked client connection create dav
   debug directio disable early empty env epoll error etag expires fastcgi flv geo geoip google grpc gunzip gzip hash http2

@@ -7,6 +7,7 @@ import { type HttpHandler, serveHttp } from "../../protocols/http.ts"
 import { fail, hasOption, optionOf } from "../../tools/tool.ts"
 import { accessLine } from "../web.ts"
 import { ConfigError, ConfigReader, type Directive, descendants, named } from "./config.ts"
+import { unsimulatedIn } from "./directives.ts"
 import { Phases } from "./phases.ts"
 import { listensOf, RequestState } from "./request.ts"
 import { Upstreams } from "./upstreams.ts"
@@ -53,6 +54,7 @@ function* configure(process: Process, line: CommandLine): Run<Configuration | un
       if (name === "ssl_certificate" && /^\/[^$]*$/.test(path) && !process.files.find(path))
         throw new ConfigError(`cannot load certificate "${path}": No such file or directory`)
     if (!process.kernel.isTask && !optionOf(line, "s")) makeTemporaryFolder(process, http)
+    for (const what of unsimulatedIn(main)) yield* process.write(`nginx: [warn] not simulated: ${what}\n`, 2)
     const upstreams = new Upstreams(process, http)
     for (let round = 0; !process.kernel.isTask; round++) {
       const missing = upstreams.resolve()
@@ -77,6 +79,7 @@ const handlerOf = ({ http, upstreams }: Configuration, port: number): HttpHandle
       remote_addr,
       server_addr,
       hostname,
+      server_protocol: "HTTP/1.1",
       nginx_version: versionOf(worker),
     })
     const response = yield* new Phases(worker, state, upstreams).respond()

@@ -1,4 +1,5 @@
 import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
+import { sizeOf } from "../../../machine/engine/size.ts"
 import { headerOf } from "../../../machine/http/message.ts"
 import type { AppResponse } from "../../../machine/http/request.ts"
 import { parseUrl } from "../../../machine/http/url.ts"
@@ -17,6 +18,14 @@ type Verdict = AppResponse | number | string
 
 const redirects_max = 10
 const timeout_ms = 60_000
+
+/** The part of a file that a Range header asks for, if that is a single range from an offset. */
+function partOf(file: AppResponse, range: string): AppResponse {
+  const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(range) ?? []
+  const body = from && file.body.slice(Number(from), to ? Number(to) + 1 : undefined)
+  const part = `bytes ${from}-${Number(from) + (body?.length ?? 0) - 1}/${file.body.length}`
+  return body ? { status: 206, headers: { ...file.headers, "Content-Range": part }, body } : file
+}
 
 /** The phases of one request: rewrite, access, content. */
 export class Phases {
@@ -43,9 +52,11 @@ export class Phases {
   }
 
   #headers(directives: ReadonlyArray<Directive>): Record<string, string> {
-    return Object.fromEntries(
-      directives.map(({ args: [name, value = ""] }) => [name, this.#state.expand(value)]).filter(([, value]) => value),
-    )
+    // The values of a header that is there several times are lines.
+    const all: Record<string, string> = {}
+    for (const [name = "", value] of directives.map(({ args }) => [args[0], this.#state.expand(args[1] ?? "")]))
+      if (value) all[name] = all[name] ? `${all[name]}\n${value}` : value
+    return all
   }
 
   *#follow(first: Verdict): Run<AppResponse | number> {
@@ -61,6 +72,8 @@ export class Phases {
         ? named(state.server, "location").filter(({ args }) => args[0] === verdict)
         : state.locate()
       if (round === 0 && state.own("internal") && state.uri === uriOf(state.request.path)) return 404
+      if ((state.request.body?.length ?? 0) > (sizeOf(state.setting("client_max_body_size") ?? "1m") || Infinity))
+        return 413
       verdict =
         (state.location && this.#rewrite(state.location)) ??
         this.#access() ??
@@ -152,6 +165,9 @@ export class Phases {
 
   #access(): Verdict | undefined {
     const state = this.#state
+    const method = state.request.method.replace("HEAD", "GET")
+    const limits = state.location ? named(state.location, "limit_except") : []
+    state.blocks = [...limits.filter(({ args }) => !args.includes(method)), ...state.blocks]
     const from = parseAddress(state.expand("$remote_addr"))
     const rule = state.inherited("allow", "deny").find(({ args: [range = ""] }) => {
       const subnet = parseCidr(range.includes("/") ? range : `${range}/32`)
@@ -199,7 +215,8 @@ export class Phases {
     }
     const found = fileResponse(files, path, state.setting("default_type"))
     if (found === 301) return this.#redirect(301, state.expand("$uri/$is_args$args"))
-    if (typeof found !== "number") return /^(GET|HEAD)$/.test(state.request.method) ? found : 405
+    if (typeof found !== "number")
+      return /^(GET|HEAD)$/.test(state.request.method) ? partOf(found, state.expand("$http_range")) : 405
     return yield* this.#error(
       found,
       `open() "${path}" failed (${found === 404 ? "2: No such file or directory" : "13: Permission denied"})`,

@@ -1,7 +1,7 @@
 import { bytesOf, textOf } from "../../../core/files/bytes.ts"
 import { parseOptions } from "../../../machine/engine/options.ts"
 import type { Process, Run } from "../../../machine/kernel/process.ts"
-import { optionError } from "../known-options.ts"
+import { checkOptions } from "../known-options.ts"
 import { fail, guarded, hasOption, optionOf, readInputs } from "../tool.ts"
 import { builtins, prelude } from "./builtins.ts"
 import { bound, constant, type Scope } from "./filters.ts"
@@ -47,8 +47,7 @@ function* run(process: Process, args: ReadonlyArray<string>): Run<number> {
     ["now/0", process.kernel.now / 1_000],
   ])
   const line = parseOptions(withoutVariables(process, args, variables), ["f", "from-file", "indent"])
-  const refused = optionError(process, line)
-  if (refused) return yield* fail(process, `jq: ${refused}`, 2)
+  checkOptions(process, line)
   const has = (...names: ReadonlyArray<string>): boolean => hasOption(line, ...names)
   const script = optionOf(line, "f", "from-file")
   const [source = ".", ...rest] = script ? [process.files.read(process.path(script)), ...line.operands] : line.operands

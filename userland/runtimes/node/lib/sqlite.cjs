@@ -1,8 +1,17 @@
-// node:sqlite: see sqlite-calls.ts.
+// node:sqlite: see sqlite/sqlite.ts.
 const fs = require("node:fs")
 const { call, nodeError } = require("internal/system")
 
 let connections = 0
+
+function bound(value) {
+  if (typeof value === "bigint") return { whole: String(value) }
+  if (ArrayBuffer.isView(value)) return { blob: Buffer.from(value).toString("hex") }
+  return value instanceof Date ? value.getTime() : (value ?? null)
+}
+
+const read = (cell) =>
+  cell?.blob === undefined ? (cell?.real ?? (cell?.whole ? Number(cell.whole) : cell)) : Buffer.from(cell.blob, "hex")
 
 class DatabaseSync {
   #id = ++connections
@@ -18,13 +27,16 @@ class DatabaseSync {
     if (enableForeignKeyConstraints) this.exec("pragma foreign_keys = on")
   }
 
-  #run(sql, args = []) {
-    const [first] = args
+  #run(sql, args) {
+    const [first] = args ?? []
     const isValue = Object(first) !== first || first instanceof Date || ArrayBuffer.isView(first)
-    const values = args.length === 1 && !isValue ? first : args
+    const given = args?.length === 1 && !isValue ? first : args
+    const values = Array.isArray(given)
+      ? given.map(bound)
+      : given && Object.fromEntries(Object.entries(given).map(([name, one]) => [name, bound(one)]))
     const { error, columns, rows, changes, insertId } = call("sqlite", this.#id, this.#path, sql, values)
     if (error) throw nodeError("ERR_SQLITE_ERROR", error)
-    const objects = rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, row[at]])))
+    const objects = rows.map((row) => Object.fromEntries(columns.map((name, at) => [name, read(row[at])])))
     return { objects, changes, lastInsertRowid: insertId ?? 0 }
   }
 
@@ -46,7 +58,7 @@ class DatabaseSync {
   }
 
   close() {
-    this.exec("rollback")
+    call("sqlite", this.#id, this.#path, null)
   }
 }
 

@@ -2,19 +2,22 @@ const { callable } = require("internal/system")
 
 module.exports = callable(
   class Database extends require("node:sqlite").DatabaseSync {
-    pragma(text) {
-      return this.prepare(`pragma ${text}`).all()
+    pragma(text, { simple } = {}) {
+      const rows = this.prepare(`pragma ${text}`).all()
+      return simple ? Object.values(rows[0] ?? {})[0] : rows
     }
 
     transaction(run) {
       return (...args) => {
-        this.exec("begin")
+        // Unlike BEGIN, savepoints can be nested.
+        this.exec("savepoint own")
         try {
-          const result = run(...args)
-          this.exec("commit")
-          return result
+          return run(...args)
+        } catch (error) {
+          this.exec("rollback to own")
+          throw error
         } finally {
-          this.exec("rollback")
+          this.exec("release own")
         }
       }
     }

@@ -39,6 +39,7 @@ function send($db, command) {
   // The server has answered by now.
   const reply = JSON.parse(Buffer.from(system.call("read", 3, 2 ** 26)).toString(), revived)
   if (!reply.ok) throw failure(reply.errmsg, reply.code)
+  if (reply.warning) fs.writeSync(2, `${reply.warning}\n`)
   return reply
 }
 
@@ -48,6 +49,10 @@ class Cursor {
 
   constructor(read) {
     this.#read = read
+    for (const name of "hasNext next size itcount batchSize hint collation explain projection".split(" "))
+      this[name] = () => {
+        throw failure(`not simulated: cursor.${name}()`, notSimulated)
+      }
   }
 
   toArray = () => this.#read(this.#options).cursor.firstBatch
@@ -71,11 +76,12 @@ class Cursor {
 
 function collectionOf(database, name) {
   const run = (verb, more) => send(database, { [verb]: name, ...more })
-  const find = (filter, projection) => new Cursor((options) => run("find", { filter, projection, ...options }))
-  const count = (query) => run("count", { query }).n
-  function insert(given) {
+  const find = (filter, projection, more) =>
+    new Cursor((options) => run("find", { filter, projection, ...more, ...options }))
+  const count = (query, options) => find(query, undefined, options).count()
+  function insert(given, options) {
     const documents = [given].flat().map((one) => ({ _id: ObjectId(), ...one }))
-    run("insert", { documents })
+    run("insert", { documents, ...options })
     return { acknowledged: true, insertedIds: { ...documents.map(({ _id }) => _id) } }
   }
   const update = (multi) => (q, u, options) => {
@@ -87,7 +93,10 @@ function collectionOf(database, name) {
       upsertedCount: upserted.length,
     }
   }
-  const remove = (limit) => (q) => ({ acknowledged: true, deletedCount: run("delete", { deletes: [{ q, limit }] }).n })
+  const remove = (limit) => (q, options) => ({
+    acknowledged: true,
+    deletedCount: run("delete", { deletes: [{ q, limit, ...options }] }).n,
+  })
   const methods = {
     ...{ find, count, countDocuments: count, estimatedDocumentCount: count, insert, insertMany: insert },
     ...{ update: update(false), updateOne: update(false), replaceOne: update(false), updateMany: update(true) },
@@ -97,7 +106,7 @@ function collectionOf(database, name) {
       find(...args)
         .limit(1)
         .toArray()[0] ?? null,
-    aggregate: (pipeline) => new Cursor(() => run("aggregate", { pipeline })),
+    aggregate: (pipeline, options) => new Cursor(() => run("aggregate", { pipeline, ...options })),
     drop: () => run("drop").ok === 1,
     createIndex(key, options) {
       const index = { key, name: Object.entries(key).flat().join("_"), ...options }
@@ -129,7 +138,7 @@ function databaseOf(name) {
     },
     getCollection: (collection) => collectionOf(name, collection),
     getCollectionNames: () => namesOf(run("listCollections").cursor.firstBatch),
-    createCollection: (create) => run({ create }),
+    createCollection: (create, options) => run({ create, ...options }),
     createUser: ({ user, pwd }) => run({ createUser: user, pwd }),
     dropDatabase: () => run("dropDatabase"),
     auth: () => ({ ok: 1 }),

@@ -4,6 +4,13 @@ const { DatabaseSync } = require("node:sqlite")
 
 const isFunction = (value) => typeof value === "function"
 
+/** This driver binds a whole number as an integer. */
+function withIntegers(value) {
+  if (Array.isArray(value)) return value.map(withIntegers)
+  if (value?.constructor !== Object) return Number.isSafeInteger(value) ? BigInt(value) : value
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withIntegers(one)]))
+}
+
 /** Calls back, or emits the error if nobody waits for it. `act` returns the callback's `this` and its result. */
 function later(emitter, callback, act, usualCode = "SQLITE_ERROR") {
   setImmediate(() => {
@@ -70,7 +77,9 @@ class Database extends EventEmitter {
   }
   prepare(sql, ...bound) {
     const statement = new Statement((method, args) =>
-      this.#database.prepare(sql)[method](...(args.length > 0 ? args : bound.filter((arg) => !isFunction(arg)))),
+      this.#database
+        .prepare(sql)
+        [method](...withIntegers(args.length > 0 ? args : bound.filter((arg) => !isFunction(arg)))),
     )
     return later(statement, bound.find(isFunction), () => {})
   }

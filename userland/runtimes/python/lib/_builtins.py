@@ -48,6 +48,7 @@ str_methods = replace_methods(
     capitalize=lambda text: text[:1].upper() + text[1:].lower(),
     ljust=lambda text, width, fill=" ": text + fill * (width - len(text)),
     rjust=lambda text, width, fill=" ": fill * (width - len(text)) + text,
+    center=lambda text, width, fill=" ": text.rjust((width + len(text) + width % 2) // 2, fill).ljust(width, fill),
     isalnum=lambda text: text != "" and all(c.isalpha() or c.isdigit() for c in text),
     swapcase=lambda text: "".join(c.lower() if c.isupper() else c.upper() for c in text),
     isnumeric=str.isdigit,

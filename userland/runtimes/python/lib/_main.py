@@ -11,7 +11,7 @@ from collections import namedtuple
 
 from _boot import Sources, call, send, setup
 
-LIMITS = "note: the simulation runs MicroPython with a part of the standard library; this may work in a real container"
+LIMITS = "note: the simulation runs MicroPython, and much of the standard library is not simulated; this may work in a real container"
 
 
 def compiled(source, name, kind="exec"):
@@ -76,7 +76,7 @@ def report(error):
     lists = [path for site in setup["sites"] if os.path.isfile(path := site + "/.not-installed")]
     if isinstance(error, ImportError) and lists:
         print("note: the simulation could not install", ", ".join(open(lists[0]).read().split()), file=sys.stderr)
-    elif isinstance(error, (ImportError, AttributeError, SyntaxError, NotImplementedError)):
+    elif isinstance(error, (ImportError, AttributeError, SyntaxError, NotImplementedError)) or "argument" in str(error):
         print(LIMITS, file=sys.stderr)
     return 130 if isinstance(error, KeyboardInterrupt) else 1
 

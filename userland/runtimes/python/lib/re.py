@@ -15,15 +15,17 @@ def _repeat(found):
     return atom * int(least) + ((atom + "?") * (int(most) - int(least)) if most else comma and atom + "*")
 
 
-def compile(pattern):
-    if "\\b" in pattern:
-        raise NotImplementedError("\\b is not simulated")
+_unknown = _re.compile(r"\\[bBAZ1-9]|\(\?[^:]")
+
+
+def compile(pattern, flags=0):
+    if flags or _unknown.search(pattern.replace("\\\\", "").replace("\\(", "")):
+        raise NotImplementedError("not simulated: flags, named groups, lookaround, back references and \\b in regular expressions")
     return _re.compile(_counted.sub(_repeat, pattern))
 
 
-match, search, split, sub = [
-    lambda pattern, *args, name=name: getattr(compile(pattern), name)(*args) for name in ("match", "search", "split", "sub")
-]
+match, search = [lambda pattern, text, flags=0, name=name: getattr(compile(pattern, flags), name)(text) for name in ("match", "search")]
+split, sub = [lambda pattern, *args, flags=0, name=name: getattr(compile(pattern, flags), name)(*args) for name in ("split", "sub")]
 
 
 def fullmatch(pattern, text):

@@ -1,4 +1,4 @@
-"""See sqlite-calls.ts."""
+"""See sqlite/sqlite.ts."""
 import os
 
 import _dbapi
@@ -25,25 +25,31 @@ class Row:
 
 def plain(value):
     if isinstance(value, (bytes, bytearray)):
-        raise OperationalError("not simulated: BLOBs in SQLite")
-    return value if value is None or isinstance(value, (float, bool)) else {"whole": value} if isinstance(value, int) else str(value)
+        return {"blob": value.hex()}
+    return value if value is None or isinstance(value, (float, bool)) else {"whole": str(value)} if isinstance(value, int) else str(value)
+
+
+def read(cell):
+    if not isinstance(cell, dict):
+        return cell
+    return float(cell["real"]) if "real" in cell else int(cell["whole"]) if "whole" in cell else bytes.fromhex(cell["blob"])
 
 
 class Cursor(_dbapi.Cursor):
     def execute(self, sql, values=()):
         own = self.connection
         if own.isolation_level is not None and sql.lstrip()[:6].lower() in ("insert", "update", "delete", "replac"):
-            own._run("begin")
+            own._control("begin")
         result = own._run(sql, {name: plain(value) for name, value in values.items()} if isinstance(values, dict) else list(map(plain, values)))
         self.description = [(name,) + (None,) * 6 for name in result["columns"]] or None
         self.rowcount, self.lastrowid = -1 if self.description else result["changes"], result.get("insertId")
-        reals = result.get("reals")
-        rows = [tuple([float(value) if reals and reals[at] and value is not None else value for at, value in enumerate(row)]) for row in result["rows"]]
+        rows = [tuple(map(read, row)) for row in result["rows"]]
         self._rows = [own.row_factory(self, row) if own.row_factory else row for row in rows]
         return self
 
     def executescript(self, sql):
-        self.connection._run("commit;" + sql)
+        self.connection.commit()
+        self.connection._run(sql)
 
 
 class Connection:
@@ -59,10 +65,18 @@ class Connection:
         except OSError:
             raise OperationalError("unable to open database file")
 
-    def _run(self, sql, values=()):
+    def _control(self, word):
+        """Begins or ends a transaction, unless that has happened already."""
+        try:
+            self._run(word)
+        except OperationalError as error:
+            if "transaction" not in str(error):
+                raise
+
+    def _run(self, sql, values=None):
         if self._is_closed:
             raise ProgrammingError("Cannot operate on a closed database.")
-        result = call("sqlite", self._id, self._path, sql, values, True)
+        result = call("sqlite", self._id, self._path, sql, values)
         if error := result.get("error"):
             raise (IntegrityError if "constraint failed" in error else ProgrammingError if "binding" in error else OperationalError)(error)
         return result
@@ -76,14 +90,14 @@ class Connection:
         return getattr(self.cursor(), name)
 
     def commit(self):
-        self._run("commit")
+        self._control("commit")
 
     def rollback(self):
-        self._run("rollback")
+        self._control("rollback")
 
     def close(self):
         if not self._is_closed:
-            self.rollback()
+            self._run(None)
         self._is_closed = True
 
     def __enter__(self):

@@ -8,7 +8,7 @@ from _dbapi import Connection, DatabaseError, Error, IntegrityError, InterfaceEr
 
 extras = sys.modules["psycopg2.extras"] = sys.modules[__name__]
 RealDictCursor = dict
-_KINDS = {16: "bool", 20: "int", 23: "int", 114: "json", 701: "float", 1114: "time", 1700: "float"}
+_KINDS = {16: "bool", 20: "int", 23: "int", 114: "json", 701: "float", 1082: "time", 1114: "time", 1184: "time", 1700: "float"}
 
 
 class _Postgres(Connection):

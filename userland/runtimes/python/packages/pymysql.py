@@ -7,7 +7,7 @@ from _dbapi import Connection, DatabaseError, Error, IntegrityError, InterfaceEr
 
 cursors = err = errors = sys.modules["pymysql.cursors"] = sys.modules[__name__]
 DictCursor, MySQLError = dict, Error
-_KINDS = {1: "int", 3: "int", 5: "float", 8: "int", 12: "time", 246: "float"}
+_KINDS = {1: "int", 3: "int", 5: "float", 8: "int", 10: "time", 12: "time", 246: "float"}
 # Long passwords, a database, protocol 4.1, secure connections.
 _CAPABILITIES = 0x1 | 0x8 | 0x200 | 0x8000
 
