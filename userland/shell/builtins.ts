@@ -234,7 +234,9 @@ const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
     },
   ],
   ["shopt", simple(shopt)],
-  ..."alias unalias bg fg caller compgen complete dirs disown enable help history popd pushd times"
+  // Start-up files have these, and what follows does not depend on them.
+  ...["alias", "unalias", "complete"].map((name) => [name, simple(({ process }) => void warn(process, name))] as const),
+  ..."bg fg caller compgen dirs disown enable help history popd pushd times"
     .split(" ")
     .map((name): [string, Builtin] => [name, simple(() => leave(new NotSimulated(name)))]),
 ])

@@ -78,11 +78,6 @@ export const declare = (mark: "exported" | "readOnly" | "local" | "any"): Builti
   function* (shell, args) {
     const options = args.filter((arg) => /^[-+]\w+$/.test(arg)).join("")
     const names = args.filter((arg) => !/^[-+]\w+$/.test(arg) && arg !== "--")
-    if (options === "-F" && names.length > 0) {
-      const found = names.filter((name) => shell.functions.has(name))
-      yield* shell.process.write(found.map((name) => `${name}\n`).join(""))
-      return Number(found.length < names.length)
-    }
     const isDeclaration = mark === "local" || mark === "any"
     const known = isDeclaration ? /^(-[aAgirx]+)*$/ : mark === "exported" ? /^(-[np])?$/ : /^(-[aAp])?$/
     if (!known.test(options) || (isDeclaration && names.length === 0))

@@ -18,7 +18,7 @@ export const trapKeys = { EXIT: 0, ERR: -1 } as const
 
 /** Variables that bash sets itself, and that this shell does not. */
 const unsetVariables =
-  /^(BASH_(ALIASES|ARG[CV]0?|CMDS|EXECUTION_STRING|LINENO|SUBSHELL)|BASH(OPTS)?|SHELLOPTS|DIRSTACK|EPOCH(REALTIME|SECONDS)|(HOST|MACH)TYPE|GROUPS|HISTCMD|SHLVL|SRANDOM)$/
+  /^(BASH_(ALIASES|ARG[CV]0?|CMDS|EXECUTION_STRING|LINENO|SUBSHELL)|BASHOPTS|SHELLOPTS|DIRSTACK|EPOCH(REALTIME|SECONDS)|(HOST|MACH)TYPE|GROUPS|HISTCMD|SHLVL|SRANDOM)$/
 /** Variables that change what a real shell does, and that this shell does not read. */
 const unreadVariables = /^(BASH_(ENV|XTRACEFD|COMPAT)|CDPATH|EXECIGNORE|FUNCNEST|GLOBIGNORE|TIMEFORMAT|TMOUT)$/
 
@@ -124,6 +124,7 @@ export class ShellState {
     const isInFunction = frames.some((frame) => this.functions.has(frame.name))
     const values: Readonly<Record<string, ReadonlyArray<string | number> | false>> = {
       _: [this.lastWord],
+      BASH: this.bash && ["/bin/bash"],
       BASH_COMMAND: [place?.source.slice(place.position, place.end) ?? ""],
       BASH_SOURCE: frames.map(({ file }) => file),
       BASH_VERSINFO: this.bash && [5, 2, 15, 1, "release", "x86_64-pc-linux-gnu"],

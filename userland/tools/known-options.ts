@@ -112,9 +112,9 @@ const byTool: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   }),
 )
 
-/** Installers and servers. Most of their options do not change what a build or a tutorial does next, so they warn and go on. */
+/** Installers, servers and probes. Most of their options do not change what a build or a health check does next, so they warn and go on. */
 const lenient =
-  /^(ap[tk]|add|yum|(micro)?dnf|(user|group)(add|mod|del)|del|curl|wget|nginx|httpd|apache|cron|stress|ls|ps|netstat|ss)/
+  /^(ap[tk]|add|yum|(micro)?dnf|(user|group)(add|mod|del)|del|curl|wget|nginx|httpd|apache|cron|stress|ch(own|mod|grp)|install|\w+-?admin|pg_isready|mongo|(ls|ln|ps|tar|netstat|ss)$)/
 
 /** Refuses an option that a tool does not implement: its answer would be wrong. Errors: NotSimulated. */
 export function checkOptions(process: Process, { options }: CommandLine): void {

@@ -20,14 +20,10 @@ export function modeText({ type, mode }: Entry): string {
   return kinds[type] + bits.join("")
 }
 
-export const bytesOf = (entry: Entry): number =>
-  entry.type === "file"
-    ? entry.data.length
-    : entry.type === "symlink"
-      ? entry.target.length
-      : entry.type === "folder"
-        ? 4_096
-        : 0
+export function bytesOf(entry: Entry): number {
+  if (entry.type === "file") return entry.data.length
+  return entry.type === "symlink" ? entry.target.length : entry.type === "folder" ? 4_096 : 0
+}
 
 export const linksOf = (entry: Entry): number =>
   entry.type === "folder" ? 2 + [...entry.entries.values()].filter(({ type }) => type === "folder").length : 1
@@ -53,16 +49,10 @@ export function* ls(process: Process, line: CommandLine): Run<number> {
             ? entries.toSorted(([a], [b]) => a.localeCompare(b, "en", { numeric: true }))
             : [...entries]
     if (options.has("r")) sorted.reverse()
-    const mark = (entry: Entry): string =>
-      options.has("F") || (options.has("p") && entry.type === "folder")
-        ? entry.type === "folder"
-          ? "/"
-          : entry.type === "symlink" && !isLong
-            ? "@"
-            : entry.type === "file" && entry.mode & 0o111
-              ? "*"
-              : ""
-        : ""
+    const mark = ({ type, mode }: Entry): string => {
+      const marks = { folder: "/", symlink: isLong ? "" : "@", file: mode & 0o111 ? "*" : "", device: "" }
+      return options.has("F") || (options.has("p") && type === "folder") ? marks[type] : ""
+    }
     if (!isLong) {
       const names = sorted.map(([name, entry]) => `${name}${mark(entry)}`)
       if (options.has("m")) return names.length > 0 ? `${names.join(", ")}\n` : ""

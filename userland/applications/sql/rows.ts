@@ -25,18 +25,25 @@ export function rowChecker(table: Table, session: SqlSession): (row: Row) => Row
   }
 }
 
+/** Every change of a table's definition makes new rows, so a row's keys stay the same. */
+const knownKeys = new WeakMap<Row, ReadonlyArray<string>>()
+
 /** What no other row may have: for each key its name and its values. */
-const keysOf = (table: Table, row: Row, session: SqlSession): ReadonlyArray<string> =>
-  table.keys.flatMap(({ name, columns }) => {
-    const values = columns.map((column) => row[indexOf(table, column)] ?? null)
-    const types = columns.map((column) => table.columns[indexOf(table, column)])
+function keysOf(table: Table, row: Row, session: SqlSession): ReadonlyArray<string> {
+  const keyOf = ({ name, columns }: Table["keys"][number]) => {
+    const places = columns.map((column) => indexOf(table, column))
+    const values = places.map((at) => row[at] ?? null)
+    const types = places.map((at) => table.columns[at])
     return values.includes(null) ? [] : `${name}\n${rowKey(values, types, session)}`
-  })
+  }
+  return knownKeys.get(row) ?? knownKeys.set(row, table.keys.flatMap(keyOf)).get(row) ?? []
+}
 
 export function checkUnique(table: Table, rows: ReadonlyArray<Row>, session: SqlSession): void {
   const seen = new Set<string>()
-  for (const key of rows.flatMap((row) => keysOf(table, row, session)))
-    if (seen.size === seen.add(key).size) throw new SqlError("duplicate", key.split("\n")[0])
+  for (const row of rows)
+    for (const key of keysOf(table, row, session))
+      if (seen.size === seen.add(key).size) throw new SqlError("duplicate", key.split("\n")[0])
 }
 
 /** Ends a statement that changes rows. The table gets them only if nothing is wrong. */

@@ -85,8 +85,10 @@ export function cast(value: Value, column: Column, session: SqlSession): Value {
 }
 
 /** MySQL's default collations ignore case and accents. */
-export const collated = (text: string, { dialect }: SqlSession): string =>
-  dialect === "mysql" ? textOf(text).normalize("NFD").replace(/\p{M}/gu, "").toUpperCase() : textOf(text)
+export function collated(given: string, { dialect }: SqlSession): string {
+  const text = /[\x80-\xff]/.test(given) ? textOf(given) : given
+  return dialect === "mysql" ? text.normalize("NFD").replace(/\p{M}/gu, "").toUpperCase() : text
+}
 
 /** What a value is ordered by. Equal values have the same. */
 function sortKey(value: Value, type: ColumnType, session: SqlSession): Value | bigint {
@@ -105,6 +107,7 @@ export const rowKey = (values: Row, columns: ReadonlyArray<Column | undefined>, 
 
 /** Null is the greatest in PostgreSQL, and the least in MySQL. */
 export function compare(a: Value, b: Value, type: ColumnType, session: SqlSession): number {
+  if (typeof a === "number" && typeof b === "number" && type !== "text") return Math.sign(a - b)
   const [x = null, y = null] = [a, b].map((value) => sortKey(value, type, session))
   if (x === y) return 0
   if (x === null || y === null) return (x === null) === (session.dialect === "mysql") ? -1 : 1

@@ -54,7 +54,7 @@ const silent =
 const unimplemented =
   /^(stream|(fastcgi|uwsgi)_pass|(listen|server) .*\b(ssl|quic|proxy_protocol|max_conns)|proxy_pass https:|access_log (?!off|\/dev\/stdout|\/var\/log\/nginx\/access))|unix:/
 const knownVariables =
-  /^(\d|(http|arg|cookie)_\w+|uri|args|is_args|query_string|host(name)?|scheme|nginx_version|remote_addr|server_(addr|name|port|protocol)|request_(uri|method|filename)|proxy_(host|add_x_forwarded_for)|upstream_addr)$/
+  /^(\d|(http|arg)_\w+|uri|args|is_args|query_string|host(name)?|scheme|nginx_version|remote_addr|server_(addr|name|port|protocol)|request_(uri|method|filename)|proxy_(host|add_x_forwarded_for)|upstream_addr)$/
 
 /** What a configuration has that the simulation does not implement. */
 export function unsimulatedIn(outer: Directive, all: string = JSON.stringify(outer)): ReadonlyArray<string> {

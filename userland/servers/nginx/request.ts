@@ -138,8 +138,6 @@ export class RequestState {
     if (name === "proxy_add_x_forwarded_for")
       return this.expand("$http_x_forwarded_for, $remote_addr").replace(/^, /, "")
     if (name.startsWith("http_")) return headerOf(this.request.headers, name.slice(5).replaceAll("_", "-"))
-    if (name.startsWith("cookie_"))
-      return new RegExp(`(?:^|; *)${name.slice(7)}=([^;]*)`).exec(this.request.cookie ?? "")?.[1]
     if (name.startsWith("arg_")) return new RegExp(`(?:^|&)${name.slice(4)}=([^&]*)`).exec(args)?.[1]
     const map = named(this.#http, "map").find((one) => one.args[1] === `$${name}`)
     if (map === undefined) return this.variables.get(name)
