@@ -26,10 +26,11 @@ export function hostFoldersOf(mounts: ReadonlyArray<Mount>): HostFiles {
   return { files, missing, incomplete }
 }
 
-/** A user who edits a mounted file, or looks for what a container has written, must know that the mount is a copy. */
+/** A user who edits a mounted file, or looks for what a container has written, must know that the mount is a copy. Compose's secrets are left out. */
 export const copyWarnings = (mounts: ReadonlyArray<Mount>): ReadonlyArray<string> =>
   mounts
     .filter(({ Type, Source }) => Type === "bind" && Source && !Source.endsWith(".sock"))
+    .filter(({ Target }) => !Target?.startsWith("/run/secrets/"))
     .map(({ Target, ReadOnly }) => {
       const writes = ReadOnly ? "" : ", and what the container writes there stays in the simulation"
       return `the bind mount at ${Target} is a copy: later changes on your machine are not simulated${writes}`

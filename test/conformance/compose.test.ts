@@ -55,6 +55,12 @@ interface Ran {
   readonly stderr: string
 }
 
+/** A simulated engine warns that a bind mount is a copy. */
+const withoutCopyWarnings = (answer: Answer): Answer => ({
+  ...answer,
+  stderr: answer.stderr.filter((line) => !/the bind mount at \S+ is a copy/.test(line)),
+})
+
 const theirs = "docker compose"
 const ours = `${process.execPath} ${program} compose`
 
@@ -83,7 +89,7 @@ describe.each([
       else if (scenario.prints) {
         expect(answers.filter(({ code }) => code !== 0)).toEqual([])
         expect(answers.flatMap(({ stdout }) => stdout)).toEqual(scenario.prints)
-      } else expect(answers).toEqual(expected[title])
+      } else expect(isSimulated ? answers.map(withoutCopyWarnings) : answers).toEqual(expected[title])
     })
   }
 })
