@@ -6,7 +6,7 @@ import type { Millis } from "./instant.ts"
  * `now + wallOffset`.
  */
 
-/** What a host knows about its clocks. Both numbers stay 0 in simulations. */
+/** What a host knows about its clocks. */
 export interface ClockState {
   /** Wall clock minus monotonic clock. It changes when the wall clock is set, and when the host was suspended. */
   readonly wallOffset: Millis

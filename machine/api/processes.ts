@@ -10,6 +10,7 @@ import { ApiLevel } from "../../nodes/api/protocol-version.ts"
 import { json, streamed } from "../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../nodes/api/route.ts"
 import { isUp, type SimulatedContainer, shownCommand } from "../engine/container.ts"
+import { usageOf } from "../engine/usage.ts"
 import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
@@ -133,9 +134,6 @@ interface Sample {
   readonly pids: number
 }
 
-/** What any process takes. */
-const leastMemory = 450_000
-
 function sampleOf(
   gateway: Gateway,
   engine: LocalEngine,
@@ -143,14 +141,13 @@ function sampleOf(
 ): Sample | undefined {
   if (!isUp(State)) return undefined
   const { now: at, cpus, memoryBytes } = gateway.local()
-  const kernel = engine.kernel(Id)
-  const pids = kernel?.processes.length ?? 1
+  const { cpu_ms, memoryBytes: memory, pids } = usageOf(engine.kernel(Id), at)
   return {
     at,
-    cpu: Math.round((kernel?.cpuTime(at) ?? 0) * 1e6),
+    cpu: Math.round(cpu_ms * 1e6),
     system: at * 1e6 * cpus,
     cpus,
-    memory: (kernel?.memory ?? 0) + pids * leastMemory,
+    memory,
     limit: Request.spec.Resources?.Limits?.MemoryBytes || memoryBytes,
     pids,
   }

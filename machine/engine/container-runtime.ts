@@ -219,6 +219,12 @@ export class ContainerRuntime {
     outbox.emit({ type: "exited", containerId: id, exitCode: how.exitCode, ...error })
   }
 
+  /** From now on the container accepts no connections, and its health checks time out. */
+  hang(id: string): void {
+    const run = this.#runs.get(id)
+    if (run) run.isHung = true
+  }
+
   /** A health check of a container that runs comes to another verdict. */
   setHealth(now: Instant, id: string, health: Health): void {
     const { containers, outbox } = this.#options
@@ -328,6 +334,7 @@ export class ContainerRuntime {
     if (probe === undefined) return
     probe.begin(now)
     this.#schedule(now + probe.timeout_ms, id, run, { kind: "probe-timeout" })
+    if (run.isHung) return
     // Its result counts at once.
     this.operate(now, id, (kernel, container) =>
       probe.start(kernel, container, () => this.#schedule(kernel.now, id, run, { kind: "probe-timeout" })),

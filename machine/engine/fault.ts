@@ -7,6 +7,8 @@ export type EngineFault =
   /** The container ends by itself. */
   | { readonly kind: "exit"; readonly containerId: string; readonly exitCode: number; readonly error?: string }
   | { readonly kind: "out-of-memory"; readonly containerId: string }
+  /** Its program stops working without exiting. */
+  | { readonly kind: "hang"; readonly containerId: string }
   | { readonly kind: "health"; readonly containerId: string; readonly health: "healthy" | "unhealthy" }
   /** The next command of this kind fails with these words. */
   | { readonly kind: "fail-next"; readonly op: EngineOp; readonly error: string }
@@ -22,6 +24,7 @@ export type EngineFault =
 interface FaultParts {
   readonly runtime: {
     end(now: Instant, containerId: string, how: ExitOutcome): void
+    hang(containerId: string): void
     setHealth(now: Instant, containerId: string, health: Health): void
   }
   readonly agent: { failNext(op: EngineOp, error: string): void }
@@ -41,6 +44,9 @@ export function injectFault(
       break
     case "out-of-memory":
       runtime.end(now, fault.containerId, { exitCode: 137, outOfMemory: true })
+      break
+    case "hang":
+      runtime.hang(fault.containerId)
       break
     case "health":
       runtime.setHealth(now, fault.containerId, fault.health)

@@ -343,6 +343,13 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return Object.keys(this.#images.find(image)?.Settings.ExposedPorts ?? {})
   }
 
+  /** What is wrong with a running container although its state does not show it. */
+  hiddenState(containerId: string): "hangs" | "is being stopped" | undefined {
+    const run = this.#runtime.run(containerId)
+    if (run?.isHung) return "hangs"
+    return run !== undefined && run.stops.length > 0 ? "is being stopped" : undefined
+  }
+
   healthLog(containerId: string): HealthProbe["log"] {
     return this.#runtime.healthLog(containerId)
   }

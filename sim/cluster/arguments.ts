@@ -7,7 +7,7 @@ import type { Task } from "../../core/model/task.ts"
 /* Checks of what tests pass to the library. A mistake that is ignored would let a wrong test pass. */
 
 /** Milliseconds, or a duration as compose files write it: "30s", "1m30s". */
-export type Duration = Millis | `${number}${string}`
+export type Duration = Millis | string
 
 /** A value as an error message shows it. */
 export function shown(value: unknown): string {

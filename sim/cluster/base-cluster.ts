@@ -3,6 +3,7 @@ import type { LogReader } from "../../nodes/node/control-client.ts"
 import type { SwarmNode } from "../../nodes/node/swarm-node.ts"
 import { goodConditions } from "../network/conditions.ts"
 import { type ClusterOptions, ClusterView, TimeoutError } from "./cluster-view.ts"
+import { describeDisturbance } from "./describe-input.ts"
 import type { Disturbance, Input, InputCallbacks } from "./input.ts"
 import type { WorldOptions } from "./world.ts"
 
@@ -62,48 +63,78 @@ export class BaseCluster extends ClusterView {
         this.host(input.host).node?.runtime.attach(input.attachments)
         break
       default:
-        this.journal.addHostEvent(this.#disturb(input))
+        this.#disturb(input)
+        this.journal.addHostEvent(describeDisturbance(input))
     }
     return true
   }
 
-  /** Says what has happened. */
-  #disturb(input: Disturbance): string {
+  #disturb(input: Disturbance): void {
     const { world } = this
     switch (input.type) {
       case "create":
         world.addHost(input.host, input.size).start()
-        return `${input.host} added`
+        break
       case "remove":
         this.host(input.host).crash()
         world.removeHost(input.host)
-        return `${input.host} removed`
+        break
       case "crash":
         this.host(input.host).crash()
-        return `${input.host} crashed`
+        break
       case "stop":
         this.host(input.host).stop(seconds(1))
-        return `${input.host} stopped`
+        break
       case "start":
         this.host(input.host).start()
-        return `${input.host} started`
+        break
       case "isolate":
         world.network.isolate(this.host(input.host).name)
-        return `${input.host} cut off`
+        break
       case "cut":
         world.network.cut(this.host(input.a).name, this.host(input.b).name, { oneWay: input.oneWay === true })
-        return input.oneWay ? `link from ${input.a} to ${input.b} cut` : `link between ${input.a} and ${input.b} cut`
+        break
       case "conditions": {
         const { type: _, ...faults } = input
         world.network.conditions = { ...goodConditions, ...faults }
-        return Object.values(faults).some(Boolean) ? "network unreliable" : "network reliable"
+        break
       }
       case "transfer-leadership":
         this.host(input.host).transferLeadership()
-        return `${input.host} hands over leadership`
+        break
+      case "link": {
+        const { a, b, latency_ms, loss } = input
+        const latency = latency_ms === undefined ? {} : { latency_ms_min: latency_ms, latency_ms_max: latency_ms }
+        const conditions = { ...latency, ...(loss !== undefined && { loss }) }
+        world.network.setLink(this.host(a).name, this.host(b).name, conditions)
+        if (!input.oneWay) world.network.setLink(this.host(b).name, this.host(a).name, conditions)
+        break
+      }
+      case "heal-link":
+        world.network.healLink(
+          this.host(input.a).name,
+          this.host(input.b).name,
+          world.hosts.map(({ name }) => name),
+        )
+        break
+      case "freeze":
+        if (this.host(input.host).running) this.host(input.host).conditions.freeze(world.now)
+        break
+      case "thaw":
+        this.host(input.host).conditions.thaw(world.now)
+        break
+      case "clock":
+        this.host(input.host).conditions.stepClock(input.step_ms)
+        break
+      case "disk": {
+        const { type: _, host, ...faults } = input
+        this.host(host).setDisk(faults)
+        break
+      }
       case "heal":
+        world.network.resetLinks()
         world.network.heal()
-        return "network healed"
+        break
     }
   }
 

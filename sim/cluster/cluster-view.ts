@@ -107,7 +107,8 @@ export class ClusterView {
     while (!isMet(condition())) {
       const next = queue.nextAt
       if (next === undefined || next > started + within) {
-        throw new TimeoutError(this.#report(`${options.what ?? "the condition"} did not come within ${within} ms`))
+        const what = options.what ?? "the condition"
+        throw new TimeoutError(this.explain(`${what} did not come within ${within} ms; seed ${this.world.seed}`))
       }
       queue.runNext()
     }
@@ -127,11 +128,12 @@ export class ClusterView {
     const within = toMillis("within", options.within ?? defaultWithin)
     const result = this.#convergence.wait(within, options.allowRollback === true)
     if (result.outcome === "converged") return result.reachedAt - started
-    const lines = result.problems.slice(0, listed_max).map(({ text }) => `\n  ${text}`)
-    const more = result.problems.length - lines.length
-    const details = `${lines.join("")}${more > 0 ? `\n  and ${more} more` : ""}`
-    if (result.outcome === "failed") throw new ConvergenceError(this.#report("the cluster cannot converge", details))
-    throw new TimeoutError(this.#report(`convergence did not come within ${within} ms`, details))
+    const lines = result.problems.slice(0, listed_max).map(({ text }) => text)
+    if (result.problems.length > lines.length) lines.push(`and ${result.problems.length - lines.length} more`)
+    const isFinal = result.outcome === "failed"
+    const verdict = isFinal ? "the cluster cannot converge" : `convergence did not come within ${within} ms`
+    const message = this.explain(`${lines.join("\n")}\n(${verdict}; seed ${this.world.seed})`)
+    throw isFinal ? new ConvergenceError(message) : new TimeoutError(message)
   }
 
   /** Whether the cluster is in the state that `converge` waits for. No time passes. */
@@ -233,11 +235,15 @@ export class ClusterView {
     return manager
   }
 
-  #report(headline: string, details = ""): string {
-    const last = this.journal.events.slice(-listed_max).map((e) => `\n  ${new Date(e.at).toISOString()} ${e.text}`)
-    return `${headline}; seed ${this.world.seed}${details}\nlast events:${last.join("")}`
+  /** An error message: what is wrong, followed by what helps to find its cause. */
+  protected explain(what: string): string {
+    const last = this.journal.events.slice(-listed_max)
+    return `${what}\n\nlast events:${last.map(({ at, text }) => `\n  ${sinceStart(this.world, at)} ${text}`).join("")}`
   }
 }
+
+/** "+12.345s" */
+export const sinceStart = ({ start }: World, at: Instant): string => `+${((at - start) / 1_000).toFixed(3)}s`
 
 function checkedName(name: HostName): string {
   if (typeof name === "string") return name

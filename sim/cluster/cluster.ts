@@ -65,8 +65,9 @@ export class Cluster extends BaseCluster {
   #managerToAsk(): Host | undefined {
     const { managers, network } = this.world
     const reaches = (a: Host, b: Host): boolean =>
-      a === b || (b.running && network.connected(a.name, b.name) && network.connected(b.name, a.name))
-    const running = managers.filter((host) => host.running)
+      a === b ||
+      (b.running && !b.conditions.isFrozen && network.connected(a.name, b.name) && network.connected(b.name, a.name))
+    const running = managers.filter((host) => host.running && !host.conditions.isFrozen)
     return (
       running.find((host) => managers.filter((other) => reaches(host, other)).length * 2 > managers.length) ??
       running[0]
@@ -118,7 +119,7 @@ export class Cluster extends BaseCluster {
    * @example cluster.exec(task, "nc -z db 5432").exitCode
    */
   exec(task: Task | undefined, command: string | ReadonlyArray<string>): CommandOutput {
-    const { host, containerId } = this.#runningContainer(task)
+    const { host, containerId } = this.runningContainer(task)
     const argv = typeof command === "string" ? ["sh", "-c", command] : command
     const execId = String(++this.#execs)
     this.apply({ type: "engine", host: host.name, request: { op: "exec", execId, containerId, argv } })
@@ -130,13 +131,22 @@ export class Cluster extends BaseCluster {
     return { stdout: written("stdout"), stderr: written("stderr"), exitCode: result.exitCode ?? 137 }
   }
 
-  /** A task's program ends with an error. */
-  failTask(task: Task | undefined): void {
-    const { host, containerId } = this.#runningContainer(task)
-    for (const input of faultInputs("exit", host.name, [containerId])) this.apply(input)
+  /** A task's program exits, by default with 1. */
+  failTask(task: Task | undefined, options: { readonly exitCode?: number } = {}): void {
+    checkOptionNames("failTask", options, ["exitCode"])
+    const { exitCode = 1 } = options
+    if (!Number.isInteger(exitCode) || exitCode < 0 || exitCode > 255) {
+      throw new TypeError(`an exit code is a number from 0 to 255, not ${shown(exitCode)}`)
+    }
+    const { host, containerId } = this.runningContainer(task)
+    this.apply({
+      type: "engine",
+      host: host.name,
+      request: { op: "fault", fault: { kind: "exit", containerId, exitCode } },
+    })
   }
 
-  #runningContainer(given: Task | undefined): { readonly host: Host; readonly containerId: string } {
+  protected runningContainer(given: Task | undefined): { readonly host: Host; readonly containerId: string } {
     const task = checkedTask(given)
     const host = this.world.host(task.NodeID ?? "")
     const container = host && containerOf(host, task)
@@ -184,16 +194,16 @@ export class Cluster extends BaseCluster {
 
   /** The engine of a host ends, with its containers, and the host goes on. */
   stopEngine(name: HostName): void {
-    for (const input of faultInputs("engine-down", this.#runningHost(name).name)) this.apply(input)
+    for (const input of faultInputs("engine-down", this.runningHost(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} stopped`)
   }
 
   startEngine(name: HostName): void {
-    for (const input of faultInputs("engine-up", this.#runningHost(name).name)) this.apply(input)
+    for (const input of faultInputs("engine-up", this.runningHost(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} started`)
   }
 
-  #runningHost(name: HostName): Host {
+  protected runningHost(name: HostName): Host {
     const host = this.host(name)
     if (!host.running) throw new Error(`${host.name} is switched off`)
     return host
@@ -211,7 +221,7 @@ export class Cluster extends BaseCluster {
     this.apply({ type: "isolate", host: this.host(name).name })
   }
 
-  /** Undoes every cut. */
+  /** Ends every cut, and the latency and loss of single links. */
   heal(): void {
     this.apply({ type: "heal" })
   }
@@ -306,6 +316,7 @@ export class Cluster extends BaseCluster {
 
   /** Lets time pass until the host has answered; throws what it refuses. */
   #askHost(what: string, input: Extract<Input, { readonly host: string }>): unknown {
+    if (this.host(input.host).conditions.isFrozen) throw new Error(`${input.host} is frozen`)
     const answer = this.#answerTo(input, `${what} on ${input.host}`, seconds(120))
     if (Result.isFailure(answer)) throw new RequestError(answer.failure)
     this.journal.addHostEvent(`${what} on ${input.host}`)

@@ -29,6 +29,7 @@ import type { EventQueue } from "../time/event-queue.ts"
 import type { Trace } from "../trace.ts"
 import { DataPlane } from "./data-plane.ts"
 import { EngineProcess } from "./engine-process.ts"
+import { type DiskFaults, HostConditions } from "./host-conditions.ts"
 import { IdentityDisk } from "./identity-disk.ts"
 import type { Packet } from "./packet.ts"
 import { SimulatedPlatform } from "./platform.ts"
@@ -82,6 +83,7 @@ export class Host {
   readonly name: string
   readonly addr: string
   readonly engineClients = new EngineClients()
+  readonly conditions = new HostConditions()
   readonly #options: HostOptions
   readonly #world: HostEnvironment
   readonly #identity: IdentityDisk
@@ -178,12 +180,16 @@ export class Host {
     const platform = this.#platform(random, engine)
     const node = new SwarmNode(platform)
     this.#running = { node, platform, engine }
-    this.#world.network.attach(this.name, (from, packet) => platform.receive(node, from, packet))
+    this.#world.network.attach(this.name, (from, packet) =>
+      this.conditions.deliver(() => platform.receive(node, from, packet)),
+    )
     node.start()
   }
 
   /** Stops in good order: a manager that leads hands over first, for as long as `patience` allows. */
   stop(patience: Millis): void {
+    // A daemon must run in order to shut down.
+    this.conditions.thaw(this.#world.queue.now)
     const stopping = this.#running
     this.#stopping = stopping
     stopping?.node.stop(patience, () =>
@@ -198,6 +204,7 @@ export class Host {
     const running = this.#running
     if (!running) return
     this.#running = undefined
+    this.conditions.crash()
     running.platform.end()
     running.node.halt()
     running.engine.end()
@@ -206,6 +213,11 @@ export class Host {
     this.#identity.crash()
     this.#engine = this.#newEngine(running.engine.engine.durable())
     this.engineClients.disconnect()
+  }
+
+  setDisk(faults: DiskFaults): void {
+    this.conditions.disk = faults
+    this.#disk.disk.conditions = this.conditions.diskConditions
   }
 
   /** Replaces its Raft disk by an empty one, while it is down. Its identity stays. */
@@ -226,7 +238,8 @@ export class Host {
 
   /** A client's request at this manager's API. `reply` is never called if the host crashes first. */
   request(request: ControlRequest, reply: (answer: Answer<unknown>) => void): void {
-    if (this.#running) this.#running.node.control.request(request, reply)
+    const { node } = this.#running ?? {}
+    if (node) this.conditions.deliver(() => node.control.request(request, reply))
     else reply(Result.fail(words.noManager))
   }
 
@@ -240,7 +253,7 @@ export class Host {
 
   /** Makes another manager the leader, if this one leads. */
   transferLeadership(): void {
-    this.#running?.node.runtime.handOver(0, () => {})
+    this.conditions.deliver(() => this.#running?.node.runtime.handOver(0, () => {}))
   }
 
   #platform(random: Random, engine: EngineProcess): SimulatedPlatform {
@@ -251,6 +264,7 @@ export class Host {
       address: addr,
       queue,
       network,
+      conditions: this.conditions,
       random,
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
@@ -270,13 +284,32 @@ export class Host {
   }
 
   #member(): MemberStorage {
+    const { conditions } = this
+    // Set from a failed save until the manager has heard of it. A save in between would leave a gap in the log.
+    let isRefusing = false
+    const refuse = (done: (durable: boolean) => void): void => {
+      if (isRefusing) return
+      isRefusing = true
+      // An empty write comes back after the earlier ones, and not at all after a crash.
+      this.#disk.barrier(() =>
+        conditions.deliver(() => {
+          isRefusing = false
+          done(false)
+        }),
+      )
+    }
     return {
       load: () => {
+        isRefusing = false
         this.#disk.crash()
         return this.#disk.load()
       },
-      save: (save, done) => this.#disk.save(save, () => done(true)),
+      save: (save, done) => {
+        if (isRefusing || conditions.disk.full) refuse(done)
+        else this.#disk.save(save, () => conditions.deliver(() => done(true)))
+      },
       wipe: () => {
+        isRefusing = false
         this.#disk.crash()
         this.#disk = this.#newDisk()
       },
@@ -286,7 +319,7 @@ export class Host {
   }
 
   #newDisk(): RaftDisk {
-    return new RaftDisk(this.#world.queue, this.#diskRandom, new MemoryLogStorage())
+    return new RaftDisk(this.#world.queue, this.#diskRandom, new MemoryLogStorage(), this.conditions.diskConditions)
   }
 
   #newEngine(restored: DurableEngine | undefined, liveRestore = false): SimulatedEngine {
@@ -325,7 +358,7 @@ export class Host {
       queue,
       clients: this.engineClients,
       restore: (restored, runs) => this.#newEngine(restored, runs),
-      event: (event) => this.#running?.node.runtime.engineEvent(event),
+      event: (event) => this.conditions.deliver(() => this.#running?.node.runtime.engineEvent(event)),
       message: (message) => this.#world.hear(this, message),
       observe: trace && ((now, input, outputs) => trace.record(now, `${this.name}/engine`, input, outputs)),
     })

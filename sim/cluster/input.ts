@@ -7,6 +7,7 @@ import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
 import type { AttachmentRequest } from "../../nodes/protocol/dispatcher.ts"
 import type { LogOptions, LogSelector } from "../../nodes/protocol/log-broker.ts"
 import type { Conditions } from "../network/conditions.ts"
+import type { DiskFaults } from "./host-conditions.ts"
 
 /**
  * An input from outside the simulated world, as plain JSON: a client's request, or an operation on a host or the
@@ -41,8 +42,25 @@ export type Disturbance =
   | { readonly type: "create"; readonly host: string; readonly size: HostSize }
   /** `oneWay`: only messages from a to b are lost. */
   | { readonly type: "cut"; readonly a: string; readonly b: string; readonly oneWay?: boolean }
+  /** Gives the link conditions of its own, until it is healed. */
+  | {
+      readonly type: "link"
+      readonly a: string
+      readonly b: string
+      readonly oneWay?: boolean
+      readonly latency_ms?: number
+      readonly loss?: number
+    }
+  | { readonly type: "heal-link"; readonly a: string; readonly b: string }
   | { readonly type: "heal" }
+  | { readonly type: "freeze" | "thaw"; readonly host: string }
+  | { readonly type: "clock"; readonly host: string; readonly step_ms: number }
+  | ({ readonly type: "disk"; readonly host: string } & DiskFaults)
   | ({ readonly type: "conditions" } & NetworkFaults)
+
+/** The hosts that an input names. */
+export const hostsIn = (input: Input): ReadonlyArray<string> =>
+  "a" in input ? [input.a, input.b] : "host" in input ? [input.host] : []
 
 /** How all links differ from good ones. */
 export type NetworkFaults = Partial<Pick<Conditions, "loss" | "duplication" | "delay" | "reorder">>
@@ -75,7 +93,13 @@ const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = 
   remove: onHost,
   create: { ...onHost, size: "object" },
   cut: { a: "string", b: "string" },
+  link: { a: "string", b: "string" },
+  "heal-link": { a: "string", b: "string" },
   heal: {},
+  freeze: onHost,
+  thaw: onHost,
+  clock: { ...onHost, step_ms: "number" },
+  disk: onHost,
   conditions: {},
   "transfer-leadership": onHost,
   attach: { ...onHost, attachments: "list" },

@@ -1,3 +1,4 @@
+import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { ManagerOutput } from "../../nodes/manager/io.ts"
 import { eventsOf } from "../../nodes/manager/watch/store-events.ts"
@@ -5,11 +6,19 @@ import type { StatusEvent } from "../../nodes/protocol/status.ts"
 import type { Host } from "./host.ts"
 import type { World } from "./world.ts"
 
+export interface Election {
+  readonly at: Instant
+  readonly term: number
+  readonly leader: string
+}
+
 /**
  * What happened in a world, as lines: each entry of the log once, when the first manager applied it, each change of a
  * leader, and what was done to the hosts.
  */
 export class Journal {
+  /** Every election that was won, oldest first. */
+  readonly elections: Array<Election> = []
   readonly #world: World
   readonly #events: Array<StatusEvent> = []
   readonly #listeners = new Set<(event: StatusEvent) => void>()
@@ -45,7 +54,10 @@ export class Journal {
     const at = this.#world.now
     if (output.type === "role" && output.role === "leader") {
       const text = `${host.name} leads in term ${output.term}`
-      if (text !== this.#leading) this.add({ at, kind: "raft", text })
+      if (text !== this.#leading) {
+        this.add({ at, kind: "raft", text })
+        this.elections.push({ at, term: output.term, leader: host.name })
+      }
       this.#leading = text
     }
     const store = host.manager?.store

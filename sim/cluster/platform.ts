@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import type { ClockState } from "../../core/clock.ts"
 import { refuse } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
@@ -24,6 +25,7 @@ import type { Limits, Timing } from "../../raft/index.ts"
 import type { Network } from "../network/network.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
+import type { HostConditions } from "./host-conditions.ts"
 import type { CertificateCall, Packet } from "./packet.ts"
 import { digestInToken, rootOfKeys, testCertificate, testRoot, testSecrets } from "./test-ca.ts"
 
@@ -33,6 +35,7 @@ export interface SimulatedPlatformOptions {
   readonly address: string
   readonly queue: EventQueue
   readonly network: Network<Packet>
+  readonly conditions: HostConditions
   readonly random: Random
   readonly secrets: Random
   /** Which endpoint has this IP address. */
@@ -58,6 +61,7 @@ const patience_ms = 3_000
  */
 export class SimulatedPlatform implements Platform {
   readonly address: string
+  readonly clock: () => ClockState
   readonly random: Random
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
@@ -85,6 +89,7 @@ export class SimulatedPlatform implements Platform {
   constructor(options: SimulatedPlatformOptions) {
     this.#options = options
     this.address = options.address
+    this.clock = options.conditions.clock
     this.random = options.random
     this.#secrets = options.secrets
     this.describe = options.describe
@@ -116,21 +121,25 @@ export class SimulatedPlatform implements Platform {
     }
     this.authority = {
       found: (own, done) => this.#soon(() => this.#found(own, done)),
-      issue: (root, _admission, expiry, done) => this.#soon(() => done(testCertificate(root, expiry, this.now()))),
+      issue: (root, _admission, expiry, done) => this.#soon(() => done(testCertificate(root, expiry, this.#wall))),
       secrets: ({ cluster, ...wanted }, done) =>
-        this.#soon(() => done(Result.succeed(testSecrets(cluster.RootCA, this.#secrets, wanted, this.now())))),
+        this.#soon(() => done(Result.succeed(testSecrets(cluster.RootCA, this.#secrets, wanted, this.#wall)))),
       obtain: ({ remote, ...wanted }, done) => this.#ask(remote, { type: "join", ...wanted }, done),
       renew: (identity, done) => this.#renew(identity, done),
       renewLocally: (_identity, { root, expiry, previous }, done) =>
-        this.#soon(() => done(Result.succeed(testCertificate(root, expiry, this.now(), previous)))),
+        this.#soon(() => done(Result.succeed(testCertificate(root, expiry, this.#wall, previous)))),
     }
   }
 
   readonly now = (): Instant => this.#options.queue.now
 
+  get #wall(): Instant {
+    return this.now() + this.clock().wallOffset
+  }
+
   readonly alarm = (ring: () => void): ((at: Instant | undefined) => void) => {
     const timer = new WakeTimer(this.#options.queue, () => {
-      if (!this.#ended) ring()
+      if (!this.#ended) this.#options.conditions.deliver(ring)
     })
     return (at) => timer.set(at)
   }
@@ -165,7 +174,7 @@ export class SimulatedPlatform implements Platform {
 
   /** Other nodes refuse an expired certificate, as TLS does on real hosts. */
   get #isExpired(): boolean {
-    return this.#self !== undefined && this.now() > this.#self.certificate.expiresAt
+    return this.#self !== undefined && this.#wall > this.#self.certificate.expiresAt
   }
 
   #send(to: string, envelope: Envelope): void {
@@ -177,8 +186,8 @@ export class SimulatedPlatform implements Platform {
   }
 
   #found(...[own, done]: Parameters<Authority["found"]>): void {
-    const root = own ? rootOfKeys(own) : testRoot(this.#secrets, this.now())
-    done(root, testSecrets(root, this.#secrets, { rotate: false, own: undefined }, this.now()))
+    const root = own ? rootOfKeys(own) : testRoot(this.#secrets, this.#wall)
+    done(root, testSecrets(root, this.#secrets, { rotate: false, own: undefined }, this.#wall))
   }
 
   #renew(identity: Identity, done: (outcome: CertificateOutcome) => void): void {
@@ -193,7 +202,7 @@ export class SimulatedPlatform implements Platform {
     const endpoint = this.#options.endpointAt(ipOf(remote))
     this.#asked.set(number, done)
     this.#options.queue.after(patience_ms, () => {
-      if (this.#asked.delete(number)) done(undefined)
+      if (this.#asked.delete(number)) this.#options.conditions.deliver(() => done(undefined))
     })
     if (endpoint === undefined) return
     this.#options.network.send(this.#options.endpoint, endpoint, { kind: "ask", number, port: portOf(remote), ask })
@@ -231,7 +240,7 @@ export class SimulatedPlatform implements Platform {
         Result.map(answer, (admission) => ({
           // What answers these requests is an Admission; requests know answers only as bodies to be sent on.
           admission: admission as Admission,
-          certificate: testCertificate(present.root, present.expiry, this.now(), present.previous),
+          certificate: testCertificate(present.root, present.expiry, this.#wall, present.previous),
         })),
       )
     })
@@ -239,7 +248,7 @@ export class SimulatedPlatform implements Platform {
 
   #soon(then: () => void): void {
     this.#options.queue.after(0, () => {
-      if (!this.#ended) then()
+      if (!this.#ended) this.#options.conditions.deliver(then)
     })
   }
 }

@@ -4,16 +4,23 @@ import { readAs } from "../../core/go/json/types.ts"
 import { unknownMembers } from "../../core/go/json/walk.ts"
 import type { Node } from "../../core/model/node.ts"
 import { type Service, ServiceSpec } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
 import { isUp } from "../../machine/engine/container.ts"
+import { type Usage, usageOf } from "../../machine/engine/usage.ts"
 import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
-import { checkOptionNames, copy, shown } from "./arguments.ts"
-import { Cluster, type RequestOptions } from "./cluster.ts"
+import { digestOf } from "../session/digest.ts"
+import { savesFailures } from "../session/save-file.ts"
+import { checkedTask, checkOptionNames, copy, shown } from "./arguments.ts"
+import type { RequestOptions } from "./cluster.ts"
 import type { ClusterOptions, HostName, TaskView } from "./cluster-view.ts"
 import { containerOf } from "./convergence/tasks.ts"
+import { FaultCluster } from "./fault-cluster.ts"
 import type { Input, InputCallbacks } from "./input.ts"
+import { type LogLine, type RaftView, readLogs, readRaft } from "./observations.ts"
 import { type DeployOptions, deployStack, removeStack, type StackFile } from "./stack.ts"
+import { type SavedRecording, TestLog } from "./test-log.ts"
 
 /** An API level that has every field of the model. */
 const everyField = "99"
@@ -22,9 +29,15 @@ const everyField = "99"
  * A simulated cluster for tests, which `drydock/sim` exports as `Cluster`. It copies every object that it takes or
  * returns, so changing one never changes the managers' state. Only `world` gives access to the originals.
  */
-export class TestCluster extends Cluster {
+export class TestCluster extends FaultCluster {
+  readonly #log: TestLog
+
   constructor(options: ClusterOptions) {
-    super(copy(options))
+    const own = copy(options)
+    // Cold at first: an error while it forms would need the log.
+    super({ ...own, cold: true })
+    this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
+    if (!own.cold && own.managers !== 0) this.form()
   }
 
   /**
@@ -44,7 +57,9 @@ export class TestCluster extends Cluster {
 
   override apply(input: Input, { answer, ...callbacks }: InputCallbacks = {}): boolean {
     const copying = answer && { answer: (given: Answer<unknown>) => answer(Result.map(given, copy)) }
-    return super.apply(copy(input), { ...callbacks, ...copying })
+    const own = copy(input)
+    this.#log.add(own)
+    return super.apply(own, { ...callbacks, ...copying })
   }
 
   override ask<R extends ControlRequest>(request: R, options: RequestOptions = {}): Answer<AnswerTo<R>> {
@@ -88,6 +103,49 @@ export class TestCluster extends Cluster {
       const container = containerOf(this.host(task.NodeID), task)
       return container !== undefined && isUp(container.State)
     })
+  }
+
+  /** What the tasks of a service printed, ended ones included, or what one task printed. Oldest first. */
+  logs(source: string | Task | undefined): ReadonlyArray<LogLine> {
+    const store = this.storeOf()
+    const given = typeof source === "string" ? super.tasks(source) : [checkedTask(source)]
+    // A task that the test has kept may have got its container since.
+    return readLogs(
+      this.world,
+      store,
+      given.map((task) => store.get("tasks", task.ID) ?? task),
+    )
+  }
+
+  /** A running task's use of CPU and memory, as `docker stats` reports it. */
+  stats(task: Task | undefined): Usage {
+    const { host, containerId } = this.runningContainer(task)
+    return usageOf(host.engine.kernel(containerId), this.now)
+  }
+
+  /** Terms, roles and elections, and whether a write can commit now. */
+  raft(): RaftView {
+    return readRaft(this.world, this.journal.elections)
+  }
+
+  /** Saves everything so far as a recording for `drydock watch --replay`. Changes made through `world` are not in it. */
+  saveRecording(path?: string): SavedRecording {
+    return this.#log.save(digestOf(this), path)
+  }
+
+  /**
+   * A message for a failure of your own: `what`, the test's steps in words, the last events, and the command that opens
+   * a recording at this moment. The errors of `converge` and `runUntil` have the same form.
+   */
+  override explain(what: string): string {
+    const steps = this.#log.steps().map((step) => `\n  ${step}`)
+    const message = super.explain(steps.length > 0 ? `${what}\n\nsteps:${steps.join("")}` : what)
+    if (!savesFailures()) return message
+    try {
+      return `${message}\n\nto see this moment (add --web for the page):\n  ${this.saveRecording().command}`
+    } catch (error) {
+      return `${message}\n\nno recording was saved: ${error instanceof Error ? error.message : String(error)}`
+    }
   }
 }
 

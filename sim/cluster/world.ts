@@ -38,7 +38,7 @@ export interface WorldOptions {
   /** What hosts have that differ from the others. */
   readonly sizes?: HostSizes | undefined
   /** Raft's limits, where a story needs others: snapshots more often, say. */
-  readonly raftLimits?: Partial<Limits>
+  readonly raftLimits?: Partial<Limits> | undefined
   /** Whose patience the nodes have. Default: Drydock's. */
   readonly orchestrator?: Orchestrator | undefined
   /** How images behave that the engines do not know, or know otherwise. */

@@ -102,16 +102,21 @@ export class Disk<Stored> {
  * leaves.
  */
 export class RaftDisk {
-  readonly disk: Disk<Save>
+  readonly disk: Disk<Save | undefined>
   readonly #storage: LogStorage
 
   constructor(queue: EventQueue, random: Random, storage: LogStorage, conditions: Partial<DiskConditions> = {}) {
     this.#storage = storage
-    this.disk = new Disk<Save>(queue, random, (save) => storage.save(save), conditions)
+    this.disk = new Disk<Save | undefined>(queue, random, (save) => save && storage.save(save), conditions)
   }
 
   save(save: Save, durable: () => void): void {
     this.disk.write(save, durable)
+  }
+
+  /** Calls back after all earlier saves are durable; never, if a crash comes first. */
+  barrier(done: () => void): void {
+    this.disk.write(undefined, done)
   }
 
   crash(): void {

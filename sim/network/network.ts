@@ -161,6 +161,24 @@ export class Network<Message> {
     this.#changed()
   }
 
+  /** Ends the cut and the conditions of one link. An endpoint that was isolated stays cut off from the rest of `all`. */
+  healLink(a: EndpointName, b: EndpointName, all: ReadonlyArray<EndpointName>): void {
+    for (const end of [a, b]) {
+      if (!this.#isolated.has(end)) continue
+      for (const other of all) if (other !== end) this.cut(end, other)
+      this.rejoin(end)
+    }
+    this.reconnect(a, b)
+    this.setLink(a, b, undefined)
+    this.setLink(b, a, undefined)
+  }
+
+  /** Gives all links between different endpoints the conditions of the network again. */
+  resetLinks(): void {
+    for (const [from, links] of this.#links)
+      for (const [to, link] of links) if (from !== to) link.conditions = undefined
+  }
+
   /** Gives the link from `from` to `to` conditions of its own; undefined: those of the network again. */
   setLink(from: EndpointName, to: EndpointName, conditions: Partial<Conditions> | undefined): void {
     this.#link(from, to).conditions = conditions && { ...this.conditions, ...conditions }

@@ -5,7 +5,7 @@ import type { SessionOptions } from "./session.ts"
 
 /** The options of a session that may come from anybody; or why there can be no such session. */
 export function optionsOf(json: Readonly<Record<string, unknown>>): Result.Result<SessionOptions, string> {
-  const { seed, managers, workers, start, sizes, nodes, images, orchestrator } = json
+  const { seed, managers, workers, start, sizes, nodes, images, orchestrator, raftLimits } = json
   if (typeof seed !== "string" || !isCount(managers) || !isCount(workers) || !isCount(start))
     return Result.fail("the recording's first line is incomplete")
   if (seed.length > 1_000 || start > 8e15) return Result.fail("a seed or a time that no recording has")
@@ -16,7 +16,9 @@ export function optionsOf(json: Readonly<Record<string, unknown>>): Result.Resul
     return Result.fail("nodes or images that no recording has")
   if (orchestrator !== undefined && !isOrchestrator(orchestrator))
     return Result.fail("an orchestrator that no recording has")
+  if (raftLimits !== undefined && !areLimits(raftLimits)) return Result.fail("limits that no recording has")
   const more = {
+    ...(raftLimits && { raftLimits }),
     ...(sizes && { sizes }),
     ...(nodes && { nodes }),
     ...(images && { images }),
@@ -37,6 +39,9 @@ const areSizes = (json: unknown): json is HostSizes =>
     const { NanoCPUs = 1, MemoryBytes = 1, labels = {}, plugins = [] } = size
     return isCount(NanoCPUs) && isCount(MemoryBytes) && isRecord(labels) && arePlugins(plugins)
   })
+
+const areLimits = (json: unknown): json is NonNullable<SessionOptions["raftLimits"]> =>
+  isRecord(json) && Object.values(json).every(isCount)
 
 const isOrchestrator = (json: unknown): json is NonNullable<SessionOptions["orchestrator"]> =>
   json === "drydock" || json === "swarm"

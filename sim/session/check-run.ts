@@ -7,7 +7,7 @@ import { NetworkCreate } from "../../core/model/network.ts"
 import { NodeSpec } from "../../core/model/node.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
-import { type Input, inputOf } from "../cluster/input.ts"
+import { hostsIn, type Input, inputOf } from "../cluster/input.ts"
 import { isCount, isHostName, optionsOf } from "./check-options.ts"
 import type { Checkpoint } from "./recording.ts"
 import type { Act, Run } from "./run.ts"
@@ -79,7 +79,7 @@ const isClusterSpec = Schema.is(schemaOf(ClusterSpec))
 
 /** Whether it is what a client of the API can have asked for. */
 function isSound(input: Input): boolean {
-  const names = input.type === "cut" ? [input.a, input.b] : "host" in input ? [input.host] : []
+  const names = hostsIn(input)
   if (!names.every(isHostName) || !hasDecisions(input) || input.type === "attach") return false
   if (input.type === "init") return isClusterSpec(input.request.spec)
   if (input.type === "update") return isClusterSpec(input.update.spec)

@@ -1,7 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Cluster as SwarmObject } from "../../core/model/cluster.ts"
 import { Cluster } from "../cluster/cluster.ts"
-import type { Input, InputCallbacks } from "../cluster/input.ts"
+import { hostsIn, type Input, type InputCallbacks } from "../cluster/input.ts"
 import type { HostSizes, WorldOptions } from "../cluster/world.ts"
 
 /** With the inputs, these determine the whole session. */
@@ -16,6 +16,7 @@ export interface SessionOptions {
   readonly nodes?: WorldOptions["nodes"]
   readonly images?: WorldOptions["images"]
   readonly orchestrator?: WorldOptions["orchestrator"]
+  readonly raftLimits?: WorldOptions["raftLimits"] | undefined
 }
 
 /** A position in a session: number of events so far, and virtual time. */
@@ -85,7 +86,7 @@ export class Session extends Cluster {
   protected objection(input: Input): string | undefined {
     const { world } = this
     if (this.#taking || world.queue.isRunning) return `${input.type} came in the midst of what happens`
-    const names = input.type === "cut" ? [input.a, input.b] : "host" in input ? [input.host] : []
+    const names = hostsIn(input)
     for (const name of names) {
       const isThere = world.host(name) !== undefined
       if (input.type === "create" && isThere) return `there is a machine ${name} already`

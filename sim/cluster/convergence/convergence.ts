@@ -89,7 +89,8 @@ export class Convergence {
   #verifiedAt(): Instant {
     const store = this.#world.bestStore()
     let latest = 0
-    if (store) for (const service of store.all("services")) latest = Math.max(latest, verifiedAt(store, service))
+    if (store)
+      for (const service of store.all("services")) latest = Math.max(latest, verifiedAt(this.#world, store, service))
     return latest
   }
 }

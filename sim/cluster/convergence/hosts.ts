@@ -30,7 +30,13 @@ export function quorumProblem(world: World): Problem | undefined {
   const reached = managers.filter(
     (host) => host.manager && voters.includes(host.manager.status().id) && canTalk(world, leader, host),
   )
-  if (reached.length * 2 > voters.length) return undefined
+  const writing = reached.filter(({ conditions }) => !conditions.disk.full)
+  if (writing.length * 2 > voters.length && writing.includes(leader)) return undefined
+  if (leader.conditions.isFrozen) return { text: `${leader.name} leads, but is frozen` }
+  if (reached.length * 2 > voters.length) {
+    const full = reached.filter((host) => !writing.includes(host)).map(({ name }) => name)
+    return { text: `no write can commit: the disk is full on ${full.join(", ")}` }
+  }
   return { text: `${leader.name} leads, but reaches only ${reached.length} of ${voters.length} managers` }
 }
 
@@ -68,13 +74,16 @@ export function* disagreements(world: World, leader: Host, store: ClusterStore):
 /** Why a host cannot run tasks for this leader. Undefined if it can. */
 function outageOf(world: World, leader: Host, host: Host): string | undefined {
   if (!host.running) return "is switched off"
+  if (host.conditions.isFrozen) return "is frozen"
   if (host.node?.state === "locked") return "is locked"
   if (!canTalk(world, leader, host)) return "is cut off from the leader"
   return host.hasEngine ? undefined : "has no running engine"
 }
 
+const isAwake = ({ running, conditions }: Host): boolean => running && !conditions.isFrozen
+
 const canTalk = ({ network }: World, a: Host, b: Host): boolean =>
-  a.running && b.running && network.connected(a.name, b.name) && network.connected(b.name, a.name)
+  isAwake(a) && isAwake(b) && network.connected(a.name, b.name) && network.connected(b.name, a.name)
 
 function* workingNode(store: ClusterStore, node: Node, host: Host): Generator<Problem> {
   if (node.Status.State !== "ready") {
@@ -99,6 +108,8 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   if (task.Status.State !== "running") return undefined
   const container = containerOf(host, task)
   if (container === undefined || !isUp(container.State)) return "has exited, but the managers list it as running"
+  const hidden = host.engine.hiddenState(container.Id)
+  if (hidden !== undefined) return `${hidden}, but the managers list it as running`
   if (container.State.Health === "unhealthy") return "is unhealthy"
   return lastFailedCheck(host, task)
 }

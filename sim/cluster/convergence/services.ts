@@ -1,14 +1,14 @@
 import { fromRfc3339, type Instant, nanosToMillis, seconds } from "../../../core/instant.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
-import { isTerminal, isToRun, type Task } from "../../../core/model/task.ts"
+import { isTerminal, isToRun, type Task, type TaskStatus } from "../../../core/model/task.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { isLost } from "../../../scheduler/orchestrator/nodes.ts"
 import { slotsOf } from "../../../scheduler/orchestrator/slots.ts"
 import { isOfIteration, latestOf } from "../../../scheduler/tasks.ts"
 import type { World } from "../world.ts"
 import type { Problem } from "./problem.ts"
-import { describeTask, lastFailedCheck } from "./tasks.ts"
+import { containerOf, describeTask, lastFailedCheck } from "./tasks.ts"
 
 /** How long tasks must keep running if the service sets no `monitor`. The docker CLI waits as long. */
 const defaultMonitor_ms = seconds(5)
@@ -21,13 +21,25 @@ export function serviceProblem(world: World, store: ClusterStore, service: Servi
   return shortfall && { ...shortfall, text: withCause(world, store, service, shortfall.text) }
 }
 
+/** Reports whose timestamp was in the future, because their host's clock is ahead, and when each was first seen. */
+const firstSeen = new WeakMap<TaskStatus, Instant>()
+
+/** When a task began to run. Its timestamp is by its host's clock, which a test may have set. */
+function runningSince(world: World, task: Task): Instant {
+  const reported = fromRfc3339(task.Status.Timestamp)
+  if (reported > world.now && !firstSeen.has(task.Status)) firstSeen.set(task.Status, world.now)
+  const host = world.host(task.NodeID ?? "")
+  const started = host && containerOf(host, task)?.State.StartedAt
+  return firstSeen.get(task.Status) ?? Math.max(reported, started ? fromRfc3339(started) : 0)
+}
+
 /** When the youngest task of the service will have run for the time that `stack deploy` watches it. */
-export function verifiedAt(store: ClusterStore, service: Service): Instant {
+export function verifiedAt(world: World, store: ClusterStore, service: Service): Instant {
   const monitor_ms = nanosToMillis(service.Spec.UpdateConfig?.Monitor ?? 0) || defaultMonitor_ms
   let latest = 0
-  for (const { Status, DesiredState } of store.find("tasks", "service", service.ID)) {
-    if (Status.State !== "running" || DesiredState !== "running") continue
-    latest = Math.max(latest, fromRfc3339(Status.Timestamp) + monitor_ms)
+  for (const task of store.find("tasks", "service", service.ID)) {
+    if (task.Status.State !== "running" || task.DesiredState !== "running") continue
+    latest = Math.max(latest, runningSince(world, task) + monitor_ms)
   }
   return latest
 }

@@ -1,0 +1,116 @@
+import { formatDuration } from "../../core/go/duration.ts"
+import type { Millis } from "../../core/instant.ts"
+import type { EngineFault } from "../../machine/engine/fault.ts"
+import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
+import type { Disturbance, Input } from "./input.ts"
+
+const duration = (span_ms: Millis): string => formatDuration(BigInt(Math.round(span_ms * 1e6)))
+
+/** A fault of a host or of the network, in a few words. */
+export function describeDisturbance(input: Disturbance): string {
+  switch (input.type) {
+    case "create":
+      return `${input.host} added`
+    case "remove":
+      return `${input.host} removed`
+    case "crash":
+      return `${input.host} crashed`
+    case "stop":
+      return `${input.host} stopped`
+    case "start":
+      return `${input.host} started`
+    case "isolate":
+      return `${input.host} cut off`
+    case "freeze":
+      return `${input.host} frozen`
+    case "thaw":
+      return `${input.host} thawed`
+    case "clock":
+      return `clock of ${input.host} set ${input.step_ms < 0 ? "back" : "forward"} by ${duration(Math.abs(input.step_ms))}`
+    case "disk": {
+      const slow = input.fsync_ms !== undefined && `slow (${duration(input.fsync_ms)} for each fsync)`
+      const faults = [slow, input.full && "full", input.torn && "tears writes in a crash"].filter(Boolean)
+      return `disk of ${input.host}: ${faults.join(", ") || "good"}`
+    }
+    case "cut":
+      return `${describeLink(input)} cut`
+    case "link": {
+      const latency = input.latency_ms !== undefined && `latency ${duration(input.latency_ms)}`
+      const loss = input.loss !== undefined && `${Math.round(input.loss * 100)} % loss`
+      return `${describeLink(input)}: ${[latency, loss].filter(Boolean).join(", ")}`
+    }
+    case "heal-link":
+      return `${describeLink(input)} healed`
+    case "conditions": {
+      const { type: _, ...faults } = input
+      return Object.values(faults).some(Boolean) ? "network unreliable" : "network reliable"
+    }
+    case "transfer-leadership":
+      return `${input.host} hands over leadership`
+    case "heal":
+      return "network healed"
+  }
+}
+
+const describeLink = ({
+  a,
+  b,
+  oneWay,
+}: {
+  readonly a: string
+  readonly b: string
+  readonly oneWay?: boolean
+}): string => (oneWay ? `link from ${a} to ${b}` : `link between ${a} and ${b}`)
+
+/** What an input changes, in a few words. Undefined for those that only read. */
+export function describeInput(input: Input): string | undefined {
+  switch (input.type) {
+    case "request":
+      return describeRequest(input.request)
+    case "init":
+    case "join":
+    case "leave":
+    case "unlock":
+    case "update":
+      return `swarm ${input.type} on ${input.host}`
+    case "engine":
+      return input.request.op === "fault" ? `${describeFault(input.request.fault)} on ${input.host}` : undefined
+    case "logs":
+    case "logs-taken":
+    case "logs-stop":
+    case "attach":
+      return undefined
+    default:
+      return describeDisturbance(input)
+  }
+}
+
+function describeRequest(request: ControlRequest): string | undefined {
+  if (!/\.(create|update|remove)$/.test(request.op)) return undefined
+  const named = "spec" in request && "Name" in request.spec ? request.spec.Name : undefined
+  const availability = request.op === "node.update" ? ` (${request.spec.Role}, ${request.spec.Availability})` : ""
+  return `${request.op.replace(".", " ")} ${named || ("name" in request ? request.name : "")}${availability}`
+}
+
+function describeFault(fault: EngineFault): string {
+  switch (fault.kind) {
+    case "exit":
+      return `a container exits with ${fault.exitCode}`
+    case "out-of-memory":
+      return "a container runs out of memory"
+    case "hang":
+      return "a container hangs"
+    case "health":
+      return `a container becomes ${fault.health}`
+    case "fail-next":
+      return `the next ${fault.op} fails`
+    case "slow":
+      return fault.factor === 1 ? "the engine has its usual speed" : `the engine is ${fault.factor} times slower`
+    case "down":
+      return fault.runs ? "the engine hangs" : "the engine stops"
+    case "up":
+      return "the engine runs"
+    case "registry":
+      return `registries are ${fault.reachable ? "reachable" : "unreachable"}`
+  }
+}
