@@ -140,11 +140,15 @@ export class TestCluster extends FaultCluster {
   override explain(what: string): string {
     const steps = this.#log.steps().map((step) => `\n  ${step}`)
     const message = super.explain(steps.length > 0 ? `${what}\n\nsteps:${steps.join("")}` : what)
-    if (!savesFailures()) return message
+    return savesFailures() ? `${message}\n\n${this.recordingHint()}` : message
+  }
+
+  /** Saves a recording, and says how to open it or why that failed. */
+  recordingHint(): string {
     try {
-      return `${message}\n\nto see this moment (add --web for the page):\n  ${this.saveRecording().command}`
+      return `to see this moment (add --web for the page):\n  ${this.saveRecording().command}`
     } catch (error) {
-      return `${message}\n\nno recording was saved: ${error instanceof Error ? error.message : String(error)}`
+      return `no recording was saved: ${error instanceof Error ? error.message : String(error)}`
     }
   }
 }

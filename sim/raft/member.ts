@@ -91,6 +91,10 @@ export class SimulatedMember implements MemberView {
     return this.#process !== undefined
   }
 
+  get isPaused(): boolean {
+    return this.#process?.missed !== undefined
+  }
+
   get log(): MemoryLogStorage {
     return this.#process?.log ?? this.disk
   }

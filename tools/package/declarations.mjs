@@ -34,7 +34,8 @@ const reached = new Set(Object.values(exports).flatMap(({ types }) => (types ? [
 for (const file of reached) {
   const place = placeOf(file)
   const redirect = (quoted, _, specifier) => {
-    if (isBuiltin(specifier)) return quoted
+    // Users bring their own fast-check, and a copy of its classes would be other types.
+    if (isBuiltin(specifier) || specifier === "fast-check") return quoted
     const target = declarationOf(specifier, file)
     reached.add(target)
     return `"./${relative(dirname(place), placeOf(target))

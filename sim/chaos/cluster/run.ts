@@ -1,12 +1,11 @@
-import { Cluster } from "../../cluster/cluster.ts"
-import type { ChaosSuite, Failure, Run } from "../suite.ts"
+import { type Check, type ClusterRun, type ClusterSchedule, type ClusterStep, runSchedule } from "../index.ts"
+import type { ChaosSuite, Run } from "../suite.ts"
 import { allCheckers } from "./checkers/all.ts"
-import { inputsOf } from "./inputs.ts"
 import { Monitor } from "./monitor.ts"
-import { type Checker, OrchestrationViolation } from "./observation.ts"
+import type { Checker } from "./observation.ts"
 import { type OperationKind, operationGroups } from "./operation.ts"
 import { type ClusterPlan, drawPlan } from "./plan.ts"
-import { checkEventually, type RunUntil } from "./settle.ts"
+import { checkEventually } from "./settle.ts"
 
 export interface Figures {
   readonly virtual_ms: number
@@ -50,63 +49,35 @@ export interface RunOptions {
  * Runs a plan: its operations, with every checker after every event, then what must settle without faults.
  * Deterministic.
  */
-export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figures> {
-  const { seed, managers, workers, spares, raftLimits, network } = plan
-  const cluster = new Cluster({ seed, managers, workers, raftLimits, cold: true })
-  for (let n = 1; n <= spares; n++) cluster.addHost(`spare${n}`)
-  const { queue } = cluster.world
-  const watch = new Monitor(cluster.world, options.checkers ?? allCheckers())
-  const { log } = options
-  const start = cluster.world.start
-  if (log) cluster.journal.listen(({ at, text }) => log(at - start, text))
-  const runUntil: RunUntil = (condition, within) => {
-    const end = queue.now + within
-    while (!condition()) {
-      if (queue.nextAt === undefined || queue.nextAt > end) {
-        queue.runFor(end - queue.now)
-        return false
+export function runPlan(plan: ClusterPlan, { checkers = allCheckers(), log }: RunOptions = {}): Run<Figures> {
+  let monitor: Monitor | undefined
+  // The invariants and the end share one monitor, whose store is that of the committed entries.
+  const settles: Check<ClusterRun> = {
+    name: "eventually",
+    watch(run) {
+      const own = new Monitor(run.cluster.world, checkers)
+      monitor = own
+      return {
+        early: () => void own.check(),
+        finish(runUntil) {
+          log?.(run.now, "- peace")
+          return checkEventually(run.cluster, own, runUntil)
+        },
       }
-      queue.runNext()
-      watch.check()
-    }
-    return true
+    },
   }
-  let failure: Failure | undefined
-  try {
-    runUntil(() => cluster.hasFormed(), 30_000)
-    cluster.apply({ type: "conditions", ...network })
-    for (const { act, run_ms } of plan.steps) {
-      log?.(queue.now - start, `- ${act.kind} ${act.n} ${act.m}`)
-      for (const input of inputsOf(cluster.world, act)) cluster.apply(input)
-      runUntil(() => false, run_ms)
-    }
-    log?.(queue.now - start, "- peace")
-    const what = checkEventually(cluster, watch, runUntil)
-    if (what !== undefined) failure = { kind: "eventually", at_ms: queue.now - start, what }
-  } catch (error) {
-    const what =
-      error instanceof Error
-        ? error instanceof OrchestrationViolation
-          ? error.message
-          : (error.stack ?? error.message)
-        : String(error)
-    failure = { kind: kindOf(error), at_ms: queue.now - start, what }
-  }
-  const { entries, leaderships } = watch
+  const steps = plan.steps.map(({ act, run_ms }): ClusterStep => ({ do: "operation", operation: act, wait_ms: run_ms }))
+  const schedule: ClusterSchedule = { ...plan, target: "cluster", steps }
+  const { failure, run } = runSchedule(schedule, [settles], { log })
   return {
     failure,
     figures: {
-      virtual_ms: queue.now - start,
-      events: queue.processed,
-      entries,
-      leaderships,
+      virtual_ms: run.now,
+      events: run.queue.processed,
+      entries: monitor?.entries ?? 0,
+      leaderships: monitor?.leaderships ?? 0,
       steps: plan.steps.length,
       kinds: plan.steps.map(({ act }) => act.kind),
     },
   }
-}
-
-function kindOf(error: unknown): string {
-  if (error instanceof OrchestrationViolation) return error.checker
-  return error instanceof Error && error.name === "InvariantViolation" ? "assertion" : "error"
 }

@@ -1,4 +1,4 @@
-import { type Millis, seconds } from "../../../core/instant.ts"
+import { seconds } from "../../../core/instant.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
@@ -9,6 +9,7 @@ import { NetworkUpdates } from "../../../nodes/manager/dispatcher/network-update
 import { keyOf } from "../../../nodes/network/record.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { faultInputs } from "../../cluster/faults.ts"
+import type { RunUntil } from "../property/target.ts"
 import { isAlive, isWanted } from "./checkers/tasks.ts"
 import { type Monitor, runningContainers } from "./monitor.ts"
 import { describeMembership, isMembershipSettled, nodesWithoutHost, repairMembership } from "./settle-membership.ts"
@@ -21,9 +22,6 @@ const within_ms = seconds(400)
 const steady_ms = seconds(20)
 /** How long it is watched afterwards. */
 const quiet_ms = seconds(60)
-
-/** Lets virtual time pass event by event, every checker after each. Says whether the condition came to hold. */
-export type RunUntil = (condition: () => boolean, within: Millis) => boolean
 
 /**
  * What must come about once users, faults and exits cease: replicas match and stay so, what waits for room is placed,

@@ -57,9 +57,10 @@ export class ClientHistory {
   }
 }
 
-export function describe({ client, key, action, end, result }: Operation): string {
-  const outcome = end === undefined ? "?" : String(result)
-  return `client ${client}: ${describeAction(key, action)} -> ${outcome}`
+export const describe = (operation: Operation): string => `client ${operation.client}: ${describeOutcome(operation)}`
+
+export function describeOutcome({ key, action, end, result }: Operation): string {
+  return `${describeAction(key, action)} -> ${end === undefined ? "?" : String(result)}`
 }
 
 function describeAction(key: Key, action: Action): string {

@@ -1,0 +1,20 @@
+/** Chaos as a property: schedules of faults for fast-check, and checks of what must hold. See docs/chaos.md. */
+export type { Duration } from "../cluster/arguments.ts"
+export type { Election } from "../cluster/journal.ts"
+export type { RaftMemberView, RaftView } from "../cluster/observations.ts"
+export {
+  type ClusterScheduleOptions,
+  clusterSchedules,
+  type FastCheck,
+  type FaultKind,
+  type RaftScheduleOptions,
+  raftSchedules,
+  type ScheduleOptions,
+} from "./property/arbitraries.ts"
+export { assertProperty, ChaosError, type PropertyOptions, type PropertyResult } from "./property/assert.ts"
+export { always, type Check, type Condition, eventually, sometimes } from "./property/check.ts"
+export { invariants, leaderWithin, linearizable, noLostWrites, oneLeaderPerTerm } from "./property/checks.ts"
+export { type RunOf, type RunOptions, type RunResult, runSchedule } from "./property/run-schedule.ts"
+export type { ClusterAction, ClusterSchedule, ClusterStep, RaftSchedule, Schedule } from "./property/schedule.ts"
+export type { ChaosRun, ClusterRun } from "./property/target.ts"
+export type { Failure } from "./suite.ts"

@@ -1,0 +1,104 @@
+import type { Millis } from "../../../core/instant.ts"
+import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/arguments.ts"
+import type { Checker } from "../../raft/observation.ts"
+import type { ClusterTarget } from "./cluster-target.ts"
+import type { RaftTarget } from "./raft-target.ts"
+import type { ChaosRun, RunUntil } from "./target.ts"
+
+/** One check during one run. Its methods return what is wrong, or undefined. */
+export interface Watcher {
+  /** After every event, also while the cluster forms. */
+  early?(): string | undefined
+  /** After every event from the first step on. */
+  event?(): string | undefined
+  /** After the last step. It may heal the cluster and let time pass. */
+  finish?(runUntil: RunUntil): string | undefined
+  /** For `sometimes`: whether this run reached the case. */
+  wasReached?(): boolean
+}
+
+/** Something that must hold in a run. `always`, `eventually`, `sometimes` and the ready-made checks create them. */
+export interface Check<Run extends ChaosRun = ChaosRun> {
+  readonly name: string
+  /** It is about all runs of a property together. */
+  readonly spansRuns?: true
+  /** Checkers that see every step of every member of a Raft group. */
+  readonly raftCheckers?: () => ReadonlyArray<Checker>
+  readonly watch: (run: Run, target: ClusterTarget | RaftTarget) => Watcher
+}
+
+export type Condition<Run> = (run: Run) => boolean
+
+/** Anything but a boolean is a mistake, such as a forgotten `return` or an `async`. */
+function holds<Run>(name: string, condition: Condition<Run>, run: Run): boolean {
+  const result: unknown = condition(run)
+  if (typeof result === "boolean") return result
+  throw new CheckMisuse(`the condition of "${name}" must return true or false, not ${shown(result)}`)
+}
+
+/** A check was written wrongly. It is thrown at once, and is no failure of the run. */
+export class CheckMisuse extends TypeError {}
+
+function checkArguments(name: string, condition: unknown): void {
+  if (typeof name !== "string" || typeof condition !== "function") {
+    throw new TypeError("a check takes a name and a function that returns true or false")
+  }
+}
+
+/** The condition holds after every event. */
+export function always<Run extends ChaosRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
+  checkArguments(name, condition)
+  return {
+    name,
+    watch(run) {
+      const event = () => (holds(name, condition, run) ? undefined : "it does not hold")
+      return { event, finish: event }
+    },
+  }
+}
+
+/** After the last step all faults end, and the condition then holds at some moment within the time. Default: a minute. */
+export function eventually<Run extends ChaosRun = ChaosRun>(
+  name: string,
+  condition: Condition<Run>,
+  options: { readonly within?: Duration } = {},
+): Check<Run> {
+  checkArguments(name, condition)
+  checkOptionNames("eventually", options, ["within"])
+  const within = toMillis("within", options.within ?? 60_000)
+  return {
+    name,
+    watch(run, target) {
+      let healedAt: Millis | undefined
+      let isMet = false
+      // Other checks may let time pass after the healing, so this one looks at every event itself.
+      const event = (): undefined => {
+        healedAt ??= target.healedAt
+        if (healedAt !== undefined && !isMet && run.now <= healedAt + within) isMet = holds(name, condition, run)
+      }
+      const finish = (runUntil: RunUntil): string | undefined => {
+        target.heal(runUntil)
+        event()
+        runUntil(() => isMet, Math.max(0, (healedAt ?? run.now) + within - run.now))
+        return isMet ? undefined : `it did not hold within ${within} ms after all faults had ended`
+      }
+      return { event, finish }
+    },
+  }
+}
+
+/** At least one run of the property reaches this case. Without that, the property may pass only because it tests nothing. */
+export function sometimes<Run extends ChaosRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
+  checkArguments(name, condition)
+  return {
+    name,
+    spansRuns: true,
+    watch(run) {
+      let isReached = false
+      const event = (): undefined => {
+        isReached ||= holds(name, condition, run)
+      }
+      return { event, finish: event, wasReached: () => isReached }
+    },
+  }
+}

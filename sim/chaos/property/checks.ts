@@ -1,0 +1,78 @@
+import type { Duration } from "../../cluster/arguments.ts"
+import { allCheckers as allRaftCheckers } from "../../raft/checkers/all.ts"
+import { CommittedIsDurable } from "../../raft/checkers/durability.ts"
+import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safety.ts"
+import { allCheckers as allClusterCheckers } from "../cluster/checkers/all.ts"
+import { Monitor } from "../cluster/monitor.ts"
+import { checkHistory } from "../raft/check-history.ts"
+import { type Check, eventually } from "./check.ts"
+import { ClusterTarget } from "./cluster-target.ts"
+
+/** No two members win the election of one term. */
+export const oneLeaderPerTerm = (): Check => ({
+  name: "one leader per term",
+  watch(_, target) {
+    let checked = 0
+    const early = (): string | undefined => {
+      const { elections } = target
+      for (; checked < elections.length; checked++) {
+        const newest = elections[checked]
+        const rival = elections.find(({ term, leader }) => term === newest?.term && leader !== newest.leader)
+        if (rival) return `${rival.leader} and ${newest?.leader} both lead in term ${rival.term}`
+      }
+      return undefined
+    }
+    return { early, finish: early }
+  },
+})
+
+/** Every write that was acknowledged is still there when all faults have ended. */
+export const noLostWrites = (): Check => ({
+  name: "no lost writes",
+  // A group's registers are overwritten, so a last read cannot show a loss. These checkers see it in the logs.
+  raftCheckers: () => [new LeaderCompleteness(), new StateMachineSafety(), new CommittedIsDurable()],
+  watch: (_, target) => ({
+    finish(runUntil) {
+      const unread = target.readAll(runUntil)
+      const lost = target instanceof ClusterTarget ? target.lostWrites : []
+      return unread ?? (lost.length > 0 ? `the acknowledged write of client ${lost.join(", ")} is gone` : undefined)
+    },
+  }),
+})
+
+/** One order of all reads and writes agrees with real time and explains every result. A search that gives up fails too. */
+export const linearizable = (): Check => ({
+  name: "linearizability",
+  watch: (_, target) => ({
+    finish(runUntil) {
+      const unread = target.readAll(runUntil)
+      if (unread !== undefined) return unread
+      const { violation, undecided } = checkHistory(target.history)
+      return (
+        violation ?? (undecided > 0 ? "undecided: the history has too many overlapping calls to search" : undefined)
+      )
+    },
+  }),
+})
+
+/** Within this time after all faults have ended, a leader can commit, and every running member follows it. */
+export const leaderWithin = (within: Duration): Check =>
+  eventually(
+    "a leader after healing",
+    (run) => {
+      const { leader, canCommit, members } = run.raft()
+      return canCommit && members.every((member) => member.role === "stopped" || member.leader === leader)
+    },
+    { within },
+  )
+
+/** Drydock's own invariants: those of Raft in a group, those of the orchestrator in a cluster. */
+export const invariants = (): Check => ({
+  name: "invariants",
+  raftCheckers: allRaftCheckers,
+  watch(_, target) {
+    if (!(target instanceof ClusterTarget)) return {}
+    const monitor = new Monitor(target.cluster.world, allClusterCheckers())
+    return { early: () => void monitor.check() }
+  },
+})

@@ -1,0 +1,129 @@
+import type { Millis } from "../../../core/instant.ts"
+import { SafetyViolation } from "../../raft/observation.ts"
+import { OrchestrationViolation } from "../cluster/observation.ts"
+import type { WorldOptions } from "../raft/world.ts"
+import type { Failure } from "../suite.ts"
+import { type Check, CheckMisuse } from "./check.ts"
+import { ClusterTarget, type ClusterTargetOptions } from "./cluster-target.ts"
+import { RaftTarget } from "./raft-target.ts"
+import type { ClusterSchedule, Schedule } from "./schedule.ts"
+import type { ChaosRun, ClusterRun, RunUntil } from "./target.ts"
+
+/** What the checks of a schedule can read. */
+export type RunOf<S extends Schedule> = S extends ClusterSchedule ? ClusterRun : ChaosRun
+
+export interface RunOptions extends ClusterTargetOptions {
+  /** Replacements for the parts of a Raft group's world, with which tests plant bugs. */
+  readonly raft?: Pick<WorldOptions, "trace" | "server" | "client">
+}
+
+export interface RunResult<S extends Schedule> {
+  /** The first check that did not hold. */
+  readonly failure: Failure | undefined
+  /** The names of the `sometimes` checks whose case was reached. */
+  readonly reached: ReadonlyArray<string>
+  /** What was done, in words. */
+  readonly steps: ReadonlyArray<string>
+  /** The run as it stood at its end, or at its failure. */
+  readonly run: S extends ClusterSchedule ? ClusterTarget : RaftTarget
+}
+
+/** A check returned a problem. It ends the run wherever time is passing. */
+class CheckFailed extends Error {
+  readonly check: string
+  constructor(check: string, what: string) {
+    super(what)
+    this.check = check
+  }
+}
+
+/** Runs one schedule with these checks. The same schedule always gives the same result. */
+export function runSchedule<S extends Schedule>(
+  schedule: S,
+  checks: ReadonlyArray<Check<RunOf<S>>>,
+  options: RunOptions = {},
+): RunResult<S> {
+  const target = targetOf(schedule, checks, options)
+  const run = target as ChaosRun as RunOf<S>
+  const watchers = checks.map((check) => ({ name: check.name, watcher: check.watch(run, target) }))
+  const judge = (name: string, look: () => string | undefined): void => {
+    let what: string | undefined
+    try {
+      what = look()
+    } catch (error) {
+      // An assertion in a user's condition fails that check.
+      throw isOwnKind(error) ? error : new CheckFailed(name, error instanceof Error ? error.message : String(error))
+    }
+    if (what !== undefined) throw new CheckFailed(name, what)
+  }
+  const hooks = (kind: "early" | "event") =>
+    watchers.flatMap(({ name, watcher }) => {
+      const look = watcher[kind]?.bind(watcher)
+      return look ? [() => judge(name, look)] : []
+    })
+  const afterEvent = hooks("early")
+  const runUntil: RunUntil = (condition, within) => advance(target, afterEvent, condition, within)
+  let failure: Failure | undefined
+  try {
+    target.prepare(runUntil)
+    afterEvent.push(...hooks("event"))
+    target.play(runUntil)
+    for (const { name, watcher } of watchers) {
+      const what = watcher.finish?.(runUntil)
+      if (what !== undefined) throw new CheckFailed(name, what)
+    }
+  } catch (error) {
+    if (error instanceof CheckMisuse) throw error
+    failure = failureOf(error, target.now)
+  }
+  return {
+    failure,
+    reached: watchers.filter(({ watcher }) => watcher.wasReached?.()).map(({ name }) => name),
+    get steps() {
+      return target.steps
+    },
+    run: target as RunResult<S>["run"],
+  }
+}
+
+function targetOf(schedule: Schedule, checks: ReadonlyArray<Pick<Check, "raftCheckers">>, options: RunOptions) {
+  if (schedule.target === "cluster") return new ClusterTarget(schedule, options)
+  if (schedule.target !== "raft") throw new TypeError("expected a schedule of clusterSchedules or raftSchedules")
+  if (options.setup) throw new TypeError("setup is for schedules of whole clusters")
+  const checkers = checks.flatMap((check) => check.raftCheckers?.() ?? [])
+  return new RaftTarget(schedule, { ...options.raft, checkers, ...(options.log && { log: options.log }) })
+}
+
+function advance(
+  target: ClusterTarget | RaftTarget,
+  afterEvent: ReadonlyArray<() => void>,
+  condition: () => boolean,
+  within: Millis,
+): boolean {
+  const { queue } = target
+  const end = queue.now + within
+  while (!condition()) {
+    const next = queue.nextAt
+    if (next === undefined || next > end) {
+      queue.runUntil(end)
+      return false
+    }
+    queue.runNext()
+    target.afterEvent()
+    for (const check of afterEvent) check()
+  }
+  return true
+}
+
+const isOwnKind = (error: unknown): boolean =>
+  [CheckMisuse, SafetyViolation, OrchestrationViolation].some((kind) => error instanceof kind)
+
+function failureOf(error: unknown, at_ms: Millis): Failure {
+  if (error instanceof CheckFailed) return { kind: error.check, at_ms, what: error.message }
+  if (error instanceof SafetyViolation || error instanceof OrchestrationViolation) {
+    return { kind: error.checker, at_ms, what: error.message }
+  }
+  if (!(error instanceof Error)) return { kind: "error", at_ms, what: String(error) }
+  const isAssertion = error.name === "InvariantViolation"
+  return { kind: isAssertion ? "assertion" : "error", at_ms, what: (!isAssertion && error.stack) || error.message }
+}

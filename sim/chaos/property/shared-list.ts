@@ -1,0 +1,75 @@
+import * as Result from "effect/Result"
+import { type Answer, outOfSequence } from "../../../core/errors.ts"
+import type { Config } from "../../../core/model/secrets-and-configs.ts"
+import type { ControlRequest } from "../../../nodes/manager/controlapi/request.ts"
+import type { Cluster } from "../../cluster/cluster.ts"
+import { ClientHistory } from "../raft/history.ts"
+
+const name = "chaos-writes"
+
+const valuesOf = ({ Spec }: Config): ReadonlyArray<number> => JSON.parse(Spec.Labels?.values ?? "[]")
+
+/**
+ * The object that a cluster's writers share: a config with a list of numbers in a label. A write reads it and appends
+ * a new number with the version that it read, so it is a compare-and-set of the list's last number.
+ */
+export class SharedList {
+  readonly history = new ClientHistory()
+  /** The numbers whose write succeeded. */
+  readonly acknowledged: Array<number> = []
+  readonly #cluster: Cluster
+  /** Requests that follow an answer. An answer comes in the middle of an event, where no request can be recorded. */
+  readonly #followUps: Array<() => void> = []
+  #clients = 0
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster
+  }
+
+  create(): void {
+    this.#cluster.createConfig(name, "x")
+  }
+
+  afterEvent(): void {
+    while (this.#followUps.length > 0) this.#followUps.shift()?.()
+  }
+
+  /** `done` gets undefined if the manager answers with an error. */
+  read(host: string, done: (values: ReadonlyArray<number> | undefined) => void = () => {}): void {
+    this.#read(++this.#clients, host, (config) => done(config && valuesOf(config)))
+  }
+
+  write(host: string): void {
+    const client = ++this.#clients
+    this.#read(client, host, (config) => {
+      // An object that was written in the same entry is shown without its version, and cannot be updated yet.
+      if (config && config.Version.Index > 0) this.#followUps.push(() => this.#append(client, host, config))
+    })
+  }
+
+  #read(client: number, host: string, done: (config: Config | undefined) => void): void {
+    const place = this.history.call(client, 1, { type: "read" })
+    this.#send(host, { op: "config.inspect", name }, (answer) => {
+      const config = Result.getOrUndefined(answer) as Config | undefined
+      if (config) this.history.end(place, valuesOf(config).at(-1) ?? 0)
+      done(config)
+    })
+  }
+
+  #append(client: number, host: string, config: Config): void {
+    const values = valuesOf(config)
+    const place = this.history.call(client, 1, { type: "cas", expected: values.at(-1) ?? 0, value: client })
+    const spec = { ...config.Spec, Labels: { values: JSON.stringify([...values, client]) } }
+    this.#send(host, { op: "config.update", name, version: config.Version.Index, spec }, (answer) => {
+      if (Result.isSuccess(answer)) this.acknowledged.push(client)
+      // After any other error the outcome is unknown.
+      if (Result.isSuccess(answer) || answer.failure.message === outOfSequence.message) {
+        this.history.end(place, Result.isSuccess(answer))
+      }
+    })
+  }
+
+  #send(host: string, request: ControlRequest, answer: (answer: Answer<unknown>) => void): void {
+    this.#cluster.apply({ type: "request", host, request }, { answer })
+  }
+}

@@ -1,0 +1,53 @@
+import type { Millis } from "../../../core/instant.ts"
+import type { Election } from "../../cluster/journal.ts"
+import type { RaftView } from "../../cluster/observations.ts"
+import type { TestCluster } from "../../cluster/test-cluster.ts"
+import type { EventQueue } from "../../time/event-queue.ts"
+import type { ClientHistory } from "../raft/history.ts"
+
+/** What a check can read of a run. */
+export interface ChaosRun {
+  /** Virtual milliseconds since the run began. */
+  readonly now: Millis
+  /** Whether the schedule is over and its faults have ended. */
+  readonly isHealed: boolean
+  /** Writes whose client was told that they succeeded. */
+  readonly acknowledgedWrites: number
+  /** Terms, roles and elections, and whether a write can commit now. */
+  raft(): RaftView
+}
+
+/** A run on a whole cluster. */
+export interface ClusterRun extends ChaosRun {
+  /** For reading only: a check must not change the cluster or let time pass. */
+  readonly cluster: TestCluster
+}
+
+/** Lets time pass event by event, with every check after each. Returns whether the condition came to hold. */
+export type RunUntil = (condition: () => boolean, within: Millis) => boolean
+
+/** What a schedule runs on. */
+export interface Target extends ChaosRun {
+  readonly queue: EventQueue
+  readonly history: ClientHistory
+  /** The steps so far, in words. */
+  readonly steps: ReadonlyArray<string>
+  readonly elections: ReadonlyArray<Election>
+  readonly healedAt: Millis | undefined
+  /** Lets time pass until the first step can come. */
+  prepare(runUntil: RunUntil): void
+  /** Runs the schedule's steps. */
+  play(runUntil: RunUntil): void
+  /** Called between two events. */
+  afterEvent(): void
+  /** Ends every fault. Later calls do nothing. */
+  heal(runUntil: RunUntil): void
+  /** Heals, then adds a last read of everything to the history. Returns why that failed. */
+  readAll(runUntil: RunUntil): string | undefined
+}
+
+/** The longest that a healed cluster may take to answer a read. */
+export const lastRead_ms: Millis = 60_000
+
+/** "+12.345s" */
+export const offset = (at_ms: Millis): string => `+${(at_ms / 1_000).toFixed(3)}s`
