@@ -151,6 +151,11 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return new Map([...this.#controllers].map(([taskId, controller]) => [taskId, controller.status]))
   }
 
+  /** Whether it has seen the task unhealthy, for observers. */
+  isUnhealthy(taskId: string): boolean {
+    return this.#controllers.get(taskId)?.isUnhealthy === true
+  }
+
   /** The networks of the cluster that this node is on: the ingress network, and those of its tasks. */
   networks(): ReadonlyArray<Network> {
     return this.view.networks.flatMap((id) => this.view.network(id) ?? [])

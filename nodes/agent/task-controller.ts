@@ -214,6 +214,11 @@ export class TaskController {
       this.#fail(now, "the container ended while its engine was away")
   }
 
+  /** Once that is true the task will be stopped, even if a later health check passes. */
+  get isUnhealthy(): boolean {
+    return this.#container?.health === "unhealthy"
+  }
+
   health(health: Health): void {
     // Once unhealthy it is on its way out.
     if (this.#container?.health !== "unhealthy") this.#setContainer({ health })

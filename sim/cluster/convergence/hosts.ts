@@ -110,7 +110,7 @@ function taskDisagreement(task: Task, host: Host): string | undefined {
   if (container === undefined || !isUp(container.State)) return "has exited, but the managers list it as running"
   const hidden = host.engine.hiddenState(container.Id)
   if (hidden !== undefined) return `${hidden}, but the managers list it as running`
-  if (container.State.Health === "unhealthy") return "is unhealthy"
+  if (container.State.Health === "unhealthy" || host.node?.agent?.isUnhealthy(task.ID)) return "is unhealthy"
   return lastFailedCheck(host, task)
 }
 
