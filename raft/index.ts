@@ -27,6 +27,16 @@ export type {
   Ticket,
   TransferResult,
 } from "./io.ts"
+export {
+  type AnyMachine,
+  type CallArguments,
+  type CommandCall,
+  type Commands,
+  defineMachine,
+  type Machine,
+  type MachineCall,
+  type Queries,
+} from "./machine/definition.ts"
 export type {
   Append,
   AppendReply,

@@ -13,7 +13,7 @@ export type FastCheck = Pick<
   "array" | "boolean" | "check" | "constant" | "constantFrom" | "integer" | "oneof" | "property" | "record"
 >
 
-const faultKinds = ["crash", "partition", "freeze", "link", "disk", "clock", "transfer"] as const
+export const faultKinds = ["crash", "partition", "freeze", "link", "disk", "clock", "transfer"] as const
 
 /** `partition`: isolated hosts, and cut links in one or both directions. `link`: latency and loss. `disk`: slow, full, torn. */
 export type FaultKind = (typeof faultKinds)[number]
@@ -172,13 +172,14 @@ export function raftSchedules(fc: FastCheck, options: RaftScheduleOptions = {}):
 }
 
 /** A list of constants is shrunk with one attempt. A smaller seed is no simpler, so more attempts would be wasted. */
-const seeds = (fc: FastCheck): Arbitrary<number> => fc.constantFrom(...Array.from({ length: 1_000 }, (_, i) => i))
+export const seeds = (fc: FastCheck): Arbitrary<number> =>
+  fc.constantFrom(...Array.from({ length: 1_000 }, (_, i) => i))
 
 /**
  * Actions, each with the time until the next. Waits are drawn as items of their own: then shrinking can drop an action
  * and keep the time that passed after it, on which the later steps depend.
  */
-function timed<Action extends object>(
+export function timed<Action extends object>(
   fc: FastCheck,
   action: Arbitrary<Action>,
   maxSteps: number,
@@ -197,7 +198,7 @@ function timed<Action extends object>(
   })
 }
 
-function checkOptions(fc: FastCheck, name: string, options: ScheduleOptions, more: ReadonlyArray<string>): void {
+export function checkOptions(fc: FastCheck, name: string, options: ScheduleOptions, more: ReadonlyArray<string>): void {
   if (typeof fc?.record !== "function")
     throw new TypeError(`${name} takes fast-check first: import fc from "fast-check"`)
   checkOptionNames(name, options, [...more, "faults", "maxSteps"])
@@ -207,7 +208,7 @@ function checkOptions(fc: FastCheck, name: string, options: ScheduleOptions, mor
     throw new TypeError(`unknown kind of fault ${shown(unknown)}; there are ${faultKinds.join(", ")}`)
 }
 
-function checkCount(name: string, count: number, min: number, max: number): void {
+export function checkCount(name: string, count: number, min: number, max: number): void {
   if (Number.isInteger(count) && count >= min && count <= max) return
   throw new TypeError(`${name} must be a whole number from ${min} to ${max}, not ${shown(count)}`)
 }

@@ -5,9 +5,9 @@ import type { Failure } from "../suite.ts"
 import type { FastCheck } from "./arbitraries.ts"
 import { type Check, CheckMisuse } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
-import { type RunOf, type RunOptions, type RunResult, runSchedule } from "./run-schedule.ts"
+import { type RunOf, type RunOptions, runSchedule, type Verdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
-import { offset } from "./target.ts"
+import { type ChaosRun, offset } from "./target.ts"
 
 export interface PropertyOptions extends Pick<RunOptions, "setup"> {
   /** Default: that of your fast-check, usually 100. */
@@ -23,12 +23,12 @@ export interface PropertyResult {
 }
 
 /** A check did not hold. The message has what is wrong, the shrunk schedule in words, and how to see it again. */
-export class ChaosError extends Error {
+export class ChaosError<S = Schedule> extends Error {
   override readonly name = "ChaosError"
   /** The smallest schedule that fails; undefined if a `sometimes` was never reached. Give it to `runSchedule`. */
-  readonly schedule: Schedule | undefined
+  readonly schedule: S | undefined
 
-  constructor(message: string, schedule?: Schedule) {
+  constructor(message: string, schedule?: S) {
     super(message)
     // Not enumerable: test runners would print it again below the message.
     Object.defineProperty(this, "schedule", { value: schedule, enumerable: false })
@@ -52,13 +52,32 @@ export function assertProperty<S extends Schedule>(
     throw new TypeError("assertProperty takes a list of checks, such as [oneLeaderPerTerm(), noLostWrites()]")
   }
   const { setup, ...parameters } = options
+  return searchSchedules(fc, schedules, checks, parameters, (schedule) => runSchedule(schedule, checks, { setup }))
+}
+
+type Steps = { readonly steps: ReadonlyArray<unknown> }
+
+/** What a failure's message needs of a run. */
+interface Explainable extends Verdict {
+  readonly steps: ReadonlyArray<string>
+  readonly run: ChaosRun
+}
+
+/** Runs many schedules through `play`, which applies the checks. Shrinks one that fails, and throws ChaosError. */
+export function searchSchedules<S extends Steps>(
+  fc: FastCheck,
+  schedules: Arbitrary<S>,
+  checks: ReadonlyArray<Pick<Check, "name" | "spansRuns">>,
+  parameters: Omit<PropertyOptions, "setup">,
+  play: (schedule: S) => Explainable,
+): PropertyResult {
   const reached = new Map<string, number>(checks.filter((check) => check.spansRuns).map(({ name }) => [name, 0]))
   let first: Failure | undefined
   let misuse: unknown
   const passes = (schedule: S): boolean => {
     if (misuse !== undefined) return true
     try {
-      const { failure, reached: names } = runSchedule(schedule, checks, { setup })
+      const { failure, reached: names } = play(schedule)
       for (const name of names) reached.set(name, (reached.get(name) ?? 0) + 1)
       first ??= failure
       // Shrinking keeps to the check that failed first.
@@ -73,7 +92,7 @@ export function assertProperty<S extends Schedule>(
   const [schedule] = details.counterexample ?? []
   if (schedule !== undefined) {
     const found = `run ${details.numRuns} of fast-check's seed ${details.seed}`
-    throw new ChaosError(explain(runSchedule(schedule, checks, { setup }), schedule, found), schedule)
+    throw new ChaosError(explain(play(schedule), schedule, found), schedule)
   }
   if (details.failed || details.numRuns === 0) throw new ChaosError("fast-check stopped before it had run the property")
   const missed = [...reached].filter(([, runs]) => runs === 0).map(([name]) => `"${name}"`)
@@ -86,7 +105,7 @@ export function assertProperty<S extends Schedule>(
   return { runs: details.numRuns, reached: Object.fromEntries(reached) }
 }
 
-function explain({ failure, steps, run }: RunResult<Schedule>, schedule: Schedule, found: string): string {
+function explain({ failure, steps, run }: Explainable, schedule: Steps, found: string): string {
   if (failure === undefined)
     return `a schedule failed once and passed when it was run again: a check or the setup is not deterministic (${found})`
   const what = failure.what.startsWith(failure.kind) ? failure.what : `${failure.kind}: ${failure.what}`

@@ -1,9 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/arguments.ts"
 import type { Checker } from "../../raft/observation.ts"
-import type { ClusterTarget } from "./cluster-target.ts"
-import type { RaftTarget } from "./raft-target.ts"
-import type { ChaosRun, RunUntil } from "./target.ts"
+import type { ChaosRun, RunUntil, Target } from "./target.ts"
 
 /** One check during one run. Its methods return what is wrong, or undefined. */
 export interface Watcher {
@@ -24,13 +22,13 @@ export interface Check<Run extends ChaosRun = ChaosRun> {
   readonly spansRuns?: true
   /** Checkers that see every step of every member of a Raft group. */
   readonly raftCheckers?: () => ReadonlyArray<Checker>
-  readonly watch: (run: Run, target: ClusterTarget | RaftTarget) => Watcher
+  readonly watch: (run: Run, target: Target) => Watcher
 }
 
 export type Condition<Run> = (run: Run) => boolean
 
 /** Anything but a boolean is a mistake, such as a forgotten `return` or an `async`. */
-function holds<Run>(name: string, condition: Condition<Run>, run: Run): boolean {
+export function holds<Run>(name: string, condition: Condition<Run>, run: Run): boolean {
   const result: unknown = condition(run)
   if (typeof result === "boolean") return result
   throw new CheckMisuse(`the condition of "${name}" must return true or false, not ${shown(result)}`)
@@ -39,7 +37,7 @@ function holds<Run>(name: string, condition: Condition<Run>, run: Run): boolean 
 /** A check was written wrongly. It is thrown at once, and is no failure of the run. */
 export class CheckMisuse extends TypeError {}
 
-function checkArguments(name: string, condition: unknown): void {
+export function checkArguments(name: string, condition: unknown): void {
   if (typeof name !== "string" || typeof condition !== "function") {
     throw new TypeError("a check takes a name and a function that returns true or false")
   }

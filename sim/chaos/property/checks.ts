@@ -4,7 +4,6 @@ import { CommittedIsDurable } from "../../raft/checkers/durability.ts"
 import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safety.ts"
 import { allCheckers as allClusterCheckers } from "../cluster/checkers/all.ts"
 import { Monitor } from "../cluster/monitor.ts"
-import { checkHistory } from "../raft/check-history.ts"
 import { type Check, eventually } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 
@@ -47,7 +46,7 @@ export const linearizable = (): Check => ({
     finish(runUntil) {
       const unread = target.readAll(runUntil)
       if (unread !== undefined) return unread
-      const { violation, undecided } = checkHistory(target.history)
+      const { violation, undecided } = target.checkHistory()
       return (
         violation ?? (undecided > 0 ? "undecided: the history has too many overlapping calls to search" : undefined)
       )

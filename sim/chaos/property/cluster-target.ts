@@ -7,6 +7,7 @@ import type { RaftView } from "../../cluster/observations.ts"
 import { TestCluster } from "../../cluster/test-cluster.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
 import { inputsOf } from "../cluster/inputs.ts"
+import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import type { ClusterAction, ClusterSchedule, HostReference } from "./schedule.ts"
 import { SharedList } from "./shared-list.ts"
@@ -61,6 +62,10 @@ export class ClusterTarget implements Target, ClusterRun {
 
   get isHealed(): boolean {
     return this.healedAt !== undefined
+  }
+
+  checkHistory(): HistoryVerdict {
+    return checkHistory(this.history)
   }
 
   get history(): ClientHistory {

@@ -6,6 +6,7 @@ import { endpointOf, type SimulatedMember } from "../../raft/member.ts"
 import type { Observation } from "../../raft/observation.ts"
 import { healCore } from "../../raft/settle.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
+import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import { describeFault } from "../raft/describe-fault.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import { World, type WorldOptions } from "../raft/world.ts"
@@ -46,6 +47,10 @@ export class RaftTarget implements Target {
 
   get isHealed(): boolean {
     return this.healedAt !== undefined
+  }
+
+  checkHistory(): HistoryVerdict {
+    return checkHistory(this.history)
   }
 
   get history(): ClientHistory {

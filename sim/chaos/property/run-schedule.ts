@@ -7,7 +7,7 @@ import { type Check, CheckMisuse } from "./check.ts"
 import { ClusterTarget, type ClusterTargetOptions } from "./cluster-target.ts"
 import { RaftTarget } from "./raft-target.ts"
 import type { ClusterSchedule, Schedule } from "./schedule.ts"
-import type { ChaosRun, ClusterRun, RunUntil } from "./target.ts"
+import type { ChaosRun, ClusterRun, RunUntil, Target } from "./target.ts"
 
 /** What the checks of a schedule can read. */
 export type RunOf<S extends Schedule> = S extends ClusterSchedule ? ClusterRun : ChaosRun
@@ -44,7 +44,21 @@ export function runSchedule<S extends Schedule>(
   options: RunOptions = {},
 ): RunResult<S> {
   const target = targetOf(schedule, checks, options)
-  const run = target as ChaosRun as RunOf<S>
+  const { failure, reached } = runChecks(target, target as ChaosRun as RunOf<S>, checks)
+  return {
+    failure,
+    reached,
+    get steps() {
+      return target.steps
+    },
+    run: target as RunResult<S>["run"],
+  }
+}
+
+export type Verdict = Pick<RunResult<Schedule>, "failure" | "reached">
+
+/** Runs the target's schedule, and the checks after every event. */
+export function runChecks<Run extends ChaosRun>(target: Target, run: Run, checks: ReadonlyArray<Check<Run>>): Verdict {
   const watchers = checks.map((check) => ({ name: check.name, watcher: check.watch(run, target) }))
   const judge = (name: string, look: () => string | undefined): void => {
     let what: string | undefined
@@ -79,10 +93,6 @@ export function runSchedule<S extends Schedule>(
   return {
     failure,
     reached: watchers.filter(({ watcher }) => watcher.wasReached?.()).map(({ name }) => name),
-    get steps() {
-      return target.steps
-    },
-    run: target as RunResult<S>["run"],
   }
 }
 
@@ -95,7 +105,7 @@ function targetOf(schedule: Schedule, checks: ReadonlyArray<Pick<Check, "raftChe
 }
 
 function advance(
-  target: ClusterTarget | RaftTarget,
+  target: Target,
   afterEvent: ReadonlyArray<() => void>,
   condition: () => boolean,
   within: Millis,

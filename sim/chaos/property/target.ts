@@ -3,7 +3,7 @@ import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import type { TestCluster } from "../../cluster/test-cluster.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
-import type { ClientHistory } from "../raft/history.ts"
+import type { HistoryVerdict } from "../raft/check-history.ts"
 
 /** What a check can read of a run. */
 export interface ChaosRun {
@@ -29,7 +29,6 @@ export type RunUntil = (condition: () => boolean, within: Millis) => boolean
 /** What a schedule runs on. */
 export interface Target extends ChaosRun {
   readonly queue: EventQueue
-  readonly history: ClientHistory
   /** The steps so far, in words. */
   readonly steps: ReadonlyArray<string>
   readonly elections: ReadonlyArray<Election>
@@ -44,6 +43,8 @@ export interface Target extends ChaosRun {
   heal(runUntil: RunUntil): void
   /** Heals, then adds a last read of everything to the history. Returns why that failed. */
   readAll(runUntil: RunUntil): string | undefined
+  /** Whether what the clients saw is linearizable. */
+  checkHistory(): HistoryVerdict
 }
 
 /** The longest that a healed cluster may take to answer a read. */

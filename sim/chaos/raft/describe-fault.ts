@@ -15,6 +15,8 @@ export function describeFault(fault: Fault): string {
       return `member${fault.member} is frozen`
     case "resume":
       return `member${fault.member} is thawed`
+    case "restart-all":
+      return "all members restart"
     case "crash-leader":
       return "the leader crashes"
     case "isolate-leader":

@@ -1,43 +1,46 @@
 import type { Operation } from "./history.ts"
 
+/** When an operation was called and when it ended. Without an end its outcome is unknown. */
+export type Span = Pick<Operation, "call" | "end">
+
 /** Sequential specification of an object. */
-export interface Model<State> {
+export interface Model<State, Op extends Span = Operation> {
   readonly initial: State
   /**
    * The state after this operation, or undefined if its result is impossible in `state`. An unknown result is always
    * possible.
    */
-  step(state: State, operation: Operation): State | undefined
+  step(state: State, operation: Op): State | undefined
   /** Identifies a state. */
   key(state: State): string
   /**
    * Whether an operation with this result changes no state at all: a read, or a compare-and-set that failed. It
    * shortens the search. Being without effect in one state is not enough: a reset of 0 undoes a concurrent write.
    */
-  isReadOnly?(operation: Operation): boolean
+  isReadOnly?(operation: Op): boolean
   /** For objects that never return to a former state: shortens the search. */
   readonly once?: {
     /**
      * Key of the only state in which this result is possible; of an operation with unknown outcome, in which it has an
      * effect.
      */
-    finds(operation: Operation): string | undefined
+    finds(operation: Op): string | undefined
     /** Key of the state after the operation, if it has an effect. */
-    leaves(operation: Operation): string | undefined
+    leaves(operation: Op): string | undefined
   }
 }
 
-export type CheckResult =
+export type CheckResult<Op extends Span = Operation> =
   /** `order` explains every result. Operations with unknown outcome that no other depends on are left out. */
-  | { readonly outcome: "linearizable"; readonly order: ReadonlyArray<Operation>; readonly steps: number }
+  | { readonly outcome: "linearizable"; readonly order: ReadonlyArray<Op>; readonly steps: number }
   /**
    * `order` is the longest one that was found; `stuck` are the operations that could have followed it, but for their
    * results.
    */
   | {
       readonly outcome: "not linearizable"
-      readonly order: ReadonlyArray<Operation>
-      readonly stuck: ReadonlyArray<Operation>
+      readonly order: ReadonlyArray<Op>
+      readonly stuck: ReadonlyArray<Op>
       readonly steps: number
     }
   /** The search took too many steps. */
@@ -48,11 +51,11 @@ export type CheckResult =
  * "Linearizability"). The search is by Wing and Gong, "Testing and Verifying Concurrent Objects", with the cache of
  * Lowe, "Testing for Linearizability". `operations`: those of one object, in the order of their calls.
  */
-export function checkLinearizable<State>(
-  model: Model<State>,
-  operations: ReadonlyArray<Operation>,
+export function checkLinearizable<State, Op extends Span>(
+  model: Model<State, Op>,
+  operations: ReadonlyArray<Op>,
   steps_max = 200_000,
-): CheckResult {
+): CheckResult<Op> {
   return new Search(model, operations, steps_max).run()
 }
 
@@ -72,9 +75,9 @@ interface Next {
   readonly end: number
 }
 
-class Search<State> {
-  readonly #model: Model<State>
-  readonly #operations: ReadonlyArray<Operation>
+class Search<State, Op extends Span> {
+  readonly #model: Model<State, Op>
+  readonly #operations: ReadonlyArray<Op>
   readonly #steps_max: number
   readonly #taken: boolean[]
   /** All operations before this index are taken. */
@@ -83,14 +86,14 @@ class Search<State> {
   #open: number
   /** By state: number of operations left that are only possible in it. */
   readonly #needed = new Map<string, number>()
-  readonly #idle: ReadonlySet<Operation>
+  readonly #idle: ReadonlySet<Op>
   readonly #seen = new Set<string>()
   readonly #stack: Frame<State>[] = []
-  #longest: ReadonlyArray<Operation> = []
-  #stuck: ReadonlyArray<Operation> = []
+  #longest: ReadonlyArray<Op> = []
+  #stuck: ReadonlyArray<Op> = []
   #steps = 0
 
-  constructor(model: Model<State>, operations: ReadonlyArray<Operation>, steps_max: number) {
+  constructor(model: Model<State, Op>, operations: ReadonlyArray<Op>, steps_max: number) {
     this.#model = model
     this.#operations = operations
     this.#steps_max = steps_max
@@ -100,7 +103,7 @@ class Search<State> {
     this.#idle = idleOperations(model, operations)
   }
 
-  run(): CheckResult {
+  run(): CheckResult<Op> {
     this.#enter(this.#model.initial, -1)
     for (let frame = this.#stack.at(-1); frame !== undefined; frame = this.#stack.at(-1)) {
       if (this.#open === 0) return { outcome: "linearizable", order: this.#order(), steps: this.#steps }
@@ -164,7 +167,7 @@ class Search<State> {
     else while (this.#taken[this.#low]) this.#low++
   }
 
-  #need(operation: Operation, more: number): void {
+  #need(operation: Op, more: number): void {
     const key = operation.end === undefined ? undefined : this.#model.once?.finds(operation)
     if (key !== undefined) this.#needed.set(key, (this.#needed.get(key) ?? 0) + more)
   }
@@ -196,8 +199,7 @@ class Search<State> {
    */
   #escape(state: State, known: ReadonlyArray<number>, idle: ReadonlyArray<number>): ReadonlyArray<number> {
     const { step, once } = this.#model
-    const isStuck = (operation: Operation) =>
-      once?.finds(operation) === undefined && step(state, operation) === undefined
+    const isStuck = (operation: Op) => once?.finds(operation) === undefined && step(state, operation) === undefined
     if (idle.length === 0 || !this.#at(known).some(isStuck)) return []
     const able = idle.filter((place) => this.#changes(state, place))
     const here = able.find((place) => this.#at([place]).some((operation) => once?.finds(operation) !== undefined))
@@ -211,17 +213,20 @@ class Search<State> {
     return next !== undefined && this.#model.key(next) !== this.#model.key(state)
   }
 
-  #order(): ReadonlyArray<Operation> {
+  #order(): ReadonlyArray<Op> {
     return this.#at(this.#stack.slice(1).map(({ chosen }) => chosen))
   }
 
-  #at(places: ReadonlyArray<number>): ReadonlyArray<Operation> {
+  #at(places: ReadonlyArray<number>): ReadonlyArray<Op> {
     return places.flatMap((place) => this.#operations[place] ?? [])
   }
 }
 
 /** Operations with unknown outcome whose resulting state no known result requires, not even through others. */
-function idleOperations<State>({ once }: Model<State>, operations: ReadonlyArray<Operation>): ReadonlySet<Operation> {
+function idleOperations<State, Op extends Span>(
+  { once }: Model<State, Op>,
+  operations: ReadonlyArray<Op>,
+): ReadonlySet<Op> {
   if (once === undefined) return new Set()
   const asked = new Set<string | undefined>()
   for (const operation of operations) if (operation.end !== undefined) asked.add(once.finds(operation))

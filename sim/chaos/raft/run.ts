@@ -3,7 +3,6 @@ import { Trace } from "../../trace.ts"
 import { type Check, invariants, type RaftSchedule, runSchedule } from "../index.ts"
 import { RaftTarget } from "../property/raft-target.ts"
 import type { ChaosSuite, Run } from "../suite.ts"
-import { checkHistory } from "./check-history.ts"
 import type { Operation } from "./history.ts"
 import { checkLiveness } from "./liveness.ts"
 import { describePlan } from "./log.ts"
@@ -38,7 +37,7 @@ const linearizability: Check = {
   name: "linearizability",
   watch: (_, target) => ({
     finish() {
-      const { violation, undecided } = checkHistory(target.history)
+      const { violation, undecided } = target.checkHistory()
       if (target instanceof RaftTarget) target.world.figures.undecided += undecided
       return violation
     },

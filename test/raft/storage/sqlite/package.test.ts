@@ -61,7 +61,7 @@ describe("the package @drydock/raft, installed alone", () => {
     run(process.execPath, join(root, "node_modules/typescript/bin/tsc"), "-p", ".")
   })
 
-  it("works without better-sqlite3, all but the storage in SQLite", () => {
+  it("works without its optional packages, all but the storage in SQLite and serve", () => {
     writeFileSync(
       join(project, "alone.js"),
       `import { MemoryLogStorage, Raft } from "@drydock/raft"
@@ -80,7 +80,7 @@ describe("the package @drydock/raft, installed alone", () => {
   })
 
   it("runs its example: three processes keep a map through the death of their leader", async () => {
-    symlinkSync(join(root, "node_modules/better-sqlite3"), join(modules, "better-sqlite3"))
+    for (const name of ["better-sqlite3", "ws"]) symlinkSync(join(root, "node_modules", name), join(modules, name))
     const port = await freePorts()
     const output = run(process.execPath, join(modules, "@drydock/raft/dist/examples/kv/main.js"), String(port))
     expect(output.match(/reads \w+/g)).toEqual([..."bbbbbggg"].map((c) => `reads ${c === "b" ? "blue" : "green"}`))

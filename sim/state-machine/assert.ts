@@ -1,0 +1,108 @@
+import type { Arbitrary } from "fast-check"
+import { type AnyMachine, checkMachine, type MachineCall } from "../../raft/machine/definition.ts"
+import { checkCount, type FastCheck } from "../chaos/property/arbitraries.ts"
+import { type PropertyResult, searchSchedules } from "../chaos/property/assert.ts"
+import type { Check } from "../chaos/property/check.ts"
+import { linearizable } from "../chaos/property/checks.ts"
+import { runChecks } from "../chaos/property/run-schedule.ts"
+import type { Failure } from "../chaos/suite.ts"
+import { checkOptionNames, shown } from "../cluster/arguments.ts"
+import type { GroupOptions } from "./group.ts"
+import type { MachineRun } from "./run.ts"
+import type { MachineSchedule } from "./schedule.ts"
+import { MachineTarget } from "./target.ts"
+
+/** Options of `assertMachine`. */
+export interface MachinePropertyOptions {
+  /** The number of schedules. Default: that of your fast-check, usually 100. Rare bugs need a few thousand. */
+  readonly numRuns?: number
+  /** fast-check's seed. Default: that of your fast-check, usually a new one each time. */
+  readonly seed?: number
+}
+
+/** What `runMachine` found. */
+export interface MachineRunResult<M extends AnyMachine> {
+  /** The first check that did not hold. */
+  readonly failure: Failure | undefined
+  /** The names of the `sometimes` checks whose case was reached. */
+  readonly reached: ReadonlyArray<string>
+  /** What was done, in words. */
+  readonly steps: ReadonlyArray<string>
+  /** The run as it stood at its end, or at its failure. */
+  readonly run: MachineRun<M>
+}
+
+/**
+ * Runs a machine under many schedules. Every run checks that the calls are linearizable, that the members agree, and
+ * that the state is immutable JSON; `checks` adds your own. If one fails, it shrinks the schedule and throws ChaosError.
+ *
+ * @example
+ * const schedules = machineSchedules(fc, counter, () => fc.constantFrom(["add", 1], ["count"]))
+ * assertMachine(fc, counter, schedules, [always("not negative", ({ state }) => state >= 0)])
+ */
+export function assertMachine<M extends AnyMachine>(
+  fc: FastCheck,
+  machine: M,
+  schedules: Arbitrary<MachineSchedule<MachineCall<NoInfer<M>>>>,
+  checks: ReadonlyArray<Check<MachineRun<NoInfer<M>>>> = [],
+  options: MachinePropertyOptions = {},
+): PropertyResult {
+  if (typeof fc?.check !== "function")
+    throw new TypeError('assertMachine takes fast-check first: import fc from "fast-check"')
+  checkMachine("assertMachine", machine)
+  if (typeof schedules?.generate !== "function")
+    throw new TypeError("assertMachine takes the result of machineSchedules")
+  checkChecks("assertMachine", checks)
+  checkOptionNames("assertMachine", options, ["numRuns", "seed"])
+  return searchSchedules(fc, schedules, checks, options, (schedule) => runMachine(machine, schedule, checks))
+}
+
+/** Runs one schedule, such as that of a ChaosError. The same schedule always gives the same result. */
+export function runMachine<M extends AnyMachine>(
+  machine: M,
+  schedule: MachineSchedule<MachineCall<NoInfer<M>>>,
+  checks: ReadonlyArray<Check<MachineRun<NoInfer<M>>>> = [],
+): MachineRunResult<M> {
+  checkMachine("runMachine", machine)
+  checkChecks("runMachine", checks)
+  if (!Array.isArray(schedule?.steps) || typeof schedule.seed !== "number") {
+    throw new TypeError(`a machine's schedule has seed, members and steps, unlike ${shown(schedule)}`)
+  }
+  checkCount("members", schedule.members, 1, 9)
+  const timeless = schedule.steps.find((step) => !(Number.isFinite(step?.wait_ms) && step.wait_ms >= 0))
+  if (timeless !== undefined) throw new TypeError(`every step needs wait_ms, which ${shown(timeless)} lacks`)
+  return runWithDriver(machine, schedule, checks)
+}
+
+/** `createDriver` is for our own tests, which plant bugs in the driver. */
+export function runWithDriver<M extends AnyMachine>(
+  machine: M,
+  schedule: MachineSchedule<MachineCall<M>>,
+  checks: ReadonlyArray<Check<MachineRun<M>>>,
+  createDriver?: GroupOptions["createDriver"],
+): MachineRunResult<M> {
+  const target = new MachineTarget(machine, schedule, createDriver)
+  const { failure, reached } = runChecks<MachineRun<M>>(target, target, [
+    { name: "a wrong machine", watch: () => ({ event: () => target.defect }) },
+    { name: "the members disagree", watch: () => ({ event: () => target.disagreement }) },
+    ...checks,
+    linearizable(),
+  ])
+  return {
+    failure,
+    reached,
+    get steps() {
+      return target.steps
+    },
+    run: target,
+  }
+}
+
+function checkChecks(method: string, checks: ReadonlyArray<Pick<Check<never>, "name" | "raftCheckers">>): void {
+  if (!Array.isArray(checks) || checks.some((check) => typeof check?.watch !== "function")) {
+    throw new TypeError(`${method} takes a list of checks, such as [always("a name", ({ state }) => true)]`)
+  }
+  const ofLogs = checks.find((check) => check.raftCheckers !== undefined)
+  if (ofLogs === undefined) return
+  throw new TypeError(`"${ofLogs.name}" is not a check for machines, whose linearizability is always checked`)
+}

@@ -1,0 +1,15 @@
+/** Tests a machine of `defineMachine` under faults, in virtual time. See docs/state-machines.md. */
+export type { FastCheck } from "../chaos/property/arbitraries.ts"
+export { ChaosError, type PropertyResult } from "../chaos/property/assert.ts"
+export { always, type Check, eventually, sometimes } from "../chaos/property/check.ts"
+export { assertMachine, type MachinePropertyOptions, type MachineRunResult, runMachine } from "./assert.ts"
+export { type AppliedCommand, everyCommand, type MachineRun } from "./run.ts"
+export {
+  type MachineAction,
+  type MachineFaultKind,
+  type MachineSchedule,
+  type MachineScheduleOptions,
+  type MachineStep,
+  type MemberFault,
+  machineSchedules,
+} from "./schedule.ts"
