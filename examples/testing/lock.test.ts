@@ -24,7 +24,7 @@ test("the lock is linearizable under faults, and only its holder releases it", (
 }, 60_000)
 
 test("a release that does not check its caller is found, and shrunk to a few steps", () => {
-  const careless = defineMachine({
+  const careless: typeof lock = defineMachine({
     ...lock,
     commands: {
       ...lock.commands,
