@@ -14,7 +14,7 @@ export function onUpgrade(server: Server, taken: (request: IncomingMessage) => b
   server.prependListener("request", note)
   server.prependListener("checkContinue", note)
   server.removeAllListeners("upgrade")
-  server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+  const dispatch: Upgrade = (request, socket, head) => {
     const destroy = () => socket.destroy()
     const go = () => {
       socket.off("error", destroy)
@@ -25,10 +25,38 @@ export function onUpgrade(server: Server, taken: (request: IncomingMessage) => b
         server.emit(socket instanceof TLSSocket ? "secureConnection" : "connection", socket)
       }
     }
-    const before = answers.get(socket)
+    const before = answers.get(request.socket)
     socket.on("error", destroy)
     if (before && !before.closed) before.once("close", go)
     else go()
+  }
+  server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    if (request.complete && request.readableLength === 0) dispatch(request, socket, head)
+    else readRawBody(request, socket, (body) => dispatch(request, socket, Buffer.concat([body, head])))
+  })
+}
+
+const upgradeBody_max = 16 * 2 ** 20
+
+/** Node 26 parses the body of an upgrade request. Earlier releases leave it on the socket, which is what handlers expect. */
+function readRawBody(request: IncomingMessage, socket: Duplex, done: (body: Buffer) => void): void {
+  const chunks: Array<Buffer> = []
+  let size = 0
+  const destroy = () => socket.destroy()
+  socket.on("error", destroy)
+  request.on("error", destroy)
+  request.on("data", (chunk: Buffer) => {
+    size += chunk.length
+    if (size > upgradeBody_max) destroy()
+    else chunks.push(chunk)
+  })
+  request.on("end", () => {
+    socket.off("error", destroy)
+    if (request.headers["transfer-encoding"] !== undefined) {
+      if (size > 0) chunks.unshift(Buffer.from(`${size.toString(16)}\r\n`))
+      chunks.push(Buffer.from(size > 0 ? "\r\n0\r\n\r\n" : "0\r\n\r\n"))
+    }
+    done(Buffer.concat(chunks))
   })
 }
 
