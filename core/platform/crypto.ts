@@ -1,3 +1,5 @@
+import crypto from "node:crypto"
+
 /** Hashes, keys and certificates, as Node has them. The web page computes them in JavaScript. */
 export {
   createECDH,
@@ -5,6 +7,8 @@ export {
   createPrivateKey,
   type Hash,
   type KeyObject,
-  randomBytes,
   X509Certificate,
 } from "node:crypto"
+
+/** Looked up at each call: `drydock/sim/async` seeds it, and jest does not update named imports. */
+export const randomBytes = (size: number): Buffer => crypto.randomBytes(size)

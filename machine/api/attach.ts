@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server } from "node:http"
 import type { Duplex } from "node:stream"
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import { createWebSocketStream, WebSocketServer } from "ws"
 import { atLeast } from "../../core/api-version.ts"
@@ -25,12 +26,13 @@ const webSockets = new WebSocketServer({ noServer: true, clientTracking: false, 
 
 /**
  * Lets clients of a server leave HTTP for `docker attach`, `docker exec` and builds, and for nothing else. `refused`: why one is not served, as
- * for any other request.
+ * for any other request. `context`: the server's clock and scheduler, if they are not Effect's own.
  */
 export function serveUpgrades(
   server: Server,
   engine: LocalEngine,
   refused: (request: IncomingMessage) => ApiError | undefined,
+  context: Context.Context<never> = Context.empty(),
 ): void {
   const openBuildKit = buildKitOf(engine)
   const urlOf = ({ url = "" }: IncomingMessage): string => splitVersion(url).url
@@ -44,7 +46,7 @@ export function serveUpgrades(
       else {
         const gone = new AbortController()
         socket.once("close", () => gone.abort())
-        Effect.runFork(open(engine, request, socket, head), { signal: gone.signal })
+        Effect.runForkWith(context)(open(engine, request, socket, head), { signal: gone.signal })
       }
     },
   )
@@ -88,8 +90,9 @@ const converse = Effect.fnUntraced(function* (
   held_ms: number,
 ) {
   const { id, stdin, detachKeys, begin } = attachment
+  const runFork = Effect.runForkWith(yield* Effect.context<never>())
   const type = (data: string, ends = false): void => {
-    if (stdin !== "none") Effect.runFork(engine.request({ op: "input", id, data, ends }))
+    if (stdin !== "none") runFork(engine.request({ op: "input", id, data, ends }))
   }
   const read = Effect.sync(() => input.read(detachKeys, type, () => type("", stdin === "once")))
   const write = (bytes: Uint8Array) => (socket.writableLength > unsent_max ? socket.destroy() : socket.write(bytes))

@@ -19,18 +19,22 @@ export interface EngineOwner {
   readonly engineClients: EngineClients
 }
 
+/** Calls back after the engine's current step. */
+type Defer = (act: () => void) => void
+
 /** A simulated engine, as its API uses it. */
 export function simulatedLocalEngine(
   owner: EngineOwner,
   request: (request: EngineRequest) => Effect.Effect<Answer<unknown>>,
   hostFolders?: HostFolders,
+  defer: Defer = (act) => queueMicrotask(act),
 ): LocalEngine {
   const engine = (): SimulatedEngine => owner.engine
   const running = (id: string): SimulatedContainer | undefined => {
     const container = engine().container(id)
     return container && isUp(container.State) ? container : undefined
   }
-  const until = (condition: () => boolean) => waitFor(owner, condition)
+  const until = (condition: () => boolean) => waitFor(owner, defer, condition)
   const exitCode = (id: string): number => engine().container(id)?.State.ExitCode ?? engine().exitCode(id) ?? 0
   const local: LocalEngine = {
     hostFolders,
@@ -81,19 +85,19 @@ export function simulatedLocalEngine(
         () => exitCode(id),
       ),
     execEnded: (id) => until(() => engine().execResult(id)?.exitCode !== undefined),
-    logs: (id, options) => follow(owner, id, options, () => running(id) !== undefined),
+    logs: (id, options) => follow(owner, defer, id, options, () => running(id) !== undefined),
   }
   return local
 }
 
 /** Goes on after the step of the engine that makes the condition true, not within it: inputs come between two events. */
-const waitFor = ({ engineClients }: EngineOwner, condition: () => boolean): Effect.Effect<void> =>
+const waitFor = ({ engineClients }: EngineOwner, defer: Defer, condition: () => boolean): Effect.Effect<void> =>
   Effect.callback((resume) => {
     if (condition()) return resume(Effect.void)
     const stop = engineClients.watch(() => {
       if (!condition()) return
       stop()
-      queueMicrotask(() => resume(Effect.void))
+      defer(() => resume(Effect.void))
     })
     return Effect.sync(stop)
   })
@@ -101,6 +105,7 @@ const waitFor = ({ engineClients }: EngineOwner, condition: () => boolean): Effe
 /** Reads what is there, then, while it is followed and the container runs, what is new. */
 function follow(
   owner: EngineOwner,
+  defer: Defer,
   id: string,
   { follow: more, tail, since, until }: ContainerLogOptions,
   running: () => boolean,
@@ -108,7 +113,7 @@ function follow(
   const wanted = (entry: LogEntry) => until === undefined || entry.at <= until
   return Stream.paginate<number | undefined, LogEntry>(undefined, (read) =>
     Effect.gen(function* () {
-      if (read !== undefined) yield* waitFor(owner, () => owner.engine.logLineCount(id) !== read || !running())
+      if (read !== undefined) yield* waitFor(owner, defer, () => owner.engine.logLineCount(id) !== read || !running())
       // Before the look: what it wrote last is still to be read when it has ended.
       const over = !more || !running()
       const entries = owner.engine.logs(id, read === undefined ? { since, tail } : { after: read })

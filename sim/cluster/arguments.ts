@@ -16,7 +16,7 @@ export function shown(value: unknown): string {
   return typeof value === "string" || typeof value === "object" ? JSON.stringify(value) : String(value)
 }
 
-const isPromise = (value: unknown): boolean => typeof value === "object" && value !== null && "then" in value
+export const isPromise = (value: unknown): boolean => typeof value === "object" && value !== null && "then" in value
 
 /** `what` names the argument in the error. */
 export function toMillis(what: string, duration: Duration): Millis {
@@ -39,11 +39,11 @@ export function checkOptionNames(method: string, options: unknown, known: Readon
 }
 
 /** Whether a condition holds. Results that JavaScript always takes for true are refused. */
-export function isMet(result: unknown): boolean {
+export function isMet(result: unknown, method = "runUntil"): boolean {
   if (typeof result === "boolean") return result
-  if (isPromise(result)) throw new TypeError("the condition of runUntil must not be async: a promise is always true")
-  if (Array.isArray(result)) throw new TypeError("the condition of runUntil returned an array, which is always true")
-  if (typeof result === "function") throw new TypeError("the condition of runUntil returned a function: call it")
+  if (isPromise(result)) throw new TypeError(`the condition of ${method} must not be async: a promise is always true`)
+  if (Array.isArray(result)) throw new TypeError(`the condition of ${method} returned an array, which is always true`)
+  if (typeof result === "function") throw new TypeError(`the condition of ${method} returned a function: call it`)
   return Boolean(result)
 }
 

@@ -49,7 +49,7 @@ export interface ConvergeOptions extends WaitOptions {
   readonly allowRollback?: boolean
 }
 
-const defaultWithin = seconds(120)
+export const defaultWithin = seconds(120)
 
 /** How many problems and events an error lists. */
 const listed_max = 12
@@ -123,10 +123,19 @@ export class ClusterView {
    * @throws TimeoutError, which names each service and node that is not settled, and why.
    */
   converge(options: ConvergeOptions = {}): Millis {
-    checkOptionNames("converge", options, ["within", "allowRollback", "what"])
+    const steps = this.convergeSteps("converge", options)
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done) return step.value
+      this.world.queue.runFor(step.value)
+    }
+  }
+
+  /** `converge`, for a caller that lets each yielded span of time pass. `method` is its name in errors. */
+  protected *convergeSteps(method: string, options: ConvergeOptions): Generator<Millis, Millis> {
+    checkOptionNames(method, options, ["within", "allowRollback", "what"])
     const started = this.now
     const within = toMillis("within", options.within ?? defaultWithin)
-    const result = this.#convergence.wait(within, options.allowRollback === true)
+    const result = yield* this.#convergence.wait(within, options.allowRollback === true)
     if (result.outcome === "converged") return result.reachedAt - started
     const lines = result.problems.slice(0, listed_max).map(({ text }) => text)
     if (result.problems.length > lines.length) lines.push(`and ${result.problems.length - lines.length} more`)

@@ -2,23 +2,14 @@ import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import type { SimulatedGateway } from "../../machine/api/local-engine.ts"
 import { isUp, type SimulatedContainer } from "../../machine/engine/container.ts"
-import type {
-  HostFolders,
-  NewSimulatedHost,
-  SimulatedHost,
-  SimulatedTime,
-  Simulation,
-  TimeChange,
-} from "../../nodes/api/backend.ts"
-import { EventLog } from "../../nodes/engine/event-log.ts"
+import type { NewSimulatedHost, SimulatedHost, SimulatedTime, Simulation, TimeChange } from "../../nodes/api/backend.ts"
 import { Said } from "../../nodes/protocol/said.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { faultInputs, faultNames, faults, isFaultName } from "../cluster/faults.ts"
 import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
 import { statusOf } from "../cluster/status.ts"
-import { localEngineOf } from "./local-engine.ts"
-import { localViewOf } from "./local-view.ts"
+import { HostGateways } from "./host-gateways.ts"
 import type { PacedCluster } from "./paced-cluster.ts"
 import { PastClusters } from "./past-clusters.ts"
 
@@ -40,18 +31,15 @@ export class ClusterApis {
   readonly #paced: PacedCluster
   readonly #listener: ApiListener
   readonly #past: PastClusters
-  readonly #events = new Map<Host, EventLog>()
+  readonly #gateways: HostGateways
   readonly #said = new Said()
-  /** Of all hosts: images and volumes go from one to the other. */
-  readonly #hostFolders: HostFolders = { areMounted: false }
 
   constructor(paced: PacedCluster, listener: ApiListener) {
     this.#paced = paced
     this.#listener = listener
     const { world } = paced.cluster
-    world.listen((host, message) => this.#eventsOf(host).add(message))
+    this.#gateways = new HostGateways(world, paced)
     world.observe((host, output) => {
-      if (output.type === "applied") this.#eventsOf(host).applied(world.now, output.index, output.changes)
       if (output.type !== "send" || output.envelope.kind !== "raft") return
       const to = world.host(output.to)
       if (to?.running)
@@ -71,26 +59,7 @@ export class ClusterApis {
 
   /** Of one host. */
   gateway(host: Host): SimulatedGateway {
-    return {
-      request: (request) => this.#paced.request(host, request),
-      local: () => localViewOf(this.#paced.cluster.world, host),
-      engine: localEngineOf(this.#paced, host, this.#hostFolders),
-      hostFolders: this.#hostFolders,
-      events: this.#eventsOf(host),
-      logs: (selector, options) => this.#paced.logs(host, selector, options),
-      swarm: this.#paced.swarm(host),
-      digest: (image) =>
-        Effect.suspend(() => {
-          const refused = host.engine.pullError(image)
-          return refused === undefined ? Effect.succeed(host.engine.digest(image)) : Effect.fail(apiError(404, refused))
-        }),
-    }
-  }
-
-  #eventsOf(host: Host): EventLog {
-    const log = this.#events.get(host) ?? new EventLog()
-    this.#events.set(host, log)
-    return log
+    return this.#gateways.gateway(host)
   }
 
   simulation(): Simulation {

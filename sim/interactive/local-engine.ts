@@ -2,8 +2,13 @@ import type { LocalEngine } from "../../machine/api/local-engine.ts"
 import { simulatedLocalEngine } from "../../machine/api/simulated.ts"
 import type { HostFolders } from "../../nodes/api/backend.ts"
 import type { Host } from "../cluster/host.ts"
-import type { PacedCluster } from "./paced-cluster.ts"
+import type { ClusterRequests } from "./cluster-requests.ts"
 
 /** The engine of a simulated host, behind that host's own API. */
-export const localEngineOf = (paced: PacedCluster, host: Host, hostFolders?: HostFolders): LocalEngine =>
-  simulatedLocalEngine(host, (request) => paced.engineRequest(host, request), hostFolders)
+export const localEngineOf = (requests: ClusterRequests, host: Host, hostFolders?: HostFolders): LocalEngine =>
+  simulatedLocalEngine(
+    host,
+    (request) => requests.engineRequest(host, request),
+    hostFolders,
+    (act) => requests.defer(act),
+  )

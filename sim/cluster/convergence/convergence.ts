@@ -27,8 +27,11 @@ export class Convergence {
     return this.#problems().next().done === true && this.#verifiedAt() <= this.#world.now
   }
 
-  /** Lets time pass until it holds or cannot. `within` does not limit the time for which good tasks are watched. */
-  wait(within: Millis, allowRollback: boolean): ConvergenceResult {
+  /**
+   * Yields the spans of time that the caller must let pass, until it holds or cannot. `within` does not limit the time
+   * for which good tasks are watched.
+   */
+  *wait(within: Millis, allowRollback: boolean): Generator<Millis, ConvergenceResult> {
     const { queue } = this.#world
     const deadline = queue.now + within
     let reachedAt: Instant | undefined
@@ -43,14 +46,14 @@ export class Convergence {
         reachedAt ??= queue.now
         if (reachedAt > deadline) return { outcome: "timed out", problems: [{ text: "tasks keep being replaced" }] }
         if (at <= queue.now) return this.#finish(reachedAt, allowRollback)
-        queue.runFor(Math.min(poll_ms, at - queue.now))
+        yield Math.min(poll_ms, at - queue.now)
         continue
       }
       reachedAt = undefined
       const final = problems.filter(({ isFinal }) => isFinal)
       if (final.length > 0) return { outcome: "failed", problems: final }
       if (queue.now >= deadline) return { outcome: "timed out", problems }
-      queue.runFor(Math.min(poll_ms, deadline - queue.now))
+      yield Math.min(poll_ms, deadline - queue.now)
     }
   }
 

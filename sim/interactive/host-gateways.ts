@@ -1,0 +1,52 @@
+import * as Effect from "effect/Effect"
+import { apiError } from "../../core/errors.ts"
+import type { SimulatedGateway } from "../../machine/api/local-engine.ts"
+import type { HostFolders } from "../../nodes/api/backend.ts"
+import { EventLog } from "../../nodes/engine/event-log.ts"
+import type { Host } from "../cluster/host.ts"
+import type { World } from "../cluster/world.ts"
+import type { ClusterRequests } from "./cluster-requests.ts"
+import { localEngineOf } from "./local-engine.ts"
+import { localViewOf } from "./local-view.ts"
+
+/** What stands behind the Engine API of each simulated host. */
+export class HostGateways {
+  readonly #world: World
+  readonly #requests: ClusterRequests
+  readonly #events = new Map<Host, EventLog>()
+  /** Of all hosts: images and volumes go from one to the other. */
+  readonly #hostFolders: HostFolders = { areMounted: false }
+
+  constructor(world: World, requests: ClusterRequests) {
+    this.#world = world
+    this.#requests = requests
+    world.listen((host, message) => this.#eventsOf(host).add(message))
+    world.observe((host, output) => {
+      if (output.type === "applied") this.#eventsOf(host).applied(world.now, output.index, output.changes)
+    })
+  }
+
+  /** Of one host. */
+  gateway(host: Host): SimulatedGateway {
+    return {
+      request: (request) => this.#requests.request(host, request),
+      local: () => localViewOf(this.#world, host),
+      engine: localEngineOf(this.#requests, host, this.#hostFolders),
+      hostFolders: this.#hostFolders,
+      events: this.#eventsOf(host),
+      logs: (selector, options) => this.#requests.logs(host, selector, options),
+      swarm: this.#requests.swarm(host),
+      digest: (image) =>
+        Effect.suspend(() => {
+          const refused = host.engine.pullError(image)
+          return refused === undefined ? Effect.succeed(host.engine.digest(image)) : Effect.fail(apiError(404, refused))
+        }),
+    }
+  }
+
+  #eventsOf(host: Host): EventLog {
+    const log = this.#events.get(host) ?? new EventLog()
+    this.#events.set(host, log)
+    return log
+  }
+}
