@@ -1,0 +1,26 @@
+import { syncBuiltinESMExports } from "node:module"
+import { wrapClocks } from "./clocks.ts"
+import { wrapFetch } from "./fetch.ts"
+import { wrapRandomness } from "./randomness.ts"
+import { wrapSockets } from "./sockets.ts"
+import { wrapTimers } from "./timers.ts"
+import { outside, wrap } from "./zone.ts"
+
+/** Printing has no effect on a tool, whatever timers and ports the test runner uses for it. */
+function wrapPrinting(): void {
+  for (const name of ["log", "info", "warn", "error", "debug", "trace", "dir", "table"]) {
+    wrap(console, name, ({ original }) => outside(original))
+  }
+  for (const stream of [process.stdout, process.stderr]) wrap(stream, "write", ({ original }) => outside(original))
+}
+
+/** Wraps Node's timers, clocks, randomness and HTTP. Outside a zone they behave as before. */
+export function install(): void {
+  wrapTimers()
+  wrapClocks()
+  wrapRandomness()
+  wrapSockets()
+  wrapFetch()
+  wrapPrinting()
+  syncBuiltinESMExports()
+}

@@ -1,0 +1,84 @@
+import { AsyncLocalStorage } from "node:async_hooks"
+import type { Duplex } from "node:stream"
+import type { Instant, Millis } from "../../core/instant.ts"
+import type { Random } from "../../core/random.ts"
+import type { Unrepeatable } from "./errors.ts"
+
+/** Node's own timers and clock, from before they are wrapped. */
+export const real = { setTimeout, setImmediate, now: performance.now.bind(performance) }
+
+/** A job in Node's thread pool. Virtual time stands still until it ends. */
+export interface Job {
+  readonly type: string
+  /** For jobs that can end without a callback. */
+  readonly isOver: () => boolean
+}
+
+/** The virtual time of a zone. */
+export interface ZoneClock {
+  readonly now: Instant
+  readonly start: Instant
+  /** By their async IDs. */
+  readonly jobs: Map<number, Job>
+  /** Returns a function that cancels it. */
+  after(span: Millis, act: () => void): () => void
+  /** The code did something that no seed decides. `what` completes "a tool ...". */
+  report(kind: Unrepeatable, what: string): void
+}
+
+/** Where an HTTP client wants to connect. */
+export interface Destination {
+  readonly host?: string | null | undefined
+  readonly port?: number | string | null | undefined
+  readonly socketPath?: string | undefined
+  readonly timeout?: Millis | undefined
+}
+
+const storage = new AsyncLocalStorage<Zone | undefined>()
+let zones = 0
+
+/** Some code and everything that it starts. Inside, clocks, timers, randomness and HTTP are simulated. */
+export class Zone {
+  readonly id = ++zones
+  readonly clock: ZoneClock
+  readonly random: Random
+  readonly connect: (destination: Destination) => Duplex
+
+  constructor(clock: ZoneClock, random: Random, connect: (destination: Destination) => Duplex) {
+    this.clock = clock
+    this.random = random
+    this.connect = connect
+  }
+
+  run<A>(act: () => A): A {
+    return storage.run(this, act)
+  }
+}
+
+export const currentZone = (): Zone | undefined => storage.getStore()
+
+/** Runs with Node's own clocks and sockets. */
+export const outside = <A>(act: () => A): A => storage.run(undefined, act)
+
+/**
+ * Replaces a function with one that calls `inZone` inside a zone, and the original elsewhere. `inZone` gets the
+ * original too, bound to its receiver.
+ */
+export function wrap<Args extends Array<unknown>>(
+  owner: object,
+  name: string,
+  inZone: (
+    call: { readonly zone: Zone; readonly self: unknown; readonly original: () => unknown },
+    ...args: Args
+  ) => unknown,
+): void {
+  const original: (...args: Args) => unknown = Reflect.get(owner, name)
+  function wrapper(this: unknown, ...args: Args): unknown {
+    const zone = currentZone()
+    if (zone === undefined) return original.apply(this, args)
+    return inZone({ zone, self: this, original: () => original.apply(this, args) }, ...args)
+  }
+  const { prototype: _, ...properties } = Object.getOwnPropertyDescriptors(original)
+  Object.defineProperties(wrapper, properties)
+  Reflect.set(owner, name, wrapper)
+}
