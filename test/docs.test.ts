@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process"
 import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
@@ -31,6 +32,19 @@ describe("the documentation", () => {
       /`((?:core|raft|scheduler|compose|nodes|client|machine|userland|sim|rehearsal|cli|web|test|testbed|bench|tools|packaging|examples)\/[\w./-]+)`/g
     const missing = [...readFileSync(page, "utf8").matchAll(named)].filter(([, path = ""]) => !existsSync(path))
     expect(missing.map(([path]) => path)).toEqual([])
+  })
+
+  it("has the library's reference as its types give it", () => {
+    const { status, stderr } = spawnSync(process.execPath, ["tools/library-reference.mjs", "--check"], {
+      encoding: "utf8",
+    })
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" })
+  })
+
+  it("shows the election property as the example project has it, in at most 15 lines", () => {
+    const example = readFileSync("examples/testing/election.test.ts", "utf8")
+    expect(readFileSync("docs/chaos.md", "utf8")).toContain(example)
+    expect(example.trimEnd().split("\n").length).toBeLessThanOrEqual(15)
   })
 
   it("has a line for every dependency, and no line for what is not one", () => {

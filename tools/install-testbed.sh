@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What `npm run test:install` installs Drydock with and into: newer versions of Node, other package managers, and two Debian systems without Node.
+# What `npm run test:install` installs Drydock with and into: newer versions of Node, other package managers, jest, and two Debian systems without Node.
 # Needs Debian, root, debootstrap and micromamba. Makes only what is not there already.
 set -euo pipefail
 folder=/opt/drydock-testbed
@@ -14,7 +14,7 @@ for version in 22.13 24 26; do
 done
 [ -x /opt/actionlint/bin/actionlint ] || micromamba create -y -q -p /opt/actionlint -c conda-forge actionlint >/dev/null
 
-for manager in pnpm:pnpm@12.30.1 yarn1:yarn@1.22.22 yarn4:@yarnpkg/cli-dist@4.18.1; do
+for manager in jest:jest@30.5.2 pnpm:pnpm@12.30.1 yarn1:yarn@1.22.22 yarn4:@yarnpkg/cli-dist@4.18.1; do
   [ -d "${manager%%:*}/bin" ] || npm install --silent --global --prefix "$folder/${manager%%:*}" "${manager#*:}"
 done
 

@@ -45,8 +45,8 @@ export class NodeRuntime {
   /** The key that the stored identity is sealed with. */
   #unlockKey: string | undefined
   #hasSession = false
-  /** Ends the wait for another manager to lead. */
-  #handedOver: (() => void) | undefined
+  /** Each ends a wait for another manager to lead. */
+  readonly #handOverWaits = new Set<() => void>()
   /** Ends the wait for the leader to acknowledge that this daemon stops. */
   #stopAcknowledged: (() => void) | undefined
   #halted = false
@@ -154,11 +154,9 @@ export class NodeRuntime {
   /** Transfers leadership if this manager leads. `done` is called when another one does, or after `patience`. */
   handOver(patience: Millis, done: () => void): void {
     const end = () => {
-      if (this.#handedOver !== end) return
-      this.#handedOver = undefined
-      done()
+      if (this.#handOverWaits.delete(end)) done()
     }
-    this.#handedOver = end
+    this.#handOverWaits.add(end)
     if (this.isLeader) {
       this.#after(patience, end)
       this.#manager?.input({ type: "hand-over" })
@@ -296,7 +294,7 @@ export class NodeRuntime {
         if (event.changes.length === 0 || event.changes.some(({ table }) => table === "clusters")) this.#sealIdentity()
         break
       case "role":
-        if (event.role !== "leader") this.#handedOver?.()
+        if (event.role !== "leader") for (const end of this.#handOverWaits) end()
         break
       case "voter":
         this.#checkReady()

@@ -6,6 +6,7 @@ import * as raftCodec from "../../raft/codec/index.ts"
 import * as raft from "../../raft/index.ts"
 import * as raftSqlite from "../../raft/storage/sqlite.ts"
 import * as raftTesting from "../../raft/testing/index.ts"
+import * as chaos from "../../sim/chaos/index.ts"
 import * as sim from "../../sim/index.ts"
 
 /** What a release offers to programs and scripts: each name with the names that belong to it. */
@@ -21,7 +22,14 @@ export type Names = Readonly<Record<string, ReadonlyArray<string>>>
 
 /** Of this source. */
 export const offered = async (): Promise<Offered> => ({
-  library: libraryOf({ sim, raft, "raft/codec": raftCodec, "raft/sqlite": raftSqlite, "raft/testing": raftTesting }),
+  library: libraryOf({
+    sim,
+    chaos,
+    raft,
+    "raft/codec": raftCodec,
+    "raft/sqlite": raftSqlite,
+    "raft/testing": raftTesting,
+  }),
   commands: Object.fromEntries(await commandsOf(root, "")),
   routes: routes(),
 })

@@ -243,3 +243,12 @@ describe("a failure", () => {
     )
   })
 })
+
+it("a leader finishes its shutdown when it is also asked to transfer leadership", () => {
+  const cluster = new Cluster({ seed: 1, managers: 3, workers: 0 })
+  const leader = cluster.leader() ?? ""
+  cluster.apply({ type: "stop", host: leader })
+  cluster.apply({ type: "transfer-leadership", host: leader })
+  cluster.run("5s")
+  expect(cluster.host(leader).running).toBe(false)
+})

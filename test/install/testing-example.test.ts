@@ -1,0 +1,57 @@
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
+import { lacksTestbed, released, root, testbed } from "./testbed.ts"
+
+describe("examples/testing, with the packed package", () => {
+  const project = new EmptyProject()
+  const example = join(root, "examples/testing")
+  const env = { ...process.env, DRYDOCK_RECORDINGS: join(project.home, "recordings"), NO_COLOR: "1" }
+  const run = (command: string, args: ReadonlyArray<string>, more = {}) =>
+    outcomeOf(command, args, { cwd: project.folder, env: { ...env, ...more } })
+
+  beforeAll(async () => {
+    await project.run(`npm install ${released(".tgz")}`)
+    cpSync(example, project.folder, { recursive: true })
+    // The example's other packages are the checkout's, so that the test needs no network.
+    for (const name of Object.keys(JSON.parse(readFileSync(join(example, "package.json"), "utf8")).devDependencies)) {
+      mkdirSync(dirname(join(project.folder, "node_modules", name)), { recursive: true })
+      symlinkSync(join(root, "node_modules", name), join(project.folder, "node_modules", name))
+    }
+  })
+  afterAll(() => project.remove())
+
+  it("compiles with strict TypeScript", async () => {
+    expect(succeeded(await run(join(root, "node_modules/.bin/tsc"), []))).toBe("")
+  })
+
+  it("passes, and finds each planted bug", async () => {
+    expect(succeeded(await run(join(root, "node_modules/.bin/vitest"), ["run"]))).toMatch(/Test Files +5 passed/)
+  })
+
+  const failing = `test("survives", () => {
+    const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
+    cluster.deploy({ path: "stack.yml" }, "shop")
+    cluster.converge()
+    cluster.crash("worker1")
+    cluster.converge()
+  })`
+
+  it.skipIf(lacksTestbed()).each([
+    ["node:test", 'import test from "node:test"', [process.execPath, "--test"]],
+    ["vitest", 'import { test } from "vitest"', [join(root, "node_modules/.bin/vitest"), "run"]],
+    ["jest", "", [join(testbed, "jest/bin/jest"), "--testRegex=failing"]],
+  ])("explains a failure in %s, with a recording that opens", async (name, head, [command = "", ...args]) => {
+    const file = `failing-${name.replace(":", "-")}.spec.js`
+    project.write(file, `${head}\nimport { Cluster } from "drydock/sim"\n${failing}\n`)
+    const { status, stdout, stderr } = await run(command, [...args, file], {
+      NODE_OPTIONS: "--experimental-vm-modules",
+    })
+    expect(status).toBe(1)
+    expect(stdout + stderr).toMatch(/shop_web: 1 of 2 tasks running.*steps:.*worker1 crashed/s)
+    const replay = /npx drydock (watch --replay \S+ --at \d+ms)/.exec(stdout + stderr)?.[1]?.split(" ") ?? []
+    const shown = await run(join(project.folder, "node_modules/.bin/drydock"), [...replay, "--once"])
+    expect(succeeded(shown)).toContain("down (crashed)")
+  })
+})

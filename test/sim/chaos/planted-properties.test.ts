@@ -1,0 +1,59 @@
+import fc from "fast-check"
+import { afterEach, describe, expect, it, vi } from "vitest"
+import { MemoryLogStorage } from "../../../raft/index.ts"
+import { Configuration } from "../../../raft/quorum/configuration.ts"
+import {
+  assertProperty,
+  clusterSchedules,
+  linearizable,
+  noLostWrites,
+  oneLeaderPerTerm,
+  raftSchedules,
+  type Schedule,
+} from "../../../sim/chaos/index.ts"
+
+afterEach(() => vi.restoreAllMocks())
+
+const options = { faults: ["crash", "partition"] } as const
+
+describe.each<[string, fc.Arbitrary<Schedule>]>([
+  ["a cluster", clusterSchedules(fc, options)],
+  ["a Raft group", raftSchedules(fc, options)],
+])("in %s, the ready-made checks find a planted bug and shrink it to at most six steps:", (_, schedules) => {
+  const shrunk = "shrunk to [0-6] step"
+
+  it("a candidate that wins with its own vote", () => {
+    const { tallyVotes } = Configuration.prototype
+    vi.spyOn(Configuration.prototype, "tallyVotes").mockImplementation(function (this: Configuration, votes) {
+      return [...votes.values()].some(Boolean) ? "won" : tallyVotes.call(this, votes)
+    })
+    expect(() => assertProperty(fc, schedules, [oneLeaderPerTerm()], { numRuns: 2_000 })).toThrow(
+      /both lead in term|two leaders in one term/,
+    )
+  })
+
+  it("a leader that commits without its followers", () => {
+    vi.spyOn(Configuration.prototype, "committedIndex").mockImplementation((progress) =>
+      Math.max(...Array.from(progress.values(), ({ match }) => match)),
+    )
+    expect(() => assertProperty(fc, schedules, [noLostWrites(), linearizable()], { numRuns: 2_000 })).toThrow(
+      new RegExp(shrunk),
+    )
+  })
+})
+
+it("a cluster whose managers all lose their log's end has lost a write, and says whose", () => {
+  const { load } = MemoryLogStorage.prototype
+  vi.spyOn(MemoryLogStorage.prototype, "load").mockImplementation(function (this: MemoryLogStorage) {
+    const state = load.call(this)
+    if (state.entries.length < 3) return state
+    const entries = state.entries.slice(0, -1)
+    this.save({ truncateFrom: entries.length + 1, entries: [], hardState: { ...state.hardState, commit: 0 } })
+    return load.call(this)
+  })
+  const schedules = clusterSchedules(fc, { managers: 1, faults: ["crash"] })
+  expect(() => assertProperty(fc, schedules, [noLostWrites()])).toThrow(
+    /^no lost writes: the acknowledged write of client/,
+  )
+  expect(() => assertProperty(fc, schedules, [linearizable()])).toThrow(/^linearizability: .*<- impossible/s)
+})

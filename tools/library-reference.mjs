@@ -1,0 +1,102 @@
+// Writes docs/library.md from the declarations of the testing library. Runs on the built product.
+//   node tools/library-reference.mjs [--check]
+import { readFileSync, writeFileSync } from "node:fs"
+import { dirname, join } from "node:path"
+import { parseSync } from "rolldown/utils"
+
+const page = "docs/library.md"
+
+/** `from`: only what is declared below this path, where a module also exports what another page describes. */
+const modules = [
+  { name: "./sim", guide: "testing.md" },
+  { name: "./chaos", guide: "chaos.md" },
+]
+
+/** What the reference leaves out: the simulation's own parts, and the Engine API's objects, which Docker documents. */
+const hidden = /^(World|Host|WorldOptions|Node|Service|ServiceSpec|Task)$/
+
+const files = new Map()
+
+function parsed(file) {
+  if (!files.has(file)) {
+    const text = readFileSync(file, "utf8")
+    files.set(file, { text, ...(({ program, comments }) => ({ body: program.body, comments }))(parseSync(file, text)) })
+  }
+  return files.get(file)
+}
+
+const beside = (file, specifier) => join(dirname(file), specifier.replace(/\.[jt]s$/, ".d.ts"))
+
+const namesOf = ({ id, declarations }) => (id ? [id.name] : (declarations ?? []).map((one) => one.id.name))
+
+/** The declaration of a name that a file declares, imports or passes on. */
+function declarationOf(file, name) {
+  for (const statement of parsed(file).body) {
+    const node = statement.declaration ?? statement
+    if (namesOf(node).includes(name)) return { file, node, statement }
+    const found = statement.specifiers?.find((one) => (one.exported ?? one.local).name === name)
+    if (found && statement.source) {
+      return declarationOf(beside(file, statement.source.value), (found.imported ?? found.local).name)
+    }
+  }
+  return undefined
+}
+
+/** A node's text with the comment before it. */
+function textOf(file, node) {
+  const { text, comments } = parsed(file)
+  const comment = comments.findLast(({ end }) => end <= node.start && text.slice(end, node.start).trim() === "")
+  return text.slice(comment?.start ?? node.start, node.end)
+}
+
+/** The public members of a class and of those that it extends. An override keeps the comment of the member it replaces. */
+function membersOf({ file, node }) {
+  const parent = node.superClass && declarationOf(file, node.superClass.name)
+  const members = new Map(parent ? membersOf(parent) : [])
+  for (const member of node.body.body) {
+    if (member.key?.type === "PrivateIdentifier" || ["private", "protected"].includes(member.accessibility)) continue
+    const text = textOf(file, member)
+    if (text.startsWith("/*") || member.kind === "constructor" || !members.has(member.key.name))
+      members.set(member.key.name, text)
+  }
+  return members
+}
+
+function codeOf(name, found) {
+  const { file, node, statement } = found
+  const text = textOf(file, statement).replace(/^export (declare )?/m, "")
+  if (node.type !== "ClassDeclaration") return text
+  const comment = /^\/\*.*?\*\/\n/s.exec(text)?.[0] ?? ""
+  const base = /Error$/.test(name) ? ` extends ${node.superClass.name}` : ""
+  const members = base ? membersOf({ file, node: { ...node, superClass: undefined } }) : membersOf(found)
+  const own = [...members].filter(([key]) => !(base && ["constructor", "name"].includes(key)))
+  return `${comment}class ${name}${base} {${own.map(([, member]) => `\n    ${member}`).join("")}\n}`
+}
+
+const { exports } = JSON.parse(readFileSync("package.json", "utf8"))
+const seen = new Set()
+const sections = modules.map(({ name, guide, from = "" }) => {
+  const file = exports[name].types
+  const exported = parsed(file).body.flatMap((statement) => [
+    ...(statement.specifiers ?? []).flatMap((one) => one.exported?.name ?? []),
+    ...(statement.declaration ? namesOf(statement.declaration) : []),
+  ])
+  const blocks = exported.sort().flatMap((one) => {
+    const found = hidden.test(one) ? undefined : declarationOf(file, one)
+    if (found === undefined || !found.file.includes(from) || seen.has(found.node)) return []
+    seen.add(found.node)
+    const code = codeOf(one, found)
+    return code.includes("@deprecated") ? [] : [`### ${one}\n\n\`\`\`ts\n${code}\n\`\`\``]
+  })
+  return [`## drydock${name.slice(1)}`, `See [the guide](${guide}).`, ...blocks].join("\n\n")
+})
+const head = `# Library reference
+
+Generated from the types by \`node tools/library-reference.mjs\`. \`Node\`, \`Service\`, \`ServiceSpec\` and \`Task\` have the fields of
+the Docker Engine API. \`Millis\` is a number of milliseconds, and \`Instant\` is milliseconds since 1970 in virtual time.`
+const text = `${[head, ...sections].join("\n\n")}\n`
+if (!process.argv.includes("--check")) writeFileSync(page, text)
+else if (readFileSync(page, "utf8") !== text) {
+  console.error(`${page} is out of date: npm run build && node tools/library-reference.mjs`)
+  process.exitCode = 1
+}
