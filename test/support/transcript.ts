@@ -27,6 +27,7 @@ export const printTranscript = (exchanges: ReadonlyArray<Exchange>): string =>
 /**
  * What is another one each time: IDs get numbers by their first appearance, times and measured values a common word. A build colours each piece of
  * what a process writes to its stderr, and where the pieces end is chance. An error reaches buildx in two ways, and it names the one that was faster.
+ * The warning about a bind mount's copy is left out too: only a simulated machine has reason to give it.
  */
 export function withoutChance(text: string): string {
   const seen = new Map<string, string>()
@@ -37,6 +38,7 @@ export function withoutChance(text: string): string {
   }
   return text
     .replaceAll("\x1b[0m\x1b[91m", "")
+    .replace(/^WARNING: the bind mount at \S+ is a copy.*\n/gm, "")
     .replace(/\b(?:[0-9a-f]{64}|[0-9a-f]{12})\b/g, number)
     .replace(/(?:Less than a|About an?|\d+) (?:second|minute|hour|day|week|month|year)s?( ago)?\b/gi, "some time$1")
     .replace(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*(?:Z| \+0000 UTC)?/g, "<time>")

@@ -297,6 +297,15 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
       `docker run --rm python python -c 'f = lambda n: n and 1 + f(n - 1); print("Python says", f(900) - 858)'`,
     )
     await printed(page, "Python says 42")
+    expect(fetched("/sqlite-")).toBe(false)
+    await page.locator(".console[data-busy=false]").waitFor()
+    const query = `print("SQLite says", sqlite3.connect("a").execute("select 6 * 7").fetchone())`
+    await type(page, `docker run --rm python python -c 'import sqlite3; ${query}'`)
+    await printed(page, "SQLite says (42,)")
+    await page.locator(".console[data-busy=false]").waitFor()
+    const script = `db.c.insertOne({ a: [{ n: 6 }] }); print("MongoDB says", db.c.count({ "a.n": 6 }) * 42)`
+    await type(page, `docker run -d --name db mongo; sleep 1; docker exec db mongosh --eval '${script}'`)
+    await printed(page, "MongoDB says 42")
   })
 
   it("repeats a run of Node, message for message, and shows no other cluster when it cannot", async () => {

@@ -236,7 +236,7 @@ const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
   ["shopt", simple(shopt)],
   // Start-up files have these, and what follows does not depend on them.
   ...["alias", "unalias", "complete"].map((name) => [name, simple(({ process }) => void warn(process, name))] as const),
-  ..."bg fg caller compgen dirs disown enable help history popd pushd times"
+  ..."bg fg caller compgen dirs disown enable popd pushd times"
     .split(" ")
     .map((name): [string, Builtin] => [name, simple(() => leave(new NotSimulated(name)))]),
 ])
@@ -244,7 +244,7 @@ const builtins: ReadonlyMap<string, Builtin> = new Map<string, Builtin>([
 const bashOnly = /^(declare|typeset|mapfile|readarray|shopt|builtin|caller|comp\w+|dirs|disown|enable|popd|pushd)$/
 
 export function builtinsFor(dialect: Dialect): ReadonlyMap<string, Builtin> {
-  const isMissing = (name: string) => bashOnly.test(name) || (dialect === "dash" && /^(source|let|help)$/.test(name))
+  const isMissing = (name: string) => bashOnly.test(name) || (dialect === "dash" && /^(source|let)$/.test(name))
   return isPosix(dialect) ? new Map([...builtins].filter(([name]) => !isMissing(name))) : builtins
 }
 
