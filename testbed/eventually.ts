@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises"
  * Time after which an operation counts as hung. Not a performance limit: loaded hosts may be many times slower than
  * idle ones.
  */
-export const hang_ms = 300_000
+export const hang_ms = 100_000
 
 export interface EventuallyOptions {
   readonly every_ms?: number
@@ -32,7 +32,7 @@ export async function eventually<A>(
     } catch (error) {
       reason = `: ${error instanceof Error ? error.message : error}`
     }
-    if (performance.now() > end) throw new Error(`never came about: ${what}${reason}\n${context()}`)
+    if (performance.now() > end) throw new Error(`timed out waiting for: ${what}${reason}\n${context()}`)
     await pause(every_ms)
   }
 }

@@ -5,7 +5,6 @@ import { unknownMembers } from "../../core/go/json/walk.ts"
 import type { Node } from "../../core/model/node.ts"
 import { type Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
-import { isUp } from "../../machine/engine/container.ts"
 import { type Usage, usageOf } from "../../machine/engine/usage.ts"
 import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
@@ -15,7 +14,7 @@ import { savesFailures } from "../session/save-file.ts"
 import { checkedTask, checkOptionNames, copy, shown } from "./arguments.ts"
 import type { RequestOptions } from "./cluster.ts"
 import type { ClusterOptions, HostName, TaskView } from "./cluster-view.ts"
-import { containerOf } from "./convergence/tasks.ts"
+import { containerRuns } from "./convergence/tasks.ts"
 import { FaultCluster } from "./fault-cluster.ts"
 import type { Input, InputCallbacks } from "./input.ts"
 import { type LogLine, type RaftView, readLogs, readRaft } from "./observations.ts"
@@ -99,10 +98,7 @@ export class TestCluster extends FaultCluster {
 
   /** The tasks of a service (all, if none is named) that are meant to run, and whose container really does. */
   override running(service?: string): ReadonlyArray<TaskView> {
-    return super.running(service).filter((task) => {
-      const container = containerOf(this.host(task.NodeID), task)
-      return container !== undefined && isUp(container.State)
-    })
+    return super.running(service).filter((task) => containerRuns(this.host(task.NodeID), task))
   }
 
   /** What the tasks of a service printed, ended ones included, or what one task printed. Oldest first. */

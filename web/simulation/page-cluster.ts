@@ -8,6 +8,7 @@ import type { LocalEngine } from "../../machine/api/local-engine.ts"
 import type { AppRequest, AppResponse } from "../../machine/http/request.ts"
 import { taskIdLabel } from "../../nodes/agent/container-request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { containerRuns } from "../../sim/cluster/convergence/tasks.ts"
 import type { Host } from "../../sim/cluster/host.ts"
 import { ClusterApis } from "../../sim/interactive/cluster-apis.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
@@ -131,6 +132,15 @@ export class PageCluster {
 
   status(): ClusterStatus {
     return this.#apis.status()
+  }
+
+  /** What `running(service).length` of `drydock/sim` gives at this moment. */
+  runningContainers(service: string): number {
+    const { cluster } = this.#session
+    return cluster.running(service).filter((task) => {
+      const host = cluster.world.host(task.NodeID ?? "")
+      return host !== undefined && containerRuns(host, task)
+    }).length
   }
 
   scene(): Scene {

@@ -10,7 +10,9 @@ import type { PageCluster } from "./page-cluster.ts"
 
 /** A test with a call for each command, if that comes to the same end as the page did; otherwise one that repeats each input. */
 export function passingTest(run: Run, cluster: PageCluster): string {
-  const played = { ...run.options, acts: run.acts ?? [], end: cluster.scene(), files: ownFiles() }
+  const scene = cluster.scene()
+  const services = scene.services.map((service) => ({ ...service, running: cluster.runningContainers(service.name) }))
+  const played = { ...run.options, acts: run.acts ?? [], end: { ...scene, services }, files: ownFiles() }
   return endsAlike(played) ? asTest(played) : asReplayingTest(run, played.end)
 }
 

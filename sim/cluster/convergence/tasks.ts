@@ -1,7 +1,7 @@
 import type { Task } from "../../../core/model/task.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
-import type { SimulatedContainer } from "../../../machine/engine/container.ts"
+import { isUp, type SimulatedContainer } from "../../../machine/engine/container.ts"
 import type { Host } from "../host.ts"
 import type { World } from "../world.ts"
 
@@ -16,6 +16,12 @@ export function taskLabel(store: Reader, task: Task): string {
 
 export const containerOf = (host: Host, task: Task): SimulatedContainer | undefined =>
   host.engine.container(task.Status.ContainerStatus?.ContainerID ?? "")
+
+/** The managers may still report a task as running whose container has gone. */
+export function containerRuns(host: Host, task: Task): boolean {
+  const container = containerOf(host, task)
+  return container !== undefined && isUp(container.State)
+}
 
 /** What the task's health check printed, if its last run failed. */
 export function lastFailedCheck(host: Host, task: Task): string | undefined {

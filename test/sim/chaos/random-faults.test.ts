@@ -40,7 +40,7 @@ function specOf(n: number): ServiceSpec {
     Name: `service${n % 6}`,
     TaskTemplate: { ContainerSpec: { Image: `nginx:1.${n % 3}` }, RestartPolicy: { Delay: (n % 4) * 1e9 } },
     Mode: mode,
-    UpdateConfig: { Parallelism: n % 3, Delay: 1e9, Monitor: 1e9 },
+    UpdateConfig: { Parallelism: n % 3, Delay: 1e9, Monitor: 1e9, FailureAction: "continue" },
   }
 }
 
