@@ -49,8 +49,12 @@ function populate(tx: Transaction): void {
     })
   for (const [i, ID] of leaders.entries())
     tx.create("nodes", {
-      ...{ ID, Spec: { Role: "manager", Availability: "active", Labels: {} }, Role: "manager", RaftID: i + 1 },
-      ...{ Description: unknownDescription, Status: { State: "ready" } },
+      ID,
+      Spec: { Role: "manager", Availability: "active", Labels: {} },
+      Role: "manager",
+      RaftID: i + 1,
+      Description: unknownDescription,
+      Status: { State: "ready" },
       ManagerStatus: { Reachability: "reachable", Addr: `${ID}:2377`, RaftID: i + 1 },
     })
   const SpecVersion = { Index: 1 }
@@ -63,7 +67,11 @@ function populate(tx: Transaction): void {
     for (let r = 0; r < replicas; r++) {
       const i = s * replicas + r
       tx.create("tasks", {
-        ...{ ID: `task${i}`, ServiceID: ID, SpecVersion, Slot: r + 1, NodeID: `node${i % nodes}` },
+        ID: `task${i}`,
+        ServiceID: ID,
+        SpecVersion,
+        Slot: r + 1,
+        NodeID: `node${i % nodes}`,
         Status: { Timestamp: "2024-01-01T00:00:00Z", State: "running" },
         DesiredState: "running",
         NetworksAttachments: attached(2 + nodes + services + i),

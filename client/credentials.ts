@@ -117,7 +117,8 @@ function entryOf(given: DockerConfig["auths"], registry: string): AuthConfig | u
   const [, name, secret] = /^([^:]+):(.*)$/s.exec(Buffer.from(auth ?? "", "base64").toString("utf8")) ?? []
   const found = withoutEmpty({
     ...(auth ? { username: name, password: secret?.replace(/^\0+|\0+$/g, "") } : { username, password }),
-    ...{ identitytoken, registrytoken },
+    identitytoken,
+    registrytoken,
   })
   return Object.keys(found).length === 0 ? undefined : { ...found, serveraddress: key ?? registry }
 }

@@ -204,7 +204,15 @@ export function swarmNamedIn({ said }: Sources): string | undefined {
 export function openSnapshot(like: Snapshot, as?: Orchestrator): OpenedRehearsal {
   const { specs, assumed } = withKnowableConstraints(othersIn(like, undefined))
   return {
-    ...{ stack: { files: [], specs, calls: guessCalls(specs, new Map()) }, nodes: like.nodes, as, read: () => specs },
-    ...{ tests: [], testFile: "", loads: new Map(), assumed, named: new Map(), madeUpImages: new Set() },
+    stack: { files: [], specs, calls: guessCalls(specs, new Map()) },
+    nodes: like.nodes,
+    as,
+    read: () => specs,
+    tests: [],
+    testFile: "",
+    loads: new Map(),
+    assumed,
+    named: new Map(),
+    madeUpImages: new Set(),
   }
 }

@@ -50,8 +50,14 @@ export const isWhole = ({ running, desired }: Pick<ServiceOutcome, "running" | "
 
 /** A service that did not notice. */
 export const unharmed = ({ service, desired }: ServiceOutcome): ServiceOutcome => ({
-  ...{ service, desired, running: desired, fewest: desired, answered: 1 },
-  ...{ outage_ms: 0, short_ms: 0, failed_ms: 0 },
+  service,
+  desired,
+  running: desired,
+  fewest: desired,
+  answered: 1,
+  outage_ms: 0,
+  short_ms: 0,
+  failed_ms: 0,
 })
 
 /** A service that was gone for so long, whatever it did meanwhile. */

@@ -78,7 +78,9 @@ export class Rehearsal implements Stage {
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
     this.#patience = (as === "swarm" ? swarmPatience : patience) + this.#undecided + this.#restartDelay
     const world = {
-      ...{ seed: String(seed), start: defaultStart, images: behaviours },
+      seed: String(seed),
+      start: defaultStart,
+      images: behaviours,
       ...worldOf(nodes),
       ...(as && { orchestrator: as }),
     }

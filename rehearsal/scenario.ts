@@ -94,8 +94,11 @@ export function allScenarios(
   })
   const drained = busy.map((name): Scenario => {
     return {
-      ...{ kind: "node drained", node: name, title: `${name} is drained` },
-      ...{ steps: [{ drain: name }], undo: [{ activate: name }] },
+      kind: "node drained",
+      node: name,
+      title: `${name} is drained`,
+      steps: [{ drain: name }],
+      undo: [{ activate: name }],
     }
   })
   // To all other services a reboot is a short loss of the node.

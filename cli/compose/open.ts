@@ -47,15 +47,15 @@ export async function openProject(
     return label_file ? { ...service, label_file } : service
   }
   return {
-    ...{
-      project: mapServices({ ...project, separator }, withLabelFiles),
-      whole: { ...whole, separator },
-      disabled,
-      tree: root,
-      env,
-      variables,
-    },
-    ...{ files: input.paths, envFiles: namedEnvFiles(cli, choice), directory: input.directory },
+    project: mapServices({ ...project, separator }, withLabelFiles),
+    whole: { ...whole, separator },
+    disabled,
+    tree: root,
+    env,
+    variables,
+    files: input.paths,
+    envFiles: namedEnvFiles(cli, choice),
+    directory: input.directory,
     progress: progressFor(cli, flags, env),
   }
 }

@@ -71,7 +71,12 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     cli.err(`For a link to it: drydock watch --replay ${shellWord(options.record)} --web\n`)
   }
   const session = new LiveSession({
-    ...{ managers, workers, seed, start: opening - head_ms, sizes: options.sizes, ...copy },
+    managers,
+    workers,
+    seed,
+    start: opening - head_ms,
+    sizes: options.sizes,
+    ...copy,
     ...(file && { record: file.write }),
     program: drydockVersion,
   })

@@ -97,7 +97,10 @@ export async function createProject(
     return flags["force-recreate"] || renewVolumes || options.forced?.includes(key) ? "always" : "changed"
   }
   const plan = planUp(project, state, {
-    ...{ hashOf, networkHashOf, renewVolumes, recreate },
+    hashOf,
+    networkHashOf,
+    renewVolumes,
+    recreate,
     orphans: orphansToRemove(caller, opened, state, flags["remove-orphans"] ?? false),
     replacedVolumes: await volumesToReplace(caller, project, state, flags.yes ?? false),
   })

@@ -31,7 +31,8 @@ export async function createContainer(
   const service = project.services.get(key) ?? {}
   const replaced = service.container_name ?? [key, number].join(project.separator ?? "-")
   const id = await makeContainer(caller, opened, key, service, {
-    ...{ name, images },
+    name,
+    images,
     labels: {
       [labels.number]: String(number),
       [labels.oneOff]: "False",
@@ -78,7 +79,10 @@ export async function makeContainer(
     security_opt: (service.security_opt ?? []).map((option) => withSeccompProfile(opened, option)),
   }
   const body = containerBody(project, key, complete, {
-    ...{ name, image, containersOf: referenced, noAliases: oneOff?.noAliases ?? false },
+    name,
+    image,
+    containersOf: referenced,
+    noAliases: oneOff?.noAliases ?? false,
     labels: {
       ...labelsOf(opened, key, service, images),
       [labels.configHash]: hashOf(asHashed(service, referenced)),

@@ -33,7 +33,9 @@ export async function takeDown(
   // Without a file, a service that has only containers of `run` is not known, and would keep them.
   const orphans = opened.files.length === 0 && named.length === 0 ? state.containers : orphansOf(whole, state)
   const plan = planDown(project, state, {
-    ...{ services: named, volumes, ...(withOrphans && { orphans }) },
+    services: named,
+    volumes,
+    ...(withOrphans && { orphans }),
     images: rmi === "" ? [] : await imagesToRemove(caller, opened, rmi, withOrphans && named.length === 0),
   })
   if (plan.length === 0 && services.size === 0)

@@ -61,7 +61,11 @@ export async function existingProject(caller: WithEngine, name: string): Promise
     new Map(objects.map(({ Name, Labels }) => [Labels?.[label] ?? Name, { name: Name }]))
   const none = new Map()
   return {
-    ...{ name, secrets: none, configs: none, models: none, extensions: none },
+    name,
+    secrets: none,
+    configs: none,
+    models: none,
+    extensions: none,
     services: new Map(
       containers.map((container): [string, Service] => [
         serviceOf(container),

@@ -104,7 +104,10 @@ export const requestOf = ({
   working_dir,
   environment = new Map(),
 }: Hook): ExecRequest => ({
-  ...{ Cmd: command, User: user, Privileged: privileged, WorkingDir: working_dir },
+  Cmd: command,
+  User: user,
+  Privileged: privileged,
+  WorkingDir: working_dir,
   Env: [...environment].map(([name, value]) => (value === null ? name : `${name}=${value}`)),
 })
 
@@ -184,7 +187,9 @@ function networkBody({ project: { name: projectName, networks }, tree }: OpenPro
   const network = networks.get(key) ?? {}
   const { driver, driver_opts, internal, attachable, enable_ipv4, enable_ipv6, ipam } = network
   const Config = ipam?.config?.map(({ subnet, gateway, ip_range, aux_addresses }) => ({
-    ...{ Subnet: subnet, Gateway: gateway, IPRange: ip_range },
+    Subnet: subnet,
+    Gateway: gateway,
+    IPRange: ip_range,
     AuxiliaryAddresses: aux_addresses && Object.fromEntries(aux_addresses),
   }))
   const options = [...fieldsOf(["networks", key, "ipam", "options"].reduce(child, tree))].map(([option, { node }]) => [
@@ -192,8 +197,12 @@ function networkBody({ project: { name: projectName, networks }, tree }: OpenPro
     goText(node),
   ])
   return {
-    ...{ Name: name, Driver: driver, Internal: internal, Attachable: attachable },
-    ...{ EnableIPv4: enable_ipv4, EnableIPv6: enable_ipv6 },
+    Name: name,
+    Driver: driver,
+    Internal: internal,
+    Attachable: attachable,
+    EnableIPv4: enable_ipv4,
+    EnableIPv6: enable_ipv6,
     Options: driver_opts && Object.fromEntries(driver_opts),
     ...((ipam || options.length > 0) && {
       IPAM: {
@@ -204,7 +213,9 @@ function networkBody({ project: { name: projectName, networks }, tree }: OpenPro
     }),
     Labels: {
       ...Object.fromEntries(network.labels ?? []),
-      ...{ ...own(projectName), [labels.network]: key, [labels.configHash]: networkHashOf(network) },
+      ...own(projectName),
+      [labels.network]: key,
+      [labels.configHash]: networkHashOf(network),
     },
   }
 }
@@ -213,10 +224,14 @@ function volumeBody({ name: projectName, volumes }: OpenProject["project"], { ke
   const volume = volumes.get(key) ?? {}
   const { driver, driver_opts } = volume
   return {
-    ...{ Name: name, Driver: driver, DriverOpts: driver_opts && Object.fromEntries(driver_opts) },
+    Name: name,
+    Driver: driver,
+    DriverOpts: driver_opts && Object.fromEntries(driver_opts),
     Labels: {
       ...Object.fromEntries(volume.labels ?? []),
-      ...{ ...own(projectName), [labels.volume]: key, [labels.configHash]: volumeHashOf(volume) },
+      ...own(projectName),
+      [labels.volume]: key,
+      [labels.configHash]: volumeHashOf(volume),
     },
   }
 }

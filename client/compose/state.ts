@@ -100,11 +100,16 @@ export async function readState(
 export function stateOf(container: ContainerSummary): ProjectContainer {
   const { Id, Labels = {}, State, NetworkSettings, Mounts } = container
   return {
-    ...{ id: Id, name: nameOf(container), service: serviceOf(container), number: numberOf(container) },
+    id: Id,
+    name: nameOf(container),
+    service: serviceOf(container),
+    number: numberOf(container),
     configHash: Labels?.[labels.configHash] ?? "",
     imageId: Labels?.[labels.image] ?? "",
     mountedImages: Labels?.[labels.mountedImages],
-    ...{ isRunning: isUp(State), isPaused: State === "paused", isNew: State === "created" },
+    isRunning: isUp(State),
+    isPaused: State === "paused",
+    isNew: State === "created",
     mounts: Mounts ?? [],
     isOneOff: isOneOff(container),
     networks: Object.keys(NetworkSettings?.Networks ?? {}),

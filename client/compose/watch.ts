@@ -72,7 +72,9 @@ function ruleOf(key: string, service: Service, trigger: Trigger): WatchRule {
   const isOwn = (one: string) =>
     isWithin(path, one) && !scratch.test(relative(path, one)) && !bound.some((source) => isWithin(source, one))
   return {
-    ...{ ...trigger, service: key, path },
+    ...trigger,
+    service: key,
+    path,
     matches: (one) => isOwn(one) && isIncluded(one) && !ignores.some(({ matches }) => matches(one)),
     enters: (folder) =>
       isOwn(folder) && !ignores.some(({ matches, hasExceptions }) => !hasExceptions && matches(folder)),

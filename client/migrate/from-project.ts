@@ -103,7 +103,14 @@ export async function planProject(
         Attachable = false,
         EnableIPv6 = false,
       }) => ({
-        ...{ Name, Driver, Labels, Options, IPAM, Internal, Attachable, EnableIPv6 },
+        Name,
+        Driver,
+        Labels,
+        Options,
+        IPAM,
+        Internal,
+        Attachable,
+        EnableIPv6,
       }),
     ),
   }

@@ -46,14 +46,17 @@ export function containerBody(
   const { image, labels, containersOf } = options
   const ports = (service.ports ?? []).map(portOf)
   return {
-    ...{ Image: image, AttachStdout: true, AttachStderr: true },
+    Image: image,
+    AttachStdout: true,
+    AttachStderr: true,
     Labels: { ...record(service.labels), ...labels },
     ...given("Hostname", service.hostname),
     ...given("Domainname", service.domainname),
     ...given("User", service.user),
     ...given("Env", convertEnvironment(service.environment)),
     // An empty list clears what the image has.
-    ...{ Cmd: service.command, Entrypoint: service.entrypoint },
+    Cmd: service.command,
+    Entrypoint: service.entrypoint,
     ...(service.network_mode === "disabled" && { NetworkDisabled: true }),
     ...given("WorkingDir", service.working_dir),
     ...given("Tty", service.tty),

@@ -75,7 +75,11 @@ const mountBody = ({
   tmpfs,
   image,
 }: Mount): object => ({
-  ...{ Type: type, Source: source, Target: target, ReadOnly: read_only, Consistency: consistency },
+  Type: type,
+  Source: source,
+  Target: target,
+  ReadOnly: read_only,
+  Consistency: consistency,
   ...(type === "bind" &&
     bind && {
       BindOptions: {

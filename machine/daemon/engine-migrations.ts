@@ -24,7 +24,11 @@ function fromFirst(content: object): object {
     ...content,
     format: 2,
     images: [...images.values()].map(({ Text, Layers, References, Digests, Parent }) => ({
-      ...{ Text, Sizes: Layers.map(({ Size }) => Size), References, Digests, Parent },
+      Text,
+      Sizes: Layers.map(({ Size }) => Size),
+      References,
+      Digests,
+      Parent,
     })),
     layers: [],
     containers: content.containers.map(({ Greeting, ...container }) => {

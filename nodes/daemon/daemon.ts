@@ -211,7 +211,13 @@ export const startDaemon: (
     metrics.read(() => ingressSamples(ingress.ports()))
     if (config.metrics) yield* serveMetrics(config.metrics, metrics)
     const gateway = daemonBackend({
-      ...{ node, engine, config, events, status, describe: description, now: clock.wall },
+      node,
+      engine,
+      config,
+      events,
+      status,
+      describe: description,
+      now: clock.wall,
       onLeave: runner.leaveNetworks ?? Effect.void,
       failed: options.failed,
     })

@@ -43,7 +43,12 @@ export function memberView(manager: Manager, now: Instant, withTexts = true): Me
   )
   const isCandidate = role === "candidate" || role === "pre-candidate"
   return {
-    ...{ role, term, vote, commit, applied: delivered, lastIndex },
+    role,
+    term,
+    vote,
+    commit,
+    applied: delivered,
+    lastIndex,
     ...(role === "leader" && { followers }),
     log: withTexts ? logWithTexts(manager) : manager.tail(shownEntries).map(entryView),
     ...(timer !== undefined && {

@@ -250,7 +250,11 @@ export class NetworkView {
     const known = this.#networks.get(id)
     if (known !== undefined) return known
     const members: Members = {
-      ...{ network: undefined, peers: new Map(), services: new Map(), endpoints: new Map(), active: new Map() },
+      network: undefined,
+      peers: new Map(),
+      services: new Map(),
+      endpoints: new Map(),
+      active: new Map(),
     }
     this.#networks.set(id, members)
     return members

@@ -25,11 +25,19 @@ export function bootstrapSwarm(
   authority.found(ownRoot, (root, { tokens, unlockKey }) => {
     const isLocked = spec.EncryptionConfig.AutoLockManagers === true
     const founding: BootstrapOptions = {
-      ...{ clusterId: admission.clusterId, spec, root, tokens, ...addressing },
+      clusterId: admission.clusterId,
+      spec,
+      root,
+      tokens,
+      ...addressing,
       ...(isLocked && { unlockKey }),
       nodes: [
         {
-          ...{ nodeId, role: admission.role, raftId: admission.raftId, addr, managerAddr: advertiseAddr },
+          nodeId,
+          role: admission.role,
+          raftId: admission.raftId,
+          addr,
+          managerAddr: advertiseAddr,
           availability,
         },
       ],

@@ -98,7 +98,11 @@ export class ScriptedGroup {
     const random = () => this.#chance(member)
     const applied = restored.snapshot?.index ?? 0
     const raft = new Raft({
-      ...{ id, voters, random, now: this.#clock(member), restored: { ...restored, applied } },
+      id,
+      voters,
+      random,
+      now: this.#clock(member),
+      restored: { ...restored, applied },
       ...this.settings,
     })
     const { commit } = raft.status()

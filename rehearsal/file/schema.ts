@@ -17,6 +17,8 @@ const either = (short: object, long: { readonly type: string }) => ({
 })
 const listOf = (items: object, description: string) => ({ type: "array", items, description })
 
+const someOf = (items: object, description: string) => ({ ...listOf(items, description), minItems: 1 })
+
 const object = (description: string, properties: object, more: object = {}) => ({
   type: "object",
   description,
@@ -44,7 +46,7 @@ const steps = {
   drain: step("Tasks leave a node and none come", node),
   pause: step("No new tasks come to a node", node),
   activate: step("A node takes tasks again", node),
-  isolate: either(node, { ...listOf(node, "These nodes are cut off from all others, together"), ...{ minItems: 1 } }),
+  isolate: either(node, someOf(node, "These nodes are cut off from all others, together")),
   heal: { const: true, description: "Every cut of the network is mended" },
   restart: { const: "all", description: "All nodes lose power, and come back 20 seconds later" },
   reboot: either(

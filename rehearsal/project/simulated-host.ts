@@ -26,7 +26,9 @@ export class SimulatedHost {
     const paced = new PacedCluster(session, 1)
     await Effect.runPromise(paced.pause)
     const apis = new ClusterApis(paced, {
-      ...{ hostOf: () => undefined, open: () => Effect.void, close: () => Effect.void },
+      hostOf: () => undefined,
+      open: () => Effect.void,
+      close: () => Effect.void,
     })
     const [host] = session.cluster.world.hosts
     if (host === undefined) throw new Error("there is no host")

@@ -61,7 +61,9 @@ export function testsDocument(
   const missed = ({ expected, actual }: TestFailure): string => `expected ${expected}, but was ${actual}`
   const items = resultsOf(outcomes, known).map(
     ({ title, verdict, text, first: { failure } = {} }): Item => ({
-      ...{ verdict, subject: title, text },
+      verdict,
+      subject: title,
+      text,
       details: failure ? [missed(failure), failure.cause ?? []].flat() : [],
       location: failure && { file, position: failure.position },
     }),

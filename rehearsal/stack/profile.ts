@@ -141,7 +141,11 @@ export function profilesOf(
         known.state === undefined &&
         (isSingleton(name, container) || isStore(name, container) || isConsole(name, container)))
     return {
-      ...{ name, spec, container, known, isServer },
+      name,
+      spec,
+      container,
+      known,
+      isServer,
       mode:
         isJob(spec) || (!isServer && (ends || labels.includes("swarm.cronjob.schedule")))
           ? "job"

@@ -342,8 +342,19 @@ export class Cluster extends BaseCluster {
 
 /** Every option that there is: a misspelt one would be taken in silence. */
 const known: Readonly<Record<keyof ClusterOptions, true>> = {
-  ...{ seed: true, managers: true, workers: true, nodes: true, start: true, cold: true, trace: true },
-  ...{ size: true, sizes: true, raftLimits: true, orchestrator: true, images: true, observeInput: true },
+  seed: true,
+  managers: true,
+  workers: true,
+  nodes: true,
+  start: true,
+  cold: true,
+  trace: true,
+  size: true,
+  sizes: true,
+  raftLimits: true,
+  orchestrator: true,
+  images: true,
+  observeInput: true,
 }
 
 const sizeNames: ReadonlyArray<keyof HostSize> = ["engineVersion", "NanoCPUs", "MemoryBytes", "labels", "plugins"]

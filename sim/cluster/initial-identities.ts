@@ -45,7 +45,12 @@ export function initialIdentities(
     members.map(({ nodeId, role, addr, raftId }) => [
       nodeId,
       {
-        ...{ nodeId, role, clusterId, managers, certificate, addr },
+        nodeId,
+        role,
+        clusterId,
+        managers,
+        certificate,
+        addr,
         advertiseAddr: `${addr}:2377`,
         listenAddr: "0.0.0.0:2377",
         ...(raftId !== undefined && { raftId, founding }),

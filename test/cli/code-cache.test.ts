@@ -26,7 +26,9 @@ describe("the code cache of drydock compose", () => {
 
   const services = (): string =>
     spawnSync(process.execPath, [main, "compose", "-p", "a", "-f", "-", "config", "--services"], {
-      ...{ input: "services: { web: { image: nginx } }", encoding: "utf8", env: { TMPDIR } },
+      input: "services: { web: { image: nginx } }",
+      encoding: "utf8",
+      env: { TMPDIR },
     }).stdout
 
   it("is written once, and again if it is of another build or damaged", () => {

@@ -104,7 +104,8 @@ describe("drydock rehearse", () => {
     expect(stdout).toContain("nothing rolls it back (over.yml:4) [bad-release-stays]")
     expect(stdout).toContain("you have environment file ./.env, secret file ./key and $TAG when you deploy")
     expect(JSON.parse(readFileSync(join(folder, "out.sarif"), "utf8")).runs[0].results[0]).toMatchObject({
-      ...{ ruleId: "bad-release-stays", level: "error" },
+      ruleId: "bad-release-stays",
+      level: "error",
       locations: [{ physicalLocation: { artifactLocation: { uri: "over.yml" }, region: { startLine: 4 } } }],
     })
   })

@@ -24,18 +24,16 @@ const image = { id: "image", platform: "linux/amd64", age_ms: 25 * 3_600_000, vo
 const network = (hash: string) =>
   new Map([["shop_default", { labels: { [labels.project]: "shop", [labels.configHash]: hash } }]])
 const container = (service: string, more: Partial<ProjectContainer> = {}): ProjectContainer => ({
-  ...{
-    id: `id-${service}`,
-    name: `shop-${service}-1`,
-    service,
-    number: 1,
-    configHash: "same",
-    imageId: "image",
-    isRunning: true,
-    isOneOff: false,
-    networks: ["shop_default"],
-    mounts: service === "db" ? [{ Name: "shop_data" }] : [],
-  },
+  id: `id-${service}`,
+  name: `shop-${service}-1`,
+  service,
+  number: 1,
+  configHash: "same",
+  imageId: "image",
+  isRunning: true,
+  isOneOff: false,
+  networks: ["shop_default"],
+  mounts: service === "db" ? [{ Name: "shop_data" }] : [],
   ...more,
 })
 const everything: ProjectState = {

@@ -153,8 +153,11 @@ async function inProcess(argv: ReadonlyArray<string>, env: Environment, cwd: str
 
 function shell(line: string, env: Environment, cwd: string): Promise<Ran> {
   const child = spawn("sh", ["-c", line], {
-    ...{ cwd, env: { ...env, COMPOSE: recording ? theirs : ours }, stdio: ["ignore", "pipe", "pipe"] },
-    ...{ timeout: hang_ms, killSignal: "SIGKILL" },
+    cwd,
+    env: { ...env, COMPOSE: recording ? theirs : ours },
+    stdio: ["ignore", "pipe", "pipe"],
+    timeout: hang_ms,
+    killSignal: "SIGKILL",
   })
   const out = { stdout: "", stderr: "" }
   child.stdout.setEncoding("utf8").on("data", (text: string) => {

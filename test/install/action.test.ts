@@ -26,9 +26,16 @@ describe("the action", () => {
     const context = { token: github.token, action_repository: "maker/drydock", action_ref: ref }
     const outcome = await project.try(`: >summary >outputs; ${action.runs.steps[0].run}`, {
       ...stepEnvironment({ file: "stack.yml", managers: "1", workers: "1", offline: "true", ...inputs }, context),
-      ...{ CI: "true", RUNNER_TEMP: project.home, GITHUB_ACTION_PATH: checkout, GITHUB_REPOSITORY: "user/shop" },
-      ...{ GITHUB_SERVER_URL: github.url, GITHUB_API_URL: github.url, GITHUB_EVENT_PATH: "event.json" },
-      ...{ GITHUB_STEP_SUMMARY: "summary", GITHUB_OUTPUT: "outputs", ...env },
+      CI: "true",
+      RUNNER_TEMP: project.home,
+      GITHUB_ACTION_PATH: checkout,
+      GITHUB_REPOSITORY: "user/shop",
+      GITHUB_SERVER_URL: github.url,
+      GITHUB_API_URL: github.url,
+      GITHUB_EVENT_PATH: "event.json",
+      GITHUB_STEP_SUMMARY: "summary",
+      GITHUB_OUTPUT: "outputs",
+      ...env,
     })
     const read = (name: string) => readFileSync(join(project.folder, name), "utf8")
     return { ...outcome, summary: read("summary"), outputs: read("outputs") }

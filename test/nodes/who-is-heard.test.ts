@@ -74,7 +74,12 @@ const examples: { readonly [N in Name]: Example } = {
   "dispatch heartbeat-ack": dispatch({ type: "heartbeat-ack", session: "s1", wanted }),
   "dispatch leave-ack": dispatch({ type: "leave-ack" }, true),
   "dispatch assignments": dispatch({
-    ...{ type: "assignments", session: "s1", sequence: 1, complete: true, assign: [], remove: [] },
+    type: "assignments",
+    session: "s1",
+    sequence: 1,
+    complete: true,
+    assign: [],
+    remove: [],
   }),
   "dispatch statuses-ack": dispatch({ type: "statuses-ack", session: "s1", batch: 1 }, true),
   "dispatch drained": dispatch({ type: "drained", session: "s1", tasks: [] }, true),
@@ -208,8 +213,12 @@ describe("Who is heard", () => {
 /** Its session is with m1; it knows m2, too. */
 function agentInSession(): Agent {
   const made = new Agent({
-    ...{ nodeId: "w1", description: describeHost("w1"), addr: "10.0.0.2", managers: managers.slice(0, 1) },
-    ...{ random: new Random("heard"), now: 0 },
+    nodeId: "w1",
+    description: describeHost("w1"),
+    addr: "10.0.0.2",
+    managers: managers.slice(0, 1),
+    random: new Random("heard"),
+    now: 0,
   })
   const from = { id: "m1", role: "manager" } as const
   made.step(0, { type: "wake" })

@@ -32,7 +32,9 @@ it("a step of an unknown kind is an error, for whoever plays it or asks what it 
 
 it("a scenario follows another one where the nodes that it touches are as they were", () => {
   const place = (tasks: Readonly<Record<string, number>>) => ({
-    ...{ spec: "web", tasks: new Map(Object.entries(tasks)), data: undefined },
+    spec: "web",
+    tasks: new Map(Object.entries(tasks)),
+    data: undefined,
   })
   const first: Footprint = { leader: "manager1", places: new Map([["web", place({ worker1: 1, worker2: 1 })]]) }
   const now: Footprint = { leader: "manager1", places: new Map([["web", place({ worker1: 1, worker3: 1 })]]) }

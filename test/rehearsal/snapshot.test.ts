@@ -71,7 +71,9 @@ networks: { inside: { driver: overlay, driver_opts: { key: hunter2 }, labels: { 
   const swarm = {
     nodes: cluster.nodes(),
     networks: cluster.request({ op: "network.list", filters: {} }) as never,
-    ...{ secrets: [], configs: [], services: cluster.services() },
+    secrets: [],
+    configs: [],
+    services: cluster.services(),
   }
   const snapshot = snapshotOf(swarm)
   const text = snapshotText(snapshot, leftOut(swarm, snapshot))

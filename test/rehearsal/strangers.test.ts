@@ -204,7 +204,9 @@ it.each([
 
 it("words of the file are no secrets, whatever variable has them too", () => {
   const hide = hidingValues([`a: \${MODE} \${KEY}, production`, "stack.staging1.yml"], {
-    ...{ MODE: "production", KEY: "staging1", APP_KEY: secret },
+    MODE: "production",
+    KEY: "staging1",
+    APP_KEY: secret,
   })
   expect(hide(`stack.staging1.yml in production: ${secret}`)).toBe(`stack.staging1.yml in production: \${APP_KEY}`)
 })

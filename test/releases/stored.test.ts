@@ -90,7 +90,9 @@ describe.each(releases)("what a cluster of $release has stored", ({ release, day
       const states = engine.containers().map(({ Name, State, Image }) => ({ Name, Image, State: State.Status }))
       expect(states).toEqual(
         stored.containers.map((container: (typeof states)[number] & { State: { Status: string } }) => ({
-          ...{ Name: container.Name, Image: container.Image, State: container.State.Status },
+          Name: container.Name,
+          Image: container.Image,
+          State: container.State.Status,
         })),
       )
       for (const { Image, ImageID } of engine.containers()) expect(engine.image(Image)?.Id).toBe(ImageID)

@@ -269,7 +269,7 @@ describe("what a test asks of a cluster", () => {
   })
 
   it.each<[string, () => void]>([
-    ["a misspelt option", () => new Cluster({ seed: 1, ...{ worker: 5 } })],
+    ["a misspelt option", () => new Cluster({ seed: 1, worker: 5 } as never)],
     ["half a machine", () => new Cluster({ seed: 1, workers: 1.5 })],
     ["time in words", () => cluster.run("five seconds" as unknown as number)],
     ["a path that is no object", () => cluster.deploy("shop.yml" as never, "shop")],

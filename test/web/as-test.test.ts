@@ -8,7 +8,9 @@ import { asRehearsal, asTest, type Played } from "../../web/simulation/as-test.t
 
 const services = [{ name: "shop_vote", running: 3, wanted: 3 }]
 const played = {
-  ...{ seed: "a", managers: 3, workers: 3 },
+  seed: "a",
+  managers: 3,
+  workers: 3,
   acts: [
     { at: 0, line: "docker stack deploy -c examples/voting-app.yml shop" },
     { at: 9_000, line: "docker node ls" },
@@ -45,7 +47,9 @@ it("a stranger's run is text in both, whatever it says", () => {
     hostile,
   )
   const given = fc.record({
-    ...{ seed: hostile, managers: fc.constantFrom(3, "3 }); globalThis.reached = true; ({ a: 1"), name: hostile },
+    seed: hostile,
+    managers: fc.constantFrom(3, "3 }); globalThis.reached = true; ({ a: 1"),
+    name: hostile,
     lines: fc.array(
       line.map((words) => words.join("")),
       { maxLength: 4 },

@@ -16,8 +16,16 @@ export function readCounted(fields: Fields): string {
 }
 
 const typeIds: Readonly<Record<ColumnType, number>> = {
-  ...{ bool: 1, int4: 3, float8: 5, int8: 8, timestamp: 12 },
-  ...{ date: 10, timestamptz: 12, json: 245, numeric: 246, text: 253 },
+  bool: 1,
+  int4: 3,
+  float8: 5,
+  int8: 8,
+  timestamp: 12,
+  date: 10,
+  timestamptz: 12,
+  json: 245,
+  numeric: 246,
+  text: 253,
 }
 const [utf8, binary] = [45, 63]
 

@@ -16,6 +16,16 @@ const dotnet: Program = function* (process, args) {
 
 /** The interpreters of users' own programs, and their package managers. */
 export const runtimePrograms: ReadonlyArray<readonly [name: string, program: Program]> = Object.entries({
-  ...{ node, nodejs: node, npm, npx: npm, yarn: npm, pnpm: npm, nodemon },
-  ...{ python, python3: python, pip, pip3: pip, dotnet },
+  node,
+  nodejs: node,
+  npm,
+  npx: npm,
+  yarn: npm,
+  pnpm: npm,
+  nodemon,
+  python,
+  python3: python,
+  pip,
+  pip3: pip,
+  dotnet,
 })

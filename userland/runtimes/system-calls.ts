@@ -85,7 +85,10 @@ export class SystemCalls {
     return {
       setup: () => ({
         ...setup,
-        ...{ pid: process.pid, ppid: process.parent?.pid ?? 0, uid: process.user.uid, gid: process.user.gid },
+        pid: process.pid,
+        ppid: process.parent?.pid ?? 0,
+        uid: process.user.uid,
+        gid: process.user.gid,
         env: [...process.env].map((pair) => pair.map(textOf)),
         hostname: kernel.hostname,
         terminals: [0, 1, 2].map((fd) => process.descriptors.get(fd) instanceof Terminal),

@@ -41,8 +41,18 @@ function* cd(shell: Shell, args: ReadonlyArray<string>): Run<number> {
 }
 
 const ulimits: Readonly<Record<string, string>> = {
-  ...{ c: "core", d: "data", e: "nice", f: "fsize", l: "memlock", m: "rss", n: "nofile", s: "stack" },
-  ...{ t: "cpu", u: "nproc", v: "as", x: "locks" },
+  c: "core",
+  d: "data",
+  e: "nice",
+  f: "fsize",
+  l: "memlock",
+  m: "rss",
+  n: "nofile",
+  s: "stack",
+  t: "cpu",
+  u: "nproc",
+  v: "as",
+  x: "locks",
 }
 
 function ulimit({ process }: Shell, args: ReadonlyArray<string>): string | undefined {

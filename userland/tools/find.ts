@@ -18,9 +18,18 @@ const synonyms: ReadonlyMap<string, string> = new Map(
 /** An entry in a format of `-printf`. */
 function described({ files }: Process, format: string, root: string, path: string, entry: Entry): string {
   const values: Readonly<Record<string, string | number>> = {
-    ...{ p: path, P: path.slice(join(root, "").length), f: basename(path), h: dirname(path), H: root },
-    ...{ s: bytesOf(entry), m: entry.mode.toString(8), "T@": (entry.time / 1_000).toFixed(3).concat("0000000") },
-    ...{ U: entry.uid, G: entry.gid, u: userName(files, entry.uid), g: groupName(files, entry.gid) },
+    p: path,
+    P: path.slice(join(root, "").length),
+    f: basename(path),
+    h: dirname(path),
+    H: root,
+    s: bytesOf(entry),
+    m: entry.mode.toString(8),
+    "T@": (entry.time / 1_000).toFixed(3).concat("0000000"),
+    U: entry.uid,
+    G: entry.gid,
+    u: userName(files, entry.uid),
+    g: groupName(files, entry.gid),
     y: { file: "f", folder: "d", symlink: "l", device: "c" }[entry.type],
     l: entry.type === "symlink" ? entry.target : "",
     "%": "%",

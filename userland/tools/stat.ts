@@ -24,15 +24,27 @@ function fileValues(process: Process, name: string, entry: Entry): Values {
   const seconds = Math.floor(entry.time / 1_000)
   const time = new Date(entry.time).toISOString().replace("T", " ").replace(/Z$/, "000000 +0000")
   return {
-    ...{
-      n: name,
-      N: `'${name}'${entry.type === "symlink" ? ` -> '${entry.target}'` : ""}`,
-      m: mountOf(process, name)?.path ?? "/",
-    },
-    ...{ s: bytesOf(entry), b: Math.ceil(bytesOf(entry) / block_bytes) * 8, B: 512, o: block_bytes, h: linksOf(entry) },
-    ...{ a: entry.mode.toString(8), A: modeText(entry), f: (bits | entry.mode).toString(16) },
-    ...{ u: entry.uid, g: entry.gid, U: userName(process.files, entry.uid), G: groupName(process.files, entry.gid) },
-    ...{ X: seconds, Y: seconds, Z: seconds, x: time, y: time, z: time },
+    n: name,
+    N: `'${name}'${entry.type === "symlink" ? ` -> '${entry.target}'` : ""}`,
+    m: mountOf(process, name)?.path ?? "/",
+    s: bytesOf(entry),
+    b: Math.ceil(bytesOf(entry) / block_bytes) * 8,
+    B: 512,
+    o: block_bytes,
+    h: linksOf(entry),
+    a: entry.mode.toString(8),
+    A: modeText(entry),
+    f: (bits | entry.mode).toString(16),
+    u: entry.uid,
+    g: entry.gid,
+    U: userName(process.files, entry.uid),
+    G: groupName(process.files, entry.gid),
+    X: seconds,
+    Y: seconds,
+    Z: seconds,
+    x: time,
+    y: time,
+    z: time,
     F: entry.type === "file" && entry.data === "" ? "regular empty file" : kind,
   }
 }

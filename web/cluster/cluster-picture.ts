@@ -13,7 +13,11 @@ export function pictureOf(managers: ReadonlyArray<ManagerView>): Picture {
       role: running ? (role === "stopped" ? "outside" : role) : "down",
       term: term === 0 ? undefined : term,
       timer: hearsLeader ? 1 : timer && role !== "leader" ? timer.left_ms / timer.of_ms : 0,
-      ...{ log, lastIndex, commit, votes, cutFrom },
+      log,
+      lastIndex,
+      commit,
+      votes,
+      cutFrom,
     }
   }
   return { members: managers.map(memberOf), quorums: [managers.map(({ name }) => name)] }

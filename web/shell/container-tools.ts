@@ -45,7 +45,9 @@ export const update = command({
   },
   async run(cli, { flags, args }) {
     const body = {
-      ...{ NanoCpus: flags.cpus, Memory: flags.memory, MemorySwap: flags["memory-swap"] },
+      NanoCpus: flags.cpus,
+      Memory: flags.memory,
+      MemorySwap: flags["memory-swap"],
       RestartPolicy: flags.restart ? restartPolicyOf(flags.restart) : undefined,
     }
     if (Object.values(body).every((value) => value === undefined))

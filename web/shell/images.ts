@@ -63,15 +63,14 @@ export const build = command({
       ...(flags.file && { content: String(flags.file === "-" ? await cli.stdin() : readFileSync(flags.file, "utf8")) }),
     })
     const query = {
-      ...{
-        t: name || undefined,
-        platform: flags.platform || undefined,
-        target: flags.target,
-        nocache: flags["no-cache"],
-        pull: flags.pull,
-        q: flags.quiet,
-      },
-      ...{ buildargs: JSON.stringify(toMap(flags["build-arg"])), labels: JSON.stringify(toMap(flags.label)) },
+      t: name || undefined,
+      platform: flags.platform || undefined,
+      target: flags.target,
+      nocache: flags["no-cache"],
+      pull: flags.pull,
+      q: flags.quiet,
+      buildargs: JSON.stringify(toMap(flags["build-arg"])),
+      labels: JSON.stringify(toMap(flags.label)),
     }
     await follow(cli, "/build", { query, body, headers: registryConfig() })
     for (const other of otherNames) await addName(cli, name, other)

@@ -40,7 +40,10 @@ const scripts: Readonly<Record<string, string>> = {
 while :; do case $1 in -n) n=$2; shift ;; -n*) n=\${1#-n} ;; -*) ;; *) break ;; esac; shift; done
 [ $# -gt 0 ] || { echo "Usage: watch [-n SECONDS] COMMAND" >&2; exit 1; }
 while :; do shown=$(sh -c "$*" 2>&1); clear; printf 'Every %ss: %s\\n\\n%s\\n' "$n" "$*" "$shown"; sleep "$n" || exit; done`,
-  ...{ vi: editor, vim: editor, nano: editor, code: editor },
+  vi: editor,
+  vim: editor,
+  nano: editor,
+  code: editor,
 }
 
 /** What a shell tells besides what is printed. */

@@ -81,8 +81,13 @@ export const commit = composeCommand({
     const [repo, tag] = splitTag(image)
     const { Id } = await api.commitContainer(cli.engine, {
       query: {
-        ...{ container: container.Id, repo: repo || undefined, tag, author: flags.author, comment: flags.message },
-        ...{ pause: flags.pause ? 1 : 0, changes: flags.change.join("\n") || undefined },
+        container: container.Id,
+        repo: repo || undefined,
+        tag,
+        author: flags.author,
+        comment: flags.message,
+        pause: flags.pause ? 1 : 0,
+        changes: flags.change.join("\n") || undefined,
       },
       body: {},
     })

@@ -48,7 +48,10 @@ export const build = composeCommand({
     sbom: text("Add a SBOM attestation"),
     ssh: text("SSH agent or key for builds: 'default', or ID=PATH"),
     "with-dependencies": bool("Also build dependencies (transitively)"),
-    ...{ compress: withoutEffect, "force-rm": withoutEffect, "no-rm": withoutEffect, ...bareParallel },
+    compress: withoutEffect,
+    "force-rm": withoutEffect,
+    "no-rm": withoutEffect,
+    ...bareParallel,
   },
   examples: [["drydock compose build --pull web", "Build the image of a service on the newest base"]],
   async run(cli, input) {
@@ -77,7 +80,8 @@ export const pull = composeCommand({
     "include-deps": bool("Also pull services declared as dependencies"),
     policy: text('Apply pull policy ("missing"|"always")'),
     quiet: bool("Pull without printing progress information", { short: "q" }),
-    ...{ "no-parallel": withoutEffect, ...bareParallel },
+    "no-parallel": withoutEffect,
+    ...bareParallel,
   },
   examples: [["drydock compose pull", "Fetch the images of a project"]],
   async run(cli, input) {

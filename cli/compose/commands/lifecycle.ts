@@ -65,7 +65,8 @@ export const kill = composeCommand({
       .filter(({ service, isRunning }) => isRunning && isMeant(service))
     if (containers.length === 0) cli.err("no container to kill")
     await onEach(opened, containers, {
-      ...{ doing: "Killing", done: "Killed" },
+      doing: "Killing",
+      done: "Killed",
       act: ({ id }) => cli.engine.post(at("containers", id, "/kill"), { query }),
     })
   },

@@ -92,8 +92,12 @@ export const images = composeCommand({
       return cli.out([...new Set(rows.map(({ image }) => `${image.Id.replace("sha256:", "")}\n`))].join(""))
     if (flags.format === "json") {
       const all = rows.map(({ container, image, repository, tag }) => ({
-        ...{ ID: image.Id, ContainerName: container, Repository: repository, Tag: tag },
-        ...{ Platform: `${image.Os}/${image.Architecture}`, Size: image.Size },
+        ID: image.Id,
+        ContainerName: container,
+        Repository: repository,
+        Tag: tag,
+        Platform: `${image.Os}/${image.Architecture}`,
+        Size: image.Size,
         LastTagTime: image.Metadata?.LastTagTime ?? image.Created,
       }))
       return cli.out(`${JSON.stringify(all)}\n`)

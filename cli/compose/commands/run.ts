@@ -76,7 +76,10 @@ function mountOf(cli: Cli, spec: string): Mount {
   const { type = "volume", source, target = "", read_only = false, bind, volume } = orFail(parseVolume(spec))
   const selinux = /:(?:[^:]*,)?([zZ])(?:,[^:]*)?$/.exec(spec)?.[1]
   return {
-    ...{ type, target, read_only, bind: { ...bind, create_host_path: true, ...(selinux && { selinux }) } },
+    type,
+    target,
+    read_only,
+    bind: { ...bind, create_host_path: true, ...(selinux && { selinux }) },
     ...(source && { source: type === "bind" ? resolve(cli.cwd, source) : source }),
     ...(volume && { volume }),
   }
@@ -97,7 +100,10 @@ function hasTerminal(cli: Cli, { flags, changed }: RunInput): boolean {
 /** "8080:80", "127.0.0.1:8080:80/udp", "80", ranges of them */
 function portsOf(text: string): NonNullable<Service["ports"]> {
   return orFail(parsePorts(text)).map(({ ip, published, target, protocol }) => ({
-    ...{ host_ip: ip, published: String(published ?? ""), target, protocol },
+    host_ip: ip,
+    published: String(published ?? ""),
+    target,
+    protocol,
   }))
 }
 
@@ -122,7 +128,9 @@ function oneOff(cli: Cli, opened: OpenProject, input: RunInput): Service {
     ...service,
     ...(changed.has("entrypoint") && { entrypoint: orFail(splitWords(flags.entrypoint)), command }),
     ...(command.length > 0 && { command }),
-    ...{ tty: hasTerminal(cli, input), stdin_open: flags.interactive, deploy: limits },
+    tty: hasTerminal(cli, input),
+    stdin_open: flags.interactive,
+    deploy: limits,
     environment: new Map([...(service.environment ?? []), ...environmentOf(cli, opened, input)]),
     labels: new Map([...(service.labels ?? []), ...Object.entries(withValues(assignments(ownLabels, {})))]),
     ports: flags["service-ports"] ? (service.ports ?? []) : flags.publish.flatMap(portsOf),

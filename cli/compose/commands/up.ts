@@ -124,7 +124,10 @@ export const up = composeCommand({
       opened,
       { ...flags, "remove-orphans": removes },
       {
-        ...{ ...selection, timeout, quietBuild, renewVolumes: flags["renew-anon-volumes"] },
+        ...selection,
+        timeout,
+        quietBuild,
+        renewVolumes: flags["renew-anon-volumes"],
         recreateDependencies: flags["always-recreate-deps"] ? "always" : "changed",
       },
     )
@@ -141,7 +144,11 @@ export const up = composeCommand({
       hasColours: progress.hasColours && !flags["no-color"],
     }
     await runInForeground(cli, created, {
-      ...{ services, attached, timeout, exitCodeFrom, deadline: deadline() },
+      services,
+      attached,
+      timeout,
+      exitCodeFrom,
+      deadline: deadline(),
       printerFor: (containers) => new LogPrinter(cli, created.project, containers, style),
       abortOn: flags["abort-on-container-failure"]
         ? "failure"

@@ -102,7 +102,10 @@ function targetOf(caller: Caller, { whole, env }: OpenProject, key: string, opti
     ...(sbom && { sbom }),
   }
   return {
-    ...{ key, build, image: imageOf(whole, key), isPushed: options.push === true && image !== undefined },
+    key,
+    build,
+    image: imageOf(whole, key),
+    isPushed: options.push === true && image !== undefined,
     // The builder says what is wrong with a context that lacks its Dockerfile.
     dockerfile: inline ?? new TextDecoder().decode(Result.getOrUndefined(readFile(path))),
   }
@@ -218,13 +221,18 @@ async function buildOnEngine(
   const request = {
     method: "POST",
     query: {
-      ...{ t: image, remote, dockerfile: dockerfile.name, target: build.target, platform: build.platforms?.[0] },
-      ...{ memory, rm: 1, nocache: build.no_cache ? 1 : undefined, pull: build.pull ? 1 : undefined },
-      ...{
-        networkmode: build.network,
-        extrahosts: build.extra_hosts?.join(",").replaceAll("=", ":"),
-        shmsize: build.shm_size,
-      },
+      t: image,
+      remote,
+      dockerfile: dockerfile.name,
+      target: build.target,
+      platform: build.platforms?.[0],
+      memory,
+      rm: 1,
+      nocache: build.no_cache ? 1 : undefined,
+      pull: build.pull ? 1 : undefined,
+      networkmode: build.network,
+      extrahosts: build.extra_hosts?.join(",").replaceAll("=", ":"),
+      shmsize: build.shm_size,
       buildargs: JSON.stringify(withValues(build.args ?? [])),
       labels: JSON.stringify(Object.fromEntries(build.labels ?? [])),
       cachefrom: build.cache_from && JSON.stringify(build.cache_from),

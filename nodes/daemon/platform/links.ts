@@ -212,7 +212,9 @@ export class NodeLinks implements Links {
         unreached: (id, reason) => this.#tellOnce("no link to a node", id, { reason }),
         untold: ({ id }, release, reason) =>
           this.#tellOnce("a node's release is too old for what it has to be told: upgrade it", id, {
-            ...{ release, own: drydockVersion, reason },
+            release,
+            own: drydockVersion,
+            reason,
           }),
       },
     })

@@ -76,7 +76,12 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     const networks = new Networks(docker, driver)
     const former = yield* Effect.forkScoped(removeFormerContainers({ docker, daemon, nodeId, warn }))
     const commands = new Commands({
-      ...{ docker, nodeId, tracker, networks, files, emit: event },
+      docker,
+      nodeId,
+      tracker,
+      networks,
+      files,
+      emit: event,
       labels: { [daemonLabel]: daemon },
       ...(taskSocket !== undefined && { sockets: { engine: socketPath, daemon: taskSocket } }),
       cleared: Fiber.join(former),
@@ -104,7 +109,11 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
       driver &&
       report &&
       new Attachments({
-        ...{ docker, networks, driver, report, random: new Random(randomUUID()) },
+        docker,
+        networks,
+        driver,
+        report,
+        random: new Random(randomUUID()),
         isTask: (containerId) => tracker.knows(containerId),
       })
     if (attachments) yield* Effect.forkScoped(attachments.watch)

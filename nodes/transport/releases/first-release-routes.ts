@@ -100,10 +100,19 @@ function recordsOf(network: Network, routes: ReadonlyArray<IngressRoute>): Reado
     { kind: "network", networkId, network },
     ...[...services].flatMap(([serviceId, published]): ReadonlyArray<NetworkRecord> => {
       const ports = published.map(({ protocol, publishedPort, targets: [target] }) => ({
-        ...{ protocol, publishedPort, targetPort: target?.port ?? publishedPort },
+        protocol,
+        publishedPort,
+        targetPort: target?.port ?? publishedPort,
       }))
       const endpoints = (published[0]?.targets ?? []).map(({ nodeId, taskId }) => ({
-        ...{ kind: "endpoint" as const, networkId, taskId, serviceId, nodeId, address: "", names: [], isActive: true },
+        kind: "endpoint" as const,
+        networkId,
+        taskId,
+        serviceId,
+        nodeId,
+        address: "",
+        names: [],
+        isActive: true,
       }))
       return [{ kind: "service", networkId, serviceId, names: [], ports }, ...endpoints]
     }),

@@ -106,7 +106,7 @@ function admissionRequest(
   if (peer) {
     // A node can only report its own Raft member as lost.
     const isOwn = lostMember !== undefined && (peer.member ?? lostMember) === lostMember
-    return { ...{ type: "renew", peer: { id: peer.id, role: peer.role } }, ...(isOwn && { lostMember }) }
+    return { type: "renew", peer: { id: peer.id, role: peer.role }, ...(isOwn && { lostMember }) }
   }
   // Longer than any secret.
   if (secret === undefined || secret.length > 64) return undefined

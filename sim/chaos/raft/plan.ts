@@ -77,7 +77,10 @@ function drawStorm(seed: number, random: Random): RaftPlan {
   const run_ms = () => random.range(0, random.chance(0.5) ? 30 : pace_ms)
   const network = drawConditions(random)
   return {
-    ...{ seed, size, spares, behaviour },
+    seed,
+    size,
+    spares,
+    behaviour,
     timing,
     limits: { ...defaultLimits, ...random.pick(limits) },
     network: random.chance(0.4) ? { ...network, loss: 0, duplication: 0, delay: 0 } : network,
@@ -104,7 +107,9 @@ function drawChurn(seed: number, random: Random): RaftPlan {
   const run_ms = () => (random.chance(0.5) ? random.range(0, 10) : random.range(20, 300))
   const latency_ms_max = random.pick([5, 20, 40]) ?? 5
   return {
-    ...{ seed, size, spares: 0 },
+    seed,
+    size,
+    spares: 0,
     behaviour: { ...defaultBehaviour, preVote: false, checkQuorum: false },
     timing: { heartbeat_ms: 40, election_ms_min: 100, election_ms_max: 200, saveRetry_ms: 100 },
     limits: { ...defaultLimits, append_bytes_max: 1 },

@@ -49,7 +49,14 @@ export class World {
       early.push(event)
     }
     this.cluster = new RaftCluster({
-      ...{ seed, size, spares, timing, limits, behaviour, network, disk },
+      seed,
+      size,
+      spares,
+      timing,
+      limits,
+      behaviour,
+      network,
+      disk,
       ...(options.checkers && { checkers: options.checkers }),
       trace: (_, event) => see(event),
     })
@@ -92,7 +99,12 @@ export class World {
     const members = cluster.members.map(({ id }) => id)
     return this.plan.clients.map((plan) =>
       client({
-        ...{ plan, members, network, history, queue: cluster.queue, random: random.fork(`client ${plan.id}`) },
+        plan,
+        members,
+        network,
+        history,
+        queue: cluster.queue,
+        random: random.fork(`client ${plan.id}`),
         observe: (_, what, place) => this.#hear(what, place),
       }),
     )

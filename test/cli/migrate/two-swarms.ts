@@ -111,7 +111,13 @@ export class TwoSwarms {
       this.observe(String(text))
     }
     const cli: Cli = {
-      ...{ engine: connect("old://node1"), host: "", out, err: out, isTerminal: false, columns: 120, cwd: this.folder },
+      engine: connect("old://node1"),
+      host: "",
+      out,
+      err: out,
+      isTerminal: false,
+      columns: 120,
+      cwd: this.folder,
       env: { DOCKER_HOST: "old://node1", DOCKER_CONFIG: this.folder },
       stdin: async () => Buffer.from(""),
       now: () => this.old.now,
@@ -179,13 +185,15 @@ export class TwoSwarms {
     }
     if (!request.url.endsWith("/drydock/host")) return undefined
     return Response.json({
-      ...{
-        nodeName,
-        swarmNodeId: this.isElsewhere ? "" : this.old.node(nodeName).ID,
-        freeMemory_bytes: 2 ** 30,
-        canManage: true,
-      },
-      ...{ listenHost: "0.0.0.0", problems: [], tcpPorts: [], udpPorts: [], subnets: [] },
+      nodeName,
+      swarmNodeId: this.isElsewhere ? "" : this.old.node(nodeName).ID,
+      freeMemory_bytes: 2 ** 30,
+      canManage: true,
+      listenHost: "0.0.0.0",
+      problems: [],
+      tcpPorts: [],
+      udpPorts: [],
+      subnets: [],
     } satisfies HostReport)
   }
 }

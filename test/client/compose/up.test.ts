@@ -88,7 +88,11 @@ describe.each([
       written.stderr += text
     }
     const connect = (): Cli => ({
-      ...{ ...processContext.connect(engine.host), out, err, isTerminal: false, cwd: folder },
+      ...processContext.connect(engine.host),
+      out,
+      err,
+      isTerminal: false,
+      cwd: folder,
       sleep: (milliseconds) => delay(milliseconds / engine.speed),
     })
     return { code: await main(["compose", ...args], { out, err, connect }), ...written }

@@ -77,7 +77,8 @@ export const corrections: ReadonlyArray<Scenario> = [
     realOnly: "simulated engines never refuse to overwrite",
     files: {
       "compose.yaml": `services: { a: { ${sleeper}, develop: { watch: [{ path: src, action: sync, target: /app, initial_sync: true }] } } }`,
-      ...{ "src/linked/file": "hello\n", out: "" },
+      "src/linked/file": "hello\n",
+      out: "",
     },
     steps: [
       "compose up -d",
@@ -94,7 +95,11 @@ export const corrections: ReadonlyArray<Scenario> = [
       "compose.yaml": `services: { a: { ${sleeper}, develop: { watch: [
         { path: src, action: sync, target: /app, initial_sync: true, ignore: [deep/skipped] },
         { path: conf, action: sync, target: /conf } ] } } }`,
-      ...{ "src/deep/old": "", "src/deep/skipped": "", "src/.a.swp": "", conf: "", out: "" },
+      "src/deep/old": "",
+      "src/deep/skipped": "",
+      "src/.a.swp": "",
+      conf: "",
+      out: "",
     },
     steps: [
       "touch -t 200101010000 src/deep/old",

@@ -59,7 +59,10 @@ it("arguments, variables and folders of a container keep their names", async () 
   const script = `echo "$0 $A"; pwd; ls /it; cat "/it/$A.txt"`
   const HostConfig = { Binds: [`${folder}:/it`] }
   const written = await run("one", {
-    ...{ Cmd: ["sh", "-c", script, name], Env: [`A=${name}`], WorkingDir: `/srv/${name}`, HostConfig },
+    Cmd: ["sh", "-c", script, name],
+    Env: [`A=${name}`],
+    WorkingDir: `/srv/${name}`,
+    HostConfig,
   })
   expect(written).toBe(`${name} ${name}\n/srv/${name}\n${name}.txt\nin ${name}`)
 })

@@ -58,7 +58,11 @@ it("a test of a stack", () => {
 it("a driver of Raft whose followers forward proposals", () => {
   const storages = new Map([1, 2].map((id) => [id, new MemoryLogStorage()]))
   const optionsOf = (id: number, restored: Stored): RaftOptions => ({
-    ...{ id, voters: [1, 2], random: () => id / 4, now: 0, restored },
+    id,
+    voters: [1, 2],
+    random: () => id / 4,
+    now: 0,
+    restored,
     behaviour: { preVote: true, checkQuorum: true, forwardProposals: true, leaseDrift_ms: undefined },
   })
   const members = new Map([...storages].map(([id, storage]) => [id, new Raft(optionsOf(id, storage.load()))]))

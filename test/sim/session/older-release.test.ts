@@ -35,7 +35,10 @@ describe("a recording of another release", () => {
     expect(warning).toContain(`this is ${drydockVersion}`)
     const replicas = end.status.services.map(({ Spec }) => [Spec.Name, Spec.Mode?.Replicated?.Replicas ?? 1])
     expect(Object.fromEntries(replicas)).toEqual({
-      ...{ shop_db: 1, shop_redis: 1, shop_result: 1, shop_worker: 1 },
+      shop_db: 1,
+      shop_redis: 1,
+      shop_result: 1,
+      shop_worker: 1,
       shop_vote: 4,
     })
     expect((await readHistory({ at: 0 })).status.services).toEqual([])

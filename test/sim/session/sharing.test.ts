@@ -34,24 +34,18 @@ function planted(decision: unknown, text: string): unknown {
   if (decision === "archive") return { "/srv": archive(`KEY=${text}`) }
   if (decision !== "text") return text
   return {
-    ...{
-      Name: text,
-      Command: ["run", "--password", text],
-      Env: [`A=${text}`, `DB_PASSWORD=${text}`],
-      Data: base64(text),
-    },
-    ...{
-      Labels: { [text]: text },
-      ContainerSpec: { PullOptions: { RegistryAuth: login(text) } },
-      archive: archive(text),
-    },
-    ...{
-      CAConfig: { SigningCAKey: text },
-      token: text,
-      cookie: text,
-      authorization: `Basic ${base64(text)}`,
-      body: text,
-    },
+    Name: text,
+    Command: ["run", "--password", text],
+    Env: [`A=${text}`, `DB_PASSWORD=${text}`],
+    Data: base64(text),
+    Labels: { [text]: text },
+    ContainerSpec: { PullOptions: { RegistryAuth: login(text) } },
+    archive: archive(text),
+    CAConfig: { SigningCAKey: text },
+    token: text,
+    cookie: text,
+    authorization: `Basic ${base64(text)}`,
+    body: text,
   }
 }
 
@@ -188,9 +182,13 @@ function eventfulRun(): Run {
   const address = cluster.world.host("manager1")?.addr ?? ""
   const token = cluster.token("worker")
   session.apply({
-    ...{ type: "join", host: "spare" },
+    type: "join",
+    host: "spare",
     request: {
-      ...{ listenAddr: "0.0.0.0:2377", advertiseAddr: "", remoteAddrs: [`${address}:2377`], token },
+      listenAddr: "0.0.0.0:2377",
+      advertiseAddr: "",
+      remoteAddrs: [`${address}:2377`],
+      token,
       availability: "active",
     },
   })

@@ -11,8 +11,14 @@ const message_max = 16 * 2 ** 20
 const [iterations, salt] = [4_096, Buffer.from("simulated salt 1")]
 
 const hello = {
-  ...{ helloOk: true, ismaster: true, isWritablePrimary: true, minWireVersion: 0, maxWireVersion: 21 },
-  ...{ maxBsonObjectSize: message_max, maxMessageSizeBytes: message_max, maxWriteBatchSize: 100_000 },
+  helloOk: true,
+  ismaster: true,
+  isWritablePrimary: true,
+  minWireVersion: 0,
+  maxWireVersion: 21,
+  maxBsonObjectSize: message_max,
+  maxMessageSizeBytes: message_max,
+  maxWriteBatchSize: 100_000,
   saslSupportedMechs: ["SCRAM-SHA-256"],
 }
 

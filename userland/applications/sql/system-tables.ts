@@ -45,7 +45,10 @@ const constraints = (session: SqlSession) =>
         return { at, type: isPrimary ? "PRIMARY KEY" : "UNIQUE", columns, parent: null, targets: columns }
       }),
       ...(table.references ?? []).map(({ name, columns, table: parent, targets }) => ({
-        ...{ at: placeOf(name), type: "FOREIGN KEY", columns, parent },
+        at: placeOf(name),
+        type: "FOREIGN KEY",
+        columns,
+        parent,
         targets: targets.length > 0 ? targets : primaryOf(parent),
       })),
     ]

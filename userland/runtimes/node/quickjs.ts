@@ -130,7 +130,10 @@ export class QuickJs implements Interpreter {
         return 0
       },
       random_get: () => 0,
-      ...{ fd_write: badDescriptor, fd_close: badDescriptor, fd_fdstat_get: badDescriptor, fd_seek: badDescriptor },
+      fd_write: badDescriptor,
+      fd_close: badDescriptor,
+      fd_fdstat_get: badDescriptor,
+      fd_seek: badDescriptor,
     }
   }
 

@@ -37,7 +37,9 @@ export function parseManifest(text: string): Manifest | undefined {
     ([peer]) => !fieldsOf(fieldsOf(json.peerDependenciesMeta)[peer]).optional,
   )
   return {
-    ...{ name, version, main },
+    name,
+    version,
+    main,
     scripts: new Map(textsOf(json.scripts)),
     bin: new Map(bin ? [[name.replace(/^.*\//, ""), bin]] : textsOf(json.bin)),
     dependencies: new Map([...peers, ...textsOf(json.dependencies)]),

@@ -240,13 +240,12 @@ export class MicroPython implements Interpreter {
       },
       calln: vm.suspending((_callee, _via, _count, values, out) => this.#systemCall(values, out)),
       fd_write: vm.suspending((fd, vector, _count, out) => this.#print(fd, vector, out)),
-      ...{
-        mp_js_ticks_ms: this.#host.now,
-        mp_js_time_ms: this.#host.now,
-        mp_js_random_u32: () => 1,
-        proxy_js_free_obj: () => 0,
-      },
-      ...{ __syscall_stat64: noEntry, __syscall_openat: noEntry },
+      mp_js_ticks_ms: this.#host.now,
+      mp_js_time_ms: this.#host.now,
+      mp_js_random_u32: () => 1,
+      proxy_js_free_obj: () => 0,
+      __syscall_stat64: noEntry,
+      __syscall_openat: noEntry,
     }
   }
 

@@ -25,8 +25,13 @@ const shown = (of: ClusterStatus, at: Partial<State["size"]> = {}): ReadonlyArra
 const lineWith = (lines: ReadonlyArray<string>, text: string): string => lines.find((line) => line.includes(text)) ?? ""
 
 const message = (more: Partial<MessageView>): MessageView => ({
-  ...{ from: "manager1", to: "manager2", type: "append", term: 4, text: "#319-320, commit #318" },
-  ...{ sentAt: now - 2, arrivesAt: now + 2 },
+  from: "manager1",
+  to: "manager2",
+  type: "append",
+  term: 4,
+  text: "#319-320, commit #318",
+  sentAt: now - 2,
+  arrivesAt: now + 2,
   ...more,
 })
 

@@ -15,8 +15,12 @@ describe.skipIf(missingDockerd() !== undefined)("images go between simulated and
     dockerd = await startDockerd()
     simulation = await serveSimulation("archives")
     const env = {
-      ...{ PATH: process.env.PATH, HOME: folder, DOCKER_CONFIG: folder, DOCKER_BUILDKIT: "0" },
-      ...{ REAL: `unix://${dockerd.socketPath}`, SIMULATED: simulation.hosts.get("worker1") },
+      PATH: process.env.PATH,
+      HOME: folder,
+      DOCKER_CONFIG: folder,
+      DOCKER_BUILDKIT: "0",
+      REAL: `unix://${dockerd.socketPath}`,
+      SIMULATED: simulation.hosts.get("worker1"),
     }
     shell = new Shell(folder, env)
   })

@@ -25,8 +25,12 @@ test.each([
   expect(before).toHaveLength(3)
   const leaving = Effect.gen(function* () {
     const driver = yield* makeNetworkDriver({
-      ...{ nodeId: "own", kernel, tunnel: steadyTunnel(), publishAddr: "::" },
-      ...{ resolver: expect.unreachable, warn: expect.unreachable },
+      nodeId: "own",
+      kernel,
+      tunnel: steadyTunnel(),
+      publishAddr: "::",
+      resolver: expect.unreachable,
+      warn: expect.unreachable,
     })
     if (told) driver.apply({ leave: [], drop: [], put: recordsOf(told) }, true)
     yield* driver.applied

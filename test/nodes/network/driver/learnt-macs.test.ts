@@ -5,12 +5,21 @@ import { NetworkView } from "../../../../nodes/network/view.ts"
 
 const networkId = "front"
 const peer = (number: number): Peer => ({
-  ...{ kind: "peer", networkId, nodeId: `node${number}` },
-  ...{ address: `10.0.1.${number}/24`, dataPathAddr: `192.168.0.${number}` },
+  kind: "peer",
+  networkId,
+  nodeId: `node${number}`,
+  address: `10.0.1.${number}/24`,
+  dataPathAddr: `192.168.0.${number}`,
 })
 const task = (address: string, nodeId: string): Endpoint => ({
-  ...{ kind: "endpoint", networkId, taskId: address, serviceId: "web", names: [], isActive: true },
-  ...{ nodeId, address },
+  kind: "endpoint",
+  networkId,
+  taskId: address,
+  serviceId: "web",
+  names: [],
+  isActive: true,
+  nodeId,
+  address,
 })
 const network: NetworkRecord = {
   kind: "network",

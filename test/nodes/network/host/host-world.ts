@@ -71,7 +71,10 @@ export function recordsOf(all: Told): ReadonlyArray<NetworkRecord> {
     const networkId = idOf(name)
     const address = (host: number): string => `${subnets[name]}.${host}`
     const network: Network = {
-      ...{ ID: networkId, Version: { Index: 1 }, CreatedAt: "", UpdatedAt: "" },
+      ID: networkId,
+      Version: { Index: 1 },
+      CreatedAt: "",
+      UpdatedAt: "",
       Spec: {
         Name: name,
         ...(name === "ingress" && { Ingress: true }),
@@ -95,8 +98,14 @@ export function recordsOf(all: Told): ReadonlyArray<NetworkRecord> {
       },
       ...members.tasks.map(
         ({ nodeId, host }): NetworkRecord => ({
-          ...{ kind: "endpoint", networkId, taskId: `${name}${host}`, serviceId: "web", nodeId },
-          ...{ address: address(host), names: [], isActive: true },
+          kind: "endpoint",
+          networkId,
+          taskId: `${name}${host}`,
+          serviceId: "web",
+          nodeId,
+          address: address(host),
+          names: [],
+          isActive: true,
         }),
       ),
     ]
@@ -126,7 +135,9 @@ export class TestedHost {
   readonly #view = new NetworkView()
   readonly #tunnel = steadyTunnel()
   readonly #ingress = makeIngressNetwork({
-    ...{ view: this.#view, tunnel: this.#tunnel, host: "::" },
+    view: this.#view,
+    tunnel: this.#tunnel,
+    host: "::",
     own: (id) => ownPeer(this.#view, "own", id),
   })
   readonly #bridges = new Map<string, string>()

@@ -72,7 +72,8 @@ const busy: Told = {
     ],
     tasks: [{ nodeId: "second", host: 4 }],
   },
-  ...{ ports: [8000], dataPathAddr: "192.0.2.1" },
+  ports: [8000],
+  dataPathAddr: "192.0.2.1",
 }
 
 it("what others remove is there again, and it is said", async () => {

@@ -79,8 +79,14 @@ export class ModelKernel implements HostKernel {
       case "link add":
         must(!this.devices.has(what), line)
         this.devices.set(what, {
-          ...{ type: rest.slice(`${what} type `.length), isUp: false, mtu: 1500, mac: "", master: "" },
-          ...{ addresses: new Set(), peers: new Set(), learnt: new Map() },
+          type: rest.slice(`${what} type `.length),
+          isUp: false,
+          mtu: 1500,
+          mac: "",
+          master: "",
+          addresses: new Set(),
+          peers: new Set(),
+          learnt: new Map(),
         })
         return
       case "link set":

@@ -266,7 +266,11 @@ test("a port that is handed over is forwarded while another listens, without a g
   const forwarded: Array<boolean> = []
   scope = Effect.runSync(Scope.make())
   const made = makeIngress({
-    ...{ nodeId: "here", host, addressOf: () => host, warn: () => {}, tunnel: { open: () => duplexPair()[0] } },
+    nodeId: "here",
+    host,
+    addressOf: () => host,
+    warn: () => {},
+    tunnel: { open: () => duplexPair()[0] },
     forward: async (routes) => void forwarded.push(routes.some(({ targets }) => targets.length > 0)),
   })
   const ingress = Effect.runSync(Scope.provide(made, scope))

@@ -28,8 +28,14 @@ const question = (name: string, type: "A" | "AAAA" | "PTR", size?: number): Buff
         ? []
         : [
             {
-              ...{ type: "OPT", name: ".", udpPayloadSize: size, extendedRcode: 0, ednsVersion: 0 },
-              ...{ flags: 0, flag_do: false, options: [] },
+              type: "OPT",
+              name: ".",
+              udpPayloadSize: size,
+              extendedRcode: 0,
+              ednsVersion: 0,
+              flags: 0,
+              flag_do: false,
+              options: [],
             },
           ],
   })

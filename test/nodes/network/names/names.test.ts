@@ -22,10 +22,21 @@ const network = (networkId: string, Subnet: string, Internal = false): NetworkRe
   },
 })
 const endpoint = (networkId: string, name: string, address: string, nodeId = "here"): Endpoint => ({
-  ...{ kind: "endpoint", networkId, taskId: `${name}1`, serviceId: name, nodeId, address, names: [], isActive: true },
+  kind: "endpoint",
+  networkId,
+  taskId: `${name}1`,
+  serviceId: name,
+  nodeId,
+  address,
+  names: [],
+  isActive: true,
 })
 const service = (networkId: string, name: string, virtualIp?: string): NetworkRecord => ({
-  ...{ kind: "service", networkId, serviceId: name, names: [name], ...(virtualIp && { virtualIp }) },
+  kind: "service",
+  networkId,
+  serviceId: name,
+  names: [name],
+  ...(virtualIp && { virtualIp }),
 })
 
 /** web is on front, db on back, which is internal, and api on both. Of them, "away" runs on another host. */
@@ -41,7 +52,13 @@ const records: ReadonlyArray<NetworkRecord> = [
 ]
 
 const container = (id: string, networkIds: ReadonlyArray<string>, ...addresses: ReadonlyArray<string>) => ({
-  ...{ id, pid: process.pid, taskId: `${id}1`, networkIds, addresses, nameServers: [], clusterServers: ["10.0.1.1"] },
+  id,
+  pid: process.pid,
+  taskId: `${id}1`,
+  networkIds,
+  addresses,
+  nameServers: [],
+  clusterServers: ["10.0.1.1"],
 })
 
 const containers: ReadonlyArray<AttachedContainer> = [
