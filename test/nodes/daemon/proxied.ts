@@ -9,6 +9,7 @@ import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { ownRoutes } from "../../../nodes/api/app.ts"
 import type { Gateway } from "../../../nodes/api/backend.ts"
+import { onUpgrade } from "../../../nodes/api/connections.ts"
 import { makeApiHandlers, type RequestListener } from "../../../nodes/daemon/api/handlers.ts"
 import { listen } from "../../../nodes/daemon/api/listen.ts"
 import { hang_ms } from "../../support/eventually.ts"
@@ -77,7 +78,7 @@ async function engineAt(path: string, script: EngineScript, seen: Array<Incoming
     listener(request, response)
   })
   if (script.checkContinue) server.on("checkContinue", script.checkContinue)
-  if (script.upgrade) server.on("upgrade", script.upgrade)
+  if (script.upgrade) onUpgrade(server, () => true, script.upgrade)
   await new Promise<void>((resolve) => server.listen(path, resolve))
   return server
 }

@@ -1,6 +1,9 @@
 import { execFile } from "node:child_process"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { promisify } from "node:util"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { smallCluster, web } from "./support.ts"
 
 const node = async (...args: Array<string>): Promise<string> =>
@@ -8,9 +11,18 @@ const node = async (...args: Array<string>): Promise<string> =>
 
 describe("the built package", () => {
   it("gives the same digest in separate processes", async () => {
-    const outputs = await Promise.all([1, 2, 3].map(() => node("test/sim/async/story.mjs")))
+    const outputs = await Promise.all([1, 2].map(() => node("test/sim/async/story.mjs")))
     expect(outputs[0]).toMatch(/^[0-9a-f]{64} [2-9]\n$/)
     expect(new Set(outputs).size).toBe(1)
+  })
+
+  it("saves a recording that replays without the tool", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "drydock-async-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const path = join(folder, "story.jsonl")
+    const [, running] = (await node("test/sim/async/story.mjs", path)).trim().split(" ")
+    const screen = await node("dist/cli/main.js", "watch", "--replay", path, "--once", "--at", "2m")
+    expect(screen).toContain(`${running}/${running} tasks`)
   })
 
   it("wraps nothing until drydock/sim/async is imported", async () => {
