@@ -40,6 +40,9 @@ const delay_max: Millis = 1_000
 /** The last requests that an error lists. */
 const requests_max = 8
 
+/** The characters of a request's path that an error shows. */
+const path_max = 100
+
 /**
  * A simulated cluster against which your own code runs in virtual time. It has every method of `Cluster`. Tools run
  * only while you await `run`, `until`, `untilConverged`, `call` or `command`. Call `close` when the test ends.
@@ -247,7 +250,9 @@ export class AsyncCluster extends TestCluster {
   /** As in `Cluster`, with the last requests of the tools. */
   override explain(what: string): string {
     const lines = this.#network.requests.slice(-requests_max).map(({ at, host, method, path, answerLost }) => {
-      return `\n  ${sinceStart(this.world, at)} ${host}: ${method} ${path}${answerLost ? " (answer lost)" : ""}`
+      // dockerode repeats a request's whole body in its query.
+      const short = path.length > path_max ? `${path.slice(0, path_max)}...` : path
+      return `\n  ${sinceStart(this.world, at)} ${host}: ${method} ${short}${answerLost ? " (answer lost)" : ""}`
     })
     return outside(() => super.explain(lines.length > 0 ? `${what}\n\nlast requests:${lines.join("")}` : what))
   }
