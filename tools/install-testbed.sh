@@ -17,6 +17,9 @@ done
 for manager in jest:jest@30.5.2 pnpm:pnpm@12.30.1 yarn1:yarn@1.22.22 yarn4:@yarnpkg/cli-dist@4.18.1; do
   [ -d "${manager%%:*}/bin" ] || npm install --silent --global --prefix "$folder/${manager%%:*}" "${manager#*:}"
 done
+# For examples/testing. dockerode is not among the project's own packages, because it brings install scripts.
+[ -d dockerode/node_modules ] ||
+  npm install --silent --ignore-scripts --prefix "$folder/dockerode" dockerode@5.0.1 @types/dockerode@4.0.2 @types/node@20.19.43
 
 [ ! -d host ] || exit 0
 apt_() { DEBIAN_FRONTEND=noninteractive chroot unfinished apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 "$@" >/dev/null; }

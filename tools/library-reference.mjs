@@ -10,12 +10,19 @@ const page = "docs/library.md"
 const modules = [
   { name: "./sim", guide: "testing.md" },
   { name: "./chaos", guide: "chaos.md" },
+  { name: "./sim/async", guide: "testing-tools.md", from: "sim/async/" },
+  { name: "./raft", guide: "state-machines.md", from: "raft/machine/" },
+  { name: "./raft/simulate", guide: "state-machines.md", from: "sim/state-machine/" },
+  { name: "./raft/serve", guide: "state-machines.md" },
 ]
 
 /** What the reference leaves out: the simulation's own parts, and the Engine API's objects, which Docker documents. */
 const hidden = /^(World|Host|WorldOptions|Node|Service|ServiceSpec|Task)$/
 
 const files = new Map()
+
+/** The declarations that the page has so far. */
+const seen = new Set()
 
 function parsed(file) {
   if (!files.has(file)) {
@@ -49,9 +56,10 @@ function textOf(file, node) {
   return text.slice(comment?.start ?? node.start, node.end)
 }
 
-/** The public members of a class and of those that it extends. An override keeps the comment of the member it replaces. */
+/** The public members of a class and of those that it extends, unless the page has them. An override keeps the comment of the member it replaces. */
 function membersOf({ file, node }) {
-  const parent = node.superClass && declarationOf(file, node.superClass.name)
+  const found = node.superClass && declarationOf(file, node.superClass.name)
+  const parent = found && !seen.has(found.node) ? found : undefined
   const members = new Map(parent ? membersOf(parent) : [])
   for (const member of node.body.body) {
     if (member.key?.type === "PrivateIdentifier" || ["private", "protected"].includes(member.accessibility)) continue
@@ -74,7 +82,6 @@ function codeOf(name, found) {
 }
 
 const { exports } = JSON.parse(readFileSync("package.json", "utf8"))
-const seen = new Set()
 const sections = modules.map(({ name, guide, from = "" }) => {
   const file = exports[name].types
   const exported = parsed(file).body.flatMap((statement) => [

@@ -88,12 +88,12 @@ async function started(caller: Origin, opened: OpenProject, seed: string): Promi
   }
 }
 
-/** What is built has the name of its service: the engine guesses what it does, as it does for every image. */
+/** What is built has the name of its service: the engine guesses what it does, as it does for every image. A name without a slash would be refused as no official image. */
 const withImages = (project: Project): ReadonlyMap<string, Service> =>
   new Map(
     [...project.services].map(([key, { build: _build, ...service }]) => [
       key,
-      { ...service, image: service.image ?? `${project.name}-${key}` },
+      { ...service, image: service.image ?? `${project.name}/${key}` },
     ]),
   )
 

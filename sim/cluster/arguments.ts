@@ -31,11 +31,33 @@ export function checkOptionNames(method: string, options: unknown, known: Readon
   if (typeof options !== "object" || options === null || Array.isArray(options)) {
     throw new TypeError(`${method} takes its options as an object with ${known.join(", ")}, not ${shown(options)}`)
   }
+  checkSwitches(options)
   const unknown = Object.keys(options).find((key) => !known.includes(key))
   if (unknown === undefined) return
   const meant = closestMatch(unknown, known)
   const hint = meant === undefined ? `there are ${known.join(", ")}` : `did you mean ${meant}?`
   throw new TypeError(`unknown option ${unknown} of ${method}; ${hint}`)
+}
+
+/** The library's options that are true or false. JavaScript would take "no" for true. */
+const switches = ["allowRollback", "cold", "force", "full", "oneWay", "reorder", "torn", "trace"]
+
+export function checkSwitches(options: object): void {
+  for (const name of switches) {
+    const value: unknown = Reflect.get(options, name)
+    if (value !== undefined && typeof value !== "boolean")
+      throw new TypeError(`${name} is true or false, not ${shown(value)}`)
+  }
+}
+
+/** Refuses a name or options that a method does not take. The index and list that `forEach` passes are harmless. */
+export function refuseMore(usage: string, [extra]: ReadonlyArray<unknown>): void {
+  if (extra !== undefined && typeof extra !== "number") throw new TypeError(`${usage}, but also got ${shown(extra)}`)
+}
+
+export function checkedText(what: string, text: string): string {
+  if (typeof text === "string") return text
+  throw new TypeError(`${what} must be a string, not ${shown(text)}`)
 }
 
 /** Whether a condition holds. Results that JavaScript always takes for true are refused. */

@@ -25,6 +25,7 @@ export class BaseCluster extends ClusterView {
    */
   apply(input: Input, { answer = ignore, chunk = ignore }: InputCallbacks = {}): boolean {
     this.#observeInput(input)
+    this.note(input)
     switch (input.type) {
       case "request":
         this.host(input.host).request(input.request, answer)
@@ -135,6 +136,8 @@ export class BaseCluster extends ClusterView {
         world.network.resetLinks()
         world.network.heal()
         break
+      default:
+        throw new TypeError(`unknown input ${JSON.stringify(input satisfies never)}`)
     }
   }
 

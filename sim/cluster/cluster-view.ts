@@ -75,6 +75,8 @@ export class ClusterView {
   readonly world: World
   readonly journal: Journal
   readonly #convergence: Convergence
+  /** The newest state that a manager had before the last input. */
+  #lastStore: ClusterStore | undefined
 
   constructor(options: WorldOptions) {
     this.world = new World(options)
@@ -146,8 +148,9 @@ export class ClusterView {
   }
 
   /** Whether the cluster is in the state that `converge` waits for. No time passes. */
-  converged(): boolean {
-    return this.#convergence.holds
+  converged(options: Pick<ConvergeOptions, "allowRollback"> = {}): boolean {
+    checkOptionNames("converged", options, ["allowRollback"])
+    return this.#convergence.holds(options.allowRollback === true)
   }
 
   /** Whether a new cluster has a leader, and every running host has registered with it. */
@@ -188,22 +191,17 @@ export class ClusterView {
   }
 
   service(name: string): Service {
-    const service = this.storeOf().find("services", "name", name)[0]
-    if (!service) throw new Error(`service ${name} not found`)
-    return service
+    return serviceIn(this.storeOf(), name)
   }
 
   /** The tasks of a service (all, if none is named), ended ones included. */
   tasks(service?: string): ReadonlyArray<TaskView> {
-    const store = this.storeOf()
-    const tasks =
-      service === undefined ? [...store.all("tasks")] : store.find("tasks", "service", this.service(service).ID)
-    return tasks.map((task) => ({ ...task, Spec: specOf(store, task) ?? {} }))
+    return tasksIn(this.storeOf(), service)
   }
 
   /** The tasks of a service (all, if none is named) that run, are meant to, and whose host is up. */
   running(service?: string): ReadonlyArray<TaskView> {
-    return this.tasks(service).filter(
+    return tasksIn(this.#newestStore() ?? this.storeOf(), service).filter(
       (task) =>
         task.Status.State === "running" &&
         task.DesiredState === "running" &&
@@ -224,6 +222,12 @@ export class ClusterView {
     return (role === "manager" ? cluster?.JoinTokens?.Manager : cluster?.JoinTokens?.Worker) ?? ""
   }
 
+  /** Called before each input. */
+  protected note(input: Input): void {
+    this.#lastStore = this.#newestStore()
+    this.#convergence.aftermath.note(input)
+  }
+
   protected nodeIdOf(name: HostName): string {
     return this.world.host(checkedName(name))?.nodeId || checkedName(name)
   }
@@ -238,6 +242,14 @@ export class ClusterView {
     return this.#managerAt(at).store
   }
 
+  /** Tasks go on running while no manager does, and while one that has restarted catches up with its own log. */
+  #newestStore(): ClusterStore | undefined {
+    const leader = this.world.leader()?.manager
+    if (leader && leader.store.index === leader.status().lastIndex) return leader.store
+    const stores = [leader?.store, ...this.world.managers.map(({ manager }) => manager?.store), this.#lastStore]
+    return stores.filter((store) => store !== undefined).sort((a, b) => b.index - a.index)[0]
+  }
+
   #managerAt(at?: string): Manager {
     const { manager } = (at === undefined ? this.world.mostUpToDateManager() : this.host(at)) ?? {}
     if (!manager) throw new TimeoutError(at === undefined ? "no manager is up" : `no manager runs on ${at}`)
@@ -249,6 +261,18 @@ export class ClusterView {
     const last = this.journal.events.slice(-listed_max)
     return `${what}\n\nlast events:${last.map(({ at, text }) => `\n  ${sinceStart(this.world, at)} ${text}`).join("")}`
   }
+}
+
+function serviceIn(store: ClusterStore, name: string): Service {
+  const [service] = store.find("services", "name", name)
+  if (!service) throw new Error(`service ${name} not found`)
+  return service
+}
+
+function tasksIn(store: ClusterStore, service: string | undefined): ReadonlyArray<TaskView> {
+  const tasks =
+    service === undefined ? [...store.all("tasks")] : store.find("tasks", "service", serviceIn(store, service).ID)
+  return tasks.map((task) => ({ ...task, Spec: specOf(store, task) ?? {} }))
 }
 
 /** "+12.345s" */

@@ -1,7 +1,8 @@
 import * as Result from "effect/Result"
 import { type Answer, outOfSequence } from "../../core/errors.ts"
+import { unknownMembers } from "../../core/go/json/walk.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
-import { type ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
+import { ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Availability, Role, ServiceSpec, Task } from "../../core/model/index.ts"
 import { isUp } from "../../machine/engine/container.ts"
 import type { HostSize } from "../../machine/engine/description.ts"
@@ -9,7 +10,17 @@ import type { CommandOutput } from "../../machine/engine/exec.ts"
 import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
 import type { ControlRequest, SwarmUpdate } from "../../nodes/manager/controlapi/request.ts"
 import type { InitRequest, JoinRequest } from "../../nodes/node/requests.ts"
-import { checkedTask, checkOptionNames, copy, returnedSpec, shown, toMillis } from "./arguments.ts"
+import {
+  checkedTask,
+  checkedText,
+  checkOptionNames,
+  checkSwitches,
+  copy,
+  refuseMore,
+  returnedSpec,
+  shown,
+  toMillis,
+} from "./arguments.ts"
 import { BaseCluster } from "./base-cluster.ts"
 import { type ClusterOptions, type HostName, RequestError, TimeoutError, type WaitOptions } from "./cluster-view.ts"
 import { containerOf } from "./convergence/tasks.ts"
@@ -81,10 +92,12 @@ export class Cluster extends BaseCluster {
     return answer.success
   }
 
+  /** `docker service create`. Returns its ID. */
   createService(spec: ServiceSpec): string {
     return this.request({ op: "service.create", spec }).ID
   }
 
+  /** `docker service update`, with the spec that `change` returns. */
   updateService(name: string, change: (spec: ServiceSpec) => ServiceSpec): void {
     this.#inSequence(() => {
       const { ID, Version, Spec } = this.service(name)
@@ -93,24 +106,26 @@ export class Cluster extends BaseCluster {
     })
   }
 
+  /** `docker service scale`. */
   scale(name: string, replicas: number): void {
     if (!Number.isSafeInteger(replicas) || replicas < 0)
       throw new TypeError(`${shown(replicas)} is no number of replicas`)
     this.updateService(name, (spec) => ({ ...spec, Mode: { Replicated: { Replicas: replicas } } }))
   }
 
+  /** `docker service rm`. */
   removeService(name: string): void {
     this.request({ op: "service.remove", name })
   }
 
   /** `docker secret create`. Returns its ID. */
   createSecret(name: string, data: string): string {
-    return this.request({ op: "secret.create", spec: { Name: name, Data: Buffer.from(data).toString("base64") } }).ID
+    return this.request({ op: "secret.create", spec: dataSpec(name, data) }).ID
   }
 
   /** `docker config create`. Returns its ID. */
   createConfig(name: string, data: string): string {
-    return this.request({ op: "config.create", spec: { Name: name, Data: Buffer.from(data).toString("base64") } }).ID
+    return this.request({ op: "config.create", spec: dataSpec(name, data) }).ID
   }
 
   /**
@@ -118,7 +133,9 @@ export class Cluster extends BaseCluster {
    *
    * @example cluster.exec(task, "nc -z db 5432").exitCode
    */
-  exec(task: Task | undefined, command: string | ReadonlyArray<string>): CommandOutput {
+  exec(task: Task | undefined, command: string | ReadonlyArray<string>, ...more: []): CommandOutput {
+    refuseMore("exec takes a task and a command", more)
+    if (!Array.isArray(command)) checkedText("the command", command as string)
     const { host, containerId } = this.runningContainer(task)
     const argv = typeof command === "string" ? ["sh", "-c", command] : command
     const execId = String(++this.#execs)
@@ -156,6 +173,8 @@ export class Cluster extends BaseCluster {
 
   /** `docker node update --label-add`. */
   labelNode(node: HostName, labels: Readonly<Record<string, string>>): void {
+    if (typeof labels !== "object") throw new TypeError(`labelNode takes an object of labels, not ${shown(labels)}`)
+    for (const [key, value] of Object.entries(labels)) checkedText(`label ${key}`, value)
     this.#inSequence(() => {
       const { ID, Version, Spec } = this.node(node)
       const spec = { ...Spec, Labels: { ...Spec.Labels, ...labels } }
@@ -163,30 +182,39 @@ export class Cluster extends BaseCluster {
     })
   }
 
-  drain(node: HostName): void {
+  /** `docker node update --availability drain`: its tasks move to other nodes. */
+  drain(node: HostName, ...more: []): void {
+    refuseMore("drain takes one node", more)
     this.#setAvailability(node, "drain")
   }
 
-  pause(node: HostName): void {
+  /** The node keeps its tasks, and gets no new ones. */
+  pause(node: HostName, ...more: []): void {
+    refuseMore("pause takes one node", more)
     this.#setAvailability(node, "pause")
   }
 
-  activate(node: HostName): void {
+  /** The node gets new tasks again. */
+  activate(node: HostName, ...more: []): void {
+    refuseMore("activate takes one node", more)
     this.#setAvailability(node, "active")
   }
 
   /** Takes a host's power away: processes, containers, and what was not on disk. */
-  crash(name: HostName): void {
+  crash(name: HostName, ...more: []): void {
+    refuseMore("crash takes one host", more)
     this.apply({ type: "crash", host: this.host(name).name })
   }
 
   /** Stops a host in good order: if its manager leads, another one takes over first. */
-  stop(name: HostName): void {
+  stop(name: HostName, ...more: []): void {
+    refuseMore("stop takes one host", more)
     this.apply({ type: "stop", host: this.host(name).name })
   }
 
   /** Switches a host on. One that is still shutting down finishes that first. */
-  start(name: HostName): void {
+  start(name: HostName, ...more: []): void {
+    refuseMore("start takes one host", more)
     const host = this.host(name)
     this.runUntil(() => !host.isStopping, { what: `the shutdown of ${host.name}` })
     this.apply({ type: "start", host: host.name })
@@ -198,6 +226,7 @@ export class Cluster extends BaseCluster {
     this.journal.addHostEvent(`engine of ${name} stopped`)
   }
 
+  /** Starts an engine that was stopped, or wakes one that hangs. */
   startEngine(name: HostName): void {
     for (const input of faultInputs("engine-up", this.runningHost(name).name)) this.apply(input)
     this.journal.addHostEvent(`engine of ${name} started`)
@@ -217,19 +246,21 @@ export class Cluster extends BaseCluster {
   }
 
   /** Cuts a host off from all others. */
-  isolate(name: HostName): void {
+  isolate(name: HostName, ...more: []): void {
+    refuseMore("isolate takes one host", more)
     this.apply({ type: "isolate", host: this.host(name).name })
   }
 
   /** Ends every cut, and the latency and loss of single links. */
-  heal(): void {
+  heal(...more: []): void {
+    refuseMore("heal takes no host (healLink does)", more)
     this.apply({ type: "heal" })
   }
 
   /** A new host in the world, running, in no swarm. */
   addHost(name: string, size: HostSize = {}): Host {
     checkOptionNames("addHost", size, sizeNames)
-    this.apply({ type: "create", host: name, size })
+    this.apply({ type: "create", host: checkedText("the name of a host", name), size })
     return this.host(name)
   }
 
@@ -274,7 +305,7 @@ export class Cluster extends BaseCluster {
 
   /** `docker swarm unlock` on a host. */
   unlock(name: HostName, key: string): void {
-    this.#askHost("swarm unlock", { type: "unlock", host: this.host(name).name, key })
+    this.#askHost("swarm unlock", { type: "unlock", host: this.host(name).name, key: checkedText("the key", key) })
   }
 
   /** `docker swarm update` on a manager (the first one up, unless named). */
@@ -289,14 +320,18 @@ export class Cluster extends BaseCluster {
     const [cluster] = this.storeOf().all("clusters")
     const { Index: version } = cluster?.Version ?? { Index: 0 }
     const spec = returnedSpec("updateSwarm", change(copy(cluster?.Spec ?? defaultClusterSpec)))
+    const [unknown] = unknownMembers(spec, ClusterSpec)
+    if (unknown !== undefined) throw new TypeError(`a swarm's spec has no field ${unknown}`)
     const update = { version, spec, ...none, ...rotate }
     this.#askHost("swarm update", { type: "update", host: this.host(name).name, update })
   }
 
+  /** `docker node promote`. */
   promote(node: HostName): void {
     this.#setRole(node, "manager")
   }
 
+  /** `docker node demote`. */
   demote(node: HostName): void {
     this.#setRole(node, "worker")
   }
@@ -340,6 +375,11 @@ export class Cluster extends BaseCluster {
   }
 }
 
+const dataSpec = (name: string, data: string | Uint8Array): { readonly Name: string; readonly Data: string } => ({
+  Name: checkedText("the name", name),
+  Data: Buffer.from(data instanceof Uint8Array ? data : Buffer.from(checkedText("the data", data))).toString("base64"),
+})
+
 /** Every option that there is: a misspelt one would be taken in silence. */
 const known: Readonly<Record<keyof ClusterOptions, true>> = {
   seed: true,
@@ -366,6 +406,10 @@ function checkOptions(options: ClusterOptions): void {
   for (const size of [options.size ?? {}, ...Object.values(options.sizes ?? {})])
     checkOptionNames("size", size, sizeNames)
   const { seed, managers = 0, workers = 0 } = options
+  checkSwitches(options)
+  if (options.start !== undefined && !Number.isFinite(options.start)) {
+    throw new TypeError(`start is milliseconds since 1970, as from Date.parse(), not ${shown(options.start)}`)
+  }
   if (seed === undefined) throw new TypeError("a cluster needs a seed")
   for (const count of [managers, workers]) {
     if (!Number.isSafeInteger(count) || count < 0) throw new TypeError(`${count} is no number of machines`)

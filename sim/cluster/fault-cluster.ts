@@ -1,6 +1,6 @@
 import type { Task } from "../../core/model/task.ts"
 import type { EngineFault } from "../../machine/engine/fault.ts"
-import { checkOptionNames, type Duration, shown, toMillis } from "./arguments.ts"
+import { checkOptionNames, type Duration, refuseMore, shown, toMillis } from "./arguments.ts"
 import { Cluster } from "./cluster.ts"
 import type { HostName } from "./cluster-view.ts"
 import type { NetworkFaults } from "./input.ts"
@@ -49,6 +49,9 @@ export class FaultCluster extends Cluster {
   /** Gives the disk that holds a manager's log these faults, in place of its earlier ones. `{}` repairs it. */
   setDisk(name: HostName, options: DiskOptions): void {
     checkOptionNames("setDisk", options, ["fsync", "full", "torn"])
+    if (Object.keys(options).length > 0 && this.host(name).role !== "manager") {
+      throw new Error(`${name} is no manager: only the disks of managers' logs are simulated`)
+    }
     const { fsync, ...rest } = options
     const speed = fsync === undefined ? {} : { fsync_ms: toMillis("fsync", fsync) }
     this.apply({ type: "disk", host: this.host(name).name, ...speed, ...rest })
@@ -56,7 +59,7 @@ export class FaultCluster extends Cluster {
 
   /** Cuts every link between hosts of different groups. Hosts in no group keep all their links. */
   partition(...groups: ReadonlyArray<ReadonlyArray<HostName>>): void {
-    if (groups.length < 2 || !groups.every(Array.isArray))
+    if (groups.length < 2 || !groups.every((group) => Array.isArray(group) && group.length > 0))
       throw new TypeError("partition takes two or more lists of hosts")
     const names = groups.flat().map((name) => this.host(name).name)
     const twice = names.find((name, i) => names.indexOf(name) !== i)
@@ -93,7 +96,9 @@ export class FaultCluster extends Cluster {
   }
 
   /** Makes the leader hand its leadership to another manager. */
-  transferLeadership(): void {
+  transferLeadership(...more: []): void {
+    refuseMore("transferLeadership takes no host: the leader chooses", more)
+    if (this.world.managers.length < 2) throw new Error("there is no other manager")
     const leader = this.leader()
     if (leader === undefined) throw new Error("no manager leads")
     this.apply({ type: "transfer-leadership", host: leader })

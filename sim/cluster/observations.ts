@@ -55,7 +55,7 @@ export interface RaftView {
   readonly term: number
   /** The manager that leads in the highest term. It may have lost its quorum without knowing. */
   readonly leader: string | undefined
-  /** Whether that leader reaches a majority of managers that can write to their disks. */
+  /** Whether that leader reaches a majority of managers that can write to their disks. It ignores loss and slowness. */
   readonly canCommit: boolean
   readonly members: ReadonlyArray<RaftMemberView>
   /** Every election that was won, oldest first. */

@@ -7,11 +7,12 @@ import { type Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import { type Usage, usageOf } from "../../machine/engine/usage.ts"
 import type { AnswerTo } from "../../nodes/manager/controlapi/answers.ts"
+import { isControlOp } from "../../nodes/manager/controlapi/handle-request.ts"
 import type { ControlRequest } from "../../nodes/manager/controlapi/request.ts"
 import type { StatusEvent } from "../../nodes/protocol/status.ts"
 import { digestOf } from "../session/digest.ts"
 import { savesFailures } from "../session/save-file.ts"
-import { checkedTask, checkOptionNames, copy, shown } from "./arguments.ts"
+import { checkedTask, checkOptionNames, checkSwitches, copy, refuseMore, shown } from "./arguments.ts"
 import type { RequestOptions } from "./cluster.ts"
 import type { ClusterOptions, HostName, TaskView } from "./cluster-view.ts"
 import { containerRuns } from "./convergence/tasks.ts"
@@ -35,6 +36,7 @@ export class TestCluster extends FaultCluster {
     const own = copy(options)
     // Cold at first: an error while it forms would need the log.
     super({ ...own, cold: true })
+    checkSwitches(own)
     this.#log = new TestLog(this.world, { managers: 3, workers: 3, ...own })
     if (!own.cold && own.managers !== 0) this.form()
   }
@@ -46,7 +48,9 @@ export class TestCluster extends FaultCluster {
   deploy(file: StackFile, stack: string, options: DeployOptions = {}): ReadonlyArray<string> {
     if (typeof file !== "object") throw new TypeError("deploy takes { path } or { text }, not a string")
     checkOptionNames("deploy's file", file, ["path", "text", "dir"])
+    if ("path" in file && "text" in file) throw new TypeError("deploy takes { path } or { text }, not both")
     checkOptionNames("deploy", options, ["env", "readFile"])
+    if (Array.isArray(options.env)) throw new TypeError('env is an object such as { TAG: "1" }, not a list')
     return deployStack(file, stackName(stack), (request) => this.request(request), options)
   }
 
@@ -62,7 +66,11 @@ export class TestCluster extends FaultCluster {
   }
 
   override ask<R extends ControlRequest>(request: R, options: RequestOptions = {}): Answer<AnswerTo<R>> {
+    if (!isControlOp(request?.op)) throw new TypeError(`there is no request with the op ${shown(request?.op)}`)
+    if (request.op.endsWith(".list") && !("filters" in request))
+      throw new TypeError(`${request.op} needs filters, such as {}`)
     if (request.op === "service.create" || request.op === "service.update") {
+      if (typeof request.spec?.TaskTemplate !== "object") throw new TypeError("a service's spec needs a TaskTemplate")
       // The Engine API reads a body before a manager sees it. Requests here skip that step.
       const [unknown] = unknownMembers(request.spec, ServiceSpec)
       if (unknown !== undefined) throw new TypeError(`a service's spec has no field ${unknown}`)
@@ -98,11 +106,12 @@ export class TestCluster extends FaultCluster {
 
   /** The tasks of a service (all, if none is named) that are meant to run, and whose container really does. */
   override running(service?: string): ReadonlyArray<TaskView> {
-    return super.running(service).filter((task) => containerRuns(this.host(task.NodeID), task))
+    return copy(super.running(service).filter((task) => containerRuns(this.host(task.NodeID), task)))
   }
 
   /** What the tasks of a service printed, ended ones included, or what one task printed. Oldest first. */
-  logs(source: string | Task | undefined): ReadonlyArray<LogLine> {
+  logs(source: string | Task | undefined, ...more: []): ReadonlyArray<LogLine> {
+    refuseMore("logs takes a service or a task", more)
     const store = this.storeOf()
     const given = typeof source === "string" ? super.tasks(source) : [checkedTask(source)]
     // A task that the test has kept may have got its container since.

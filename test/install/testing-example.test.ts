@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
 import { lacksTestbed, released, root, testbed } from "./testbed.ts"
 
-describe("examples/testing, with the packed package", () => {
+describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () => {
   const project = new EmptyProject()
   const example = join(root, "examples/testing")
   const env = { ...process.env, DRYDOCK_RECORDINGS: join(project.home, "recordings"), NO_COLOR: "1" }
@@ -14,10 +14,11 @@ describe("examples/testing, with the packed package", () => {
   beforeAll(async () => {
     await project.run(`npm install ${released(".tgz")}`)
     cpSync(example, project.folder, { recursive: true })
-    // The example's other packages are the checkout's, so that the test needs no network.
+    // The example's other packages are the checkout's and the testbed's, so that the test needs no network.
     for (const name of Object.keys(JSON.parse(readFileSync(join(example, "package.json"), "utf8")).devDependencies)) {
       mkdirSync(dirname(join(project.folder, "node_modules", name)), { recursive: true })
-      symlinkSync(join(root, "node_modules", name), join(project.folder, "node_modules", name))
+      const from = name.endsWith("dockerode") ? join(testbed, "dockerode") : root
+      symlinkSync(join(from, "node_modules", name), join(project.folder, "node_modules", name))
     }
   })
   afterAll(() => project.remove())
@@ -34,11 +35,12 @@ describe("examples/testing, with the packed package", () => {
     const cluster = new Cluster({ seed: 1, managers: 1, workers: 2 })
     cluster.deploy({ path: "stack.yml" }, "shop")
     cluster.converge()
+    cluster.exec(cluster.running("shop_web")[0], "echo loads the userland")
     cluster.crash("worker1")
     cluster.converge()
   })`
 
-  it.skipIf(lacksTestbed()).each([
+  it.each([
     ["node:test", 'import test from "node:test"', [process.execPath, "--test"]],
     ["vitest", 'import { test } from "vitest"', [join(root, "node_modules/.bin/vitest"), "run"]],
     ["jest", "", [join(testbed, "jest/bin/jest"), "--testRegex=failing"]],

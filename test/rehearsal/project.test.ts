@@ -30,6 +30,11 @@ describe("the rehearsal of a project on one host", () => {
     expect(told.indexOf("db is healthy")).toBeLessThan(told.length - 1)
   })
 
+  it("starts a service that is built and has no image name", async () => {
+    const { stdout } = await rehearse("  app: { build: ., restart: always }")
+    expect(stdout).toMatch(/app +starts/)
+  })
+
   it("finds services that nobody starts again, after a failure and after the host's restart", async () => {
     const { stdout, exitCode } = await rehearse(`
   web: { image: nginx, depends_on: [db] }

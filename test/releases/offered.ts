@@ -4,10 +4,13 @@ import { simulatedLocalEngine } from "../../machine/api/simulated.ts"
 import { type AppOptions, ownRoutes } from "../../nodes/api/app.ts"
 import * as raftCodec from "../../raft/codec/index.ts"
 import * as raft from "../../raft/index.ts"
+import * as raftServe from "../../raft/serve/index.ts"
 import * as raftSqlite from "../../raft/storage/sqlite.ts"
 import * as raftTesting from "../../raft/testing/index.ts"
+import * as simAsync from "../../sim/async/index.ts"
 import * as chaos from "../../sim/chaos/index.ts"
 import * as sim from "../../sim/index.ts"
+import * as raftSimulate from "../../sim/state-machine/index.ts"
 
 /** What a release offers to programs and scripts: each name with the names that belong to it. */
 export interface Offered {
@@ -24,7 +27,10 @@ export type Names = Readonly<Record<string, ReadonlyArray<string>>>
 export const offered = async (): Promise<Offered> => ({
   library: libraryOf({
     sim,
+    "sim/async": simAsync,
     chaos,
+    "raft/serve": raftServe,
+    "raft/simulate": raftSimulate,
     raft,
     "raft/codec": raftCodec,
     "raft/sqlite": raftSqlite,

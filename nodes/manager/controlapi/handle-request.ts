@@ -54,6 +54,8 @@ const handlers: { readonly [O in Op]: (context: ControlContext, request: Request
   "swarm.info": (context) => swarmInfo(context),
 }
 
+export const isControlOp = (op: string): boolean => Object.hasOwn(handlers, op)
+
 /**
  * The control API (swarmkit manager/controlapi): executes a client's request in the transaction of the leader's control
  * cycle. Returns the body of the Engine API's response, or null.

@@ -1,7 +1,7 @@
 import type * as FastCheckModule from "fast-check"
 import type { Arbitrary } from "fast-check"
 import { type Behaviour, defaultBehaviour, defaultLimits, defaultTiming, type Timing } from "../../../raft/index.ts"
-import { checkOptionNames, shown } from "../../cluster/arguments.ts"
+import { checkOptionNames, type Duration, shown, toMillis } from "../../cluster/arguments.ts"
 import { goodDisk } from "../../disk/disk.ts"
 import { goodConditions } from "../../network/conditions.ts"
 import type { Fault } from "../../raft/fault.ts"
@@ -30,6 +30,8 @@ export interface ClusterScheduleOptions extends ScheduleOptions {
   readonly managers?: number
   /** Default: 0. */
   readonly workers?: number
+  /** The longest wait that is drawn. Default: "2s", or with workers "20s", which is long enough for a node to be down. */
+  readonly maxWait?: Duration
 }
 
 export interface RaftScheduleOptions extends ScheduleOptions {
@@ -43,10 +45,11 @@ export interface RaftScheduleOptions extends ScheduleOptions {
 
 /** Schedules of faults and concurrent writers for a whole cluster. They shrink to fewer steps and shorter waits. */
 export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions = {}): Arbitrary<ClusterSchedule> {
-  checkOptions(fc, "clusterSchedules", options, ["managers", "workers"])
+  checkOptions(fc, "clusterSchedules", options, ["managers", "workers", "maxWait"])
   const { managers = 3, workers = 0, faults = faultKinds, maxSteps = 12 } = options
   checkCount("managers", managers, 1, 7)
   checkCount("workers", workers, 0, 1_000)
+  const maxWait_ms = toMillis("maxWait", options.maxWait ?? (workers > 0 ? "20s" : "2s"))
   const named = (role: string, count: number) => Array.from({ length: count }, (_, i) => `${role}${i + 1}`)
   const manager = fc.constantFrom("leader", ...named("manager", managers))
   const host = fc.constantFrom("leader", ...named("manager", managers), ...named("worker", workers))
@@ -84,7 +87,7 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   const client = fc.record({ do: fc.constantFrom("write", "write", "read"), host: manager })
   // About a third of the steps are clients'.
   const action = fc.oneof({ arbitrary: client, weight: Math.ceil(drawn.length / 2) || 1 }, ...drawn)
-  return fc.record({ timed: timed(fc, action, maxSteps), seed: seeds(fc) }).map(({ timed, seed }) => ({
+  return fc.record({ timed: timed(fc, action, maxSteps, maxWait_ms), seed: seeds(fc) }).map(({ timed, seed }) => ({
     target: "cluster",
     seed,
     managers,
@@ -98,7 +101,7 @@ export function raftSchedules(fc: FastCheck, options: RaftScheduleOptions = {}):
   checkOptions(fc, "raftSchedules", options, ["members", "writers", "timing", "behaviour"])
   const { members = 3, writers = 2, faults = faultKinds, maxSteps = 12 } = options
   checkCount("members", members, 1, 9)
-  checkCount("writers", writers, 0, 100)
+  checkCount("writers", writers, 1, 100)
   checkOptionNames("timing", options.timing ?? {}, Object.keys(defaultTiming))
   checkOptionNames("behaviour", options.behaviour ?? {}, Object.keys(defaultBehaviour))
   if (faults.length === 0) throw new TypeError("raftSchedules needs at least one kind of fault")
@@ -183,9 +186,11 @@ export function timed<Action extends object>(
   fc: FastCheck,
   action: Arbitrary<Action>,
   maxSteps: number,
+  maxWait_ms = 2_000,
 ): Arbitrary<ReadonlyArray<{ readonly action: Action; readonly wait_ms: number }>> {
-  // Within a round trip or two, or long enough for an election timeout.
-  const wait = fc.constantFrom(1, 4, 10, 30, 200, 700, 1_300, 2_000)
+  // Within a round trip or two, or long enough for an election timeout, or for a heartbeat's.
+  const spans = [1, 4, 10, 30, 200, 700, 1_300, 2_000, 8_000, 20_000].filter((span) => span < maxWait_ms)
+  const wait = fc.constantFrom(...spans, maxWait_ms)
   const item = fc.oneof({ arbitrary: action, weight: 3 }, { arbitrary: wait, weight: 2 })
   return fc.array(item, { maxLength: Math.ceil((maxSteps * 5) / 3), size: "max" }).map((items) => {
     const steps: Array<{ readonly action: Action; wait_ms: number }> = []

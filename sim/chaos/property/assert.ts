@@ -3,7 +3,7 @@ import { checkOptionNames } from "../../cluster/arguments.ts"
 import { savesFailures } from "../../session/save-file.ts"
 import type { Failure } from "../suite.ts"
 import type { FastCheck } from "./arbitraries.ts"
-import { type Check, CheckMisuse } from "./check.ts"
+import { type Check, CheckMisuse, checkList } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 import { type RunOf, type RunOptions, runSchedule, type Verdict } from "./run-schedule.ts"
 import type { Schedule } from "./schedule.ts"
@@ -48,9 +48,7 @@ export function assertProperty<S extends Schedule>(
   options: PropertyOptions = {},
 ): PropertyResult {
   checkOptionNames("assertProperty", options, ["numRuns", "seed", "setup"])
-  if (!Array.isArray(checks) || checks.length === 0 || checks.some((check) => typeof check?.watch !== "function")) {
-    throw new TypeError("assertProperty takes a list of checks, such as [oneLeaderPerTerm(), noLostWrites()]")
-  }
+  checkList("assertProperty", checks)
   const { setup, ...parameters } = options
   return searchSchedules(fc, schedules, checks, parameters, (schedule) => runSchedule(schedule, checks, { setup }))
 }
@@ -71,7 +69,10 @@ export function searchSchedules<S extends Steps>(
   parameters: Omit<PropertyOptions, "setup">,
   play: (schedule: S) => Explainable,
 ): PropertyResult {
-  const reached = new Map<string, number>(checks.filter((check) => check.spansRuns).map(({ name }) => [name, 0]))
+  const cases = checks.filter((check) => check.spansRuns).map(({ name }) => name)
+  const twice = cases.find((name, i) => cases.indexOf(name) !== i)
+  if (twice !== undefined) throw new TypeError(`two sometimes checks have the name "${twice}"`)
+  const reached = new Map<string, number>(cases.map((name) => [name, 0]))
   let first: Failure | undefined
   let misuse: unknown
   const passes = (schedule: S): boolean => {

@@ -43,14 +43,34 @@ export function checkArguments(name: string, condition: unknown): void {
   }
 }
 
-/** The condition holds after every event. */
+export function checkList(method: string, checks: ReadonlyArray<Pick<Check, "name">>): void {
+  const isCheck = (check: unknown): boolean => typeof check === "object" && check !== null && "watch" in check
+  if (!Array.isArray(checks) || checks.length === 0 || !checks.every(isCheck)) {
+    throw new TypeError(`${method} takes a list of checks, such as [oneLeaderPerTerm(), noLostWrites()]`)
+  }
+}
+
+/** How long `always` and `sometimes` go on looking after all faults have ended. */
+const recovery_ms = 5_000
+
+function watchRecovery(target: Target, runUntil: RunUntil, isDecided: () => boolean): void {
+  target.heal(runUntil)
+  runUntil(isDecided, Math.max(0, (target.healedAt ?? target.now) + recovery_ms - target.now))
+}
+
+/** The condition holds after every event, until at least 5 s after all faults have ended. */
 export function always<Run extends ChaosRun = ChaosRun>(name: string, condition: Condition<Run>): Check<Run> {
   checkArguments(name, condition)
   return {
     name,
-    watch(run) {
+    watch(run, target) {
       const event = () => (holds(name, condition, run) ? undefined : "it does not hold")
-      return { event, finish: event }
+      const finish = (runUntil: RunUntil): string | undefined => {
+        const before = event()
+        if (before === undefined) watchRecovery(target, runUntil, () => false)
+        return before ?? event()
+      }
+      return { event, finish }
     },
   }
 }
@@ -91,12 +111,17 @@ export function sometimes<Run extends ChaosRun = ChaosRun>(name: string, conditi
   return {
     name,
     spansRuns: true,
-    watch(run) {
+    watch(run, target) {
       let isReached = false
       const event = (): undefined => {
         isReached ||= holds(name, condition, run)
       }
-      return { event, finish: event, wasReached: () => isReached }
+      const finish = (runUntil: RunUntil): undefined => {
+        event()
+        watchRecovery(target, runUntil, () => isReached)
+        event()
+      }
+      return { event, finish, wasReached: () => isReached }
     },
   }
 }

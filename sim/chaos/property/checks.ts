@@ -1,4 +1,4 @@
-import type { Duration } from "../../cluster/arguments.ts"
+import { type Duration, toMillis } from "../../cluster/arguments.ts"
 import { allCheckers as allRaftCheckers } from "../../raft/checkers/all.ts"
 import { CommittedIsDurable } from "../../raft/checkers/durability.ts"
 import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safety.ts"
@@ -62,7 +62,7 @@ export const leaderWithin = (within: Duration): Check =>
       const { leader, canCommit, members } = run.raft()
       return canCommit && members.every((member) => member.role === "stopped" || member.leader === leader)
     },
-    { within },
+    { within: toMillis("leaderWithin", within) },
   )
 
 /** Drydock's own invariants: those of Raft in a group, those of the orchestrator in a cluster. */

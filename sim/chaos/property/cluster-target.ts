@@ -9,6 +9,7 @@ import type { EventQueue } from "../../time/event-queue.ts"
 import { inputsOf } from "../cluster/inputs.ts"
 import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
+import { CheckMisuse } from "./check.ts"
 import type { ClusterAction, ClusterSchedule, HostReference } from "./schedule.ts"
 import { SharedList } from "./shared-list.ts"
 import { type ClusterRun, lastRead_ms, offset, type RunUntil, type Target } from "./target.ts"
@@ -91,7 +92,18 @@ export class ClusterTarget implements Target, ClusterRun {
   prepare(runUntil: RunUntil): void {
     if (!runUntil(() => this.cluster.hasFormed(), 30_000)) throw new Error("the cluster did not form")
     if (this.#hasClients) this.#list.create()
-    this.#options.setup?.(this.cluster)
+    this.#setUp()
+  }
+
+  /** The setup comes before any fault, so its failure is no finding about the schedule. */
+  #setUp(): void {
+    let result: unknown
+    try {
+      result = this.#options.setup?.(this.cluster)
+    } catch (cause) {
+      throw new CheckMisuse(`the setup failed: ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
+    }
+    if (result instanceof Promise) throw new CheckMisuse("the setup must not be async: nothing waits for it")
   }
 
   play(runUntil: RunUntil): void {

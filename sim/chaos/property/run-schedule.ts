@@ -1,9 +1,11 @@
 import type { Millis } from "../../../core/instant.ts"
+import { checkOptionNames } from "../../cluster/arguments.ts"
 import { SafetyViolation } from "../../raft/observation.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
 import type { WorldOptions } from "../raft/world.ts"
 import type { Failure } from "../suite.ts"
-import { type Check, CheckMisuse } from "./check.ts"
+import { type Check, CheckMisuse, checkList } from "./check.ts"
+import { checkSchedule } from "./check-schedule.ts"
 import { ClusterTarget, type ClusterTargetOptions } from "./cluster-target.ts"
 import { RaftTarget } from "./raft-target.ts"
 import type { ClusterSchedule, Schedule } from "./schedule.ts"
@@ -43,6 +45,9 @@ export function runSchedule<S extends Schedule>(
   checks: ReadonlyArray<Check<RunOf<S>>>,
   options: RunOptions = {},
 ): RunResult<S> {
+  checkSchedule(schedule)
+  checkList("runSchedule", checks)
+  checkOptionNames("runSchedule", options, ["setup", "log", "raft"])
   const target = targetOf(schedule, checks, options)
   const { failure, reached } = runChecks(target, target as ChaosRun as RunOf<S>, checks)
   return {
@@ -98,7 +103,6 @@ export function runChecks<Run extends ChaosRun>(target: Target, run: Run, checks
 
 function targetOf(schedule: Schedule, checks: ReadonlyArray<Pick<Check, "raftCheckers">>, options: RunOptions) {
   if (schedule.target === "cluster") return new ClusterTarget(schedule, options)
-  if (schedule.target !== "raft") throw new TypeError("expected a schedule of clusterSchedules or raftSchedules")
   if (options.setup) throw new TypeError("setup is for schedules of whole clusters")
   const checkers = checks.flatMap((check) => check.raftCheckers?.() ?? [])
   return new RaftTarget(schedule, { ...options.raft, checkers, ...(options.log && { log: options.log }) })

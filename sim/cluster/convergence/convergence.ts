@@ -1,5 +1,7 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
+import type { Service } from "../../../core/model/service.ts"
 import type { World } from "../world.ts"
+import { Aftermath } from "./aftermath.ts"
 import { disagreements, quorumProblem } from "./hosts.ts"
 import type { Problem } from "./problem.ts"
 import { serviceProblem, verifiedAt, wasRolledBack, withCause } from "./services.ts"
@@ -12,19 +14,24 @@ export type ConvergenceResult =
   | { readonly outcome: "converged"; readonly reachedAt: Instant }
   | { readonly outcome: "failed" | "timed out"; readonly problems: ReadonlyArray<Problem> }
 
+const updateKey = ({ ID, UpdateStatus }: Service): string => `${ID} ${UpdateStatus?.StartedAt}`
+
 /** Decides whether a simulated cluster runs what its services ask for. */
 export class Convergence {
+  readonly aftermath: Aftermath
   readonly #world: World
   /** Rollbacks that were reported. Each fails one wait, as it fails one `stack deploy`. */
   readonly #reported = new Set<string>()
 
   constructor(world: World) {
     this.#world = world
+    this.aftermath = new Aftermath(world)
   }
 
   /** Whether the managers agree with the hosts, and all tasks have been running for their monitoring period. */
-  get holds(): boolean {
-    return this.#problems().next().done === true && this.#verifiedAt() <= this.#world.now
+  holds(allowRollback: boolean): boolean {
+    if (!this.#problems().next().done || this.#verifiedAt() > this.#world.now || !this.aftermath.isOver) return false
+    return allowRollback || this.#newRollbacks().length === 0
   }
 
   /**
@@ -36,6 +43,7 @@ export class Convergence {
     const deadline = queue.now + within
     let reachedAt: Instant | undefined
     let verified: Instant | undefined
+    let lastProblems: ReadonlyArray<Problem> = [{ text: "tasks keep being replaced" }]
     for (;;) {
       const problems = [...this.#problems()]
       if (problems.length === 0) {
@@ -44,12 +52,13 @@ export class Convergence {
         if (at !== verified) reachedAt = queue.now
         verified = at
         reachedAt ??= queue.now
-        if (reachedAt > deadline) return { outcome: "timed out", problems: [{ text: "tasks keep being replaced" }] }
-        if (at <= queue.now) return this.#finish(reachedAt, allowRollback)
-        yield Math.min(poll_ms, at - queue.now)
+        if (reachedAt > deadline) return { outcome: "timed out", problems: lastProblems }
+        if (at <= queue.now && this.aftermath.isOver) return this.#finish(reachedAt, allowRollback)
+        yield at > queue.now ? Math.min(poll_ms, at - queue.now) : poll_ms
         continue
       }
       reachedAt = undefined
+      lastProblems = problems
       const final = problems.filter(({ isFinal }) => isFinal)
       if (final.length > 0) return { outcome: "failed", problems: final }
       if (queue.now >= deadline) return { outcome: "timed out", problems }
@@ -60,15 +69,19 @@ export class Convergence {
   #finish(reachedAt: Instant, allowRollback: boolean): ConvergenceResult {
     const store = this.#world.bestStore()
     const problems: Array<Problem> = []
-    for (const service of store?.all("services") ?? []) {
-      const key = `${service.ID} ${service.UpdateStatus?.StartedAt}`
-      if (store === undefined || !wasRolledBack(service) || this.#reported.has(key)) continue
-      this.#reported.add(key)
-      problems.push({ text: withCause(this.#world, store, service, "its update failed and was rolled back") })
+    for (const service of this.#newRollbacks()) {
+      this.#reported.add(updateKey(service))
+      if (store)
+        problems.push({ text: withCause(this.#world, store, service, "its update failed and was rolled back") })
     }
     return problems.length === 0 || allowRollback
       ? { outcome: "converged", reachedAt }
       : { outcome: "failed", problems }
+  }
+
+  #newRollbacks(): ReadonlyArray<Service> {
+    const services = [...(this.#world.bestStore()?.all("services") ?? [])]
+    return services.filter((service) => wasRolledBack(service) && !this.#reported.has(updateKey(service)))
   }
 
   *#problems(): Generator<Problem> {

@@ -2,13 +2,15 @@ import { fromRfc3339, type Instant, nanosToMillis, seconds } from "../../../core
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isTerminal, isToRun, type Task, type TaskStatus } from "../../../core/model/task.ts"
+import { specOf } from "../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { isLost } from "../../../scheduler/orchestrator/nodes.ts"
 import { slotsOf } from "../../../scheduler/orchestrator/slots.ts"
 import { isOfIteration, latestOf } from "../../../scheduler/tasks.ts"
 import type { World } from "../world.ts"
+import { crashLoopPeriod } from "./crash-loop.ts"
 import type { Problem } from "./problem.ts"
-import { containerOf, describeTask, lastFailedCheck } from "./tasks.ts"
+import { containerOf, describeTask, lastFailedCheck, wasUnhealthy } from "./tasks.ts"
 
 /** How long tasks must keep running if the service sets no `monitor`. The docker CLI waits as long. */
 const defaultMonitor_ms = seconds(5)
@@ -17,7 +19,7 @@ const defaultMonitor_ms = seconds(5)
 export function serviceProblem(world: World, store: ClusterStore, service: Service): Problem | undefined {
   const shortfall =
     updateProblem(service) ??
-    (isJobMode(modeOf(service.Spec)) ? jobProblem(store, service) : replicaProblem(store, service))
+    (isJobMode(modeOf(service.Spec)) ? jobProblem(store, service) : replicaProblem(world, store, service))
   return shortfall && { ...shortfall, text: withCause(world, store, service, shortfall.text) }
 }
 
@@ -36,10 +38,12 @@ function runningSince(world: World, task: Task): Instant {
 /** When the youngest task of the service will have run for the time that `stack deploy` watches it. */
 export function verifiedAt(world: World, store: ClusterStore, service: Service): Instant {
   const monitor_ms = nanosToMillis(service.Spec.UpdateConfig?.Monitor ?? 0) || defaultMonitor_ms
+  const tasks = store.find("tasks", "service", service.ID)
+  const ended = tasks.filter(({ Status }) => Status.State === "failed" || Status.State === "complete")
   let latest = 0
-  for (const task of store.find("tasks", "service", service.ID)) {
+  for (const task of tasks) {
     if (task.Status.State !== "running" || task.DesiredState !== "running") continue
-    latest = Math.max(latest, runningSince(world, task) + monitor_ms)
+    latest = Math.max(latest, runningSince(world, task) + Math.max(monitor_ms, crashLoopPeriod(world, task, ended)))
   }
   return latest
 }
@@ -69,7 +73,7 @@ function updateProblem({ UpdateStatus }: Service): Problem | undefined {
   }
 }
 
-function replicaProblem(store: ClusterStore, service: Service): Problem | undefined {
+function replicaProblem(world: World, store: ClusterStore, service: Service): Problem | undefined {
   const isGlobal = modeOf(service.Spec) === "global"
   const slots = [...slotsOf(store, service).occupied.values()].filter(
     // A global service keeps the history of nodes on which it should no longer run.
@@ -80,8 +84,7 @@ function replicaProblem(store: ClusterStore, service: Service): Problem | undefi
     const hasActiveNode = [...store.all("nodes")].some((node) => node.Spec.Availability === "active")
     return hasActiveNode ? { text: "no node is eligible for it" } : undefined
   }
-  // A task that exited with 0 and that its restart policy does not replace has done its work.
-  const isDone = (task: Task): boolean => task.Status.State === "complete" && !isToRun(task.DesiredState)
+  const isDone = (task: Task): boolean => hasDoneItsWork(world, store, task)
   const isUp = (task: Task): boolean => task.Status.State === "running" && task.DesiredState === "running"
   const good = slots.filter(([task, ...others]) => others.length === 0 && !task.Moving && (isUp(task) || isDone(task)))
   if (good.length === wanted && slots.length === wanted) return undefined
@@ -92,6 +95,15 @@ function replicaProblem(store: ClusterStore, service: Service): Problem | undefi
   const isAbandoned = slots.some(([task]) => !isToRun(task.DesiredState) && !isTerminal(task.Status.State))
   if (!isGivenUp && !isAbandoned) return { text }
   return { text: `${text}, and its restart policy allows no further attempt`, isFinal: isGivenUp }
+}
+
+/** It exited with 0 by itself, and its restart policy expects that. A server that is stopped as unhealthy exits with 0, too. */
+function hasDoneItsWork(world: World, store: ClusterStore, task: Task): boolean {
+  if (task.Status.State !== "complete" || isToRun(task.DesiredState)) return false
+  const condition = specOf(store, task)?.RestartPolicy?.Condition
+  if (condition !== "none" && condition !== "on-failure") return false
+  const host = world.host(task.NodeID ?? "")
+  return host === undefined || !wasUnhealthy(host, task)
 }
 
 const hasEndedByItself = (store: ClusterStore, task: Task): boolean =>

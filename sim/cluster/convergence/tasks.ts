@@ -31,6 +31,9 @@ export function lastFailedCheck(host: Host, task: Task): string | undefined {
   return `fails its health check (exit code ${last.ExitCode}${output && `: ${output}`})`
 }
 
+/** Whether the task's container was unhealthy when it ended. */
+export const wasUnhealthy = (host: Host, task: Task): boolean => containerOf(host, task)?.State.Health === "unhealthy"
+
 /** A task's state with its cause: "shop_web.1 on worker2 failed: task: non-zero exit (3)". */
 export function describeTask(world: World, store: Reader, task: Task): string {
   const host = world.host(task.NodeID ?? "")
@@ -38,6 +41,7 @@ export function describeTask(world: World, store: Reader, task: Task): string {
   const check = host && lastFailedCheck(host, task)
   if (check) return `${subject} ${check}`
   const { State, Err } = task.Status
+  if (State === "complete" && host && wasUnhealthy(host, task)) return `${subject} was stopped as unhealthy`
   const state = State === "failed" ? "failed" : `is ${State}`
   return `${subject} ${state}${Err ? `: ${shownLine(Err)}` : ""}`
 }

@@ -46,7 +46,8 @@ it("a cluster whose managers all lose their log's end has lost a write, and says
   const { load } = MemoryLogStorage.prototype
   vi.spyOn(MemoryLogStorage.prototype, "load").mockImplementation(function (this: MemoryLogStorage) {
     const state = load.call(this)
-    if (state.entries.length < 3) return state
+    // The first entries make the cluster and the shared object, without which nothing can be read at all.
+    if (state.entries.length < 7) return state
     const entries = state.entries.slice(0, -1)
     this.save({ truncateFrom: entries.length + 1, entries: [], hardState: { ...state.hardState, commit: 0 } })
     return load.call(this)

@@ -8,6 +8,7 @@ import {
   always,
   assertProperty,
   ChaosError,
+  type ClusterRun,
   clusterSchedules,
   eventually,
   invariants,
@@ -132,4 +133,37 @@ it("a timeline shows which calls overlap, and which have no known outcome", () =
   expect(
     drawTimeline([call("a", 1, 3, "x := 1"), call("b", 2, undefined, "x := 2"), call("c", 4, 5, "x -> 0", true)]),
   ).toEqual(["a  |---|        x := 1", "b    |.......?  x := 2", "c        |-|    x -> 0   <- impossible"])
+})
+
+describe("a property that would test less than it says is refused:", () => {
+  const checks = [oneLeaderPerTerm()]
+  const withStep = (step: object) => () =>
+    runSchedule({ target: "cluster", seed: 1, managers: 1, workers: 0, steps: [step] } as never, checks)
+  const never = () => sometimes("a", () => false)
+
+  it.each<[string, () => unknown]>([
+    ['"do" of step 1 must be one of', withStep({ do: "crahs", host: "leader", wait_ms: 0 })],
+    ["step 1 (crash) needs host", withStep({ do: "crash", wait_ms: 0 })],
+    ["the host of step 1", withStep({ do: "crash", host: "worker1", wait_ms: 0 })],
+    ["the fault of step 1", withStep({ do: "disk", host: "leader", fault: "ful", wait_ms: 0 })],
+    ["wait_ms of step 1 must be milliseconds", withStep({ do: "heal", wait_ms: "30s" })],
+    ["must not be async", () => assertProperty(fc, clusterSchedules(fc), checks, { setup: async () => {} })],
+    [
+      "the setup failed: no machine x",
+      () => assertProperty(fc, clusterSchedules(fc), checks, { setup: (c) => c.crash("x") }),
+    ],
+    ["two sometimes checks", () => assertProperty(fc, clusterSchedules(fc), [never(), never()])],
+    ["leaderWithin takes", () => leaderWithin(undefined as never)],
+  ])("%s", (why, act) => expect(act).toThrow(why))
+})
+
+it("always also looks at the recovery, without another check that waits for it", () => {
+  const checks = [always("not healed", (run) => !run.isHealed)]
+  expect(() => assertProperty(fc, clusterSchedules(fc), checks)).toThrow("not healed: it does not hold")
+})
+
+it("schedules with workers are long enough for a node to be marked down", () => {
+  const schedules = clusterSchedules(fc, { managers: 1, workers: 1, faults: ["partition"] })
+  const check = always<ClusterRun>("none is down", ({ cluster }) => cluster.node("worker1").Status.State !== "down")
+  expect(() => assertProperty(fc, schedules, [check])).toThrow("none is down: it does not hold")
 })

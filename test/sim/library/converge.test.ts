@@ -182,6 +182,43 @@ describe("converge fails, and says why,", () => {
     },
   )
 
+  it.each(["{ condition: on-failure }", "{ condition: none }", "{ max_attempts: 2 }"])(
+    "for a server that exits with 0 when it is stopped as unhealthy: %s",
+    (policy) => {
+      const check = "healthcheck: { test: 'false', interval: 2s }"
+      const cluster = deployed(`{ image: nginx, ${check}, deploy: { restart_policy: ${policy} } }`)
+      expect(() => cluster.converge()).toThrow(/s_a: 0 of 1 tasks running.*fails its health check/)
+    },
+  )
+
+  it("for a task that should always run, and has used up its attempts with exit code 0", () => {
+    const cluster = deployed("{ image: alpine, deploy: { restart_policy: { max_attempts: 2 } } }")
+    expect(() => cluster.converge()).toThrow("allows no further attempt")
+  })
+
+  it("for a slow crash loop, once the history shows it", () => {
+    const cluster = deployed("{ image: alpine, command: sh -c 'sleep 30; exit 1' }")
+    cluster.run("90s")
+    expect(() => cluster.runUntil(() => cluster.converged())).toThrow(TimeoutError)
+    expect(() => cluster.converge()).toThrow(/s_a: .*non-zero exit \(1\)/)
+  })
+
+  it.each([{ loss: 0.999 }, { latency: "1h" }])("when a worker's link is as good as cut: %o", (link) => {
+    const cluster = settled()
+    cluster.setLink("worker1", "manager1", link)
+    expect(() => cluster.converge()).toThrow("s_a: 1 of 2 tasks running")
+  })
+
+  it("when a cut separates a health check from the service that it calls", () => {
+    const on = (host: string) => `deploy: { placement: { constraints: [node.hostname==${host}] } }`
+    const check = "healthcheck: { test: 'nc -z -w 1 db 6379', interval: 10s, retries: 2 }"
+    const cluster = settled(
+      `{ image: nginx:alpine, ${check}, ${on("worker1")} }, db: { image: redis, ${on("worker2")} }`,
+    )
+    cluster.cut("worker1", "worker2")
+    expect(() => cluster.converge()).toThrow(/s_a.*fails its health check/)
+  })
+
   it("when the quorum is lost", () => {
     const cluster = settled(web, { managers: 3 })
     for (const name of ["manager1", "manager2", "manager3"]) if (name !== cluster.leader()) cluster.crash(name)
@@ -202,6 +239,8 @@ describe("converge fails, and says why,", () => {
   it("once for each update that was rolled back, unless the test expects that", () => {
     const cluster = settled("{ image: nginx }")
     cluster.deploy(release("nosuch", "rollback"), "s")
+    cluster.runUntil(() => cluster.converged({ allowRollback: true }))
+    expect(cluster.converged()).toBe(false)
     expect(() => cluster.converge()).toThrow("s_a: its update failed and was rolled back")
     cluster.converge()
     cluster.deploy(release("nosuch2", "rollback"), "s")
@@ -221,7 +260,8 @@ it("whatever the faults, a cluster that has converged stays as it is", () => {
       try {
         for (const { kind, host, wait } of steps) {
           cluster.run(wait)
-          if (!kind.endsWith("Engine") || cluster.world.host(host)?.running) cluster[kind](host)
+          if (!kind.endsWith("Engine") || cluster.world.host(host)?.running)
+            cluster[kind](...((kind === "heal" ? [] : [host]) as [never]))
         }
         cluster.converge()
       } catch (error) {

@@ -215,8 +215,8 @@ describe("a failure", () => {
     start: (cluster, a) => cluster.start(a),
     freeze: (cluster, a) => cluster.world.host(a)?.running && cluster.freeze(a),
     thaw: (cluster, a) => cluster.thaw(a),
-    full: (cluster, a) => cluster.setDisk(a, { full: true }),
-    torn: (cluster, a) => cluster.setDisk(a, { torn: true, fsync: 80 }),
+    full: (cluster, a) => a.startsWith("manager") && cluster.setDisk(a, { full: true }),
+    torn: (cluster, a) => a.startsWith("manager") && cluster.setDisk(a, { torn: true, fsync: 80 }),
     clock: (cluster, a, b) => cluster.stepClock(a, a < b ? "10m" : "-10m"),
     link: (cluster, a, b) => a !== b && cluster.setLink(a, b, { latency: 300, loss: 0.3, oneWay: true }),
     write: (cluster, host) => {
@@ -250,5 +250,40 @@ it("a leader finishes its shutdown when it is also asked to transfer leadership"
   cluster.apply({ type: "stop", host: leader })
   cluster.apply({ type: "transfer-leadership", host: leader })
   cluster.run("5s")
-  expect(cluster.host(leader).running).toBe(false)
+  expect(cluster.world.host(leader)?.running).toBe(false)
+})
+
+it("tasks still count as running while no manager is up, and while the managers restart", () => {
+  const cluster = settled("{ image: nginx, deploy: { placement: { constraints: [node.role==worker] } } }")
+  for (const name of ["manager1", "manager2", "manager3"]) cluster.crash(name)
+  expect(cluster.running("s_a")).toHaveLength(1)
+  cluster.recover()
+  expect(() => cluster.runUntil(() => cluster.running("s_a").length === 0, { within: "10s" })).toThrow(TimeoutError)
+})
+
+describe("a call that would be half ignored is refused, and leaves the cluster usable:", () => {
+  const cluster = settled()
+  const [task] = cluster.running("s_a")
+  it.each<[string, ReadonlyArray<unknown>, string]>([
+    ["heal", ["manager1"], "heal takes no host"],
+    ["crash", ["worker1", "worker2"], "crash takes one host"],
+    ["exec", [task, "id", { user: "nobody" }], "exec takes a task and a command"],
+    ["logs", ["s_a", { tail: 1 }], "logs takes a service or a task"],
+    ["transferLeadership", ["manager3"], "takes no host"],
+    ["converged", ["s_a"], "converged takes its options as an object"],
+    ["cut", ["worker1", "worker2", { oneWay: "false" }], "oneWay is true or false"],
+    ["setDisk", ["worker1", { full: true }], "worker1 is no manager"],
+    ["partition", [["worker1"], []], "two or more lists"],
+    ["labelNode", ["worker1", { ssd: true }], "label ssd must be a string"],
+    ["addHost", [], "the name of a host must be a string"],
+    ["createService", [{ Name: "x" }], "needs a TaskTemplate"],
+    ["createSecret", ["x"], "the data must be a string"],
+    ["request", [{ op: "nosuch" }], "no request with the op"],
+    ["request", [{ op: "service.list" }], "needs filters"],
+    ["updateSwarm", [(spec: object) => ({ ...spec, Nosuch: 1 })], "has no field Nosuch"],
+    ["deploy", [{ text: "", path: "a.yml" }, "s"], "not both"],
+  ])("%s %j", (method, args, why) => {
+    expect(() => Reflect.apply(Reflect.get(cluster, method), cluster, args)).toThrow(why)
+    expect(cluster.converge()).toBe(0)
+  })
 })
