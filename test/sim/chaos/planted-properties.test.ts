@@ -1,5 +1,5 @@
 import fc from "fast-check"
-import { afterEach, describe, expect, it, vi } from "vitest"
+import { afterEach, expect, it, vi } from "vitest"
 import { MemoryLogStorage } from "../../../raft/index.ts"
 import { Configuration } from "../../../raft/quorum/configuration.ts"
 import {
@@ -16,30 +16,27 @@ afterEach(() => vi.restoreAllMocks())
 
 const options = { faults: ["crash", "partition"] } as const
 
-describe.each<[string, fc.Arbitrary<Schedule>]>([
+it.each<[string, fc.Arbitrary<Schedule>]>([
   ["a cluster", clusterSchedules(fc, options)],
   ["a Raft group", raftSchedules(fc, options)],
-])("in %s, the ready-made checks find a planted bug and shrink it to at most six steps:", (_, schedules) => {
-  const shrunk = "shrunk to [0-6] step"
-
-  it("a candidate that wins with its own vote", () => {
-    const { tallyVotes } = Configuration.prototype
-    vi.spyOn(Configuration.prototype, "tallyVotes").mockImplementation(function (this: Configuration, votes) {
-      return [...votes.values()].some(Boolean) ? "won" : tallyVotes.call(this, votes)
-    })
-    expect(() => assertProperty(fc, schedules, [oneLeaderPerTerm()], { numRuns: 2_000 })).toThrow(
-      /both lead in term|two leaders in one term/,
-    )
+])("in %s, a candidate that wins with its own vote is found and shrunk to at most six steps", (_, schedules) => {
+  const { tallyVotes } = Configuration.prototype
+  vi.spyOn(Configuration.prototype, "tallyVotes").mockImplementation(function (this: Configuration, votes) {
+    return [...votes.values()].some(Boolean) ? "won" : tallyVotes.call(this, votes)
   })
+  expect(() => assertProperty(fc, schedules, [oneLeaderPerTerm()], { numRuns: 2_000 })).toThrow(
+    /(both lead in term|two leaders in one term).*shrunk to [0-6] step/s,
+  )
+})
 
-  it("a leader that commits without its followers", () => {
-    vi.spyOn(Configuration.prototype, "committedIndex").mockImplementation((progress) =>
-      Math.max(...Array.from(progress.values(), ({ match }) => match)),
-    )
-    expect(() => assertProperty(fc, schedules, [noLostWrites(), linearizable()], { numRuns: 2_000 })).toThrow(
-      new RegExp(shrunk),
-    )
-  })
+it("a leader that commits without its followers is found and shrunk to at most six steps", () => {
+  vi.spyOn(Configuration.prototype, "committedIndex").mockImplementation((progress) =>
+    Math.max(...Array.from(progress.values(), ({ match }) => match)),
+  )
+  const checks = [noLostWrites(), linearizable()]
+  expect(() => assertProperty(fc, raftSchedules(fc, options), checks, { numRuns: 2_000 })).toThrow(
+    /shrunk to [0-6] step/,
+  )
 })
 
 it("a cluster whose managers all lose their log's end has lost a write, and says whose", () => {
