@@ -43,7 +43,7 @@ describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () 
   it.each([
     ["node:test", 'import test from "node:test"', [process.execPath, "--test"]],
     ["vitest", 'import { test } from "vitest"', [join(root, "node_modules/.bin/vitest"), "run"]],
-    ["jest", "", [join(testbed, "jest/bin/jest"), "--testRegex=failing"]],
+    ["jest", "", [join(testbed, "jest/bin/jest"), "--runTestsByPath"]],
   ])("explains a failure in %s, with a recording that opens", async (name, head, [command = "", ...args]) => {
     const file = `failing-${name.replace(":", "-")}.spec.js`
     project.write(file, `${head}\nimport { Cluster } from "drydock/sim"\n${failing}\n`)
