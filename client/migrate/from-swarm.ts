@@ -117,7 +117,7 @@ export function swarmMigration(outer: MigrationContext, plan: SwarmMigration, jo
       {
         title: "copy networks, configs and secrets",
         run: () => copyObjects(context),
-        undo: () => docker.remove([secretReader]),
+        undo: () => docker.removeAfterReaping(secretReader),
       },
       ...plan.groups.flatMap((group) => stackSteps(context, group)),
       pauseStep(context),

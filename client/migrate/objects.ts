@@ -26,7 +26,7 @@ export async function copyObjects(context: SwarmContext): Promise<void> {
   ])
   await copyNetworksAndConfigs(drydock.engine, from, to)
   // One that an interruption has left.
-  await docker.remove([secretReader])
+  await docker.removeAfterReaping(secretReader)
   const unread = secrets.filter(({ Spec }) => plan.secretFiles[Spec.Name] === undefined)
   try {
     const read = unread.length > 0 ? await startReader(context, from, unread) : undefined
@@ -36,7 +36,7 @@ export async function copyObjects(context: SwarmContext): Promise<void> {
       await drydock.engine.post("/secrets/create", { body: { ...secret.Spec, Data: data?.toString("base64") } })
     }
   } finally {
-    await docker.remove([secretReader])
+    await docker.removeAfterReaping(secretReader)
   }
 }
 

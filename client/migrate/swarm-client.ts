@@ -142,6 +142,21 @@ export class SwarmClient {
     }
   }
 
+  /**
+   * As `remove`, for Docker's swarm. dockerd (seen in 28.5) panics if it reaps a task of a service while it removes that
+   * service, so this waits until the stopped tasks have been reaped.
+   */
+  async removeAfterReaping({ name }: Pick<Awaited, "name">): Promise<void> {
+    await this.stop([{ name }])
+    const service = await this.service(name)
+    await waitFor(this.#waiting, async () =>
+      (await this.tasks(service)).some(({ DesiredState }) => DesiredState !== "shutdown")
+        ? `the tasks of ${name} have not been removed`
+        : undefined,
+    )
+    if (service) await this.engine.delete(at("services", service.ID))
+  }
+
   /** Until all their tasks run, and the same ones have for `steady_ms`. */
   awaitRunning(services: ReadonlyArray<Awaited>, steady_ms = 0): Promise<void> {
     return this.#await(services, (tasks) => tasks.filter(isRunning), steady_ms)
