@@ -3,6 +3,7 @@ import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import { macOf, withoutPrefix } from "../../../core/ip.ts"
 import type { NetworkCreate } from "../../../core/model/network.ts"
+import { mtuOption } from "../../../core/model/network-mtu.ts"
 import { type ContainerPlace, correctPlaces } from "../../network/driver/container-places.ts"
 import type { Bridge, NetworkDriver } from "../../network/driver/driver.ts"
 import type { ContainerNetwork } from "../engine.ts"
@@ -35,6 +36,8 @@ export class Networks {
   readonly #known = new Map<string, { readonly network: string; readonly address: string | undefined }>()
   /** Containers being created are not on a network yet: it must not go meanwhile. */
   readonly #inUse = new Map<string, number>()
+  /** The networks that were in use at any moment since the last sweep asked for the containers. */
+  #usedSinceListing = new Set<string>()
   readonly #one = Semaphore.makeUnsafe(1)
 
   /** Joins the bridges of several hosts; absent: each engine's networks stand alone. */
@@ -161,6 +164,8 @@ export class Networks {
   /** Removes the networks that none of the engine's containers is on. Whatever the engine refuses stays. */
   get sweep(): Effect.Effect<void, EngineError> {
     return Effect.gen({ self: this }, function* () {
+      // A container that is created while the list is on its way is neither in the list nor being created afterwards.
+      this.#usedSinceListing = new Set(this.#inUse.keys())
       // Asked here, one after the other: whoever is last to remove a container sees that none is left.
       const containers = yield* this.#docker.call<ReadonlyArray<ContainerListItem>>({
         path: "/containers/json",
@@ -175,7 +180,7 @@ export class Networks {
       }
       for (const { Id, Name, Labels } of yield* this.#own({})) {
         const id = Labels?.[networkLabel] ?? ""
-        if (this.#inUse.has(id) || used.has(Id) || used.has(Name)) continue
+        if (this.#usedSinceListing.has(id) || used.has(Id) || used.has(Name)) continue
         this.#known.delete(id)
         if (this.#driver) yield* this.#driver.disconnect(id)
         yield* Effect.ignore(this.#docker.call({ method: "DELETE", path: `/networks/${Id}` }))
@@ -306,6 +311,7 @@ export class Networks {
 
   #count(ids: ReadonlyArray<string>, change: number): void {
     for (const id of ids) {
+      this.#usedSinceListing.add(id)
       const count = (this.#inUse.get(id) ?? 0) + change
       if (count === 0) this.#inUse.delete(id)
       else this.#inUse.set(id, count)
@@ -369,8 +375,6 @@ const beingMade = (name: string): EngineError =>
   new EngineError({ message: `network ${name} is being made by another node`, status: 423 })
 
 const familyOf = (address: string): "ipv4" | "ipv6" => (address.includes(":") ? "ipv6" : "ipv4")
-
-const mtuOption = "com.docker.network.driver.mtu"
 
 const hasSubnet = ({ IPAM }: NetworkCreate): boolean => IPAM?.Config?.some(({ Subnet = "" }) => Subnet !== "") ?? false
 
