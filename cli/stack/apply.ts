@@ -121,10 +121,11 @@ async function createNetworks(cli: Cli, { namespace, networks }: StackSpecs): Pr
   for (const { name, body } of networks) {
     if (names.has(name)) continue
     cli.out(`Creating network ${name}\n`)
-    await explaining(
+    const created = await explaining(
       `failed to create network ${name}`,
-      cli.engine.post("/networks/create", { body: { ...body, ...checkDuplicate } }),
+      api.createNetwork(cli.engine, { body: { ...body, ...checkDuplicate } }),
     )
+    if (created.Warning) cli.err(`WARNING: ${created.Warning}\n`)
   }
 }
 

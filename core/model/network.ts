@@ -41,6 +41,8 @@ export const serviceNetworks: ReadonlyArray<string> = ["bridge", "host"]
 export interface NetworkAllocation {
   readonly IPAM: Ipam
   readonly VNI: number
+  /** The MTU inside containers, if the network has the option. Networks from before 0.4.0 lack it, and keep their MTU. */
+  readonly MTU?: number
 }
 
 /** A swarm-scoped network. Local ones are kept by the engines. */

@@ -22,8 +22,10 @@ export const networksLabel = "drydock.networks"
 /** The engine label of nodes that others reach through the links between nodes alone: "tunnel". */
 export const dataPathLabel = "drydock.data-path"
 
-/** The engine label with the address to which frames are sent, where it is not the node's own. */
-export const dataPathAddrLabel = "drydock.data-path-addr"
+export { dataPathAddrLabel } from "../../core/model/host-addresses.ts"
+
+/** The engine label of nodes whose tasks take connections to published ports from any source port: "any". */
+export const sourcePortsLabel = "drydock.source-ports"
 
 /** A node that is on the network. */
 export interface Peer {
@@ -40,6 +42,8 @@ export interface Peer {
   readonly dataPathPort?: number
   /** Whether its frames travel in the links between nodes. */
   readonly isTunnelled?: boolean
+  /** Its tasks tell connections apart by the node that forwarded them, so nodes need not divide the source ports. */
+  readonly takesAnySourcePort?: boolean
 }
 
 /** A service with a place on the network. */
@@ -76,6 +80,11 @@ export interface Endpoint {
   readonly names: ReadonlyArray<string>
   /** New connections may go to it: it runs, is healthy if it has a health check, and is meant to go on. */
   readonly isActive: boolean
+  /**
+   * On the ingress network: the ports of the task's own version of its service. A published port is 0 if the cluster
+   * chose it. Leaders before 0.4.0 do not send them.
+   */
+  readonly ports?: ReadonlyArray<PublishedPort>
 }
 
 /** What became of the networks that a node is on. Applied in this order. */

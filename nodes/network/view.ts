@@ -204,13 +204,13 @@ export class NetworkView {
   #lookUp(id: string, name: string): ReadonlyArray<string> | undefined {
     const ofTasks = name.startsWith("tasks.")
     const services = this.#find(id, "named", ofTasks ? name.slice("tasks.".length) : name).filter(isService)
-    if (services.length > 0) {
-      return services.flatMap(({ serviceId, virtualIp }) =>
-        ofTasks || virtualIp === undefined ? addressesOf(this.activeEndpoints(id, serviceId)) : [virtualIp],
-      )
-    }
     const containers = this.#find(id, "named", name).filter(isEndpoint)
-    return containers.length > 0 ? addressesOf(containers) : undefined
+    if (services.length + containers.length === 0) return undefined
+    const ofServices = services.flatMap(({ serviceId, virtualIp }) =>
+      ofTasks || virtualIp === undefined ? addressesOf(this.activeEndpoints(id, serviceId)) : [virtualIp],
+    )
+    // As in Docker, a name that is a service's and also a hostname has the addresses of both.
+    return [...new Set([...ofServices, ...addressesOf(containers)])]
   }
 
   #put(key: string, record: NetworkRecord): void {

@@ -1,4 +1,5 @@
 import { withoutNulls } from "../../client/without-nulls.ts"
+import { withoutRoutes } from "../../core/model/host-addresses.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { listed } from "../words.ts"
 import type { Snapshot, SwarmLists } from "./snapshot.ts"
@@ -26,7 +27,10 @@ export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Sna
   })
   const hosts = nodes.filter(({ Spec, Description }, i) => {
     const own = snapshot.nodes[i]
-    return differ([Spec.Labels ?? {}, Description.Engine.Labels ?? {}], [own?.nodeLabels ?? {}, own?.labels ?? {}])
+    return differ(
+      [Spec.Labels ?? {}, withoutRoutes(Description.Engine.Labels ?? {})],
+      [own?.nodeLabels ?? {}, own?.labels ?? {}],
+    )
   })
   const nets = networks.filter(({ Name, Labels }) => {
     const own = snapshot.networks.find((one) => one.Name === Name)

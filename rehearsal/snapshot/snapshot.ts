@@ -6,6 +6,7 @@ import { withoutNulls } from "../../client/without-nulls.ts"
 import { descope, namespaceLabel, type StackSpecs } from "../../compose/index.ts"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { texts } from "../../core/go/json/types.ts"
+import { withoutRoutes } from "../../core/model/host-addresses.ts"
 import { NetworkCreate } from "../../core/model/network.ts"
 import { Availability, type Node, Role } from "../../core/model/node.ts"
 import { type Service, ServiceSpec } from "../../core/model/service.ts"
@@ -84,7 +85,7 @@ function described({ nodes, networks, secrets, configs, services, tasks = [] }: 
       ...(Spec.Availability !== "active" && { availability: Spec.Availability }),
       NanoCPUs: Resources.NanoCPUs,
       MemoryBytes: Resources.MemoryBytes,
-      ...(Engine.Labels && { labels: harmlessLabels(Engine.Labels) }),
+      ...(Engine.Labels && { labels: harmlessLabels(withoutRoutes(Engine.Labels)) }),
       ...(Object.keys(Spec.Labels ?? {}).length > 0 && { nodeLabels: harmlessLabels(Spec.Labels ?? {}) }),
     })),
     networks: own.map(({ Name, Driver, Internal, Attachable, Labels }) => ({

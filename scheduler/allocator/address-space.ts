@@ -72,8 +72,11 @@ export class AddressSpace {
     return this.#free < this.#range.size / 2
   }
 
-  /** The address asked for, else the next free one. Undefined when that is taken, or all are. */
-  take(requested?: number): number | undefined {
+  /**
+   * The address asked for, else the next free one. Undefined when that is taken, or all are. `isReserved`: addresses
+   * that something outside the network has.
+   */
+  take(requested?: number, isReserved: (address: number) => boolean = () => false): number | undefined {
     const { base, size } = this.#range
     if (requested !== undefined) {
       if (!within(this.subnet, requested) || this.#used.has(requested)) return undefined
@@ -85,7 +88,7 @@ export class AddressSpace {
       this.#next = base + ((address - base + 1) % size)
       if (this.#used.has(address)) continue
       this.#use(address)
-      return address
+      if (!isReserved(address)) return address
     }
     return undefined
   }

@@ -185,7 +185,7 @@ export class Allocation {
   #take(network: Network, requested?: number): string | undefined {
     if (!isOverlay(network)) return ""
     const space = this.networks.space(network.ID)
-    const address = space?.take(requested)
+    const address = space?.take(requested, this.networks.hosts.hasAddress)
     return address === undefined ? undefined : space?.format(address)
   }
 

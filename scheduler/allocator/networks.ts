@@ -1,6 +1,7 @@
 import { ipv6At, parseCidr } from "../../core/ip.ts"
 import { defaultPool, defaultSubnetSize } from "../../core/model/cluster.ts"
 import type { IpamConfig, Network, NetworkAllocation } from "../../core/model/network.ts"
+import { containerMtu } from "../../core/model/network-mtu.ts"
 import { Random } from "../../core/random.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import {
@@ -13,6 +14,7 @@ import {
   parseSubnet,
   type Subnet,
 } from "./address-space.ts"
+import { Hosts } from "./hosts.ts"
 
 /** VXLAN network numbers that nobody asked for begin here. They have 24 bits. */
 const firstVni = 4096
@@ -26,6 +28,7 @@ export const isOverlay = (network: Network): boolean => (network.Spec.Driver || 
 
 /** Subnets and VXLAN IDs of all overlay networks, and the addresses in each. */
 export class Networks {
+  readonly hosts = new Hosts()
   readonly #spaces = new Map<string, AddressSpace>()
   /** All IPv4 subnets of each network; its addresses come from the first. */
   readonly #subnets = new Map<string, ReadonlyArray<Subnet>>()
@@ -72,6 +75,7 @@ export class Networks {
       return { ...config, Subnet: formatSubnet(subnet), Gateway: formatIpv4(gatewayOf(config, subnet)) }
     })
     const { Options = {} } = network.Spec.IPAM ?? {}
+    const mtu = containerMtu(network.Spec)
     const allocation = {
       IPAM: {
         ...network.Spec.IPAM,
@@ -83,6 +87,7 @@ export class Networks {
         ],
       },
       VNI: vni,
+      ...(mtu !== undefined && mtu > 0 && { MTU: mtu }),
     }
     this.claim(network.ID, allocation)
     return allocation
@@ -105,12 +110,18 @@ export class Networks {
     const own = cluster?.DefaultAddrPool.length ? cluster : undefined
     // A size without pools is kept and shown, and changes nothing.
     const size = 2 ** (32 - (own?.SubnetSize || defaultSubnetSize))
-    const pools = own?.DefaultAddrPool ?? defaultPool
-    const taken = [...this.#subnets.values()].flat().sort((a, b) => a.base - b.base)
-    for (const text of pools) {
-      const pool = parseSubnet(text)
-      const free = pool && firstFreeBlock(pool, size, taken)
-      if (free) return [free]
+    const pools = (own?.DefaultAddrPool ?? defaultPool).flatMap((text) => parseSubnet(text) ?? [])
+    const networks = [...this.#subnets.values()].flat()
+    const { addresses, routes } = this.hosts
+    // If the hosts leave nothing, a subnet that collides is better than none: nodes route around it, and log it.
+    for (const avoided of [[...addresses, ...routes], addresses, []]) {
+      for (const pool of pools) {
+        // A route to the whole pool, or more, does not say which part of it is in use.
+        const inside = avoided.filter((used) => used.size < pool.size)
+        const taken = [...networks, ...inside].sort((a, b) => a.base - b.base)
+        const free = firstFreeBlock(pool, size, taken)
+        if (free) return [free]
+      }
     }
     return undefined
   }

@@ -48,7 +48,10 @@ export class ServiceAllocator implements ControlLoop {
       if (!isTerminal(Status.State)) this.#allocation.claimAttachments(ID, NetworksAttachments)
     for (const { ID, NetworksAttachments } of tx.all("attachments"))
       this.#allocation.claimAttachments(ID, NetworksAttachments)
-    for (const { ID, Attachments } of tx.all("nodes")) this.#allocation.claimAttachments(ID, Attachments)
+    for (const node of tx.all("nodes")) {
+      this.#allocation.claimAttachments(node.ID, node.Attachments)
+      this.#allocation.networks.hosts.set(node.ID, node)
+    }
   }
 
   #note(tx: Transaction, { table, id }: Applied, fresh: Set<string>): void {
@@ -61,6 +64,8 @@ export class ServiceAllocator implements ControlLoop {
         this.#services.delete(id)
         this.#allocation.releaseService(id)
       }
+    } else if (table === "nodes") {
+      this.#allocation.networks.hosts.set(id, tx.get("nodes", id))
     } else if (table === "tasks") {
       const task = tx.get("tasks", id)
       if (!task || isTerminal(task.Status.State)) this.#allocation.releaseAttachments(id)

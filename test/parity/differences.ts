@@ -60,11 +60,6 @@ export const differences: ReadonlyArray<Difference> = [
     drydock: { internal: { "reach its host inside the subnet": "host" } },
   },
   {
-    difference: "`com.docker.network.driver.mtu` is the MTU inside containers, where Docker subtracts 50 bytes.",
-    reason: "A known fault. Subtract them yourself",
-    drydock: { mtu: { mtu: "<address of mtu.1 on small>/24 1300" } },
-  },
-  {
     difference: "SCTP ports in ingress mode are refused.",
     reason: "They would not be forwarded",
     drydock: {

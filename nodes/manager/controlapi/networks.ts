@@ -16,6 +16,7 @@ import { endpointsOn, networkDetails } from "./network-services.ts"
 import { renderNetwork, renderNetworkStatus } from "./render-network.ts"
 import type { ControlRequest, Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
+import { subnetWarning } from "./subnet-warning.ts"
 import { nameTaken, networkSpecError } from "./validate-network.ts"
 
 export function listNetworks(context: ControlContext, filters: Filters): Answer<ReadonlyArray<ApiNetwork>> {
@@ -78,7 +79,7 @@ export function createNetwork(context: ControlContext, asked: NetworkCreate): An
     // There is nothing to allocate for a network that each host makes for itself.
     ...(spec.Driver !== "overlay" && { DriverState: { Name: spec.Driver } }),
   })
-  return Result.succeed({ Id: network.ID, Warning: "" })
+  return Result.succeed({ Id: network.ID, Warning: subnetWarning(context.tx, spec) })
 }
 
 /** The spec to store: CheckDuplicate and an empty scope are about the request, not the network. */

@@ -2,6 +2,7 @@ import { type ApiError, apiError, rpcError } from "../../../core/errors.ts"
 import { type Cidr, contains, formatMasked, isMasked, parseAddress, parseCidr } from "../../../core/ip.ts"
 import type { IpamConfig, NetworkCreate } from "../../../core/model/network.ts"
 import { predefinedNetworks } from "../../../core/model/network.ts"
+import { containerMtu, containerMtu_max, containerMtu_min, mtuOption } from "../../../core/model/network-mtu.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { nameError } from "./validate-service.ts"
 
@@ -45,7 +46,15 @@ export function networkSpecError(reader: Reader, spec: NetworkCreate): ApiError 
     return apiError(400, ["invalid network config:", ...lines].join("\n"))
   }
   if (spec.EnableIPv4 === false) return apiError(400, "IPv4 cannot be disabled in a Swarm scoped network")
-  return driverError(reader, spec)
+  return mtuError(spec) ?? driverError(reader, spec)
+}
+
+/** Docker accepts any value, and then rejects every task on the network. */
+function mtuError(spec: NetworkCreate): ApiError | undefined {
+  const mtu = spec.Driver === "overlay" ? containerMtu(spec) : undefined
+  if (mtu === undefined || (mtu >= containerMtu_min && mtu <= containerMtu_max)) return undefined
+  const value = JSON.stringify(spec.Options?.[mtuOption])
+  return apiError(400, `invalid ${mtuOption} ${value}: it is the MTU between the hosts in bytes, such as 1400`)
 }
 
 /** The errors of a subnet and of the addresses within it, one line each. */

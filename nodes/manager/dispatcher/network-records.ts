@@ -17,6 +17,7 @@ import {
   networksLabel,
   type PublishedPort,
   type RecordChanges,
+  sourcePortsLabel,
   vxlanPort,
 } from "../../network/record.ts"
 import { taskName } from "../controlapi/render-task.ts"
@@ -110,6 +111,8 @@ function ofNode(store: Reader, { ID, Attachments = [], Status, Description }: No
     dataPathAddr,
     ...(port !== vxlanPort && { dataPathPort: port }),
     ...(labels[dataPathLabel] === "tunnel" && { isTunnelled: true }),
+    // A node that has not registered yet has no tasks.
+    ...((labels[sourcePortsLabel] === "any" || Description?.Hostname === "") && { takesAnySourcePort: true }),
   }
   return Attachments.flatMap(({ NetworkID, Addresses: [address, address6] }) =>
     address === undefined
@@ -122,7 +125,7 @@ function ofService({ ID, Spec, Endpoint }: Service): ReadonlyArray<NetworkRecord
   const attached = [...(Spec.TaskTemplate.Networks ?? []), ...(Spec.Networks ?? [])]
   const virtualIps = new Map(Endpoint.VirtualIPs?.map(({ NetworkID, Addr }) => [NetworkID, Addr?.split("/")[0]]))
   const targets = new Set([...attached.flatMap(({ Target }) => Target ?? []), ...virtualIps.keys()])
-  const ports = publishedPorts(Endpoint)
+  const ports = ingressPorts(Endpoint).filter(({ publishedPort }) => publishedPort !== 0)
   return [...targets].map((networkId): NetworkRecord => {
     const config = attached.find(({ Target }) => Target === networkId)
     const virtualIp = virtualIps.get(networkId)
@@ -137,9 +140,9 @@ function ofService({ ID, Spec, Endpoint }: Service): ReadonlyArray<NetworkRecord
   })
 }
 
-const publishedPorts = ({ Ports = [] }: Service["Endpoint"]): ReadonlyArray<PublishedPort> =>
-  Ports.flatMap(({ PublishMode = "ingress", Protocol = "tcp", PublishedPort, TargetPort }) =>
-    PublishMode !== "ingress" || Protocol === "sctp" || !PublishedPort || !TargetPort
+const ingressPorts = ({ Ports = [] }: Pick<Service["Endpoint"], "Ports">): ReadonlyArray<PublishedPort> =>
+  Ports.flatMap(({ PublishMode = "ingress", Protocol = "tcp", PublishedPort = 0, TargetPort }) =>
+    PublishMode !== "ingress" || Protocol === "sctp" || !TargetPort
       ? []
       : [{ protocol: Protocol, publishedPort: PublishedPort, targetPort: TargetPort }],
   )
@@ -151,13 +154,16 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
   const isActive = Status.State === "running" && DesiredState === "running"
   const name = taskName(store, task)
   const isOnHost = specOf(store, task)?.Networks?.some(({ Target }) => Target === "host") ?? false
+  const ports = ingressPorts(specRecordOf(store, task)?.EndpointSpec ?? {})
+  const withPorts = (endpoint: Endpoint): Endpoint =>
+    ports.length > 0 && store.get("networks", endpoint.networkId)?.Spec.Ingress ? { ...endpoint, ports } : endpoint
   const endpoints = endpointsOf(NetworksAttachments, {
     taskId: ID,
     serviceId: ServiceID,
     nodeId: NodeID,
     names: isActive ? [...new Set([name, ...containerNames(store, task, name)])] : [name],
     isActive,
-  })
+  }).map(withPorts)
   // A container on its host's network has no place on another.
   return isOnHost ? endpoints.map(({ address6: _, ...endpoint }) => ({ ...endpoint, address: "" })) : endpoints
 }

@@ -1,3 +1,5 @@
+import { mtuOption, vxlanOverhead_bytes } from "../../../core/model/network-mtu.ts"
+
 /** What a node believes and sees of a network. */
 export interface NetworkReport {
   /** Why its networks end at its host. */
@@ -120,6 +122,6 @@ function cut(pairs: ReadonlyArray<Pair>): ReadonlyArray<string> {
   const shown = small.slice(0, pairs_max).map(({ from, to }) => `from ${from.name} to ${to.name}`)
   const more = small.length > pairs_max ? [`and ${small.length - pairs_max} more`] : []
   return [
-    `packets of more than ${mtu} bytes are lost ${[...shown, ...more].join(", ")}: create the network with --opt com.docker.network.driver.mtu=${mtu}`,
+    `packets of more than ${mtu} bytes are lost ${[...shown, ...more].join(", ")}: create the network with --opt ${mtuOption}=${mtu + vxlanOverhead_bytes}`,
   ]
 }

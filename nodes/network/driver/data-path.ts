@@ -1,4 +1,5 @@
 import type { Network } from "../../../core/model/network.ts"
+import { isEncrypted, mtuOption, vxlanOverhead_bytes } from "../../../core/model/network-mtu.ts"
 import { type Peer, vxlanPort } from "../record.ts"
 import { tunnelAddress } from "../tunnel/addresses.ts"
 import { tunnelPorts } from "../tunnel/device.ts"
@@ -13,15 +14,13 @@ export interface DataPath {
   readonly hosts: ReadonlyMap<string, string>
 }
 
-const isEncrypted = ({ Spec }: Network): boolean => Spec.Options?.encrypted !== undefined
-
 /** The other nodes on a network to which VXLAN carries its frames. */
 export const directPeers = (
   network: Network | undefined,
   own: Peer,
   peers: ReadonlyArray<Peer>,
 ): ReadonlyArray<Peer> =>
-  network === undefined || isEncrypted(network) || own.isTunnelled
+  network === undefined || isEncrypted(network.Spec) || own.isTunnelled
     ? []
     : peers.filter((peer) => !peer.isTunnelled && peer.dataPathAddr !== own.dataPathAddr)
 
@@ -36,7 +35,7 @@ export function dataPathOf(tunnel: FrameTunnel, network: Network, own: Peer, pee
   const others = peers.filter(
     ({ dataPathAddr }) => dataPathAddr !== own.dataPathAddr && !dataPathAddr.startsWith("127."),
   )
-  const isAllTunnelled = isEncrypted(network)
+  const isAllTunnelled = isEncrypted(network.Spec)
   const isTunnelled = (peer: Peer): boolean => isAllTunnelled || own.isTunnelled === true || peer.isTunnelled === true
   const nodes = others.filter(isTunnelled)
   const port = isAllTunnelled ? tunnelPorts(dataPathPort).encrypted : dataPathPort
@@ -53,11 +52,15 @@ export function dataPathOf(tunnel: FrameTunnel, network: Network, own: Peer, pee
   }
 }
 
-const vxlanOverhead_bytes = 50
+const usualMtu = 1_500 - vxlanOverhead_bytes
 
 /** As large as a datagram can be: frames cost a tunnel by their number, and no host between the two sees them. */
 const encryptedMtu = 65_000 - vxlanOverhead_bytes
 
-export const mtuOf = (network: Network): number =>
-  Number(network.Spec.Options?.["com.docker.network.driver.mtu"]) ||
-  (isEncrypted(network) ? encryptedMtu : 1_500 - vxlanOverhead_bytes)
+/** The MTU inside a network's containers. */
+export function mtuOf({ Spec, Allocation }: Network): number {
+  if (Allocation?.MTU !== undefined) return Allocation.MTU
+  if (Spec.Ingress) return usualMtu
+  // Before 0.4.0 the option was the MTU inside containers. Networks of that time keep it, like their containers.
+  return Number(Spec.Options?.[mtuOption]) || (isEncrypted(Spec) ? encryptedMtu : usualMtu)
+}

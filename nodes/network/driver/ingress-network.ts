@@ -8,7 +8,7 @@ import type { Peer } from "../record.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "./commands.ts"
-import { dataPathOf, directPeers } from "./data-path.ts"
+import { dataPathOf, directPeers, mtuOf } from "./data-path.ts"
 import { deviceName, vxlanDevice } from "./overlay.ts"
 import { ingressContainerRules, ingressInterface, ingressMark, markOf, publishedPortRules } from "./published-ports.ts"
 import { tableName } from "./virtual-ips.ts"
@@ -42,7 +42,6 @@ export interface IngressNetwork {
   readonly peers: () => ReadonlyMap<string, string>
 }
 
-const mtu = 1450
 const bridge = "dd-ingress"
 /** Its VXLAN device. */
 export const ingressDevice = deviceName("ingress")
@@ -120,8 +119,8 @@ export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOp
     const addresses = new Set([unnumbered, addressText(`${linkLocal(address)}/64`)])
     return {
       devices: new Map([
-        [bridge, { type: "bridge", mtu, mac: macOf(address), addresses }],
-        [ingressDevice, { ...vxlan, mtu }],
+        [bridge, { type: "bridge", mtu: mtuOf(network), mac: macOf(address), addresses }],
+        [ingressDevice, vxlan],
       ]),
       rules: hostRules,
       routes: new Set([`${subnet} dev ${bridge} table ${ingressMark}`]),
@@ -141,6 +140,7 @@ export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOp
     const state = [address, ...here.nodes].join(" ")
     const device = deviceOf(id)
     if (attached.get(container) === state && ports.has(device)) return
+    const mtu = mtuOf(here.network)
     const peer = `peer name ${ingressInterface} address ${macOf(address)} mtu ${mtu} netns ${pid}`
     yield* Effect.ignore(batch([`link add ${device} mtu ${mtu} type veth ${peer}`]))
     yield* batch([`link set ${device} master ${bridge} up`])

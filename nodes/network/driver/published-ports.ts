@@ -1,5 +1,5 @@
 import { macOf } from "../../../core/ip.ts"
-import type { IngressRoute } from "../ingress/routes.ts"
+import type { IngressRoute, IngressTarget } from "../ingress/routes.ts"
 import { tableName } from "./virtual-ips.ts"
 
 /** What this host forwards to the ingress network. */
@@ -32,16 +32,12 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }
   const forwarded = routes.flatMap((route) => {
     const { protocol, targets } = route
     const addresses = targets.flatMap(({ address }) => address ?? [])
-    const port = targets[0]?.port
-    if (!isIpv4 || port === undefined || addresses.length < targets.length) return []
-    return [{ protocol, isOwn: isOwnPort(route), port, addresses }]
+    if (!isIpv4 || targets.length === 0 || addresses.length < targets.length) return []
+    return [{ protocol, isOwn: isOwnPort(route), targets, addresses }]
   })
   // Who gets no answer asks again: by then there may be a task.
   const opening = isIpv4 ? routes.filter(({ isOpening }) => isOpening) : []
-  const redirect = forwarded.map(({ isOwn, port, addresses }) => {
-    const targets = addresses.map((address, i) => `${i} : ${address}`).join(", ")
-    return `${isOwn} dnat to numgen inc mod ${addresses.length} map { ${targets} } : ${port}`
-  })
+  const redirect = forwarded.flatMap(({ isOwn, targets }) => balancingRules(targets).map((rule) => `${isOwn} ${rule}`))
   const mark = forwarded.map(({ isOwn }) => `${isOwn} meta mark set ${ingressMark}`)
   const datagrams = new Set(forwarded.flatMap(({ protocol, addresses }) => (protocol === "udp" ? addresses : [])))
   const isGone = datagrams.size === 0 ? "" : `ip daddr != { ${[...datagrams].join(", ")} } `
@@ -87,6 +83,18 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }
       `oifname ${bridge} drop`,
     ]),
   ])
+}
+
+/** One rule for each target port, which takes its share of the connections that the rules before it leave. */
+function balancingRules(targets: ReadonlyArray<IngressTarget>): ReadonlyArray<string> {
+  let left = targets.length
+  return [...new Set(targets.map(({ port }) => port))].map((port) => {
+    const own = targets.filter((target) => target.port === port)
+    const share = own.length < left ? `numgen inc mod ${left} < ${own.length} ` : ""
+    left -= own.length
+    const addresses = own.map(({ address }, i) => `${i} : ${address}`).join(", ")
+    return `${share}dnat to numgen inc mod ${own.length} map { ${addresses} } : ${port}`
+  })
 }
 
 /** The interface of the ingress network in a container. */

@@ -1,3 +1,4 @@
+import type { Endpoint, PublishedPort } from "../record.ts"
 import type { NetworkView } from "../view.ts"
 
 /** A published port and the tasks that may answer on it, the same on every node. */
@@ -25,16 +26,29 @@ export function ingressRoutes(view: NetworkView): ReadonlyArray<IngressRoute> {
     const peers = new Set(view.peers(id).map(({ nodeId }) => nodeId))
     return view.services(id).flatMap(({ serviceId, ports = [] }) => {
       const endpoints = ports.length > 0 ? view.activeEndpoints(id, serviceId) : []
-      return ports.map(({ protocol, publishedPort, targetPort }) => ({
-        protocol,
-        publishedPort,
-        targets: endpoints.map(({ nodeId, taskId, address }) => ({
-          nodeId,
-          taskId,
-          port: targetPort,
-          ...(address !== "" && peers.has(nodeId) && { address }),
-        })),
+      return ports.map((published) => ({
+        protocol: published.protocol,
+        publishedPort: published.publishedPort,
+        targets: endpoints.flatMap((endpoint) => {
+          const { nodeId, taskId, address } = endpoint
+          const port = targetPort(endpoint, published)
+          if (port === undefined) return []
+          return [{ nodeId, taskId, port, ...(address !== "" && peers.has(nodeId) && { address }) }]
+        }),
       }))
     })
   })
+}
+
+/**
+ * The port at which a task serves a published port. During an update, old tasks listen where their own version of the
+ * service says. Undefined: that version has no such port.
+ */
+function targetPort({ ports }: Endpoint, published: PublishedPort): number | undefined {
+  if (ports === undefined) return published.targetPort
+  const own = ports.filter(({ protocol }) => protocol === published.protocol)
+  const found =
+    own.find(({ publishedPort }) => publishedPort === published.publishedPort) ??
+    own.find(({ targetPort }) => targetPort === published.targetPort)
+  return found?.targetPort
 }

@@ -61,6 +61,14 @@ test("a service without a virtual IP is the addresses of its tasks", () => {
   expect(shop().resolve(["back"], "db")).toEqual(["10.0.1.7", "10.0.1.8"])
 })
 
+test("a name that is a service's and also a hostname has the addresses of both, each once", () => {
+  const view = shop()
+  const named = [endpoint("front", "web", 1, { names: ["web"] }), endpoint("back", "db", 7, { names: ["db"] })]
+  view.apply({ leave: [], drop: [], put: named })
+  expect(view.resolve(["front"], "web")).toEqual(["10.0.1.100", "10.0.1.1"])
+  expect(view.resolve(["back"], "db")).toEqual(["10.0.1.7", "10.0.1.8"])
+})
+
 test("a container's name is its address, also while it is not active", () => {
   expect(shop().resolve(["front"], "shop_web.2")).toEqual(["10.0.1.2"])
 })

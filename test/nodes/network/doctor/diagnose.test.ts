@@ -45,7 +45,7 @@ describe("what is wrong with a network is said in one sentence", () => {
       "a small MTU between two",
       cluster((from, to) => (from === "a" && to === "b" ? 1_350 : 1_450)),
       [
-        "packets of more than 1350 bytes are lost from a to b: create the network with --opt com.docker.network.driver.mtu=1350",
+        "packets of more than 1350 bytes are lost from a to b: create the network with --opt com.docker.network.driver.mtu=1400",
       ],
     ],
     [

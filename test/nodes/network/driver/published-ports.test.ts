@@ -39,3 +39,10 @@ test.each([
 test("a port that is published on one address is answered on that one", () => {
   for (const rule of redirects([target(1, "10.0.0.5")], "192.0.2.7")) expect(rule).toContain("ip daddr 192.0.2.7 ")
 })
+
+test("endpoints with different target ports get equal shares, each on its own port", () => {
+  const targets = [target(1, "10.0.0.5"), { ...target(2, "10.0.0.6"), port: 8080 }, target(3, "10.0.0.7")]
+  const [first, second] = redirects(targets)
+  expect(first).toContain("numgen inc mod 3 < 2 dnat to numgen inc mod 2 map { 0 : 10.0.0.5, 1 : 10.0.0.7 } : 80")
+  expect(second).toContain("dport 5000 dnat to numgen inc mod 1 map { 0 : 10.0.0.6 } : 8080")
+})

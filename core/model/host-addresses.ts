@@ -1,0 +1,27 @@
+import type { Labels } from "./common.ts"
+import type { Node } from "./node.ts"
+
+/** The engine label with the address to which frames are sent, where it is not the node's own. */
+export const dataPathAddrLabel = "drydock.data-path-addr"
+
+/** The engine label with the IPv4 subnets to which a node's host has routes of its own, separated by spaces. */
+export const routesLabel = "drydock.routes"
+
+/** A route of this prefix length or less, such as a VPN's 10.0.0.0/8, does not say which addresses are in use. */
+export const catchAllPrefix = 8
+
+/** The addresses at which other nodes reach a node. */
+export function nodeAddresses({ Status, ManagerStatus, Description }: Node): ReadonlyArray<string> {
+  const managerAddress = ManagerStatus?.Addr.replace(/:\d+$/, "")
+  const all = [Status.Addr, managerAddress, Description.Engine.Labels?.[dataPathAddrLabel]]
+  return [...new Set(all.flatMap((address) => address || []))]
+}
+
+/** The subnets to which a node's host has routes, in CIDR form. Nodes before 0.4.0 report none. */
+export const nodeRoutes = ({ Description }: Node): ReadonlyArray<string> =>
+  Description.Engine.Labels?.[routesLabel]?.split(" ").filter((route) => route !== "") ?? []
+
+/** Engine labels without the host's routes. */
+export function withoutRoutes({ [routesLabel]: _, ...labels }: Labels): Labels {
+  return labels
+}
