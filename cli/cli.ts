@@ -43,6 +43,8 @@ export interface Cli {
   /** Bytes are written as they are: what a container prints need be no text. */
   out(text: string | Uint8Array): void
   err(text: string | Uint8Array): void
+  /** Resolves when `out` and `err` can take more. Absent: they always can. */
+  readonly drained?: (() => Promise<void>) | undefined
   /** Whether stdout is a terminal: progress is then redrawn in place. */
   readonly isTerminal: boolean
   /** Columns of that terminal. */

@@ -3,6 +3,14 @@ import { type CommandEntry, type Group, ls, named } from "./table.ts"
 // Docker's commands for one host: containers, images and volumes.
 
 const leaf = {
+  exec: {
+    summary: "Execute a command in a container, or in a task on any node",
+    load: () => import("./container/exec.ts"),
+  },
+  stats: {
+    summary: "Display the resource usage of containers, and of tasks on any node",
+    load: () => import("./container/cluster-stats.ts"),
+  },
   ps: { summary: "List containers", load: () => import("./container/ls.ts") },
   inspect: {
     summary: "Display detailed information on one or more containers",
@@ -38,6 +46,7 @@ const leaf = {
 export const container: Group = {
   summary: "Manage containers",
   commands: {
+    exec: leaf.exec,
     inspect: leaf.inspect,
     kill: leaf.kill,
     logs: leaf.logs,
@@ -46,6 +55,7 @@ export const container: Group = {
     restart: leaf.restart,
     rm: { ...leaf.rm, aliases: ["remove"] },
     start: leaf.start,
+    stats: leaf.stats,
     stop: leaf.stop,
     wait: leaf.wait,
   },
@@ -80,4 +90,4 @@ export const volume: Group = {
 }
 
 /** Docker's commands without a group. */
-export const { ps, kill, logs, restart, rm, start, stop, wait, images, pull, rmi } = leaf
+export const { exec, stats, ps, kill, logs, restart, rm, start, stop, wait, images, pull, rmi } = leaf

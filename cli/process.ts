@@ -51,6 +51,7 @@ export const processContext: ProcessContext = {
       hostOption: flag,
       out: this.out,
       err: this.err,
+      drained,
       isTerminal: process.stdout.isTTY === true,
       isErrorTerminal: process.stderr.isTTY === true,
       columns: process.stdout.columns ?? 80,
@@ -101,6 +102,12 @@ export function writeError(text: string): void {
   } catch {
     // A full disk, or a reader that has gone.
   }
+}
+
+/** Writes to a pipe do not block, so without this a slow reader would make the output pile up in memory. */
+async function drained(): Promise<void> {
+  for (const stream of [process.stdout, process.stderr])
+    if (stream.writableNeedDrain) await new Promise((resolve) => stream.once("drain", resolve))
 }
 
 async function readStdin(limit = Number.POSITIVE_INFINITY): Promise<Buffer> {

@@ -7,6 +7,8 @@ export interface User {
   out(text: string | Uint8Array): void
   /** Warnings. */
   err(text: string | Uint8Array): void
+  /** Resolves when `out` and `err` can take more. Absent: they always can. */
+  readonly drained?: (() => Promise<void>) | undefined
   /** Whether the user wants to go on. */
   confirm(question: string): Promise<boolean>
   /** Calls back when the user wants to stop, until the returned function is called. */

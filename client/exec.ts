@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream"
 import * as api from "./api/index.ts"
 import type { Caller } from "./caller.ts"
 import { at } from "./engine-client.ts"
+import { CliError } from "./errors.ts"
 import { printStream } from "./output.ts"
 
 /** The body of POST /containers/ID/exec, as far as it is the user's choice. */
@@ -53,5 +54,8 @@ export async function runIn(
     const { signal } = new AbortController()
     await printStream(caller, engine.stream(at("exec", Id, "/start"), { method: "POST", body, signal }), Tty)
   }
-  return (await api.inspectExec(engine, Id)).ExitCode ?? 0
+  const { ExitCode, Running } = await api.inspectExec(engine, Id)
+  if (Running !== true) return ExitCode ?? 0
+  // The detach keys close the stream of a terminal. Otherwise the connection was cut.
+  throw new CliError(`${Tty ? "detached" : "the connection was closed"} before the command exited: it is still running`)
 }

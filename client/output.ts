@@ -4,13 +4,16 @@ import { frames } from "./stream.ts"
 
 /** Prints what a process writes, as logs, attach and exec bring it. */
 export async function printStream(
-  user: Pick<User, "out" | "err">,
+  user: Pick<User, "out" | "err" | "drained">,
   body: AsyncIterable<Buffer>,
   tty: boolean,
   format?: (line: Buffer) => Promise<Uint8Array>,
 ): Promise<void> {
   if (tty) {
-    for await (const chunk of body) user.out(chunk)
+    for await (const chunk of body) {
+      user.out(chunk)
+      await user.drained?.()
+    }
     return
   }
   for await (const { output, data } of frames(body)) {
@@ -18,6 +21,7 @@ export async function printStream(
     const shown = format === undefined ? data : await format(data)
     if (output === "stderr") user.err(shown)
     else user.out(shown)
+    await user.drained?.()
   }
 }
 

@@ -1,5 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { bytesSize, humanSize } from "../../core/go/units.ts"
+import { containerUsage } from "../../nodes/engine/container-usage.ts"
+import type { ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Cli } from "../cli.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
@@ -21,39 +23,36 @@ export const usageListing: Listing = {
   columns: ["ID", "Name", "CPUPerc", "MemUsage", "MemPerc", "NetIO", "BlockIO", "PIDs"],
 }
 
-/** A container's resource usage, which the engine measures for about a second. `container`: the name or ID that the user gave. */
-export async function usageOf(cli: Cli, container: string, isFull: boolean): Promise<Row> {
-  const stats = await api.getStats(cli.engine, container, { query: { stream: 0 } })
-  const { memory_stats, pids_stats, networks = {}, blkio_stats } = stats
-  const { usage = 0, limit = 0, stats: parts = {} } = memory_stats
-  // Pages of files that nobody has used lately are given back when there is need.
-  const used = usage - (parts.total_inactive_file ?? parts.inactive_file ?? 0)
-  const blocks = (operation: string) =>
-    sum(
-      (blkio_stats.io_service_bytes_recursive ?? []).map(({ op, value }) =>
-        op.toLowerCase() === operation ? value : 0,
-      ),
-    )
-  const interfaces = Object.values(networks)
+/** A container's resource usage, which the engine measures for about a second. */
+export const measureContainer = async (cli: Cli, container: string): Promise<ContainerUsage> =>
+  containerUsage(await api.getStats(cli.engine, container, { query: { stream: 0 } }))
+
+/** The same as a row. `container`: the name or ID that the user gave. */
+export const usageOf = async (cli: Cli, container: string, isFull: boolean): Promise<Row> =>
+  usageRow(await measureContainer(cli, container), container, isFull)
+
+export function usageRow(usage: ContainerUsage, container: string, isFull: boolean): Row {
+  const { MemoryBytes: used, MemoryLimitBytes: limit } = usage
   const pair = (a: number, b: number) => `${humanSize(a, 3)} / ${humanSize(b, 3)}`
   return {
     Container: container,
-    ID: isFull ? stats.id : shortId(stats.id),
-    Name: stats.name.replace(/^\//, ""),
-    CPUPerc: `${cpuShare(stats).toFixed(2)}%`,
+    ID: isFull ? usage.ID : shortId(usage.ID),
+    Name: usage.Name,
+    CPUPerc: `${usage.CPUPercent.toFixed(2)}%`,
     MemUsage: `${bytesSize(used)} / ${bytesSize(limit)}`,
     MemPerc: `${(limit > 0 ? (used / limit) * 100 : 0).toFixed(2)}%`,
-    NetIO: pair(sum(interfaces.map(({ rx_bytes }) => rx_bytes)), sum(interfaces.map(({ tx_bytes }) => tx_bytes))),
-    BlockIO: pair(blocks("read"), blocks("write")),
-    PIDs: String(pids_stats.current ?? 0),
+    NetIO: pair(usage.ReceivedBytes, usage.SentBytes),
+    BlockIO: pair(usage.ReadBytes, usage.WrittenBytes),
+    PIDs: String(usage.PIDs),
   }
 }
 
-const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((all, one) => all + one, 0)
-
-/** In percent of one CPU. */
-function cpuShare({ cpu_stats: now, precpu_stats: before }: api.Stats): number {
-  const used = now.cpu_usage.total_usage - before.cpu_usage.total_usage
-  const passed = (now.system_cpu_usage ?? 0) - (before.system_cpu_usage ?? 0)
-  return used > 0 && passed > 0 ? (used / passed) * (now.online_cpus ?? 1) * 100 : 0
+/** The values of a container that could not be measured, as docker shows them. */
+export const unknownUsage: Row = {
+  CPUPerc: "--",
+  MemUsage: "-- / --",
+  MemPerc: "--",
+  NetIO: "--",
+  BlockIO: "--",
+  PIDs: "--",
 }

@@ -1,3 +1,4 @@
+import type { Stats } from "../../nodes/engine/container-usage.ts"
 import { at, type Engine, type RequestOptions } from "../engine-client.ts"
 import type { ContainerSummary } from "../types.ts"
 import { type GoList, getList, getObject, type List, postObject } from "./call.ts"
@@ -63,34 +64,7 @@ export interface FileChange {
   readonly Path: string
 }
 
-/** Part of the response to GET /containers/ID/stats. A stopped container has few of the fields. */
-export interface Stats {
-  readonly id: string
-  readonly name: string
-  readonly cpu_stats: Cpu
-  readonly precpu_stats: Cpu
-  readonly memory_stats: {
-    readonly usage?: number
-    readonly limit?: number
-    readonly stats?: {
-      readonly inactive_file?: number
-      readonly total_inactive_file?: number
-      readonly anon?: number
-      readonly rss?: number
-    }
-  }
-  readonly pids_stats: { readonly current?: number }
-  readonly networks?: Readonly<Record<string, { readonly rx_bytes: number; readonly tx_bytes: number }>>
-  readonly blkio_stats: {
-    readonly io_service_bytes_recursive?: ReadonlyArray<{ readonly op: string; readonly value: number }> | null
-  }
-}
-
-export interface Cpu {
-  readonly cpu_usage: { readonly total_usage: number }
-  readonly system_cpu_usage?: number
-  readonly online_cpus?: number
-}
+export type { Cpu, Stats } from "../../nodes/engine/container-usage.ts"
 
 export const listContainers = (engine: Engine, options?: RequestOptions): Promise<List<ContainerSummary>> =>
   getList(engine, "/containers/json", options)
@@ -126,4 +100,5 @@ export const inspectExec = (
   engine: Engine,
   id: string,
   options?: RequestOptions,
-): Promise<{ readonly ExitCode: number | null }> => getObject(engine, at("exec", id, "/json"), options)
+): Promise<{ readonly ExitCode: number | null; readonly Running?: boolean }> =>
+  getObject(engine, at("exec", id, "/json"), options)

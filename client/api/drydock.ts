@@ -1,6 +1,7 @@
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
+import type { ClusterUsage, ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
 import type { Plan } from "../../scheduler/plan/plan.ts"
@@ -43,6 +44,17 @@ export const rebalanceTasks = (engine: Engine, options?: RequestOptions): Promis
 
 export const examineNetwork = (engine: Engine, id: string, options?: RequestOptions): Promise<Examination> =>
   getObject(engine, at("drydock/networks", id, "/doctor"), options)
+
+/** The last known CPU and memory use of every node. A request starts new measurements; it does not wait for them. */
+export const getClusterUsage = (engine: Engine): Promise<ClusterUsage> => getObject(engine, "/drydock/usage")
+
+/** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. */
+export const getTaskStats = (
+  engine: Engine,
+  nodeId: string,
+  serviceIds: ReadonlyArray<string> = [],
+): Promise<List<ContainerUsage>> =>
+  getList(engine, at("drydock/nodes", nodeId, "/stats"), { query: { services: serviceIds.join(",") || undefined } })
 
 /** Daemons on real hosts only. */
 export const inspectHost = (engine: Engine): Promise<HostReport> => getObject(engine, "/drydock/host")

@@ -8,10 +8,14 @@ import type { ApiError } from "../../core/errors.ts"
 import { onUpgrade } from "../../nodes/api/connections.ts"
 import { type Json, objectAt } from "../../nodes/api/json.ts"
 import { apiVersion, splitVersion } from "../../nodes/api/protocol-version.ts"
+import { refuseUpgrade } from "../../nodes/api/refuse-upgrade.ts"
+import { isTaskExec } from "../../nodes/api/task-exec.ts"
 import { type Attachment, containerAttachment, execAttachment, relay, unsent_max } from "./attachment.ts"
 import { named } from "./body.ts"
 import { buildKitOf, buildKitTarget } from "./buildkit/serve.ts"
-import type { LocalEngine } from "./local-engine.ts"
+import { DetachKeys } from "./detach-keys.ts"
+import type { LocalEngine, SimulatedGateway } from "./local-engine.ts"
+import { serveTaskExec } from "./task-exec.ts"
 
 /** The requests by which the docker CLI leaves HTTP to type at a process and to see what it writes. */
 const target = /^\/(containers|exec)\/([^/?]+)\/(attach|attach\/ws|start)(?:\?(.*))?$/
@@ -30,23 +34,27 @@ const webSockets = new WebSocketServer({ noServer: true, clientTracking: false, 
  */
 export function serveUpgrades(
   server: Server,
-  engine: LocalEngine,
+  gateway: SimulatedGateway,
   refused: (request: IncomingMessage) => ApiError | undefined,
   context: Context.Context<never> = Context.empty(),
 ): void {
+  const { engine } = gateway
   const openBuildKit = buildKitOf(engine)
   const urlOf = ({ url = "" }: IncomingMessage): string => splitVersion(url).url
   onUpgrade(
     server,
-    (request) => buildKitTarget.test(urlOf(request)) || target.test(urlOf(request)),
+    (request) => buildKitTarget.test(urlOf(request)) || target.test(urlOf(request)) || isTaskExec(request),
     (request, socket, head) => {
       const error = refused(request)
-      if (error) refuse(socket, error)
+      if (error) refuseUpgrade(socket, error)
       else if (buildKitTarget.test(urlOf(request))) openBuildKit(request, socket, head)
       else {
         const gone = new AbortController()
         socket.once("close", () => gone.abort())
-        Effect.runForkWith(context)(open(engine, request, socket, head), { signal: gone.signal })
+        const session = isTaskExec(request)
+          ? serveTaskExec(gateway, request, socket, head)
+          : open(engine, request, socket, head)
+        Effect.runForkWith(context)(session, { signal: gone.signal })
       }
     },
   )
@@ -80,7 +88,7 @@ const open = (engine: LocalEngine, request: IncomingMessage, socket: Duplex, hea
       input,
       attachment.awaitsStart || /^(Docker-Client|compose|Go-)/.test(request.headers["user-agent"] ?? "") ? 0 : pause_ms,
     )
-  }).pipe(Effect.catch((error) => Effect.sync(() => refuse(socket, error))))
+  }).pipe(Effect.catch((error) => Effect.sync(() => refuseUpgrade(socket, error))))
 
 const converse = Effect.fnUntraced(function* (
   engine: LocalEngine,
@@ -106,17 +114,6 @@ const converse = Effect.fnUntraced(function* (
   })
   socket.end()
 })
-
-function refuse(socket: Duplex, { status, message }: ApiError): void {
-  const body = `${JSON.stringify({ message })}\n`
-  const lines = [
-    `HTTP/1.1 ${status} Error`,
-    "Content-Type: application/json",
-    `Content-Length: ${Buffer.byteLength(body)}`,
-  ]
-  socket.on("error", () => socket.destroy())
-  socket.end(`${lines.join("\r\n")}\r\nConnection: close\r\n\r\n${body}`)
-}
 
 function parsed(text: string): Json {
   try {
@@ -158,19 +155,11 @@ class Input {
   /** Tells what comes from now on.  */
   read(detachKeys: string, type: (data: string) => void, end: () => void): void {
     const socket = this.#socket
-    let held = ""
+    const keys = new DetachKeys(detachKeys)
     const take = (data: Buffer): void => {
-      if (data.length === 0) return
-      let text = held + data.toString("latin1")
-      held = ""
-      if (detachKeys && text.includes(detachKeys)) {
-        socket.end()
-        return
-      }
-      for (let length = 1; length < detachKeys.length; length++)
-        if (text.endsWith(detachKeys.slice(0, length))) held = text.slice(-length)
-      text = text.slice(0, text.length - held.length)
-      if (text !== "") type(text)
+      const text = keys.filter(data.toString("latin1"))
+      if (text === undefined) socket.end()
+      else if (text !== "") type(text)
     }
     take(this.#early)
     socket.on("data", take)

@@ -29,7 +29,7 @@ export interface Attachment {
   /** Run once the output is heard. */
   readonly begin: Effect.Effect<void, ApiError>
   /** Comes when there will be no more output. */
-  readonly ended: Effect.Effect<unknown>
+  readonly ended: Effect.Effect<unknown, ApiError>
 }
 
 const both = ["stdout", "stderr"] as const

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { randomBytes } from "../../core/platform/crypto.ts"
-import { listAt, objectAt } from "../../nodes/api/json.ts"
+import { type Json, listAt, objectAt } from "../../nodes/api/json.ts"
 import { json, nothing } from "../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../nodes/api/route.ts"
 import { isUp } from "../engine/container.ts"
@@ -14,7 +14,9 @@ const instances_max = 100
 
 /** `docker exec` in simulated containers. attachment.ts starts them. */
 export const execRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
-  route("POST", "/containers/:name/exec", (call) => create(engine, call)),
+  route("POST", "/containers/:name/exec", (call) =>
+    Effect.map(createExec(engine, call.param("name"), engineBody(call)), (Id) => json({ Id }, 201)),
+  ),
   route("POST", "/exec/:id/resize", (call) =>
     Effect.gen(function* () {
       yield* findExec(engine, call.param("id"))
@@ -30,10 +32,14 @@ export const execRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
 export const resize = (engine: LocalEngine, id: string, call: Call): Effect.Effect<void> =>
   engine.request({ op: "resize", id, rows: Number(call.query("h")) || 24, columns: Number(call.query("w")) || 80 })
 
-const create = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
-  const name = call.param("name")
+/** Returns the ID. The body is read only once the container is found, as Docker does. */
+export const createExec = Effect.fnUntraced(function* (
+  engine: LocalEngine,
+  name: string,
+  readBody: Effect.Effect<Json, ApiError>,
+) {
   const container = yield* findContainer(engine, name)
-  const body = yield* engineBody(call)
+  const body = yield* readBody
   const argv = listAt(body, "Cmd").map(String)
   if (argv.length === 0) return yield* Effect.fail(apiError(400, "no exec command specified"))
   if (container.State.Status === "paused")
@@ -63,7 +69,7 @@ const create = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   })
   const [oldest] = engine.execs.keys()
   if (engine.execs.size > instances_max && oldest !== undefined) engine.execs.delete(oldest)
-  return json({ Id }, 201)
+  return Id
 })
 
 export function findExec(engine: LocalEngine, id: string): Effect.Effect<ExecInstance, ApiError> {

@@ -89,4 +89,15 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly logs: (containerId: string, options: ContainerLogOptions) => Stream.Stream<LogEntry, ApiError>
 }
 
-export type SimulatedGateway = Gateway & { readonly engine: LocalEngine }
+/** The engine of another simulated host, as a manager reaches it. */
+export interface LinkedEngine {
+  readonly engine: LocalEngine
+  /** Why the links that lead to it no longer do; undefined while they do. */
+  readonly failure: () => ApiError | undefined
+}
+
+export type SimulatedGateway = Gateway & {
+  readonly engine: LocalEngine
+  /** Absent: the host is not part of a simulated cluster. */
+  readonly linkTo?: (nodeId: string) => Answer<LinkedEngine>
+}

@@ -10,9 +10,9 @@ import { ApiLevel } from "../../nodes/api/protocol-version.ts"
 import { json, streamed } from "../../nodes/api/reply.ts"
 import { type Call, type Route, route } from "../../nodes/api/route.ts"
 import { isUp, type SimulatedContainer, shownCommand } from "../engine/container.ts"
-import { usageOf } from "../engine/usage.ts"
 import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
+import { renderStats, type Sample, sampleEvery_ms, sampleOf } from "./stats.ts"
 
 /** `docker top` and `docker stats`. */
 export const processRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
@@ -91,9 +91,6 @@ function processesOf(engine: LocalEngine, container: SimulatedContainer): Proces
   return { Titles: columns, Processes: rows.length > 0 ? rows : [only] }
 }
 
-/** How often a reader hears of it. */
-const every_ms = 1_000
-
 const stats = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const { Id } = yield* findContainer(engine, call.param("name"))
   const isOnce = call.query("stream") !== undefined && !call.flag("stream")
@@ -102,76 +99,23 @@ const stats = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine
   const look = (): Buffer => {
     const container = engine.containers().find((one) => one.Id === Id)
     const sample = container && sampleOf(gateway, engine, container)
-    const text = JSON.stringify(container ? { ...render(container, sample, before), ...system } : {})
+    const text = JSON.stringify(container ? { ...renderStats(container, sample, before), ...system } : {})
     before = sample
     return Buffer.from(`${text}\n`)
   }
   if (isOnce) {
     if (!call.flag("one-shot")) {
       look()
-      yield* Effect.sleep(every_ms)
+      yield* Effect.sleep(sampleEvery_ms)
     }
     return streamed(Stream.make(look()), "application/json")
   }
   const samples = Stream.paginate<boolean, Buffer>(true, (isFirst) =>
     Effect.gen(function* () {
-      if (!isFirst) yield* Effect.sleep(every_ms)
+      if (!isFirst) yield* Effect.sleep(sampleEvery_ms)
       const isThere = engine.containers().some((one) => one.Id === Id)
       return [[look()], isThere ? Option.some(false) : Option.none()] as const
     }),
   )
   return streamed(samples, "application/json")
 })
-
-/** What is measured of a container: its time on CPUs and that of its host, in nanoseconds, and its memory. */
-interface Sample {
-  readonly at: Instant
-  readonly cpu: number
-  readonly system: number
-  readonly cpus: number
-  readonly memory: number
-  readonly limit: number
-  readonly pids: number
-}
-
-function sampleOf(
-  gateway: Gateway,
-  engine: LocalEngine,
-  { Id, Request, State }: SimulatedContainer,
-): Sample | undefined {
-  if (!isUp(State)) return undefined
-  const { now: at, cpus, memoryBytes } = gateway.local()
-  const { cpu_ms, memoryBytes: memory, pids } = usageOf(engine.kernel(Id), at)
-  return {
-    at,
-    cpu: Math.round(cpu_ms * 1e6),
-    system: at * 1e6 * cpus,
-    cpus,
-    memory,
-    limit: Request.spec.Resources?.Limits?.MemoryBytes || memoryBytes,
-    pids,
-  }
-}
-
-function render({ Id, Name }: SimulatedContainer, sample: Sample | undefined, before: Sample | undefined): object {
-  const cpu = (one: Sample | undefined) => ({
-    cpu_usage: { total_usage: one?.cpu ?? 0, usage_in_kernelmode: 0, usage_in_usermode: one?.cpu ?? 0 },
-    ...(one && { system_cpu_usage: one.system, online_cpus: one.cpus }),
-    throttling_data: { periods: 0, throttled_periods: 0, throttled_time: 0 },
-  })
-  const time = (one: Sample | undefined): string => (one ? toRfc3339(one.at) : "0001-01-01T00:00:00Z")
-  return {
-    id: Id,
-    name: `/${Name}`,
-    read: time(sample),
-    preread: time(before),
-    pids_stats: sample ? { current: sample.pids } : {},
-    blkio_stats: { io_service_bytes_recursive: [] },
-    num_procs: 0,
-    storage_stats: {},
-    cpu_stats: cpu(sample),
-    precpu_stats: cpu(before),
-    memory_stats: sample ? { usage: sample.memory, stats: {}, limit: sample.limit } : {},
-    ...(sample && { networks: { eth0: { rx_bytes: 876, rx_packets: 10, tx_bytes: 0, tx_packets: 0 } } }),
-  }
-}

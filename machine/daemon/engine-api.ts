@@ -52,7 +52,7 @@ export const serveSimulatedApi: (options: SimulatedApiOptions) => Effect.Effect<
     const handler = yield* NodeHttpServer.makeHandler(app, { scope: yield* Effect.scope })
     const server = createServer(skipLengthCheck).on("request", handler)
     // Only the daemon comes here, which has asked who its client is.
-    serveUpgrades(server, gateway.engine, () => undefined)
+    serveUpgrades(server, gateway, () => undefined)
     yield* Effect.acquireRelease(
       Effect.callback<void>((resume) => {
         server.listen(socketPath, () => resume(Effect.void))

@@ -8,6 +8,7 @@ import { socketIn } from "../../nodes/daemon/data-dir.ts"
 import type { OpenEngine } from "../../nodes/daemon/engine-runner.ts"
 import { EventLog } from "../../nodes/engine/event-log.ts"
 import { describeHost } from "../engine/description.ts"
+import { UsageMeter } from "../engine/usage-meter.ts"
 import { serveSimulatedApi } from "./engine-api.ts"
 import { EngineFile } from "./engine-file.ts"
 import { SimulatedRunner } from "./runner.ts"
@@ -40,8 +41,10 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* ({ da
   }
   const api = { runner, events, hostFolders, hostname: nodeName, now: clock.now, socketPath }
   const address = yield* serveSimulatedApi(api)
+  const meter = new UsageMeter()
   return {
     address,
+    usage: () => meter.read(runner.engine, clock.now()),
     hostFolders,
     command: (_, number, command) => runner.command(number, command),
     describe: Effect.sync(() => describeHost(nodeName, {}, runner.engine.plugins())),

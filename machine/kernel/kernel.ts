@@ -333,8 +333,12 @@ export class Kernel implements System<Process> {
 
   /** Milliseconds of a CPU that its processes have used by now, those that ended too. */
   cpuTime(now: Instant): Millis {
+    // Observers call this outside the recorded inputs, so it must leave no trace.
+    const { clock } = this
     this.clock = now
-    return this.processes.reduce((sum, { cpu_ms }) => sum + cpu_ms, this.#endedCpu_ms)
+    const used_ms = this.processes.reduce((sum, { cpu_ms }) => sum + cpu_ms, this.#endedCpu_ms)
+    this.clock = clock
+    return used_ms
   }
 
   get memory(): number {

@@ -16,6 +16,7 @@ import { eventRoutes } from "./events.ts"
 import { infoRoutes } from "./info.ts"
 import { logRoutes } from "./logs.ts"
 import { networkRoutes } from "./networks.ts"
+import { nodeAccessRoutes } from "./node-access.ts"
 import { nodeRoutes } from "./nodes.ts"
 import { pingRoutes } from "./ping.ts"
 import { plainTarget } from "./plain-target.ts"
@@ -92,6 +93,7 @@ export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Ro
   ...logRoutes(gateway),
   ...(gateway.engine?.routes(gateway) ?? []),
   ...planningRoutes(gateway),
+  ...(gateway.nodes ? nodeAccessRoutes(gateway, gateway.nodes) : []),
   ...(simulation ? drydockRoutes(simulation) : gateway.status ? statusRoutes(gateway.status) : []),
 ]
 

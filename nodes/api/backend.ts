@@ -10,6 +10,7 @@ import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { NetworkView } from "../network/view.ts"
 import type { LogOptions, LogSelector } from "../protocol/log-broker.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
+import type { ClusterUsage, ContainerUsage } from "../protocol/usage.ts"
 import type { Route } from "./route.ts"
 import type { SwarmBackend } from "./swarm-backend.ts"
 
@@ -96,6 +97,20 @@ export interface HostFolders {
 /** Marks the requests of those who may not mount folders of this machine. A client that sends it itself only says so of itself. */
 export const guestHeader = "x-drydock-guest"
 
+/** A manager's access to the engines of all nodes. Nothing of it goes through the Raft log. */
+export interface NodeAccess {
+  /**
+   * The last known CPU and memory use of every node. Returns at once, and starts new measurements in the background:
+   * nothing is measured while nobody calls this.
+   */
+  readonly usage: () => ClusterUsage
+  /** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. */
+  readonly taskStats: (
+    nodeId: string,
+    serviceIds: ReadonlyArray<string>,
+  ) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError>
+}
+
 /** What one API server stands before: its host, and through it the cluster. */
 export class ClusterBackend extends Context.Service<
   ClusterBackend,
@@ -117,6 +132,8 @@ export class ClusterBackend extends Context.Service<
      * `withSaid`: with its last messages, and what its entries are about.
      */
     readonly status?: (withSaid?: boolean) => Effect.Effect<ClusterStatus, ApiError>
+    /** Absent: this is a bare engine. */
+    readonly nodes?: NodeAccess
     /** The digest ("sha256:...") that a registry has for an image. Absent: no registry can be reached. */
     readonly digest?: (image: string) => Effect.Effect<string, ApiError>
   }

@@ -3,6 +3,7 @@ import { createServer } from "node:http"
 import { hostname } from "node:os"
 import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
@@ -38,6 +39,8 @@ import { ingressSamples, nodeSamples } from "./node-metrics.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
 import { type LiveNode, makeLiveNode } from "./platform/node.ts"
 import { openDirectly, openToNode, senderOf } from "./platform/node-streams.ts"
+import { LinkedNodes } from "./remote/linked-nodes.ts"
+import { requestType } from "./remote/requests.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
 import { describeSystem } from "./system-description.ts"
@@ -154,6 +157,8 @@ export const startDaemon: (
     if (lacking)
       log.warn("this host can be a worker, but no manager", { reason: lacking.message, remedy: lacking.remedy })
     const status = new LiveStatus(nodeName, clock, () => live?.node)
+    const fork = yield* FiberSet.makeRuntime<never, void, never>()
+    const nodes = new LinkedNodes({ node: () => live?.node, streams: ownStreams, runner, log, fork })
     const own = systemAddress()
     live = yield* makeLiveNode({
       dataDir: config.dataDir,
@@ -163,6 +168,7 @@ export const startDaemon: (
       describe: description,
       engine: runner.command,
       stream: (from, header, stream) => {
+        if (header.type === requestType) return nodes.server.take(from, header, stream)
         if (header.type !== framesHeader.type && header.type !== doctorHeader.type) return ingress.take(header, stream)
         const sender = senderOf(ownStreams(), from, header, stream)
         if (sender === undefined) return
@@ -216,6 +222,7 @@ export const startDaemon: (
       config,
       events,
       status,
+      nodes,
       describe: description,
       now: clock.wall,
       onLeave: runner.leaveNetworks ?? Effect.void,
@@ -226,6 +233,7 @@ export const startDaemon: (
       engine,
       routes: [...doctorRoutes(node, doctor), ...migrationRoutes({ config, nodeName, runner, ingress })],
       taskSocket,
+      taskExec: nodes.taskExec(gateway),
       ...(runner.holdNetwork && {
         attach: {
           known: () => {

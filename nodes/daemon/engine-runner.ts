@@ -19,6 +19,7 @@ import { hostResolver } from "../network/names/host-resolver.ts"
 import { dataPathLabel, networksLabel, type RecordChanges } from "../network/record.ts"
 import { type FrameTunnel, type FrameTunnelOptions, makeFrameTunnel } from "../network/tunnel/frame-tunnel.ts"
 import type { AttachmentRequest, RefusedAttachment } from "../protocol/dispatcher.ts"
+import type { NodeUsage } from "../protocol/usage.ts"
 import type { DataPath, EngineChoice } from "./config.ts"
 import type { HostClock } from "./driver/host-clock.ts"
 import { callEngine } from "./engine-client.ts"
@@ -34,6 +35,8 @@ export interface EngineRunner {
   readonly command: (nodeId: string, number: number, command: EngineCommand) => void
   /** What it says of its host. */
   readonly describe: Effect.Effect<NodeDescription, ApiError>
+  /** What the containers of a simulated one use. Absent: the host's own use counts. */
+  readonly usage?: () => NodeUsage
   /** Where this host reaches the container of one of its tasks; undefined while it does not run. */
   readonly addressOf: (taskId: string) => string | undefined
   /**

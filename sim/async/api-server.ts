@@ -81,7 +81,7 @@ export function createApiServer(gateway: SimulatedGateway, hosts: ReadonlyArray<
   server.on("request", handler)
   serveUpgrades(
     server,
-    gateway.engine,
+    gateway,
     ({ headers }) => accessError({ host: headers.host, origin: headers.origin }, hosts),
     context,
   )

@@ -8,11 +8,13 @@ import type { World } from "../cluster/world.ts"
 import type { ClusterRequests } from "./cluster-requests.ts"
 import { localEngineOf } from "./local-engine.ts"
 import { localViewOf } from "./local-view.ts"
+import { SimulatedNodes } from "./simulated-nodes.ts"
 
 /** What stands behind the Engine API of each simulated host. */
 export class HostGateways {
   readonly #world: World
   readonly #requests: ClusterRequests
+  readonly #nodes: SimulatedNodes
   readonly #events = new Map<Host, EventLog>()
   /** Of all hosts: images and volumes go from one to the other. */
   readonly #hostFolders: HostFolders = { areMounted: false }
@@ -20,6 +22,7 @@ export class HostGateways {
   constructor(world: World, requests: ClusterRequests) {
     this.#world = world
     this.#requests = requests
+    this.#nodes = new SimulatedNodes(world, (host) => this.gateway(host))
     world.listen((host, message) => this.#eventsOf(host).add(message))
     world.observe((host, output) => {
       if (output.type === "applied") this.#eventsOf(host).applied(world.now, output.index, output.changes)
@@ -36,6 +39,8 @@ export class HostGateways {
       events: this.#eventsOf(host),
       logs: (selector, options) => this.#requests.logs(host, selector, options),
       swarm: this.#requests.swarm(host),
+      nodes: this.#nodes.accessFrom(host),
+      linkTo: (nodeId) => this.#nodes.link(host, nodeId),
       digest: (image) =>
         Effect.suspend(() => {
           const refused = host.engine.pullError(image)

@@ -109,7 +109,7 @@ export class Servers {
     const gateway = this.#apis.gateway(host)
     return makeApi({
       ...options,
-      serveUpgrades: (server, refused) => serveUpgrades(server, gateway.engine, refused),
+      serveUpgrades: (server, refused) => serveUpgrades(server, gateway, refused),
     }).pipe(
       Effect.provideService(ClusterBackend, gateway),
       Effect.provideService(SimulationBackend, this.#apis.simulation()),

@@ -7,7 +7,7 @@ import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 
-/** A simulated cluster of one manager and one worker with the APIs of its machines. */
+/** A simulated cluster with the APIs of its machines: one manager and one worker by default. */
 export interface ServedSimulation {
   readonly cluster: Cluster
   readonly paced: PacedCluster
@@ -18,9 +18,14 @@ export interface ServedSimulation {
 }
 
 /** `speed`: how many times as fast as the clock on the wall. */
-export async function serveSimulation(seed: string, speed = 100, sizes: HostSizes = {}): Promise<ServedSimulation> {
+export async function serveSimulation(
+  seed: string,
+  speed = 100,
+  sizes: HostSizes = {},
+  counts = { managers: 1, workers: 1 },
+): Promise<ServedSimulation> {
   const scope = Effect.runSync(Scope.make())
-  const session = new LiveSession({ seed, managers: 1, workers: 1, start: defaultStart, sizes })
+  const session = new LiveSession({ seed, ...counts, start: defaultStart, sizes })
   const { cluster } = session
   cluster.converge()
   const paced = new PacedCluster(session, speed)

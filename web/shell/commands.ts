@@ -34,7 +34,7 @@ export function commandsOf(attendant = nobody): Group {
     rename: entry(containers, "rename", "Rename a container"),
     run: entry(attached, "run", "Create and run a container from an image"),
     start: entry(attached, "start", "Start stopped containers"),
-    stats: entry(containers, "stats", "Show the resources that containers use"),
+    stats: entry(() => import("../../cli/container/stats.ts"), "engineStats", "Show the resources that containers use"),
     top: entry(containers, "top", "List a container's processes"),
     unpause: entry(containers, "unpause", "Let paused containers go on"),
     update: entry(containers, "update", "Change the limits or the restart policy of containers"),

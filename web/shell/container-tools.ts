@@ -1,15 +1,11 @@
-import { bool, format, list, text } from "../../cli/args/flag.ts"
+import { bool, list, text } from "../../cli/args/flag.ts"
 import { atLeast, type Command, command, exactly } from "../../cli/command.ts"
-import { usageListing, usageOf } from "../../cli/container/usage.ts"
-import { renderList } from "../../cli/format/listing.ts"
 import { alignColumns } from "../../cli/format/tabwriter.ts"
-import { drawn } from "../../cli/written.ts"
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach } from "../../client/errors.ts"
 import { copyFrom, copyInto } from "../../client/files/copy.ts"
 import { splitTag } from "../../client/image-names.ts"
-import { interruptible } from "../../client/interruptible.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import { restartPolicyOf, runFlags } from "./run-flags.ts"
 
@@ -99,33 +95,6 @@ export const top = command({
     const rows = [Titles, ...(Processes ?? [])].map((cells) => `${cells.map(shownLine).join("\t")}\n`)
     cli.out(alignColumns(rows.join(""), { minWidth: 10, padding: 3 }))
   },
-})
-
-export const stats = command({
-  usage: "[OPTIONS] [CONTAINER...]",
-  arity: atLeast(0),
-  flags: {
-    all: bool("Show all containers, not only those that run", { short: "a" }),
-    format: format(),
-    "no-stream": bool("Print the first result, and end"),
-  },
-  run: (cli, { flags, args }) =>
-    interruptible(cli, async (signal) => {
-      const all = async () => {
-        const listed = await api.listContainers(cli.engine, {
-          query: { all: flags.all },
-        })
-        return listed.map(({ Id }) => Id)
-      }
-      for (let lines = 0; !signal.aborted; await cli.sleep(1_000)) {
-        const rows = await Promise.all((args.length > 0 ? args : await all()).map((one) => usageOf(cli, one, false)))
-        const table = await renderList(usageListing, rows, { format: flags.format, quiet: false })
-        if (lines > 0 && cli.isTerminal) cli.out(drawn(`\x1b[${lines}A\x1b[J`))
-        cli.out(table)
-        if (flags["no-stream"]) return
-        lines = table.split("\n").length - 1
-      }
-    }),
 })
 
 export const commit = command({

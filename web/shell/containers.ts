@@ -4,13 +4,14 @@ import type { Cli } from "../../cli/cli.ts"
 import { atLeast, type Command, command, exactly, type Input } from "../../cli/command.ts"
 import { runOnConsole } from "../../cli/container/converse.ts"
 import { start } from "../../cli/container/lifecycle.ts"
+import { processFlags, processOf } from "../../cli/container/process-flags.ts"
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, interrupted } from "../../client/errors.ts"
 import { pullImage } from "../../client/pull.ts"
 import type { LocalEngine } from "../../machine/api/local-engine.ts"
 import type { Streams } from "./async-program.ts"
-import { containerOf, processFlags, processOf, runFlags } from "./run-flags.ts"
+import { containerOf, runFlags } from "./run-flags.ts"
 
 /** What commands need that talk to a container as it runs. */
 export interface Attendant {
@@ -129,7 +130,7 @@ async function exec(cli: Cli, attendant: Attendant, { flags, args }: Input<typeo
   const request = { ...processOf(flags, cli), Cmd, Privileged: flags.privileged }
   const engine = attendant.engineOf(cli)
   if (engine === undefined || flags.detach) return exitWith(await runOnConsole(cli, name, request, flags))
-  const body = { ...request, AttachStdin: flags.interactive }
+  const body = { ...request, AttachStdin: flags.interactive, AttachStdout: true, AttachStderr: true }
   const { Id } = await api.createExec(cli.engine, name, { body })
   const begun = cli.engine.post(at("exec", Id, "/start"), {
     body: { Detach: true, Tty: flags.tty, ConsoleSize: [24, cli.columns] },

@@ -1,7 +1,7 @@
 import { bool, bytes, cpus, type FlagValues, int, labels, list, many, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
+import { processFlags, processOf } from "../../cli/container/process-flags.ts"
 import { serviceFlags } from "../../cli/service/flags.ts"
-import { mergeEnv } from "../../cli/service/options/environment.ts"
 import { cut, omitEmpty, toMap } from "../../cli/service/options/key-value.ts"
 import { parseMount } from "../../cli/service/options/mount.ts"
 import { parseExtraHost } from "../../cli/service/options/simple-values.ts"
@@ -9,17 +9,6 @@ import { healthcheck } from "../../cli/service/policies.ts"
 import { CliError } from "../../client/errors.ts"
 import { parsePorts } from "../../core/go/ports.ts"
 import { resolve } from "../platform/path.ts"
-
-export const processFlags = {
-  detach: bool("Run in the background", { short: "d" }),
-  env: list("Set environment variables", { short: "e" }),
-  "env-file": list("Read in a file of environment variables"),
-  interactive: bool("Keep STDIN open even if not attached", { short: "i" }),
-  privileged: bool("Give extended privileges"),
-  tty: bool("Allocate a pseudo-TTY", { short: "t" }),
-  user: text("Username or UID", { short: "u" }),
-  workdir: text("Working directory inside the container", { short: "w" }),
-}
 
 export const runFlags = {
   ...processFlags,
@@ -71,16 +60,6 @@ export const runFlags = {
   "volumes-from": list("Mount the volumes of another container"),
 }
 
-/** What the bodies of `create` and `exec` have in common. */
-export const processOf = (flags: FlagValues<typeof processFlags>, { env }: Cli): object => ({
-  Tty: flags.tty,
-  User: flags.user,
-  WorkingDir: flags.workdir,
-  AttachStdout: true,
-  AttachStderr: true,
-  Env: mergeEnv(flags["env-file"], flags.env, env),
-})
-
 export function restartPolicyOf(option: string): object {
   const [Name, retries = "0"] = option.split(":")
   return { Name, MaximumRetryCount: Number(retries) }
@@ -111,6 +90,8 @@ export function containerOf(
   const keysOf = (names: ReadonlyArray<string>) => Object.fromEntries(names.map((name) => [name, {}]))
   return {
     ...processOf(flags, cli),
+    AttachStdout: true,
+    AttachStderr: true,
     Image,
     Cmd,
     OpenStdin: flags.interactive,

@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
-import type { Gateway, LocalView } from "../../api/backend.ts"
+import type { Gateway, LocalView, NodeAccess } from "../../api/backend.ts"
 import { logStream } from "../../api/log-stream.ts"
 import { swarmBackend } from "../../api/swarm-backend.ts"
 import type { EventLog } from "../../engine/event-log.ts"
@@ -23,6 +23,7 @@ export interface DaemonBackendOptions {
   readonly config: DaemonConfig
   readonly events: EventLog
   readonly status: LiveStatus
+  readonly nodes: NodeAccess
   readonly describe: () => NodeDescription
   readonly now: () => number
   /** What is still to be done on this machine once its node has left the swarm. */
@@ -44,6 +45,7 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
     request: (request) => ask(node, request),
     local: () => localView(options),
     events,
+    nodes: options.nodes,
     status: (withSaid) => options.status.status(withSaid),
     logs: (selector, logOptions) =>
       logStream((tell) => Effect.sync(() => node.control.readLogs(selector, logOptions, tell))),

@@ -7,6 +7,7 @@ import { guestError } from "../../api/host-folders-guard.ts"
 import { plainTarget } from "../../api/plain-target.ts"
 import { splitVersion } from "../../api/protocol-version.ts"
 import type { Route } from "../../api/route.ts"
+import { isTaskExec } from "../../api/task-exec.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { forward } from "./proxy/forward.ts"
 import { type Change, forwardChanged } from "./proxy/forward-json.ts"
@@ -15,6 +16,8 @@ import { hijack, upgrade } from "./proxy/hijack.ts"
 import { writeError, writeRawError } from "./proxy/write-error.ts"
 
 export type RequestListener = (request: IncomingMessage, response: ServerResponse) => void
+
+export type TaskExecHandler = (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 
 export interface ApiHandlerOptions {
   readonly engine: UnixAddress
@@ -30,6 +33,8 @@ export interface ApiHandlerOptions {
   readonly hostFolders?: HostFolders | undefined
   /** What is changed on its way to the engine, and how. */
   readonly changed?: { readonly when: (method: string, url: string) => boolean; readonly change: Change }
+  /** Takes the connections of `drydock exec` in a task. */
+  readonly taskExec?: TaskExecHandler | undefined
   /** Told when a request has been answered (101 and 0, cut off, included). */
   readonly answered?: (request: IncomingMessage, status: number, ms: number) => void
 }
@@ -98,14 +103,18 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
       if (isOwn(url) || options.changed?.when(method, url)) response.writeContinue()
       request(trust)(incoming, response)
     },
-    upgrades: (incoming) => upgraded.test(pathOf(plainTarget(incoming.url ?? "/") ?? "/")),
+    upgrades: (incoming) =>
+      upgraded.test(pathOf(plainTarget(incoming.url ?? "/") ?? "/")) ||
+      (options.taskExec !== undefined && isTaskExec(incoming)),
     upgrade: (trust) => (incoming, socket, head) => {
       incoming.url = plainTarget(incoming.url ?? "/") ?? "/"
       const error = refused(incoming, trust)
       if (error) writeRawError(socket, error)
       else {
         options.answered?.(incoming, 101, 0)
-        guarded(socket, () => upgrade(engine, incoming, socket, head))
+        guarded(socket, () =>
+          isTaskExec(incoming) ? options.taskExec?.(incoming, socket, head) : upgrade(engine, incoming, socket, head),
+        )
       }
     },
   }

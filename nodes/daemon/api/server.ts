@@ -33,6 +33,7 @@ export interface ApiServerOptions {
   readonly tls?: ApiTls
   /** Further names by which clients may call in their Host header. */
   readonly hosts: ReadonlyArray<string>
+  readonly taskExec?: ApiHandlerOptions["taskExec"]
   readonly answered?: ApiHandlerOptions["answered"]
 }
 
@@ -62,6 +63,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       isMerged: showsNetworks,
       hosts,
       hostFolders: options.hostFolders,
+      taskExec: options.taskExec,
       ...(attach && { changed: { when: namesNetworks, change: withEngineNames(attach) } }),
       ...(answered && { answered }),
     })

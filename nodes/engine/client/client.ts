@@ -66,6 +66,8 @@ export class StatusError extends Error {
 const errorMessage = (body: unknown): string =>
   (typeof body === "object" && body !== null && "message" in body ? String(body.message) : String(body ?? "")).trim()
 
+const keepAlive_ms = 30_000
+
 /** Responses beyond this size are not read into memory. */
 const bytes_max = 64 * 1024 * 1024
 
@@ -104,6 +106,8 @@ export async function hijack(address: Address, request: ApiRequest): Promise<Dup
     outgoing.on("error", reject)
     outgoing.on("upgrade", (_, socket, first) => {
       if (first.length > 0) socket.unshift(first)
+      // Firewalls drop idle connections, and a host that loses its power closes none. Tunnels have no such method.
+      if ("hostname" in address) socket.setKeepAlive?.(true, keepAlive_ms)
       resolve(socket)
     })
     outgoing.on("response", (message) =>

@@ -1,0 +1,104 @@
+import type { Duplex, Readable } from "node:stream"
+import { type ExecFrame, ExecFrameReader, encodeExecFrame, type TerminalSize } from "../nodes/protocol/exec-session.ts"
+import type { Caller } from "./caller.ts"
+import { at, type Engine } from "./engine-client.ts"
+import { CliError, ConnectionError, ResponseError } from "./errors.ts"
+import type { ExecRequest } from "./exec.ts"
+
+export interface TaskExecOptions {
+  /** Does not wait for the command. */
+  readonly detach?: boolean
+  /** The command's standard input. It is read once the command runs. */
+  readonly input?: Readable | undefined
+  /** The caller's terminal, for a command with `Tty`. */
+  readonly terminal?:
+    | {
+        size(): TerminalSize
+        /** Calls back on every change, until the returned function is called. */
+        onResize(act: () => void): () => void
+      }
+    | undefined
+}
+
+/**
+ * Runs a command in a task on any node, through a manager, and returns its exit code. Throws CliError if the session
+ * ends without one.
+ *
+ * @example
+ * const code = await runInTask(caller, task.ID, { Cmd: ["ls", "/"] })
+ */
+export async function runInTask(
+  caller: Pick<Caller, "engine" | "out" | "err" | "drained">,
+  taskId: string,
+  request: ExecRequest,
+  { detach = false, input, terminal }: TaskExecOptions = {},
+): Promise<number> {
+  const stream = await openSession(caller.engine, taskId)
+  const send = (frame: ExecFrame): boolean => stream.write(encodeExecFrame(frame))
+  const size = terminal?.size()
+  const ConsoleSize = size && [size.rows, size.columns]
+  send({ type: "start", request: { ...request, Detach: detach, AttachStdin: input !== undefined, ConsoleSize } })
+  const stopResizing = terminal?.onResize(() => send({ type: "resize", ...terminal.size() }))
+  let stopInput: (() => void) | undefined
+  try {
+    for await (const frame of readFrames(stream)) {
+      if (frame.type === "exit") return frame.code
+      if (frame.type === "error") throw new CliError(frame.message || "the session failed")
+      if (frame.type === "stdout") caller.out(frame.data)
+      if (frame.type === "stderr") caller.err(frame.data)
+      if (frame.type === "started") {
+        // Engines before API 1.42 ignore ConsoleSize.
+        if (terminal) send({ type: "resize", ...terminal.size() })
+        stopInput ??= input && sendInput(input, stream)
+      }
+      await caller.drained?.()
+    }
+    throw new ConnectionError(`lost the connection to task ${taskId}: the command may still be running`)
+  } finally {
+    stopResizing?.()
+    stopInput?.()
+    stream.destroy()
+  }
+}
+
+async function openSession(engine: Engine, taskId: string): Promise<Duplex> {
+  const stream = await engine.hijack(at("drydock/tasks", taskId, "/exec")).catch((error: unknown) => {
+    throw explainMissingRoute(error)
+  })
+  // Reading finds out about a broken connection.
+  return stream.on("error", () => undefined)
+}
+
+/** Docker's swarm and Drydock 0.3.0 do not have the routes that reach other nodes. */
+export const explainMissingRoute = (error: unknown): unknown =>
+  error instanceof ResponseError && error.status === 404 && error.message.endsWith("page not found")
+    ? new CliError("this manager cannot reach tasks on other nodes: that needs Drydock 0.4.0 or later")
+    : error
+
+/** Ends when the connection does, for whatever reason. */
+async function* readFrames(stream: Duplex): AsyncGenerator<ExecFrame, void> {
+  const reader = new ExecFrameReader()
+  try {
+    for await (const chunk of stream) yield* reader.push(chunk)
+  } catch {
+    // The caller reports the missing exit code.
+  }
+}
+
+/** Sends the input no faster than the command reads it, until the returned function is called. */
+function sendInput(input: Readable, stream: Duplex): () => void {
+  const onData = (data: Buffer): void => {
+    if (!stream.write(encodeExecFrame({ type: "stdin", data }))) input.pause()
+  }
+  const onEnd = (): void => void stream.write(encodeExecFrame({ type: "stdin-end" }))
+  // The command must not take input that broke off for the whole.
+  const onError = (): void => void stream.destroy()
+  const onDrain = (): void => void input.resume()
+  if (input.readableEnded) onEnd()
+  input.on("data", onData).on("end", onEnd).on("error", onError).resume()
+  stream.on("drain", onDrain)
+  return () => {
+    stream.off("drain", onDrain)
+    input.off("data", onData).off("end", onEnd).off("error", onError).pause()
+  }
+}

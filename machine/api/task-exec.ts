@@ -1,0 +1,103 @@
+import type { IncomingMessage } from "node:http"
+import type { Duplex } from "node:stream"
+import * as Effect from "effect/Effect"
+import * as Queue from "effect/Queue"
+import { type ApiError, apiError, refuse } from "../../core/errors.ts"
+import { fromAnswer } from "../../nodes/api/route.ts"
+import { acceptTaskExec, endSession, errorFrame, readStart } from "../../nodes/api/task-exec.ts"
+import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../nodes/protocol/exec-session.ts"
+import { type Attachment, execAttachment, relay, unsent_max } from "./attachment.ts"
+import { DetachKeys } from "./detach-keys.ts"
+import { createExec } from "./exec.ts"
+import type { LinkedEngine, SimulatedGateway } from "./local-engine.ts"
+
+/** How often a quiet session checks its links. */
+const linkCheck_ms = 250
+
+/** Serves POST /drydock/tasks/ID/exec on a manager of a simulated cluster. */
+export const serveTaskExec: (
+  gateway: SimulatedGateway,
+  request: IncomingMessage,
+  socket: Duplex,
+  head: Buffer,
+) => Effect.Effect<void> = Effect.fnUntraced(function* (gateway, request, socket, head) {
+  const target = yield* acceptTaskExec(gateway, { request, socket, head }, ({ nodeId, containerId }) =>
+    Effect.map(fromAnswer(gateway.linkTo?.(nodeId) ?? refuse(503, "this engine is in no swarm")), (link) => ({
+      link,
+      containerId,
+    })),
+  )
+  if (target === undefined) return
+  const last = yield* runSession(target.link, target.containerId, socket).pipe(
+    Effect.catch((error) => Effect.succeed(errorFrame(error))),
+  )
+  endSession(socket, last)
+})
+
+/** Returns the last frame. */
+const runSession: (link: LinkedEngine, containerId: string, socket: Duplex) => Effect.Effect<ExecFrame, ApiError> =
+  Effect.fnUntraced(function* (link, containerId, socket) {
+    const { engine } = link
+    const frames = yield* Queue.unbounded<ExecFrame>()
+    const reader = new ExecFrameReader()
+    socket.on("data", (chunk: Buffer) => socket.writable && Queue.offerAllUnsafe(frames, reader.push(chunk)))
+    socket.on("end", () => socket.destroy()).resume()
+    const start = yield* fromAnswer(readStart(yield* Queue.take(frames)))
+    const id = yield* createExec(engine, containerId, Effect.succeed(start))
+    const attachment = yield* execAttachment(engine, id, start)
+    if (start.Detach) return yield* Effect.as(attachment.begin, { type: "exit", code: 0 } as const)
+
+    // Once output is lost the session must fail, even if the link is back at the next check.
+    let failure: ApiError | undefined
+    const check = Effect.suspend(() => {
+      failure ??= link.failure()
+      return failure ? Effect.fail(failure) : Effect.void
+    })
+    const write = (bytes: Uint8Array): void => {
+      failure ??= socket.writableLength > unsent_max ? tooSlow : link.failure()
+      if (failure === undefined) socket.write(start.Tty ? encodeExecFrame({ type: "stdout", data: bytes }) : bytes)
+    }
+    const input = passInput(link, attachment, Effect.tap(Queue.take(frames), check))
+    const session = { ...attachment, ended: Effect.raceFirst(attachment.ended, input) }
+    socket.write(encodeExecFrame({ type: "started" }))
+    yield* Effect.raceFirst(relay(engine, session, write), Effect.forever(Effect.delay(check, linkCheck_ms))).pipe(
+      // As with a real engine, a command whose client is gone reads the end of its input.
+      Effect.onExit(() => (engine.execResult(id)?.exitCode === undefined ? endInput(link, attachment) : Effect.void)),
+    )
+    yield* check
+    const code = engine.execResult(id)?.exitCode
+    return code === undefined
+      ? { type: "error", message: "detached before the command exited: it is still running" }
+      : { type: "exit", code }
+  })
+
+/** Simulated processes cannot wait for a reader. */
+const tooSlow = apiError(500, `the client is more than ${unsent_max / 2 ** 20} MiB behind a simulated command's output`)
+
+const endInput = ({ engine }: LinkedEngine, { id, stdin }: Attachment): Effect.Effect<unknown> =>
+  stdin === "none" ? Effect.void : engine.request({ op: "input", id, data: "", ends: true })
+
+/** Ends when the client types the detach keys. */
+const passInput = Effect.fnUntraced(function* (
+  link: LinkedEngine,
+  attachment: Attachment,
+  next: Effect.Effect<ExecFrame, ApiError>,
+) {
+  const { id, stdin, detachKeys } = attachment
+  const keys = new DetachKeys(detachKeys)
+  while (true) {
+    const frame = yield* next
+    if (frame.type === "resize") {
+      yield* link.engine.request({ op: "resize", id, rows: frame.rows, columns: frame.columns })
+    } else if (frame.type === "stdin") {
+      const data = keys.filter(Buffer.from(frame.data).toString("latin1"))
+      if (data === undefined) return
+      if (data !== "" && stdin !== "none") yield* link.engine.request({ op: "input", id, data, ends: false })
+    } else if (frame.type === "stdin-end") {
+      yield* endInput(link, attachment)
+    } else {
+      const message = frame.type === "error" ? frame.message : `unexpected ${frame.type} frame in an exec session`
+      return yield* Effect.fail(apiError(400, message))
+    }
+  }
+})

@@ -1,0 +1,146 @@
+import type { Duplex } from "node:stream"
+import { setTimeout as delay } from "node:timers/promises"
+import * as Result from "effect/Result"
+import { taskIdLabel } from "../../agent/container-request.ts"
+import { objectAt } from "../../api/json.ts"
+import { type ExecStart, endSession, errorFrame, readStart, type TaskPlace } from "../../api/task-exec.ts"
+import { type ApiRequest, hijack, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
+import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol/exec-session.ts"
+import { engineUnreachable } from "../engine-client.ts"
+
+/** An engine may close a command's output shortly before it records the exit code. */
+const exitChecks_max = 40
+const exitCheck_ms = 50
+
+/** Runs a command in a task of this node, for the client at the other end of `stream`. Never rejects. */
+export const serveExecSession = (engine: UnixAddress, task: Omit<TaskPlace, "nodeId">, stream: Duplex): Promise<void> =>
+  new ExecSession(engine, stream).serve(task)
+
+class ExecSession {
+  readonly #engine: UnixAddress
+  readonly #client: Duplex
+  readonly #clientGone = new AbortController()
+  /** The command, once it runs. */
+  #exec: { readonly path: string; readonly socket: Duplex; readonly readsInput: boolean } | undefined
+
+  constructor(engine: UnixAddress, client: Duplex) {
+    this.#engine = engine
+    this.#client = client
+    client.once("close", () => {
+      this.#clientGone.abort()
+      this.#exec?.socket.destroy()
+    })
+  }
+
+  async serve(task: Omit<TaskPlace, "nodeId">): Promise<void> {
+    const reader = new ExecFrameReader()
+    let isFirst = true
+    try {
+      // Each frame is handled before the next is read, so a command that does not read its input slows the client down.
+      for await (const chunk of this.#client) {
+        for (const frame of reader.push(chunk)) {
+          if (isFirst) await this.#start(task, frame).catch((error: unknown) => this.#fail(error))
+          else await this.#receive(frame)
+          isFirst = false
+        }
+      }
+    } catch {
+      // The client is gone. As with `docker exec`, the command keeps running and its input is closed.
+    }
+    this.#client.destroy()
+  }
+
+  async #start({ taskId, containerId }: Omit<TaskPlace, "nodeId">, frame: ExecFrame): Promise<void> {
+    const start = readStart(frame)
+    if (Result.isFailure(start)) return endSession(this.#client, errorFrame(start.failure))
+    const container = await this.#call({ path: `/containers/${containerId}/json` })
+    // Managers reach tasks only, not the other containers of a host.
+    if (objectAt(objectAt(container.Config).Labels)[taskIdLabel] !== taskId)
+      return endSession(this.#client, errorFrame({ message: `container ${containerId} is not task ${taskId}` }))
+    const { Detach = false, ...request } = start.success
+    const { Tty = false, ConsoleSize } = request
+    const readsInput = request.AttachStdin === true && !Detach
+    const body = { ...request, AttachStdin: readsInput, AttachStdout: !Detach, AttachStderr: !Detach }
+    const { Id } = await this.#call({ method: "POST", path: `/containers/${containerId}/exec`, body })
+    const path = `/exec/${Id}`
+    const starting: ApiRequest = { method: "POST", path: `${path}/start`, body: { Detach, Tty, ConsoleSize } }
+    if (Detach) {
+      await this.#call(starting)
+      return endSession(this.#client, { type: "exit", code: 0 })
+    }
+    const socket = await hijack(this.#engine, starting)
+    socket.on("error", () => undefined)
+    if (this.#client.destroyed) return void socket.destroy()
+    this.#exec = { path, socket, readsInput }
+    this.#client.write(encodeExecFrame({ type: "started" }))
+    this.#relayOutput(socket, start.success)
+      .then(() => this.#outcome(path))
+      .then(
+        (last) => endSession(this.#client, last),
+        (error: unknown) => this.#fail(error),
+      )
+  }
+
+  async #receive(frame: ExecFrame): Promise<void> {
+    if (this.#exec === undefined || this.#exec.socket.destroyed) return
+    const { path, socket, readsInput } = this.#exec
+    if (frame.type === "resize") {
+      const query = { h: frame.rows, w: frame.columns }
+      // A command that has just exited has no terminal any more.
+      await this.#call({ method: "POST", path: `${path}/resize`, query }).catch(() => undefined)
+    } else if (frame.type === "stdin") {
+      if (readsInput) await write(socket, frame.data)
+    } else if (frame.type === "stdin-end") {
+      if (readsInput) socket.end()
+    } else {
+      const message = frame.type === "error" ? frame.message : `unexpected ${frame.type} frame in an exec session`
+      endSession(this.#client, errorFrame({ message }))
+      socket.destroy()
+    }
+  }
+
+  async #relayOutput(socket: Duplex, { Tty }: ExecStart): Promise<void> {
+    const reader = new ExecFrameReader()
+    const relay = async (data: Buffer): Promise<void> => {
+      const frames: ReadonlyArray<ExecFrame> = Tty ? [{ type: "stdout", data }] : reader.push(data)
+      await write(this.#client, Buffer.concat(frames.map(encodeExecFrame)))
+    }
+    try {
+      for await (const chunk of socket) await relay(chunk)
+    } catch (error) {
+      // An engine that closes the connection with unread input resets it. All output has arrived by then.
+      if (!(error instanceof Error && "code" in error && error.code === "ECONNRESET")) throw error
+      for (let rest = socket.read(); rest !== null; rest = socket.read()) await relay(rest)
+    }
+    if (!reader.isAtBoundary) throw new Error("the command's output was cut off")
+  }
+
+  async #outcome(path: string): Promise<ExecFrame> {
+    for (let checks = 0; checks < exitChecks_max; checks++) {
+      const { Running, ExitCode } = await this.#call({ path: `${path}/json` })
+      if (Running === false && typeof ExitCode === "number") return { type: "exit", code: ExitCode & 255 }
+      await delay(exitCheck_ms)
+    }
+    return { type: "error", message: "detached before the command exited: it is still running" }
+  }
+
+  async #call(request: ApiRequest): Promise<Readonly<Record<string, unknown>>> {
+    return objectAt((await send(this.#engine, { ...request, signal: this.#clientGone.signal })).body)
+  }
+
+  #fail(error: unknown): void {
+    endSession(this.#client, errorFrame(error instanceof StatusError ? error : engineUnreachable(this.#engine, error)))
+  }
+}
+
+/** Resolves when the stream can take more, or is closed. */
+function write(stream: Duplex, bytes: Uint8Array): Promise<void> {
+  return new Promise((resolve) => {
+    if (!stream.writable || stream.write(bytes)) return resolve()
+    const done = (): void => {
+      stream.off("drain", done).off("close", done)
+      resolve()
+    }
+    stream.on("drain", done).on("close", done)
+  })
+}

@@ -1,0 +1,38 @@
+import * as Effect from "effect/Effect"
+import type { ApiError } from "../../../core/errors.ts"
+import { serviceIdLabel, taskIdLabel } from "../../agent/container-request.ts"
+import { objectAt } from "../../api/json.ts"
+import type { UnixAddress } from "../../engine/client/client.ts"
+import { containerUsage, type Stats } from "../../engine/container-usage.ts"
+import type { ContainerUsage } from "../../protocol/usage.ts"
+import { callEngine } from "../engine-client.ts"
+
+/** Each request takes the engine one to two seconds, nearly all of it waiting. */
+const atOnce_max = 128
+
+/** Measures the running tasks of this node. `serviceIds`: only those of these services, if any. */
+export const measureTasks: (
+  engine: UnixAddress,
+  serviceIds: ReadonlyArray<string>,
+) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError> = Effect.fnUntraced(function* (engine, serviceIds) {
+  const listed = yield* callEngine(engine, { path: "/containers/json", query: { filters: { label: [taskIdLabel] } } })
+  const containers = (Array.isArray(listed) ? listed : [])
+    .map((one) => objectAt(one))
+    .filter(({ Labels }) => serviceIds.length === 0 || serviceIds.includes(String(objectAt(Labels)[serviceIdLabel])))
+  const measured = yield* Effect.forEach(
+    containers,
+    ({ Id }) =>
+      callEngine(engine, { path: `/containers/${Id}/stats`, query: { stream: 0 } }).pipe(
+        // The container may have been removed since it was listed.
+        Effect.catch((error) => (error.status === 404 ? Effect.void : Effect.fail(error))),
+      ),
+    { concurrency: atOnce_max },
+  )
+  return measured.filter(isStats).map(containerUsage)
+})
+
+/** An engine answers with less for a container that is removed while it measures. */
+function isStats(body: unknown): body is Stats {
+  const { id, name, cpu_stats } = objectAt(body)
+  return typeof id === "string" && id !== "" && typeof name === "string" && cpu_stats !== undefined
+}

@@ -1,0 +1,150 @@
+import { Socket } from "node:net"
+import type { Duplex } from "node:stream"
+import * as Effect from "effect/Effect"
+import { type ApiError, apiError, notFound } from "../../../core/errors.ts"
+import type { Node } from "../../../core/model/node.ts"
+import type { Gateway, NodeAccess } from "../../api/backend.ts"
+import { acceptTaskExec, endSession, errorFrame, type TaskPlace } from "../../api/task-exec.ts"
+import type { NodeUsage } from "../../protocol/usage.ts"
+import { releaseLabel } from "../../transport/releases/dialect.ts"
+import type { TaskExecHandler } from "../api/handlers.ts"
+import { measureTasks } from "./engine-stats.ts"
+import { NodeServer, type NodeServerOptions } from "./node-server.ts"
+import {
+  type AnswerFormat,
+  awaitLink,
+  clusterUsageAnswer,
+  type NodeRequest,
+  notAnswering,
+  readAnswer,
+  requestType,
+  taskStatsAnswer,
+  usageAnswer,
+} from "./requests.ts"
+import { UsageCollector } from "./usage-collector.ts"
+
+/** Finds a client that is gone, and keeps firewalls from dropping an idle session. */
+const keepAlive_ms = 30_000
+
+/** A daemon's access to other nodes, over its links. */
+export class LinkedNodes implements NodeAccess {
+  readonly server: NodeServer
+  readonly #options: NodeServerOptions
+  readonly #collector: UsageCollector
+
+  constructor(options: NodeServerOptions) {
+    this.#options = options
+    this.server = new NodeServer(options, this.usage)
+    this.#collector = new UsageCollector({
+      nodeIds: () => Array.from(options.node()?.manager?.store.all("nodes") ?? [], ({ ID }) => ID),
+      askNode: (nodeId) => this.#nodeUsage(nodeId),
+      askLeader: () => {
+        const leader = this.#leader
+        if (leader === undefined || this.#isSelf(leader)) return undefined
+        return this.#ask(leader, { op: "cluster-usage" }, clusterUsageAnswer)
+      },
+      fork: options.fork,
+      now: () => performance.now(),
+    })
+  }
+
+  readonly usage: NodeAccess["usage"] = () => this.#collector.read()
+
+  readonly taskStats: NodeAccess["taskStats"] = (nodeId, serviceIds) =>
+    this.#isSelf(nodeId)
+      ? measureTasks(this.#options.runner.address, serviceIds)
+      : this.#ask(nodeId, { op: "task-stats", serviceIds }, taskStatsAnswer)
+
+  /** Serves POST /drydock/tasks/ID/exec. */
+  taskExec(gateway: Gateway): TaskExecHandler {
+    return (request, socket, head) => {
+      if (socket instanceof Socket) socket.setKeepAlive(true, keepAlive_ms)
+      const accepted = acceptTaskExec(gateway, { request, socket, head }, (place) => this.#connect(place, socket))
+      this.#options.fork(Effect.map(accepted, (serve) => serve?.()))
+    }
+  }
+
+  /** Returns what serves the client once it has its response. */
+  #connect({ nodeId, taskId, containerId }: TaskPlace, client: Duplex): Effect.Effect<() => void, ApiError> {
+    const request = { op: "exec", taskId, containerId, by: this.#options.streams().nodeId } as const
+    if (this.#isSelf(nodeId)) return Effect.succeed(() => this.server.exec(request, client))
+    return Effect.map(this.#open(nodeId, request), ({ stream, name }) => {
+      return () => relaySession(client, stream, name)
+    })
+  }
+
+  #nodeUsage(nodeId: string): Effect.Effect<NodeUsage, ApiError> {
+    const usage = this.#isSelf(nodeId) ? this.server.usage : this.#ask(nodeId, { op: "usage" }, usageAnswer)
+    return Effect.map(usage, (one) =>
+      one.NanoCPUs === undefined && one.MemoryBytes === undefined ? { Unknown: "the host has no /proc" } : one,
+    )
+  }
+
+  #ask<A>(nodeId: string, request: NodeRequest, format: AnswerFormat<A>): Effect.Effect<A, ApiError> {
+    return Effect.flatMap(this.#open(nodeId, request), ({ stream, name }) => readAnswer(stream, name, format))
+  }
+
+  /** Uses the link to the node if there is one. Otherwise the leader relays: it has a link to every node. */
+  #open(
+    nodeId: string,
+    request: NodeRequest,
+  ): Effect.Effect<{ readonly stream: Duplex; readonly name: string }, ApiError> {
+    const attempt = Effect.gen({ self: this }, function* () {
+      const name = yield* this.#checkRelease(nodeId)
+      const { links } = this.#options.streams()
+      const header = { ...request, type: requestType, to: nodeId }
+      // Without a link the stream is destroyed at once, which is cheaper than listing the links of a large cluster.
+      const direct = links.openStream(nodeId, header)
+      if (direct?.destroyed === false) return { stream: direct, name }
+      const leader = this.#leader
+      if (leader === undefined || leader === nodeId || this.#isSelf(leader))
+        return yield* Effect.fail(notAnswering(name))
+      yield* this.#checkRelease(leader)
+      const relayed = links.openStream(leader, header)
+      return relayed?.destroyed === false ? { stream: relayed, name } : yield* Effect.fail(notAnswering(name))
+    })
+    return awaitLink(request, attempt)
+  }
+
+  /** Returns the node's name. An earlier release would close the stream without a reason. */
+  #checkRelease(nodeId: string): Effect.Effect<string, ApiError> {
+    const node = this.#options.node()?.manager?.store.get("nodes", nodeId)
+    if (node === undefined) return Effect.fail(notFound("node", nodeId))
+    const error = releaseError(node)
+    return error ? Effect.fail(error) : Effect.succeed(node.Description.Hostname || nodeId)
+  }
+
+  get #leader(): string | undefined {
+    return this.#options.node()?.manager?.leaderId
+  }
+
+  #isSelf(nodeId: string): boolean {
+    return nodeId === this.#options.streams().nodeId
+  }
+}
+
+/** Why a node cannot serve or relay requests: releases before 0.4.0 do not know them. */
+export function releaseError({ ID, Description }: Pick<Node, "ID" | "Description">): ApiError | undefined {
+  const release = Description.Engine.Labels?.[releaseLabel]
+  if (release === undefined || !/^0\.[0-3]\./.test(release)) return undefined
+  const name = Description.Hostname || ID
+  return apiError(501, `node ${name} runs Drydock ${release}: exec and stats across nodes need 0.4.0 or later there`)
+}
+
+/** Passes the frames of a session on without reading them. */
+function relaySession(client: Duplex, node: Duplex, name: string): void {
+  let hasAnswered = false
+  const onNodeClosed = (): void => {
+    client.unpipe(node).resume()
+    // Later the stream may have stopped within a frame. The client then sees it end without an exit code.
+    if (!hasAnswered) endSession(client, errorFrame(notAnswering(name)))
+    else client.end()
+  }
+  // A client never half-closes: the end of its input is a frame.
+  client.once("end", () => client.destroy()).once("close", () => node.destroy())
+  if (client.destroyed) node.destroy()
+  node.once("close", onNodeClosed).once("data", () => {
+    hasAnswered = true
+  })
+  client.pipe(node).pipe(client)
+}

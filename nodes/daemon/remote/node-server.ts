@@ -1,0 +1,84 @@
+import type { Duplex } from "node:stream"
+import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
+import type { SwarmNode } from "../../node/swarm-node.ts"
+import type { Peer } from "../../protocol/peer.ts"
+import type { ClusterUsage, NodeUsage } from "../../protocol/usage.ts"
+import { joinStreams } from "../../transport/join-streams.ts"
+import type { StreamHeader } from "../../transport/links/links.ts"
+import type { EngineRunner } from "../engine-runner.ts"
+import type { Log } from "../log.ts"
+import type { NodeStreamOptions } from "../platform/node-streams.ts"
+import { serveExecSession } from "./engine-exec.ts"
+import { measureTasks } from "./engine-stats.ts"
+import { HostUsage } from "./host-usage.ts"
+import { awaitLink, decodeRequest, type NodeRequest, notAnswering, requestType, sendAnswer } from "./requests.ts"
+
+export interface NodeServerOptions {
+  /** Undefined while the daemon starts. */
+  readonly node: () => SwarmNode | undefined
+  readonly streams: () => NodeStreamOptions
+  readonly runner: Pick<EngineRunner, "address" | "usage">
+  readonly log: Log
+  /** Runs work in the background until the daemon stops. */
+  readonly fork: (work: Effect.Effect<void>) => void
+}
+
+/** Answers what managers ask of this node: commands in its tasks, and what it and its tasks use. */
+export class NodeServer {
+  readonly #options: NodeServerOptions
+  readonly #clusterUsage: () => ClusterUsage
+  readonly usage: Effect.Effect<NodeUsage>
+
+  constructor(options: NodeServerOptions, clusterUsage: () => ClusterUsage) {
+    this.#options = options
+    this.#clusterUsage = clusterUsage
+    const { usage } = options.runner
+    this.usage = usage ? Effect.sync(usage) : new HostUsage().measure
+  }
+
+  /** A peer opened a stream with a request, for this node or to be passed on. */
+  take(peer: Peer, header: StreamHeader, stream: Duplex): void {
+    const { nodeId } = this.#options.streams()
+    const { to, relayed } = header
+    const request = decodeRequest(header)
+    // This is checked before relaying, too: the next node sees only this one's certificate.
+    if (!this.#isManager(peer) || Result.isFailure(request)) stream.destroy()
+    else if (to === nodeId) this.#answer(request.success, stream)
+    else if (typeof to === "string" && relayed === undefined) this.#relay(request.success, to, stream)
+    else stream.destroy()
+  }
+
+  exec({ taskId, containerId, by }: Extract<NodeRequest, { op: "exec" }>, stream: Duplex): void {
+    // Without the command: its arguments may hold secrets.
+    this.#options.log.info("exec in a task", { task: taskId, manager: by })
+    void serveExecSession(this.#options.runner.address, { taskId, containerId }, stream)
+  }
+
+  #relay(request: NodeRequest, to: string, stream: Duplex): void {
+    const open = Effect.suspend(() => {
+      const onward = this.#options.streams().links.openStream(to, { ...request, type: requestType, to, relayed: true })
+      return onward?.destroyed === false ? Effect.succeed(onward) : Effect.fail(notAnswering(to))
+    })
+    const relay = Effect.match(awaitLink(request, open), {
+      onSuccess: (onward) => (stream.destroyed ? void onward.destroy() : joinStreams(stream, onward)),
+      onFailure: () => void stream.destroy(),
+    })
+    this.#options.fork(relay)
+  }
+
+  #answer(request: NodeRequest, stream: Duplex): void {
+    if (request.op === "exec") this.exec(request, stream)
+    else if (request.op === "usage") sendAnswer(stream, this.usage)
+    else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
+    else sendAnswer(stream, measureTasks(this.#options.runner.address, request.serviceIds))
+  }
+
+  /** A manager's certificate is not enough, because it stays valid after a demotion. */
+  #isManager(peer: Peer): boolean {
+    const node = this.#options.node()
+    if (node === undefined || peer.role !== "manager") return false
+    if (node.manager) return node.manager.isManager(peer)
+    return node.identity?.managers.some(({ nodeId }) => nodeId === peer.id) === true
+  }
+}

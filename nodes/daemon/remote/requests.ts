@@ -1,0 +1,121 @@
+import type { Duplex } from "node:stream"
+import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
+import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
+import { type ApiError, apiError } from "../../../core/errors.ts"
+
+/* What a manager asks of another node, each on a stream of its own. */
+
+/** The `type` in the header of these streams. */
+export const requestType = "node-request"
+
+const Id = Schema.String.check(Schema.isPattern(/^\w{1,64}$/))
+
+const NodeRequest = Schema.Union([
+  /** The stream then carries an exec session. `by`: the manager whose client asked, for the log. */
+  Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Id, by: Id }),
+  Schema.Struct({ op: Schema.Literal("task-stats"), serviceIds: Schema.Array(Id) }),
+  Schema.Struct({ op: Schema.Literal("usage") }),
+  /** To the leader, which measures the nodes for all managers. */
+  Schema.Struct({ op: Schema.Literal("cluster-usage") }),
+])
+
+export type NodeRequest = typeof NodeRequest.Type
+
+export const decodeRequest = Schema.decodeUnknownResult(NodeRequest)
+
+/**
+ * Tries again for a few seconds while there is no link: after an election, workers need a moment to connect to the new
+ * leader. Measurements of nodes do not wait, because they are repeated anyway.
+ */
+export const awaitLink = <A>({ op }: NodeRequest, open: Effect.Effect<A, ApiError>): Effect.Effect<A, ApiError> =>
+  op === "usage" || op === "cluster-usage"
+    ? open
+    : Effect.retry(open, { while: ({ status }) => status === 503, schedule: Schedule.spaced(100), times: 30 })
+
+/** How an answer is read. A worker may send anything, so size and shape are checked. */
+export interface AnswerFormat<A> {
+  readonly decode: (value: unknown) => Result.Result<A, unknown>
+  readonly bytes_max: number
+  readonly timeout_ms: number
+}
+
+const Amount = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
+const measured = { NanoCPUs: Schema.optionalKey(Amount), MemoryBytes: Schema.optionalKey(Amount) }
+
+export const usageAnswer = {
+  decode: Schema.decodeUnknownResult(Schema.Struct(measured)),
+  bytes_max: 512,
+  timeout_ms: 3_000,
+}
+
+export const clusterUsageAnswer = {
+  decode: Schema.decodeUnknownResult(
+    Schema.Record(Schema.String, Schema.Struct({ ...measured, Unknown: Schema.optionalKey(Schema.String) })),
+  ),
+  bytes_max: 16 * 2 ** 20,
+  timeout_ms: 3_000,
+}
+
+export const taskStatsAnswer = {
+  decode: Schema.decodeUnknownResult(
+    Schema.Array(
+      Schema.Struct({
+        ID: Id,
+        Name: Schema.String,
+        CPUPercent: Amount,
+        MemoryBytes: Amount,
+        MemoryLimitBytes: Amount,
+        ReceivedBytes: Amount,
+        SentBytes: Amount,
+        ReadBytes: Amount,
+        WrittenBytes: Amount,
+        PIDs: Amount,
+      }),
+    ),
+  ),
+  bytes_max: 2 ** 20,
+  timeout_ms: 30_000,
+}
+
+/** Sends the result as JSON, `{ value }` or `{ error }`. The work stops if the manager gives up. */
+export function sendAnswer(stream: Duplex, answer: Effect.Effect<unknown, ApiError>): void {
+  const gone = new AbortController()
+  stream.once("close", () => gone.abort()).resume()
+  const body = Effect.match(answer, {
+    onSuccess: (value) => ({ value }),
+    onFailure: ({ message }) => ({ error: message }),
+  })
+  Effect.runFork(
+    Effect.map(body, (one) => stream.end(JSON.stringify(one))),
+    { signal: gone.signal },
+  )
+}
+
+/** Reads the answer of the node `name`, and closes the stream. */
+export const readAnswer = <A>(stream: Duplex, name: string, format: AnswerFormat<A>): Effect.Effect<A, ApiError> =>
+  Effect.tryPromise({ try: () => readJson(stream, format.bytes_max), catch: () => notAnswering(name) }).pipe(
+    Effect.timeoutOrElse({ duration: format.timeout_ms, orElse: () => Effect.fail(notAnswering(name)) }),
+    Effect.ensuring(Effect.sync(() => stream.destroy())),
+    Effect.flatMap(({ value, error }) => {
+      if (typeof error === "string") return Effect.fail(apiError(502, `node ${name}: ${error}`))
+      return Result.match(format.decode(value), {
+        onSuccess: (decoded) => Effect.succeed(decoded),
+        onFailure: () => Effect.fail(apiError(502, `node ${name} sent an invalid answer`)),
+      })
+    }),
+  )
+
+export const notAnswering = (name: string): ApiError => apiError(503, `node ${name} is unreachable`)
+
+async function readJson(stream: Duplex, bytes_max: number): Promise<Readonly<Record<string, unknown>>> {
+  const chunks: Array<Buffer> = []
+  let size = 0
+  for await (const chunk of stream.end()) {
+    size += chunk.length
+    if (size > bytes_max) return {}
+    chunks.push(chunk)
+  }
+  return Object(JSON.parse(Buffer.concat(chunks).toString()))
+}

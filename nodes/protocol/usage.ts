@@ -1,0 +1,28 @@
+/** What a node uses, in the units of its `Description.Resources`. A value that is absent is unknown. */
+export interface NodeUsage {
+  /** 1e9 is one busy CPU. */
+  readonly NanoCPUs?: number
+  readonly MemoryBytes?: number
+  /** Why both values are unknown. */
+  readonly Unknown?: string
+}
+
+/** GET /drydock/usage: every node of the cluster, by ID. */
+export type ClusterUsage = Readonly<Record<string, NodeUsage>>
+
+export const notMeasuredYet: NodeUsage = { Unknown: "not measured yet" }
+
+/** What a container uses: the columns of `docker stats` as numbers. */
+export interface ContainerUsage {
+  readonly ID: string
+  readonly Name: string
+  /** 100 is one busy CPU. */
+  readonly CPUPercent: number
+  readonly MemoryBytes: number
+  readonly MemoryLimitBytes: number
+  readonly ReceivedBytes: number
+  readonly SentBytes: number
+  readonly ReadBytes: number
+  readonly WrittenBytes: number
+  readonly PIDs: number
+}

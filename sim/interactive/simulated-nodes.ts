@@ -1,0 +1,111 @@
+import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
+import { type Answer, type ApiError, apiError, notFound } from "../../core/errors.ts"
+import type { LinkedEngine, SimulatedGateway } from "../../machine/api/local-engine.ts"
+import { measureTasks } from "../../machine/api/stats.ts"
+import { UsageMeter } from "../../machine/engine/usage-meter.ts"
+import type { NodeAccess } from "../../nodes/api/backend.ts"
+import { fromAnswer } from "../../nodes/api/route.ts"
+import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../nodes/protocol/usage.ts"
+import type { Host } from "../cluster/host.ts"
+import type { World } from "../cluster/world.ts"
+
+/** The hosts that a request passes, from the manager to the node. */
+type Path = ReadonlyArray<Host>
+
+/** Simulated time until a host is measured again. */
+const measureEvery_ms = 1_000
+/** Bounds the cost of one call in a large cluster; the other hosts keep their last values until their turn. */
+const measuredAtOnce_max = 200
+
+/**
+ * How simulated managers reach the engines of other nodes: by the same paths as daemons, so crashes and cuts apply.
+ * The bytes do not travel through the simulated network, which has no streams.
+ */
+export class SimulatedNodes {
+  readonly #world: World
+  readonly #gateway: (host: Host) => SimulatedGateway
+  readonly #meters = new WeakMap<Host, { readonly meter: UsageMeter; at: number; usage: NodeUsage }>()
+  #nextHost = 0
+
+  constructor(world: World, gateway: (host: Host) => SimulatedGateway) {
+    this.#world = world
+    this.#gateway = gateway
+  }
+
+  accessFrom(manager: Host): NodeAccess {
+    return {
+      usage: () => this.#usage(manager),
+      taskStats: (nodeId, serviceIds) =>
+        Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
+          Effect.flatMap(({ host }) => measureTasks(this.#gateway(host), serviceIds)),
+        ),
+    }
+  }
+
+  link(manager: Host, nodeId: string): Answer<LinkedEngine> {
+    return Result.map(this.#route(manager, nodeId), ({ host, path }) => {
+      // A host that restarts has a new node, and none of its former connections.
+      const nodes = path.map(({ node }) => node)
+      const failure = (): ApiError | undefined =>
+        this.#isOpen(path) && host.hasEngine && path.every(({ node }, index) => node === nodes[index])
+          ? undefined
+          : apiError(503, `lost the connection to node ${host.name}: the command may still be running`)
+      return { engine: this.#gateway(host).engine, failure }
+    })
+  }
+
+  #route(manager: Host, nodeId: string): Answer<{ readonly host: Host; readonly path: Path }> {
+    const node = manager.manager?.store.get("nodes", nodeId)
+    if (node === undefined) return Result.fail(notFound("node", nodeId))
+    const name = node.Description.Hostname || nodeId
+    const host = this.#world.host(nodeId)
+    const path = host && this.#pathTo(manager, host)
+    if (!host || !path) return Result.fail(apiError(503, `node ${name} is unreachable`))
+    if (!host.hasEngine) return Result.fail(apiError(502, `node ${name}: its engine does not answer`))
+    return Result.succeed({ host, path })
+  }
+
+  /** Managers have links to each other, and the leader has one to every node. */
+  #pathTo(manager: Host, host: Host): Path | undefined {
+    if (host === manager) return host.running ? [host] : undefined
+    const leader = this.#world.host(manager.manager?.leaderId ?? "")
+    const paths = [
+      ...(leader === manager || host.role === "manager" ? [[manager, host]] : []),
+      ...(leader && leader !== manager ? [[manager, leader, host]] : []),
+    ]
+    return paths.find((path) => this.#isOpen(path))
+  }
+
+  #isOpen(path: Path): boolean {
+    const { network } = this.#world
+    return path.every(({ name, running }, index) => {
+      const before = path[index - 1]?.name ?? name
+      return running && (before === name || (network.connected(before, name) && network.connected(name, before)))
+    })
+  }
+
+  #usage(manager: Host): ClusterUsage {
+    this.#measureSome()
+    const usage: Record<string, NodeUsage> = {}
+    for (const { ID } of manager.manager?.store.all("nodes") ?? []) {
+      usage[ID] = Result.match(this.#route(manager, ID), {
+        onSuccess: ({ host }) => this.#meters.get(host)?.usage ?? notMeasuredYet,
+        onFailure: ({ message }) => ({ Unknown: message }),
+      })
+    }
+    return usage
+  }
+
+  #measureSome(): void {
+    const { hosts, now } = this.#world
+    for (let count = Math.min(hosts.length, measuredAtOnce_max); count > 0; count--) {
+      this.#nextHost = (this.#nextHost + 1) % hosts.length
+      const host = hosts[this.#nextHost]
+      const last = host && this.#meters.get(host)
+      if (!host?.hasEngine || (last && now - last.at < measureEvery_ms)) continue
+      const meter = last?.meter ?? new UsageMeter()
+      this.#meters.set(host, { meter, at: now, usage: meter.read(host.engine, now) })
+    }
+  }
+}
