@@ -1,6 +1,7 @@
 // What a change on a network costs where all nodes are on it: from a task's new state to every node knowing. A leader's
 // dispatcher and an agent in one process, every message encoded; no Raft, no sockets.
 //   node --expose-gc dist/bench/networks.js [--nodes 1000] [--services 1000] [--replicas 10]
+import { complete } from "../core/files/work.ts"
 import { defaultClusterSpec } from "../core/model/cluster.ts"
 import { unknownDescription } from "../core/model/node.ts"
 import { Random } from "../core/random.ts"
@@ -96,7 +97,8 @@ function cycle(write: (tx: Transaction) => void): ReadonlyArray<Dispatch> {
   const tx = store.begin(now)
   write(tx)
   dispatcher.write(tx, now)
-  return dispatcher.committed(now, store.apply(tx.changeSet(), store.index + 1), store)
+  complete(dispatcher.committed(now, store.apply(tx.changeSet(), store.index + 1), store))
+  return dispatcher.takeMessages()
 }
 
 const managers = leaders.map((nodeId) => ({ nodeId, addr: `${nodeId}:2377` }))
@@ -163,7 +165,9 @@ function lead(): ReadonlyArray<Dispatch> {
   if (registration === undefined) throw new Error("the agent does not register")
   for (let i = 1; i < nodes; i++)
     dispatcher.receive(now, { id: `node${i}`, role: "worker" }, { ...registration, attempt: `${now} ${i}` })
-  return cycle(() => {})
+  const messages: Array<Dispatch> = []
+  while (dispatcher.wantsCycle(now)) messages.push(...cycle(() => {}))
+  return messages
 }
 
 row("median", "leader: CPU", "leader: bytes out", "each node: CPU")

@@ -10,8 +10,9 @@ export interface Cidr {
 
 /** Undefined for what is no address; IPv4 has four decimal parts, IPv6 no zone. */
 export function parseAddress(text: string): Address | undefined {
-  if (ipaddr.IPv4.isValidFourPartDecimal(text)) return ipaddr.IPv4.parse(text)
-  return !text.includes("%") && ipaddr.IPv6.isValid(text) ? ipaddr.IPv6.parse(text) : undefined
+  // ipaddr.js checks a text by throwing and catching, which is slow. Names and empty texts do not get that far.
+  if (/^[\d.]{7,15}$/.test(text)) return ipaddr.IPv4.isValidFourPartDecimal(text) ? ipaddr.IPv4.parse(text) : undefined
+  return text.includes(":") && !text.includes("%") && ipaddr.IPv6.isValid(text) ? ipaddr.IPv6.parse(text) : undefined
 }
 
 /** Whether a text is the address of one host. */

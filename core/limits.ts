@@ -2,10 +2,20 @@
 export const limits = {
   /** A DNS label: service names become host names. */
   serviceNameLength: 63,
-  /** New tasks in one cycle of the leader: about 6 MB of its log entry, and 0.2 s of its time. */
+  /**
+   * Nodes that are not down; further ones cannot join. Each has a link to the leader, and all nodes are written in one
+   * step when a leader starts.
+   */
+  nodes: 4_000,
+  /** Work that a manager does on one job before it looks at its timers and messages, as WorkMeter counts it: about 10 ms. */
+  workPerPortion: 4_000,
+  /** New tasks in one cycle of the leader, during which requests wait. */
   tasksMadePerCycle: 10_000,
-  /** Changes in one log entry, about 12 MB with tasks. A cycle with more writes several entries. */
-  changesPerEntry: 20_000,
+  /** Task statuses and nodes' registrations that one cycle writes. The others wait for the next. */
+  reportsPerCycle: 1_000,
+  registrationsPerCycle: 100,
+  /** Changes in one log entry, which is encoded, saved and applied in one piece. A cycle with more writes several entries. */
+  changesPerEntry: 1_000,
   /**
    * One log entry, as sizeOf() counts it, and what requests may write in one cycle; the rest waits for the next. As JSON it may take
    * six times as much, which is still less than the 64 MiB that Raft takes. A single request may write more.

@@ -1,5 +1,13 @@
 import { advanceOwnMatch, nextWake, receive, wake } from "./algorithm.ts"
-import { checkChanges, checkCommand, checkCommands, checkInput, checkTime, limitsFrom } from "./arguments.ts"
+import {
+  checkChanges,
+  checkCommand,
+  checkCommands,
+  checkInput,
+  checkTime,
+  limitsFrom,
+  timingFrom,
+} from "./arguments.ts"
 import type { ConfigurationChange } from "./confchange/changes.ts"
 import { proposeChange } from "./confchange/propose-change.ts"
 import { InvariantViolation } from "./invariant.ts"
@@ -16,8 +24,8 @@ import type {
 } from "./io.ts"
 import type { Metrics } from "./metrics.ts"
 import { broadcastHeartbeat, proposalError, proposeBatch, proposeData } from "./replication.ts"
-import { becomeFollower } from "./roles.ts"
-import type { Limits } from "./settings.ts"
+import { becomeFollower, resetElectionTimer } from "./roles.ts"
+import type { Limits, Timing } from "./settings.ts"
 import { takeSnapshot } from "./snapshot/compaction.ts"
 import { type RaftOptions, startingState } from "./start.ts"
 import type { State } from "./state.ts"
@@ -174,6 +182,14 @@ export class Raft {
   /** Changes how often snapshots are due, and how many entries before them are kept. */
   setCompaction(limits: Pick<Limits, "snapshotInterval_entries" | "tail_entries">): void {
     this.#state.limits = limitsFrom(limits, this.#state.limits)
+  }
+
+  /** Changes timeouts. A running election timeout starts again; a leader's next heartbeat is not postponed. */
+  setTiming(timing: Partial<Timing>): void {
+    const state = this.#state
+    state.timing = timingFrom({ ...state.timing, ...timing })
+    if (state.role === "leader") state.heartbeatAt = Math.min(state.heartbeatAt, state.now + state.timing.heartbeat_ms)
+    else if (!state.configuration.isSoleVoter(state.id)) resetElectionTimer(state)
   }
 
   /** When to give the input `wake`, in milliseconds as `now`; undefined: no timer is running. Ask again after every call. */

@@ -23,7 +23,7 @@ import type { Index, MemberId, none, Role, Term } from "./types.ts"
 export interface State {
   readonly id: MemberId
   readonly random: () => number
-  readonly timing: Timing
+  timing: Timing
   limits: Limits
   readonly behaviour: Behaviour
   readonly log: Log

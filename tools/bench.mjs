@@ -8,6 +8,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   cluster: { file: "bench/cluster.js", about: "a large simulated cluster", node: [gc, "--max-old-space-size=3500"] },
   compose: { file: "bench/compose.js", about: "loading compose files" },
   "compose-up": { file: "bench/live/compose.js", about: "compose up and down, beside docker compose" },
+  daemons: { file: "bench/daemons.js", about: "real managers under load, beside Docker's swarm" },
   elections: { file: "bench/elections.js", about: "the election property, beside one that is written by hand" },
   "first-start": { file: "bench/first-start.js", about: "npm start in a fresh clone, beside an earlier commit" },
   install: { file: "bench/install.js", about: "installing the package" },

@@ -1,4 +1,4 @@
-import { defaultClusterSpec } from "../../core/model/cluster.ts"
+import { configuredTiming } from "../../nodes/manager/election-timing.ts"
 import type { Service } from "../types.ts"
 import { hostnameOf, type Inventory, subnetsOf } from "./inventory.ts"
 import type { SwarmMigration } from "./plan.ts"
@@ -55,11 +55,9 @@ function pluginNeeds({ services }: Inventory): ReadonlyArray<string> {
 }
 
 function* settingChanges({ swarm: { Spec }, networks }: Inventory): Generator<string, void> {
-  const unused = (["KeepOldSnapshots", "ElectionTick", "HeartbeatTick"] as const).filter(
-    (name) => Spec.Raft[name] && Spec.Raft[name] !== defaultClusterSpec.Raft[name],
-  )
-  yield "Raft's settings are copied, but a failed leader is replaced in about a second, not after 10 s or more"
-  if (unused.length > 0) yield `Drydock stores these settings of Raft, but does not use them: ${unused.join(", ")}`
+  if (configuredTiming(Spec.Raft) === undefined)
+    yield "Raft's settings are copied, but a failed leader is replaced in about a second, not after 10 s or more"
+  if (Spec.Raft.KeepOldSnapshots) yield "Drydock stores these settings of Raft, but does not use them: KeepOldSnapshots"
   if (Spec.EncryptionConfig.AutoLockManagers)
     yield "autolock is not carried over: afterwards, docker swarm update --autolock=true"
   if (Spec.CAConfig.ExternalCAs?.length)

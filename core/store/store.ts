@@ -1,4 +1,5 @@
 import type { Version } from "../model/common.ts"
+import { WorkMeter } from "../portion.ts"
 import { withFields } from "../with-fields.ts"
 import type { Applied, Change, ChangeSet } from "./change.ts"
 import type { Reader } from "./reader.ts"
@@ -29,6 +30,12 @@ export class ClusterStore implements Reader {
   }
   #index = 0
   #bytes = 0
+  #meter = new WorkMeter()
+
+  /** From now on, reads and writes are counted there. */
+  chargeTo(meter: WorkMeter): void {
+    this.#meter = meter
+  }
 
   /** Log index of the last applied change set. */
   get index(): number {
@@ -41,11 +48,12 @@ export class ClusterStore implements Reader {
   }
 
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined {
+    this.#meter.units++
     return this.table(table).get(id)
   }
 
   all<T extends TableName>(table: T): Iterable<Tables[T]> {
-    return this.table(table).values()
+    return new MeteredIterator(this.table(table).values()[Symbol.iterator](), this.#meter)
   }
 
   find<T extends TableName>(table: T, index: IndexName<T>, key: string): ReadonlyArray<Tables[T]> {
@@ -55,6 +63,7 @@ export class ClusterStore implements Reader {
       const object = rows.get(id)
       if (object) found.push(object)
     }
+    this.#meter.units += 1 + found.length
     return found
   }
 
@@ -73,6 +82,7 @@ export class ClusterStore implements Reader {
   /** Applies a change set. Written objects get the entry's index as their version, unless they have it. */
   apply(changes: ChangeSet, index: number): ReadonlyArray<Applied> {
     const version = { Index: index }
+    this.#meter.units += changes.length * write_units
     const applied = changes.map((change) => this.#applyOne(change, version))
     this.#index = index
     return applied
@@ -115,6 +125,29 @@ export class ClusterStore implements Reader {
       this.#bytes += growthOf(before, change.object)
     }
     this.#index = index
+  }
+}
+
+/** What it costs to decode and store an object, in reads. */
+const write_units = 5
+
+/** Counts objects as they are read: callers may stop early, or pause. */
+class MeteredIterator<A> implements IterableIterator<A> {
+  readonly #objects: Iterator<A>
+  readonly #meter: WorkMeter
+
+  constructor(objects: Iterator<A>, meter: WorkMeter) {
+    this.#objects = objects
+    this.#meter = meter
+  }
+
+  next(): IteratorResult<A> {
+    this.#meter.units++
+    return this.#objects.next()
+  }
+
+  [Symbol.iterator](): this {
+    return this
   }
 }
 

@@ -1,4 +1,5 @@
 import { InvariantViolation } from "../errors.ts"
+import { complete, type Work } from "../files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../instant.ts"
 import { withFields } from "../with-fields.ts"
 import type { Applied, Change, ChangeSet } from "./change.ts"
@@ -64,10 +65,13 @@ export class Transaction implements Reader {
     return this.#store.get(table, id)
   }
 
-  *all<T extends TableName>(table: T): Iterable<Tables[T]> {
+  all<T extends TableName>(table: T): Iterable<Tables[T]> {
     const overlay = this.#overlays.get(table)
-    for (const object of this.#store.all(table)) if (!overlay?.rows.has(object.ID)) yield object
-    if (!overlay) return
+    return overlay ? this.#allWith(table, overlay) : this.#store.all(table)
+  }
+
+  *#allWith<T extends TableName>(table: T, overlay: Overlay): Iterable<Tables[T]> {
+    for (const object of this.#store.all(table)) if (!overlay.rows.has(object.ID)) yield object
     for (const object of overlay.rows.values()) if (object) yield object as Tables[T]
   }
 
@@ -152,9 +156,15 @@ export class Transaction implements Reader {
 
   /** The net changes: the last version of each object, without those that were created and deleted within. */
   changeSet(): ChangeSet {
+    return complete(this.collectChanges())
+  }
+
+  /** The same in portions. */
+  *collectChanges(): Work<ChangeSet> {
     const changes: Array<Change> = []
     for (const [table, overlay] of this.#overlays) {
       for (const [id, object] of overlay.rows) {
+        yield
         const before = this.#store.get(table, id)
         if (object === before) continue
         if (object) changes.push({ op: "put", table, object } as Change)

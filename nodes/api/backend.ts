@@ -1,10 +1,12 @@
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
+import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import type * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
 import type { EventLog } from "../engine/event-log.ts"
+import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { LogLines } from "../manager/log-broker/chunk.ts"
 import type { NetworkView } from "../network/view.ts"
@@ -115,9 +117,13 @@ export interface NodeAccess {
 export class ClusterBackend extends Context.Service<
   ClusterBackend,
   {
-    /** Answered by the leader, wherever it is: the body of the HTTP answer, null where there is none. */
+    /** Answered by the cluster: the body of the HTTP answer, null where there is none. */
     readonly request: (request: ControlRequest) => Effect.Effect<unknown, ApiError>
+    /** Streams a list to the client. Absent: lists are answered whole, as `request` gives them. */
+    readonly list?: (request: ListRequest) => Effect.Effect<HttpServerResponse, ApiError>
     readonly local: () => LocalView
+    /** The engine's own networks, as far as these IDs or names may mean one. Absent: those of `local` are up to date. */
+    readonly localNetworks?: (targets: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<LocalNetwork>>
     /** A simulated engine. Absent: the host's engine is a real one and answers for itself, elsewhere. */
     readonly engine?: EmbeddedEngine
     /** Absent: nothing is mounted from outside. */

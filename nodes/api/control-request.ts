@@ -1,13 +1,24 @@
 import * as Effect from "effect/Effect"
+import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { Gateway, LocalView } from "./backend.ts"
+import { json } from "./reply.ts"
 
 /** Asks the cluster, which only a manager can. Errors: 503 on any other host, and whatever the cluster answers. */
 export const ask = (gateway: Gateway, request: ControlRequest): Effect.Effect<unknown, ApiError> =>
   Effect.suspend(() => {
     const error = noManager(gateway.local())
     return error ? Effect.fail(error) : gateway.request(request)
+  })
+
+/** The response to a request for a list, with the same errors. */
+export const list = (gateway: Gateway, request: ListRequest): Effect.Effect<HttpServerResponse, ApiError> =>
+  Effect.suspend(() => {
+    const error = noManager(gateway.local())
+    if (error) return Effect.fail(error)
+    return gateway.list?.(request) ?? Effect.map(gateway.request(request), (items) => json(items))
   })
 
 /** Why this host cannot speak for the cluster (moby daemon/cluster/errors.go). */

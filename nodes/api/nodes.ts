@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { NodeSpec } from "../../core/model/node.ts"
 import type { Gateway } from "./backend.ts"
-import { ask } from "./control-request.ts"
+import { ask, list } from "./control-request.ts"
 import { parseVersion } from "./object-version.ts"
 import { json, nothing } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
@@ -11,7 +11,7 @@ export const nodeRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/nodes", (call) =>
     Effect.gen(function* () {
       const filters = yield* fromAnswer(call.filters())
-      return json(yield* ask(gateway, { op: "node.list", filters }))
+      return yield* list(gateway, { op: "node.list", filters })
     }),
   ),
   route("GET", "/nodes/:name", (call) =>

@@ -2,7 +2,7 @@ import * as Effect from "effect/Effect"
 import type { GoType } from "../../core/go/json/types.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { Gateway } from "./backend.ts"
-import { ask } from "./control-request.ts"
+import { ask, list } from "./control-request.ts"
 import { parseVersion } from "./object-version.ts"
 import { json, nothing } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
@@ -14,7 +14,7 @@ export const secretOrConfigRoutes = (gateway: Gateway, kind: "secret" | "config"
   route("GET", `/${kind}s`, (call) =>
     Effect.gen(function* () {
       const filters = yield* fromAnswer(call.filters())
-      return json(yield* ask(gateway, { op: `${kind}.list`, filters }))
+      return yield* list(gateway, { op: `${kind}.list`, filters })
     }),
   ),
   route("POST", `/${kind}s/create`, (call) =>

@@ -6,7 +6,7 @@ import { serviceNetworks } from "../../core/model/network.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { NetworkAttachmentConfig } from "../../core/model/task-spec.ts"
 import type { Gateway, LocalNetwork } from "./backend.ts"
-import { ask } from "./control-request.ts"
+import { ask, list } from "./control-request.ts"
 import { objectAt } from "./json.ts"
 import { parseVersion } from "./object-version.ts"
 import { ApiLevel } from "./protocol-version.ts"
@@ -19,7 +19,7 @@ export const serviceRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     Effect.gen(function* () {
       const filters = yield* fromAnswer(call.filters())
       const status = atLeast(yield* ApiLevel, "1.41") && (yield* fromAnswer(call.bool("status")))
-      return json(yield* ask(gateway, { op: "service.list", filters, status }))
+      return yield* list(gateway, { op: "service.list", filters, status })
     }),
   ),
   route("POST", "/services/create", (call) =>
@@ -58,7 +58,9 @@ const update = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
 
 const specOf = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const { value, unknown } = yield* call.read(ServiceSpec)
-  const resolved = yield* withoutLocalIds(value, gateway.local().networks)
+  const targets = [...(value.TaskTemplate.Networks ?? []), ...(value.Networks ?? [])].map(({ Target = "" }) => Target)
+  const locals = gateway.localNetworks ? yield* gateway.localNetworks(targets) : gateway.local().networks
+  const resolved = yield* withoutLocalIds(value, locals)
   return {
     spec: withRegistryAuth(resolved, call.header("x-registry-auth")),
     warnings: unknown.map((path) => `${path} is unknown here and was left out`),

@@ -1,6 +1,6 @@
 import * as Effect from "effect/Effect"
 import type { Gateway } from "./backend.ts"
-import { ask } from "./control-request.ts"
+import { ask, list } from "./control-request.ts"
 import { json } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
 
@@ -9,7 +9,7 @@ export const taskRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/tasks", (call) =>
     Effect.gen(function* () {
       const filters = yield* fromAnswer(call.filters())
-      return json(yield* ask(gateway, { op: "task.list", filters }))
+      return yield* list(gateway, { op: "task.list", filters })
     }),
   ),
   route("GET", "/tasks/:name", (call) =>

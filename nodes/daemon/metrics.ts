@@ -1,4 +1,4 @@
-import type * as Context from "effect/Context"
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Metric from "effect/Metric"
 import { format } from "effect/observability/PrometheusMetrics"
@@ -16,6 +16,9 @@ export interface Sample {
 export class Metrics {
   /** Of this daemon alone: several may live in one process. */
   readonly #registry: Context.Service.Shape<typeof Metric.MetricRegistry> = new Map()
+  readonly #context = Context.make(Metric.MetricRegistry, this.#registry)
+  /** By method and status. */
+  readonly #requests = new Map<string, typeof requests>()
   readonly #sources: Array<() => ReadonlyArray<Sample>> = []
 
   /** Adds what is read anew for each reader. */
@@ -26,12 +29,11 @@ export class Metrics {
   /** A request of the API was answered. Methods are the client's own words, so only the usual ones are kept apart. */
   answered(method: string, status: number, ms: number): void {
     const labels = { method: usualMethods.has(method) ? method : "other", code: String(status) }
-    this.#run(
-      Effect.andThen(
-        Metric.update(Metric.withAttributes(requests, labels), 1),
-        Metric.update(requestSeconds, ms / 1_000),
-      ),
-    )
+    const key = `${labels.method} ${status}`
+    const count = this.#requests.get(key) ?? Metric.withAttributes(requests, labels)
+    this.#requests.set(key, count)
+    count.updateUnsafe(1, this.#context)
+    requestSeconds.updateUnsafe(ms / 1_000, this.#context)
   }
 
   /** Prometheus' text format. */

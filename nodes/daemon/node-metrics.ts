@@ -32,6 +32,11 @@ function raftSamples({ manager }: LiveNode["node"]): ReadonlyArray<Sample> {
       gauge("drydock_raft_role", "1 for the role that the member has", status.role === role ? 1 : 0, { role }),
     ),
     gauge("drydock_raft_term", "Term of the member", status.term),
+    gauge(
+      "drydock_raft_election_timeout_seconds",
+      "Shortest election timeout at present",
+      manager.electionTimeout_ms / 1_000,
+    ),
     gauge("drydock_raft_commit_index", "Index up to which entries are committed", status.commit),
     gauge("drydock_raft_applied_index", "Index up to which entries are applied", manager.store.index),
     gauge("drydock_raft_last_index", "Index of the last entry in the log", status.lastIndex),

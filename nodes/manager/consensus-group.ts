@@ -22,8 +22,10 @@ const reachable_ms = 2_400
 
 export function groupOf(status: RaftStatus): ConsensusGroup {
   const { voters, outgoing, learners, removed } = status.configuration
+  // A user may have set a long interval between heartbeats, which is the timer of a leader.
+  const silent_ms_max = Math.max(reachable_ms, 2 * status.timer_ms_max)
   // A follower that has never answered this leader may be gone for good.
-  const heard = status.progress.filter((follower) => follower.heard && follower.silent_ms <= reachable_ms)
+  const heard = status.progress.filter((follower) => follower.heard && follower.silent_ms <= silent_ms_max)
   return {
     own: status.id,
     voters: [...new Set([...voters, ...outgoing])],

@@ -1,15 +1,10 @@
+import type { Work } from "../../core/files/work.ts"
 import { limits } from "../../core/limits.ts"
 import { stateRank, type Task } from "../../core/model/task.ts"
-import { type Applied, type Change, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
+import type { Applied, Change, ChangeSet } from "../../core/store/change.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { slotKey } from "../../core/store/tables.ts"
-
-/** A log entry to be proposed: its changes, and the same encoded. */
-export interface CycleEntry {
-  readonly changes: ChangeSet
-  readonly data: Uint8Array
-}
 
 /** How large entries may get. */
 export interface EntryLimits {
@@ -19,47 +14,52 @@ export interface EntryLimits {
 }
 
 /**
- * Splits the changes of a control cycle into entries within the limits; nearly always that is one. Otherwise the first entry has all effects
- * and answers of requests, then come other objects, then the tasks, slot by slot, and last the deletion of unused specs. If the leader is lost in
- * between, every request is executed whole or not at all, and the next leader's control loops can continue. Changes that depend on each other share
- * an entry, even if it gets larger. `requested`: what the requests wrote.
+ * Splits the changes of a control cycle into entries within the limits; nearly always that is one. Otherwise the first
+ * entry has all effects and answers of requests, then come other objects, then the tasks, slot by slot, and last the
+ * deletion of unused specs. If the leader is lost in between, every request is executed whole or not at all, and the next
+ * leader's control loops can continue. Changes that depend on each other share an entry, even if it gets larger.
+ * `requested`: what the requests wrote.
  */
-export function entriesOf(
+export function* entriesOf(
   store: Reader,
   changes: ChangeSet,
   requested: ReadonlyArray<Applied> = [],
   { changes_max, bytes_max }: EntryLimits = { changes_max: limits.changesPerEntry, bytes_max: limits.entryBytes },
-): ReadonlyArray<CycleEntry> {
+): Work<ReadonlyArray<ChangeSet>> {
   if (changes.length === 0) return []
-  if (changes.length <= changes_max && sizeOf(changes) <= bytes_max) return [entryOf(changes)]
-  const gone = changes.filter(isSpecGone)
+  if (changes.length <= changes_max && sizeOf(changes) <= bytes_max) return [changes]
+  const gone = changes.filter(isSpecGone).map((change) => [change])
   const rest = changes.filter((change) => change.table !== "tasks" && !isSpecGone(change))
+  const slots = yield* slotsIn(store, changes)
+  // A new leader does not look for tasks whose node no longer suits them, so these go with the change of their node.
+  const rejected = slots.filter(isOnlyRejected).flatMap((slot) => slot.changes)
+  const first = restInOrder(rest, requested, bytes_max)
+  if (rejected.length > 0) first.push(rejected)
+  const others = orderSlots(slots.filter((slot) => !isOnlyRejected(slot)))
   return [
-    ...packed(restInOrder(rest, requested, bytes_max), { changes_max: Number.POSITIVE_INFINITY, bytes_max }),
-    ...packed(orderSlots(slotsIn(store, changes)), { changes_max, bytes_max }),
-    ...(gone.length > 0 ? [entryOf(gone)] : []),
+    ...(yield* packed(first, { changes_max: Number.POSITIVE_INFINITY, bytes_max })),
+    ...(yield* packed(others, { changes_max, bytes_max })),
+    ...(yield* packed(gone, { changes_max, bytes_max })),
   ]
 }
 
 /** Puts groups of changes into as few entries as their order and the limits allow. */
-function packed(
-  groups: ReadonlyArray<ReadonlyArray<Change>>,
-  { changes_max, bytes_max }: EntryLimits,
-): ReadonlyArray<CycleEntry> {
-  const entries: Array<CycleEntry> = []
+function* packed(groups: ReadonlyArray<ChangeSet>, { changes_max, bytes_max }: EntryLimits): Work<Array<ChangeSet>> {
+  const entries: Array<ChangeSet> = []
   let part: Array<Change> = []
   let bytes = 0
   for (const group of groups) {
     const size = sizeOf(group)
     if (part.length > 0 && (part.length + group.length > changes_max || bytes + size > bytes_max)) {
-      entries.push(entryOf(part))
+      entries.push(part)
       part = []
       bytes = 0
     }
     for (const change of group) part.push(change)
     bytes += size
+    yield
   }
-  if (part.length > 0) entries.push(entryOf(part))
+  if (part.length > 0) entries.push(part)
   return entries
 }
 
@@ -68,7 +68,7 @@ function restInOrder(
   rest: ReadonlyArray<Change>,
   requested: ReadonlyArray<Applied>,
   bytes_max: number,
-): ReadonlyArray<ReadonlyArray<Change>> {
+): Array<ChangeSet> {
   if (rest.length === 0) return []
   if (sizeOf(rest) <= bytes_max) return [rest]
   const written = new Set(requested.map(({ table, id }) => `${table} ${id}`))
@@ -90,7 +90,12 @@ interface SlotChanges {
   readonly reserves: Set<string>
 }
 
-function slotsIn(store: Reader, changes: ChangeSet): Iterable<SlotChanges> {
+/** Such a slot depends on no other: it takes no resources. */
+const isOnlyRejected = ({ changes, reserves }: SlotChanges): boolean =>
+  reserves.size === 0 &&
+  changes.some((change) => change.op === "put" && change.table === "tasks" && change.object.Status.State === "rejected")
+
+function* slotsIn(store: Reader, changes: ChangeSet): Work<ReadonlyArray<SlotChanges>> {
   const slots = new Map<string, SlotChanges>()
   for (const change of changes) {
     if (change.table !== "tasks") continue
@@ -101,8 +106,9 @@ function slotsIn(store: Reader, changes: ChangeSet): Iterable<SlotChanges> {
     const [had, has] = [reservedNode(before), reservedNode(after)]
     if (had !== undefined) slot.releases.add(had)
     else if (has !== undefined) slot.reserves.add(has)
+    yield
   }
-  return slots.values()
+  return [...slots.values()]
 }
 
 /** The node where the task has resources reserved. A task of a global service has a node before that. */
@@ -163,7 +169,5 @@ function groupByNode(slots: ReadonlyArray<SlotChanges>): ReadonlyArray<ReadonlyA
   }
   return [...groups.values()]
 }
-
-const entryOf = (changes: ChangeSet): CycleEntry => ({ changes, data: encodeChangeSet(changes) })
 
 const isSpecGone = ({ table, op }: Change): boolean => table === "specs" && op === "delete"

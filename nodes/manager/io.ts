@@ -13,8 +13,8 @@ import type { PrepareOutput } from "./raft-store.ts"
 export type ManagerInput =
   | ClockChange
   | { readonly type: "message"; readonly from: Peer; readonly envelope: Envelope }
-  /** A client's request at this manager's own API; `number` comes back with the reply. */
-  | { readonly type: "request"; readonly number: number; readonly request: ControlRequest }
+  /** A client's request at this manager's own API; `number` comes back with the reply. `streams`: a list may be a Listing. */
+  | { readonly type: "request"; readonly number: number; readonly request: ControlRequest; readonly streams?: boolean }
   | { readonly type: "saved"; readonly ticket: Ticket }
   /** The disk refused: see raft RaftInput. */
   | { readonly type: "save-failed"; readonly ticket: Ticket }

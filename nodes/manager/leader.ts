@@ -1,10 +1,12 @@
 import * as Result from "effect/Result"
 import type { ClockChange } from "../../core/clock.ts"
 import { type Answer, rpcError } from "../../core/errors.ts"
+import type { Work } from "../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
+import { Portion } from "../../core/portion.ts"
 import type { Random } from "../../core/random.ts"
-import type { Applied } from "../../core/store/change.ts"
+import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
 import { bootstrap } from "./bootstrap.ts"
@@ -12,7 +14,7 @@ import { groupOf } from "./consensus-group.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { Dispatcher } from "./dispatcher/dispatcher.ts"
 import { toAgent } from "./dispatcher/session.ts"
-import { type CycleEntry, entriesOf } from "./entries.ts"
+import { entriesOf } from "./entries.ts"
 import type { BootstrapOptions } from "./initial-members.ts"
 import type { ManagerOutput } from "./io.ts"
 import type { Membership } from "./membership.ts"
@@ -36,10 +38,13 @@ export interface CycleContext {
   readonly isLast: boolean
 }
 
+/** What waits for ReadIndex: the answers of a cycle that changed nothing, or a read that is yet to be executed. */
+export type ReadContext = { readonly results: ReadonlyArray<RequestResult> } | { readonly read: PendingRequest }
+
 export interface LeaderOptions {
   /** This manager's own node. */
   readonly nodeId: string
-  readonly raft: RaftStore<CycleContext>
+  readonly raft: RaftStore<CycleContext, ReadContext>
   readonly membership: Membership
   readonly random: Random
   readonly now: Instant
@@ -57,10 +62,24 @@ export interface LeaderOptions {
 /** How long a leader that transfers its leadership waits before it looks whether it still leads. */
 const transfer_ms = 20
 
+/** The phases of a control cycle. The store changes only while its entries are replicated. */
+type Cycle =
+  | { readonly phase: "deciding"; readonly work: Work<ReadonlyArray<ChangeSet>> }
+  | {
+      readonly phase: "replicating"
+      /** Not proposed yet. They go one at a time, so that no manager has to save or apply all of them at once. */
+      readonly entries: Array<ChangeSet>
+      readonly changes: Array<Applied>
+      isInFlight: boolean
+    }
+  | { readonly phase: "distributing"; readonly work: Work<void> }
+
 /**
  * What a manager does while it leads, in control cycles: one transaction over the store executes the queued requests, writes what agents
  * reported and runs the control loops; its changes are proposed to Raft. One cycle is in flight at a time. A leader starts when everything committed
  * before its term is applied, and is dropped when the term ends: what it remembers is in the store too, or no longer true.
+ *
+ * A large cycle takes many steps. Its transaction stays open in between, which is safe because only its own entries change the store.
  */
 export class Leader {
   readonly dispatcher: Dispatcher
@@ -68,13 +87,14 @@ export class Leader {
   readonly #options: LeaderOptions
   readonly #controlPlane: ControlPlane
   readonly #queue = new RequestQueue()
-  /** Requests of a cycle that Raft did not take. */
-  #undone: ReadonlyArray<PendingRequest> = []
+  /** Requests that the present cycle has executed, until an entry or ReadIndex takes them. */
+  #results: Array<RequestResult> = []
   /** IDs of the requests that are queued or in flight: a manager that forwards one may send it again. */
   readonly #requestIds = new Set<string>()
-  /** The cycle that is being replicated, and what its entries have changed so far. */
-  #inFlight: { readonly results: ReadonlyArray<RequestResult>; readonly changes: Array<Applied> } | undefined
+  readonly #portion: Portion
+  #cycle: Cycle | undefined
   #isFirstCycle = true
+  #hasBegun = false
   #hasFailed = false
   #notBefore: Instant
   #wallOffset: Millis
@@ -83,6 +103,7 @@ export class Leader {
 
   constructor(options: LeaderOptions) {
     this.#options = options
+    this.#portion = new Portion(options.raft.meter)
     this.#notBefore = options.notBefore
     this.#wallOffset = options.wallOffset
     this.#controlPlane = new ControlPlane({ random: options.random.fork("control plane") })
@@ -92,12 +113,18 @@ export class Leader {
       store: options.raft.store,
       nodeId: options.nodeId,
       unlinked: options.unlinked,
+      meter: options.raft.meter,
     })
   }
 
   /** Whether a cycle could not be proposed. Its control loops have seen changes that never happened: a new leader has to replace this one. */
   get hasFailed(): boolean {
     return this.#hasFailed
+  }
+
+  /** Whether the first cycle is committed. Until then the store shows the nodes as the last leader knew them. */
+  get hasBegun(): boolean {
+    return this.#hasBegun
   }
 
   /** How many requests wait for the next cycle. */
@@ -121,55 +148,52 @@ export class Leader {
 
   /** Takes back the requests that had no effect. */
   takeQueue(): ReadonlyArray<PendingRequest> {
-    return [...this.#undone, ...this.#queue.takeAll()]
+    return [...this.#results.map(({ pending }) => pending), ...this.#queue.takeAll()]
   }
 
-  /** Runs a control cycle. Undefined when there is no reason for one, or it has to wait. */
+  wake(now: Instant): ReadonlyArray<ManagerOutput> {
+    // Nodes cannot register during a long first cycle, so that time must not count against them.
+    if (this.#portion.isUsedUp && !this.#hasBegun) this.dispatcher.resumed(now, now - this.#options.now)
+    this.#portion.renew()
+    return this.dispatcher.tick(now).map(toAgent)
+  }
+
+  /** Starts a control cycle or continues one. Undefined when there is no reason for one, or it has to wait. */
   runCycle(now: Instant): ReadonlyArray<ManagerOutput> | undefined {
-    const { raft } = this.#options
+    if (this.#portion.isUsedUp) return undefined
+    const cycle = this.#cycle
+    if (cycle?.phase === "distributing") return this.#distribute(cycle.work)
     if (now < this.#notBefore) return undefined
-    if (raft.isTransferring) {
+    if (this.#options.raft.isTransferring) {
       this.#notBefore = now + transfer_ms
       return undefined
     }
-    if (this.#inFlight !== undefined || !this.#wantsCycle(now)) return undefined
-    const { results, entries } = this.#executeCycle(now)
-    if (entries.length === 0) return [...this.#endCycle(now, results, []), ...this.#replyWhenConfirmed(now, results)]
-    const proposed = raft.propose(
-      now,
-      entries.map((entry, i) => ({
-        ...entry,
-        context: { leader: this, results: i === 0 ? results : [], isLast: i === entries.length - 1 },
-      })),
-    )
-    if (Result.isSuccess(proposed)) {
-      this.#inFlight = { results, changes: [] }
-      return []
-    }
-    this.#hasFailed = true
-    if (proposed.failure !== "entry too large") {
-      // The refusal is temporary. The next leader gets the requests, perhaps this manager again.
-      this.#undone = results.map(({ pending }) => pending)
-      return []
-    }
-    const failure = Result.fail(rpcError("Unknown", `raft: ${proposed.failure}`))
-    return results.map(({ pending }) => replyTo(pending, failure))
+    if (cycle?.phase === "replicating") return cycle.isInFlight ? undefined : this.#propose(now, cycle)
+    if (cycle === undefined && !this.#wantsCycle(now)) return undefined
+    const work = cycle?.work ?? this.#decide(now)
+    this.#cycle = { phase: "deciding", work }
+    const entries = this.#portion.run(work)?.value
+    if (entries === undefined) return []
+    if (entries.length === 0) return [...this.#endCycle(now, []), ...this.#replyWhenConfirmed(now)]
+    this.#cycle = { phase: "replicating", entries: [...entries], changes: [], isInFlight: false }
+    return []
   }
 
   /** An entry of this leader is applied. */
-  applied(now: Instant, { isLast }: CycleContext, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
-    const cycle = this.#inFlight
-    if (cycle === undefined) return []
+  applied(now: Instant, context: CycleContext, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
+    const cycle = this.#cycle
+    if (cycle?.phase !== "replicating") return []
+    for (const { pending } of context.results) this.#requestIds.delete(pending.id)
     for (const change of changes) cycle.changes.push(change)
-    if (!isLast) return []
-    this.#inFlight = undefined
-    return this.#endCycle(now, cycle.results, cycle.changes)
+    cycle.isInFlight = false
+    return context.isLast ? this.#endCycle(now, cycle.changes) : []
   }
 
   /** Takes the next step towards the consensus group that the nodes' roles ask for, if one is due. */
   changeGroup(now: Instant): void {
     const { raft } = this.#options
-    if (!this.roles.isDue(now)) return
+    // A cycle that is being decided counts on the group as it was.
+    if (this.#cycle?.phase === "deciding" || !this.roles.isDue(now)) return
     const step = this.roles.next(now, raft.store, groupOf(raft.status()))
     if (step?.type === "transfer") raft.transferLeadership(now, step.to)
     else if (step) raft.changeConfiguration(now, step.change)
@@ -181,13 +205,15 @@ export class Leader {
   }
 
   nextWake(now: Instant): Instant | undefined {
+    if (this.#portion.isUsedUp) return now
     const next = this.#nextWake(now)
     return next === undefined ? undefined : Math.max(next, this.#notBefore)
   }
 
   #nextWake(now: Instant): Instant | undefined {
-    if (this.#inFlight !== undefined) return this.dispatcher.nextWake()
-    if (this.#wantsCycle(now)) return now
+    const cycle = this.#cycle
+    if (cycle?.phase === "replicating" && cycle.isInFlight) return this.dispatcher.nextWake()
+    if (cycle !== undefined || this.#wantsCycle(now)) return now
     return earliest(earliest(this.dispatcher.nextWake(), this.#controlPlane.nextWake()), this.roles.nextWake())
   }
 
@@ -204,10 +230,8 @@ export class Leader {
     )
   }
 
-  #executeCycle(now: Instant): {
-    readonly results: ReadonlyArray<RequestResult>
-    readonly entries: ReadonlyArray<CycleEntry>
-  } {
+  /** Returns the cycle's entries. */
+  *#decide(now: Instant): Work<ReadonlyArray<ChangeSet>> {
     const { raft, membership, random, founding } = this.#options
     const tx = raft.store.begin(now + this.#wallOffset)
     if (this.#clockSteps !== 0) tx.recordClockStep(this.#clockSteps)
@@ -219,50 +243,72 @@ export class Leader {
     }
     const group = groupOf(raft.status())
     const context = { tx, now: tx.wallTime, random, managers: membership.reachable(group) }
-    const results = this.#executeRequests(context)
+    yield* this.#executeRequests(context)
     const requested = tx.steps.length
     this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)
     if (tx.steps.length > 0) finishRootRotation(tx)
     this.#controlPlane.turn(now, tx)
     if (tx.steps.length > 0) deleteExpiredRecords(tx)
-    return { results, entries: entriesOf(raft.store, tx.changeSet(), tx.steps.slice(0, requested)) }
+    return yield* entriesOf(raft.store, yield* tx.collectChanges(), tx.steps.slice(0, requested))
   }
 
   /** Executes the queued requests, as far as their writes fit into one entry: they are committed whole. The others wait for the next cycle. */
-  #executeRequests(context: ControlContext): ReadonlyArray<RequestResult> {
+  *#executeRequests(context: ControlContext): Work<void> {
     const { steps } = context.tx
     const quota = new StoreQuota(context.tx, this.#options.raft.store.bytes, this.#options.storeBytes_max)
-    const results: Array<RequestResult> = []
+    const steps_max = steps.length + limits.changesPerEntry
     let bytes = 0
-    while (bytes < limits.entryBytes) {
+    // Requests that arrive between two portions wait, or a steady stream of them would never let the cycle end.
+    for (let left = this.#queue.length; left > 0 && bytes < limits.entryBytes && steps.length < steps_max; left--) {
       const pending = this.#queue.take()
       if (pending === undefined) break
       const before = context.tx.savepoint()
       const answer = executeOnce(context, pending)
       const refusal = quota.refusal(before.steps)
       if (refusal !== undefined) context.tx.rollback(before)
-      results.push({ pending, answer: refusal === undefined ? answer : Result.fail(refusal) })
+      this.#results.push({ pending, answer: refusal === undefined ? answer : Result.fail(refusal) })
       for (let i = before.steps; i < steps.length; i++) bytes += sizeOf(steps[i]?.after)
+      yield
     }
-    return results
+  }
+
+  #propose(now: Instant, cycle: Extract<Cycle, { readonly phase: "replicating" }>): ReadonlyArray<ManagerOutput> {
+    const changes = cycle.entries.shift() ?? []
+    const context = { leader: this, results: this.#results, isLast: cycle.entries.length === 0 }
+    const proposed = this.#options.raft.propose(now, [{ changes, data: encodeChangeSet(changes), context }])
+    if (Result.isSuccess(proposed)) {
+      this.#results = []
+      cycle.isInFlight = true
+      return []
+    }
+    this.#hasFailed = true
+    // Other refusals are temporary. The next leader gets the requests, perhaps this manager again.
+    if (proposed.failure !== "entry too large") return []
+    const failure = Result.fail(rpcError("Unknown", `raft: ${proposed.failure}`))
+    return this.#results.splice(0).map(({ pending }) => replyTo(pending, failure))
   }
 
   /** The cycle's changes are applied, or it had none. */
-  #endCycle(
-    now: Instant,
-    results: ReadonlyArray<RequestResult>,
-    changes: ReadonlyArray<Applied>,
-  ): ReadonlyArray<ManagerOutput> {
-    for (const { pending } of results) this.#requestIds.delete(pending.id)
+  #endCycle(now: Instant, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
+    this.#hasBegun = true
     this.roles.committed(changes)
-    return this.dispatcher.committed(now, changes, this.#options.raft.store).map(toAgent)
+    const work = this.dispatcher.committed(now, changes, this.#options.raft.store)
+    this.#cycle = { phase: "distributing", work }
+    return this.#distribute(work)
+  }
+
+  #distribute(work: Work<void>): ReadonlyArray<ManagerOutput> {
+    if (this.#portion.run(work)) this.#cycle = undefined
+    return this.dispatcher.takeMessages().map(toAgent)
   }
 
   /** Answers that no entry commits are given once a quorum confirms that this manager led when it read them (ReadIndex). */
-  #replyWhenConfirmed(now: Instant, results: ReadonlyArray<RequestResult>): ReadonlyArray<ManagerOutput> {
+  #replyWhenConfirmed(now: Instant): ReadonlyArray<ManagerOutput> {
+    const results = this.#results.splice(0)
     if (results.length === 0) return []
-    const read = this.#options.raft.readIndex(now, { leader: this, results, isLast: true })
+    for (const { pending } of results) this.#requestIds.delete(pending.id)
+    const read = this.#options.raft.readIndex(now, { results })
     return Result.isSuccess(read) ? [] : results.map(({ pending }) => replyTo(pending, Result.fail(tooBusy)))
   }
 }

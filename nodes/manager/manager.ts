@@ -8,16 +8,21 @@ import { type Entry, type MemberId, type Metrics, none, type RaftStatus } from "
 import type { Envelope } from "../protocol/envelope.ts"
 import type { LogMessage } from "../protocol/log-broker.ts"
 import type { Peer } from "../protocol/peer.ts"
+import { groupOf } from "./consensus-group.ts"
+import type { ControlContext, Managers } from "./controlapi/context.ts"
+import { clusterOf } from "./controlapi/swarm.ts"
 import { type Dispatch, toAgent } from "./dispatcher/session.ts"
+import { ElectionTiming } from "./election-timing.ts"
 import { initialMembersOf } from "./initial-members.ts"
 import type { ManagerInput, ManagerOutput, SoftState } from "./io.ts"
-import { type CycleContext, Leader } from "./leader.ts"
+import { type CycleContext, Leader, type ReadContext } from "./leader.ts"
 import { relayBatch, replyToReader } from "./log-broker/relay.ts"
 import { LogSubscriptions } from "./log-broker/subscriptions.ts"
 import { Membership } from "./membership.ts"
 import type { ManagerOptions } from "./options.ts"
 import { compactionOf } from "./options.ts"
 import { RaftStore, type RaftStoreOutput } from "./raft-store.ts"
+import { Reads, readerOf } from "./reads.ts"
 import { RequestDeadlines } from "./request-deadlines.ts"
 import { RequestForwarder } from "./request-forwarder.ts"
 import {
@@ -33,9 +38,15 @@ import {
 /** How long a leader waits before it runs cycles again after one that could not be proposed: it may come to the same. */
 const failedCycle_ms = 1_000
 
+const unknownManagers: Managers = { leader: "", reachable: new Set() }
+
+/** Agents that a former leader redirects in one step. */
+const redirects_max = 200
+
 /**
  * A manager: a member of the consensus group with the cluster's objects. It takes inputs, hands them to the part that they are for, and executes
  * what its Raft member has ready. Requests go to its `Leader` while it leads, and to the manager that leads otherwise.
+ * Most reads are answered here in any case.
  */
 export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   readonly nodeId: string
@@ -43,8 +54,10 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   readonly #options: ManagerOptions
   readonly #random: Random
   readonly #membership: Membership
-  readonly #raft: RaftStore<CycleContext>
+  readonly #raft: RaftStore<CycleContext, ReadContext>
   readonly #forwarder: RequestForwarder
+  readonly #reads: Reads
+  readonly #timing: ElectionTiming
   readonly #logs: LogSubscriptions
   /** Part of its requests' IDs, so that no process ever repeats one. */
   readonly #processId: string
@@ -56,6 +69,9 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   #now: Instant
   #wallOffset: Millis = 0
   #outputs: Array<ManagerOutput> = []
+  /** For the agents of its last leadership, not sent yet. */
+  #redirects: Array<ManagerOutput> = []
+  #lastStepWork = 0
 
   constructor(options: ManagerOptions) {
     this.nodeId = options.nodeId
@@ -79,8 +95,15 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
       encode: options.encode,
       prepares: options.prepares,
     })
+    this.#timing = new ElectionTiming(options.timing)
+    this.#reads = new Reads({
+      meter: this.#raft.meter,
+      context: (pending) => this.#readContext(pending),
+      reply: (pending, answer) => this.#outputs.push(replyTo(pending, answer)),
+      retry: (pending) => this.#submit(pending),
+    })
     this.#emit(this.#membership.addInitialPeers(this.store, options))
-    this.#readCompaction()
+    this.#readSettings()
     this.#readVoters()
   }
 
@@ -92,6 +115,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   step(now: Instant, input: ManagerInput | Wake): ReadonlyArray<ManagerOutput> {
     if (!this.#leader) this.#forwarder.wasBusy(this.#lateness(now))
     this.#now = now
+    const workBefore = this.#raft.meter.units
     switch (input.type) {
       case "wake":
         this.#raft.step(now, input)
@@ -99,7 +123,9 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         this.#emit(this.#membership.wake(now, this.store))
         this.#emit(this.#forwarder.wake(now))
         this.#emit(this.#logs.wake(now))
-        if (this.#leader) this.#dispatch(this.#leader.dispatcher.tick(now))
+        this.#reads.wake()
+        this.#sendRedirects()
+        if (this.#leader) this.#emit(this.#leader.wake(now))
         break
       case "saved":
       case "save-failed":
@@ -111,6 +137,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "link-down":
         this.#unlinked.add(input.nodeId)
+        if (input.nodeId === this.leaderId) this.#timing.linkToLeaderDown()
         this.#leader?.dispatcher.linkDown(now, input.nodeId)
         break
       case "clock":
@@ -141,12 +168,15 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     this.#runCycles()
     this.#leader?.changeGroup(now)
     this.#executeReady()
+    this.#updateTiming()
+    this.#lastStepWork = this.#raft.meter.units - workBefore
     const outputs = this.#deadlines.settle(now, this.#softState.leader !== none, this.#outputs)
     this.#outputs = []
     return outputs
   }
 
   nextWake(): Instant | undefined {
+    if (this.#reads.isBehind || this.#redirects.length > 0) return this.#now
     const parts = [this.#raft, this.#forwarder, this.#membership, this.#logs, this.#deadlines]
     return parts.reduce((next, part) => earliest(next, part.nextWake()), this.#leader?.nextWake(this.#now))
   }
@@ -154,6 +184,16 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   /** The delay of this step after its deadline. */
   #lateness(now: Instant): Millis {
     return Math.max(0, now - Math.max(this.#now, this.nextWake() ?? now))
+  }
+
+  /** The work of the last step, as WorkMeter counts it. */
+  get lastStepWork(): number {
+    return this.#lastStepWork
+  }
+
+  /** The shortest election timeout at present. */
+  get electionTimeout_ms(): Millis {
+    return this.#timing.timeout_ms
   }
 
   /** The state of its Raft member. */
@@ -235,6 +275,8 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
 
   #receiveRaft(from: Peer, { member, message }: Extract<Envelope, { readonly kind: "raft" }>): void {
     if (!this.#membership.speaksFor(from, member)) return
+    this.#timing.heard(member, message)
+    this.#updateTiming()
     if (message.type === "removed") this.#outputs.push({ type: "removal-claimed" })
     else this.#raft.step(this.#now, { type: "message", from: member, message })
   }
@@ -253,20 +295,46 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     else if (dispatcher) this.#emit(replyToReader({ store: this.store, dispatcher }, from.id, message))
   }
 
-  /** Queues a request if this manager leads; otherwise the leader gets it. */
+  /** Starts a read, or queues a request if this manager leads; otherwise the leader gets it. */
   #submit(pending: PendingRequest): void {
-    if (this.#leader?.submit(pending)) return
+    if (this.#startRead(pending) || this.#leader?.submit(pending)) return
     if (pending.origin.type === "manager")
       this.#outputs.push(forwardedOutcome(pending, pending.origin.nodeId, { type: "undone" }))
     else if (this.#leader) this.#outputs.push(replyTo(pending, Result.fail(tooBusy)))
     else this.#emit(this.#forwarder.forward(this.#now, pending.origin.number, pending))
   }
 
-  #executeReady(): void {
-    for (const output of this.#raft.ready()) this.#execute(output)
+  /** False: the request is no read, or this manager cannot answer it. */
+  #startRead(pending: PendingRequest): boolean {
+    if (this.#reads.has(pending)) return true
+    if (!this.#canRead(pending) || Result.isFailure(this.#raft.readIndex(this.#now, { read: pending }))) return false
+    this.#reads.started(pending)
+    return true
   }
 
-  #execute(output: RaftStoreOutput<CycleContext>): void {
+  #canRead({ request, origin }: PendingRequest): boolean {
+    const reader = readerOf(request)
+    if (reader === undefined || this.store.count("clusters") === 0) return false
+    if (this.#leader) return reader === "any manager" || this.#leader.hasBegun
+    // A follower applies only what is on its own disk.
+    return reader === "any manager" && origin.type === "client" && this.isMember && !this.status().diskRefuses
+  }
+
+  #readContext({ request }: PendingRequest): ControlContext | undefined {
+    const isLeaders = readerOf(request) === "leader"
+    if (isLeaders && !this.#leader) return undefined
+    const tx = this.store.begin(this.#now + this.#wallOffset)
+    const managers = isLeaders ? this.#membership.reachable(groupOf(this.status())) : unknownManagers
+    return { tx, now: tx.wallTime, random: this.#random, managers }
+  }
+
+  #executeReady(): void {
+    // An output may start a read, which has outputs of its own.
+    for (let ready = this.#raft.ready(); ready.length > 0; ready = this.#raft.ready())
+      for (const output of ready) this.#execute(output)
+  }
+
+  #execute(output: RaftStoreOutput<CycleContext, ReadContext>): void {
     switch (output.type) {
       case "save":
       case "prepare":
@@ -287,18 +355,20 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         break
       case "restored":
         this.#emit(this.#membership.readNodes(this.store))
-        this.#readCompaction()
+        this.#readSettings()
         this.#readVoters()
         this.#outputs.push({ type: "applied", index: output.index, changes: [] })
         this.#emit(this.#forwarder.restored(this.#now, this.store))
         break
       case "confirmed":
-        for (const { pending, answer } of output.context.results) this.#outputs.push(replyTo(pending, answer))
+        if ("read" in output.context) this.#reads.confirmed(output.context.read)
+        else for (const { pending, answer } of output.context.results) this.#outputs.push(replyTo(pending, answer))
         break
       case "lost":
       case "unconfirmed":
+        if ("read" in output.context) this.#reads.lost(output.context.read)
         // The requests had no effect: the next leader gets them.
-        for (const { pending } of output.context.results) this.#submit(pending)
+        else for (const { pending } of output.context.results) this.#submit(pending)
         break
       case "unknown":
         for (const { pending } of output.context.results)
@@ -311,10 +381,15 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     }
   }
 
-  #applied({ index, term, changes, own }: Extract<RaftStoreOutput<CycleContext>, { readonly type: "applied" }>): void {
+  #applied({
+    index,
+    term,
+    changes,
+    own,
+  }: Extract<RaftStoreOutput<CycleContext, ReadContext>, { readonly type: "applied" }>): void {
     this.#outputs.push({ type: "applied", index, changes })
     if (changes.some((change) => change.table === "nodes")) this.#emit(this.#membership.readNodes(this.store))
-    if (changes.some((change) => change.table === "clusters")) this.#readCompaction()
+    if (changes.some((change) => change.table === "clusters")) this.#readSettings()
     this.#emit(this.#forwarder.applied(this.#now, changes))
     this.#emit(this.#logs.applied(this.#now, changes))
     for (const { pending, answer } of own?.results ?? []) this.#outputs.push(replyTo(pending, answer))
@@ -346,8 +421,13 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     const leader = this.#leader
     if (leader === undefined) return
     this.#leader = undefined
-    this.#emit(leader.end(this.leaderId))
+    this.#redirects = [...leader.end(this.leaderId)]
+    this.#sendRedirects()
     for (const pending of leader.takeQueue()) this.#submit(pending)
+  }
+
+  #sendRedirects(): void {
+    if (this.#redirects.length > 0) this.#emit(this.#redirects.splice(0, redirects_max))
   }
 
   #runCycles(): void {
@@ -362,10 +442,18 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     }
   }
 
-  /** The swarm's settings say how often the log is compacted, unless this process was given limits of its own. */
-  #readCompaction(): void {
-    const settings = this.#options.limits === undefined ? compactionOf(this.store) : undefined
-    if (settings) this.#raft.compactAfter(settings.interval_entries, settings.tail_entries)
+  /** The swarm's settings have election timeouts, and say how often the log is compacted unless this process was told. */
+  #readSettings(): void {
+    const { snapshotInterval_entries, tail_entries } = this.#options.limits ?? {}
+    const compaction = (snapshotInterval_entries ?? tail_entries) === undefined ? compactionOf(this.store) : undefined
+    if (compaction) this.#raft.compactAfter(compaction.interval_entries, compaction.tail_entries)
+    const cluster = clusterOf(this.store)
+    if (cluster) this.#timing.configure(cluster.Spec.Raft)
+  }
+
+  #updateTiming(): void {
+    const timing = this.#timing.takeChange(this.#now)
+    if (timing) this.#raft.setTiming(timing)
   }
 
   #readVoters(): void {
@@ -374,6 +462,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
 
   #roleChanged(): void {
     const { role } = this.#softState
+    this.#timing.roleChanged(this.#now, this.#softState)
     this.#logs.setLeader(this.#now, this.leaderId)
     this.#emit(this.#logs.wake(this.#now))
     if (role === "leader") return
@@ -382,7 +471,10 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
       this.#outputs.push({ type: "removed" })
     }
     this.#stopLeader()
+    // Reads that waited for a leader are answered here: a new leader has enough to do.
+    const reads = this.leaderId === undefined ? [] : this.#forwarder.take((pending) => this.#canRead(pending))
     this.#emit(this.#forwarder.setLeader(this.#now, this.leaderId))
+    for (const pending of reads) this.#submit(pending)
   }
 
   #dispatch(messages: ReadonlyArray<Dispatch>): void {

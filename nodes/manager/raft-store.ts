@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import type { Instant } from "../../core/instant.ts"
+import { WorkMeter } from "../../core/portion.ts"
 import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, decodeChangeSet } from "../../core/store/change.ts"
 import type { SnapshotWriter } from "../../core/store/snapshot.ts"
@@ -46,7 +47,7 @@ export interface PrepareOutput {
 }
 
 /** The outputs of RaftStore.ready(), in order. `context` came with the proposal or the read. */
-export type RaftStoreOutput<Context> =
+export type RaftStoreOutput<Context, Read = Context> =
   | SaveOutput
   | PrepareOutput
   | { readonly type: "send"; readonly to: MemberId; readonly message: Message }
@@ -64,14 +65,17 @@ export type RaftStoreOutput<Context> =
   | { readonly type: "restored"; readonly index: number }
   /** A proposal of this member will never be applied; `unknown`: a snapshot covers its index, so nobody can tell. */
   | { readonly type: "lost" | "unknown"; readonly context: Context }
-  /** This member led when readIndex() was called: what was read from the store then was the latest. */
-  | { readonly type: "confirmed"; readonly context: Context }
-  /** Another member may have led: read again. */
-  | { readonly type: "unconfirmed"; readonly context: Context }
+  /** The store has all that was committed when readIndex() was called. A leader still led then. */
+  | { readonly type: "confirmed"; readonly context: Read }
+  /** The leader has changed: read again. */
+  | { readonly type: "unconfirmed"; readonly context: Read }
   | { readonly type: "role"; readonly role: Role; readonly term: Term; readonly leader: MemberId }
 
 /** How much of a snapshot is made in one step: some ten milliseconds. */
 const portion_bytes = 1024 * 1024
+
+/** Committed entries are applied until they have so many bytes together; the others wait for the next `wake`. */
+const applied_bytes = 256 * 1024
 
 interface Proposal<Context> {
   readonly context: Context
@@ -84,7 +88,9 @@ interface Proposal<Context> {
  * A member of the consensus group and the store that its log replicates. After any call, ready() returns what is to be done: saves, messages,
  * and what became of the store.
  */
-export class RaftStore<Context> {
+export class RaftStore<Context, Read = Context> {
+  /** Counts the work on the store, also across a change of stores. */
+  readonly meter = new WorkMeter()
   readonly #raft: Raft
   readonly #decode: (data: Uint8Array, index: number) => ChangeSet
   readonly #encode: RaftStoreOptions["encode"]
@@ -92,19 +98,22 @@ export class RaftStore<Context> {
   /** The last entry that changed the store, unless a snapshot did. */
   #last: Uint8Array | undefined
   readonly #proposals = new Proposals<Proposal<Context>>()
-  readonly #reads = new Map<number, Context>()
+  readonly #reads = new Map<number, Read>()
   #store: ClusterStore
   #lastRead = 0
-  #snapshotDue: number | undefined
+  /** Raft's outputs for the store that wait, in order: for a snapshot that is being read, or for the next portion. */
+  readonly #backlog: Array<RaftOutput> = []
+  /** Set when a portion of entries was applied, until the next `wake`. */
+  #isPaused = false
+  /** The commit index on disk at the start. */
+  readonly #recovered: number
   /** The snapshot that is being made, and how far it is. */
   #making: { readonly index: number; readonly writer: SnapshotWriter } | undefined
   #preparing: Pick<PrepareOutput, "index" | "data"> | undefined
-  /** Another member's snapshot that is being read, and what Raft put out since: it is for the store that comes. */
-  #restoring:
-    | { readonly snapshot: Snapshot; readonly loader: SnapshotLoader; readonly held: Array<RaftOutput> }
-    | undefined
+  /** Another member's snapshot that is being read. */
+  #restoring: { readonly snapshot: Snapshot; readonly loader: SnapshotLoader } | undefined
   #now: Instant
-  #ready: Array<RaftStoreOutput<Context>> = []
+  #ready: Array<RaftStoreOutput<Context, Read>> = []
 
   constructor(options: RaftStoreOptions) {
     this.#decode = options.decode ?? decodeChangeSet
@@ -113,6 +122,8 @@ export class RaftStore<Context> {
     this.#now = options.now
     const { snapshot } = options.stored
     this.#store = snapshot ? ClusterStore.decode(snapshot.data) : new ClusterStore()
+    this.#store.chargeTo(this.meter)
+    this.#recovered = options.stored.hardState.commit
     this.#raft = new Raft({
       id: options.raftId,
       voters: options.voters,
@@ -129,13 +140,14 @@ export class RaftStore<Context> {
     return this.#store
   }
 
-  ready(): ReadonlyArray<RaftStoreOutput<Context>> {
+  ready(): ReadonlyArray<RaftStoreOutput<Context, Read>> {
     const ready = this.#ready
     this.#ready = []
     return ready
   }
 
   step(now: Instant, input: RaftInput): void {
+    if (input.type === "wake") this.#isPaused = false
     this.#take(now, this.#raft.step(now, input))
   }
 
@@ -160,8 +172,8 @@ export class RaftStore<Context> {
     return Result.void
   }
 
-  /** Asks a quorum to confirm that this member is still the leader, so that its store is up to date. */
-  readIndex(now: Instant, context: Context): Result.Result<void, string> {
+  /** Asks the leader to confirm, with a quorum, up to which entry the store must be applied for a linearizable read. */
+  readIndex(now: Instant, context: Read): Result.Result<void, string> {
     const number = ++this.#lastRead
     const read = this.#raft.read(now, number)
     if (!read.accepted) return Result.fail(read.error)
@@ -187,8 +199,12 @@ export class RaftStore<Context> {
     this.#raft.setCompaction({ snapshotInterval_entries, tail_entries })
   }
 
+  setTiming(timing: Timing): void {
+    this.#raft.setTiming(timing)
+  }
+
   nextWake(): Instant | undefined {
-    return this.#making || this.#restoring ? this.#now : this.#raft.nextWake()
+    return this.#making || this.#restoring || this.#isPaused ? this.#now : this.#raft.nextWake()
   }
 
   status(): RaftStatus {
@@ -211,15 +227,33 @@ export class RaftStore<Context> {
 
   #take(now: Instant, outputs: ReadonlyArray<RaftOutput>): void {
     this.#now = now
-    for (const output of outputs) this.#execute(output)
     this.#restoreOn()
-    const index = this.#snapshotDue
-    this.#snapshotDue = undefined
-    if (index !== undefined && this.#encode) this.#snapshotMade(now, index, this.#encode(this.#store, this.#last))
-    // A snapshot that is due while another is under way waits for the next time.
-    else if (index !== undefined && !this.#making && !this.#preparing)
-      this.#making = { index, writer: this.#store.snapshot() }
+    this.#catchUp()
+    for (const output of outputs) this.#accept(output)
     this.#makeSnapshot(now)
+  }
+
+  #accept(output: RaftOutput): void {
+    if (output.type === "save" || output.type === "send" || output.type === "role") this.#ready.push(output)
+    else {
+      this.#backlog.push(output)
+      this.#catchUp()
+    }
+  }
+
+  #catchUp(): void {
+    while (!this.#isPaused && !this.#restoring) {
+      const output = this.#backlog.shift()
+      if (output === undefined) return
+      this.#execute(output)
+    }
+  }
+
+  /** The store has exactly the entries up to `index` now. */
+  #startSnapshot(index: number): void {
+    if (this.#encode) this.#snapshotMade(this.#now, index, this.#encode(this.#store, this.#last))
+    // A snapshot that is due while another is under way waits for the next time.
+    else if (!this.#making && !this.#preparing) this.#making = { index, writer: this.#store.snapshot() }
   }
 
   /** Makes the next portion of a snapshot. All in one would keep this member from its heartbeats. */
@@ -235,36 +269,46 @@ export class RaftStore<Context> {
   }
 
   #snapshotMade(now: Instant, index: number, data: Uint8Array): void {
-    for (const output of this.#raft.step(now, { type: "snapshot", index, data })) this.#execute(output)
+    for (const output of this.#raft.step(now, { type: "snapshot", index, data })) this.#accept(output)
   }
 
   #execute(output: RaftOutput): void {
-    const isForStore = output.type !== "save" && output.type !== "send" && output.type !== "role"
-    if (this.#restoring && isForStore) {
-      this.#restoring.held.push(output)
-      return
-    }
     switch (output.type) {
       case "committed":
-        this.#apply(output.entries)
+        this.#applyPortion(output.entries)
         break
       case "restore":
-        this.#restoring = { snapshot: output.snapshot, loader: new SnapshotLoader(output.snapshot.data), held: [] }
+        this.#restoring = { snapshot: output.snapshot, loader: new SnapshotLoader(output.snapshot.data) }
+        this.#restoreOn()
         break
       case "snapshot-due":
-        this.#snapshotDue = output.index
+        this.#startSnapshot(output.index)
         break
       case "read":
         this.#settleReads("confirmed", output.contexts)
         break
       case "read-lost":
         this.#settleReads("unconfirmed", output.contexts)
-        break
-      case "save":
-      case "send":
-      case "role":
-        this.#ready.push(output)
     }
+  }
+
+  /**
+   * What was committed before the start is applied at once: the node must not act on older settings, such as an earlier
+   * unlock key, and no other manager relies on this one yet.
+   */
+  #applyPortion(entries: ReadonlyArray<Entry>): void {
+    let count = 0
+    let bytes = 0
+    for (const { index, data } of entries) {
+      if (bytes >= applied_bytes) break
+      if (index > this.#recovered) bytes += data.length
+      count++
+    }
+    const isAll = count === entries.length
+    this.#apply(isAll ? entries : entries.slice(0, count))
+    if (!isAll) this.#backlog.unshift({ type: "committed", entries: entries.slice(count) })
+    // Also for the entries of the next message: many may arrive before any timer gets its turn.
+    this.#isPaused = bytes >= applied_bytes
   }
 
   #apply(entries: ReadonlyArray<Entry>): void {
@@ -285,19 +329,17 @@ export class RaftStore<Context> {
 
   /** Reads the next portion of a snapshot. Once it is complete, it replaces the store. */
   #restoreOn(): void {
-    const { snapshot, loader, held } = this.#restoring ?? {}
+    const { snapshot, loader } = this.#restoring ?? {}
     const store = loader?.load(portion_bytes)
     if (snapshot === undefined || store === undefined) return
     this.#restoring = undefined
     this.#store = store
+    store.chargeTo(this.meter)
     this.#last = undefined
     this.#ready.push({ type: "restored", index: snapshot.index })
     for (const { outcome, context } of this.#proposals.restored(snapshot)) {
       if (outcome !== "committed") this.#ready.push({ type: outcome, context: context.context })
     }
-    for (const output of held ?? []) this.#execute(output)
-    // There may have been another snapshot among them.
-    this.#restoreOn()
   }
 
   #settleReads(type: "confirmed" | "unconfirmed", numbers: ReadonlyArray<number | string>): void {

@@ -63,11 +63,17 @@ export class RequestForwarder {
 
   /** Returns all requests, for this manager leads now. */
   takeAll(): ReadonlyArray<PendingRequest> {
-    const requests = Array.from(this.#waiting.values(), ({ pending }) => pending)
-    for (const waiting of [...this.#waiting.values()]) this.#forget(waiting)
+    const requests = this.take(() => true)
     this.#leader = undefined
     this.#leaderlessSince = undefined
     return requests
+  }
+
+  /** Returns the requests that need not be forwarded after all. */
+  take(isWanted: (pending: PendingRequest) => boolean): ReadonlyArray<PendingRequest> {
+    const taken = [...this.#waiting.values()].filter(({ pending }) => isWanted(pending))
+    for (const waiting of taken) this.#forget(waiting)
+    return taken.map(({ pending }) => pending)
   }
 
   forward(now: Instant, number: number, pending: PendingRequest): ReadonlyArray<ManagerOutput> {

@@ -9,11 +9,12 @@ import type { Outcome } from "../protocol/envelope.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { handleRequest } from "./controlapi/handle-request.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
-import type { ManagerOutput } from "./io.ts"
+import type { ManagerInput, ManagerOutput } from "./io.ts"
 
 /** Where a request came from: this manager's own clients, or another manager that forwarded it. */
 export type RequestOrigin =
-  | { readonly type: "client"; readonly number: number }
+  /** `streams`: it takes a list as a Listing, to be rendered while it is sent. */
+  | { readonly type: "client"; readonly number: number; readonly streams?: boolean }
   | { readonly type: "manager"; readonly nodeId: string }
 
 /** A request that has no answer yet. */
@@ -30,10 +31,10 @@ export interface PendingRequest {
 export const clientRequest = (
   now: Instant,
   process: string,
-  { number, request }: { readonly number: number; readonly request: ControlRequest },
+  { number, request, streams }: Omit<Extract<ManagerInput, { readonly type: "request" }>, "type">,
 ): PendingRequest => ({
   id: `${process}.${number}`,
-  origin: { type: "client", number },
+  origin: { type: "client", number, ...(streams && { streams }) },
   request,
   deadline: now + limits.requestTimeout_ms,
 })

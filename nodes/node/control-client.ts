@@ -29,15 +29,18 @@ export class ControlClient {
   readonly #readers = new Map<number, (chunk: LogChunk) => void>()
   #lastNumber = 0
 
-  /** Sends a request to the cluster's leader, wherever it is. Errors: 503 where no manager runs; whatever the leader answers. */
-  request(request: ControlRequest, reply: Reply): void {
+  /**
+   * Sends a request to the cluster. With `streams`, the answer to a list is a Listing. Errors: 503 where no manager runs;
+   * whatever the cluster answers.
+   */
+  request(request: ControlRequest, reply: Reply, { streams = false } = {}): void {
     if (this.#manager === undefined) {
       reply(Result.fail(words.noManager))
       return
     }
     const number = ++this.#lastNumber
     this.#replies.set(number, reply)
-    this.#manager.input({ type: "request", number, request })
+    this.#manager.input({ type: "request", number, request, ...(streams && { streams }) })
   }
 
   /** Reads the logs of tasks, wherever they run. `onChunk` gets every chunk, and none after one of type `end`. */

@@ -75,13 +75,20 @@ export function startManager(
     }
   }
   const setAlarm = platform.alarm(() => driver.wake())
-  const observe = platform.trace?.manager
+  const { charge, trace } = platform
+  let isStarting = true
+  const observe: NonNullable<Platform["trace"]>["manager"] = (now, input, outputs) => {
+    // The first wake replays the log. That is part of starting, before anybody relies on this manager.
+    if (!isStarting) charge?.(manager.lastStepWork)
+    if (input.type === "wake") isStarting = false
+    trace?.manager(now, input, outputs)
+  }
   const driver: ManagerDriver = new StateMachineDriver(manager, {
     now: platform.now,
     execute,
     setAlarm,
     ...(platform.clock && { urgent: clockChanges(platform.clock) }),
-    ...(observe && { observe }),
+    observe,
   })
   client.connect(driver)
   return driver

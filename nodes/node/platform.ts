@@ -46,6 +46,8 @@ export interface Platform {
   readonly raftTiming?: Partial<Timing>
   /** False: tasks that were given up with their node are always stopped when it returns, as in Docker's swarm. */
   readonly adoptsTasks?: boolean | undefined
+  /** A step of the manager has done so much work, as WorkMeter counts it. Absent where work takes its time by itself. */
+  readonly charge?: (units: number) => void
   /** Observers for metrics, logs and events. */
   readonly observeManager?: (output: ManagerOutput) => void
   /** What arrives for the manager. `from` is a node's ID. */

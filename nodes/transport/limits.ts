@@ -10,8 +10,8 @@ export const wireLimits = {
   /** A certificate request is about 600 bytes of PEM, and a token 85. */
   body_bytes: 16 * 1024,
   headers_bytes: 8 * 1024,
-  /** Open sockets of one port: 1,000 nodes, which may have two links each for a moment, and strangers. */
-  connections_max: 4_096,
+  /** Open sockets of one port: the 4,000 nodes of the largest swarm, which may have two links each for a moment, and strangers. */
+  connections_max: 8_500,
   /** Sockets without a verified certificate. A new one replaces the oldest, as honest clients are done long before. */
   strangers_max: 256,
   strangersPerAddress_max: 32,

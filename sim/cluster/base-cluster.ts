@@ -127,6 +127,11 @@ export class BaseCluster extends ClusterView {
       case "clock":
         this.host(input.host).conditions.stepClock(input.step_ms)
         break
+      case "cpu":
+        if (!(Number.isFinite(input.work_us) && input.work_us >= 0))
+          throw new TypeError(`work_us is a number of microseconds, not ${input.work_us}`)
+        this.host(input.host).conditions.work_us = input.work_us
+        break
       case "disk": {
         const { type: _, host, ...faults } = input
         this.host(host).setDisk(faults)

@@ -27,6 +27,8 @@ export function describeDisturbance(input: Disturbance): string {
       return `${input.host} thawed`
     case "clock":
       return `clock of ${input.host} set ${input.step_ms < 0 ? "back" : "forward"} by ${duration(Math.abs(input.step_ms))}`
+    case "cpu":
+      return `CPU of ${input.host}: ${input.work_us === 0 ? "work takes no time" : `a unit of work takes ${input.work_us} us`}`
     case "disk": {
       const slow = input.fsync_ms !== undefined && `slow (${duration(input.fsync_ms)} for each fsync)`
       const faults = [slow, input.full && "full", input.torn && "tears writes in a crash"].filter(Boolean)

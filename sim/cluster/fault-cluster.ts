@@ -155,6 +155,7 @@ export class FaultCluster extends Cluster {
     this.setNetwork({})
     for (const { name, conditions } of this.world.hosts) {
       if (conditions.isFrozen) this.thaw(name)
+      if (conditions.work_us > 0) this.apply({ type: "cpu", host: name, work_us: 0 })
       if (Object.keys(conditions.disk).length > 0) this.setDisk(name, {})
     }
     for (const host of this.world.hosts) {

@@ -1,6 +1,7 @@
 import type { ClockState } from "../../core/clock.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import { type DiskConditions, goodDisk } from "../disk/disk.ts"
+import type { EventQueue } from "../time/event-queue.ts"
 
 /** How a host's disk differs from a good one. */
 export interface DiskFaults {
@@ -12,9 +13,15 @@ export interface DiskFaults {
   readonly torn?: boolean
 }
 
-/** The faults of a host that last: a frozen daemon, a wrong clock, a bad disk. */
+/** The faults of a host that last: a frozen daemon, a wrong clock, a bad disk, a slow CPU. */
 export class HostConditions {
   disk: DiskFaults = {}
+  /** Microseconds of virtual time for each unit of a manager's work. */
+  work_us = 0
+  /** The longest step that was charged. */
+  longestStep_ms: Millis = 0
+  /** While the daemon works: until when, and what waits for it. */
+  #busy: { until: Instant; readonly waiting: Array<() => void> } | undefined
   #clock: ClockState = { wallOffset: 0, paused_ms: 0 }
   /** While the daemon is frozen: since when, and what waits for it. */
   #frozen: { readonly since: Instant; readonly waiting: Array<() => void> } | undefined
@@ -31,10 +38,32 @@ export class HostConditions {
     return { ...goodDisk, ...speed, torn: torn ? 1 : 0 }
   }
 
-  /** Hands something to the daemon: now, or when it is thawed. */
+  /** Hands something to the daemon: now, or when it is thawed and has finished its work. */
   readonly deliver = (act: () => void): void => {
     if (this.#frozen) this.#frozen.waiting.push(act)
+    else if (this.#busy) this.#busy.waiting.push(act)
     else act()
+  }
+
+  /** The daemon has done so much work. It does nothing else for as long as that takes. */
+  charge(units: number, queue: EventQueue): void {
+    const took_ms = (units * this.work_us) / 1_000
+    this.longestStep_ms = Math.max(this.longestStep_ms, took_ms)
+    if (this.#busy) this.#busy.until += took_ms
+    // The clock counts whole milliseconds.
+    if (this.#busy || took_ms < 1) return
+    const busy = { until: queue.now + took_ms, waiting: [] as (() => void)[] }
+    this.#busy = busy
+    const end = (): void => {
+      if (this.#busy !== busy) return
+      if (queue.now < busy.until) {
+        queue.at(busy.until, end)
+        return
+      }
+      this.#busy = undefined
+      for (const act of busy.waiting) this.deliver(act)
+    }
+    queue.at(busy.until, end)
   }
 
   freeze(now: Instant): void {
@@ -46,7 +75,7 @@ export class HostConditions {
     if (frozen === undefined) return
     this.#frozen = undefined
     this.#clock = { ...this.#clock, paused_ms: this.#clock.paused_ms + now - frozen.since }
-    for (const act of frozen.waiting) act()
+    for (const act of frozen.waiting) this.deliver(act)
   }
 
   /** Sets the wall clock forward or back. A real daemon cannot tell a step forward from a suspension. */
@@ -57,6 +86,7 @@ export class HostConditions {
 
   /** The daemon is gone, with all that waited for it. The clock and the disk stay as they are. */
   crash(): void {
+    this.#busy = undefined
     this.#frozen = undefined
   }
 }

@@ -55,6 +55,8 @@ export type Disturbance =
   | { readonly type: "heal" }
   | { readonly type: "freeze" | "thaw"; readonly host: string }
   | { readonly type: "clock"; readonly host: string; readonly step_ms: number }
+  /** A unit of the manager's work takes so many microseconds from now on. 0, the default: work takes no time. */
+  | { readonly type: "cpu"; readonly host: string; readonly work_us: number }
   | ({ readonly type: "disk"; readonly host: string } & DiskFaults)
   | ({ readonly type: "conditions" } & NetworkFaults)
 
@@ -99,6 +101,7 @@ const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = 
   freeze: onHost,
   thaw: onHost,
   clock: { ...onHost, step_ms: "number" },
+  cpu: { ...onHost, work_us: "number" },
   disk: onHost,
   conditions: {},
   "transfer-leadership": onHost,

@@ -133,6 +133,8 @@ export class SimulatedPlatform implements Platform {
 
   readonly now = (): Instant => this.#options.queue.now
 
+  readonly charge = (units: number): void => this.#options.conditions.charge(units, this.#options.queue)
+
   get #wall(): Instant {
     return this.now() + this.clock().wallOffset
   }

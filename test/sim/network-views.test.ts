@@ -11,7 +11,7 @@ function expectViewsToAgree(cluster: Cluster): void {
   if (!store) throw new Error("nobody leads")
   for (const host of world.hosts) {
     if (!host.running) continue
-    const { put } = new NetworkUpdates().all(store, host.nodeId, {})
+    const put = new NetworkUpdates().all(store, host.nodeId)
     const expected = Object.fromEntries(put.map((record) => [keyOf(record), record]))
     expect(Object.fromEntries(host.node?.agent?.view.records ?? []), host.name).toEqual(expected)
   }

@@ -6,6 +6,7 @@ import type { Gateway, LocalView, NodeAccess } from "../../api/backend.ts"
 import { logStream } from "../../api/log-stream.ts"
 import { swarmBackend } from "../../api/swarm-backend.ts"
 import type { EventLog } from "../../engine/event-log.ts"
+import type { Listing } from "../../manager/controlapi/listing.ts"
 import type { Addressing } from "../../network/free-addressing.ts"
 import type { InitRequest } from "../../node/requests.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
@@ -15,6 +16,7 @@ import type { EngineState } from "../engine-state.ts"
 import { systemAddress } from "../host-address.ts"
 import { ask } from "../platform/admission.ts"
 import { addressingBeside } from "../swarm-mode.ts"
+import { listResponse } from "./list-stream.ts"
 import type { LiveStatus } from "./status.ts"
 
 export interface DaemonBackendOptions {
@@ -43,7 +45,16 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
   const swarm = swarmBackend(Effect.succeed(node), options.failed)
   return {
     request: (request) => ask(node, request),
+    // Requests know their answers only as bodies to be sent on.
+    list: (request) =>
+      Effect.map(ask(node, request, { streams: true }), (list) => listResponse(list as Listing<unknown>)),
     local: () => localView(options),
+    localNetworks: (targets) => {
+      // Asking the engine costs more than the rest of a service's creation. A name may be that of one of its networks.
+      const store = node.manager?.store
+      if (targets.every((target) => store?.get("networks", target))) return Effect.succeed([])
+      return Effect.map(options.engine.refreshNetworks, () => options.engine.info.networks)
+    },
     events,
     nodes: options.nodes,
     status: (withSaid) => options.status.status(withSaid),

@@ -9,6 +9,7 @@ import { splitVersion } from "../../api/protocol-version.ts"
 import type { Route } from "../../api/route.ts"
 import { isTaskExec } from "../../api/task-exec.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
+import { download, isDownload } from "./proxy/download.ts"
 import { forward } from "./proxy/forward.ts"
 import { type Change, forwardChanged } from "./proxy/forward-json.ts"
 import { guarded } from "./proxy/guard.ts"
@@ -72,8 +73,11 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
     const { answered } = options
     if (!answered) return
     const started = performance.now()
+    const { socket } = request
+    const written = socket.bytesWritten
     response.on("close", () => {
-      const status = response.headersSent ? response.statusCode : 0
+      // Downloads are written to the socket itself.
+      const status = response.headersSent || socket.bytesWritten > written ? response.statusCode : 0
       answered(request, status, performance.now() - started)
     })
   }
@@ -92,6 +96,9 @@ export function makeApiHandlers(options: ApiHandlerOptions): ApiHandlers {
     if (options.changed?.when(incoming.method ?? "", incoming.url ?? "/"))
       forwardChanged(engine, incoming, response, options.changed.change)
     else if (isHijack(incoming)) hijack(engine, incoming, response)
+    // A response has no socket while an earlier one on its connection is still being sent.
+    else if (response.socket && isDownload(incoming, pathOf(incoming.url ?? "/")))
+      download(engine, incoming, response, response.socket)
     else forward(engine, incoming, response)
   }
   return {

@@ -1,10 +1,8 @@
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as Effect from "effect/Effect"
-import { HttpServerRequest } from "effect/http/HttpServerRequest"
 import type * as Scope from "effect/Scope"
 import { makeApp, ownRoutes } from "../../api/app.ts"
 import type { Gateway, HostFolders } from "../../api/backend.ts"
-import { splitVersion } from "../../api/protocol-version.ts"
 import type { Route } from "../../api/route.ts"
 import type { EngineState } from "../engine-state.ts"
 import { type ApiHandlerOptions, makeApiHandlers } from "./handlers.ts"
@@ -53,8 +51,8 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       ...(options.routes ?? []),
     ]
     const app = yield* makeApp({ gateway, simulation: undefined, hosts, instead })
-    const prepared = Effect.andThen(prepare(engine), app)
-    const own = yield* NodeHttpServer.makeHandler(prepared, { scope: yield* Effect.scope })
+    // Nobody collects spans, and making one costs as much as a small request.
+    const own = yield* Effect.withTracerEnabled(NodeHttpServer.makeHandler(app, { scope: yield* Effect.scope }), false)
     const attach = options.attach && { ...options.attach, engine: address, gateway }
     const front = makeApiHandlers({
       engine: address,
@@ -70,11 +68,3 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
     if (options.taskSocket) yield* listen({ type: "unix", path: options.taskSocket }, front)
     return yield* Effect.forEach(options.listenOn, (host) => listen(host, front, options.tls))
   })
-
-/** Services may name the engine's own networks: these are looked at before a service is taken. */
-const prepare = (engine: EngineState): Effect.Effect<void, never, HttpServerRequest> =>
-  Effect.flatMap(HttpServerRequest, ({ method, url }) =>
-    method === "POST" && /^\/services\/[^/?]+(\/update)?(\?|$)/.test(splitVersion(url).url)
-      ? engine.refreshNetworks
-      : Effect.void,
-  )

@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
-import * as Result from "effect/Result"
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { fromAnswer } from "../../api/route.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import type { ControlRequest } from "../../manager/controlapi/request.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
@@ -47,11 +47,13 @@ function elsewhere(node: SwarmNode): Pick<RootCA, "externalSigner"> {
   return { externalSigner: externalSigner(urls, { ...material, trust: root.CACert }) }
 }
 
-export const ask = (node: SwarmNode, request: ControlRequest): Effect.Effect<unknown, ApiError> =>
+export const ask = (
+  node: SwarmNode,
+  request: ControlRequest,
+  { streams = false } = {},
+): Effect.Effect<unknown, ApiError> =>
   Effect.callback((resume) => {
-    node.control.request(request, (answer) =>
-      resume(Result.isSuccess(answer) ? Effect.succeed(answer.success) : Effect.fail(answer.failure)),
-    )
+    node.control.request(request, (answer) => resume(fromAnswer(answer)), { streams })
   })
 
 /** What answers these two requests is an Admission; requests know answers only as bodies to be sent on. */

@@ -25,6 +25,7 @@ export class LiveMemberStorage implements MemberStorage {
   #storage: ManagerStorage | undefined
   #saves: GroupedSaves<Save>
   #settling: NodeJS.Timeout | undefined
+  #writing: NodeJS.Immediate | undefined
   /** The snapshot that was written ahead last. */
   #prepared: Uint8Array | undefined
   /** Saves that wait until the snapshot of the first one is written ahead. */
@@ -82,15 +83,17 @@ export class LiveMemberStorage implements MemberStorage {
     for (const [save, done] of held) this.save(save, done)
   }
 
-  /** After another manager's snapshot. */
-  #renewRows(storage: ManagerStorage | undefined): void {
-    if (storage === undefined || storage !== this.#storage) return
-    try {
-      if (storage.renew()) setImmediate(() => this.#renewRows(storage))
-    } catch (error) {
-      // They are renewed with the next save or start.
-      this.#options.refused(error)
-    }
+  /** Brings the rows up to date, a portion in each turn of the event loop. */
+  #writeRows(): void {
+    this.#writing ??= setImmediate(() => {
+      this.#writing = undefined
+      try {
+        if (this.#storage?.writeRows()) this.#writeRows()
+      } catch (error) {
+        // The rows are for people to look at; the next save tells the member if the disk is not well.
+        this.#options.refused(error)
+      }
+    })
   }
 
   /** Returns whether there is more to write. */
@@ -109,7 +112,7 @@ export class LiveMemberStorage implements MemberStorage {
       save,
       () => {
         done(true)
-        if (save.snapshot) this.#renewRows(this.#storage)
+        if (save.snapshot) this.#writeRows()
       },
       (error) => {
         // Anything but the medium's refusal is a broken invariant: the process ends.
@@ -122,6 +125,7 @@ export class LiveMemberStorage implements MemberStorage {
 
   note(index: number, changes: ReadonlyArray<Applied>): void {
     this.#storage?.note(index, changes)
+    if (this.#storage?.isBehind) this.#writeRows()
     this.#settling ??= setTimeout(() => this.#settle(), settle_ms)
     this.#settling.unref()
   }
@@ -136,6 +140,8 @@ export class LiveMemberStorage implements MemberStorage {
     this.#saves.stop()
     clearTimeout(this.#settling)
     this.#settling = undefined
+    clearImmediate(this.#writing)
+    this.#writing = undefined
     this.#prepared = undefined
     this.#held = []
     this.#storage?.close()
@@ -148,11 +154,6 @@ export class LiveMemberStorage implements MemberStorage {
 
   #settle(): void {
     this.#settling = undefined
-    try {
-      this.#storage?.settle()
-    } catch (error) {
-      // The rows are for people to look at; the next save tells the member if the disk is not well.
-      this.#options.refused(error)
-    }
+    this.#writeRows()
   }
 }

@@ -113,6 +113,8 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
         const nodeId = node.identity?.nodeId
         if (nodeId !== undefined) options.engine(nodeId, number, command)
       },
+      // What a follower lacks is encoded and compressed in one step, as far as these windows allow.
+      raftLimits: { inflight_max: 4, snapshotInflight_max: 8 },
       links,
       member,
       identity: identityFile,

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse, refuseRpc } from "../../../core/errors.ts"
 import { newId } from "../../../core/id.ts"
+import { limits } from "../../../core/limits.ts"
 import type { Cluster } from "../../../core/model/cluster.ts"
 import { type Availability, type Node, type Role, roleOf, unknownDescription } from "../../../core/model/node.ts"
 import type { ManagerAddress } from "../../protocol/dispatcher.ts"
@@ -42,6 +43,10 @@ export function admitNode(
   }
   const before = joinId === undefined ? undefined : nodeOfAttempt(tx, joinId, role)
   if (before !== undefined) return Result.succeed(admissionOf(context, cluster, before))
+  if (isFull(tx)) {
+    const advice = "remove nodes that are not needed, or start a second swarm"
+    return refuseRpc("FailedPrecondition", `a swarm can have at most ${limits.nodes} nodes: ${advice}`)
+  }
   const member = role === "manager" && { RaftID: takeRaftId(tx, cluster) }
   const node = tx.create("nodes", {
     ID: newId(random),
@@ -53,6 +58,12 @@ export function admitNode(
     ...member,
   })
   return Result.succeed(admissionOf(context, cluster, node))
+}
+
+/** Nodes that are down do not count: where hosts come and go, nobody may have removed them. */
+function isFull(tx: ControlContext["tx"]): boolean {
+  if (tx.count("nodes") < limits.nodes) return false
+  return [...tx.all("nodes")].filter(({ Status }) => Status.State !== "down").length >= limits.nodes
 }
 
 /** The node that an earlier attempt of this host made; none once it has registered. */

@@ -1,7 +1,10 @@
+import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
+import { complete } from "../../../core/files/work.ts"
 import { admitNode, renewNode } from "./admission.ts"
 import type { ControlAnswers } from "./answers.ts"
 import type { ControlContext } from "./context.ts"
+import { collectItems, type Listing } from "./listing.ts"
 import { createNetwork, inspectNetwork, listNetworks, removeNetwork } from "./networks.ts"
 import { inspectNode, leaveGroup, listNodes, removeNode, updateNode } from "./nodes.ts"
 import { explain, plan, rebalance, showCapacity } from "./planning.ts"
@@ -15,31 +18,34 @@ import { inspectTask, listTasks } from "./tasks.ts"
 type Op = ControlRequest["op"]
 type Requests = { [O in Op]: Extract<ControlRequest, { readonly op: O }> }
 
+const whole = <Item>(list: Answer<Listing<Item>>): Answer<ReadonlyArray<Item>> =>
+  Result.map(list, (items) => complete(collectItems(items)))
+
 const handlers: { readonly [O in Op]: (context: ControlContext, request: Requests[O]) => Answer<ControlAnswers[O]> } = {
-  "node.list": (context, request) => listNodes(context, request.filters),
+  "node.list": (context, request) => whole(listNodes(context, request.filters)),
   "node.inspect": (context, request) => inspectNode(context, request.name),
   "node.update": (context, request) => updateNode(context, request.name, request.version, request.spec),
   "node.remove": (context, request) => removeNode(context, request.name, request.force),
   "node.admit": (context, request) => admitNode(context, request),
   "node.renew": (context, request) => renewNode(context, request.nodeId, request.lostMember),
   "node.leave": (context, request) => leaveGroup(context, request.nodeId),
-  "service.list": (context, request) => listServices(context, request.filters, request.status),
+  "service.list": (context, request) => whole(listServices(context, request.filters, request.status)),
   "service.inspect": (context, request) => inspectService(context, request.name, request.insertDefaults),
   "service.create": (context, request) => createService(context, request.spec),
   "service.update": (context, request) => updateService(context, request),
   "service.remove": (context, request) => removeService(context, request.name),
-  "task.list": (context, request) => listTasks(context, request.filters),
+  "task.list": (context, request) => whole(listTasks(context, request.filters)),
   "task.inspect": (context, request) => inspectTask(context, request.name),
   "network.list": (context, request) => listNetworks(context, request.filters),
   "network.inspect": (context, request) => inspectNetwork(context, request),
   "network.create": (context, request) => createNetwork(context, request.spec),
   "network.remove": (context, request) => removeNetwork(context, request.name),
-  "secret.list": (context, request) => listData(context, "secrets", request.filters),
+  "secret.list": (context, request) => whole(listData(context, "secrets", request.filters)),
   "secret.inspect": (context, request) => inspectData(context, "secrets", request.name),
   "secret.create": (context, request) => createData(context, "secrets", request.spec),
   "secret.update": (context, request) => updateData(context, "secrets", request.name, request.version, request.spec),
   "secret.remove": (context, request) => removeData(context, "secrets", request.name),
-  "config.list": (context, request) => listData(context, "configs", request.filters),
+  "config.list": (context, request) => whole(listData(context, "configs", request.filters)),
   "config.inspect": (context, request) => inspectData(context, "configs", request.name),
   "config.create": (context, request) => createData(context, "configs", request.spec),
   "config.update": (context, request) => updateData(context, "configs", request.name, request.version, request.spec),

@@ -100,11 +100,9 @@ export function removeNetwork(context: ControlContext, name: string): Answer<nul
 function attachmentError(reader: Reader, id: string): ApiError | undefined {
   const [service] = reader.find("services", "network", id)
   if (service) return rpcError("FailedPrecondition", `network ${id} is in use by service ${service.ID}`)
-  for (const task of reader.all("tasks")) {
+  for (const task of reader.find("tasks", "network", id)) {
     const isAlive = isAtMost(task.DesiredState, "running") && isAtMost(task.Status.State, "running")
-    if (isAlive && task.NetworksAttachments?.some((attachment) => attachment.NetworkID === id)) {
-      return rpcError("FailedPrecondition", `network ${id} is in use by task ${task.ID}`)
-    }
+    if (isAlive) return rpcError("FailedPrecondition", `network ${id} is in use by task ${task.ID}`)
   }
   const [container] = reader.find("attachments", "network", id)
   return container && rpcError("FailedPrecondition", `network ${id} is in use by task ${container.ID}`)

@@ -6,28 +6,27 @@ import { isTerminal } from "../../../core/model/task.ts"
 import { deleteAttachments } from "../dispatcher/attachments.ts"
 import { demoteLeavingManager } from "../dispatcher/node-records.ts"
 import { type ControlContext, type Managers, withShownVersion } from "./context.ts"
-import {
-  hasLabels,
-  hasPrefix,
-  invalidFilterValue,
-  isOneOfWords,
-  sortedById,
-  unknownFilter,
-  valuesOf,
-} from "./filters.ts"
+import { hasLabels, hasPrefix, invalidFilterValue, isOneOfWords, unknownFilter, valuesOf } from "./filters.ts"
+import { type Listing, listing } from "./listing.ts"
 import type { Filters } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
 const filterKeys = ["name", "id", "label", "node.label", "role", "membership"]
 
-export function listNodes(context: ControlContext, filters: Filters): Answer<ReadonlyArray<Node>> {
+export function listNodes(context: ControlContext, filters: Filters): Answer<Listing<Node>> {
   const error =
     unknownFilter(filters, filterKeys) ??
     invalidFilterValue(filters, "role", ["worker", "manager"]) ??
     invalidFilterValue(filters, "membership", ["pending", "accepted"])
   if (error) return Result.fail(error)
-  const nodes = sortedById(context.tx.all("nodes")).filter((node) => matches(node, filters))
-  return Result.succeed(nodes.map((node) => renderNode(node, context.managers)))
+  return Result.succeed(
+    listing({
+      reader: context.tx,
+      objects: context.tx.all("nodes"),
+      matches: (node) => matches(node, filters),
+      render: (node) => renderNode(node, context.managers),
+    }),
+  )
 }
 
 function matches(node: Node, filters: Filters): boolean {

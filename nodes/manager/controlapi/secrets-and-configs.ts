@@ -7,7 +7,8 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from "../../../core/model
 import type { Service } from "../../../core/model/service.ts"
 import type { ControlContext } from "./context.ts"
 import { withShownVersion } from "./context.ts"
-import { hasLabels, sortedById, unknownFilter, valuesOf } from "./filters.ts"
+import { hasLabels, unknownFilter, valuesOf } from "./filters.ts"
+import { type Listing, listing } from "./listing.ts"
 import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
 
@@ -25,15 +26,17 @@ const kinds = {
   configs: { kind: "config", maxBytes: limits.configBytes },
 } as const
 
-export function listData(
-  { tx }: ControlContext,
-  table: DataTable,
-  filters: Filters,
-): Answer<ReadonlyArray<DataObject>> {
+export function listData({ tx }: ControlContext, table: DataTable, filters: Filters): Answer<Listing<DataObject>> {
   const error = unknownFilter(filters, ["names", "name", "id", "label"])
   if (error) return Result.fail(error)
-  const found = sortedById<DataObject>(tx.all(table)).filter((object) => dataMatches(object, filters))
-  return Result.succeed(found.map((object) => shown(table, object)))
+  return Result.succeed(
+    listing<DataObject, DataObject>({
+      reader: tx,
+      objects: tx.all(table),
+      matches: (object) => dataMatches(object, filters),
+      render: (object) => shown(table, object),
+    }),
+  )
 }
 
 export const inspectData = ({ tx }: ControlContext, table: DataTable, name: string): Answer<DataObject> =>

@@ -13,8 +13,9 @@ import {
 } from "../../../scheduler/allocator/ports.ts"
 import { firstSpecVersion, rolledBack, withNewSpec } from "../../../scheduler/orchestrator/spec-versions.ts"
 import type { ControlContext } from "./context.ts"
-import { hasLabels, hasPrefix, isOneOf, sortedById, unknownFilter, valuesOf } from "./filters.ts"
+import { hasLabels, hasPrefix, isOneOf, unknownFilter, valuesOf } from "./filters.ts"
 import { generatedName } from "./generated-name.ts"
+import { type Listing, listing } from "./listing.ts"
 import { renderService, serviceStatus, withDefaults } from "./render-service.ts"
 import type { Filters } from "./request.ts"
 import { byName, resolve } from "./resolve.ts"
@@ -23,16 +24,17 @@ import { normalizeSpec } from "./service-spec.ts"
 import { conversionError, sctpError, serviceSpecError } from "./validate-service.ts"
 import { missingReferences } from "./validate-task.ts"
 
-export function listServices(
-  context: ControlContext,
-  filters: Filters,
-  status: boolean,
-): Answer<ReadonlyArray<ApiService>> {
+export function listServices(context: ControlContext, filters: Filters, status: boolean): Answer<Listing<ApiService>> {
   const error = unknownFilter(filters, ["name", "id", "label", "mode", "runtime"])
   if (error) return Result.fail(error)
-  const services = sortedById(context.tx.all("services")).filter((service) => matches(service, filters))
   return Result.succeed(
-    services.map((service) => renderService(service, status ? { status: serviceStatus(context.tx, service) } : {})),
+    listing({
+      reader: context.tx,
+      objects: context.tx.all("services"),
+      matches: (service) => matches(service, filters),
+      // As in Swarm, the tasks may be counted a moment after the services were read.
+      render: (service, reader) => renderService(service, status ? { status: serviceStatus(reader, service) } : {}),
+    }),
   )
 }
 

@@ -5,23 +5,15 @@ import { type Task, taskStates } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import type { ControlContext } from "./context.ts"
-import {
-  hasLabels,
-  hasPrefix,
-  invalidFilterValue,
-  isOneOf,
-  isOneOfWords,
-  sortedById,
-  unknownFilter,
-  valuesOf,
-} from "./filters.ts"
+import { hasLabels, hasPrefix, invalidFilterValue, isOneOf, isOneOfWords, unknownFilter, valuesOf } from "./filters.ts"
+import { type Listing, listing } from "./listing.ts"
 import { renderTask, taskName } from "./render-task.ts"
 import type { Filters } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
 const filterKeys = ["name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime"]
 
-export function listTasks(context: ControlContext, filters: Filters): Answer<ReadonlyArray<ApiTask>> {
+export function listTasks(context: ControlContext, filters: Filters): Answer<Listing<ApiTask>> {
   const { tx } = context
   const error = unknownFilter(filters, filterKeys)
   if (error) return Result.fail(error)
@@ -31,13 +23,18 @@ export function listTasks(context: ControlContext, filters: Filters): Answer<Rea
   if (Result.isFailure(nodes)) return Result.fail(nodes.failure)
   const invalidState = invalidFilterValue(filters, "desired-state", taskStates)
   if (invalidState) return Result.fail(invalidState)
-  const found = [...candidates(tx, services.success, nodes.success)].filter(
-    (task) =>
-      isOneOf(task.ServiceID, services.success) &&
-      isOneOf(task.NodeID ?? "", nodes.success) &&
-      matches(tx, task, filters),
+  return Result.succeed(
+    listing({
+      reader: tx,
+      objects: candidates(tx, services.success, nodes.success),
+      joins: ["specs", "services", "networks", "nodes"],
+      matches: (task, reader) =>
+        isOneOf(task.ServiceID, services.success) &&
+        isOneOf(task.NodeID ?? "", nodes.success) &&
+        matches(reader, task, filters),
+      render: (task, reader) => renderTask(reader, task),
+    }),
   )
-  return Result.succeed(sortedById(found).map((task) => renderTask(tx, task)))
 }
 
 /** Services and nodes may be named in any way; one that is not there fails the list. */

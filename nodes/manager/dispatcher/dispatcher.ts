@@ -1,6 +1,8 @@
+import { each, type Work } from "../../../core/files/work.ts"
 import { newId } from "../../../core/id.ts"
 import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import { type Node, roleOf } from "../../../core/model/node.ts"
+import type { WorkMeter } from "../../../core/portion.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Applied, AppliedTo } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -27,7 +29,7 @@ import {
 } from "./node-records.ts"
 import { PendingUpdates } from "./pending-updates.ts"
 import type { Dispatch } from "./session.ts"
-import { Session } from "./session.ts"
+import { Session, sendingCost } from "./session.ts"
 import { applyReport } from "./task-status.ts"
 
 export interface DispatcherOptions {
@@ -39,7 +41,12 @@ export interface DispatcherOptions {
   readonly nodeId?: string
   /** The nodes whose links have broken and not come back. */
   readonly unlinked?: ReadonlySet<string>
+  /** Is charged for the messages. */
+  readonly meter?: WorkMeter
 }
+
+/** Unconfirmed messages that are sent again in one step. */
+const resends_max = 20
 
 /**
  * The leader's end of the agents' sessions (swarmkit manager/dispatcher): registers nodes, sends them their tasks, takes their reports, and marks them
@@ -58,14 +65,21 @@ export class Dispatcher {
   readonly #removed = new Set<string>()
   /** The last registration attempt of nodes that left: the message may arrive again. */
   readonly #left = new Map<string, string>()
-  #incoming = new PendingUpdates()
+  readonly #incoming = new PendingUpdates()
   /** Written into the transaction, not committed yet. */
-  #written = new PendingUpdates()
+  readonly #written = new PendingUpdates()
   #outgoing: Array<Dispatch> = []
   #mustAnnounce = false
+  /** Nodes whose sessions may have something to send. */
+  readonly #unsent = new Set<string>()
+  /** While a cycle's changes are given to the sessions, none of them sends: a task must not arrive before its networks. */
+  #isCollecting = false
+  /** The time of the last input. It goes on between the portions of `committed`. */
+  #now: Instant
 
   constructor(options: DispatcherOptions) {
     this.#options = options
+    this.#now = options.now
     this.#liveness = new Liveness(options.random, defaultPeriod)
     this.#engines = new EngineWatch(this.#liveness)
   }
@@ -102,7 +116,7 @@ export class Dispatcher {
         this.#send(from.id, { type: "session-lost", session: message.session })
       else this.#receiveInSession(now, session, message)
     }
-    return this.#take()
+    return this.takeMessages()
   }
 
   /** The link to a node broke. The node has one heartbeat period to come back, not three, unless it announced its stop. */
@@ -123,56 +137,70 @@ export class Dispatcher {
 
   write(tx: Transaction, now: Instant): void {
     this.#update(now)
-    for (const registration of this.#incoming.registrations.values()) {
+    const updates = this.#incoming.takeForCycle()
+    for (const registration of updates.registrations.values()) {
       registerNode(tx, registration)
       deleteWaitingAttachments(tx, registration.peer.id)
     }
-    for (const nodeId of this.#incoming.stopping) if (setStopped(tx, nodeId)) this.#liveness.stopped(now, nodeId)
-    for (const nodeId of this.#incoming.leaving) this.#leave(tx, now, nodeId)
-    for (const [nodeId, message] of this.#liveness.takeSilent()) this.#markDown(tx, now, nodeId, message)
+    for (const nodeId of updates.stopping) if (setStopped(tx, nodeId)) this.#liveness.stopped(now, nodeId)
+    for (const nodeId of updates.leaving) {
+      updates.registrations.delete(nodeId)
+      this.#leave(tx, now, nodeId)
+    }
+    for (const [nodeId, message] of this.#liveness.takeSilent()) {
+      this.#endSession(nodeId)
+      const isBack = updates.registrations.has(nodeId) || this.#incoming.registrations.has(nodeId)
+      if (!isBack && setNodeState(tx, nodeId, "down", message)) this.#liveness.down(now, nodeId)
+    }
     this.#engines.write(tx, now)
-    for (const [taskId, { nodeId, status }] of this.#incoming.reports) applyReport(tx, nodeId, taskId, status)
-    for (const [nodeId, batch] of this.#incoming.attachments) batch.refused = applyAttachments(tx, nodeId, batch)
+    for (const [taskId, { nodeId, status }] of updates.reports) applyReport(tx, nodeId, taskId, status)
+    for (const [nodeId, batch] of updates.attachments) batch.refused = applyAttachments(tx, nodeId, batch)
     for (const nodeId of this.#liveness.takeOrphaned()) {
+      if (updates.registrations.has(nodeId)) continue
       orphanTasks(tx, nodeId)
       deleteAttachments(tx, nodeId)
     }
-    this.#written.merge(this.#incoming)
-    this.#incoming = new PendingUpdates()
-    // Reports without news need no entry to be confirmed.
-    if (tx.steps.length === 0) this.#confirm()
+    this.#written.merge(updates)
   }
 
-  /** An entry was applied; `store` holds it. */
-  committed(now: Instant, changes: ReadonlyArray<Applied>, store: Reader): ReadonlyArray<Dispatch> {
-    if (this.#mustAnnounce) this.#announce(store)
+  /**
+   * Tells the nodes of a cycle's changes, which `store` holds, or that it had none. Call `takeMessages` after each portion.
+   * The next cycle must wait until this is done.
+   */
+  *committed(now: Instant, changes: ReadonlyArray<Applied>, store: Reader): Work<void> {
+    this.#now = now
+    this.#isCollecting = true
+    if (this.#mustAnnounce) yield* this.#announce(store)
     for (const change of changes) {
       if (change.table === "tasks") this.#taskChanged(store, change)
-      else if (change.table === "nodes") this.#nodeChanged(now, change)
-      else if (change.table === "clusters") this.#clusterChanged(change)
+      else if (change.table === "nodes") yield* this.#nodeChanged(change)
+      else if (change.table === "clusters") yield* this.#clusterChanged(change)
+      yield
     }
-    const nodes = new Set(changes.flatMap((change) => (change.table === "tasks" ? nodesOf(change) : [])))
-    for (const [nodeId, news] of this.#networks.changes(store, changes, this.#sessions)) {
-      this.#sessions.get(nodeId)?.putNetworks(news)
-      nodes.add(nodeId)
-    }
-    for (const registration of this.#written.registrations.values()) this.#startSession(now, registration, store)
-    this.#confirm()
-    for (const nodeId of nodes) this.#sendAssignments(now, this.#sessions.get(nodeId))
-    return this.#take()
+    yield* this.#networks.changes(store, changes, this.#sessions, (nodeId, networkId, news) => {
+      this.#sessions.get(nodeId)?.putNetwork(networkId, news)
+      this.#unsent.add(nodeId)
+    })
+    this.#isCollecting = false
+    for (const registration of this.#written.registrations.values()) yield* this.#startSession(registration, store)
+    yield* this.#confirm()
+    yield* each(this.#unsent, (nodeId) => this.#sendAssignments(this.#now, this.#sessions.get(nodeId)))
+    this.#unsent.clear()
   }
 
-  /** Sends unconfirmed messages again, and routes that have changed. */
+  /** Sends unconfirmed messages again. */
   tick(now: Instant): ReadonlyArray<Dispatch> {
     this.#update(now)
-    for (const nodeId of this.#resends.due(now)) {
+    const due = this.#resends.due(now)
+    for (const nodeId of due.slice(resends_max)) this.#resends.set(nodeId, now)
+    for (const nodeId of due.slice(0, resends_max)) {
       const session = this.#sessions.get(nodeId)
       const message = session?.resend(now)
       if (session === undefined || message === undefined) continue
       this.#send(nodeId, message)
       this.#scheduleResend(session)
     }
-    return this.#take()
+    return this.takeMessages()
   }
 
   /** The messages to agents when this manager stops leading. `leader`: the next one, if it is known. */
@@ -188,6 +216,7 @@ export class Dispatcher {
   }
 
   #update(now: Instant): void {
+    this.#now = now
     this.#liveness.update(now)
     this.#engines.update(now)
   }
@@ -264,13 +293,6 @@ export class Dispatcher {
     this.#send(session.nodeId, { type: "heartbeat-ack", session: session.id, wanted })
   }
 
-  #markDown(tx: Transaction, now: Instant, nodeId: string, message: string): void {
-    this.#endSession(nodeId)
-    // The node has just registered again.
-    if (this.#incoming.registrations.has(nodeId)) return
-    if (setNodeState(tx, nodeId, "down", message)) this.#liveness.down(now, nodeId)
-  }
-
   /** The node has left the swarm for good. */
   #leave(tx: Transaction, now: Instant, nodeId: string): void {
     this.#left.set(nodeId, this.#sessions.get(nodeId)?.attempt ?? "")
@@ -281,19 +303,20 @@ export class Dispatcher {
     demoteLeavingManager(tx, nodeId)
   }
 
-  #startSession(now: Instant, registration: Registration, store: Reader): void {
-    const { peer, attempt, networks = {}, engineError } = registration
+  *#startSession({ peer, attempt, networks: known = {}, engineError }: Registration, store: Reader): Work<void> {
+    const { networks, unchanged } = yield* this.#networks.initial(store, peer.id, known)
     this.#written.registrations.delete(peer.id)
     const node = store.get("nodes", peer.id)
     if (node === undefined) return
+    const now = this.#now
     const session = new Session(newId(this.#options.random), peer.id, attempt, engineError)
     this.#sessions.set(peer.id, session)
     this.#liveness.registered(now, peer.id)
     this.#engines.registered(now, node, engineError)
     this.#sendSession(session)
-    const known = this.#networks.all(store, peer.id, networks)
-    this.#send(peer.id, session.begin(now, assignmentsOf(store, peer.id), known))
+    this.#send(peer.id, session.begin(now, assignmentsOf(store, peer.id), networks, unchanged))
     this.#scheduleResend(session)
+    yield
   }
 
   #sendSession(session: Session): void {
@@ -310,6 +333,7 @@ export class Dispatcher {
   #taskChanged(store: Reader, { id, before, after }: AppliedTo<"tasks">): void {
     const session = this.#sessions.get(after?.NodeID ?? before?.NodeID ?? "")
     if (session === undefined) return
+    this.#unsent.add(session.nodeId)
     if (after === undefined) session.remove(id)
     else if (isRelevantChange(before, after)) {
       const assignment = assignmentOf(store, after)
@@ -325,32 +349,32 @@ export class Dispatcher {
     this.#incoming.registrations.delete(nodeId)
   }
 
-  #nodeChanged(now: Instant, { id, before, after }: AppliedTo<"nodes">): void {
+  *#nodeChanged({ id, before, after }: AppliedTo<"nodes">): Work<void> {
     if (after === undefined) {
       this.#nodeRemoved(id)
       return
     }
     if (before === undefined && after.Status.State === "unknown") {
       // A new node: it has yet to register.
-      this.#liveness.expect(now, id)
+      this.#liveness.expect(this.#now, id)
     }
     const session = this.#sessions.get(id)
-    if (managerAddr(before) !== managerAddr(after)) this.#sendSessions()
+    if (managerAddr(before) !== managerAddr(after)) yield* this.#sendSessions()
     else if (session !== undefined && before !== undefined && roleOf(before) !== roleOf(after))
       this.#sendSession(session)
   }
 
   /** All nodes are told at once of a new heartbeat period or root certificate. */
-  #clusterChanged({ before, after }: AppliedTo<"clusters">): void {
+  *#clusterChanged({ before, after }: AppliedTo<"clusters">): Work<void> {
     if (after === undefined) return
     const period = heartbeatPeriodOf(this.#options.store)
     const mustTell = period !== this.#liveness.period || !sameRoot(before, after)
     this.#liveness.period = period
-    if (mustTell) this.#sendSessions()
+    if (mustTell) yield* this.#sendSessions()
   }
 
-  #sendSessions(): void {
-    for (const session of this.#sessions.values()) this.#sendSession(session)
+  #sendSessions(): Work<void> {
+    return each(this.#sessions.values(), (session) => this.#sendSession(session))
   }
 
   #sendDrained(): void {
@@ -370,10 +394,11 @@ export class Dispatcher {
     this.#resends.clear(nodeId)
   }
 
-  #confirm(): void {
+  *#confirm(): Work<void> {
     for (const [nodeId, { session, number }] of this.#written.batches) {
       if (this.#sessions.get(nodeId)?.id === session)
         this.#send(nodeId, { type: "statuses-ack", session, batch: number })
+      yield
     }
     this.#written.batches.clear()
     for (const [nodeId, { session, number, refused = [] }] of this.#written.attachments) {
@@ -389,6 +414,10 @@ export class Dispatcher {
 
   #sendAssignments(now: Instant, session: Session | undefined): void {
     if (session === undefined) return
+    if (this.#isCollecting) {
+      this.#unsent.add(session.nodeId)
+      return
+    }
     const message = session.take(now)
     if (message !== undefined) this.#send(session.nodeId, message)
     this.#scheduleResend(session)
@@ -399,28 +428,24 @@ export class Dispatcher {
     else this.#resends.set(session.nodeId, session.resendAt)
   }
 
-  #announce(store: Reader): void {
+  *#announce(store: Reader): Work<void> {
     this.#mustAnnounce = false
     const { nodeId } = this.#options
     if (nodeId === undefined) return
     const managers = managersIn(store)
-    for (const { ID } of store.all("nodes")) this.#send(ID, { type: "redirect", leader: nodeId, managers })
+    yield* each(store.all("nodes"), ({ ID }) => this.#send(ID, { type: "redirect", leader: nodeId, managers }))
   }
 
   #send(to: string, message: DispatchMessage): void {
+    if (this.#options.meter) this.#options.meter.units += sendingCost(message)
     this.#outgoing.push({ to, message })
   }
 
-  #take(): ReadonlyArray<Dispatch> {
+  takeMessages(): ReadonlyArray<Dispatch> {
     const outgoing = this.#outgoing
     this.#outgoing = []
     return outgoing
   }
-}
-
-const nodesOf = ({ before, after }: AppliedTo<"tasks">): ReadonlyArray<string> => {
-  const nodeId = after?.NodeID ?? before?.NodeID
-  return nodeId === undefined ? [] : [nodeId]
 }
 
 /** The manager address of a node; undefined for a worker. */

@@ -19,6 +19,8 @@ const reconnect_ms = seconds(20)
 /** How long a node must be down before its tasks are orphaned (swarmkit defaultNodeDownPeriod). */
 const orphaned_ms = hours(24)
 
+const orphanedAtOnce = 10
+
 /** The heartbeat deadlines of nodes, and how long they have been down. */
 export class Liveness {
   readonly #random: Random
@@ -105,6 +107,7 @@ export class Liveness {
   /** Marks a node as no longer down. */
   up(nodeId: string): void {
     this.#orphans.clear(nodeId)
+    this.#orphaned.delete(nodeId)
   }
 
   /** No heartbeat is expected any more. How long the node has been down still counts. */
@@ -142,10 +145,10 @@ export class Liveness {
     return silent
   }
 
-  /** The nodes whose tasks are orphaned now. */
+  /** Some of the nodes whose tasks are orphaned now. After the loss of a site there may be too many for one step. */
   takeOrphaned(): ReadonlyArray<string> {
-    const orphaned = [...this.#orphaned]
-    this.#orphaned.clear()
+    const orphaned = [...this.#orphaned].slice(0, orphanedAtOnce)
+    for (const nodeId of orphaned) this.#orphaned.delete(nodeId)
     return orphaned
   }
 

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { complete, each, type Work } from "../../../core/files/work.ts"
 import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
@@ -23,7 +24,10 @@ import {
 import { taskName } from "../controlapi/render-task.ts"
 
 /** The changed records of each network, by network ID. */
-export function changedRecords(store: Reader, changes: ReadonlyArray<Applied>): ReadonlyMap<string, RecordChanges> {
+export function* changedRecords(
+  store: Reader,
+  changes: ReadonlyArray<Applied>,
+): Work<ReadonlyMap<string, RecordChanges>> {
   const changed = new Map<string, { leave: Array<string>; drop: Array<string>; put: Array<NetworkRecord> }>()
   const of = ({ networkId }: NetworkRecord) => {
     const known = changed.get(networkId) ?? { leave: [], drop: [], put: [] }
@@ -31,6 +35,7 @@ export function changedRecords(store: Reader, changes: ReadonlyArray<Applied>): 
     return known
   }
   for (const change of changes) {
+    yield
     if (change.table === "networks" && change.before && !change.after) {
       changed.set(change.id, { leave: [change.id], drop: [], put: [] })
       continue
@@ -70,16 +75,22 @@ export function ownRecords(store: Reader, networkId: string, nodeId: string): Re
 }
 
 /** All records of a network, for a node that joins it. */
-export function networkRecords(store: Reader, networkId: string): ReadonlyArray<NetworkRecord> {
+export const networkRecords = (store: Reader, networkId: string): ReadonlyArray<NetworkRecord> =>
+  complete(collectRecords(store, networkId))
+
+/** The same in portions. */
+export function* collectRecords(store: Reader, networkId: string): Work<ReadonlyArray<NetworkRecord>> {
+  const records: Array<NetworkRecord> = []
+  const add = (found: ReadonlyArray<NetworkRecord>) => {
+    for (const record of found) if (record.networkId === networkId) records.push(record)
+  }
   const network = store.get("networks", networkId)
-  const records = [
-    ...(network ? ofNetwork(network) : []),
-    ...store.find("nodes", "network", networkId).flatMap((node) => ofNode(store, node)),
-    ...store.find("services", "attached", networkId).flatMap(ofService),
-    ...store.find("tasks", "network", networkId).flatMap((task) => ofTask(store, task)),
-    ...store.find("attachments", "network", networkId).flatMap(ofContainer),
-  ]
-  return records.filter((record) => record.networkId === networkId)
+  if (network) add(ofNetwork(network))
+  yield* each(store.find("nodes", "network", networkId), (node) => add(ofNode(store, node)))
+  yield* each(store.find("services", "attached", networkId), (service) => add(ofService(service)))
+  yield* each(store.find("tasks", "network", networkId), (task) => add(ofTask(store, task)))
+  yield* each(store.find("attachments", "network", networkId), (container) => add(ofContainer(container)))
+  return records
 }
 
 function recordsOf(store: Reader, change: Applied, side: "before" | "after"): ReadonlyArray<NetworkRecord> {

@@ -1,65 +1,107 @@
+import { complete, type Work } from "../../../core/files/work.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import { digestOf } from "../../network/digest.ts"
 import type { NetworkRecord, RecordChanges } from "../../network/record.ts"
-import { changedRecords, isIdleIngress, networkRecords, networksOf, ownRecords } from "./network-records.ts"
+import { changedRecords, collectRecords, isIdleIngress, networksOf, ownRecords } from "./network-records.ts"
 import type { Session } from "./session.ts"
 
+/** What a node that connects is told of its networks. */
+export interface InitialRecords {
+  /** All records, by network ID. */
+  readonly networks: ReadonlyMap<string, RecordChanges>
+  /** The networks of which it knows everything already. */
+  readonly unchanged: ReadonlyArray<string>
+}
+
+/** Passes on a change of a network to a node. */
+type Notify = (nodeId: string, networkId: string, changes: RecordChanges) => void
+
+const putting = (put: ReadonlyArray<NetworkRecord>): RecordChanges => ({ leave: [], drop: [], put })
+
 /**
- * What nodes are told of the networks that they are on. The records of a network are made once for all its nodes: after a change of leader they all
- * ask at the same time. Every node is on the ingress network, but hears of the others there only while a service publishes a port.
+ * What nodes are told of the networks that they are on. The records of a network are made once for all its nodes: after
+ * a change of leader they all ask at the same time. Every node is on the ingress network, but hears of the others there
+ * only while a service publishes a port. The store must not change while one of the computations is under way.
  */
 export class NetworkUpdates {
-  readonly #records = new Map<string, ReadonlyArray<NetworkRecord>>()
+  readonly #records = new Map<string, RecordChanges>()
   readonly #digests = new Map<string, string>()
   readonly #idle = new Map<string, boolean>()
 
-  /** Everything, for a node that connects. `known`: digests of what it knows already, by network ID. */
-  all(
-    store: Reader,
-    nodeId: string,
-    known: Readonly<Record<string, string>>,
-  ): { readonly put: ReadonlyArray<NetworkRecord>; readonly unchanged: ReadonlyArray<string> } {
-    const ids = networksOf(store, store.get("nodes", nodeId))
-    const unchanged = ids.filter((id) => known[id] !== undefined && known[id] === this.#digestFor(store, id, nodeId))
-    const put = ids.filter((id) => !unchanged.includes(id)).flatMap((id) => this.#recordsFor(store, id, nodeId))
-    return { put, unchanged }
+  /** All records that a node should have. */
+  all(store: Reader, nodeId: string): ReadonlyArray<NetworkRecord> {
+    const { networks } = complete(this.initial(store, nodeId, {}))
+    return [...networks.values()].flatMap(({ put }) => put)
   }
 
-  /** The record changes for each node. `sessions`: those of the connected nodes, by node ID. */
-  changes(
+  /** For a node that connects. `known`: digests of what it knows already, by network ID. */
+  *initial(store: Reader, nodeId: string, known: Readonly<Record<string, string>>): Work<InitialRecords> {
+    const networks = new Map<string, RecordChanges>()
+    const unchanged: Array<string> = []
+    for (const id of networksOf(store, store.get("nodes", nodeId))) {
+      const records = yield* this.#recordsFor(store, id, nodeId)
+      if (known[id] !== undefined && known[id] === this.#digest(store, id, records)) unchanged.push(id)
+      else networks.set(id, records)
+    }
+    return { networks, unchanged }
+  }
+
+  /** Tells each node what has changed for it. `sessions`: those of the connected nodes, by node ID. */
+  *changes(
     store: Reader,
     changes: ReadonlyArray<Applied>,
     sessions: ReadonlyMap<string, Session>,
-  ): ReadonlyArray<readonly [nodeId: string, RecordChanges]> {
-    const changed = changedRecords(store, changes)
+    notify: Notify,
+  ): Work<void> {
+    const changed = yield* changedRecords(store, changes)
     const ofEverybody = new Set([ingressNetwork(store)?.ID, ...changes.flatMap(changedIngress)])
-    const toMembers = [...changed].flatMap(([id, news]): ReadonlyArray<readonly [string, RecordChanges]> => {
+    const moves = yield* movesIn(store, changes)
+    for (const [id, news] of changed) {
       const wasIdle = this.#idle.get(id)
       for (const known of [this.#records, this.#digests, this.#idle]) known.delete(id)
-      if (!ofEverybody.has(id)) return store.find("nodes", "network", id).map(({ ID }) => [ID, news])
-      const everybody = [...sessions.keys()]
-      const isIdle = this.#isIdle(store, id)
-      if (wasIdle !== undefined && wasIdle !== isIdle)
-        return everybody.map((nodeId) => [nodeId, { leave: [id], drop: [], put: this.#recordsFor(store, id, nodeId) }])
-      if (!isIdle) return everybody.map((nodeId) => [nodeId, news])
+      if (ofEverybody.has(id)) {
+        yield* this.#ingressChanged(store, { id, news, wasIdle, changes }, [...sessions.keys()], notify)
+        continue
+      }
+      for (const { ID } of store.find("nodes", "network", id)) {
+        // A node that has just joined the network gets all its records below, and they include the news.
+        if (!moves.get(ID)?.joined.includes(id)) notify(ID, id, news)
+        yield
+      }
+    }
+    for (const [nodeId, { joined, left }] of moves) {
+      for (const id of left) notify(nodeId, id, { leave: [id], drop: [], put: [] })
+      for (const id of joined) notify(nodeId, id, yield* this.#recordsOf(store, id))
+      yield
+    }
+  }
+
+  *#ingressChanged(
+    store: Reader,
+    { id, news, wasIdle, changes }: IngressChange,
+    everybody: ReadonlyArray<string>,
+    notify: Notify,
+  ): Work<void> {
+    const isIdle = this.#isIdle(store, id)
+    if (wasIdle !== undefined && wasIdle !== isIdle) {
+      const leave: RecordChanges = { leave: [id], drop: [], put: [] }
+      for (const nodeId of everybody) {
+        notify(nodeId, id, leave)
+        notify(nodeId, id, yield* this.#recordsFor(store, id, nodeId))
+        yield
+      }
+    } else if (!isIdle) {
+      for (const nodeId of everybody) notify(nodeId, id, news)
+    } else {
       // On an idle network, a node is told only of the network itself and of its own attachment.
-      return changes.flatMap((change) => {
+      for (const change of changes) {
         const receivers = change.table === "networks" ? everybody : change.table === "nodes" ? [change.id] : []
-        const own = receivers.length > 0 ? changedRecords(store, [change]).get(id) : undefined
-        return own ? receivers.map((nodeId) => [nodeId, own] as const) : []
-      })
-    })
-    const toMovedNodes = changes.flatMap((change) => {
-      if (change.table !== "nodes" || change.after === undefined) return []
-      const before = networksOf(store, change.before)
-      const after = networksOf(store, change.after)
-      const put = after.filter((id) => !before.includes(id)).flatMap((id) => this.#recordsOf(store, id))
-      const leave = before.filter((id) => !after.includes(id))
-      return put.length + leave.length > 0 ? [[change.id, { leave, drop: [], put }] as const] : []
-    })
-    return [...toMembers, ...toMovedNodes]
+        const own = receivers.length > 0 ? (yield* changedRecords(store, [change])).get(id) : undefined
+        if (own) for (const nodeId of receivers) notify(nodeId, id, own)
+      }
+    }
   }
 
   #isIdle(store: Reader, networkId: string): boolean {
@@ -68,22 +110,51 @@ export class NetworkUpdates {
     return isIdle
   }
 
-  #recordsFor(store: Reader, networkId: string, nodeId: string): ReadonlyArray<NetworkRecord> {
-    return this.#isIdle(store, networkId) ? ownRecords(store, networkId, nodeId) : this.#recordsOf(store, networkId)
+  *#recordsFor(store: Reader, networkId: string, nodeId: string): Work<RecordChanges> {
+    if (this.#isIdle(store, networkId)) return putting(ownRecords(store, networkId, nodeId))
+    return yield* this.#recordsOf(store, networkId)
   }
 
-  #digestFor(store: Reader, networkId: string, nodeId: string): string {
-    if (this.#isIdle(store, networkId)) return digestOf(ownRecords(store, networkId, nodeId))
-    const digest = this.#digests.get(networkId) ?? digestOf(this.#recordsOf(store, networkId))
+  #digest(store: Reader, networkId: string, { put }: RecordChanges): string {
+    if (this.#isIdle(store, networkId)) return digestOf(put)
+    const digest = this.#digests.get(networkId) ?? digestOf(put)
     this.#digests.set(networkId, digest)
     return digest
   }
 
-  #recordsOf(store: Reader, networkId: string): ReadonlyArray<NetworkRecord> {
-    const records = this.#records.get(networkId) ?? networkRecords(store, networkId)
+  *#recordsOf(store: Reader, networkId: string): Work<RecordChanges> {
+    const records = this.#records.get(networkId) ?? putting(yield* collectRecords(store, networkId))
     this.#records.set(networkId, records)
     return records
   }
+}
+
+interface IngressChange {
+  readonly id: string
+  readonly news: RecordChanges
+  readonly wasIdle: boolean | undefined
+  readonly changes: ReadonlyArray<Applied>
+}
+
+/** IDs of networks. */
+interface Move {
+  readonly joined: ReadonlyArray<string>
+  readonly left: ReadonlyArray<string>
+}
+
+/** By node ID. A cycle changes each node at most once. */
+function* movesIn(store: Reader, changes: ReadonlyArray<Applied>): Work<ReadonlyMap<string, Move>> {
+  const moves = new Map<string, Move>()
+  for (const change of changes) {
+    if (change.table !== "nodes" || change.after === undefined) continue
+    const before = networksOf(store, change.before)
+    const after = networksOf(store, change.after)
+    const joined = after.filter((id) => !before.includes(id))
+    const left = before.filter((id) => !after.includes(id))
+    if (joined.length + left.length > 0) moves.set(change.id, { joined, left })
+    yield
+  }
+  return moves
 }
 
 const changedIngress = (change: Applied): ReadonlyArray<string> =>

@@ -1,3 +1,4 @@
+import { limits } from "../../../core/limits.ts"
 import type { TaskStatus } from "../../../core/model/task.ts"
 import type { AttachmentChanges, RefusedAttachment } from "../../protocol/dispatcher.ts"
 import type { Registration } from "./node-records.ts"
@@ -33,6 +34,9 @@ export class PendingUpdates {
   /** Nodes whose daemons stop. */
   readonly stopping = new Set<string>()
 
+  /** How many of `reports` each node has made. */
+  readonly #reportCounts = new Map<string, number>()
+
   get needsCycle(): boolean {
     return [this.registrations, this.batches, this.attachments, this.leaving, this.stopping].some(
       ({ size }) => size > 0,
@@ -42,8 +46,43 @@ export class PendingUpdates {
   /** Adds a task's status. If there are several, the latest state counts. */
   addReport(taskId: string, nodeId: string, status: TaskStatus): void {
     const before = this.reports.get(taskId)
-    if (before === undefined || before.nodeId !== nodeId || isProgress(before.status, status))
-      this.reports.set(taskId, { nodeId, status })
+    if (before !== undefined && before.nodeId === nodeId && !isProgress(before.status, status)) return
+    if (before !== undefined) this.#countReports(before.nodeId, -1)
+    this.#countReports(nodeId, 1)
+    this.reports.set(taskId, { nodeId, status })
+  }
+
+  /** Removes and returns as much as one cycle writes, the oldest first. */
+  takeForCycle(): PendingUpdates {
+    const taken = new PendingUpdates()
+    for (const [nodeId, registration] of this.registrations) {
+      if (taken.registrations.size >= limits.registrationsPerCycle) break
+      taken.registrations.set(nodeId, registration)
+      this.registrations.delete(nodeId)
+    }
+    for (const [taskId, report] of this.reports) {
+      if (taken.reports.size >= limits.reportsPerCycle) break
+      taken.reports.set(taskId, report)
+      this.reports.delete(taskId)
+      this.#countReports(report.nodeId, -1)
+    }
+    for (const [nodeId, batch] of this.batches) {
+      // A batch is confirmed only with the last of its reports.
+      if (this.#reportCounts.has(nodeId)) continue
+      taken.batches.set(nodeId, batch)
+      this.batches.delete(nodeId)
+    }
+    for (const [nodeId, batch] of this.attachments) taken.attachments.set(nodeId, batch)
+    for (const nodeId of this.leaving) taken.leaving.add(nodeId)
+    for (const nodeId of this.stopping) taken.stopping.add(nodeId)
+    for (const all of [this.attachments, this.leaving, this.stopping]) all.clear()
+    return taken
+  }
+
+  #countReports(nodeId: string, change: 1 | -1): void {
+    const count = (this.#reportCounts.get(nodeId) ?? 0) + change
+    if (count === 0) this.#reportCounts.delete(nodeId)
+    else this.#reportCounts.set(nodeId, count)
   }
 
   /** Adds what another one has to confirm. Its reports have been written already. */

@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
-import { joined, type NetworkRecord, type RecordChanges } from "../../network/record.ts"
+import { noChanges, type RecordChanges } from "../../network/record.ts"
 import type { Assignment, AssignmentMessage, DispatchMessage } from "../../protocol/dispatcher.ts"
+import { combineNetworks, joinShared } from "../../protocol/shared-records.ts"
 import type { ManagerOutput } from "../io.ts"
 
 /** A message for a node's agent. */
@@ -14,6 +15,13 @@ export const toAgent = ({ to, message }: Dispatch): ManagerOutput => ({
   to,
   envelope: { kind: "dispatch", message },
 })
+
+/** What it costs to encode and send a message, as WorkMeter counts it. Records are encoded once, and only copied. */
+export function sendingCost(message: DispatchMessage): number {
+  if (message.type !== "assignments") return 20
+  const { put = [], drop = [] } = message.networks ?? {}
+  return 30 + 8 * message.assign.length + Math.ceil((put.length + drop.length) / 10)
+}
 
 const resend_ms = 1_000
 const resendMax_ms = 8_000
@@ -30,8 +38,8 @@ export class Session {
   engineError: string | undefined
   /** Changes to send, by task ID; undefined: remove the task. */
   #changes = new Map<string, Assignment | undefined>()
-  /** The unsent changes of the node's networks. */
-  #networks: Array<RecordChanges> = []
+  /** The unsent changes of the node's networks, by network ID. */
+  readonly #networks = new Map<string, Array<RecordChanges>>()
   #sequence = 0
   #unconfirmed: AssignmentMessage | undefined
   /** The last message whose changes of networks are in effect on the node's host. */
@@ -48,7 +56,7 @@ export class Session {
 
   /** The number of the message with the newest changes of networks, sent or not. */
   get newest(): number {
-    return this.#sequence + (this.#networks.length > 0 ? 1 : 0)
+    return this.#sequence + (this.#networks.size > 0 ? 1 : 0)
   }
 
   /** When to send the last message again. */
@@ -60,9 +68,10 @@ export class Session {
   begin(
     now: Instant,
     assign: ReadonlyArray<Assignment>,
-    { put, unchanged }: { readonly put: ReadonlyArray<NetworkRecord>; readonly unchanged: ReadonlyArray<string> },
+    networks: ReadonlyMap<string, RecordChanges>,
+    unchanged: ReadonlyArray<string>,
   ): AssignmentMessage {
-    this.#networks = [{ leave: [], drop: [], put }]
+    for (const [id, records] of networks) this.putNetwork(id, records)
     return this.#send(now, true, assign, [], unchanged)
   }
 
@@ -74,8 +83,10 @@ export class Session {
     this.#changes.set(taskId, undefined)
   }
 
-  putNetworks(changes: RecordChanges): void {
-    this.#networks.push(changes)
+  putNetwork(networkId: string, changes: RecordChanges): void {
+    const unsent = this.#networks.get(networkId)
+    if (unsent) unsent.push(changes)
+    else this.#networks.set(networkId, [changes])
   }
 
   confirmed(sequence: number): void {
@@ -87,7 +98,7 @@ export class Session {
 
   /** The next message, if there are changes and the last message was confirmed. */
   take(now: Instant): AssignmentMessage | undefined {
-    if (this.#unconfirmed !== undefined || this.#changes.size + this.#networks.length === 0) return undefined
+    if (this.#unconfirmed !== undefined || this.#changes.size + this.#networks.size === 0) return undefined
     const assign: Array<Assignment> = []
     const remove: Array<string> = []
     for (const [taskId, assignment] of this.#changes) {
@@ -113,8 +124,9 @@ export class Session {
     remove: ReadonlyArray<string>,
     unchanged: ReadonlyArray<string> = [],
   ): AssignmentMessage {
-    const networks = joined(this.#networks)
-    this.#networks = []
+    const ofEach = [...this.#networks.values()].flatMap((changes) => joinShared(changes) ?? [])
+    const networks = combineNetworks(ofEach) ?? (complete ? noChanges : undefined)
+    this.#networks.clear()
     const message: AssignmentMessage = {
       type: "assignments",
       session: this.id,

@@ -20,6 +20,17 @@ export interface ManagerStorageOptions {
 /** Portions of a snapshot whose rows are written in one transaction. */
 const portionsPerWrite = 4
 
+/** Changes of entries that are written together, in one transaction. */
+interface Batch {
+  /** Of its last entry. */
+  index: Index
+  /** The latest change of each object. */
+  readonly rows: Map<string, RowChange>
+}
+
+/** A batch takes no further entries once it has so many rows. */
+const rowsPerBatch = 500
+
 /**
  * A manager's SQLite database: Raft's state, log and snapshot, and the cluster's objects as tables. Changes of applied entries are written in the
  * transaction of the next save, so they need no flush of their own. After a crash the tables may be behind the log, never ahead of it, and are updated
@@ -30,12 +41,12 @@ export class ManagerStorage {
   readonly #rows: ClusterRows
   /** Whether it is a copy of the file that this manager used last: it may have forgotten what it acknowledged since. */
   readonly isCopy: boolean
-  /** Applied and not written yet: the latest change of each object. */
-  readonly #pending = new Map<string, RowChange>()
+  /** Applied and not written yet, the oldest first. */
+  #pending: Array<Batch> = []
   /** The index of the last entry in the rows and `#pending`. */
   #applied: Index
   /** Another manager's snapshot that replaces the rows: what of it is not written yet. What is applied meanwhile waits. */
-  #renewal: SnapshotReader | undefined
+  #renewal: { readonly reader: SnapshotReader; readonly index: Index } | undefined
 
   constructor(path: string, options: ManagerStorageOptions = {}) {
     this.#log = new SqliteLogStorage(path, options)
@@ -66,7 +77,16 @@ export class ManagerStorage {
   note(index: Index, changes: ReadonlyArray<Applied>): void {
     if (index <= this.#applied) return
     this.#applied = index
-    for (const { table, id, after } of changes) this.#pending.set(`${table} ${id}`, { table, id, after })
+    const last = this.#pending.at(-1)
+    const batch: Batch = last && last.rows.size < rowsPerBatch ? last : { index, rows: new Map() }
+    if (batch !== last) this.#pending.push(batch)
+    batch.index = index
+    for (const { table, id, after } of changes) batch.rows.set(`${table} ${id}`, { table, id, after })
+  }
+
+  /** Whether more waits to be written than the next save takes along. */
+  get isBehind(): boolean {
+    return this.#pending.length > 1
   }
 
   /** Writes a part of a snapshot ahead of its save. Returns whether to go on. */
@@ -74,24 +94,27 @@ export class ManagerStorage {
     return this.#log.prepare(data)
   }
 
-  /** Writes saves, in their order, and the changes applied until now: in one transaction with one flush. */
+  /** Writes saves, in their order, and a batch of the applied changes: in one transaction with one flush. */
   save(saves: ReadonlyArray<Save>): void {
     const snapshot = saves.findLast((save) => save.snapshot !== undefined)?.snapshot
     // A snapshot beyond the last applied entry came from another manager: it replaces all rows.
     const received = snapshot !== undefined && snapshot.index > this.#applied ? snapshot : undefined
-    if (received || this.#renewal) this.#log.saveAll(saves)
-    else this.#log.saveAll(saves, { applied: this.#applied, write: () => this.#rows.write(this.#pending.values()) })
-    if (received) {
-      this.#renewal = new SnapshotReader(received.data)
-      this.#applied = received.index
+    const batch = received || this.#renewal ? undefined : this.#pending[0]
+    if (batch === undefined) this.#log.saveAll(saves)
+    else {
+      this.#log.saveAll(saves, { applied: batch.index, write: () => this.#rows.write(batch.rows.values()) })
+      this.#pending.shift()
     }
-    if (received || !this.#renewal) this.#pending.clear()
+    if (received === undefined) return
+    this.#renewal = { reader: new SnapshotReader(received.data), index: received.index }
+    this.#applied = received.index
+    this.#pending = []
   }
 
   /** Writes a portion of the rows that replace those from before another manager's snapshot. Returns whether to go on. */
   renew(): boolean {
-    const renewal = this.#renewal
-    if (renewal === undefined) return false
+    if (this.#renewal === undefined) return false
+    const { reader: renewal, index } = this.#renewal
     const isFirst = renewal.isUnread
     const rows: RowChange[] = []
     let changes = renewal.read()
@@ -102,24 +125,28 @@ export class ManagerStorage {
     }
     const isLast = changes === undefined
     this.#log.saveAll([], {
-      applied: isLast ? this.#applied : this.#log.applied,
+      applied: isLast ? index : this.#log.applied,
       write: () => {
         if (isFirst) this.#rows.clear()
         this.#rows.write(rows)
-        if (isLast) this.#rows.write(this.#pending.values())
       },
     })
     if (!isLast) return true
     this.#renewal = undefined
-    this.#pending.clear()
     return false
   }
 
-  /** Writes the applied changes without a save, for an idle cluster in which the next save may not come. Returns whether there were any. */
+  /** Writes a portion of the rows without a save, for which there may be no reason soon. Returns whether to go on. */
+  writeRows(): boolean {
+    if (this.#renewal) this.renew()
+    else if (this.#pending.length > 0) this.save([])
+    return this.#renewal !== undefined || this.#pending.length > 0
+  }
+
+  /** Writes all rows. Returns whether there were any. */
   settle(): boolean {
     if (this.#applied === this.#log.applied) return false
-    while (this.renew());
-    this.save([])
+    while (this.writeRows());
     return true
   }
 

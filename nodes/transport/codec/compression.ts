@@ -1,4 +1,4 @@
-import { deflateRawSync, inflateRawSync } from "node:zlib"
+import { constants, deflateRawSync, inflateRawSync } from "node:zlib"
 import { wireLimits } from "../limits.ts"
 
 /**
@@ -10,6 +10,24 @@ export function compress(bytes: Uint8Array): Uint8Array | undefined {
   const smaller = deflateRawSync(bytes, { level: 1 })
   return smaller.length <= bytes.length * wireLimits.deflate_ratio_max ? smaller : undefined
 }
+
+/**
+ * Deflates a text so that pieces can be put one after the other: each ends on a byte, refers to no other, and does not
+ * end the stream. `endOfPieces` does that.
+ */
+export function compressPiece(text: string): Uint8Array {
+  const bytes = Buffer.from(text)
+  if (bytes.length >= wireLimits.deflate_bytes_min)
+    return deflateRawSync(bytes, { level: 1, finishFlush: constants.Z_SYNC_FLUSH })
+  // A stored block (RFC 1951, section 3.2.4) needs no compressor.
+  const head = Buffer.alloc(5)
+  head.writeUInt16LE(bytes.length, 1)
+  head.writeUInt16LE(0xffff - bytes.length, 3)
+  return Buffer.concat([head, bytes])
+}
+
+/** An empty stored block that is marked as the last. */
+export const endOfPieces: Uint8Array = Uint8Array.of(1, 0, 0, 0xff, 0xff)
 
 const samples = 256
 const counts = new Uint16Array(256)

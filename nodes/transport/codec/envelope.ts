@@ -1,6 +1,7 @@
 import { decodeMessage, encodeMessage } from "../../../raft/codec/index.ts"
 import type { Message } from "../../../raft/index.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
+import { compressAssignments } from "./assignments.ts"
 import { compress, decompress } from "./compression.ts"
 import { fromJson, toJson } from "./json.ts"
 import { kindOf, kinds } from "./kinds.ts"
@@ -10,6 +11,24 @@ import { kindOf, kinds } from "./kinds.ts"
  * double) and the message in Raft's codec, otherwise JSON.
  */
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
+  if (envelope.kind === "raft" && envelope.message.type === "append") return encodeAppend(envelope)
+  if (envelope.kind !== "dispatch" || envelope.message.type !== "assignments") return encodeWhole(envelope)
+  const pieces = compressAssignments(envelope.message)
+  return pieces ? Buffer.concat([Buffer.of(kinds.dispatch.tag, 1), ...pieces]) : encodeWhole(envelope)
+}
+
+type RaftEnvelope = Extract<Envelope, { readonly kind: "raft" }>
+
+let lastAppend: { readonly envelope: RaftEnvelope; readonly bytes: Uint8Array } | undefined
+
+/** Followers at the same index get the same message, one after the other. It is compressed once. */
+function encodeAppend(envelope: RaftEnvelope): Uint8Array {
+  if (lastAppend?.envelope.message !== envelope.message || lastAppend.envelope.member !== envelope.member)
+    lastAppend = { envelope, bytes: encodeWhole(envelope) }
+  return lastAppend.bytes
+}
+
+function encodeWhole(envelope: Envelope): Uint8Array {
   const bytes = envelope.kind === "raft" ? withRaft(envelope.member, envelope.message) : withJson(toJson(envelope))
   bytes[0] = kinds[envelope.kind].tag
   bytes[1] = 0

@@ -2,6 +2,7 @@ import { Random } from "../../../core/random.ts"
 import type { Limits } from "../../../raft/index.ts"
 import { faults, isFaultName } from "../../cluster/faults.ts"
 import type { NetworkFaults } from "../../cluster/input.ts"
+import type { Load } from "./load.ts"
 import {
   engineOperations,
   hostOperations,
@@ -20,6 +21,8 @@ export interface ClusterPlan {
   readonly spares: number
   readonly raftLimits: Partial<Limits>
   readonly network: NetworkFaults
+  /** Absent: the cluster starts empty, and work takes no time. */
+  readonly load?: Load | undefined
   readonly steps: ReadonlyArray<TimedOperation>
 }
 
@@ -56,6 +59,7 @@ export function drawPlan(seed: number): ClusterPlan {
     managers,
     workers,
     spares: random.int(3),
+
     raftLimits: random.chance(0.5) ? {} : { snapshotInterval_entries: 10, tail_entries: 3 },
     network: bad
       ? {

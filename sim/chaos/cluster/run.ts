@@ -1,6 +1,7 @@
 import { type Check, type ClusterRun, type ClusterSchedule, type ClusterStep, runSchedule } from "../index.ts"
 import type { ChaosSuite, Run } from "../suite.ts"
 import { allCheckers } from "./checkers/all.ts"
+import { applyLoad, describeLongStep } from "./load.ts"
 import { Monitor } from "./monitor.ts"
 import type { Checker } from "./observation.ts"
 import { type OperationKind, operationGroups } from "./operation.ts"
@@ -21,8 +22,8 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
   script: "chaos:cluster",
   draw: drawPlan,
   play: runPlan,
-  describe: ({ managers, workers, spares, steps }) => [
-    `  ${managers} managers, ${workers} workers, ${spares} spares`,
+  describe: ({ managers, workers, spares, load, steps }) => [
+    `  ${managers} managers, ${workers} workers, ${spares} spares${load ? ", under load" : ""}`,
     ...steps.map(({ act, run_ms }) => `  ${act.kind} ${act.n} ${act.m} and then ${run_ms} ms`),
   ],
   summarize: (runs) => {
@@ -37,6 +38,11 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
       ),
     ]
   },
+}
+
+const shortSteps: Check<ClusterRun> = {
+  name: "short steps",
+  watch: ({ cluster }) => ({ event: () => describeLongStep(cluster.world) }),
 }
 
 export interface RunOptions {
@@ -67,8 +73,11 @@ export function runPlan(plan: ClusterPlan, { checkers = allCheckers(), log }: Ru
     },
   }
   const steps = plan.steps.map(({ act, run_ms }): ClusterStep => ({ do: "operation", operation: act, wait_ms: run_ms }))
-  const schedule: ClusterSchedule = { ...plan, target: "cluster", steps }
-  const { failure, run } = runSchedule(schedule, [settles], { log })
+  const { load, ...rest } = plan
+  const schedule: ClusterSchedule = { ...rest, target: "cluster", steps }
+  const { failure, run } = load
+    ? runSchedule(schedule, [shortSteps, settles], { log, setup: (cluster) => applyLoad(cluster, load) })
+    : runSchedule(schedule, [settles], { log })
   return {
     failure,
     figures: {

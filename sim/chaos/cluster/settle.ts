@@ -51,9 +51,10 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
   if (left) return left
   for (const node of cluster.nodes()) if (node.Spec.Availability !== "active") cluster.activate(node.ID)
   mend(cluster)
+  const isSettled = perEntry(watch.store, () => unsettled(watch.store) === undefined)
   if (
     !runUntil(
-      steady(cluster, () => unsettled(watch.store) === undefined && isMembershipSettled(cluster)),
+      steady(cluster, () => isSettled() && isMembershipSettled(cluster)),
       within_ms,
     )
   )
@@ -73,6 +74,15 @@ function steady(cluster: Cluster, condition: () => boolean): () => boolean {
   return () => {
     if (!condition()) since = cluster.now
     return cluster.now - since >= steady_ms
+  }
+}
+
+/** Asks again only after another entry was applied: it is a look at every task. */
+function perEntry(store: ClusterStore, condition: () => boolean): () => boolean {
+  let last: { readonly index: number; readonly holds: boolean } | undefined
+  return () => {
+    if (last?.index !== store.index) last = { index: store.index, holds: condition() }
+    return last.holds
   }
 }
 
@@ -225,8 +235,8 @@ function disagreement(cluster: Cluster, store: ClusterStore): string | undefined
 function mistakenView(cluster: Cluster, store: ClusterStore): string | undefined {
   for (const { name, nodeId, view } of cluster.world.hosts) {
     if (view === undefined) continue
-    const told = new NetworkUpdates().all(store, nodeId, {})
-    const wanted = new Map(told.put.map((record) => [keyOf(record), JSON.stringify(record)]))
+    const told = new NetworkUpdates().all(store, nodeId)
+    const wanted = new Map(told.map((record) => [keyOf(record), JSON.stringify(record)]))
     for (const [key, record] of view.records)
       if (wanted.get(key) !== JSON.stringify(record)) return `${name} wrongly believes ${JSON.stringify(record)}`
     for (const key of wanted.keys()) if (!view.records.has(key)) return `${name} does not know of ${key}`

@@ -179,6 +179,7 @@ export const inputs: Decisions<Input, "type"> = {
   freeze: onHost,
   thaw: onHost,
   clock: { ...onHost, step_ms: "plain" },
+  cpu: { ...onHost, work_us: "plain" },
   disk: { ...onHost, fsync_ms: "plain", full: "plain", torn: "plain" },
   conditions: { loss: "plain", duplication: "plain", delay: "plain", reorder: "plain" },
   "transfer-leadership": onHost,

@@ -19,6 +19,7 @@ import { Network } from "../../../sim/network/network.ts"
 import { EventQueue } from "../../../sim/time/event-queue.ts"
 import { WakeTimer } from "../../../sim/time/wake-timer.ts"
 import { admitted } from "../admitted.ts"
+import { distribute } from "../manager/dispatcher/distribute.ts"
 
 export const start = 1_700_000_000_000
 const commit_ms = 5
@@ -351,7 +352,10 @@ export class SmallWorld {
     this.#begun = true
     dispatcher.write(tx, now)
     const changes = tx.changeSet()
-    if (changes.length === 0) return
+    if (changes.length === 0) {
+      this.#send(leader, distribute(dispatcher, now, [], this.store))
+      return
+    }
     this.#inFlight = true
     this.queue.after(commit_ms, () => {
       if (this.dispatcher !== dispatcher) {
@@ -361,7 +365,7 @@ export class SmallWorld {
       }
       this.#inFlight = false
       const applied = this.store.apply(changes, this.store.index + 1)
-      this.#send(leader, dispatcher.committed(this.queue.now, applied, this.store))
+      this.#send(leader, distribute(dispatcher, this.queue.now, applied, this.store))
       this.#turn()
     })
   }

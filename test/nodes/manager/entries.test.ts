@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { complete } from "../../../core/files/work.ts"
 import type { Task, TaskState } from "../../../core/model/task.ts"
 import type { Change, ChangeSet } from "../../../core/store/change.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
@@ -29,7 +30,7 @@ function storeWith(...tasks: ReadonlyArray<Task>): ClusterStore {
 
 const idOf = (change: Change): string => (change.op === "put" ? change.object.ID : change.id)
 const split = (store: ClusterStore, changes: ChangeSet, most: number) =>
-  entriesOf(store, changes, [], { changes_max: most, bytes_max: 1e9 }).map((entry) => entry.changes.map(idOf))
+  complete(entriesOf(store, changes, [], { changes_max: most, bytes_max: 1e9 })).map((entry) => entry.map(idOf))
 
 describe("the entries of a cycle", () => {
   it("are one while it fits, in the order of the changes, and none where nothing changed", () => {
@@ -110,7 +111,7 @@ describe("the entries of a cycle", () => {
     const requested = ["c1", "c2", "c3"].map(
       (id) => ({ table: "configs", id, before: undefined, after: undefined }) as const,
     )
-    const entries = entriesOf(new ClusterStore(), changes, requested, { changes_max: 100, bytes_max: 2500 })
-    expect(entries.map((entry) => entry.changes.map(idOf))).toEqual([["c1", "c2", "c3"], ["n1", "n2"], ["a"], ["b"]])
+    const entries = complete(entriesOf(new ClusterStore(), changes, requested, { changes_max: 100, bytes_max: 2500 }))
+    expect(entries.map((entry) => entry.map(idOf))).toEqual([["c1", "c2", "c3"], ["n1", "n2"], ["a"], ["b"]])
   })
 })

@@ -10,6 +10,7 @@ import type { Dispatch } from "../../../../nodes/manager/dispatcher/session.ts"
 import type { AgentMessage, DispatchMessage, SessionMessage } from "../../../../nodes/protocol/dispatcher.ts"
 import type { Peer } from "../../../../nodes/protocol/peer.ts"
 import { admitted } from "../../admitted.ts"
+import { distribute } from "./distribute.ts"
 
 export const worker: Peer = { id: "w1", role: "worker" }
 
@@ -61,8 +62,8 @@ export class Bench {
     mutation(tx)
     this.dispatcher.write(tx, this.now)
     const changes = tx.changeSet()
-    if (changes.length === 0) return () => this.dispatcher.tick(this.now)
-    return () => this.dispatcher.committed(this.now, this.store.apply(changes, this.store.index + 1), this.store)
+    if (changes.length === 0) return () => distribute(this.dispatcher, this.now, [], this.store)
+    return () => distribute(this.dispatcher, this.now, this.store.apply(changes, this.store.index + 1), this.store)
   }
 
   say(message: SessionMessage, from = worker): ReadonlyArray<Dispatch> {

@@ -22,7 +22,7 @@ it.each([
   const seeds = randomRuns(entry.runs)
   const first = Number(process.env.DRYDOCK_SEED ?? 1)
   for (let seed = first; seed < first + seeds; seed++) {
-    const { failure } = runPlan(drawPlan(seed))
+    const { failure } = runPlan({ ...drawPlan(seed), load: undefined })
     if (failure) expect.fail(`seed ${seed}: ${failure.kind}, at ${failure.at_ms} ms: ${failure.what}`)
   }
 })

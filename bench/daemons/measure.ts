@@ -1,0 +1,82 @@
+import { readdirSync, readFileSync } from "node:fs"
+import { Agent, request } from "node:http"
+
+export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((a, b) => a + b, 0)
+
+export const row = (...cells: ReadonlyArray<string | number>): void =>
+  console.log(`| ${cells.map((cell) => (typeof cell === "number" ? Number(cell.toPrecision(3)) : cell)).join(" | ")} |`)
+
+/** Linux counts the time of children that have exited in ticks. */
+const tick_ms = 10
+
+/** CPU time of a process in milliseconds, with all its threads and the programs that it ran. 0 if it has exited. */
+export function cpu_ms(pid: number | undefined): number {
+  try {
+    const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
+      .replace(/^.*\) /, "")
+      .split(" ")
+    const threads = readdirSync(`/proc/${pid}/task`).map(
+      (id) => Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8"), 10) / 1e6,
+    )
+    return sum(threads) + (Number(fields[13]) + Number(fields[14])) * tick_ms
+  } catch {
+    return 0
+  }
+}
+
+/** The CPU time that these processes use while `act` runs. */
+export async function cpuDuring(pids: ReadonlyArray<number | undefined>, act: () => Promise<unknown>): Promise<number> {
+  const before = pids.map(cpu_ms)
+  await act()
+  return sum(pids.map((pid, i) => Math.max(0, cpu_ms(pid) - (before[i] ?? 0))))
+}
+
+/** Has so many clients share `count` calls of `act`. */
+export async function concurrently(
+  clients: number,
+  count: number,
+  act: (number: number, client: number) => Promise<unknown>,
+): Promise<void> {
+  let next = 0
+  const loop = async (_: unknown, client: number): Promise<void> => {
+    while (next < count) await act(next++, client)
+  }
+  await Promise.all(Array.from({ length: clients }, loop))
+}
+
+const agent = new Agent({ keepAlive: true })
+
+export interface Sent {
+  readonly method?: "GET" | "POST" | "PUT"
+  /** A buffer is sent as it is, anything else as JSON. */
+  readonly body?: unknown
+  /** The response is only counted. */
+  readonly discard?: boolean
+}
+
+/** A request on a connection that is kept open, as clients' libraries do. Rejects unless it succeeds. */
+export function send(
+  socketPath: string,
+  path: string,
+  { body, method = body === undefined ? "GET" : "POST", discard = false }: Sent = {},
+): Promise<{ readonly bytes: number; readonly body: Buffer }> {
+  return new Promise((resolve, reject) => {
+    const headers = { "Content-Type": Buffer.isBuffer(body) ? "application/x-tar" : "application/json" }
+    const asked = request({ socketPath, method, path: `/v1.44${path}`, agent, headers }, (response) => {
+      const hasFailed = (response.statusCode ?? 0) >= 300
+      const chunks: Array<Buffer> = []
+      let bytes = 0
+      response.on("error", reject)
+      response.on("data", (chunk: Buffer) => {
+        bytes += chunk.length
+        if (!discard || hasFailed) chunks.push(chunk)
+      })
+      response.on("end", () => {
+        const whole = Buffer.concat(chunks)
+        if (hasFailed) reject(new Error(`${method} ${path}: ${response.statusCode} ${whole}`))
+        else resolve({ bytes, body: whole })
+      })
+    })
+    asked.on("error", reject).end(Buffer.isBuffer(body) ? body : JSON.stringify(body))
+  })
+}

@@ -1,0 +1,48 @@
+import type { Work } from "./files/work.ts"
+import { limits } from "./limits.ts"
+
+/**
+ * Counts a state machine's work, which has no clock to measure it. One unit is about what it costs to read an object
+ * from the store and look at it: 1 to 3 microseconds.
+ */
+export class WorkMeter {
+  units = 0
+}
+
+/** What a computation does between two of its yields, beyond what it is charged for reading the store. */
+const yield_units = 2
+
+/**
+ * Runs a long computation in portions, so that heartbeats and messages get their turn in between. After a portion is
+ * used up, nothing runs until `renew()`. Call that on `wake` only: if every message continued the work, a burst of
+ * messages would keep the timers waiting until all of it is done.
+ */
+export class Portion {
+  readonly #meter: WorkMeter
+  #isUsedUp = false
+
+  constructor(meter: WorkMeter) {
+    this.#meter = meter
+  }
+
+  /** If so, the owner must ask for a `wake` at once. */
+  get isUsedUp(): boolean {
+    return this.#isUsedUp
+  }
+
+  renew(): void {
+    this.#isUsedUp = false
+  }
+
+  /** Continues the computation. Returns its result, or undefined if it needs another portion. */
+  run<A>(work: Work<A>): { readonly value: A } | undefined {
+    const end = this.#meter.units + limits.workPerPortion
+    while (!this.#isUsedUp) {
+      const step = work.next()
+      if (step.done) return step
+      this.#meter.units += yield_units
+      this.#isUsedUp = this.#meter.units >= end
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,146 @@
+import { type Instant, type Millis, seconds } from "../../core/instant.ts"
+import { type ClusterSpec, defaultClusterSpec } from "../../core/model/cluster.ts"
+import { defaultTiming, type MemberId, type Message, none, type Term, type Timing } from "../../raft/index.ts"
+import type { SoftState } from "./io.ts"
+
+/** Swarm's tick. */
+const tick_ms = seconds(1)
+
+/** Larger values of ElectionTick count as this. The setting can only be corrected while there is a leader. */
+const ticks_max = 600
+
+/** A leader was short-lived if it was lost within so many of the longest election timeouts. */
+const shortTerm_timeouts = 10
+
+/** Timeouts do not grow beyond Swarm's default. */
+const grown_ms_max = seconds(20)
+
+/** After so long with one leader, a grown timeout is halved. */
+const stable_ms = seconds(60)
+
+/** So many terms in a row without a winner double the timeout of candidates, twice at most. Split votes cause fewer. */
+const failedTerms = 4
+
+/** The timing that a swarm's settings ask for. Undefined for the defaults, which every swarm stores. */
+export function configuredTiming({ ElectionTick = 0, HeartbeatTick = 0 }: ClusterSpec["Raft"]): Timing | undefined {
+  const { ElectionTick: usualElection = 0, HeartbeatTick: usualHeartbeat = 0 } = defaultClusterSpec.Raft
+  const election = ElectionTick > 0 ? Math.min(ElectionTick, ticks_max) : usualElection
+  const heartbeat = HeartbeatTick > 0 ? HeartbeatTick : usualHeartbeat
+  if (election === usualElection && heartbeat === usualHeartbeat) return undefined
+  const election_ms = election * tick_ms
+  return {
+    ...defaultTiming,
+    // Followers must be able to miss a few heartbeats, whatever the two settings are.
+    heartbeat_ms: Math.min(heartbeat * tick_ms, election_ms / 4),
+    election_ms_min: election_ms,
+    election_ms_max: 2 * election_ms,
+  }
+}
+
+interface Leadership {
+  readonly term: Term
+  readonly leader: MemberId
+  readonly since: Instant
+  lostAt: Instant | undefined
+  isHandedOver: boolean
+}
+
+/**
+ * Chooses a manager's election timeouts. On hosts that are too slow for the usual ones, each leader would be deposed
+ * before it gets anything done. So from the second short-lived leader on, the time that a leader may be silent doubles.
+ * The longer timeout is not used where the leader is known to be gone.
+ */
+export class ElectionTiming {
+  readonly #usual: Timing
+  #base: Timing
+  #leadership: Leadership | undefined
+  #term: Term = 0
+  /** The first term that this process has seen. It does not know which earlier ones had a leader. */
+  #firstTerm: Term | undefined
+  #shortTerms = 0
+  #shrinkAt: Instant = Number.POSITIVE_INFINITY
+  /** The link to the leader broke, or the leader itself asks for votes. */
+  #isLeaderGone = false
+  #inUse: Timing
+
+  /** `usual`: the timeouts of this process, unless the swarm's settings ask for others. */
+  constructor(usual: Partial<Timing> = {}) {
+    this.#usual = { ...defaultTiming, ...usual }
+    this.#base = this.#usual
+    this.#inUse = this.#usual
+  }
+
+  /** The shortest election timeout at present. */
+  get timeout_ms(): Millis {
+    return this.#inUse.election_ms_min
+  }
+
+  configure(settings: ClusterSpec["Raft"]): void {
+    this.#base = configuredTiming(settings) ?? this.#usual
+  }
+
+  roleChanged(now: Instant, { term, leader }: SoftState): void {
+    this.#term = term
+    this.#firstTerm ??= term
+    const last = this.#leadership
+    if (last !== undefined && last.term === term && leader !== none) last.lostAt = undefined
+    else if (last !== undefined) last.lostAt ??= now
+    if (leader === none || last?.term === term) return
+    if (last !== undefined && this.#wasShortLived(last)) this.#shortTerms = this.#nextCount()
+    this.#leadership = { term, leader, since: now, lostAt: undefined, isHandedOver: false }
+    this.#shrinkAt = now + stable_ms
+    this.#isLeaderGone = false
+  }
+
+  /** Call it before Raft gets the message. */
+  heard(from: MemberId, message: Message): void {
+    const leadership = this.#leadership
+    if (leadership === undefined) return
+    if (message.type === "timeout-now" || (message.type === "vote" && message.transfer)) leadership.isHandedOver = true
+    if (from === leadership.leader) this.#isLeaderGone = message.type === "pre-vote" || message.type === "vote"
+  }
+
+  linkToLeaderDown(): void {
+    this.#isLeaderGone = true
+  }
+
+  /** The timing to use from now on; undefined if it has not changed. */
+  takeChange(now: Instant): Timing | undefined {
+    const hasLeader = this.#leadership !== undefined && this.#leadership.lostAt === undefined
+    if (hasLeader && now >= this.#shrinkAt) {
+      this.#shortTerms = Math.max(0, this.#shortTerms - 1)
+      this.#shrinkAt = now + stable_ms
+    }
+    const base = this.#base
+    const factor = this.#capped(hasLeader ? (this.#isLeaderGone ? 1 : this.#leaderFactor) : this.#candidateFactor)
+    const election_ms_min = base.election_ms_min * factor
+    if (election_ms_min === this.#inUse.election_ms_min && base.heartbeat_ms === this.#inUse.heartbeat_ms)
+      return undefined
+    this.#inUse = { ...base, election_ms_min, election_ms_max: base.election_ms_max * factor }
+    return this.#inUse
+  }
+
+  get #leaderFactor(): number {
+    return 2 ** Math.max(0, this.#shortTerms - 1)
+  }
+
+  get #candidateFactor(): number {
+    const failed = this.#term - (this.#leadership?.term ?? this.#firstTerm ?? 0)
+    return 2 ** Math.min(2, Math.floor(failed / failedTerms))
+  }
+
+  #capped(factor: number): number {
+    return Math.max(1, Math.min(factor, Math.floor(grown_ms_max / this.#base.election_ms_max)))
+  }
+
+  #wasShortLived({ since, lostAt = since, isHandedOver }: Leadership): boolean {
+    const timeout_ms = this.#base.election_ms_max * this.#capped(this.#leaderFactor)
+    return !isHandedOver && lostAt - since < shortTerm_timeouts * timeout_ms
+  }
+
+  /** Counting on at the largest timeout would only delay the way back. */
+  #nextCount(): number {
+    const isAtMost = this.#shortTerms > 0 && this.#capped(2 * this.#leaderFactor) === this.#capped(this.#leaderFactor)
+    return isAtMost ? this.#shortTerms : this.#shortTerms + 1
+  }
+}

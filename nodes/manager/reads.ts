@@ -1,0 +1,114 @@
+import * as Result from "effect/Result"
+import type { Answer } from "../../core/errors.ts"
+import type { Work } from "../../core/files/work.ts"
+import { Portion, type WorkMeter } from "../../core/portion.ts"
+import type { ControlContext } from "./controlapi/context.ts"
+import { handleRequest } from "./controlapi/handle-request.ts"
+import { collectItems } from "./controlapi/listing.ts"
+import { isListRequest, openList } from "./controlapi/lists.ts"
+import type { ControlRequest } from "./controlapi/request.ts"
+import type { PendingRequest } from "./requests.ts"
+
+/** Who can answer a request that changes nothing. Only the leader knows which managers are reachable. */
+const readers: Partial<Record<ControlRequest["op"], "any manager" | "leader">> = {
+  "node.list": "leader",
+  "node.inspect": "leader",
+  "service.list": "any manager",
+  "service.inspect": "any manager",
+  "task.list": "any manager",
+  "task.inspect": "any manager",
+  "network.list": "any manager",
+  "network.inspect": "any manager",
+  "secret.list": "any manager",
+  "secret.inspect": "any manager",
+  "config.list": "any manager",
+  "config.inspect": "any manager",
+  "swarm.inspect": "any manager",
+  "swarm.unlockkey": "any manager",
+  "swarm.info": "any manager",
+}
+
+/** Undefined: the request needs a control cycle. */
+export const readerOf = ({ op }: ControlRequest): "any manager" | "leader" | undefined =>
+  Object.hasOwn(readers, op) ? readers[op] : undefined
+
+export interface ReadsOptions {
+  readonly meter: WorkMeter
+  /** The present state to read from. Undefined: this manager can no longer answer the request. */
+  readonly context: (pending: PendingRequest) => ControlContext | undefined
+  readonly reply: (pending: PendingRequest, answer: Answer<unknown>) => void
+  /** Gives a request back that has to be answered elsewhere. */
+  readonly retry: (pending: PendingRequest) => void
+}
+
+/**
+ * Reads that this manager answers from its own store, outside the control cycle. Each waits until Raft's ReadIndex has
+ * confirmed that the store has every write that was acknowledged before the read arrived.
+ */
+export class Reads {
+  readonly #options: ReadsOptions
+  readonly #portion: Portion
+  /** IDs of all reads in progress: a manager that forwards one may send it again. */
+  readonly #ids = new Set<string>()
+  readonly #confirmed: Array<PendingRequest> = []
+  #answering: Work<void> | undefined
+
+  constructor(options: ReadsOptions) {
+    this.#options = options
+    this.#portion = new Portion(options.meter)
+  }
+
+  /** Whether reads wait for the next `wake`. */
+  get isBehind(): boolean {
+    return this.#portion.isUsedUp
+  }
+
+  has({ id }: PendingRequest): boolean {
+    return this.#ids.has(id)
+  }
+
+  /** ReadIndex was requested for this read. */
+  started({ id }: PendingRequest): void {
+    this.#ids.add(id)
+  }
+
+  confirmed(pending: PendingRequest): void {
+    this.#confirmed.push(pending)
+    this.#answerMore()
+  }
+
+  /** The leader changed before the read was confirmed. */
+  lost(pending: PendingRequest): void {
+    this.#ids.delete(pending.id)
+    this.#options.retry(pending)
+  }
+
+  wake(): void {
+    this.#portion.renew()
+    if (this.#answering) this.#answerMore()
+  }
+
+  #answerMore(): void {
+    this.#answering ??= this.#answerAll()
+    if (this.#portion.run(this.#answering)) this.#answering = undefined
+  }
+
+  *#answerAll(): Work<void> {
+    for (let pending = this.#confirmed.shift(); pending; pending = this.#confirmed.shift()) {
+      const context = this.#options.context(pending)
+      if (context === undefined) this.lost(pending)
+      else {
+        this.#options.reply(pending, yield* read(context, pending))
+        this.#ids.delete(pending.id)
+      }
+      yield
+    }
+  }
+}
+
+function* read(context: ControlContext, { request, origin }: PendingRequest): Work<Answer<unknown>> {
+  if (!isListRequest(request)) return handleRequest(context, request)
+  const list = openList(context, request)
+  if (Result.isFailure(list) || (origin.type === "client" && origin.streams)) return list
+  return Result.succeed(yield* collectItems(list.success))
+}

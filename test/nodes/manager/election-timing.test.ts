@@ -1,0 +1,118 @@
+import { describe, expect, it } from "vitest"
+import { seconds } from "../../../core/instant.ts"
+import { configuredTiming } from "../../../nodes/manager/election-timing.ts"
+import { TestCluster } from "../../../sim/cluster/test-cluster.ts"
+
+const threeManagers = (seed: string): TestCluster => new TestCluster({ seed, managers: 3, workers: 0 })
+
+const leaderOf = (cluster: TestCluster): string => cluster.leader() ?? expect.fail("no manager leads")
+
+const timeouts = ({ world }: TestCluster): ReadonlyArray<number | undefined> =>
+  world.managers.map(({ manager }) => manager?.electionTimeout_ms)
+
+/** The leader does nothing for three seconds. Returns whether it lost its leadership by that. */
+function stallLeader(cluster: TestCluster): boolean {
+  cluster.runUntil(() => cluster.leader() !== undefined, { within: seconds(30) })
+  const leader = leaderOf(cluster)
+  const term = cluster.world.leader()?.manager?.softState.term
+  cluster.freeze(leader)
+  cluster.run(seconds(3))
+  cluster.thaw(leader)
+  cluster.run(seconds(2))
+  return cluster.world.leader()?.manager?.softState.term !== term
+}
+
+function timeToReplaceLeader(cluster: TestCluster): number {
+  cluster.crash(leaderOf(cluster))
+  return cluster.runUntil(() => cluster.leader() !== undefined, { within: seconds(200) })
+}
+
+function setRaft(cluster: TestCluster, Raft: { readonly ElectionTick: number; readonly HeartbeatTick?: number }): void {
+  const { Spec, Version } = cluster.request({ op: "swarm.inspect" })
+  const rotations = { rotateWorkerToken: false, rotateManagerToken: false, rotateUnlockKey: false }
+  const update = { ...rotations, version: Version.Index, spec: { ...Spec, Raft: { ...Spec.Raft, ...Raft } } }
+  cluster.apply({ type: "update", host: leaderOf(cluster), update })
+  cluster.run(seconds(1))
+}
+
+describe("the election timeout", () => {
+  it.each(["a", "b", "c"])("grows until a leader outlasts its stalls, and shrinks again in peace (seed %s)", (seed) => {
+    const cluster = threeManagers(seed)
+    const lost = Array.from({ length: 12 }, () => stallLeader(cluster))
+    expect(lost[0]).toBe(true)
+    expect(lost.filter(Boolean).length).toBeLessThanOrEqual(5)
+    expect(Math.min(...timeouts(cluster).map(Number))).toBeGreaterThan(2_000)
+    cluster.run(seconds(400))
+    expect(timeouts(cluster)).toEqual([600, 600, 600])
+    expect(timeToReplaceLeader(cluster)).toBeLessThan(seconds(3))
+  })
+
+  it("stays as it is after leaders that lasted, and after handovers", () => {
+    const cluster = threeManagers("lasting")
+    for (let i = 0; i < 4; i++) {
+      cluster.run(seconds(15))
+      stallLeader(cluster)
+    }
+    for (let i = 0; i < 4; i++) {
+      cluster.apply({ type: "transfer-leadership", host: leaderOf(cluster) })
+      cluster.run(seconds(1))
+    }
+    expect(timeouts(cluster)).toEqual([600, 600, 600])
+  })
+
+  it.each(["restarts", "loses its links"])("is the usual one, however it has grown, for a leader that %s", (how) => {
+    const cluster = threeManagers("gone")
+    for (let i = 0; i < 6; i++) stallLeader(cluster)
+    expect(Math.min(...timeouts(cluster).map(Number))).toBeGreaterThan(2_000)
+    const { name, nodeId } = cluster.world.leader() ?? expect.fail("no manager leads")
+    cluster.crash(name)
+    if (how === "restarts") cluster.start(name)
+    else for (const host of cluster.world.managers) host.node?.runtime.linkDown(nodeId)
+    expect(cluster.runUntil(() => cluster.leader() !== undefined)).toBeLessThan(2_000)
+  })
+
+  it("is ElectionTick seconds to twice as many once a user sets that, also after a restart", () => {
+    const cluster = threeManagers("ticks")
+    setRaft(cluster, { ElectionTick: 5 })
+    expect(stallLeader(cluster)).toBe(false)
+    for (const { name } of cluster.world.managers) cluster.crash(name)
+    for (const { name } of cluster.world.managers) cluster.start(name)
+    cluster.runUntil(() => cluster.leader() !== undefined, { within: seconds(60) })
+    cluster.run(seconds(2))
+    expect(timeouts(cluster)).toEqual([5_000, 5_000, 5_000])
+    setRaft(cluster, { ElectionTick: 10 })
+    expect(timeouts(cluster)).toEqual([600, 600, 600])
+    setRaft(cluster, { ElectionTick: 30 })
+    expect(timeToReplaceLeader(cluster)).toBeGreaterThan(seconds(28))
+  })
+
+  it("does not delay the only manager, whatever ElectionTick is", () => {
+    const cluster = new TestCluster({ seed: "alone", managers: 1, workers: 0 })
+    setRaft(cluster, { ElectionTick: 100 })
+    cluster.crash("manager1")
+    cluster.start("manager1")
+    expect(cluster.runUntil(() => cluster.leader() !== undefined)).toBeLessThan(seconds(1))
+  })
+
+  it("leaves managers reachable between heartbeats that a user has made rare", () => {
+    const cluster = threeManagers("rare")
+    setRaft(cluster, { ElectionTick: 30, HeartbeatTick: 5 })
+    cluster.run(seconds(3))
+    const nodes = cluster.nodes()
+    expect(nodes.map(({ ManagerStatus }) => ManagerStatus?.Reachability)).toEqual(Array(3).fill("reachable"))
+  })
+
+  it.each([
+    [{}, undefined],
+    [{ ElectionTick: 0, HeartbeatTick: 0 }, undefined],
+    [{ ElectionTick: -3 }, undefined],
+    [{ ElectionTick: 10, HeartbeatTick: 1 }, undefined],
+    [{ ElectionTick: 20 }, [1_000, 20_000, 40_000]],
+    [{ ElectionTick: 10, HeartbeatTick: 2 }, [2_000, 10_000, 20_000]],
+    [{ ElectionTick: 3, HeartbeatTick: 10 }, [750, 3_000, 6_000]],
+    [{ ElectionTick: 1e12 }, [1_000, 600_000, 1_200_000]],
+  ])("of the settings %j is %j, with the heartbeat first", (settings, expected) => {
+    const timing = configuredTiming(settings)
+    expect(timing && [timing.heartbeat_ms, timing.election_ms_min, timing.election_ms_max]).toEqual(expected)
+  })
+})
