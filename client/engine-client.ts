@@ -10,6 +10,8 @@ export interface RequestOptions {
   readonly filters?: Filters
   readonly body?: unknown
   readonly headers?: Readonly<Record<string, string>>
+  /** Aborting closes the connection, and the request fails. */
+  readonly signal?: AbortSignal
 }
 
 export interface StreamOptions extends RequestOptions {

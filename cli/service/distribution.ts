@@ -17,7 +17,7 @@ export interface PreparedSpec {
  * warning if the registry cannot be reached. `headers`: say who asks the registry.
  */
 export async function prepareImage(
-  cli: Cli,
+  cli: Pick<Cli, "engine">,
   spec: ServiceSpec,
   query: boolean,
   headers: Readonly<Record<string, string>> = {},

@@ -82,6 +82,8 @@ export const command = declare({
       stack: flags.stack !== "" ? { file: flags.stack, name: flags.name } : flags.demo ? demoStack : undefined,
       record: flags.record === "" ? undefined : flags.record,
       screen: cli.isTerminal && !flags["no-screen"],
+      // With fewer managers, the crash of the leader that the demo invites would lose the quorum.
+      isDemo: flags.demo && managers >= 3,
     })
   },
 })

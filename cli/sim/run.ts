@@ -38,6 +38,8 @@ export interface SimulationOptions extends NodeSetup {
   readonly record: string | undefined
   /** A live screen, rather than lines. */
   readonly screen: boolean
+  /** The screen guides a new user. */
+  readonly isDemo?: boolean
 }
 
 /** The head start of a new cluster, so that nobody waits for its leader and its nodes. */
@@ -114,7 +116,15 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
         ),
       ),
     )
-  const shown = show(cli, { screen: options.screen, host, seed, managers, workers, status: () => servers.status() })
+  const shown = show(cli, {
+    screen: options.screen,
+    isDemo: options.isDemo === true,
+    host,
+    seed,
+    managers,
+    workers,
+    status: () => servers.status(),
+  })
   yield* file ? Effect.raceFirst(shown, file.broken) : shown
 })
 

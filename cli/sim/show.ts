@@ -12,6 +12,7 @@ export interface ShowOptions {
   readonly screen: boolean
   /** DOCKER_HOST for the first manager. */
   readonly host: string
+  readonly isDemo: boolean
   readonly seed: string
   readonly managers: number
   readonly workers: number
@@ -21,7 +22,7 @@ export interface ShowOptions {
 /** Shows the cluster until the user quits, on a live screen or as lines. */
 export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
   Effect.promise(async (signal) => {
-    const { screen, host, seed, managers, workers, status } = options
+    const { screen, host, seed, managers, workers, status, isDemo } = options
     if (!screen) {
       cli.out(`drydock: a simulated cluster of ${managers} managers and ${workers} workers, seed ${seed}\n`)
       cli.out(`\n  export DOCKER_HOST=${host}\n  docker node ls\n\n`)
@@ -31,7 +32,7 @@ export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
     const io = { stdout, stderr, stdin, isTTY: screen, env: cli.env, ...(!screen && { columns: 100 }) }
     const client = anyManager(host, (address) => httpEngine(address, "drydock-sim"))
     const readHistory: ReadHistory = (ask) => fetchPast(client(status()), ask)
-    const showing = await startScreen({ status, hint, engine: { client, remote: false }, readHistory }, io)
+    const showing = await startScreen({ status, hint, isDemo, engine: { client, remote: false }, readHistory }, io)
     // The signal may have come before the screen was up.
     if (signal.aborted) showing.stop()
     else signal.addEventListener("abort", showing.stop)

@@ -1,14 +1,13 @@
 import type { Engine } from "../../client/engine-client.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
+import { reachedBy } from "./quorum.ts"
 
 /**
  * The address of a manager that can serve requests: `named` while it can, otherwise the leader's. Only a simulation
  * reports its managers' addresses.
  */
 export function usableHost(named: string, { managers }: ClusterStatus): string {
-  const reached = ({ name, cutFrom = [] }: ManagerView): number =>
-    managers.filter((other) => other.running && (other.name === name || !cutFrom.includes(other.name))).length
-  const withQuorum = managers.filter((one) => one.running && reached(one) * 2 > managers.length)
+  const withQuorum = managers.filter((one) => reachedBy(one, managers) * 2 > managers.length)
   const port = (host = ""): string => host.slice(host.lastIndexOf(":"))
   const own = managers.find(({ host }) => host !== undefined && port(host) === port(named))
   if (own === undefined || withQuorum.includes(own)) return named
@@ -26,4 +25,41 @@ export function anyManager(named: string, connect: (host: string) => Engine): (s
     clients.set(host, client)
     return client
   }
+}
+
+export interface RemoteManager {
+  readonly nodeId: string
+  readonly host: string
+}
+
+/**
+ * Where the other managers of a real cluster probably serve their API. No manager knows that of the others. But if
+ * `host` contains the name or the address of the manager that sent `status`, theirs are put in its place:
+ * tcp://10.0.0.1:2376, tcp://manager1.example.com:2376, unix:///dir/manager1.sock. SSH is left out, because it may ask
+ * for a password on the terminal that the screen has taken over.
+ */
+export function otherManagers(
+  host: string,
+  { managers, nodes, simulation }: ClusterStatus,
+): ReadonlyArray<RemoteManager> {
+  const own = managers.find(({ partial }) => !partial)
+  if (simulation || own === undefined) return []
+  const addresses = new Map(nodes.map(({ ID, ManagerStatus }) => [ID, ManagerStatus?.Addr?.replace(/:\d+$/, "")]))
+  const patterns = [
+    { form: /^((?:tcp:\/\/)?)(\[[^\]]+\]|[^:/]+)(:\d+|)$/, part: ({ nodeId }: ManagerView) => addresses.get(nodeId) },
+    { form: /^((?:tcp:\/\/)?)([^:/]+)(:\d+|)$/, part: ({ name }: ManagerView) => name },
+    { form: /^((?:tcp:\/\/)?)([^:/.]+)(\.[^:/]+(?::\d+)?)$/, part: ({ name }: ManagerView) => name },
+    { form: /^(unix:\/\/.*\/)([^/]+)(\.sock)$/, part: ({ name }: ManagerView) => name },
+  ]
+  for (const { form, part } of patterns) {
+    const [, before, found, after] = form.exec(host) ?? []
+    if (found === undefined || found !== part(own)) continue
+    return managers.flatMap((manager) => {
+      const theirs = part(manager) ?? ""
+      // A node chooses its own name, which must not turn into a path or a port.
+      const isUsable = manager !== own && /^(\w[\w.-]*|\[[\da-fA-F:.]+\])$/.test(theirs)
+      return isUsable ? [{ nodeId: manager.nodeId, host: `${before}${theirs}${after}` }] : []
+    })
+  }
+  return []
 }

@@ -3,10 +3,12 @@ import type { Instant } from "../../core/instant.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../nodes/protocol/status.ts"
 import { namespaceLabel } from "../stack/namespace.ts"
-import { type CellStyle, type NodeTasks, nodeTasks, type Waiting, waitingGroups } from "./cells.ts"
+import { type CellStyle, nodeTasks, type Waiting, waitingGroups } from "./cells.ts"
 import { coloursOf } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
-import { type Outage, shownState } from "./outages.ts"
+import { type ClusterHealth, clusterHealth } from "./health.ts"
+import { type NodeRow, nodeRows } from "./node-rows.ts"
+import { quorumOf } from "./quorum.ts"
 import { type ServiceRow, serviceRows } from "./services.ts"
 import { countTasks } from "./task-counts.ts"
 import { printable } from "./width.ts"
@@ -16,6 +18,9 @@ export interface ClusterView {
   readonly now: Instant
   readonly simulation: ClusterStatus["simulation"]
   readonly index: number
+  readonly health: ClusterHealth
+  /** The real manager that reported this. */
+  readonly via: string | undefined
   readonly managers: ReadonlyArray<ManagerRow>
   readonly nodes: ReadonlyArray<NodeRow>
   /** Hosts that run and belong to no swarm. */
@@ -35,24 +40,6 @@ export interface ManagerRow extends Omit<ManagerView, "vote" | "host"> {
   readonly behind: boolean
 }
 
-export interface NodeRow {
-  readonly id: string
-  readonly name: string
-  readonly role: "manager" | "worker"
-  readonly leader: boolean
-  /** As `shownState` words it. */
-  readonly state: string
-  readonly outage: Outage | undefined
-  readonly availability: string
-  readonly tasks: NodeTasks
-}
-
-/** The symbol before a node's name. States differ in shape, not only in colour. */
-export function nodeGlyph({ state, outage }: NodeRow, glyphs: Glyphs): string {
-  if (outage === "cut off" || outage === "unreachable") return glyphs.nodeCutOff
-  return state === "ready" ? glyphs.nodeUp : glyphs.nodeDown
-}
-
 /** More than any screen shows. */
 const events_max = 300
 
@@ -66,14 +53,20 @@ export function clusterViewOf(status: ClusterStatus, glyphs: Glyphs): ClusterVie
     name: clean(names.get(serviceId) ?? serviceId.slice(0, 8)),
     colour: colours.get(serviceId) ?? "faint",
   })
+  const quorum = quorumOf(status)
+  const nodes = nodeRows(status, { tasks: nodeTasks(known, style, glyphs), outages: known.outages, quorum, clean })
+  const services = serviceRows(status, known, colours, glyphs)
+  const own = status.simulation ? undefined : status.managers.find(({ partial }) => !partial)
   return {
     now: status.now,
+    health: clusterHealth(status, quorum, nodes, services),
+    via: own && clean(own.name),
     simulation: status.simulation && { ...status.simulation, seed: clean(status.simulation.seed) },
     index: status.index,
     managers: managerRows(status, clean),
-    nodes: nodeRows(status, nodeTasks(known, style, glyphs), known.outages, clean),
+    nodes,
     outside: (status.simulation?.outside ?? []).map(clean),
-    services: serviceRows(status.services, known, colours, glyphs),
+    services,
     waiting: waitingGroups(known, style, glyphs).map((group) => ({ ...group, reason: clean(group.reason) })),
     events: status.events.slice(-events_max).map((event) => ({ ...event, text: clean(event.text) })),
   }
@@ -95,28 +88,6 @@ function managerRows(status: ClusterStatus, clean: (text: string) => string): Re
       behind: manager.running && manager.applied < committed,
     }))
     .sort((a, b) => naturalCompare(a.name, b.name))
-}
-
-const noTasks: NodeTasks = { count: 0, cells: () => [] }
-
-function nodeRows(
-  status: ClusterStatus,
-  tasks: ReadonlyMap<string, NodeTasks>,
-  outages: ReadonlyMap<string, Outage>,
-  clean: (text: string) => string,
-): ReadonlyArray<NodeRow> {
-  return status.nodes
-    .map((node) => ({
-      id: node.ID,
-      name: clean(node.Description.Hostname || node.ID.slice(0, 12)),
-      role: node.Spec.Role,
-      leader: node.ManagerStatus?.Leader === true,
-      state: shownState(node, outages.get(node.ID)),
-      outage: outages.get(node.ID),
-      availability: node.Spec.Availability,
-      tasks: tasks.get(node.ID) ?? noTasks,
-    }))
-    .sort((a, b) => (a.role === b.role ? naturalCompare(a.name, b.name) : a.role === "manager" ? -1 : 1))
 }
 
 /** Service names by ID, without the stack's name where that is unambiguous. */

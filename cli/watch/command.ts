@@ -1,17 +1,17 @@
-import type { Engine } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import type { Millis } from "../../core/instant.ts"
 import type { TlsOptions } from "../../nodes/engine/client/client.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { ansiLines } from "./ansi.ts"
-import { anyManager } from "./any-manager.ts"
 import type { HistorySnapshot } from "./app/history.ts"
 import { render } from "./app/render.ts"
-import { opening } from "./app/state.ts"
-import type { View } from "./app/views.ts"
-import { fetchPast, fetchStatus } from "./fetch.ts"
+import { listResources } from "./app/resources.ts"
+import { opening, type State } from "./app/state.ts"
+import { isResourceView, type View } from "./app/views.ts"
+import { fetchPast } from "./fetch.ts"
 import { page } from "./lines.ts"
+import { Managers } from "./managers.ts"
 import type { WatchIo } from "./options.ts"
 import { picture } from "./picture.ts"
 import { pageOptions, startScreen } from "./screen.ts"
@@ -50,20 +50,19 @@ export async function run(args: WatchArgs, io: WatchIo): Promise<number> {
 
 async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
   const connect = (host: string) => httpEngine(host, "drydock-watch", args.tls)
-  const engine = connect(args.host)
-  const status = () => fetchStatus(engine, args.host)
+  const managers = new Managers(args.host, connect)
   if (args.once || args.format === "svg") {
-    io.stdout.write(still(await loadPicture(engine, args), args, io))
+    io.stdout.write(still(await loadPicture(managers, args), args, io))
     return
   }
-  const hint = [`DOCKER_HOST=${args.host} docker service ls`]
+  const hint = [`watching ${args.host}`, "? help  : command  q quit"]
   // The cluster is shown at once, settled or not.
   const showing = await startScreen(
     {
-      status,
+      status: () => managers.status(),
       hint,
-      readHistory: (ask) => fetchPast(engine, ask),
-      engine: { client: anyManager(args.host, connect), remote: true },
+      readHistory: (ask) => fetchPast(managers.engine, ask),
+      engine: { client: () => managers.engine, remote: true },
       ...(args.view && { view: args.view }),
       interval_ms: args.interval_ms,
       timeout_ms: 0,
@@ -74,8 +73,12 @@ async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
 }
 
 /** The cluster now, or as it was. */
-async function loadPicture(engine: Engine, { host, at_ms }: WatchArgs): Promise<PictureSource> {
-  const status = await fetchStatus(engine, host)
+async function loadPicture(managers: Managers, { host, at_ms, view }: WatchArgs): Promise<PictureSource> {
+  const status = await managers.status()
+  const { engine } = managers
+  if (at_ms === undefined && view !== undefined && isResourceView(view)) {
+    return { status, listings: { [view]: { resources: await listResources(engine, view) } } }
+  }
   if (at_ms === undefined) return { status }
   const { simulation } = status
   if (simulation?.event === undefined) throw new CliError(`--at: ${host} is not a simulated cluster with a history`)
@@ -100,7 +103,7 @@ async function watchRecording(path: string, args: WatchArgs, io: WatchIo): Promi
   const showing = await startScreen(
     {
       status: () => end.status,
-      hint: [...(warning === undefined ? [] : [warning]), "space plays and stops"],
+      hint: [...(warning === undefined ? [] : [warning]), "space plays and pauses"],
       readHistory,
       replay: { snapshot, playing: at_ms === undefined },
       ...(args.view && { view: args.view }),
@@ -112,28 +115,26 @@ async function watchRecording(path: string, args: WatchArgs, io: WatchIo): Promi
 }
 
 /** A view as a picture: what a screen of this size shows. */
-const pictureSize = { columns: 100, rows: 31 }
+const pictureSize = { columns: 120, rows: 34 }
 
 /** The source of a picture: the present, or an earlier moment. */
 interface PictureSource {
   readonly status: ClusterStatus
   readonly snapshot?: HistorySnapshot
+  readonly listings?: State["listings"]
 }
 
-function still({ status: now, snapshot }: PictureSource, { format, view }: WatchArgs, io: WatchIo): string {
+function still(
+  { status: now, snapshot, listings = {} }: PictureSource,
+  { format, view }: WatchArgs,
+  io: WatchIo,
+): string {
   const options = pageOptions(io)
   const status = snapshot?.status ?? now
   if (view) {
     const unicode = format === "svg" || options.unicode
-    const drawn = render(
-      opening({
-        size: pictureSize,
-        unicode,
-        status: now,
-        view,
-        ...(snapshot && { replay: { snapshot, playing: false } }),
-      }),
-    )
+    const replay = snapshot && { replay: { snapshot, playing: false } }
+    const drawn = render({ ...opening({ size: pictureSize, unicode, status: now, view, ...replay }), listings })
     if (format === "svg") return svg(drawn, "drydock watch")
     return ansiLines(drawn, options.depth)
       .map((line) => `${line}\n`)

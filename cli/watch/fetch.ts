@@ -5,26 +5,22 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
 
 /** A manager that has not answered by then is not going to. */
-const timeout_ms = 5_000
+export const timeout_ms = 5_000
 
 /**
  * Reads the cluster's status from a manager. Rejects with CliError if it cannot be reached, does not answer, or is not
- * a Drydock manager.
+ * a Drydock manager. `withRaft`: with Raft's recent messages, and what each log entry did.
  */
-export async function fetchStatus(engine: Engine, host: string): Promise<ClusterStatus> {
+export async function fetchStatus(engine: Engine, host: string, withRaft = false): Promise<ClusterStatus> {
   const notDrydock = `${host} answers, but not as a Drydock manager: it has no /drydock/status`
-  let timer: NodeJS.Timeout | undefined
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new CliError(`${host} does not answer`)), timeout_ms)
-  })
+  const signal = AbortSignal.timeout(timeout_ms)
   try {
-    const answer = await Promise.race([api.getUnknown(engine, "/drydock/status"), timeout])
+    const answer = await api.getUnknown(engine, "/drydock/status", { signal, ...(withRaft && { query: { said: 1 } }) })
     if (!isStatus(answer)) throw new CliError(notDrydock)
     return answer
   } catch (error) {
+    if (signal.aborted) throw new CliError(`${host} does not answer`)
     throw isNotFound(error) ? new CliError(notDrydock) : error
-  } finally {
-    clearTimeout(timer)
   }
 }
 

@@ -18,6 +18,9 @@ export interface Glyphs {
   readonly nodeUp: string
   readonly nodeDown: string
   readonly nodeCutOff: string
+  readonly nodeDrained: string
+  readonly nodePaused: string
+  readonly health: Readonly<Record<"good" | "warn" | "bad", string>>
   /** Marks what is chosen in a list. */
   readonly chosen: string
   readonly committed: string
@@ -60,6 +63,9 @@ export const unicodeGlyphs: Glyphs = {
   nodeUp: "●",
   nodeDown: "✗",
   nodeCutOff: "≠",
+  nodeDrained: "○",
+  nodePaused: "‖",
+  health: { good: "✓", warn: "!", bad: "✗" },
   chosen: "▸",
   committed: "✓",
   gauge: ["▰", "▱"],
@@ -98,6 +104,9 @@ export const asciiGlyphs: Glyphs = {
   nodeUp: "+",
   nodeDown: "x",
   nodeCutOff: "/",
+  nodeDrained: "o",
+  nodePaused: "=",
+  health: { good: "+", warn: "!", bad: "x" },
   chosen: ">",
   committed: "=",
   gauge: ["#", "-"],

@@ -1,4 +1,5 @@
 import { emitKeypressEvents, type Interface } from "node:readline"
+import { MouseReader } from "./mouse.ts"
 
 /** A key from readline: its name, if it has one, and the characters that the terminal sent. */
 interface Keypress {
@@ -23,9 +24,15 @@ const names: Readonly<Record<string, string>> = {
 }
 
 /** Reads keys until the returned function is called. A key is a character or a name ("enter", "up", "ctrl-c"). */
-export function readKeys(stdin: NodeJS.ReadStream, onKey: (key: string) => void): () => void {
+export function readKeys(
+  stdin: NodeJS.ReadStream,
+  onKey: (key: string) => void,
+  onClick: (column: number, row: number) => void = () => {},
+): () => void {
   if (!stdin.isTTY) return () => {}
+  const mouse = new MouseReader(onKey, onClick)
   const pressed = (_: string | undefined, key: Keypress) => {
+    if (mouse.takes(key.sequence ?? "")) return
     for (const name of keysOf(key)) onKey(name)
   }
   // Readline reads no other field of the interface here.

@@ -5,7 +5,9 @@ import { HistoryReader } from "./app/history-reader.ts"
 import { Performer } from "./app/perform.ts"
 import { reduce, type ScreenEvent } from "./app/reduce.ts"
 import { render } from "./app/render.ts"
+import { ResourceReader } from "./app/resource-reader.ts"
 import { opening, type State } from "./app/state.ts"
+import { isResourceView } from "./app/views.ts"
 import { readKeys } from "./keys.ts"
 import type { ScreenIo, ScreenOptionsWithSource, StartOptions } from "./options.ts"
 import { openScreen, type Terminal } from "./terminal.ts"
@@ -13,8 +15,8 @@ import { openScreen, type Terminal } from "./terminal.ts"
 const interval_ms_min = 100
 /** Frames follow each other no faster than this: twenty a second. */
 const frame_ms = 50
-/** Looking and drawing may take this share of the time, so that a large cluster starves nobody. */
-const workShare_max = 0.1
+/** Polling and drawing may take this share of a core. The rest of a tenth is left for keys and garbage collection. */
+const workShare_max = 0.07
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
 /** Full-screen display of the cluster, until the user quits. Rejects if the first status fails. */
@@ -28,6 +30,7 @@ class LiveView {
   readonly #io: ScreenIo
   readonly #depth: ColourDepth
   readonly #performer: Performer | undefined
+  readonly #resources: ResourceReader | undefined
   readonly #lookBack: HistoryReader | undefined
   #state: State
   /** The present, also while the screen shows the past. */
@@ -47,18 +50,23 @@ class LiveView {
     this.#options = options
     this.#io = io
     this.#depth = colourDepth(io.env, true)
-    const { engine, hint = [], view, readHistory, replay } = options
+    const { engine, hint = [], view, readHistory, replay, isDemo = false } = options
     this.#latest = first
-    this.#performer =
-      engine &&
-      new Performer(
-        () => engine.client(this.#latest),
-        (happening) => this.#dispatch(happening),
-      )
+    const client = engine && (() => engine.client(this.#latest))
+    this.#performer = client && new Performer(client, (happening) => this.#dispatch(happening))
+    this.#resources = client && new ResourceReader(client, (happening) => this.#dispatch(happening))
     const unicode = showsUnicode(io.env)
     this.#lookBack = readHistory && new HistoryReader(readHistory, (happening) => this.#dispatch(happening))
     const size = { columns: 80, rows: 24 }
-    this.#state = opening({ size, unicode, status: first, hint, ...(view && { view }), ...(replay && { replay }) })
+    this.#state = opening({
+      size,
+      unicode,
+      status: first,
+      hint,
+      isDemo,
+      ...(view && { view }),
+      ...(replay && { replay }),
+    })
   }
 
   start(): ScreenOptionsWithSource {
@@ -69,14 +77,23 @@ class LiveView {
     for (const signal of signals) process.on(signal, this.#quit)
     // The terminal is gone.
     this.#io.stdout.on("error", this.#quit)
-    this.#stopReading = readKeys(this.#io.stdin, (key) => this.#dispatch({ type: "key", key }))
+    this.#readInput()
     this.#turnTimer = setTimeout(this.#turn, this.#pause(0))
     return { done, stop: this.#stop }
+  }
+
+  #readInput(): void {
+    this.#stopReading = readKeys(
+      this.#io.stdin,
+      (key) => this.#dispatch({ type: "key", key }),
+      (column, row) => this.#dispatch({ type: "click", column, row }),
+    )
   }
 
   #enter(): void {
     const terminal = openScreen(this.#io.stdout, () => this.#dispatch({ type: "resized", size: terminal.size() }))
     this.#terminal = terminal
+    terminal.useMouse(this.#state.usesMouse)
     this.#state = { ...this.#state, size: terminal.size() }
     this.#draw()
   }
@@ -89,23 +106,26 @@ class LiveView {
     for (const effect of effects) {
       if (effect.type === "quit") this.#quit()
       else if (effect.type === "suspend") this.#suspend()
+      else if (effect.type === "mouse") this.#terminal?.useMouse(effect.isOn)
       else if (effect.type === "look back") this.#lookBack?.ask(effect.ask)
       else void this.#performer?.perform(effect)
     }
+    if (isResourceView(state.view) && state.past === undefined) void this.#resources?.refresh(state.view)
     // Nothing of what was shown is left on a screen that has another size.
     if (happening.type === "resized") this.#draw()
     else if (state !== before) this.#drawSoon()
   }
 
   readonly #turn = async (): Promise<void> => {
-    const begun = process.cpuUsage()
+    const begun = { cpu: process.cpuUsage(), at_ms: performance.now() }
     await this.#ask()
     if (this.#terminal === undefined) return
     const passed_ms = performance.now() - this.#turned_ms
     this.#turned_ms += passed_ms
     this.#dispatch({ type: "passed", passed_ms })
-    const used = process.cpuUsage(begun)
-    const asking_ms = this.#options.engine?.remote ? (used.user + used.system) / 1_000 : 0
+    const used = process.cpuUsage(begun.cpu)
+    // Waiting for another process costs nothing. In a simulation's own process, the CPU time is not all the screen's.
+    const asking_ms = this.#options.engine?.remote ? (used.user + used.system) / 1_000 : performance.now() - begun.at_ms
     this.#turnTimer = setTimeout(this.#turn, this.#pause(asking_ms + this.#drawing_ms))
   }
 

@@ -1,6 +1,7 @@
 import type { Cell, Waiting } from "./cells.ts"
-import { type ClusterView, type NodeRow, nodeGlyph } from "./cluster-view.ts"
+import type { ClusterView } from "./cluster-view.ts"
 import type { Glyphs } from "./glyphs.ts"
+import { type NodeRow, nodeGlyph } from "./node-rows.ts"
 import { chooseRows, titleStyle, withMore } from "./table.ts"
 import { taskCells } from "./task-cells.ts"
 import { beside, blank, clip, type Line, lineWidth, type Picture, type Style, sized, span } from "./text.ts"
@@ -62,7 +63,13 @@ function gridOf(nodes: ReadonlyArray<NodeRow>, width: number, room: number): Gri
     nodes.reduce((most, node) => Math.max(most, widthOf(text(node))), 0)
   const name = Math.min(24, Math.max(7, 2 + widest((node) => node.name)), Math.max(4, Math.floor(blockWidth / 3)))
   const role = blockWidth >= 50 ? 7 : 0
-  const status = blockWidth >= 30 ? Math.max(blockWidth >= 100 ? 11 : 5, widest(statusText)) : 0
+  const status =
+    blockWidth >= 30
+      ? Math.max(
+          blockWidth >= 100 ? 11 : 5,
+          widest((node) => node.condition),
+        )
+      : 0
   return { blocks, blockWidth, name, role, status, tasks: Math.max(0, blockWidth - name - role - status - 7) }
 }
 
@@ -87,31 +94,18 @@ function stack(nodes: ReadonlyArray<NodeRow>, grid: Grid, room: number, glyphs: 
 }
 
 function nodeLines(node: NodeRow, grid: Grid, height: number, glyphs: Glyphs): ReadonlyArray<Line> {
-  const style = stateStyle(node)
+  const style: Style = { fg: node.level }
   const label: Line = [
     span(" "),
     ...sized([span(`${nodeGlyph(node, glyphs)} `, style), span(node.name)], grid.name, glyphs.ellipsis),
     span("  "),
     ...sized([span(node.leader ? "leader" : node.role, node.leader ? { fg: "good" } : faint)], grid.role),
     span("  "),
-    ...sized(
-      [span(statusText(node), node.state === "ready" && node.availability === "active" ? faint : style)],
-      grid.status,
-      glyphs.ellipsis,
-    ),
+    ...sized([span(node.condition, node.level === "good" ? faint : style)], grid.status, glyphs.ellipsis),
     span("  "),
   ]
   const [first = blank, ...more] = taskCells(node.tasks.cells(), grid.tasks, height, glyphs)
   return [[...label, ...first], ...more.map((line) => [span(" ".repeat(lineWidth(label))), ...line])]
-}
-
-const statusText = ({ state, availability }: NodeRow): string =>
-  availability === "active" ? state : availability === "drain" ? `${state} drain` : `${state} pause`
-
-function stateStyle({ state, outage, availability }: NodeRow): Style {
-  if (state === "down" || outage !== undefined) return { fg: "bad" }
-  if (state !== "ready" || availability !== "active") return { fg: "warn" }
-  return { fg: "good" }
 }
 
 function hiddenNodes(all: ReadonlyArray<NodeRow>, shown: ReadonlySet<NodeRow>, glyphs: Glyphs): Line {

@@ -34,6 +34,8 @@ export interface StartOptions {
     readonly remote: boolean
   }
   readonly view?: View
+  /** The first view guides a new user through the first experiment. */
+  readonly isDemo?: boolean
   /** Shows the cluster as it was, where one can go back. */
   readonly readHistory?: ReadHistory
   /** `status` is the end of a recording, and this is where the screen begins in it. */

@@ -1,6 +1,6 @@
 import type { ClusterView, ManagerRow } from "./cluster-view.ts"
 import type { Glyphs } from "./glyphs.ts"
-import type { ServiceRow } from "./services.ts"
+import { problemsFirst, type ServiceRow } from "./services.ts"
 import { type Column, table, titleStyle } from "./table.ts"
 import { clip, type Line, type Picture, type Style, span } from "./text.ts"
 import { clock } from "./title.ts"
@@ -86,8 +86,12 @@ export const serviceColumns = (glyphs: Glyphs): ReadonlyArray<Column<ServiceRow>
     cell: ({ update, stuck }) => [span(update, { fg: stuck ? "bad" : "warn" })],
   },
   { title: "PORTS", rank: 4, optional: true, maxWidth: 30, cell: ({ ports }) => [span(ports)] },
-  { title: "IMAGE", rank: 5, least: 12, cell: ({ image }) => [span(image, faint)] },
+  { title: "IMAGE", rank: 5, least: 12, maxWidth: 60, cell: ({ image }) => [span(image, faint)] },
+  { title: "REASON", rank: 3.5, optional: true, least: 30, cell: reasonCell },
 ]
+
+export const reasonCell = ({ condition: { level, reason } }: ServiceRow): Line =>
+  reason === "" ? [] : [span(reason, level === "bad" ? {} : faint)]
 
 /** "3 ok 1 starting 1 unhealthy": troubles of which there are none are left out. */
 function healthCell(health: ServiceRow["health"]): Line {
@@ -102,11 +106,11 @@ function healthCell(health: ServiceRow["health"]): Line {
   return shown.map(([count, word, style], i) => span(`${i > 0 ? " " : ""}${count} ${word}`, style))
 }
 
-const progressStyle = ({ done, desired }: ServiceRow): Style =>
+export const progressStyle = ({ done, desired }: ServiceRow): Style =>
   done === desired ? { fg: "good" } : done === 0 ? { fg: "bad", bold: true } : { fg: "warn" }
 
 export const servicesSection = (cluster: ClusterView, width: number, height: number, glyphs: Glyphs): Picture =>
-  table(width, height, glyphs, serviceColumns(glyphs), cluster.services, isConverging)
+  table(width, height, glyphs, serviceColumns(glyphs), problemsFirst(cluster.services), isConverging)
 
 const isConverging = ({ done, desired, update }: ServiceRow): boolean => done !== desired || update !== ""
 

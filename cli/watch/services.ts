@@ -1,13 +1,16 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
+import { nodeName } from "../../core/model/node.ts"
 import type { Service, UpdateState } from "../../core/model/service.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { namespaceLabel } from "../stack/namespace.ts"
 import type { Colour } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
-import { type Counts, countTasks, type TaskCounts } from "./task-counts.ts"
+import { type Condition, hasHealthCheck, serviceCondition } from "./service-condition.ts"
+import { type Counts, countTasks, noCounts, type TaskCounts } from "./task-counts.ts"
 import { printable } from "./width.ts"
+import { withoutDigest } from "./words.ts"
 
 /**
  * A service's row. `done` of `desired` tasks are running or, for a job, complete. `update` is the state of its update,
@@ -26,6 +29,7 @@ export interface ServiceRow {
   readonly update: string
   readonly stuck: boolean
   readonly health: Health | undefined
+  readonly condition: Condition
 }
 
 /** Numbers of healthy tasks, of tasks that are not healthy yet, and of slots whose last task was unhealthy. */
@@ -36,13 +40,17 @@ export interface Health {
 }
 
 export function serviceRows(
-  services: ReadonlyArray<Service>,
+  { services, nodes, now }: ClusterStatus,
   { counts }: TaskCounts,
   colours: ReadonlyMap<string, Colour>,
   glyphs: Glyphs,
 ): ReadonlyArray<ServiceRow> {
+  const nodeNames = new Map(nodes.map((node) => [node.ID, nodeName(node)]))
   return services
     .map((service) => {
+      const own = counts.get(service.ID) ?? noTasks
+      const progress = progressOf(service, own)
+      const condition = serviceCondition(service, own, { ...progress, now, nodeNames })
       const update = updateWords[service.UpdateStatus?.State ?? "completed"]
       return {
         id: service.ID,
@@ -50,19 +58,23 @@ export function serviceRows(
         stack: printable(service.Spec.Labels?.[namespaceLabel] ?? "", glyphs.unicode),
         colour: colours.get(service.ID) ?? "faint",
         mode: modeOf(service.Spec),
-        ...progressOf(service, counts.get(service.ID) ?? noTasks),
+        ...progress,
         ports: (service.Endpoint.Ports ?? []).map((port) => portText(port, glyphs)).join(" "),
-        image: printable(
-          (service.Spec.TaskTemplate.ContainerSpec?.Image ?? "").replace(/@sha256:.*/, ""),
-          glyphs.unicode,
-        ),
+        image: printable(withoutDigest(service.Spec.TaskTemplate.ContainerSpec?.Image ?? ""), glyphs.unicode),
         update,
         stuck: update.includes("paused"),
-        health: healthOf(service, counts.get(service.ID) ?? noTasks),
+        health: healthOf(service, own),
+        condition: { ...condition, reason: printable(condition.reason, glyphs.unicode) },
       }
     })
     .sort((a, b) => naturalCompare(a.name, b.name))
 }
+
+const urgency: Readonly<Record<Condition["level"], number>> = { bad: 0, warn: 1, good: 2 }
+
+/** Services with problems first, otherwise in the given order. */
+export const problemsFirst = (rows: ReadonlyArray<ServiceRow>): ReadonlyArray<ServiceRow> =>
+  rows.toSorted((a, b) => urgency[a.condition.level] - urgency[b.condition.level])
 
 /** Progress by service ID, such as "2/3". */
 export function serviceCounts(status: ClusterStatus): ReadonlyMap<string, string> {
@@ -88,12 +100,11 @@ export function isConverged(status: ClusterStatus): boolean {
   )
 }
 
-const noTasks: Counts = { desired: 0, running: 0, complete: 0, starting: 0, unhealthy: 0 }
+const noTasks: Counts = noCounts()
 
 /** A task runs only once its container is healthy. Without a check of the service's own an image may still have one: then something shows while it fails. */
-function healthOf({ Spec }: Service, { running, starting, unhealthy }: Readonly<Counts>): Health | undefined {
-  const test = Spec.TaskTemplate.ContainerSpec?.Healthcheck?.Test ?? []
-  const isChecked = (test.length > 0 && test[0] !== "NONE") || unhealthy > 0
+function healthOf(service: Service, { running, starting, unhealthy }: Readonly<Counts>): Health | undefined {
+  const isChecked = hasHealthCheck(service) || unhealthy > 0
   return isChecked ? { healthy: running, starting, unhealthy } : undefined
 }
 

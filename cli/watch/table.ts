@@ -1,5 +1,5 @@
 import type { Glyphs } from "./glyphs.ts"
-import { clip, type Line, lineWidth, type Picture, type Style, sized, span } from "./text.ts"
+import { clickable, clip, type Line, lineWidth, type Picture, type Style, sized, span, type Target } from "./text.ts"
 import { widthOf } from "./width.ts"
 
 /**
@@ -15,7 +15,9 @@ export interface Column<Row> {
   readonly least?: number
   /** Left out while it says nothing. */
   readonly optional?: boolean
-  cell(row: Row): Line
+  /** The last column takes all the width that is left, which its cells are given. */
+  readonly fills?: boolean
+  cell(row: Row, width?: number): Line
 }
 
 interface Measured<Row> extends Column<Row> {
@@ -44,6 +46,16 @@ export function table<Row>(
   return drawn(width, glyphs, columns, shown, more, (lineOfRow) => shown.map(lineOfRow))
 }
 
+/** The selected row of a list. */
+export interface Selection {
+  /** -1: none of this table's rows. */
+  readonly index: number
+  /** The row to keep at the top, if possible: after a click, the list must not move under the pointer. */
+  readonly first?: number | undefined
+  /** The number of items that come before this table's rows, where several tables share one selection. */
+  readonly offset?: number
+}
+
 /** A scrollable table with a selected row. The heading shows the position. */
 export function listing<Row>(
   width: number,
@@ -51,15 +63,20 @@ export function listing<Row>(
   glyphs: Glyphs,
   columns: ReadonlyArray<Column<Row>>,
   rows: ReadonlyArray<Row>,
-  chosen: number,
+  selection: Selection,
 ): Picture {
   if (height < 1) return []
-  const first = windowStart(rows.length, height - 1, chosen)
+  const { index, offset = 0 } = selection
+  const first = windowStart(rows.length, height - 1, selection)
   const shown = rows.slice(first, first + height - 1)
-  return drawn(width, glyphs, columns, shown, position(rows.length, shown.length, chosen), (lineOfRow) =>
-    shown.map((row, i) => (first + i === chosen ? marked(lineOfRow(row), glyphs) : lineOfRow(row))),
+  return drawn(width, glyphs, columns, shown, position(rows.length, shown.length, index), (lineOfRow) =>
+    shown.map((row, i) => listRow(lineOfRow(row), first + i === index, { row: offset + first + i, first }, glyphs)),
   )
 }
+
+/** A row that can be clicked, and is marked if it is selected. */
+export const listRow = (line: Line, isSelected: boolean, target: Target, glyphs: Glyphs): Line =>
+  clickable(isSelected ? marked(line, glyphs) : line, target)
 
 /** A row's group: the heading stands over the first row of it. */
 interface GroupOf {
@@ -74,13 +91,14 @@ export function groupedListing<Row>(
   glyphs: Glyphs,
   columns: ReadonlyArray<Column<Row>>,
   rows: ReadonlyArray<Row>,
-  chosen: number,
+  selection: Selection,
   groupOf: (row: Row) => GroupOf | undefined,
 ): Picture {
   if (height < 1) return []
+  const chosen = selection.index
   const entries = entriesOf(rows, groupOf)
   const at = entries.findIndex(({ index, heading }) => heading === undefined && index === chosen)
-  const first = windowStart(entries.length, height - 1, at)
+  const first = windowStart(entries.length, height - 1, { ...selection, index: at })
   const window = entries.slice(first, first + height - 1)
   const shown = withTopHeading(window, rows, at - first, groupOf)
   const shownRows = shown.flatMap(({ index, heading }) => (heading === undefined ? rows.slice(index, index + 1) : []))
@@ -88,14 +106,16 @@ export function groupedListing<Row>(
     shown.map(({ index, heading }): Line => {
       const row = rows[index]
       if (heading !== undefined || row === undefined) return [indent, ...(heading ?? [])]
-      return index === chosen ? marked(lineOfRow(row), glyphs) : lineOfRow(row)
+      return listRow(lineOfRow(row), index === chosen, { row: index, first }, glyphs)
     }),
   )
 }
 
 /** The scroll position; empty if all rows are shown. */
-const position = (count: number, shown: number, chosen: number): Line =>
-  count > shown ? [span(` ${chosen + 1}/${count} `, { fg: "faint" })] : []
+function position(count: number, shown: number, chosen: number): Line {
+  if (count <= shown) return []
+  return [span(chosen < 0 ? ` ${count - shown} more ` : ` ${chosen + 1}/${count} `, { fg: "faint" })]
+}
 
 /** The titles over a body's lines. Which columns there are, and how wide, the shown rows decide. */
 function drawn<Row>(
@@ -111,7 +131,7 @@ function drawn<Row>(
     columns.filter((column) => saysSomething(column, shown)).map((column) => measure(column, shown)),
   )
   const titles = lineOf(kept, glyphs, (column, first) => [span(column.title, first ? titleStyle : { fg: "faint" })])
-  const lines = body((row) => lineOf(kept, glyphs, (column) => column.cell(row)))
+  const lines = body((row) => lineOf(kept, glyphs, (column) => column.cell(row, column.width)))
   return [withMore(titles, more, width), ...lines].map((line) => clip(line, width, glyphs.ellipsis))
 }
 
@@ -147,11 +167,13 @@ function withTopHeading<Row>(
 }
 
 /** Start of the visible window over `count` rows, centred on the selected row where possible. */
-export const windowStart = (count: number, height: number, chosen: number): number =>
-  Math.max(0, Math.min(chosen - Math.floor(height / 2), count - height))
+export function windowStart(count: number, height: number, { index, first }: Selection): number {
+  const stays = first !== undefined && index >= first && index < first + height
+  return Math.max(0, Math.min(stays ? first : index - Math.floor(height / 2), count - height))
+}
 
 /** Highlights the selected row. */
-export const marked = ([, ...rest]: Line, glyphs: Glyphs): Line => [
+const marked = ([, ...rest]: Line, glyphs: Glyphs): Line => [
   span(glyphs.chosen, { fg: "title", bold: true }),
   ...rest.map((part) => ({ ...part, bold: true })),
 ]
@@ -192,6 +214,7 @@ const saysSomething = <Row>(column: Column<Row>, rows: ReadonlyArray<Row>): bool
   column.optional !== true || rows.some((row) => lineWidth(column.cell(row)) > 0)
 
 function measure<Row>(column: Column<Row>, rows: ReadonlyArray<Row>): Measured<Row> {
+  if (column.fills) return { ...column, width: Number.MAX_SAFE_INTEGER }
   const widest = rows.reduce((most, row) => Math.max(most, lineWidth(column.cell(row))), widthOf(column.title))
   return {
     ...column,
@@ -211,7 +234,7 @@ function choose<Row>(width: number, columns: ReadonlyArray<Measured<Row>>): Read
       return [...kept.slice(0, -1), { ...last, width: Math.min(last.width, room) }]
     }
     const highest = Math.max(...kept.map(({ rank }) => rank))
-    if (highest === 0) return kept
+    if (highest === 0) return [...kept.slice(0, -1), { ...last, width: Math.max(0, Math.min(last.width, room)) }]
     kept.splice(
       kept.findLastIndex(({ rank }) => rank === highest),
       1,

@@ -14,7 +14,27 @@ export interface Counts {
   complete: number
   starting: number
   unhealthy: number
+  /** Tasks that should run, on nodes that are down. */
+  readonly lost: Task[]
+  /** Every task that the cluster still lists and that has failed, or has exited although it is no job. */
+  readonly failed: Task[]
+  /** The last failure of each slot in which nothing has run since. */
+  readonly failing: Task[]
+  /** Tasks for which the scheduler found no node. */
+  readonly unplaced: Task[]
 }
+
+export const noCounts = (): Counts => ({
+  desired: 0,
+  running: 0,
+  complete: 0,
+  starting: 0,
+  unhealthy: 0,
+  lost: [],
+  failed: [],
+  failing: [],
+  unplaced: [],
+})
 
 /** A cluster's tasks, counted in one pass, since there can be a hundred thousand. */
 export interface TaskCounts {
@@ -36,6 +56,10 @@ export const isDesiredRunning = ({ DesiredState }: Task): boolean => isToRun(Des
 
 export const hasFailed = ({ Status }: Task): boolean => Status.State === "failed" || Status.State === "rejected"
 
+/** A task that should have kept running ended with exit code 0, as nginx does when it is stopped for being unhealthy. */
+export const hasExited = ({ Status, DesiredState, JobIteration }: Task): boolean =>
+  Status.State === "complete" && DesiredState !== "complete" && JobIteration === undefined
+
 export function countTasks(status: ClusterStatus): TaskCounts {
   const outages = outagesOf(status)
   const down = new Set(outages.keys())
@@ -53,13 +77,15 @@ export function countTasks(status: ClusterStatus): TaskCounts {
   for (const task of status.tasks) {
     const { State } = task.Status
     if (isDesiredRunning(task)) count(counts, task, down)
-    if (hasFailed(task)) failed.push(task)
+    if (hasFailed(task) || hasExited(task)) failed.push(task)
     else if (hasEnded(task) && !(State === "complete" && task.DesiredState === "complete")) continue
     else if (task.NodeID !== undefined) place(task, task.NodeID)
     else if (isDesiredRunning(task)) waiting.push(task)
   }
+  for (const task of failed) countsOf(counts, task).failed.push(task)
   for (const task of lastFailures(failed, status.tasks)) {
-    if (task.NodeID !== undefined) place(task, task.NodeID)
+    countsOf(counts, task).failing.push(task)
+    if (task.NodeID !== undefined && hasFailed(task)) place(task, task.NodeID)
     if (/unhealthy/.test(task.Status.Err ?? "")) countsOf(counts, task).unhealthy++
   }
   return { counts, onNode, waiting, down, outages }
@@ -74,12 +100,14 @@ function count(counts: Map<string, Counts>, task: Task, down: ReadonlySet<string
   if (Status.State === "running" && !isLost) sums.running++
   if (Status.State === "starting" && !isLost) sums.starting++
   if (Status.State === "complete" || !hasEnded(task)) sums.desired++
+  if (isLost && !hasEnded(task)) sums.lost.push(task)
+  if (Status.State === "pending" && Status.Err) sums.unplaced.push(task)
 }
 
 function countsOf(counts: Map<string, Counts>, { ServiceID }: Task): Counts {
   const known = counts.get(ServiceID)
   if (known !== undefined) return known
-  const sums = { desired: 0, running: 0, complete: 0, starting: 0, unhealthy: 0 }
+  const sums = noCounts()
   counts.set(ServiceID, sums)
   return sums
 }
@@ -97,11 +125,20 @@ function lastFailures(failed: ReadonlyArray<Task>, tasks: ReadonlyArray<Task>): 
   }
   const healthy = new Set<string>()
   const desired = new Set<string>()
+  const services = new Set(failed.map(({ ServiceID }) => ServiceID))
   for (const task of tasks) {
-    if (!isDesiredRunning(task)) continue
+    if (!services.has(task.ServiceID)) continue
     const place = placeOf(task)
-    desired.add(place)
-    if (task.Status.State === "running" || task.Status.State === "complete") healthy.add(place)
+    const failure = last.get(place)
+    if (failure === undefined) continue
+    const { State } = task.Status
+    if (isDesiredRunning(task)) {
+      desired.add(place)
+      if (State === "running" || State === "complete") healthy.add(place)
+    } else if (State === "running" || State === "shutdown") {
+      // An update empties a slot for a moment. A failure from before the task that it stops is history.
+      if (fromRfc3339(task.CreatedAt) > fromRfc3339(failure.CreatedAt)) healthy.add(place)
+    }
   }
   return [...last].filter(([place]) => desired.has(place) && !healthy.has(place)).map(([, task]) => task)
 }

@@ -6,8 +6,12 @@ const csi = "\u001b["
 /** Switches to the alternate screen and clears it, without cursor and line wrapping. */
 export const enterScreen = `${csi}?1049h${csi}?25l${csi}?7l${csi}2J${csi}H`
 
+/** Clicks and the wheel are reported (1000), in the form that works at any width (1006). */
+const mouseOn = `${csi}?1000h${csi}?1006h`
+const mouseOff = `${csi}?1006l${csi}?1000l`
+
 /** Restores the terminal. */
-export const leaveScreen = `${csi}0m${csi}?7h${csi}?25h${csi}?1049l`
+export const leaveScreen = `${mouseOff}${csi}0m${csi}?7h${csi}?25h${csi}?1049l`
 
 /** Terminals that know synchronized output show the frame at once; others ignore the two. */
 const begin = `${csi}?2026h`
@@ -42,6 +46,8 @@ export interface Terminal {
   readonly size: () => Size
   /** Shows these lines and nothing else. */
   show(lines: ReadonlyArray<string>): void
+  /** While the mouse is on, the terminal does not select text with it. */
+  useMouse(isOn: boolean): void
   /** Gives the terminal back as it was; once, whoever calls. Nothing is drawn after. */
   leave(): void
 }
@@ -79,6 +85,9 @@ export function openScreen(output: Output, onResize: () => void): Terminal {
       const changes = repaint(shown, lines)
       shown = lines
       if (changes !== "") output.write(changes)
+    },
+    useMouse(isOn) {
+      if (!left) output.write(isOn ? mouseOn : mouseOff)
     },
     leave,
   }

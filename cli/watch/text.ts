@@ -10,7 +10,11 @@ export interface Style {
 /** Printable text in one style. */
 export interface Span extends Style {
   readonly text: string
+  readonly target?: Target
 }
+
+/** What a click does: it presses a key, or selects a row of a list whose topmost visible row is `first`. */
+export type Target = { readonly key: string } | { readonly row: number; readonly first: number }
 
 /** One screen line, for all renderers (terminal, plain text, SVG). */
 export type Line = ReadonlyArray<Span>
@@ -56,6 +60,43 @@ export function beside(left: Picture, leftWidth: number, gap: Line, right: Pictu
     ...gap,
     ...(right[i] ?? blank),
   ])
+}
+
+export const clickable = (line: Line, target: Target): Line => line.map((part) => ({ ...part, target }))
+
+/** The target at a column of a line, counted from 0. */
+export function targetAt(line: Line, column: number): Target | undefined {
+  let end = 0
+  for (const { text, target } of line) {
+    end += widthOf(text)
+    if (column < end) return target
+  }
+  return undefined
+}
+
+/** A picture of exactly this height. */
+export const withHeight = (picture: Picture, height: number): Picture =>
+  Array.from({ length: Math.max(0, height) }, (_, i) => picture[i] ?? blank)
+
+/** A line without its colours, for what is out of date or in the background. */
+export const dimmed = (line: Line): Line =>
+  line.map((part) => ({ ...span(part.text, { fg: "faint" }), ...(part.target && { target: part.target }) }))
+
+/** Breaks printable text into lines, at spaces where possible. Lines after the first are indented. */
+export function wrap(text: string, width: number, indent = 0): ReadonlyArray<string> {
+  const lines: string[] = []
+  const margin = " ".repeat(indent < width / 2 ? indent : 0)
+  let rest = text
+  for (let prefix = ""; ; prefix = margin) {
+    const head = takeWidth(rest, width - prefix.length)
+    // An empty head: not even one character fits.
+    if (head.length === rest.length || head === "") return [...lines, prefix + head]
+    const space = rest.lastIndexOf(" ", head.length)
+    const cut = space > head.length / 2 ? space : head.length
+    lines.push(prefix + rest.slice(0, cut))
+    rest = rest.slice(cut).trimStart()
+    if (rest === "") return lines
+  }
 }
 
 export const plainText = (line: Line): string =>

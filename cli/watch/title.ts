@@ -2,7 +2,8 @@ import type { Instant, Millis } from "../../core/instant.ts"
 import { toRfc3339 } from "../../core/instant.ts"
 import type { ClusterView } from "./cluster-view.ts"
 import type { Glyphs } from "./glyphs.ts"
-import { clip, type Line, lineWidth, type Span, type Style, sized, span } from "./text.ts"
+import type { ClusterHealth } from "./health.ts"
+import { clip, type Line, lineWidth, type Style, sized, span } from "./text.ts"
 
 /** Time of day in UTC: 12:03:27. Invalid times are shown as the epoch. */
 export const clock = (at: Instant): string =>
@@ -41,64 +42,82 @@ export interface TitlePast {
   readonly speed: number
 }
 
-function pastText({ at_ms, end_ms, recorded, speed }: TitlePast, glyphs: Glyphs): Line {
-  const place = ` ${recorded ? "REPLAY" : "PAST"} ${offset(at_ms)} of ${offset(end_ms)} `
-  return [
-    span("  "),
-    span(place, { fg: "warn", bold: true }),
-    span(speedText(speed, glyphs), speed > 0 ? {} : { fg: "faint" }),
-  ]
-}
-
 function speedText(speed: number, glyphs: Glyphs): string {
   if (speed === 0) return "paused"
   return Number.isFinite(speed) ? `${glyphs.times}${Number(speed.toPrecision(3))}` : "at full speed"
 }
 
-/** The title line: the clock and, if there is room, a summary of the cluster. */
-export function titleLine(cluster: ClusterView, width: number, glyphs: Glyphs, past?: TitlePast): Line {
-  const faint: Style = { fg: "faint" }
-  const left: Span[] = [
-    span(" drydock ", { fg: "title", bold: true }),
-    span(width >= 100 ? ` ${date(cluster.now)} ` : " ", faint),
-    span(clock(cluster.now), { bold: true }),
-  ]
-  if (past) left.push(...pastText(past, glyphs))
-  else if (cluster.simulation) {
-    const { seed, speed, started } = cluster.simulation
-    left.push(span(` +${elapsed(cluster.now - started)}`, faint))
-    left.push(span("  seed ", faint), span(seed), span("  "))
-    const speedLabel = cluster.simulation.recorded ? "recorded" : speedText(speed, glyphs)
-    left.push(span(speedLabel, speed === 0 ? { fg: "warn", bold: true } : {}))
-  }
-  const right = [true, false]
-    .map((isVerbose) => summary(cluster, isVerbose, glyphs))
-    .find((line) => lineWidth(left) + lineWidth(line) < width)
-  if (right === undefined) return clip(left, width, glyphs.ellipsis)
-  return [...sized(left, width - lineWidth(right)), ...right]
+/** A part of the title. When the line is too narrow, parts with the highest rank are left out first; 0 never is. */
+interface Part {
+  readonly rank: number
+  readonly line: Line
 }
 
-function summary(cluster: ClusterView, isVerbose: boolean, glyphs: Glyphs): Line {
-  const ready = cluster.nodes.filter(({ state }) => state === "ready").length
-  const done = cluster.services.reduce((sum, service) => sum + service.done, 0)
-  const desired = cluster.services.reduce((sum, service) => sum + service.desired, 0)
-  const leader = cluster.managers.some(({ role }) => role === "leader")
-  const count = (n: number, of: number, what: string): Line => [
-    span(`${n}/${of}`, { fg: n === of ? "good" : "warn" }),
-    span(` ${what}`, { fg: "faint" }),
-  ]
+export interface TitleOptions {
+  readonly past?: TitlePast | undefined
+  /** No manager answers, so the picture is old. */
+  readonly isStale?: boolean
+}
+
+const faint: Style = { fg: "faint" }
+
+/** The title line: the cluster's health, and then as much of its totals and its clock as there is room for. */
+export function titleLine(cluster: ClusterView, width: number, glyphs: Glyphs, options: TitleOptions = {}): Line {
+  const { level, text } = options.isStale ? staleHealth(cluster.now) : cluster.health
+  const badge = span(` ${glyphs.health[level]} ${text} `, { fg: "ink", bg: level, bold: true })
+  const name: Part = { rank: 3, line: [span(" drydock ", { fg: "title", bold: true })] }
   const dot = span(` ${glyphs.dot} `, { fg: "rule" })
-  const { outside, nodes } = cluster
-  if (nodes.length === 0 && outside.length > 0) {
-    const machines = `${outside.length} ${outside.length === 1 ? "machine" : "machines"}`
-    return [span(machines), dot, span("no swarm yet ", { fg: "warn" })]
+  let parts = options.isStale ? [name] : [name, ...totals(cluster, width), ...timeParts(cluster, glyphs, options.past)]
+  for (;;) {
+    const left = [...(parts.includes(name) ? name.line : []), badge]
+    const others = parts.filter((part) => part !== name)
+    const right = [...others.flatMap(({ line }, i) => [i === 0 ? span(" ") : dot, ...line]), span(" ")]
+    const highest = Math.max(0, ...parts.map(({ rank }) => rank))
+    const room = width - lineWidth(right)
+    if (lineWidth(left) <= room || highest === 0) {
+      return clip([...sized(left, Math.max(0, room), glyphs.ellipsis), ...right], width, glyphs.ellipsis)
+    }
+    parts = parts.filter(({ rank }) => rank < highest)
   }
+}
+
+/** What stands in place of the cluster's health while no manager answers. */
+export const staleHealth = (at: Instant): ClusterHealth => ({
+  level: "bad",
+  text: `no manager answers: last seen ${date(at)} ${clock(at)} UTC`,
+})
+
+function totals({ nodes, services }: ClusterView, width: number): ReadonlyArray<Part> {
+  if (nodes.length === 0) return []
+  const ready = nodes.filter(({ state }) => state === "ready").length
+  const done = services.reduce((sum, service) => sum + service.done, 0)
+  const desired = services.reduce((sum, service) => sum + service.desired, 0)
+  const count = (part: number, whole: number, what: string): Part => ({
+    rank: 4,
+    line: [span(`${part}/${whole}`, { fg: part === whole ? "good" : "warn" }), span(` ${what}`, faint)],
+  })
+  const isWide = width >= 140
   return [
-    ...(leader ? [] : [span("no leader", { fg: "bad", bold: true }), dot]),
-    ...count(ready, cluster.nodes.length, isVerbose ? "nodes ready" : "nodes"),
-    dot,
-    ...count(done, desired, isVerbose ? "tasks running" : "tasks"),
-    dot,
-    span(isVerbose ? `log index ${cluster.index} ` : `#${cluster.index} `, { fg: "faint" }),
+    count(ready, nodes.length, isWide ? "nodes ready" : "nodes"),
+    count(done, desired, isWide ? "tasks running" : "tasks"),
+  ]
+}
+
+function timeParts({ now, simulation, via }: ClusterView, glyphs: Glyphs, past?: TitlePast): ReadonlyArray<Part> {
+  const time: Part = { rank: 2, line: [span(clock(now), { bold: true }), span(" UTC", faint)] }
+  if (past) {
+    const place = `${past.recorded ? "REPLAY" : "PAST"} ${offset(past.at_ms)} of ${offset(past.end_ms)} `
+    const speed = span(speedText(past.speed, glyphs), past.speed > 0 ? {} : faint)
+    return [{ rank: 0, line: [span(place, { fg: "warn", bold: true }), speed] }, time]
+  }
+  if (simulation === undefined)
+    return via === undefined ? [time] : [{ rank: 5, line: [span(`via ${via}`, faint)] }, time]
+  const { seed, speed, started, recorded } = simulation
+  const pace = span(recorded ? "recorded" : speedText(speed, glyphs), speed === 0 ? { fg: "warn", bold: true } : {})
+  return [
+    { rank: 5, line: [span("seed ", faint), span(seed)] },
+    { rank: speed === 1 ? 6 : 0, line: [pace] },
+    { rank: 7, line: [span(`+${elapsed(now - started)}`, faint)] },
+    time,
   ]
 }

@@ -3,6 +3,7 @@ import { type Change, type ChangeSet, decodeChangeSet } from "../../core/store/c
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { TableName } from "../../core/store/tables.ts"
 import type { Entry } from "../../raft/index.ts"
+import { summarizeChanges } from "./entry-summary.ts"
 
 /** Larger entries would hold up the manager that is asked about them. */
 const decodedBytes_max = 100_000
@@ -32,14 +33,22 @@ function changesIn(data: Uint8Array): ChangeSet | undefined {
   }
 }
 
-/** What an entry is about, in a word or two: "network left", "vote.1 running", "tasks". */
-export function entryText({ kind, data }: Entry, store: ClusterStore): string {
-  if (kind === "configuration") return "members"
-  if (data.length === 0) return "new term"
-  if (data.length > decodedBytes_max) return "many changes"
+/** The two descriptions of an entry in a status. */
+export interface EntryTexts {
+  /** A word or two: "network left", "vote.1 running", "tasks". */
+  readonly text: string
+  readonly summary: string
+}
+
+export function describeEntry({ kind, data }: Entry, store: ClusterStore): EntryTexts {
+  if (kind === "configuration") return { text: "members", summary: "change the set of managers" }
+  if (data.length === 0) return { text: "new term", summary: "a new leader starts its term" }
+  if (data.length > decodedBytes_max) return { text: "many changes", summary: "change many objects at once" }
   const changes = changesIn(data)
-  if (changes === undefined) return "newer release"
-  const [first, second] = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
-  if (first === undefined) return "settings"
-  return first.table === second?.table ? first.table : describe(first, store)
+  if (changes === undefined) return { text: "newer release", summary: "written by a newer release" }
+  const ordered = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
+  const [first, second] = ordered
+  if (first === undefined) return { text: "settings", summary: "update the cluster's own records" }
+  const text = first.table === second?.table ? first.table : describe(first, store)
+  return { text, summary: summarizeChanges(ordered, store) }
 }

@@ -1,7 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import type { Entry } from "../../raft/index.ts"
 import type { FollowerView, LogEntryView, ManagerView } from "../protocol/status.ts"
-import { entryText } from "./entry-text.ts"
+import { describeEntry } from "./entry-text.ts"
 import type { Manager } from "./manager.ts"
 
 /** The number of log entries in a status: as many as fit on a screen. */
@@ -27,7 +27,7 @@ function logWithTexts(manager: Manager): ReadonlyArray<LogEntryView> {
   const told = toldLogs.get(manager) ?? []
   const log = manager.tail(shownEntries).map((entry): LogEntryView => {
     const known = told[entry.index - (told[0]?.index ?? 0)]
-    return known?.term === entry.term ? known : { ...entryView(entry), text: entryText(entry, manager.store) }
+    return known?.term === entry.term ? known : { ...entryView(entry), ...describeEntry(entry, manager.store) }
   })
   toldLogs.set(manager, log)
   return log

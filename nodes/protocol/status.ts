@@ -20,6 +20,14 @@ export interface ClusterStatus {
   readonly events: ReadonlyArray<StatusEvent>
   /** The log index up to which this was applied where it was asked. */
   readonly index: number
+  /** By node ID. A node that is missing has not reported its use. */
+  readonly usage?: Readonly<Record<string, UsageView>>
+}
+
+/** The CPU and memory in use on a host, by all of its processes. */
+export interface UsageView {
+  readonly nanoCPUs?: number
+  readonly memoryBytes?: number
 }
 
 /** What only a simulation can tell. */
@@ -124,6 +132,8 @@ export interface LogEntryView {
   readonly bytes: number
   /** What it is about: "network left", "vote.1 running". */
   readonly text?: string
+  /** What it does, at more length: "update service web", "web.1 running on worker2". */
+  readonly summary?: string
 }
 
 /** One line: what happened, at which log index where it came from the log. */

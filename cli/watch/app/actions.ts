@@ -1,7 +1,9 @@
-import { localVolumes } from "../../../scheduler/explain/volumes.ts"
-import { chosenItem, pageOf } from "./items.ts"
+import { withoutDigest } from "../words.ts"
+import type { Availability, Change } from "./changes.ts"
+import { chosenItem, pageOf, withPosition } from "./items.ts"
 import { modelOf } from "./model.ts"
-import type { Availability, Effect, Message, State } from "./state.ts"
+import type { Effect, Message, State } from "./state.ts"
+import { isResourceView } from "./views.ts"
 
 /** A new state and the effects to execute. */
 export interface Transition {
@@ -15,7 +17,7 @@ export const doing = (state: State, ...effects: ReadonlyArray<Effect>): Transiti
 export const showMessage = (state: State, text: string, tone: Message["tone"] = "warn"): Transition =>
   still({ ...state, message: { text, tone } })
 
-interface Named {
+export interface Named {
   readonly id: string
   readonly name: string
 }
@@ -46,43 +48,55 @@ export function selectedService(state: State): Named | undefined {
 export const confirm = (state: State, question: string, effect: Effect): Transition =>
   still({ ...state, prompt: { type: "confirm", question, effect } })
 
-const availabilityWord = { drain: "Drain", pause: "Pause", active: "Activate" } as const
+/** Starts the dry run of a change. The user is asked once it is on the screen. */
+export function propose(state: State, change: Change): Transition {
+  const request = state.requests + 1
+  const prompt = { type: "change", change, request, dryRun: undefined, scroll: 0 } as const
+  return doing({ ...state, requests: request, prompt }, { type: "dry run", change, request })
+}
 
 export function setAvailability(state: State, node: Named | undefined, to: Availability): Transition {
-  if (node === undefined) return showMessage(state, "select a node first (1)")
-  const volumes = to === "drain" ? volumesOn(state, node.id) : []
-  const data = volumes.length === 0 ? "" : ` Its volumes stay: ${volumes.join(", ")}.`
-  return confirm(state, `${availabilityWord[to]} ${node.name}?${data}`, {
-    type: "availability",
-    node: node.id,
-    name: node.name,
-    to,
-  })
+  if (node === undefined) return showMessage(state, "select a node first (view 1)")
+  return propose(state, { type: "availability", id: node.id, name: node.name, to })
 }
 
-/** The volumes of tasks on a node that would start elsewhere without them. */
-function volumesOn({ status }: State, nodeId: string): ReadonlyArray<string> {
-  const here = status.tasks.filter(
-    ({ NodeID, Slot, DesiredState }) => NodeID === nodeId && Slot !== undefined && DesiredState === "running",
-  )
-  const services = new Set(here.map(({ ServiceID }) => ServiceID))
-  const specs = status.services.filter(({ ID }) => services.has(ID)).map(({ Spec }) => Spec.TaskTemplate)
-  return [...new Set(specs.flatMap(localVolumes))]
+export const noService = (state: State): Transition => showMessage(state, "select a service first (view 1 or 3)")
+
+export function changeService(state: State, type: "restart" | "rollback", service: Named | undefined): Transition {
+  return service === undefined ? noService(state) : propose(state, { type, id: service.id, name: service.name })
 }
 
-export function restart(state: State, service: Named | undefined): Transition {
-  if (service === undefined) return showMessage(state, "select a service first (3)")
-  return confirm(state, `Restart all tasks of ${service.name}?`, {
-    type: "restart",
-    service: service.id,
-    name: service.name,
-  })
+/** Prompts for a service's new image, starting with the present one. */
+export function askImage(state: State, service: Named | undefined): Transition {
+  if (service === undefined) return noService(state)
+  const spec = modelOf(state.status, state.unicode).services.get(service.id)?.Spec.TaskTemplate.ContainerSpec
+  const text = withoutDigest(spec?.Image ?? "")
+  return still({ ...state, prompt: { type: "image", service: service.id, name: service.name, text } })
+}
+
+export function setImage(state: State, { id, name }: Named, text: string): Transition {
+  const image = text.trim()
+  if (!/^\S+$/.test(image)) return showMessage(state, `invalid image: ${image || "none"}`, "bad")
+  return propose(state, { type: "image", id, name, image })
+}
+
+/** Removes exactly the selected row: on a task, it does not fall back to the task's service or node. */
+export function removeSelected(state: State): Transition {
+  const item = chosenItem(state)
+  if (item?.type === "service")
+    return propose(state, { type: "remove", kind: "services", id: item.id, name: item.service.name })
+  if (item?.type === "node") return propose(state, { type: "remove", kind: "nodes", id: item.id, name: item.node.name })
+  if (item?.type !== "resource" || !isResourceView(state.view)) {
+    return showMessage(state, "select a service, node, secret, config, network or volume to remove")
+  }
+  const { id, name, usedBy, node } = item.resource
+  return propose(state, { type: "remove resource", kind: state.view, id, name, usedBy, node })
 }
 
 /** Prompts for the number of replicas, starting with the present one. */
 export function askScale(state: State): Transition {
   const service = selectedService(state)
-  if (service === undefined) return showMessage(state, "select a service first (3)")
+  if (service === undefined) return noService(state)
   const replicas = modelOf(state.status, state.unicode).services.get(service.id)?.Spec.Mode?.Replicated
   if (replicas === undefined) return showMessage(state, `${service.name} is not a replicated service`)
   const prompt = {
@@ -106,20 +120,22 @@ type MachineVerb = "crash" | "start" | "cut"
 const machinePrompts: Readonly<Record<MachineVerb, (name: string) => string>> = {
   crash: (name) => `Crash ${name}?`,
   start: (name) => `Start ${name}?`,
-  cut: (name) => `Disconnect ${name} from all other machines?`,
+  cut: (name) => `Cut off ${name} from all other machines?`,
 }
 
 const onlySimulated = "only available in a simulated cluster"
 
 export function confirmMachine(state: State, verb: MachineVerb, machine: Named | undefined): Transition {
   if (state.status.simulation === undefined) return showMessage(state, onlySimulated)
-  if (machine === undefined) return showMessage(state, "select a machine first (1 or 2)")
+  if (machine === undefined) return showMessage(state, "select a node first (view 1 or 2)")
   const { name } = machine
+  // The selection stays on this node, even if it was selected only for being the leader.
+  const item = chosenItem(state)
   return confirm(
-    state,
+    item?.type === "node" ? withPosition(state, { id: item.id }) : state,
     machinePrompts[verb](name),
     verb === "cut"
-      ? { type: "drydock", path: "/drydock/network/cut", body: { A: name }, done: `${name} is disconnected` }
+      ? { type: "drydock", path: "/drydock/network/cut", body: { A: name }, done: `${name} is cut off` }
       : {
           type: "drydock",
           path: `/drydock/machines/${encodeURIComponent(name)}/${verb}`,

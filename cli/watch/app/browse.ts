@@ -1,15 +1,13 @@
-import { Float } from "../../../compose/document.ts"
-import type { Printable } from "../../../compose/print/scalar.ts"
-import { printEntry } from "../../../compose/print.ts"
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
 import type { Past } from "./history.ts"
-import { beginningOf, chosenIndex, chosenItem, itemsOf, pageOf, positionOf, withPosition } from "./items.ts"
-import { bodyRows, gridOf } from "./layout.ts"
-import { modelOf } from "./model.ts"
+import { beginningOf, type Item, itemsOf, pageOf, positionOf, selectionOf, withPosition } from "./items.ts"
+import { bodyRows } from "./layout.ts"
+import { describeLines, yamlLines } from "./object-lines.ts"
+import { openLogs, openSelected, openText } from "./pages.ts"
 import { canGoBack, isRecorded, refusal } from "./past.ts"
-import { bottom, type Page, type State, top } from "./state.ts"
-import { byEvents, byLines, byTime, goToPast, playAt, togglePlay, toNow } from "./time-travel.ts"
+import type { State } from "./state.ts"
+import { byEvents, byLines, byTime, playAt, togglePlay, toNow } from "./time-travel.ts"
 import { type View, views } from "./views.ts"
 
 /** Handles a key while no prompt is open: navigation and actions. */
@@ -19,26 +17,31 @@ export function browse(state: State, key: string): Transition {
   switch (key) {
     case "j":
     case "down":
-      return move(state, rowStep(state))
+      return move(state, 1)
     case "k":
     case "up":
-      return move(state, -rowStep(state))
-    case "right":
-      return move(state, 1)
-    case "left":
       return move(state, -1)
+    case "right":
+      return toPanel(state, "service")
+    case "left":
+      return toPanel(state, "node")
     case "pagedown":
     case "ctrl-d":
-      return move(state, rowStep(state) * Math.max(1, Math.floor(bodyRows(state) / 2)))
+      return move(state, Math.max(1, Math.floor(bodyRows(state) / 2)))
     case "pageup":
     case "ctrl-u":
-      return move(state, -rowStep(state) * Math.max(1, Math.floor(bodyRows(state) / 2)))
+      return move(state, -Math.max(1, Math.floor(bodyRows(state) / 2)))
     case "g":
     case "home":
-      return move(state, -Number.MAX_SAFE_INTEGER)
+      return toEnd(state, "first")
     case "G":
     case "end":
-      return move(state, Number.MAX_SAFE_INTEGER)
+      return toEnd(state, "last")
+    case "m": {
+      const isOn = !state.usesMouse
+      const text = isOn ? "the mouse is on" : "the mouse is off, so you can select and copy text; m turns it on"
+      return doing({ ...state, usesMouse: isOn, message: { text, tone: "good" } }, { type: "mouse", isOn })
+    }
     case "tab":
       return goTo(state, views[(views.indexOf(state.view) + 1) % views.length] ?? "cluster")
     case "enter":
@@ -47,9 +50,9 @@ export function browse(state: State, key: string): Transition {
     case "backspace":
       return back(state)
     case "d":
-      return text(state, "describe", describeLines)
+      return openText(state, "describe", describeLines)
     case "y":
-      return text(state, "yaml", yamlLines)
+      return openText(state, "yaml", yamlLines)
     case "l":
       return openLogs(state)
     case "/":
@@ -66,7 +69,7 @@ export function browse(state: State, key: string): Transition {
   }
 }
 
-const acting = new Set(["D", "P", "A", "S", "R", "c", "s", "x", "h"])
+const acting = new Set(["D", "P", "A", "S", "R", "i", "U", "X", "c", "s", "x", "h"])
 
 function action(state: State, key: string): Transition {
   const refused = acting.has(key) ? refusal(state) : undefined
@@ -82,7 +85,13 @@ function action(state: State, key: string): Transition {
     case "S":
       return act.askScale(state)
     case "R":
-      return act.restart(state, act.selectedService(state))
+      return act.changeService(state, "restart", act.selectedService(state))
+    case "U":
+      return act.changeService(state, "rollback", act.selectedService(state))
+    case "i":
+      return act.askImage(state, act.selectedService(state))
+    case "X":
+      return act.removeSelected(state)
     case "c":
       return act.confirmMachine(state, "crash", act.selectedNode(state))
     case "s":
@@ -171,119 +180,26 @@ function back(state: State): Transition {
   return leaving(state, { ...state, pages: state.pages.slice(0, -1) })
 }
 
-/** Down by one row is, among boxes side by side, as many as stand beside each other. */
-function rowStep(state: State): number {
-  const isGrid = state.view === "cluster" && state.pages.length === 0
-  return isGrid ? gridOf(state, itemsOf(state).length).columns : 1
-}
-
-function move(state: State, by: number): Transition {
+export function select(state: State, index: number, first?: number): Transition {
   const items = itemsOf(state)
-  const from = chosenIndex(items, positionOf(state))
-  const index = Math.max(0, Math.min(items.length - 1, from + by))
-  const follow = index === items.length - 1 && beginningOf(pageOf(state), state).follow
-  return still(withPosition(state, { id: items[index]?.id ?? "", index, follow }))
+  const bounded = Math.max(0, Math.min(items.length - 1, index))
+  const follow = bounded === items.length - 1 && beginningOf(pageOf(state), state).follow
+  return still(withPosition(state, { id: items[bounded]?.id ?? "", index: bounded, follow, first }))
 }
 
-export const open = (state: State, page: Page): State => ({ ...state, pages: [...state.pages, page] })
+export const move = (state: State, by: number): Transition =>
+  select(state, selectionOf(state, itemsOf(state)).index + by)
 
-function openSelected(state: State): Transition {
-  const item = chosenItem(state)
-  switch (item?.type) {
-    case "node":
-      return still(open(state, { type: "node", id: item.id, name: item.node.name, position: top }))
-    case "manager": {
-      const known = modelOf(state.status, state.unicode).nodes.has(item.manager.nodeId)
-      if (!known) return showMessage(state, `${item.manager.name} is not a node of the cluster`)
-      return still(open(state, { type: "node", id: item.manager.nodeId, name: item.manager.name, position: top }))
-    }
-    case "service":
-      return still(open(state, { type: "service", id: item.id, name: item.service.name, position: top }))
-    case "task":
-      return text(state, "describe", describeLines)
-    case "event":
-      return canGoBack(state) ? goToPast(state, { at: item.event.at }) : still(state)
-    default:
-      return still(state)
-  }
+/** The first view has two lists, and stays in the one that has the selection. */
+function toEnd(state: State, end: "first" | "last"): Transition {
+  const items = itemsOf(state)
+  const type = items[selectionOf(state, items).index]?.type
+  const isInList = (item: Item): boolean => item.type === type
+  return select(state, end === "first" ? items.findIndex(isInList) : items.findLastIndex(isInList))
 }
 
-/** Opens the full text of the selected object. */
-function text(state: State, what: string, lines: (object: unknown) => ReadonlyArray<string>): Transition {
-  const item = chosenItem(state)
-  const model = modelOf(state.status, state.unicode)
-  const page = pageOf(state)
-  const named = (name: string, object: unknown): Transition =>
-    still(open(state, { type: "text", name: `${name} ${what}`, lines: lines(object), position: top }))
-  switch (item?.type) {
-    case "node":
-      return named(item.node.name, model.nodes.get(item.id))
-    case "manager":
-      return named(item.manager.name, item.manager)
-    case "service":
-      return named(item.service.name, model.services.get(item.id))
-    case "task":
-      return named(item.name, item.task)
-    case "event":
-      return named("event", item.event)
-    case "line":
-      return still(state)
-    default:
-      if (page?.type === "node") return named(page.name, model.nodes.get(page.id))
-      if (page?.type === "service") return named(page.name, model.services.get(page.id))
-      return showMessage(state, "nothing is selected")
-  }
-}
-
-function openLogs(state: State): Transition {
-  const refused = refusal(state)
-  if (refused !== undefined) return showMessage(state, refused)
-  const item = chosenItem(state)
-  if (item?.type === "task") return followLogs(state, item.name, `/tasks/${item.id}/logs`)
-  const service = act.selectedService(state)
-  if (service === undefined) return showMessage(state, "select a service or task first (3)")
-  return followLogs(state, service.name, `/services/${service.id}/logs`)
-}
-
-export function followLogs(state: State, name: string, path: string): Transition {
-  const stream = state.streams + 1
-  const page: Page = { type: "logs", name: `${name} logs`, stream, lines: [], ended: undefined, position: bottom }
-  return doing(open({ ...state, streams: stream }, page), { type: "logs", path, stream })
-}
-
-/** An API object as YAML lines. */
-function yamlLines(object: unknown): ReadonlyArray<string> {
-  const value = printable(object)
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return []
-  const text = Object.entries(value)
-    .map(([key, inner]) => printEntry(key, inner, ""))
-    .join("")
-  return text.trimEnd().split("\n")
-}
-
-/** A value as JSON would have it. */
-function printable(value: unknown): Printable {
-  if (value === null || value === undefined) return null
-  if (typeof value === "number") return Number.isInteger(value) ? value : new Float(value)
-  if (typeof value === "string" || typeof value === "boolean") return value
-  if (Array.isArray(value)) return value.map(printable)
-  if (typeof value !== "object") return String(value)
-  const entries = Object.entries(value).filter(([, inner]) => inner !== undefined)
-  return Object.fromEntries(entries.map(([key, inner]) => [key, printable(inner)]))
-}
-
-/** An API object as one line for each value, with its path. */
-function describeLines(object: unknown): ReadonlyArray<string> {
-  const rows: Array<readonly [string, string]> = []
-  const walk = (value: unknown, path: string): void => {
-    if (value === undefined || value === null) return
-    if (Array.isArray(value)) {
-      for (const [i, inner] of value.entries()) walk(inner, `${path}[${i}]`)
-    } else if (typeof value === "object") {
-      for (const [key, inner] of Object.entries(value)) walk(inner, path === "" ? key : `${path}.${key}`)
-    } else rows.push([path, String(value)])
-  }
-  walk(object, "")
-  const width = rows.reduce((most, [path]) => Math.max(most, path.length), 0)
-  return rows.map(([path, text]) => `${path.padEnd(width)}  ${text}`)
+function toPanel(state: State, type: "node" | "service"): Transition {
+  const items = itemsOf(state)
+  const index = items.findIndex((item) => item.type === type)
+  return index < 0 || items[selectionOf(state, items).index]?.type === type ? still(state) : select(state, index)
 }

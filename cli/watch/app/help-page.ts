@@ -1,5 +1,5 @@
 import { titleStyle } from "../table.ts"
-import { beside, blank, type Line, type Picture, span } from "../text.ts"
+import { beside, blank, type Line, type Picture, span, wrap } from "../text.ts"
 import { printable } from "../width.ts"
 import { commandsFor } from "./palette.ts"
 import { canGoBack } from "./past.ts"
@@ -8,65 +8,66 @@ import type { State } from "./state.ts"
 type Keys = ReadonlyArray<readonly [key: string, meaning: string]>
 
 const moving: Keys = [
-  ["1-5 tab", "views: cluster, raft, services, events, time"],
-  ["j k g G", "down, up, first, last (also arrow and page keys)"],
-  ["enter", "open the tasks of a node or service; describe a task"],
-  ["esc", "back; clears the filter first"],
-  ["/", "filter lines"],
-  [":", "run a command by name (tab completes)"],
-  ["d y l", "describe, YAML, follow logs"],
-  ["q", "quit; ctrl-Z suspends"],
+  ["1-9 tab", "switch view"],
+  ["j k g G", "down, up, first, last"],
+  ["left right", "to the nodes, the services"],
+  ["enter esc", "open; go back"],
+  ["/ :", "filter; run a command"],
+  ["m", "mouse off (to copy text), on"],
+  ["q ctrl-Z", "quit; suspend"],
 ]
 
-const acting: Keys = [
+const looking: Keys = [
+  ["w", "why: events and their causes"],
+  ["d y", "inspect: as a list, as YAML"],
+  ["l s", "logs; a shell in a task"],
+]
+
+const changing: Keys = [
   ["D P A", "node: drain, pause, activate"],
   ["S R", "service: scale, restart"],
+  ["i U", "service: new image, roll back"],
+  ["X", "remove what is selected"],
 ]
 
 const simulating: Keys = [
-  ["c s", "machine: crash, start"],
-  ["x h", "machine: disconnect; reconnect all"],
-  ["space", "time: pause, continue"],
-  [". ,", "while paused: step one event, 100 ms"],
-  ["+ -", "time: faster, slower"],
-]
-
-/** The simulation's keys, in half the width. */
-const simulatingShort: Keys = [
-  ["c s", "machine: crash, start"],
-  ["x h", "machine: disconnect; reconnect all"],
-  ["space", "time: pause, continue"],
-  [". ,", "paused: step one event, 100 ms"],
-  ["+ -", "time: faster, slower"],
+  ["c s", "node: crash, start"],
+  ["x h", "cut off; reconnect all"],
+  ["space", "pause time, continue"],
+  [". ,", "step one event, 100 ms"],
+  ["+ -", "faster, slower"],
 ]
 
 const travelling: Keys = [
-  ["[ ]", "back, forward one event"],
-  ["{ }", "back, forward one line of Events"],
+  ["[ ]", "back, forward one step"],
+  ["{ }", "previous, next listed event"],
   ["< >", "back, forward ten seconds"],
   ["t", "go to a time: 12.5, 1m30s"],
   ["T esc", "return to now; space plays"],
 ]
 
-const lines = (heading: string, keys: Keys, width = 9): Picture => [
+const section = (heading: string, keys: Keys, width: number): Picture => [
   [span(` ${heading}`, titleStyle)],
-  ...keys.map(([key, meaning]): Line => [span(`   ${key.padEnd(width)}`, { bold: true }), span(meaning)]),
+  ...keys.map(([key, meaning]): Line => [span(`  ${key.padEnd(width)}`, { bold: true }), span(meaning)]),
 ]
 
-function simulated(state: State): Picture {
-  if (state.status.simulation === undefined) return []
-  if (!canGoBack(state)) return lines("SIMULATED CLUSTERS", simulating)
-  return beside(lines("SIMULATED CLUSTERS", simulatingShort), 42, blank, lines("HISTORY", travelling, 6))
-}
-
-/** The help page with keys and palette commands. */
+/** The keys and the palette's commands. It fits 80 by 24. */
 export function helpPage(state: State): Picture {
-  const words = commandsFor(state).map(({ name }) => name)
+  const { columns } = state.size
+  const left = [
+    ...section("NAVIGATION", moving, 11),
+    ...(state.status.simulation ? section("SIMULATED CLUSTERS", simulating, 11) : []),
+  ]
+  const right = [
+    ...section("INSPECT", looking, 6),
+    ...section("CHANGE (asks first)", changing, 6),
+    ...(canGoBack(state) ? section("HISTORY", travelling, 6) : []),
+  ]
+  const commands = commandsFor(state).map(({ name }) => name)
   return [
-    ...lines("NAVIGATION", moving),
-    ...lines("ACTIONS (with confirmation)", acting),
-    ...simulated(state),
-    ...state.hint.map((text): Line => [span(` ${printable(text, state.unicode)}`, { fg: "good" })]),
-    [span(" COMMANDS  ", titleStyle), span(words.join(" "), { fg: "faint" })],
+    ...beside(left, columns >= 100 ? 48 : 42, blank, right),
+    ...state.hint.slice(0, 1).map((text): Line => [span(` ${printable(text, state.unicode)}`, { fg: "good" })]),
+    [span(" COMMANDS", titleStyle), span("  after : (tab completes)", { fg: "faint" })],
+    ...wrap(commands.join(" "), columns - 3).map((text): Line => [span(`  ${text}`, { fg: "faint" })]),
   ]
 }

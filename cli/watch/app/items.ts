@@ -1,10 +1,16 @@
 import type { Task } from "../../../core/model/task.ts"
 import type { StatusEvent } from "../../../nodes/protocol/status.ts"
-import type { ManagerRow, NodeRow } from "../cluster-view.ts"
-import type { ServiceRow } from "../services.ts"
-import { inHistory, type Model, modelOf } from "./model.ts"
+import type { ManagerRow } from "../cluster-view.ts"
+import { type NodeRow, troubledNodesFirst } from "../node-rows.ts"
+import { problemsFirst, type ServiceRow } from "../services.ts"
+import type { Selection } from "../table.ts"
+import { wrap } from "../text.ts"
+import { printable } from "../width.ts"
+import { type Model, modelOf, taskName, tasksInOrder } from "./model.ts"
 import { allEvents } from "./past.ts"
+import { type ResourceRow, resourceRows } from "./resource-rows.ts"
 import { bottom, eventId, type ListPosition, type Page, type State, top } from "./state.ts"
+import { isResourceView } from "./views.ts"
 
 /** A row of the focused list, with the text that filters search. */
 export type Item =
@@ -13,6 +19,7 @@ export type Item =
   | { readonly type: "service"; readonly id: string; readonly words: string; readonly service: ServiceRow }
   | { readonly type: "task"; readonly id: string; readonly words: string; readonly task: Task; readonly name: string }
   | { readonly type: "event"; readonly id: string; readonly words: string; readonly event: StatusEvent }
+  | { readonly type: "resource"; readonly id: string; readonly words: string; readonly resource: ResourceRow }
   | { readonly type: "line"; readonly id: string; readonly words: string }
 
 export const pageOf = (state: State): Page | undefined => state.pages.at(-1)
@@ -35,73 +42,107 @@ export function itemsOf(state: State): ReadonlyArray<Item> {
   return filter === "" ? items : items.filter(({ words }) => words.toLowerCase().includes(filter))
 }
 
-/** Index of the selected row; -1 if the list is empty. */
-export function chosenIndex(items: ReadonlyArray<Item>, { id, index, follow }: ListPosition): number {
-  if (follow) return items.length - 1
-  const found = id === "" ? -1 : items.findIndex((item) => item.id === id)
-  return found >= 0 ? found : Math.min(index, items.length - 1)
+/** The selected row; its index is -1 if the list is empty. */
+export function selectionOf(state: State, items: ReadonlyArray<Item>): Selection {
+  const { id, index, follow, first } = positionOf(state)
+  if (follow) return { index: items.length - 1 }
+  // The demo invites the user to crash the leader, so that is selected until they select something else.
+  const isSelected = (item: Item): boolean =>
+    id === "" ? state.isDemo && item.type === "node" && item.node.leader : item.id === id
+  const found = items.findIndex(isSelected)
+  return { index: found >= 0 ? found : Math.min(index, items.length - 1), first }
 }
 
 export function chosenItem(state: State): Item | undefined {
   const items = itemsOf(state)
-  return items[chosenIndex(items, positionOf(state))]
+  return items[selectionOf(state, items).index]
 }
+
+/** The last list of a model, and what else it was made from. A key then costs little, also with thousands of rows. */
+const lastItems = new WeakMap<
+  Model,
+  { readonly sources: ReadonlyArray<unknown>; readonly items: ReadonlyArray<Item> }
+>()
 
 function allItems(state: State): ReadonlyArray<Item> {
   const model = modelOf(state.status, state.unicode)
   const page = pageOf(state)
-  if (page?.type === "node") return taskItems(model, model.tasksOfNode.get(page.id) ?? [])
-  if (page?.type === "service") return taskItems(model, model.tasksOfService.get(page.id) ?? [])
-  if (page?.type === "text" || page?.type === "logs") {
-    return page.lines.map((words, i): Item => ({ type: "line", id: String(i), words }))
-  }
+  const content = page && ("lines" in page ? page.lines : page.id)
+  const sources = [state.view, content, state.events, state.past, state.listings, state.size]
+  const last = lastItems.get(model)
+  if (last?.sources.every((source, i) => source === sources[i])) return last.items
+  const items = page ? pageItems(state, page, model) : viewItems(state, model)
+  lastItems.set(model, { sources, items })
+  return items
+}
+
+function pageItems({ size, unicode }: State, page: Page, model: Model): ReadonlyArray<Item> {
+  if (page.type === "node") return taskItems(model, model.tasksOfNode.get(page.id))
+  if (page.type === "service") return taskItems(model, model.tasksOfService.get(page.id))
+  const lines =
+    page.type === "text"
+      ? page.lines.flatMap((line) => wrap(printable(line, unicode), size.columns - 2, 4))
+      : page.lines
+  return lines.map((words, i): Item => ({ type: "line", id: String(i), words }))
+}
+
+function viewItems(state: State, model: Model): ReadonlyArray<Item> {
+  const { view } = state
   const { cluster } = model
-  switch (state.view) {
+  if (isResourceView(view)) {
+    const listing = state.past ? undefined : state.listings[view]
+    if (listing === undefined || "error" in listing) return []
+    return resourceRows(view, listing.resources, model).map((resource): Item => {
+      const { id, name, node = "", driver = "", usedBy } = resource
+      return { type: "resource", id: `${node}/${id}`, words: `${name} ${node} ${driver} ${usedBy.join(" ")}`, resource }
+    })
+  }
+  switch (view) {
     case "cluster":
-      return cluster.nodes.map(
-        (node): Item => ({
-          type: "node",
-          id: node.id,
-          words: `${node.name} ${node.role} ${node.state} ${node.availability}`,
-          node,
-        }),
-      )
+      return [...troubledNodesFirst(cluster.nodes).map(nodeItem), ...problemsFirst(cluster.services).map(serviceItem)]
     case "raft":
-      return cluster.managers.map(
-        (manager): Item => ({
-          type: "manager",
-          id: manager.nodeId || manager.name,
-          words: `${manager.name} ${manager.role}`,
-          manager,
-        }),
-      )
+      return cluster.managers.map(managerItem)
     case "services":
-      return model.grouped.map(
-        (service): Item => ({
-          type: "service",
-          id: service.id,
-          words: `${service.name} ${service.stack} ${service.mode} ${service.image} ${service.update}`,
-          service,
-        }),
-      )
+      return model.grouped.map(serviceItem)
     case "events":
+      return state.events.map(eventItem)
     case "time":
-      return (state.view === "time" ? allEvents(state) : state.events).map(
-        (event): Item => ({
-          type: "event",
-          id: eventId(event),
-          words: `${event.kind} ${event.text} ${event.index === undefined ? "" : `#${event.index}`}`,
-          event,
-        }),
-      )
+      return allEvents(state).map(eventItem)
   }
 }
 
-const taskItems = (model: Model, tasks: ReadonlyArray<Task>): ReadonlyArray<Item> =>
-  tasks.toSorted(inHistory).map((task): Item => {
-    const service = model.services.get(task.ServiceID)?.Spec.Name ?? task.ServiceID
+const nodeItem = (node: NodeRow): Item => ({
+  type: "node",
+  id: node.id,
+  words: `${node.name} ${node.role} ${node.leader ? "leader" : ""} ${node.state} ${node.availability} ${node.condition}`,
+  node,
+})
+
+const managerItem = (manager: ManagerRow): Item => ({
+  type: "manager",
+  id: manager.nodeId || manager.name,
+  words: `${manager.name} ${manager.role}`,
+  manager,
+})
+
+const serviceItem = (service: ServiceRow): Item => ({
+  type: "service",
+  id: service.id,
+  words: `${service.name} ${service.stack} ${service.mode} ${service.image} ${service.update} ${service.condition.state}`,
+  service,
+})
+
+const eventItem = (event: StatusEvent): Item => ({
+  type: "event",
+  id: eventId(event),
+  words: `${event.kind} ${event.text} ${event.index === undefined ? "" : `#${event.index}`}`,
+  event,
+})
+
+const taskItems = (model: Model, tasks: ReadonlyArray<Task> | undefined): ReadonlyArray<Item> =>
+  tasksInOrder(tasks).map((task): Item => {
     const host = model.nodes.get(task.NodeID ?? "")?.Description.Hostname ?? ""
-    const name = task.Slot === undefined ? service : `${service}.${task.Slot}`
+    const name = taskName(task, model)
     const { State, Err = "" } = task.Status
     return { type: "task", id: task.ID, words: `${name} ${host} ${State} ${Err}`, task, name }
   })

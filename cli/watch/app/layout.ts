@@ -1,4 +1,5 @@
-import { pageOf } from "./items.ts"
+import type { Glyphs } from "../glyphs.ts"
+import { clip, type Line, lineWidth, type Picture, type Style, sized, span, withHeight } from "../text.ts"
 import type { State } from "./state.ts"
 
 /** Title and tabs above, one line below; one row of the terminal stays free, since writing into the last may scroll. */
@@ -7,27 +8,22 @@ const frameRows = 4
 /** Height of the area between tabs and status line. */
 export const bodyRows = ({ size }: State): number => Math.max(0, size.rows - frameRows)
 
-/** Layout of boxes: columns, width, height and visible rows. */
-export interface Grid {
-  readonly columns: number
+export interface Box {
   readonly width: number
   readonly height: number
-  readonly rows: number
+  readonly title: Line
+  readonly edge: Style
 }
 
-const boxWidth_min = 38
-const boxHeight_min = 4
-const boxHeight_max = 6
-
-/** Maximum number of lines for tasks without a node. */
-export const waitingRows = (state: State): number =>
-  pageOf(state) || state.view !== "cluster" ? 0 : Math.max(1, Math.min(6, Math.floor(bodyRows(state) / 5)))
-
-/** Chooses the box height so that all boxes are visible, if possible. */
-export function gridOf(state: State, count: number): Grid {
-  const columns = Math.max(1, Math.min(count, Math.floor(state.size.columns / boxWidth_min)))
-  const wanted = Math.max(1, Math.ceil(count / columns))
-  const room = Math.max(0, bodyRows(state) - waitingRows(state))
-  const height = Math.max(boxHeight_min, Math.min(boxHeight_max, Math.floor(room / wanted)))
-  return { columns, width: Math.floor(state.size.columns / columns), height, rows: Math.floor(room / height) }
+/** Draws a border around lines, which have two columns and two rows less than the box. */
+export function boxed(content: Picture, { width, height, title, edge }: Box, glyphs: Glyphs): Picture {
+  const [topLeft, topRight, bottomLeft, bottomRight] = glyphs.corners
+  const inner = Math.max(0, width - 2)
+  const label = clip([span(glyphs.rule, edge), span(" "), ...title, span(" ")], inner, glyphs.ellipsis)
+  const side = span(glyphs.bar, edge)
+  return [
+    [span(topLeft, edge), ...label, span(glyphs.rule.repeat(Math.max(0, inner - lineWidth(label))) + topRight, edge)],
+    ...withHeight(content, height - 2).map((line) => [side, ...sized(line, inner, glyphs.ellipsis), side]),
+    [span(bottomLeft + glyphs.rule.repeat(inner) + bottomRight, edge)],
+  ]
 }

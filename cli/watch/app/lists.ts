@@ -1,10 +1,10 @@
 import type { Task } from "../../../core/model/task.ts"
-import { type Column, listing, marked, titleStyle, windowStart } from "../table.ts"
+import { type Column, listing, listRow, titleStyle, windowStart } from "../table.ts"
 import { hasEnded, hasFailed, isDesiredRunning } from "../task-counts.ts"
 import { blank, clip, type Line, type Picture, type Style, span } from "../text.ts"
 import { clock, elapsed } from "../title.ts"
 import { printable } from "../width.ts"
-import { chosenIndex, type Item, positionOf } from "./items.ts"
+import { type Item, selectionOf } from "./items.ts"
 import { type Model, modelOf } from "./model.ts"
 import type { State } from "./state.ts"
 
@@ -15,20 +15,25 @@ export function tasksView(state: State, items: ReadonlyArray<Item>, height: numb
   const model = modelOf(state.status, state.unicode)
   const tasks = items.flatMap((item) => (item.type === "task" ? [item] : []))
   if (tasks.length === 0) return [[span(" no tasks", faint)]]
-  const chosen = chosenIndex(items, positionOf(state))
+  const chosen = selectionOf(state, items)
   return listing(state.size.columns, height, model.glyphs, taskColumns(state, model), tasks, chosen)
 }
 
 type TaskItem = Extract<Item, { type: "task" }>
 
-function taskColumns(state: State, { glyphs, nodes }: Model): ReadonlyArray<Column<TaskItem>> {
+function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArray<Column<TaskItem>> {
   const clean = (text: string) => printable(text, glyphs.unicode)
+  // A node that is down cannot report that its tasks have stopped.
+  const isLost = (task: Task): boolean => !hasEnded(task) && down.has(task.NodeID ?? "")
   return [
     {
       title: "TASKS",
       rank: 0,
       maxWidth: 36,
-      cell: ({ task, name }) => [span(`${glyphs.task[task.Status.State]} `, taskStyle(task)), span(clean(name))],
+      cell: ({ task, name }) => [
+        isLost(task) ? span(`${glyphs.lost} `, faint) : span(`${glyphs.task[task.Status.State]} `, taskStyle(task)),
+        span(clean(name)),
+      ],
     },
     {
       title: "NODE",
@@ -36,38 +41,42 @@ function taskColumns(state: State, { glyphs, nodes }: Model): ReadonlyArray<Colu
       maxWidth: 24,
       cell: ({ task }) => [span(clean(nodes.get(task.NodeID ?? "")?.Description.Hostname ?? "-"))],
     },
-    { title: "WANTED", rank: 3, cell: ({ task }) => [span(task.DesiredState, faint)] },
-    { title: "STATE", rank: 1, cell: ({ task }) => [span(task.Status.State, taskStyle(task))] },
+    { title: "DESIRED", rank: 3, cell: ({ task }) => [span(task.DesiredState, faint)] },
+    {
+      title: "STATE",
+      rank: 1,
+      cell: ({ task }) => [isLost(task) ? span("lost", { fg: "warn" }) : span(task.Status.State, taskStyle(task))],
+    },
     {
       title: "SINCE",
       rank: 2,
       align: "right",
-      cell: ({ task }) => [span(age(task, state.status.now), faint)],
+      cell: ({ task }) => [span(taskAge(task, state.status.now), faint)],
     },
     { title: "ID", rank: 5, cell: ({ task }) => [span(clean(task.ID.slice(0, 12)), faint)] },
     {
       title: "ERROR",
-      rank: 4,
+      rank: 2,
       optional: true,
-      least: 10,
+      least: 36,
       cell: ({ task }) => [span(clean(task.Status.Err ?? ""), hasFailed(task) ? { fg: "bad" } : {})],
     },
   ]
 }
 
-function taskStyle(task: Task): Style {
+export function taskStyle(task: Task): Style {
   if (hasFailed(task)) return { fg: "bad", bold: true }
   if (hasEnded(task) || !isDesiredRunning(task)) return { fg: "faint" }
   return task.Status.State === "running" ? { fg: "good" } : { fg: "warn" }
 }
 
-const age = (task: Task, now: number): string => elapsed(now - (Date.parse(task.Status.Timestamp) || now))
+export const taskAge = (task: Task, now: number): string => elapsed(now - (Date.parse(task.Status.Timestamp) || now))
 
 /** Events, newest at the bottom. */
 export function eventsView(state: State, items: ReadonlyArray<Item>, height: number): Picture {
   const { glyphs } = modelOf(state.status, state.unicode)
   const rows = items.flatMap((item) => (item.type === "event" ? [item.event] : []))
-  if (rows.length === 0) return [[span(" nothing has happened", faint)]]
+  if (rows.length === 0) return [[span(" no events", faint)]]
   const draw = ({ at, kind, text, index }: (typeof rows)[number]): Line => {
     // While the past is shown, later events are still to come.
     const isToCome = state.past !== undefined && at > state.status.now
@@ -82,14 +91,13 @@ export function eventsView(state: State, items: ReadonlyArray<Item>, height: num
       span(printable(text, glyphs.unicode), isToCome ? faint : {}),
     ]
   }
-  return windowed(state, items, rows, height, " EVENTS   INDEX   KIND    WHAT", draw)
+  return windowed(state, items, rows, height, " TIME     INDEX   KIND    EVENT", draw)
 }
 
 /** Lines of a text or log. */
-export function linesView(state: State, items: ReadonlyArray<Item>, height: number, heading: string): Picture {
-  const rows = items.map(({ words }) => words)
+export function linesView(state: State, items: ReadonlyArray<Item>, height: number): Picture {
   const { unicode } = state
-  return windowed(state, items, rows, height, heading, (words): Line => [span(" "), span(printable(words, unicode))])
+  return windowed(state, items, items, height, "", ({ words }): Line => [span(" "), span(printable(words, unicode))])
 }
 
 function windowed<Row>(
@@ -101,12 +109,11 @@ function windowed<Row>(
   draw: (row: Row) => Line,
 ): Picture {
   const { glyphs } = modelOf(state.status, state.unicode)
-  const chosen = chosenIndex(items, positionOf(state))
+  const chosen = selectionOf(state, items)
   const first = windowStart(rows.length, height - 1, chosen)
-  const lines = rows.slice(first, first + Math.max(0, height - 1)).map((row, i) => {
-    const line = draw(row)
-    return first + i === chosen ? marked(line, glyphs) : line
-  })
+  const lines = rows
+    .slice(first, first + Math.max(0, height - 1))
+    .map((row, i) => listRow(draw(row), first + i === chosen.index, { row: first + i, first }, glyphs))
   const title: Line = heading === "" ? blank : [span(heading, titleStyle)]
   return [title, ...lines].map((line) => clip(line, state.size.columns, glyphs.ellipsis))
 }

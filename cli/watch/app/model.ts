@@ -6,6 +6,7 @@ import type { Task } from "../../../core/model/task.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { type ClusterView, clusterViewOf } from "../cluster-view.ts"
 import { asciiGlyphs, type Glyphs, unicodeGlyphs } from "../glyphs.ts"
+import { type Quorum, quorumOf } from "../quorum.ts"
 import type { ServiceRow } from "../services.ts"
 import { hasEnded } from "../task-counts.ts"
 
@@ -21,6 +22,9 @@ export interface Model {
   /** The services, those of a stack together; those of none come last. */
   readonly grouped: ReadonlyArray<ServiceRow>
   readonly glyphs: Glyphs
+  readonly quorum: Quorum
+  /** IDs of the nodes whose tasks are not known to run. */
+  readonly down: ReadonlySet<string>
   readonly nodes: ReadonlyMap<string, Node>
   readonly services: ReadonlyMap<string, Service>
   readonly tasksOfService: ReadonlyMap<string, ReadonlyArray<Task>>
@@ -60,6 +64,8 @@ function build(status: ClusterStatus, glyphs: Glyphs): Model {
     cluster,
     grouped: cluster.services.toSorted(byStack),
     glyphs,
+    quorum: quorumOf(status),
+    down: new Set(cluster.nodes.filter(({ level }) => level === "bad").map(({ id }) => id)),
     nodes: new Map(status.nodes.map((node) => [node.ID, node])),
     services,
     tasksOfService,
@@ -85,8 +91,23 @@ function reservationOf({ Spec }: Service): Amount {
   return { cpu: NanoCPUs, memory: MemoryBytes }
 }
 
-/** Sorts tasks like docker service ps: newest first in each slot, or by node for global services. */
-export const inHistory = (a: Task, b: Task): number =>
+const sortedTasks = new WeakMap<ReadonlyArray<Task>, ReadonlyArray<Task>>()
+
+/** A model's list of tasks in the order of docker service ps: by slot, and in each slot the newest first. */
+export function tasksInOrder(tasks: ReadonlyArray<Task> | undefined): ReadonlyArray<Task> {
+  if (tasks === undefined) return []
+  const sorted = sortedTasks.get(tasks) ?? tasks.toSorted(inHistory)
+  sortedTasks.set(tasks, sorted)
+  return sorted
+}
+
+const inHistory = (a: Task, b: Task): number =>
   (a.Slot ?? 0) - (b.Slot ?? 0) ||
   (a.ServiceID < b.ServiceID ? -1 : a.ServiceID > b.ServiceID ? 1 : 0) ||
   fromRfc3339(b.CreatedAt) - fromRfc3339(a.CreatedAt)
+
+/** "web.2"; for a global service only its name. */
+export function taskName({ ServiceID, Slot }: Task, { services }: Model): string {
+  const service = services.get(ServiceID)?.Spec.Name ?? ServiceID
+  return Slot === undefined ? service : `${service}.${Slot}`
+}

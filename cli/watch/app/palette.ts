@@ -4,7 +4,7 @@ import type { State } from "./state.ts"
 import { type View, views } from "./views.ts"
 
 /** The kind of argument that a command after `:` takes. */
-type Operand = "none" | "time" | "node" | "machine" | "service" | "service number" | "number" | "number?"
+type Operand = "none" | "time" | "node" | "machine" | "service" | "service and value" | "number" | "number?"
 
 export interface PaletteCommand {
   readonly name: string
@@ -17,11 +17,15 @@ export interface PaletteCommand {
 }
 
 const viewMeaning: Readonly<Record<View, string>> = {
-  cluster: "nodes and their tasks",
+  cluster: "health, nodes, services and latest events",
   raft: "managers and their logs",
   services: "services and their tasks",
   events: "cluster events",
   time: "simulated time",
+  secrets: "secrets and their users",
+  configs: "configs and their users",
+  networks: "networks and their users",
+  volumes: "volumes and their users",
 }
 
 const paletteCommands: ReadonlyArray<PaletteCommand> = [
@@ -32,8 +36,11 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   { name: "drain", takes: "node", meaning: "drain a node" },
   { name: "pause", takes: "node", meaning: "pause a node" },
   { name: "activate", takes: "node", meaning: "activate a node" },
-  { name: "scale", takes: "service number", meaning: "scale a service" },
+  { name: "scale", takes: "service and value", meaning: "scale a service" },
   { name: "restart", takes: "service", meaning: "restart a service" },
+  { name: "image", takes: "service and value", meaning: "update the image of a service" },
+  { name: "rollback", takes: "service", meaning: "roll back a service" },
+  { name: "remove", takes: "service", meaning: "remove a service" },
   { name: "crash", takes: "machine", meaning: "crash a machine", simulated: true },
   { name: "start", takes: "machine", meaning: "start a machine", simulated: true },
   { name: "cut", takes: "machine", meaning: "disconnect a machine", simulated: true },
@@ -64,13 +71,13 @@ export function completions(state: State, text: string): ReadonlyArray<string> {
   const command = commandsFor(state).find(({ name }) => name === first)
   if (command === undefined || rest.length > 1) return []
   const names = namesFor(state, command.takes)
-  const more = command.takes === "service number" ? " " : ""
+  const more = command.takes === "service and value" ? " " : ""
   return names.filter((name) => name.startsWith(rest[0] ?? "")).map((name) => `${first} ${name}${more}`)
 }
 
 function namesFor(state: State, takes: Operand): ReadonlyArray<string> {
   const { cluster } = modelOf(state.status, state.unicode)
   if (takes === "node" || takes === "machine") return cluster.nodes.map(({ name }) => name)
-  if (takes === "service" || takes === "service number") return cluster.services.map(({ name }) => name)
+  if (takes === "service" || takes === "service and value") return cluster.services.map(({ name }) => name)
   return []
 }

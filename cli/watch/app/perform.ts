@@ -1,8 +1,9 @@
 import * as api from "../../../client/api/index.ts"
-import { at, type Engine } from "../../../client/engine-client.ts"
-import { messageOf, ResponseError } from "../../../client/errors.ts"
+import type { Engine } from "../../../client/engine-client.ts"
+import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
 import { frames } from "../../../client/stream.ts"
-import type { Meta } from "../../../core/model/common.ts"
+import { type Change, wordsFor } from "./changes.ts"
+import { type PreparedChange, prepareChange } from "./prepare-change.ts"
 import type { ScreenEvent } from "./reduce.ts"
 import type { Effect } from "./state.ts"
 
@@ -11,17 +12,35 @@ export class Performer {
   readonly #engine: () => Engine
   readonly #emit: (happening: ScreenEvent) => void
   #following: AbortController | undefined
+  /** The last change that was proposed. */
+  #prepared: { readonly request: number; readonly prepared: Promise<PreparedChange> } | undefined
 
   constructor(engine: () => Engine, emit: (happening: ScreenEvent) => void) {
     this.#engine = engine
     this.#emit = emit
   }
 
-  /** Never fails: what goes wrong is told. */
-  async perform(effect: Exclude<Effect, { type: "quit" | "suspend" | "look back" }>): Promise<void> {
+  /** Never rejects: errors are shown on the screen. */
+  async perform(effect: Extract<Effect, { type: "unfollow" | "logs" | "dry run" }> | Action): Promise<void> {
     if (effect.type === "unfollow") this.stop()
     else if (effect.type === "logs") await this.#follow(effect.path, effect.stream)
+    else if (effect.type === "dry run") await this.#prepare(effect.change, effect.request)
     else await this.#act(effect)
+  }
+
+  stop(): void {
+    this.#following?.abort()
+    this.#following = undefined
+  }
+
+  async #prepare(change: Change, request: number): Promise<void> {
+    const prepared = prepareChange(this.#engine(), change)
+    this.#prepared = { request, prepared }
+    const dryRun = await prepared.then(
+      ({ lines }) => ({ lines, isRefused: false }),
+      (error: unknown) => ({ lines: [firstLine(error)], isRefused: true }),
+    )
+    this.#emit({ type: "dry run", request, dryRun })
   }
 
   async #act(effect: Action): Promise<void> {
@@ -33,42 +52,24 @@ export class Performer {
     }
   }
 
-  stop(): void {
-    this.#following?.abort()
-    this.#following = undefined
-  }
-
   async #do(effect: Action): Promise<string> {
+    const engine = this.#engine()
     switch (effect.type) {
       case "drydock":
-        await this.#engine().post(effect.path, { ...(effect.body !== undefined && { body: effect.body }) })
+        await engine.post(effect.path, { ...(effect.body !== undefined && { body: effect.body }) })
         return effect.done
-      case "availability": {
-        const node = await api.inspectNode(this.#engine(), effect.node)
-        await this.#update("nodes", node, { ...node.Spec, Availability: effect.to })
-        return `${effect.name} is set to ${effect.to}`
-      }
       case "scale": {
-        const service = await api.inspectService(this.#engine(), effect.service)
-        const Mode = { Replicated: { Replicas: effect.replicas } }
-        await this.#update("services", service, { ...service.Spec, Mode })
+        const { ID, Version, Spec } = await api.inspectService(engine, effect.service)
+        const body = { ...Spec, Mode: { Replicated: { Replicas: effect.replicas } } }
+        await api.updateService(engine, ID, { query: { version: Version.Index }, body })
         return `${effect.name} is scaled to ${effect.replicas}`
       }
-      case "restart": {
-        const service = await api.inspectService(this.#engine(), effect.service)
-        const { TaskTemplate } = service.Spec
-        const ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1
-        await this.#update("services", service, {
-          ...service.Spec,
-          TaskTemplate: { ...TaskTemplate, ForceUpdate },
-        })
-        return `the tasks of ${effect.name} are replaced`
+      case "apply": {
+        if (this.#prepared?.request !== effect.request) throw new CliError("nothing was done: there is no dry run")
+        await (await this.#prepared.prepared).apply(engine)
+        return wordsFor(effect.change).done
       }
     }
-  }
-
-  async #update(kind: "nodes" | "services", object: Meta, body: unknown): Promise<void> {
-    await this.#engine().post(at(kind, object.ID, "/update"), { query: { version: object.Version.Index }, body })
   }
 
   async #follow(path: string, stream: number): Promise<void> {
@@ -90,10 +91,10 @@ export class Performer {
   }
 }
 
-type Action = Extract<Effect, { type: "availability" | "scale" | "restart" | "drydock" }>
+type Action = Extract<Effect, { type: "apply" | "scale" | "drydock" }>
 
-const firstLine = (error: unknown): string =>
+export const firstLine = (error: unknown): string =>
   (error instanceof ResponseError
-    ? error.message.replace(/^Error response from daemon: /, "")
+    ? error.message.replace(/^Error response from daemon: (rpc error: code = \w+ desc = )?/, "")
     : messageOf(error)
   ).split("\n", 1)[0] ?? ""

@@ -1,20 +1,25 @@
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
-import { followLogs, goTo, open } from "./browse.ts"
+import { goTo } from "./browse.ts"
+import { dryRunLines, dryRunRows } from "./dialog.ts"
 import type { Past } from "./history.ts"
 import { beginningOf, pageOf, withPosition } from "./items.ts"
 import { modelOf } from "./model.ts"
+import { followLogs, open } from "./pages.ts"
 import { commandsFor, completions, type PaletteCommand } from "./palette.ts"
 import { refusal } from "./past.ts"
-import { type Prompt, type State, top } from "./state.ts"
+import { type ChangePrompt, type Prompt, type State, top } from "./state.ts"
 import { byEvents, byTime, playAt, togglePlay, toNow, toTime } from "./time-travel.ts"
 import { views } from "./views.ts"
 
-const text_max = 200
+const text_max = 500
+
+type TextPrompt = Extract<Prompt, { text: string }>
 
 /** Handles a key while a prompt is open. */
 export function answerPrompt(state: State, prompt: Prompt, key: string): Transition {
   const closed: State = { ...state, prompt: undefined }
+  if (prompt.type === "change") return answerChange(state, prompt, key)
   if (prompt.type === "confirm") {
     if (key === "y" || key === "Y" || key === "enter") return doing(closed, prompt.effect)
     return key === "n" || key === "N" || key === "esc" || key === "q" ? still(closed) : still(state)
@@ -30,8 +35,23 @@ export function answerPrompt(state: State, prompt: Prompt, key: string): Transit
   return still(prompt.type === "filter" ? filtered(next, text) : next)
 }
 
+const scrollKeys: Readonly<Record<string, number>> = { j: 1, down: 1, k: -1, up: -1, pagedown: 10, pageup: -10 }
+
+/** Only y confirms, and only once the dry run is on the screen: an enter too many must not remove a service. */
+function answerChange(state: State, prompt: ChangePrompt, key: string): Transition {
+  const closed: State = { ...state, prompt: undefined }
+  const { change, request, dryRun } = prompt
+  if (key === "y" || key === "Y") {
+    return dryRun?.isRefused === false ? doing(closed, { type: "apply", change, request }) : still(state)
+  }
+  if (key === "n" || key === "N" || key === "esc" || key === "q") return still(closed)
+  const scroll_max = Math.max(0, dryRunLines(state, prompt).length - dryRunRows(state))
+  const scroll = Math.max(0, Math.min(scroll_max, prompt.scroll + (scrollKeys[key] ?? 0)))
+  return still({ ...state, prompt: { ...prompt, scroll } })
+}
+
 /** The text after a key; undefined when what is empty is erased. */
-function edited(state: State, prompt: Exclude<Prompt, { type: "confirm" }>, key: string): string | undefined {
+function edited(state: State, prompt: TextPrompt, key: string): string | undefined {
   const { type, text } = prompt
   const isChosen = type === "scale" && prompt.untouched
   if (key === "backspace") return text === "" ? undefined : isChosen ? "" : [...text].slice(0, -1).join("")
@@ -45,10 +65,11 @@ function edited(state: State, prompt: Exclude<Prompt, { type: "confirm" }>, key:
 const filtered = (state: State, filter: string): State =>
   withPosition(state, { ...beginningOf(pageOf(state), state), filter })
 
-function submit(state: State, prompt: Exclude<Prompt, { type: "confirm" }>): Transition {
+function submit(state: State, prompt: TextPrompt): Transition {
   if (prompt.type === "filter") return still(filtered(state, prompt.text))
   if (prompt.type === "time") return toTime(state, prompt.text)
   if (prompt.type === "scale") return act.scale(state, { id: prompt.service, name: prompt.name }, prompt.text)
+  if (prompt.type === "image") return act.setImage(state, { id: prompt.service, name: prompt.name }, prompt.text)
   return run(state, prompt.text.trim())
 }
 
@@ -60,8 +81,8 @@ function run(state: State, line: string): Transition {
   const fitting = known.filter(({ name }) => name.startsWith(word))
   const command = known.find(({ name }) => name === word) ?? (fitting.length === 1 ? fitting[0] : undefined)
   if (command === undefined) {
-    const like = fitting.length > 1 ? `: ${fitting.map(({ name }) => name).join(", ")}?` : ", ? shows what there is"
-    return showMessage(state, `no command ${word}${like}`, "bad")
+    const like = fitting.length > 1 ? `: ${fitting.map(({ name }) => name).join(", ")}?` : ": press ? for the list"
+    return showMessage(state, `unknown command ${word}${like}`, "bad")
   }
   return execute(state, command, operands)
 }
@@ -90,7 +111,7 @@ function execute(state: State, { name, takes }: PaletteCommand, [first = "", sec
   const there = state.past && inPast(state, state.past, name, first)
   if (there !== undefined) return there
   if (takes === "node" || takes === "machine") return onNode(state, name, takes, first)
-  if (takes === "service" || takes === "service number") return onService(state, name, first, second)
+  if (takes === "service" || takes === "service and value") return onService(state, name, first, second)
   switch (name) {
     case "goto":
       return toTime(state, first)
@@ -138,7 +159,7 @@ function onNode(state: State, command: string, takes: "node" | "machine", name: 
   }
 }
 
-function onService(state: State, command: string, name: string, number: string): Transition {
+function onService(state: State, command: string, name: string, operand: string): Transition {
   const row = modelOf(state.status, state.unicode).cluster.services.find(
     (each) => each.name === name || each.id === name,
   )
@@ -147,9 +168,14 @@ function onService(state: State, command: string, name: string, number: string):
   if (service === undefined) return showMessage(state, "which service?", "bad")
   switch (command) {
     case "scale":
-      return act.scale(state, service, number)
+      return act.scale(state, service, operand)
     case "restart":
-      return act.restart(state, service)
+    case "rollback":
+      return act.changeService(state, command, service)
+    case "image":
+      return operand === "" ? act.askImage(state, service) : act.setImage(state, service, operand)
+    case "remove":
+      return act.propose(state, { type: "remove", kind: "services", id: service.id, name: service.name })
     case "logs":
       return followLogs(state, service.name, `/services/${service.id}/logs`)
     default: {

@@ -84,7 +84,7 @@ function leaderColumns(state: State, model: Model): ReadonlyArray<Column<Manager
       },
     },
     {
-      title: "HEARD",
+      title: "CONTACT",
       rank: 4,
       align: "right",
       cell: (row) => {

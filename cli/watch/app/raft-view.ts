@@ -4,8 +4,8 @@ import type { ManagerRow } from "../cluster-view.ts"
 import { listing, titleStyle } from "../table.ts"
 import { blank, clip, type Line, type Picture, type Style, sized, span } from "../text.ts"
 import { clock } from "../title.ts"
-import { printable } from "../width.ts"
-import { chosenIndex, type Item, positionOf } from "./items.ts"
+import { printable, widthOf } from "../width.ts"
+import { type Item, selectionOf } from "./items.ts"
 import { bodyRows } from "./layout.ts"
 import { type Model, modelOf } from "./model.ts"
 import { raftColumns } from "./raft-columns.ts"
@@ -29,7 +29,7 @@ export function raftView(state: State, items: ReadonlyArray<Item>): Picture {
     model.glyphs,
     raftColumns(state, model),
     managers,
-    chosenIndex(items, positionOf(state)),
+    selectionOf(state, items),
   )
   const room = height - table.length
   const space: Picture = room > 8 ? [blank] : []
@@ -44,7 +44,7 @@ export function raftView(state: State, items: ReadonlyArray<Item>): Picture {
 
 function leadershipLines({ leadership, status, past, unicode }: State, count: number): Picture {
   if (count < 1) return []
-  const emptyText = past ? "no leader yet" : "no change so far"
+  const emptyText = past ? "no leader yet" : "no election among the recent events"
   const last = leadership.slice(-count)
   const heading: Line = [span(" LEADERSHIP", titleStyle), span(last.length === 0 ? `  ${emptyText}` : "", faint)]
   const lines = last
@@ -60,47 +60,55 @@ function leadershipLines({ leadership, status, past, unicode }: State, count: nu
 }
 
 const indexWidth = 9
-const cellWidth_min = 14
-const cellWidth_max = 24
+const cellWidth_max = 16
 
-/** A row for each index, a column for each manager that shows its log; committed entries are marked. */
-function logLines(
-  { glyphs, cluster }: Model,
-  managers: ReadonlyArray<ManagerRow>,
-  columns: number,
-  height: number,
-): Picture {
+/** A row for each index: the entry's term in each manager's log, and what it did. Committed entries are marked. */
+function logLines({ glyphs }: Model, managers: ReadonlyArray<ManagerRow>, columns: number, height: number): Picture {
   const shown = managers
     .filter(({ log }) => log !== undefined && log.length > 0)
     .sort((a, b) => naturalCompare(a.name, b.name))
   if (shown.length === 0 || height < 2) return []
-  const width = Math.max(cellWidth_min, Math.min(cellWidth_max, Math.floor((columns - indexWidth - 20) / shown.length)))
-  const fitting = Math.max(1, Math.floor((columns - indexWidth) / width))
-  const kept = shown.slice(0, fitting)
+  const width = Math.min(cellWidth_max, Math.max(9, ...shown.map(({ name }) => widthOf(name) + 2)))
+  const kept = shown.slice(0, Math.max(1, Math.floor((columns - indexWidth) / width)))
   const last = kept.reduce((most, { lastIndex }) => Math.max(most, lastIndex), 0)
   const first = kept.reduce((least, { log = [] }) => Math.min(least, log[0]?.index ?? last), last)
   const logs = kept.map(({ log = [] }) => new Map(log.map((entry) => [entry.index, entry])))
-  const meaning = new Map<number, string>()
-  for (const { index, text } of cluster.events) {
-    if (index !== undefined && !meaning.has(index)) meaning.set(index, text)
-  }
   const heading: Line = [
     ...sized([span(" LOG", titleStyle)], indexWidth),
     ...kept.flatMap(({ name }) => [...sized([span(name, faint)], width - 1, glyphs.ellipsis), span(" ")]),
-    span(`${glyphs.committed} committed`, faint),
+    span(`ENTRY  (${glyphs.committed} committed, t: term)`, faint),
   ]
   const rows: Line[] = []
   for (let index = last; index > Math.max(first - 1, last - (height - 1)); index--) {
+    const entries = logs.map((log) => log.get(index))
     const cells = kept.flatMap((manager, i) => [
-      ...sized(entryCell(logs[i]?.get(index), manager, glyphs.committed), width - 1, glyphs.ellipsis),
+      ...sized(entryCell(entries[i], manager, glyphs.committed), width - 1, glyphs.ellipsis),
       span(" "),
     ])
-    rows.push([...sized([span(` ${index}`, faint)], indexWidth), ...cells, span(meaning.get(index) ?? "", faint)])
+    const summary = span(printable(rowSummary(entries), glyphs.unicode))
+    rows.push([...sized([span(` ${index}`, faint)], indexWidth), ...cells, summary])
   }
   return [heading, ...rows]
 }
 
-const kindWord = { command: "", configuration: " conf", empty: " new term" } as const
+/** Entries of one index and term are the same entry. Where logs disagree, each version is named with its term. */
+function rowSummary(entries: ReadonlyArray<LogEntryView | undefined>): string {
+  const byTerm = new Map(entries.flatMap((entry) => (entry ? [[entry.term, entry] as const] : [])))
+  return [...byTerm.values()]
+    .sort((a, b) => b.term - a.term)
+    .map(
+      ({ term, kind, summary, text }) => `${byTerm.size > 1 ? `t${term}: ` : ""}${summary ?? text ?? kindWords[kind]}`,
+    )
+    .join("; ")
+}
+
+/** For a status without the entries' descriptions. */
+const kindWords = {
+  command: "",
+  configuration: "change the set of managers",
+  empty: "a new leader starts its term",
+} as const
+
 const termColours = ["sky", "orange", "mint", "pink", "gold", "violet", "aqua", "lime"] as const
 
 /** Entries of one term have one colour. */
@@ -111,6 +119,5 @@ function entryCell(entry: LogEntryView | undefined, { commit }: ManagerRow, comm
   return [
     span(isCommitted ? `${committed} ` : "  ", { fg: "good" }),
     span(`t${entry.term}`, { fg: colour, bold: isCommitted }),
-    span(entry.kind === "command" ? ` ${entry.bytes}B` : kindWord[entry.kind], faint),
   ]
 }

@@ -2,18 +2,28 @@ import type { Millis } from "../../../core/instant.ts"
 import type { ClusterStatus } from "../../../nodes/protocol/status.ts"
 import { newEvents } from "../changes.ts"
 import type { Size } from "../picture.ts"
+import { targetAt } from "../text.ts"
 import { printable } from "../width.ts"
 import { still, type Transition } from "./actions.ts"
-import { browse } from "./browse.ts"
+import { browse, select } from "./browse.ts"
+import type { DryRun } from "./changes.ts"
 import type { HistorySnapshot } from "./history.ts"
+import { itemsOf, selectionOf } from "./items.ts"
 import { answerPrompt } from "./prompts.ts"
 import { measured } from "./rates.ts"
+import { render } from "./render.ts"
+import type { Listing } from "./resources.ts"
 import { type Message, type State, withEvents } from "./state.ts"
 import { failed, meanwhile, playOn, withSnapshot } from "./time-travel.ts"
+import type { ResourceView } from "./views.ts"
 
 /** Input of the screen. A key is a character or a name ("enter", "up", "ctrl-c"). */
 export type ScreenEvent =
   | { readonly type: "key"; readonly key: string }
+  /** Counted from 0. */
+  | { readonly type: "click"; readonly column: number; readonly row: number }
+  | { readonly type: "dry run"; readonly request: number; readonly dryRun: DryRun }
+  | { readonly type: "listed"; readonly view: ResourceView; readonly listing: Listing }
   | { readonly type: "status"; readonly status: ClusterStatus }
   | { readonly type: "silent"; readonly notice: string }
   | { readonly type: "resized"; readonly size: Size }
@@ -33,6 +43,15 @@ export function reduce(state: State, happening: ScreenEvent): Transition {
   switch (happening.type) {
     case "key":
       return onKey(state, happening.key)
+    case "click":
+      return onClick(state, happening.column, happening.row)
+    case "dry run": {
+      const { prompt } = state
+      const isAwaited = prompt?.type === "change" && prompt.request === happening.request
+      return still(isAwaited ? { ...state, prompt: { ...prompt, dryRun: happening.dryRun } } : state)
+    }
+    case "listed":
+      return still({ ...state, listings: { ...state.listings, [happening.view]: happening.listing } })
     case "status": {
       const { status } = happening
       const { past } = state
@@ -71,6 +90,19 @@ function onKey(state: State, key: string): Transition {
   if (state.prompt) return answerPrompt(fresh, state.prompt, key)
   if (state.help) return still({ ...fresh, help: false })
   return browse(fresh, key)
+}
+
+/** The picture itself says what is where. A click selects a row, and a second one opens it. */
+function onClick(state: State, column: number, row: number): Transition {
+  const target = targetAt(render(state)[row] ?? [], column)
+  // While the user types, a click on a tab must not type its digit.
+  if (state.prompt)
+    return target && "key" in target && /^[yn]$/.test(target.key) ? onKey(state, target.key) : still(state)
+  if (state.help) return still({ ...state, help: false })
+  if (target === undefined) return still(state)
+  if ("key" in target) return onKey(state, target.key)
+  if (target.row === selectionOf(state, itemsOf(state)).index) return onKey(state, "enter")
+  return select({ ...state, message: undefined }, target.row, target.first)
 }
 
 function withLogs(state: State, stream: number, more: ReadonlyArray<string>, ended: string | undefined): State {

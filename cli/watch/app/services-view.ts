@@ -2,7 +2,7 @@ import { serviceColumns } from "../sections.ts"
 import type { ServiceRow } from "../services.ts"
 import { groupedListing } from "../table.ts"
 import { type Line, type Picture, type Style, span } from "../text.ts"
-import { chosenIndex, type Item, positionOf } from "./items.ts"
+import { type Item, selectionOf } from "./items.ts"
 import { bodyRows } from "./layout.ts"
 import { type Model, modelOf } from "./model.ts"
 import type { State } from "./state.ts"
@@ -13,13 +13,14 @@ const faint: Style = { fg: "faint" }
 export function servicesView(state: State, items: ReadonlyArray<Item>): Picture {
   const model = modelOf(state.status, state.unicode)
   const rows = items.flatMap((item) => (item.type === "service" ? [item.service] : []))
-  if (rows.length === 0) return [[span(" no services: drydock stack deploy, or docker service create", faint)]]
+  if (rows.length === 0)
+    return [[span(" no services: create one with docker stack deploy or docker service create", faint)]]
   const columns = serviceColumns(model.glyphs).map((column) =>
     column.title === "UPDATE"
       ? { ...column, cell: (row: ServiceRow) => updateCell(row, column.cell(row), model) }
       : column,
   )
-  const chosen = chosenIndex(items, positionOf(state))
+  const chosen = selectionOf(state, items)
   const groups = rows.some(({ stack }) => stack !== "") ? stacksOf(rows) : new Map<string, Stack>()
   return groupedListing(state.size.columns, bodyRows(state), model.glyphs, columns, rows, chosen, ({ stack }) => {
     const group = groups.get(stack)

@@ -1,17 +1,22 @@
 import type { ClusterStatus, StatusEvent } from "../../../nodes/protocol/status.ts"
 import type { Size } from "../picture.ts"
+import type { Change, DryRun } from "./changes.ts"
 import type { HistoryPosition, HistorySnapshot, Past } from "./history.ts"
 import { measured, type Rates } from "./rates.ts"
-import type { View } from "./views.ts"
+import type { Listing } from "./resources.ts"
+import type { ResourceView, View } from "./views.ts"
 
 /** A side effect requested by the screen. The result is reported back as an event. */
 export type Effect =
   | { readonly type: "quit" }
-  /** Give the terminal back and stop, as ctrl-Z does, until the shell goes on with us. */
+  /** Restore the terminal and stop, as ctrl-Z does, until the shell continues the process. */
   | { readonly type: "suspend" }
-  | { readonly type: "availability"; readonly node: string; readonly name: string; readonly to: Availability }
+  | { readonly type: "mouse"; readonly isOn: boolean }
+  /** The result comes as an event with the same `request`. */
+  | { readonly type: "dry run"; readonly change: Change; readonly request: number }
+  /** Carry out the change whose dry run was shown. */
+  | { readonly type: "apply"; readonly change: Change; readonly request: number }
   | { readonly type: "scale"; readonly service: string; readonly name: string; readonly replicas: number }
-  | { readonly type: "restart"; readonly service: string; readonly name: string }
   /** A request to a simulated cluster; `done` is what to say when it was taken. */
   | { readonly type: "drydock"; readonly path: string; readonly body?: unknown; readonly done: string }
   /** Follow logs: their lines come as events that carry `stream`. */
@@ -19,8 +24,6 @@ export type Effect =
   | { readonly type: "unfollow" }
   /** Show an earlier moment; what is still on its way is not wanted any more. */
   | { readonly type: "look back"; readonly ask: HistoryPosition }
-
-export type Availability = "active" | "pause" | "drain"
 
 /**
  * Position in a list. `id` is the selected row; if that disappears, `index` is used. `follow` keeps the last row
@@ -31,6 +34,8 @@ export interface ListPosition {
   readonly index: number
   readonly follow: boolean
   readonly filter: string
+  /** The row that was at the top when the selected one was clicked. */
+  readonly first?: number | undefined
 }
 
 export const top: ListPosition = { id: "", index: 0, follow: false, filter: "" }
@@ -68,7 +73,20 @@ export type Prompt =
       /** The text is how many there are, and the first key writes over it. */
       readonly untouched: boolean
     }
+  | { readonly type: "image"; readonly service: string; readonly name: string; readonly text: string }
   | { readonly type: "confirm"; readonly question: string; readonly effect: Effect }
+  | ChangePrompt
+
+/** Asks before a change, below its dry run. */
+export interface ChangePrompt {
+  readonly type: "change"
+  readonly change: Change
+  readonly request: number
+  /** Undefined until it has arrived. */
+  readonly dryRun: DryRun | undefined
+  /** The first of its lines that is visible. */
+  readonly scroll: number
+}
 
 export interface Message {
   readonly text: string
@@ -93,8 +111,12 @@ export interface State {
   /** A notice about the picture itself: "no answer for 3s". */
   readonly notice: string | undefined
   readonly hint: ReadonlyArray<string>
-  /** The number of the log stream that was opened last. */
-  readonly streams: number
+  /** The number of the last request for logs or a dry run. Late answers to earlier ones are dropped. */
+  readonly requests: number
+  readonly listings: Readonly<Partial<Record<ResourceView, Listing>>>
+  /** The first view has a guide for new users. */
+  readonly isDemo: boolean
+  readonly usesMouse: boolean
   /** Set while the past is shown: `status`, `events` and `leadership` are those of an earlier moment. */
   readonly past: Past | undefined
   /** The managers' present message rates. */
@@ -107,6 +129,7 @@ export interface Opening {
   readonly status: ClusterStatus
   readonly hint?: ReadonlyArray<string>
   readonly view?: View
+  readonly isDemo?: boolean
   /** The first moment to show of a recording; `status` is its end. */
   readonly replay?: { readonly snapshot: HistorySnapshot; readonly playing: boolean }
 }
@@ -124,14 +147,32 @@ export function lastOf(events: ReadonlyArray<StatusEvent>): ListPosition {
   return last === undefined ? top : { ...top, id: eventId(last) }
 }
 
-export function opening({ size, unicode, status, hint = [], view = "cluster", replay }: Opening): State {
+export function opening({
+  size,
+  unicode,
+  status,
+  hint = [],
+  view = "cluster",
+  isDemo = false,
+  replay,
+}: Opening): State {
   const shown = replay?.snapshot.status ?? status
   return {
     size,
     unicode,
     status: shown,
     view,
-    positions: { cluster: top, raft: top, services: top, events: bottom, time: replay ? lastOf(shown.events) : bottom },
+    positions: {
+      cluster: top,
+      raft: top,
+      services: top,
+      events: bottom,
+      time: replay ? lastOf(shown.events) : bottom,
+      secrets: top,
+      configs: top,
+      networks: top,
+      volumes: top,
+    },
     pages: [],
     prompt: undefined,
     help: false,
@@ -141,7 +182,10 @@ export function opening({ size, unicode, status, hint = [], view = "cluster", re
     message: hint.length === 0 ? undefined : { text: hint.join("   "), tone: "good" },
     notice: undefined,
     hint,
-    streams: 0,
+    requests: 0,
+    listings: {},
+    isDemo,
+    usesMouse: true,
     rates: measured(undefined, status),
     past: replay && {
       live: { status, events: status.events, leadership: status.events.filter(isLeadership) },

@@ -1,3 +1,12 @@
+/** Views that show the cluster's status, which every moment of a simulation's past also has. */
+export const statusViews = ["cluster", "raft", "services", "events", "time"] as const
+
+/** Lists that are read from a manager while they are shown. */
+export const resourceViews = ["secrets", "configs", "networks", "volumes"] as const
+export type ResourceView = (typeof resourceViews)[number]
+
 /** Views of the screen, in the order of their keys. */
-export const views = ["cluster", "raft", "services", "events", "time"] as const
+export const views = [...statusViews, ...resourceViews] as const
 export type View = (typeof views)[number]
+
+export const isResourceView = (view: View): view is ResourceView => resourceViews.some((one) => one === view)

@@ -14,6 +14,7 @@ import { Said } from "../../protocol/said.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../protocol/status.ts"
 import { withoutCredentials } from "../../protocol/without-credentials.ts"
 import type { HostClock } from "../driver/host-clock.ts"
+import { ManagerContact } from "./manager-contact.ts"
 
 /** How many events an answer tells; a client that looks often enough misses none. */
 const events_max = 200
@@ -31,6 +32,7 @@ export class LiveStatus {
   readonly #said = new Said()
   /** Until when messages are noted. Undefined while nobody asks for them. */
   #saidUntil: Instant | undefined
+  readonly #contact = new ManagerContact()
 
   /** `name`: this host's. */
   constructor(name: string, clock: Pick<HostClock, "now" | "wall">, node: () => SwarmNode | undefined) {
@@ -41,14 +43,18 @@ export class LiveStatus {
 
   /** What has arrived for this node's manager. */
   hear(from: string, envelope: Envelope): void {
-    if (this.#saidUntil !== undefined && envelope.kind === "raft") this.#said.add(from, this.#nodeId, envelope.message)
+    if (envelope.kind !== "raft") return
+    this.#contact.received(from)
+    if (this.#saidUntil !== undefined) this.#said.add(from, this.#nodeId, envelope.message)
   }
 
   observe(output: ManagerOutput): void {
     const at = this.#clock.wall()
     if (this.#saidUntil !== undefined && this.#clock.now() > this.#saidUntil) this.#saidUntil = undefined
-    if (this.#saidUntil !== undefined && output.type === "send" && output.envelope.kind === "raft")
-      this.#said.add(this.#nodeId, output.to, output.envelope.message)
+    if (output.type === "send" && output.envelope.kind === "raft") {
+      this.#contact.sent(output.to, output.envelope.message.type, this.#clock.now())
+      if (this.#saidUntil !== undefined) this.#said.add(this.#nodeId, output.to, output.envelope.message)
+    }
     const store = this.#node()?.manager?.store
     const host = (id: string) => store?.get("nodes", id)?.Description.Hostname || id
     if (output.type === "role" && output.role === "leader") {
@@ -70,7 +76,8 @@ export class LiveStatus {
         return Effect.fail(apiError(503, message))
       }
       const { store } = manager
-      const nodes = withManagerStatus(manager, store.all("nodes"))
+      const stored = withManagerStatus(manager, store.all("nodes"))
+      const nodes = manager.leaderId === undefined ? this.#contact.withReachability(stored, this.#clock.now()) : stored
       const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
       if (withSaid) this.#saidUntil = this.#clock.now() + noted_ms
       return Effect.succeed({
@@ -111,7 +118,7 @@ function managerViews(
     if (ManagerStatus === undefined) return []
     const name = Description.Hostname || ID
     if (ID === own) return [{ name, nodeId: ID, running: true, ...self }]
-    const running = ManagerStatus.Reachability !== "unreachable" && node.Status.State !== "down"
+    const running = ManagerStatus.Reachability !== "unreachable"
     const match = self.followers?.find(({ id }) => id === ManagerStatus.RaftID)?.match ?? 0
     const role = !running ? ("stopped" as const) : ID === leader ? ("leader" as const) : ("follower" as const)
     return [

@@ -58,7 +58,8 @@ function nodeChange(before: Node | undefined, after: Node | undefined): Readonly
     lines.push(`${name} is ${after.Status.State}${why}`)
   }
   if (before.Spec.Availability !== after.Spec.Availability) lines.push(`${name} set to ${after.Spec.Availability}`)
-  if (before.Spec.Role !== after.Spec.Role) lines.push(`${name} is to be a ${after.Spec.Role}`)
+  if (before.Spec.Role !== after.Spec.Role)
+    lines.push(`${name} ${after.Spec.Role === "manager" ? "promoted to manager" : "demoted to worker"}`)
   return lines
 }
 
@@ -71,7 +72,8 @@ function serviceChange(before: Service | undefined, after: Service | undefined):
   if (replicas(before) !== replicas(after))
     lines.push(`service ${name} scaled from ${replicas(before)} to ${replicas(after)}`)
   const image = (service: Service) => service.Spec.TaskTemplate.ContainerSpec?.Image
-  if (image(before) !== image(after)) lines.push(`service ${name} to image ${image(after)}`)
+  if (image(before) !== image(after))
+    lines.push(`service ${name} updated to ${image(after)?.replace(/@sha256:.*/, "")}`)
   const update = after.UpdateStatus
   if (update && update.State !== before.UpdateStatus?.State)
     lines.push(`service ${name}: ${update.Message ?? update.State}`)

@@ -12,15 +12,27 @@ describe.skipIf(missingTmux() !== undefined)("the screen of the demo, on a runni
     await terminal.type(line)
   }
 
-  it("marks the leader", async () => {
+  it("starts with the cluster's health, marks the leader, and invites the first experiment", async () => {
     await terminal.start(120, 30)
     await terminal.type(`node ${main} sim --demo --seed two --port 0 --speed 5`)
-    expect((await shows("6/6 tasks", "leader ◆")).split("leader ◆")).toHaveLength(2)
+    const screen = await shows("✓ healthy", "6/6 tasks", "leader ◆", "Try c: crash the leader")
+    expect(screen.split("leader ◆")).toHaveLength(2)
+    expect(screen).toMatch(/▸● manager\d +leader ◆/)
+  })
+
+  it("crashes the leader on c, says what came of it, and starts it again on s", async () => {
+    const leader = /(manager\d) +leader ◆/.exec(await terminal.screen())?.[1]
+    await terminal.keys("c", "y")
+    const screen = await shows(`▸✗ ${leader}`, "1 node crashed", "became the leader", "s: start it again")
+    expect(screen).toMatch(/● manager\d +leader ◆/)
+    expect(screen).not.toMatch(new RegExp(`✗ ${leader} .*●`))
+    await terminal.keys("s", "y")
+    await shows("✓ healthy", "Try more")
   })
 
   it("takes commands after the first manager has crashed", async () => {
-    await terminal.keys("c", "y")
-    await shows("✗ manager1", "crashed", "5/6 nodes")
+    await terminal.keys("g", "c", "y")
+    await shows("✗ manager1", "down (crashed)", "5/6 nodes")
     await command("scale shop_vote 5")
     await shows("9/9 tasks")
   })

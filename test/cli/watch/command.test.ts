@@ -1,4 +1,7 @@
+import { mkdtempSync, rmSync } from "node:fs"
 import { createServer, type Server } from "node:http"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { run, type WatchArgs } from "../../../cli/watch/command.ts"
 import { fakeIo } from "./fake-terminal.ts"
@@ -11,7 +14,7 @@ describe("drydock watch", () => {
 
   beforeAll(async () => {
     server = createServer((request, response) => {
-      const { status, body } = request.url === "/drydock/status" ? answer() : { status: 404, body: {} }
+      const { status, body } = request.url?.startsWith("/drydock/status") ? answer() : { status: 404, body: {} }
       response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body))
     })
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve))
@@ -54,11 +57,13 @@ describe("drydock watch", () => {
   })
 
   it("says what to do when there is no cluster", async () => {
-    const { code, out, err } = await watch({ host: "tcp://127.0.0.1:1" }, true)
+    const folder = mkdtempSync(join(tmpdir(), "drydock-watch-"))
+    const nowhere = `unix://${folder}/none.sock`
+    const { code, out, err } = await watch({ host: nowhere }, true).finally(() => rmSync(folder, { recursive: true }))
     expect({ code, out, err }).toEqual({
       code: 1,
       out: "",
-      err: "cannot reach tcp://127.0.0.1:1: is a cluster running? try: drydock sim\n",
+      err: `cannot reach ${nowhere}: is a cluster running? try: drydock sim\n`,
     })
   })
 

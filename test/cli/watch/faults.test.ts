@@ -10,11 +10,13 @@ const cannot = missingTmux()
 
 /** What each view shows whatever happens to the cluster. */
 const marks: ReadonlyArray<readonly [key: string, texts: ReadonlyArray<string>]> = [
-  ["1", ["[1 Cluster]", "manager1", "worker3"]],
+  ["1", ["[1 Cluster]", "manager1", "NODES", "SERVICES"]],
   ["2", ["[2 Raft]", "MANAGERS", "LEADERSHIP"]],
   ["3", ["[3 Services]", "shop_vote", "shop  5 services"]],
   ["4", ["[4 Events]", "KIND"]],
   ["5", ["[5 Time]", "SEED"]],
+  ["6", ["[6 Secrets]"]],
+  ["9", ["[9 Vol"]],
 ]
 
 describe.skipIf(cannot !== undefined)("drydock watch while machines break", () => {
@@ -64,7 +66,7 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
         await watch.resize(columns, rows)
         for (const [key, texts] of marks) {
           await watch.keys(key)
-          const screen = await shows(...texts, "drydock")
+          const screen = await shows(...texts)
           expect(screen).not.toMatch(/undefined|NaN|\[object|at .*\.js:\d+/)
           const lines = screen.split("\n")
           expect(lines.slice(rows - 1).join(""), "the last row is never written").toBe("")
@@ -72,7 +74,7 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
         }
         // A page over a view, looked at in full; then another one over it.
         await watch.keys("1", "G", "Enter")
-        await shows("worker3", "TASKS")
+        await shows("worker3", "DESIRED")
         await watch.keys("d")
         await shows("▸ID ", "esc back")
         // A view's key closes what lies over another.
@@ -97,8 +99,8 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
       expect(await breaking).toBeGreaterThan(0)
     }
     await watch.keys("1")
-    // Whole again: seven machines, and none of them down.
-    await watch.until((screen) => /6\/6 nodes ready/.test(screen) && !screen.includes("✗"))
+    // Whole again: six machines, and none of them down.
+    await watch.until((screen) => screen.includes("Nodes: 6 of 6 ready"))
   })
 
   const isShell = (screen: string) => screen.trimEnd().endsWith("PROMPT>") && !screen.includes("1 Cluster")
@@ -139,7 +141,7 @@ describe.skipIf(cannot !== undefined)("drydock watch while machines break", () =
   })
 
   it("says what to do when there is no cluster, and leaves the screen alone", async () => {
-    await watch.type(`clear; node ${main} --host tcp://127.0.0.1:9 watch; echo ended with $?`)
-    await shows("cannot reach tcp://127.0.0.1:9: is a cluster running? try: drydock sim", "ended with 1")
+    await watch.type(`clear; node ${main} --host unix://${watch.folder}/none.sock watch; echo ended with $?`)
+    await shows("cannot reach unix://", "is a cluster running?", "ended with 1")
   })
 })

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest"
-import { views } from "../../../cli/watch/app/views.ts"
+import { statusViews as views } from "../../../cli/watch/app/views.ts"
 import type { ScreenOptionsWithSource } from "../../../cli/watch/options.ts"
 import { startScreen } from "../../../cli/watch/screen.ts"
 import { eventually } from "../../support/eventually.ts"

@@ -25,6 +25,10 @@ const typed: ReadonlyArray<readonly [what: string, pieces: ReadonlyArray<string>
   ["escape", [esc], ["esc"]],
   ["escape twice", [`${esc}${esc}`], ["esc", "esc"]],
   ["escape and at once a letter", [`${esc}q`], ["esc", "q"]],
+  ["the wheel", [`${esc}[<64;3;4M`, `${esc}[<65;3;4M`], ["up", "down"]],
+  ["a click and its release, in pieces", [`${esc}[<0;12`, "0;5M", `${esc}[<0;120;5mq`], ["click 119,4", "q"]],
+  ["other buttons, and the old form of a click", [`${esc}[<2;1;1M`, `${esc}[M XDq`], ["q"]],
+  ["a key after a report that breaks off", [`${esc}[<0;1`, "q"], ["q"]],
   ["keys that mean nothing here", [`${esc}OP`, `${esc}[15~`, `${esc}[I`], []],
 ]
 
@@ -32,7 +36,11 @@ describe("keys", () => {
   it.each(typed)("%s", async (_, pieces, keys) => {
     const keyboard = new FakeInput()
     const heard: string[] = []
-    const stop = readKeys(keyboard as unknown as NodeJS.ReadStream, (key) => heard.push(key))
+    const stop = readKeys(
+      keyboard as unknown as NodeJS.ReadStream,
+      (key) => heard.push(key),
+      (column, row) => heard.push(`click ${column},${row}`),
+    )
     for (const piece of pieces) keyboard.write(piece)
     // An escape is one only when nothing follows it.
     await until(() => heard.length >= keys.length)

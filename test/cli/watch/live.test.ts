@@ -62,7 +62,7 @@ describe("the live screen", () => {
     showing = await startScreen({ status: counting }, io)
     await vi.advanceTimersByTimeAsync(2_000)
     expect(asked).toBeGreaterThan(10)
-    expect(io.stdout.writes.length).toBeLessThanOrEqual(22)
+    expect(io.stdout.writes.length).toBeLessThanOrEqual(23)
   })
 
   it("writes the lines that changed and no others", async () => {
@@ -83,12 +83,14 @@ describe("the live screen", () => {
       const onQuit = vi.fn()
       const { done } = await start({ onQuit })
       expect(io.keyboard.raw).toBe(true)
+      expect(io.stdout.screen.reportsMouse).toBe(true)
       io.keyboard.write(key)
       await settle()
       await done
       expect(onQuit).toHaveBeenCalledOnce()
       expect(io.stdout.screen.modes()).toEqual(clean)
       expect(io.keyboard.raw).toBe(false)
+      expect(io.stdout.screen.reportsMouse).toBe(false)
       const written = io.stdout.writes.length
       status = votingApp({ now: now + 60_000 })
       await vi.advanceTimersByTimeAsync(1_000)
@@ -147,7 +149,7 @@ describe("the live screen", () => {
     showing = await startScreen({ status: flaky, hint: ["q quits"] }, io)
     failing = true
     await vi.advanceTimersByTimeAsync(3_050)
-    expect(title()).toContain("12:03:27")
+    expect(title()).toContain("no manager answers: last seen 2025-03-02 12:03:27 UTC")
     expect(io.stdout.screen.lines().at(-1)).toBe(" no answer for 3s: cannot reach tcp://127.0.0.1:2375")
     failing = false
     await vi.advanceTimersByTimeAsync(200)

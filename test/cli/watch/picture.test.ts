@@ -46,7 +46,7 @@ describe("the picture of the voting app", () => {
 describe("the picture of a large cluster", () => {
   it("puts nodes side by side where there is room, and says how many it does not show", async () => {
     const lines = text(largeCluster(400, 8_000), 300, 60)
-    expect(lineWith(lines, " node1 ")).toMatch(/node1 .*node\d+ /)
+    expect(lineWith(lines, "● node1 ")).toMatch(/node1 .*node\d+ /)
     expect(lineWith(lines, "NODES")).toMatch(/… \d+ more nodes with \d+ tasks/)
   })
 
@@ -65,7 +65,7 @@ describe("what the picture tells", () => {
 
   it("shows a tripled clock as such, and a stopped one as paused", () => {
     const at = (speed: number) => text(votingApp({ simulation: { seed: "42", speed, started: 0 } }), 130, 30)[0]
-    expect(at(3)).toContain("seed 42  ×3")
+    expect(at(3)).toContain("×3")
     expect(at(0)).toContain("paused")
   })
 

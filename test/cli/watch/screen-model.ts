@@ -5,6 +5,8 @@ export class ScreenModel {
     ["?25", true],
     ["?7", true],
     ["?2026", false],
+    ["?1000", false],
+    ["?1006", false],
   ])
   #rows: string[] = []
   #row = 0
@@ -28,6 +30,10 @@ export class ScreenModel {
   modes(): { alternate: boolean; cursor: boolean; wrap: boolean } {
     const on = (mode: string) => this.#modes.get(mode) === true
     return { alternate: on("?1049"), cursor: on("?25"), wrap: on("?7") }
+  }
+
+  get reportsMouse(): boolean {
+    return this.#modes.get("?1000") === true
   }
 
   /** What terminals make of a frame when their size changes. */

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import * as api from "../../../client/api/index.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { missingTmux } from "../../support/tmux.ts"
 import { main, WatchedSimulation } from "../../support/watched-simulation.ts"
@@ -18,14 +19,31 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
 
   afterAll(() => simulation.stop())
 
+  /** Waits for a dry run with these texts, and accepts it. */
+  async function confirm(...texts: ReadonlyArray<string>): Promise<void> {
+    await shows("y yes", ...texts)
+    await watch.keys("y")
+    await watch.until((screen) => !screen.includes("y yes"))
+  }
+
+  async function command(line: string): Promise<void> {
+    await watch.keys(":")
+    await watch.type(line)
+  }
+
   it("shows the cluster, and a node that is drained once that is confirmed", async () => {
-    await shows("manager1", "worker3", "6/6 tasks")
+    await shows("✓ healthy", "worker3", "6/6 tasks")
     await watch.keys("G", "D")
-    await shows("Drain worker3? y yes  n no")
-    await watch.keys("n", "D", "y")
-    await shows("ready drain")
-    await watch.keys("A", "y")
-    await watch.until((screen) => !screen.includes("ready drain"))
+    await shows("Dry run", "1 task would start and 1 would stop.", "Drain worker3? y yes  n no")
+    await watch.keys("n", "D")
+    await confirm()
+    await watch.until((screen) => /○ worker3 +worker +drained/.test(screen))
+    await watch.keys("P")
+    await confirm()
+    await watch.until((screen) => /‖ worker3 +worker +paused/.test(screen))
+    await watch.keys("A")
+    await confirm()
+    await watch.until((screen) => /● worker3 +worker +ready/.test(screen))
   })
 
   it("shows in the Raft view how another manager takes over when the leader is cut off", async () => {
@@ -34,7 +52,7 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
     const leader = /◆ (manager\d)/.exec(before)?.[1] ?? ""
     const down = Array.from({ length: Number(leader.at(-1)) - 1 }, () => "j")
     await watch.keys("g", ...down, "x")
-    await shows(`Disconnect ${leader} from all other machines?`)
+    await shows(`Cut off ${leader} from all other machines?`)
     await watch.keys("y")
     await watch.until((screen) => {
       const led = [...screen.matchAll(/◆ (manager\d)/g)].map((found) => found[1])
@@ -72,6 +90,74 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
     await watch.type("logs chatter")
     await shows("chatter logs", "ahoy")
     await watch.keys("Escape")
+  })
+
+  it("lists secrets, configs, networks and volumes with their users, and removes only what is unused", async () => {
+    const engine = httpEngine(simulation.host, "test")
+    await engine.post("/secrets/create", { body: { Name: "token", Data: btoa("tomato") } })
+    await engine.post("/configs/create", { body: { Name: "motd", Data: btoa("good morning") } })
+    await watch.keys("7")
+    await shows("▸motd")
+    await watch.keys("Enter")
+    await shows("good morning")
+    await watch.keys("9")
+    await watch.until((screen) => /shop_db-data .* shop_db$/m.test(screen))
+    await watch.keys("8", "/")
+    await watch.type("backend")
+    await shows("▸shop_backend")
+    await watch.keys("X")
+    await shows("shop_backend cannot be removed: it is used by shop_db")
+    await watch.keys("y", "n", "6")
+    await shows("▸token")
+    await watch.keys("y")
+    expect(await shows("Name: token")).not.toContain(btoa("tomato"))
+    await watch.keys("Escape")
+    await shows("USED BY")
+    await watch.keys("X")
+    await confirm("Remove secret token?")
+    await shows("no secrets yet")
+  })
+
+  it("updates an image, rolls back and restarts, each after its dry run", async () => {
+    const engine = httpEngine(simulation.host, "test")
+    const template = async () => (await api.inspectService(engine, "shop_redis")).Spec.TaskTemplate
+    await command("rollback shop_redis")
+    await shows("shop_redis has no previous version", "n cancel")
+    await watch.keys("n")
+    await command("image shop_redis redis:7")
+    await shows("Image: redis:alpine -> redis:7", "would start")
+    expect((await template()).ContainerSpec?.Image).toMatch(/^redis:alpine/)
+    await confirm()
+    await shows("updating shop_redis to redis:7")
+    expect((await template()).ContainerSpec?.Image).toMatch(/^redis:7@sha256:/)
+    await command("rollback shop_redis")
+    await confirm("Image: redis:7 -> redis:alpine")
+    await shows("rolling back shop_redis")
+    expect((await template()).ContainerSpec?.Image).toMatch(/^redis:alpine/)
+    await command("restart shop_redis")
+    await confirm("Restart all tasks of shop_redis?")
+    await shows("restarting shop_redis")
+    expect((await template()).ForceUpdate).toBe(1)
+  })
+
+  it("does not apply a dry run that someone else's change has made wrong, and removes a service", async () => {
+    const engine = httpEngine(simulation.host, "test")
+    await command("restart shop_worker")
+    await shows("y yes")
+    const { ID, Version, Spec } = await api.inspectService(engine, "shop_worker")
+    await api.updateService(engine, ID, { query: { version: Version.Index }, body: { ...Spec, Labels: { by: "ann" } } })
+    await confirm()
+    await shows("nothing was done: it was changed by someone else")
+    await command("remove shop_worker")
+    await confirm("0 tasks would start and 1 would stop.")
+    await shows("removed service shop_worker")
+    expect((await api.listServices(engine)).map(({ Spec }) => Spec.Name)).not.toContain("shop_worker")
+  })
+
+  it("switches views with the mouse", async () => {
+    const column = ((await watch.screen()).split("\n")[1] ?? "").indexOf("Raft") + 1
+    await watch.write(`\u001b[<0;${column};2M\u001b[<0;${column};2m`)
+    await shows("[2 Raft]", "ENTRY")
   })
 
   it("filters events", async () => {

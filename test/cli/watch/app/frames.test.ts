@@ -4,7 +4,7 @@ import { ansiLines } from "../../../../cli/watch/ansi.ts"
 import { reduce } from "../../../../cli/watch/app/reduce.ts"
 import { render } from "../../../../cli/watch/app/render.ts"
 import { opening, type State } from "../../../../cli/watch/app/state.ts"
-import { views } from "../../../../cli/watch/app/views.ts"
+import { statusViews, views } from "../../../../cli/watch/app/views.ts"
 import { lineWidth, plainText } from "../../../../cli/watch/text.ts"
 import type { ClusterStatus } from "../../../../nodes/protocol/status.ts"
 import { anyStatus } from "../arbitrary.ts"
@@ -28,14 +28,14 @@ describe("the screen", () => {
         .map(plainText)
         .join("\n")
     const bare = shown({ ...app, simulation, nodes: [], managers: [], services: [], tasks: [] })
-    expect(bare).toMatch(/2 machines · no swarm yet/)
-    expect(bare).toContain("in no swarm: node1 node2")
+    expect(bare).toMatch(/2 machines, no swarm yet/)
+    expect(bare).toContain("not in the swarm: node1 node2")
     expect(bare).not.toContain("0/0")
-    expect(shown({ ...app, simulation, tasks: [] })).toContain("in no swarm: node1 node2")
+    expect(shown({ ...app, simulation, tasks: [] })).toContain("not in the swarm: node1 node2")
   })
 
   for (const size of sizes) {
-    for (const view of views) {
+    for (const view of statusViews) {
       const name = `${view}-${size.columns}x${size.rows}`
       it(`shows the view ${name} as it did`, async () => {
         const state = opening({ size, unicode: true, status: troubled(), view })
@@ -47,7 +47,7 @@ describe("the screen", () => {
   for (const [name, keys] of [
     ["help", ["?"]],
     ["service-tasks", ["3", "G", "k", "k", "enter"]],
-    ["node-tasks", ["1", "j", "j", "enter"]],
+    ["node-tasks", ["1", "j", "j", "j", "enter"]],
     ["yaml", ["3", "G", "y"]],
     ["describe", ["3", "G", "enter", "d"]],
     ["filter", ["4", "/", "r", "a", "f", "t"]],
@@ -83,6 +83,11 @@ describe("the screen", () => {
       "3",
       "4",
       "5",
+      "6",
+      "9",
+      "i",
+      "X",
+      "right",
       "j",
       "k",
       "g",
@@ -122,7 +127,7 @@ describe("the screen", () => {
     }
     const last = text(press(opening({ size: { columns: 80, rows: 24 }, unicode: true, status }), ["G"]))
     expect(last).toContain("node1000")
-    expect(last).toContain("node 1000/1000")
+    expect(last).toContain("1000/1000 ")
   })
 
   it("is the same for the same state", () => {

@@ -101,6 +101,17 @@ describe("the Raft view", () => {
     expect(line.trim().split(/ {1,}(?=✓)/)).toHaveLength(3)
   })
 
+  it("says what each entry did, and names both versions where logs disagree", () => {
+    const entry = (term: number, summary: string) => [{ index: 9, term, kind: "command", bytes: 5, summary } as const]
+    const managers = {
+      manager1: { log: entry(4, "update service web"), lastIndex: 9 },
+      manager2: { log: entry(3, "create secret key"), lastIndex: 9 },
+    }
+    expect(lineWith(shown(status({}, managers)), "update service")).toMatch(
+      /t4: update service web; t3: create secret key$/,
+    )
+  })
+
   const cut = ["manager2", "manager3"]
   const standing = { votes: { granted: 1, needed: 2 }, cutFrom: ["manager1"] }
   it.each([

@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest"
 import { chosenItem, itemsOf, pageOf, positionOf } from "../../../../cli/watch/app/items.ts"
 import { reduce, type ScreenEvent } from "../../../../cli/watch/app/reduce.ts"
+import { render } from "../../../../cli/watch/app/render.ts"
 import type { Effect } from "../../../../cli/watch/app/state.ts"
 import { opening, type State } from "../../../../cli/watch/app/state.ts"
-import { manager, votingApp } from "../fixture.ts"
+import { plainText } from "../../../../cli/watch/text.ts"
+import { largeCluster, manager, votingApp } from "../fixture.ts"
 import { press, troubled } from "./screen.ts"
 
 const size = { columns: 80, rows: 24 }
@@ -35,14 +37,16 @@ describe("moving about", () => {
       "events",
       "time",
     ])
-    expect(press(start(), ["5", "tab"]).view).toBe("cluster")
+    expect(press(start(), ["9", "tab"]).view).toBe("cluster")
   })
 
-  it("j and k go a row down and up among the boxes, right and left to the next one", () => {
+  it("j and k go through the nodes and on to the services; right and left jump between the two", () => {
     expect(name(start())).toBe("manager1")
-    expect(name(press(start(), ["j"]))).toBe("manager3")
+    expect(name(press(start(), ["j"]))).toBe("manager2")
     expect(name(press(start(), ["j", "k"]))).toBe("manager1")
-    expect(name(press(start(), ["right"]))).toBe("manager2")
+    expect(name(press(start(), ["G"]))).toBe("worker3")
+    expect(name(press(start(), ["G", "j"]))).toBe("voting_vote")
+    expect(name(press(start(), ["right"]))).toBe("voting_vote")
     expect(name(press(start(), ["right", "left"]))).toBe("manager1")
   })
 
@@ -81,6 +85,35 @@ describe("moving about", () => {
   })
 })
 
+describe("the mouse", () => {
+  /** Clicks on the first place where the screen shows a text. */
+  function click(state: State, text: string): State {
+    const lines = render(state).map(plainText)
+    const row = lines.findIndex((line) => line.includes(text))
+    return reduce(state, { type: "click", row, column: lines[row]?.indexOf(text) ?? -1 }).state
+  }
+
+  it.each([size, { columns: 160, rows: 50 }])("selects a row, opens it, and switches views at %j", (size) => {
+    const selected = click({ ...start(), size }, "voting_redis  ")
+    expect(name(selected)).toBe("voting_redis")
+    expect(pageOf(click(selected, "voting_redis  "))).toMatchObject({ type: "service", name: "voting_redis" })
+    expect(click(selected, "Raft").view).toBe("raft")
+    expect(click(selected, "? help").help).toBe(true)
+  })
+
+  it("does not move a long list under the pointer", () => {
+    const before = opening({ size, unicode: true, status: largeCluster(100, 100) })
+    const rowOf = (state: State) => render(state).findIndex((line) => plainText(line).includes(" node6 "))
+    expect(rowOf(click(before, "node6 "))).toBe(rowOf(before))
+  })
+
+  it("answers a question, and does nothing else while one is open", () => {
+    const asked = press(start(), ["c"])
+    expect(click(asked, "Raft")).toBe(asked)
+    expect(click(asked, "n no").prompt).toBeUndefined()
+  })
+})
+
 describe("the filter", () => {
   it("narrows the list while one types, stays with enter and goes with esc", () => {
     const typed = press(start(), ["3", "/", "v", "o", "t", "e", "enter"])
@@ -96,28 +129,38 @@ describe("the filter", () => {
 })
 
 describe("acting", () => {
-  it("asks before it drains, and does it on y only", () => {
-    expect(effectsOf(start(), "D")).toEqual([])
-    expect(effectsOf(start(), "D", "y")).toEqual([
-      { type: "availability", node: "node-manager1", name: "manager1", to: "drain" },
-    ])
-    expect(effectsOf(start(), "D", "n")).toEqual([])
-    expect(effectsOf(start(), "D", "n", "y")).toEqual([])
+  const shown = (state: State, isRefused = false): State =>
+    reduce(state, { type: "dry run", request: state.requests, dryRun: { lines: ["a plan"], isRefused } }).state
+
+  it.each<[keys: ReadonlyArray<string>, change: object]>([
+    [["D"], { type: "availability", id: "node-manager1", to: "drain" }],
+    [["j", "enter", "P"], { type: "availability", name: "manager2", to: "pause" }],
+    [["A"], { type: "availability", to: "active" }],
+    [["G", "X"], { type: "remove", kind: "nodes", name: "worker3" }],
+    [["3", "G", "R"], { type: "restart", id: "service-agent" }],
+    [["3", "G", "U"], { type: "rollback", id: "service-agent" }],
+    [["3", "G", "X"], { type: "remove", kind: "services", id: "service-agent" }],
+    [["3", "G", "i", "backspace", "8", "enter"], { type: "image", image: "portainer/agent:2.18" }],
+    [[...":image agent other:1", "enter"], { type: "image", id: "service-agent", image: "other:1" }],
+    [[...":remove agent", "enter"], { type: "remove", id: "service-agent" }],
+  ])("%j changes nothing until its dry run is shown and confirmed with y", (keys, change) => {
+    expect(effectsOf(start(), ...keys)).toMatchObject([{ type: "dry run", change }])
+    const asked = press(start(), keys)
+    expect(effectsOf(asked, "y")).toEqual([])
+    expect(effectsOf(shown(asked, true), "y")).toEqual([])
+    expect(effectsOf(shown(asked), "enter")).toEqual([])
+    expect(effectsOf(shown(asked), "n", "y")).toEqual([])
+    expect(effectsOf(shown(asked), "y")).toMatchObject([{ type: "apply", change }])
   })
 
-  it("says whose data a node keeps when it is drained", () => {
-    const state = start()
-    const mounts = {
-      ContainerSpec: { Image: "db", Mounts: [{ Type: "volume", Source: "data", Target: "/d" } as const] },
-    }
-    const services = state.status.services.map((one) => ({ ...one, Spec: { ...one.Spec, TaskTemplate: mounts } }))
-    const asked = press({ ...state, status: { ...state.status, services } }, ["D"])
-    expect(asked.prompt).toMatchObject({ question: "Drain manager1? Its volumes stay: data." })
+  it("does not take the late dry run of a cancelled change for that of the next", () => {
+    const first = press(start(), ["D"])
+    const late = { type: "dry run", request: first.requests, dryRun: { lines: [], isRefused: false } } as const
+    expect(effectsOf(reduce(press(first, ["n", "j", "D"]), late).state, "y")).toEqual([])
   })
 
-  it("P and A pause and activate the node whose page is open", () => {
-    expect(effectsOf(start(), "j", "enter", "P", "y")).toMatchObject([{ name: "manager3", to: "pause" }])
-    expect(effectsOf(start(), "A", "enter")).toMatchObject([{ to: "active" }])
+  it("X on a task does not remove its service", () => {
+    expect(effectsOf(start(), "3", "enter", "X")).toEqual([])
   })
 
   it("S asks for the number and takes no other text", () => {
@@ -133,13 +176,7 @@ describe("acting", () => {
     expect(press(start(), ["3", "G", "S"]).message?.text).toContain("agent is not a replicated service")
   })
 
-  it("R replaces the tasks of the chosen service", () => {
-    expect(effectsOf(start(), "3", "G", "R", "y")).toEqual([
-      { type: "restart", service: "service-agent", name: "agent" },
-    ])
-  })
-
-  it("c, s, x and h break and mend simulated machines", () => {
+  it("c, s, x and h break and repair simulated machines", () => {
     expect(effectsOf(start(), "c", "y")).toMatchObject([{ path: "/drydock/machines/manager1/crash" }])
     expect(effectsOf(start(), "2", "G", "s", "y")).toMatchObject([{ path: "/drydock/machines/manager3/start" }])
     expect(effectsOf(start(), "x", "y")).toMatchObject([{ path: "/drydock/network/cut", body: { A: "manager1" } }])
@@ -174,7 +211,7 @@ describe("the palette", () => {
 
   it("does what the keys do, by name", () => {
     expect(press(start(), type("raft")).view).toBe("raft")
-    expect(effectsOf(press(start(), type("drain worker1")), "y")).toMatchObject([{ name: "worker1", to: "drain" }])
+    expect(effectsOf(start(), ...type("drain worker1"))).toMatchObject([{ change: { name: "worker1", to: "drain" } }])
     expect(effectsOf(start(), ...type("scale voting_vote 9"))).toMatchObject([{ replicas: 9 }])
     expect(effectsOf(start(), ...type("speed 100"))).toMatchObject([{ body: { Speed: 100 } }])
     expect(effectsOf(start(), ...type("quit"))).toEqual([{ type: "quit" }])
@@ -186,7 +223,9 @@ describe("the palette", () => {
   })
 
   it("says what it does not know", () => {
-    expect(press(start(), type("dance")).message).toMatchObject({ text: expect.stringContaining("no command dance") })
+    expect(press(start(), type("dance")).message).toMatchObject({
+      text: expect.stringContaining("unknown command dance"),
+    })
     expect(press(start(), type("drain moon")).message).toMatchObject({ text: "no such node: moon" })
     expect(press(start(), type("speed 0")).message?.tone).toBe("bad")
   })

@@ -95,7 +95,7 @@ describe("going back in time", () => {
 
   it("refuses to act on what was, and says how to get back", () => {
     const past = inThePast()
-    for (const key of ["D", "P", "A", "S", "R", "c", "s", "x", "h", "l"]) {
+    for (const key of ["D", "P", "A", "S", "R", "i", "U", "X", "c", "s", "x", "h", "l"]) {
       const { state, effects } = reduce(past, { type: "key", key })
       expect([key, effects, state.prompt]).toEqual([key, [], undefined])
       expect(lines(state).at(-1)).toBe(" the past cannot be changed: press T to return to now")
@@ -144,7 +144,7 @@ describe("going back in time", () => {
   })
 
   it("shows what it shows whoever types, and never acts on the cluster from the past", () => {
-    const keys = [..."[]{}<>tT+-.,12345jkDPASRcsxhl: 0/", "enter", "esc", "tab", "backspace"]
+    const keys = [..."[]{}<>tT+-.,12345jkDPASRiUXwycsxhl: 0/", "enter", "esc", "tab", "backspace"]
     const happening = fc.oneof(
       { weight: 8, arbitrary: fc.constantFrom(...keys).map((key): ScreenEvent => ({ type: "key", key })) },
       { weight: 2, arbitrary: fc.integer({ min: started, max: now }).map((at) => lookAt(at)) },

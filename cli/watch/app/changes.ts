@@ -1,0 +1,53 @@
+import type { ResourceView } from "./views.ts"
+
+export type Availability = "active" | "pause" | "drain"
+
+/** A change of the cluster that is confirmed with its dry run. `id` and `name` are those of its object. */
+export type Change = { readonly id: string; readonly name: string } & (
+  | { readonly type: "availability"; readonly to: Availability }
+  | { readonly type: "restart" }
+  | { readonly type: "image"; readonly image: string }
+  | { readonly type: "rollback" }
+  | { readonly type: "remove"; readonly kind: "services" | "nodes" }
+  /** `usedBy`: names of services. `node`: where a volume or a local network is. */
+  | {
+      readonly type: "remove resource"
+      readonly kind: ResourceView
+      readonly usedBy: ReadonlyArray<string>
+      readonly node: string | undefined
+    }
+)
+
+/** What a change would do. If it is refused, the lines say why, and it cannot be confirmed. */
+export interface DryRun {
+  readonly lines: ReadonlyArray<string>
+  readonly isRefused: boolean
+}
+
+const availabilityWords = {
+  drain: ["Drain", "drained"],
+  pause: ["Pause", "paused"],
+  active: ["Activate", "active"],
+} as const
+
+/** The question before a change, and the message after it. */
+export function wordsFor(change: Change): { readonly question: string; readonly done: string } {
+  const { name } = change
+  switch (change.type) {
+    case "availability": {
+      const [verb, state] = availabilityWords[change.to]
+      return { question: `${verb} ${name}?`, done: `${name} is now ${state}` }
+    }
+    case "restart":
+      return { question: `Restart all tasks of ${name}?`, done: `restarting ${name}` }
+    case "image":
+      return { question: `Update ${name} to ${change.image}?`, done: `updating ${name} to ${change.image}` }
+    case "rollback":
+      return { question: `Roll back ${name}?`, done: `rolling back ${name}` }
+    case "remove":
+    case "remove resource": {
+      const noun = change.kind.slice(0, -1)
+      return { question: `Remove ${noun} ${name}?`, done: `removed ${noun} ${name}` }
+    }
+  }
+}

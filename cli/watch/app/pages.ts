@@ -1,0 +1,83 @@
+import * as act from "./actions.ts"
+import { doing, showMessage, still, type Transition } from "./actions.ts"
+import { chosenItem, pageOf } from "./items.ts"
+import { modelOf } from "./model.ts"
+import { describeLines } from "./object-lines.ts"
+import { canGoBack, refusal } from "./past.ts"
+import { bottom, type Page, type State, top } from "./state.ts"
+import { goToPast } from "./time-travel.ts"
+
+export const open = (state: State, page: Page): State => ({ ...state, pages: [...state.pages, page] })
+
+export function openSelected(state: State): Transition {
+  const item = chosenItem(state)
+  switch (item?.type) {
+    case "node":
+      return still(open(state, { type: "node", id: item.id, name: item.node.name, position: top }))
+    case "manager": {
+      const known = modelOf(state.status, state.unicode).nodes.has(item.manager.nodeId)
+      if (!known) return showMessage(state, `${item.manager.name} is not a node of the cluster`)
+      return still(open(state, { type: "node", id: item.manager.nodeId, name: item.manager.name, position: top }))
+    }
+    case "service":
+      return still(open(state, { type: "service", id: item.id, name: item.service.name, position: top }))
+    case "task":
+      return openText(state, "describe", describeLines)
+    case "event":
+      return canGoBack(state) ? goToPast(state, { at: item.event.at }) : openText(state, "describe", describeLines)
+    case "resource": {
+      const { name, content } = item.resource
+      if (content === undefined) return openText(state, "describe", describeLines)
+      return still(
+        open(state, { type: "text", name, lines: content.replaceAll("\t", "    ").split(/\r?\n/), position: top }),
+      )
+    }
+    default:
+      return still(state)
+  }
+}
+
+/** Opens the full text of the selected object. */
+export function openText(state: State, what: string, lines: (object: unknown) => ReadonlyArray<string>): Transition {
+  const item = chosenItem(state)
+  const model = modelOf(state.status, state.unicode)
+  const page = pageOf(state)
+  const named = (name: string, object: unknown): Transition =>
+    still(open(state, { type: "text", name: `${name} ${what}`, lines: lines(object), position: top }))
+  switch (item?.type) {
+    case "node":
+      return named(item.node.name, model.nodes.get(item.id))
+    case "manager":
+      return named(item.manager.name, item.manager)
+    case "service":
+      return named(item.service.name, model.services.get(item.id))
+    case "task":
+      return named(item.name, item.task)
+    case "event":
+      return named("event", item.event)
+    case "resource":
+      return named(item.resource.name, item.resource.object)
+    case "line":
+      return still(state)
+    default:
+      if (page?.type === "node") return named(page.name, model.nodes.get(page.id))
+      if (page?.type === "service") return named(page.name, model.services.get(page.id))
+      return showMessage(state, "nothing is selected")
+  }
+}
+
+export function openLogs(state: State): Transition {
+  const refused = refusal(state)
+  if (refused !== undefined) return showMessage(state, refused)
+  const item = chosenItem(state)
+  if (item?.type === "task") return followLogs(state, item.name, `/tasks/${item.id}/logs`)
+  const service = act.selectedService(state)
+  if (service === undefined) return showMessage(state, "select a service or task first (view 1 or 3)")
+  return followLogs(state, service.name, `/services/${service.id}/logs`)
+}
+
+export function followLogs(state: State, name: string, path: string): Transition {
+  const stream = state.requests + 1
+  const page: Page = { type: "logs", name: `${name} logs`, stream, lines: [], ended: undefined, position: bottom }
+  return doing(open({ ...state, requests: stream }, page), { type: "logs", path, stream })
+}

@@ -1,0 +1,142 @@
+import { isDeepStrictEqual } from "node:util"
+import * as api from "../../../client/api/index.ts"
+import { at, type Engine } from "../../../client/engine-client.ts"
+import { CliError } from "../../../client/errors.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { prepareImage } from "../../service/distribution.ts"
+import { specChanges } from "../../stack/spec-diff.ts"
+import { planLines } from "../dry-run.ts"
+import { listed, withoutDigest } from "../words.ts"
+import type { Change } from "./changes.ts"
+
+/** A change after its dry run. `apply` does exactly what the lines describe. */
+export interface PreparedChange {
+  readonly lines: ReadonlyArray<string>
+  apply(engine: Engine): Promise<void>
+}
+
+/** Makes the dry run of a change. Rejects with the reason if the cluster would refuse it. */
+export async function prepareChange(engine: Engine, change: Change): Promise<PreparedChange> {
+  if (change.type === "remove resource") return prepareResourceRemoval(engine, change)
+  if (change.type === "remove") {
+    return change.kind === "nodes" ? prepareNodeRemoval(engine, change) : prepareServiceRemoval(engine, change)
+  }
+  if (change.type === "availability") {
+    const read = (from: Engine) => api.inspectNode(from, change.id)
+    const node = await read(engine)
+    const body = { ...node.Spec, Availability: change.to }
+    return prepareUpdate(engine, { path: at("nodes", node.ID, "/update"), before: node, read, body, notes: [] })
+  }
+  const read = (from: Engine) => api.inspectService(from, change.id, { query: { insertDefaults: false } })
+  const service = await read(engine)
+  const { Spec, PreviousSpec } = service
+  const update = { path: at("services", service.ID, "/update"), before: service, read }
+  if (change.type === "restart") {
+    const TaskTemplate = { ...Spec.TaskTemplate, ForceUpdate: (Spec.TaskTemplate.ForceUpdate ?? 0) + 1 }
+    return prepareUpdate(engine, { ...update, body: { ...Spec, TaskTemplate }, notes: [] })
+  }
+  if (change.type === "rollback") {
+    if (PreviousSpec === undefined) throw new CliError(`${change.name} has no previous version to roll back to.`)
+    const notes = differences(Spec, PreviousSpec)
+    return prepareUpdate(engine, { ...update, body: Spec, query: { rollback: "previous" }, notes })
+  }
+  const ContainerSpec = { ...Spec.TaskTemplate.ContainerSpec, Image: change.image }
+  const changed = { ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ContainerSpec } }
+  const { spec, unpinned } = await prepareImage({ engine }, changed, true)
+  const warning = `Warning: could not resolve the digest of ${unpinned}. The image may not exist, or may need a login.`
+  const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [warning])]
+  return prepareUpdate(engine, { ...update, body: spec, notes })
+}
+
+interface Versioned {
+  readonly Version: { readonly Index: number }
+  readonly Spec: unknown
+}
+
+interface Update {
+  readonly path: string
+  readonly before: Versioned
+  readonly read: (engine: Engine) => Promise<Versioned>
+  readonly body: unknown
+  readonly query?: Readonly<Record<string, string>>
+  /** Lines to show before the plan. */
+  readonly notes: ReadonlyArray<string>
+}
+
+async function prepareUpdate(
+  engine: Engine,
+  { path, before, read, body, query, notes }: Update,
+): Promise<PreparedChange> {
+  const planned = { Method: "POST", Path: path, Query: { ...query, version: String(before.Version.Index) }, Body: body }
+  const plan = await api.planChanges(engine, { body: { Changes: [planned] } })
+  return {
+    lines: [...notes, ...planLines(plan)],
+    async apply(current) {
+      // The version also changes with the object's status, which does not make the dry run wrong. A new spec does.
+      const now = await read(current)
+      if (!isDeepStrictEqual(now.Spec, before.Spec)) {
+        throw new CliError("nothing was done: it was changed by someone else after the dry run")
+      }
+      await current.post(path, { query: { ...query, version: now.Version.Index }, body })
+    },
+  }
+}
+
+function differences(before: ServiceSpec, after: ServiceSpec): ReadonlyArray<string> {
+  const shown = (value: unknown): string => (value === undefined ? "(none)" : JSON.stringify(value))
+  // The comparison is that of `stack diff`, which goes by the stack's label for the image.
+  const others = specChanges(before, after, (id) => id).filter(({ path }) => !path.endsWith("ContainerSpec.Image"))
+  return [
+    ...imageDifference(before.TaskTemplate.ContainerSpec?.Image, after.TaskTemplate.ContainerSpec?.Image),
+    ...others.map(
+      (change) =>
+        `${change.path.replace(/^TaskTemplate\.(ContainerSpec\.)?/, "")}: ${shown(change.before)} -> ${shown(change.after)}`,
+    ),
+  ]
+}
+
+function imageDifference(before = "", after = ""): ReadonlyArray<string> {
+  if (before === after) return []
+  const isSameName = withoutDigest(before) === withoutDigest(after)
+  return [isSameName ? `Image: ${before} -> ${after}` : `Image: ${withoutDigest(before)} -> ${withoutDigest(after)}`]
+}
+
+async function prepareServiceRemoval(engine: Engine, { id }: Change): Promise<PreparedChange> {
+  const path = at("services", id)
+  const plan = await api.planChanges(engine, { body: { Changes: [{ Method: "DELETE", Path: path }] } })
+  return { lines: ["Warning: this cannot be undone.", ...planLines(plan)], apply: (current) => current.delete(path) }
+}
+
+async function prepareNodeRemoval(engine: Engine, { id, name }: Change): Promise<PreparedChange> {
+  const { Status, ManagerStatus } = await api.inspectNode(engine, id)
+  if (ManagerStatus) throw new CliError(`${name} is a manager. Demote it first: docker node demote ${name}`)
+  if (Status.State !== "down") throw new CliError(`${name} is not down. Run docker swarm leave on it first.`)
+  return {
+    lines: [`Warning: ${name} would have to join the swarm again.`, "It is down, so its tasks were already replaced."],
+    apply: (current) => current.delete(at("nodes", id)),
+  }
+}
+
+async function prepareResourceRemoval(
+  engine: Engine,
+  { kind, id, name, usedBy, node }: Extract<Change, { type: "remove resource" }>,
+): Promise<PreparedChange> {
+  if (usedBy.length > 0) throw new CliError(`${name} cannot be removed: it is used by ${listed(usedBy)}.`)
+  const path = at(kind, id)
+  const lines = ["No service uses it, so no task would start or stop."]
+  if (kind === "networks") {
+    if (node !== undefined && ["bridge", "host", "none"].includes(name)) {
+      throw new CliError(`${name} is a predefined network and cannot be removed.`)
+    }
+    const { Ingress } = await api.inspectNetwork(engine, id)
+    if (Ingress) lines.unshift("Warning: without the ingress network, services cannot publish ports on all nodes.")
+  }
+  if (node === undefined) {
+    return { lines: ["Warning: this cannot be undone.", ...lines], apply: (current) => current.delete(path) }
+  }
+  // Each engine has volumes of its own, and another may have one of the same name. So only this engine is ever asked.
+  const { Name } = await api.getInfo(engine)
+  if (Name !== node) throw new CliError(`${name} is on ${node}, and the screen is connected to ${Name}.`)
+  const loss = kind === "volumes" ? `all data in it on ${node} would be deleted` : "this cannot be undone"
+  return { lines: [`Warning: ${loss}.`, ...lines], apply: () => engine.delete(path) }
+}

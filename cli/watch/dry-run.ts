@@ -1,0 +1,37 @@
+import type { Plan } from "../../scheduler/plan/plan.ts"
+import { counted } from "./words.ts"
+
+/** A plan lists at most this many steps and warnings of each kind. */
+const listed_max = 200
+
+/** What a change would do, for a confirmation: first the totals and the warnings, then each step. */
+export function planLines({ Steps, Unplaced, LeftBehind = [], Duration_ms }: Plan): ReadonlyArray<string> {
+  const starts = Steps.filter(({ Action }) => Action === "start").length
+  const totals =
+    Steps.length === 0
+      ? "No task would start or stop."
+      : `${counted(starts, "task")} would start and ${Steps.length - starts} would stop.`
+  const width = Steps.reduce((most, step) => Math.max(most, taskName(step).length), 0)
+  return [
+    totals,
+    ...(Duration_ms === undefined ? ["Warning: this would not finish within a day."] : []),
+    ...limited(Unplaced, (task) => `Warning: ${taskName(task)} would not run: ${task.Reason}`),
+    ...limited(
+      LeftBehind,
+      (task) =>
+        `Warning: ${taskName(task)} would start on ${task.Node} without its data: volume ${task.Volume} is on ${task.Nodes.join(", ")}`,
+    ),
+    ...limited(Steps, (step) => {
+      const at = `+${Math.round(step.At_ms / 1_000)}s`.padStart(6)
+      return `${at}  ${step.Action.padEnd(5)}  ${taskName(step).padEnd(width)}  on ${step.Node}`
+    }),
+  ]
+}
+
+function limited<A>(all: ReadonlyArray<A>, line: (one: A) => string): ReadonlyArray<string> {
+  const more = all.length - listed_max
+  return [...all.slice(0, listed_max).map(line), ...(more > 0 ? [`and ${more} more`] : [])]
+}
+
+const taskName = ({ Service, Slot }: { readonly Service: string; readonly Slot?: number }): string =>
+  Slot === undefined ? Service : `${Service}.${Slot}`

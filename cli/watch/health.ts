@@ -1,0 +1,55 @@
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { NodeRow } from "./node-rows.ts"
+import type { Quorum } from "./quorum.ts"
+import type { ServiceRow } from "./services.ts"
+import { counted, type Level } from "./words.ts"
+
+/** The one line that says how a cluster is. The screen and the dashboard both start with it. */
+export interface ClusterHealth {
+  readonly level: Level
+  readonly text: string
+}
+
+/** The worst problems come first, because a narrow screen cuts the line off. */
+export function clusterHealth(
+  { simulation }: ClusterStatus,
+  quorum: Quorum,
+  nodes: ReadonlyArray<NodeRow>,
+  services: ReadonlyArray<ServiceRow>,
+): ClusterHealth {
+  const outside = simulation?.outside?.length ?? 0
+  if (nodes.length === 0 && quorum.managers === 0 && outside > 0) {
+    return { level: "warn", text: `${counted(outside, "machine")}, no swarm yet` }
+  }
+  // Without a leader nobody updates the store, so what it says of services and workers may be out of date.
+  if (quorum.isLost) {
+    return {
+      level: "bad",
+      text: `quorum lost: ${quorum.reachable} of ${counted(quorum.managers, "manager")} reachable`,
+    }
+  }
+  if (quorum.leader === undefined) return { level: "bad", text: "no leader: waiting for an election" }
+  const degraded = services.filter(({ condition }) => condition.level === "bad").length
+  const failures = [
+    ...(degraded > 0 ? [`${counted(degraded, "service")} degraded`] : []),
+    // Drained and paused nodes are no problem: somebody has asked for that.
+    ...tally(
+      nodes.filter(({ level }) => level === "bad").map(({ outage, state }) => outage ?? state),
+      "node",
+    ),
+  ]
+  const changing = services.filter(({ condition }) => condition.level === "warn")
+  const changes = tally(
+    changing.map(({ condition }) => condition.state),
+    "service",
+  )
+  if (failures.length + changes.length === 0) return { level: "good", text: "healthy" }
+  return { level: failures.length > 0 ? "bad" : "warn", text: [...failures, ...changes].join(", ") }
+}
+
+/** "2 nodes down", "1 node cut off". */
+function tally(states: ReadonlyArray<string>, noun: string): ReadonlyArray<string> {
+  const counts = new Map<string, number>()
+  for (const state of states) counts.set(state, (counts.get(state) ?? 0) + 1)
+  return Array.from(counts, ([state, count]) => `${counted(count, noun)} ${state}`)
+}

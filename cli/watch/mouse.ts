@@ -1,0 +1,48 @@
+const csi = "\u001b["
+
+/** No report is longer, so input that only looks like one cannot swallow the keys after it. */
+const report_max = 20
+
+/**
+ * Finds mouse reports in readline's keys. Readline does not know them: it passes on their first three characters as a
+ * sequence, and the rest as if they had been typed.
+ */
+export class MouseReader {
+  readonly #onKey: (key: string) => void
+  readonly #onClick: (column: number, row: number) => void
+  /** What has come of a report "ESC [ < button ; column ; row M". A release ends in "m". */
+  #report: string | undefined
+  /** A terminal without that form sends "ESC [ M" and three characters, which are dropped: they are not keys. */
+  #toDrop = 0
+
+  /** The wheel becomes the keys "up" and "down". Clicks are counted from 0. */
+  constructor(onKey: (key: string) => void, onClick: (column: number, row: number) => void) {
+    this.#onKey = onKey
+    this.#onClick = onClick
+  }
+
+  /** Whether this input is part of a report. */
+  takes(sequence: string): boolean {
+    if (this.#toDrop > 0) this.#toDrop--
+    else if (sequence === `${csi}M`) this.#toDrop = 3
+    else if (sequence === `${csi}<`) this.#report = ""
+    else return this.#continues(sequence)
+    return true
+  }
+
+  #continues(sequence: string): boolean {
+    const report = this.#report
+    this.#report = undefined
+    if (report === undefined || report.length > report_max || !/^[\d;Mm]$/.test(sequence)) return false
+    if (sequence === "M") this.#pressed(report)
+    else if (sequence !== "m") this.#report = report + sequence
+    return true
+  }
+
+  #pressed(report: string): void {
+    const [button, column = 0, row = 0] = report.split(";").map(Number)
+    if (button === 0) this.#onClick(column - 1, row - 1)
+    else if (button === 64) this.#onKey("up")
+    else if (button === 65) this.#onKey("down")
+  }
+}

@@ -1,0 +1,26 @@
+/** How well something is. Also the name of its colour. */
+export type Level = "good" | "warn" | "bad"
+
+/** "1 node", "2 nodes". */
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`
+
+/** "a, b, c and 4 more". */
+export function listed(names: ReadonlyArray<string>, named_max = 3): string {
+  const more = names.length - named_max
+  return `${names.slice(0, named_max).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
+}
+
+/** Formats bytes: 512M, 1.5G. */
+export function bytes(amount: number): string {
+  if (!(amount >= 1)) return "0"
+  const units = ["", "K", "M", "G", "T", "P"]
+  const unit = Math.min(units.length - 1, Math.floor(Math.log2(amount) / 10))
+  const value = amount / 1024 ** unit
+  return `${value >= 10 ? Math.round(value) : Number(value.toFixed(1))}${units[unit]}`
+}
+
+/** Formats billionths of a CPU: 0.25, 4. */
+export const cpus = (nanoCPUs: number): string => String(Math.round(nanoCPUs / 1e7) / 100)
+
+/** An image's name without its digest. */
+export const withoutDigest = (image: string): string => image.replace(/@sha256:.*/, "")

@@ -1,0 +1,34 @@
+import type { Instant } from "../../../core/instant.ts"
+import type { Node } from "../../../core/model/node.ts"
+
+/** A manager that leaves a Raft request unanswered for this long counts as unreachable. */
+const answer_ms = 1_000
+
+/**
+ * Which managers answer this one. Normally the leader knows that, and writes it to the store. Without a quorum there
+ * is no leader and the store is frozen, but every manager keeps asking the others for votes.
+ */
+export class ManagerContact {
+  /** By node ID: when the oldest request without an answer was sent. */
+  readonly #waitingSince = new Map<string, Instant>()
+
+  sent(to: string, type: string, now: Instant): void {
+    if (!type.endsWith("-reply") && !this.#waitingSince.has(to)) this.#waitingSince.set(to, now)
+  }
+
+  received(from: string): void {
+    this.#waitingSince.delete(from)
+  }
+
+  /** The nodes, with the managers that do not answer marked as unreachable. */
+  withReachability(nodes: ReadonlyArray<Node>, now: Instant): ReadonlyArray<Node> {
+    return nodes.map((node) => {
+      if (node.ManagerStatus === undefined) return node
+      const isSilent = now - (this.#waitingSince.get(node.ID) ?? now) > answer_ms
+      if (isSilent) return { ...node, ManagerStatus: { ...node.ManagerStatus, Reachability: "unreachable" } }
+      // The store may still say "down" of a manager that has come back: nobody can correct it now.
+      const isOutdated = node.ManagerStatus.Reachability === "unreachable" && !this.#waitingSince.has(node.ID)
+      return isOutdated ? { ...node, ManagerStatus: { ...node.ManagerStatus, Reachability: "unknown" } } : node
+    })
+  }
+}

@@ -1,0 +1,47 @@
+import { nodeName } from "../../core/model/node.ts"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import { isTerminal, isToRun } from "../../core/model/task-state.ts"
+import type { Change } from "../../core/store/change.ts"
+import type { ClusterStore } from "../../core/store/store.ts"
+
+/** Further changes of an entry are counted. */
+const named_max = 3
+
+/**
+ * What the changes of a log entry do, in one line: "create service web, web.1 assigned to worker2". An entry holds
+ * objects as they are afterwards, so this cannot say which field changed.
+ */
+export function summarizeChanges(changes: ReadonlyArray<Change>, store: ClusterStore): string {
+  const named = changes.slice(0, named_max).map((change) => summarize(change, store))
+  const more = changes.length - named.length
+  return `${named.join(", ")}${more > 0 ? ` and ${more} more` : ""}`
+}
+
+function summarize(change: Change, store: ClusterStore): string {
+  const noun = change.table.slice(0, -1)
+  if (change.op === "delete") return `remove ${noun} ${change.id.slice(0, 12)}`
+  if (change.table === "tasks") return summarizeTask(change.object, store)
+  if (change.table === "nodes") {
+    const { Spec, Status, Description } = change.object
+    const availability = Spec.Availability === "active" ? "" : ` (${Spec.Availability})`
+    return Description.Hostname === "" ? "add a node" : `${Description.Hostname} is ${Status.State}${availability}`
+  }
+  const { object } = change
+  const verb = "CreatedAt" in object && object.CreatedAt === object.UpdatedAt ? "create" : "update"
+  const name = "Spec" in object && "Name" in object.Spec ? ` ${object.Spec.Name}` : ""
+  return `${verb} ${noun}${name}${change.table === "services" ? updateState(change.object) : ""}`
+}
+
+const updateState = ({ UpdateStatus }: Service): string =>
+  UpdateStatus?.State === undefined ? "" : ` (${UpdateStatus.State.replace("_", " ")})`
+
+function summarizeTask({ ServiceID, Slot, NodeID, Status, DesiredState }: Task, store: ClusterStore): string {
+  const service = store.get("services", ServiceID)?.Spec.Name ?? "task"
+  const name = Slot ? `${service}.${Slot}` : service
+  const node = NodeID === undefined ? undefined : store.get("nodes", NodeID)
+  const place = node === undefined ? "" : ` ${Status.State === "assigned" ? "to" : "on"} ${nodeName(node)}`
+  const isStopping = !isToRun(DesiredState) && !isTerminal(Status.State)
+  if (isStopping) return `stop ${name}${node === undefined ? "" : ` on ${nodeName(node)}`}`
+  return `${name} ${Status.State === "shutdown" ? "shut down" : Status.State}${place}`
+}

@@ -1,0 +1,119 @@
+import { describe, expect, it } from "vitest"
+import { render } from "../../../cli/watch/app/render.ts"
+import { opening } from "../../../cli/watch/app/state.ts"
+import { clusterViewOf } from "../../../cli/watch/cluster-view.ts"
+import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
+import { plainText } from "../../../cli/watch/text.ts"
+import { statusOf } from "../../../sim/cluster/status.ts"
+import { Cluster } from "../../../sim/index.ts"
+
+function running(workers = 2) {
+  const cluster = new Cluster({ seed: 1, managers: 3, workers })
+  cluster.deploy({ text: "services: { web: { image: nginx, deploy: { mode: global } } }" }, "a")
+  cluster.converge()
+  const { world, journal } = cluster
+  const status = () => statusOf(world, journal, world.mostUpToDateManager(), { speed: 1, hostOf: () => undefined })
+  const screen = (columns = 80, rows = 24, view: "cluster" | "raft" = "cluster") =>
+    render(opening({ size: { columns, rows }, unicode: false, status: status(), view })).map(plainText)
+  return { cluster, screen, view: () => clusterViewOf(status(), asciiGlyphs) }
+}
+
+const followers = (cluster: Cluster): ReadonlyArray<string> =>
+  ["manager1", "manager2", "manager3"].filter((name) => name !== cluster.leader())
+
+describe("the line of health of a running simulation", () => {
+  it.each<[string, (cluster: Cluster) => void]>([
+    ["healthy", () => {}],
+    ["healthy", (cluster) => cluster.drain("worker1")],
+    ["1 service degraded, 1 node crashed", (cluster) => cluster.crash("worker1")],
+    ["1 service degraded, 1 node cut off", (cluster) => cluster.isolate("worker1")],
+    ["quorum lost: 1 of 3 managers reachable", (cluster) => followers(cluster).map((name) => cluster.crash(name))],
+    ["quorum lost: 1 of 3 managers reachable", (cluster) => followers(cluster).map((name) => cluster.isolate(name))],
+    ["quorum lost: 0 of 3 managers reachable", (cluster) => [1, 2, 3].map((n) => cluster.crash(`manager${n}`))],
+  ])("says %s (%#)", (text, strike) => {
+    const { cluster, screen, view } = running()
+    strike(cluster)
+    cluster.run("3s")
+    expect(view().health.text).toBe(text)
+    expect(screen()[0]).toContain(text)
+    expect(screen().join("\n")).toContain("manager3")
+  })
+
+  it.each(["crash", "isolate"] as const)("marks no leader between a %s of the leader and the election", (fault) => {
+    const { cluster, view } = running()
+    cluster[fault](cluster.leader() ?? "")
+    expect(view().health.text).toBe("no leader: waiting for an election")
+    expect(view().nodes.filter(({ leader }) => leader)).toEqual([])
+  })
+})
+
+describe("a service that does not work is degraded at every moment, comes first, and has its reason", () => {
+  it.each([
+    ['command: sh -c "exit 3"', /non-zero exit \(3\)/],
+    ['command: sh -c "sleep 4; exit 3"', /non-zero exit \(3\)/],
+    ["command: 'true'", /exited with code 0/],
+    ['command: sh -c "exit 3", deploy: { restart_policy: { condition: none } }', /not restarted: .*exit \(3\)/],
+    ["deploy: { placement: { constraints: [node.labels.gpu == yes] } }", /no suitable node/],
+    [
+      "command: sleep 1d, init: true, healthcheck: { test: 'false', interval: 1s, retries: 1 }",
+      /unhealthy|health check/,
+    ],
+  ])("%s", (keys, reason) => {
+    const { cluster, screen, view } = running()
+    cluster.deploy({ text: `services: { bad: { image: busybox, ${keys} } }` }, "z")
+    cluster.run("60s")
+    for (let second = 0; second < 12; second++) {
+      cluster.run("1s")
+      expect(view().health.text).toBe("1 service degraded")
+    }
+    const lines = screen(160, 50)
+    expect(lines[lines.findIndex((line) => line.includes("SERVICES")) + 1]).toMatch(/z_bad .* degraded/)
+    expect(view().services.find(({ name }) => name === "z_bad")?.condition.reason).toMatch(reason)
+  })
+})
+
+describe("the first view", () => {
+  it("gives crashed, cut off, drained and paused nodes their own symbols and words, without colour or Unicode", () => {
+    const { cluster, screen } = running(5)
+    cluster.crash("worker1")
+    cluster.isolate("worker2")
+    cluster.drain("worker3")
+    const { Version, Spec } = cluster.node("worker4")
+    cluster.request({
+      op: "node.update",
+      name: "worker4",
+      version: Version.Index,
+      spec: { ...Spec, Availability: "pause" },
+    })
+    cluster.run("1s")
+    const rows = screen(100, 30).flatMap((line) =>
+      [/(\S) worker\d +worker +(.+?) {2}/.exec(line)?.slice(1).join(" ")].filter(Boolean),
+    )
+    expect(rows).toEqual(["x crashed", "/ cut off", "o drained", "= paused", "+ ready"])
+  })
+
+  it("shows a node with a problem on the first screen of a large cluster", () => {
+    const { cluster, screen } = running(30)
+    cluster.crash("worker27")
+    expect(screen().join("\n")).toMatch(/x worker27 +worker +crashed/)
+  })
+
+  it.each([
+    [80, 24],
+    [160, 50],
+  ])("has no empty line at %ix%i", (columns, rows) => {
+    const lines = running(3).screen(columns, rows)
+    expect(lines).toHaveLength(rows - 1)
+    expect(lines.filter((line) => line === "")).toEqual([])
+  })
+})
+
+it("the Raft view says what the entries of a running simulation did", () => {
+  const { cluster, screen } = running()
+  cluster.drain("worker1")
+  cluster.run("1s")
+  const text = screen(160, 70, "raft").join("\n")
+  expect(text).toMatch(/worker1 is ready \(drain\), stop a_web on worker1/)
+  expect(text).toContain("a_web running on worker2")
+  expect(text).not.toMatch(/\dB\b/)
+})
