@@ -123,7 +123,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     seed,
     managers,
     workers,
-    status: () => servers.status(),
+    status: () => (options.screen ? servers.statusWithUsage() : servers.status()),
   })
   yield* file ? Effect.raceFirst(shown, file.broken) : shown
 })

@@ -1,8 +1,10 @@
+import { setTimeout as pause } from "node:timers/promises"
 import { CliError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import type { Millis } from "../../core/instant.ts"
 import type { TlsOptions } from "../../nodes/engine/client/client.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import { notMeasuredYet } from "../../nodes/protocol/usage.ts"
 import { ansiLines } from "./ansi.ts"
 import type { HistorySnapshot } from "./app/history.ts"
 import { render } from "./app/render.ts"
@@ -72,9 +74,19 @@ async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
   await showing.done
 }
 
+const firstMeasurement_ms = 1_000
+
 /** The cluster now, or as it was. */
 async function loadPicture(managers: Managers, { host, at_ms, view }: WatchArgs): Promise<PictureSource> {
-  const status = await managers.status()
+  let status = await managers.status()
+  if (
+    view === "cluster" &&
+    Object.values(status.usage ?? {}).some(({ Unknown }) => Unknown === notMeasuredYet.Unknown)
+  ) {
+    // Nodes are measured only once somebody has asked.
+    await pause(firstMeasurement_ms)
+    status = await managers.status()
+  }
   const { engine } = managers
   if (at_ms === undefined && view !== undefined && isResourceView(view)) {
     return { status, listings: { [view]: { resources: await listResources(engine, view) } } }

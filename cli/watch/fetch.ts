@@ -9,13 +9,16 @@ export const timeout_ms = 5_000
 
 /**
  * Reads the cluster's status from a manager. Rejects with CliError if it cannot be reached, does not answer, or is not
- * a Drydock manager. `withRaft`: with Raft's recent messages, and what each log entry did.
+ * a Drydock manager. `inFull`: with Raft's recent messages, what each log entry did, and the nodes' use.
  */
-export async function fetchStatus(engine: Engine, host: string, withRaft = false): Promise<ClusterStatus> {
+export async function fetchStatus(engine: Engine, host: string, inFull = false): Promise<ClusterStatus> {
   const notDrydock = `${host} answers, but not as a Drydock manager: it has no /drydock/status`
   const signal = AbortSignal.timeout(timeout_ms)
   try {
-    const answer = await api.getUnknown(engine, "/drydock/status", { signal, ...(withRaft && { query: { said: 1 } }) })
+    const answer = await api.getUnknown(engine, "/drydock/status", {
+      signal,
+      ...(inFull && { query: { said: 1, usage: 1 } }),
+    })
     if (!isStatus(answer)) throw new CliError(notDrydock)
     return answer
   } catch (error) {

@@ -10,6 +10,7 @@ import { opening, type State } from "./app/state.ts"
 import { isResourceView } from "./app/views.ts"
 import { readKeys } from "./keys.ts"
 import type { ScreenIo, ScreenOptionsWithSource, StartOptions } from "./options.ts"
+import { runShell, type ShellTarget } from "./shell.ts"
 import { openScreen, type Terminal } from "./terminal.ts"
 
 const interval_ms_min = 100
@@ -45,6 +46,7 @@ class LiveView {
   /** The time that the last frame took. */
   #drawing_ms = 0
   #settle: () => void = () => {}
+  readonly #stopped = new AbortController()
 
   constructor(options: StartOptions, io: ScreenIo, first: ClusterStatus) {
     this.#options = options
@@ -106,6 +108,7 @@ class LiveView {
     for (const effect of effects) {
       if (effect.type === "quit") this.#quit()
       else if (effect.type === "suspend") this.#suspend()
+      else if (effect.type === "shell") void this.#openShell(effect)
       else if (effect.type === "mouse") this.#terminal?.useMouse(effect.isOn)
       else if (effect.type === "look back") this.#lookBack?.ask(effect.ask)
       else void this.#performer?.perform(effect)
@@ -173,6 +176,19 @@ class LiveView {
     })
   }
 
+  async #openShell(target: ShellTarget): Promise<void> {
+    const terminal = this.#terminal
+    const engine = this.#options.engine?.client(this.#latest)
+    if (terminal === undefined || engine === undefined) return
+    this.#stopReading()
+    terminal.leave()
+    const message = await runShell(engine, target, this.#io, this.#stopped.signal)
+    if (this.#terminal !== terminal) return
+    this.#enter()
+    this.#readInput()
+    this.#dispatch({ type: "told", message })
+  }
+
   readonly #stop = (): void => {
     const terminal = this.#terminal
     if (terminal === undefined) return
@@ -180,6 +196,7 @@ class LiveView {
     clearTimeout(this.#turnTimer)
     clearTimeout(this.#frameTimer)
     this.#performer?.stop()
+    this.#stopped.abort()
     for (const signal of signals) process.off(signal, this.#quit)
     this.#stopReading()
     terminal.leave()

@@ -1,6 +1,7 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Node } from "../../core/model/node.ts"
-import type { ClusterStatus, ManagerView, UsageView } from "../../nodes/protocol/status.ts"
+import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
+import type { NodeUsage } from "../../nodes/protocol/usage.ts"
 import type { NodeTasks } from "./cells.ts"
 import type { Glyphs } from "./glyphs.ts"
 import { type Outage, shownState } from "./outages.ts"
@@ -58,14 +59,14 @@ export function nodeRows(status: ClusterStatus, known: Known): ReadonlyArray<Nod
   ].sort((a, b) => (a.role === b.role ? naturalCompare(a.name, b.name) : a.role === "manager" ? -1 : 1))
 }
 
-function nodeRow(node: Node, usage: UsageView | undefined, { tasks, outages, quorum, clean }: Known): NodeRow {
+function nodeRow(node: Node, usage: NodeUsage | undefined, { tasks, outages, quorum, clean }: Known): NodeRow {
   const { ID, Spec, Status, Description } = node
   const outage = outages.get(ID)
   const state = shownState(node, outage)
   const isDown = outage !== undefined || Status.State === "down" || Status.State === "disconnected"
   const availability = { active: undefined, drain: "drained", pause: "paused" }[Spec.Availability]
   // What a node reported before it went down says nothing about it now.
-  const { nanoCPUs, memoryBytes } = isDown ? {} : (usage ?? {})
+  const inUse = isDown ? undefined : usage
   const { NanoCPUs = 0, MemoryBytes = 0 } = Description.Resources ?? {}
   return {
     id: ID,
@@ -77,8 +78,8 @@ function nodeRow(node: Node, usage: UsageView | undefined, { tasks, outages, quo
     availability: Spec.Availability,
     condition: availability === undefined ? state : state === "ready" ? availability : `${state}, ${availability}`,
     level: isDown ? "bad" : state === "ready" && availability === undefined ? "good" : "warn",
-    cpu: use(nanoCPUs, NanoCPUs, (used) => `${Math.round((100 * used) / NanoCPUs)}%`),
-    memory: use(memoryBytes, MemoryBytes, (used) => `${bytes(used)}/${bytes(MemoryBytes)}`),
+    cpu: use(inUse?.NanoCPUs, NanoCPUs, (used) => `${Math.round((100 * used) / NanoCPUs)}%`),
+    memory: use(inUse?.MemoryBytes, MemoryBytes, (used) => `${bytes(used)}/${bytes(MemoryBytes)}`),
     tasks: tasks.get(ID) ?? noTasks,
   }
 }

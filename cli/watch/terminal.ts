@@ -36,7 +36,7 @@ export function repaint(previous: ReadonlyArray<string> | undefined, next: Reado
 export interface Output {
   readonly columns?: number
   readonly rows?: number
-  write(text: string): unknown
+  write(data: string | Uint8Array): unknown
   on(event: string, act: () => void): unknown
   off(event: string, act: () => void): unknown
 }

@@ -94,7 +94,7 @@ export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Ro
   ...(gateway.engine?.routes(gateway) ?? []),
   ...planningRoutes(gateway),
   ...(gateway.nodes ? nodeAccessRoutes(gateway, gateway.nodes) : []),
-  ...(simulation ? drydockRoutes(simulation) : gateway.status ? statusRoutes(gateway.status) : []),
+  ...(simulation ? drydockRoutes(simulation) : gateway.status ? statusRoutes(gateway.status, gateway.nodes) : []),
 ]
 
 /** No route, or a defect: the one is the client's business, the other is logged and told as 500. */

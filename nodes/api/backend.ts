@@ -200,6 +200,8 @@ export class SimulationBackend extends Context.Service<
   SimulationBackend,
   {
     readonly status: () => ClusterStatus
+    /** As the manager of `status` would report it. */
+    readonly usage: () => ClusterUsage
     readonly machines: () => ReadonlyArray<SimulatedHost>
     /** Takes its power away. */
     readonly crash: (name: string) => Effect.Effect<void, ApiError>

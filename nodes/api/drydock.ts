@@ -5,6 +5,7 @@ import { type Answer, refuse } from "../../core/errors.ts"
 import { schemaOf } from "../../core/go/json/schema.ts"
 import { texts } from "../../core/go/json/types.ts"
 import type { ClusterStatus } from "../protocol/status.ts"
+import type { ClusterUsage } from "../protocol/usage.ts"
 import type { Gateway, PastMoment, Simulation } from "./backend.ts"
 import { decodeWith } from "./decode.ts"
 import { json, nothing } from "./reply.ts"
@@ -47,14 +48,22 @@ function pastMoment(at: string | undefined, event: string | undefined): Answer<P
 const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
   said && call.flag("said") ? { ...status, said } : status
 
+/** Nodes are only measured while somebody asks. */
+const withUsage = (status: ClusterStatus, call: Call, source: { usage(): ClusterUsage } | undefined): ClusterStatus =>
+  source && call.flag("usage") ? { ...status, usage: source.usage() } : status
+
 /** /drydock/status of a manager that is not simulated. */
-export const statusRoutes = (status: NonNullable<Gateway["status"]>): ReadonlyArray<Route> => [
-  route("GET", "/drydock/status", (call) => Effect.map(status(call.flag("said")), (now) => json(now))),
+export const statusRoutes = (status: NonNullable<Gateway["status"]>, nodes: Gateway["nodes"]): ReadonlyArray<Route> => [
+  route("GET", "/drydock/status", (call) =>
+    Effect.map(status(call.flag("said")), (now) => json(withUsage(now, call, nodes))),
+  ),
 ]
 
 /** /drydock/*: seeing a simulated cluster whole, and breaking it. */
 export const drydockRoutes = (simulation: Simulation): ReadonlyArray<Route> => [
-  route("GET", "/drydock/status", (call) => Effect.sync(() => json(asked(simulation.status(), call)))),
+  route("GET", "/drydock/status", (call) =>
+    Effect.sync(() => json(withUsage(asked(simulation.status(), call), call, simulation))),
+  ),
   route("GET", "/drydock/machines", () => Effect.sync(() => json(simulation.machines()))),
   route("POST", "/drydock/machines", (call) =>
     Effect.gen(function* () {

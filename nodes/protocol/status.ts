@@ -2,6 +2,7 @@ import type { Instant, Millis } from "../../core/instant.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import type { ClusterUsage } from "./usage.ts"
 
 /** What GET /drydock/status answers and the terminal shows: the cluster as one manager knows it, and the hosts as the simulation does. */
 export interface ClusterStatus {
@@ -20,14 +21,8 @@ export interface ClusterStatus {
   readonly events: ReadonlyArray<StatusEvent>
   /** The log index up to which this was applied where it was asked. */
   readonly index: number
-  /** By node ID. A node that is missing has not reported its use. */
-  readonly usage?: Readonly<Record<string, UsageView>>
-}
-
-/** The CPU and memory in use on a host, by all of its processes. */
-export interface UsageView {
-  readonly nanoCPUs?: number
-  readonly memoryBytes?: number
+  /** With `?usage=1`: the CPU and memory in use on each node. A simulation's past has none. */
+  readonly usage?: ClusterUsage
 }
 
 /** What only a simulation can tell. */

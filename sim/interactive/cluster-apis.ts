@@ -5,6 +5,7 @@ import { isUp, type SimulatedContainer } from "../../machine/engine/container.ts
 import type { NewSimulatedHost, SimulatedHost, SimulatedTime, Simulation, TimeChange } from "../../nodes/api/backend.ts"
 import { Said } from "../../nodes/protocol/said.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+import type { ClusterUsage } from "../../nodes/protocol/usage.ts"
 import { faultInputs, faultNames, faults, isFaultName } from "../cluster/faults.ts"
 import type { Host } from "../cluster/host.ts"
 import type { Input } from "../cluster/input.ts"
@@ -57,6 +58,12 @@ export class ClusterApis {
     })
   }
 
+  /** The nodes' use of CPU and memory, as the best informed manager can ask them for it. */
+  usage(): ClusterUsage {
+    const manager = this.#paced.cluster.world.mostUpToDateManager()
+    return (manager && this.gateway(manager).nodes?.usage()) ?? {}
+  }
+
   /** Of one host. */
   gateway(host: Host): SimulatedGateway {
     return this.#gateways.gateway(host)
@@ -66,6 +73,7 @@ export class ClusterApis {
     const { cluster } = this.#paced
     return {
       status: () => ({ ...this.status(), said: this.#said.messages }),
+      usage: () => this.usage(),
       machines: () => cluster.world.hosts.map((host) => this.#machine(host)),
       crash: (name) => this.#onMachine("crash", name, (host) => host.running),
       stop: (name) => this.#onMachine("stop", name, (host) => host.running),

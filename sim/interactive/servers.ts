@@ -65,6 +65,10 @@ export class Servers {
     return this.#apis.status()
   }
 
+  statusWithUsage(): ClusterStatus {
+    return { ...this.#apis.status(), usage: this.#apis.usage() }
+  }
+
   /** Listens for a host until it is taken away. */
   #open(host: Host, onTaken: ServersOptions["onTaken"]): Effect.Effect<ApiAddress, ServeError> {
     return Effect.gen({ self: this }, function* () {

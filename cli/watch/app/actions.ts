@@ -1,7 +1,8 @@
+import type { Task } from "../../../core/model/task.ts"
 import { withoutDigest } from "../words.ts"
 import type { Availability, Change } from "./changes.ts"
 import { chosenItem, pageOf, withPosition } from "./items.ts"
-import { modelOf } from "./model.ts"
+import { modelOf, taskName, tasksInOrder } from "./model.ts"
 import type { Effect, Message, State } from "./state.ts"
 import { isResourceView } from "./views.ts"
 
@@ -78,6 +79,19 @@ export function setImage(state: State, { id, name }: Named, text: string): Trans
   const image = text.trim()
   if (!/^\S+$/.test(image)) return showMessage(state, `invalid image: ${image || "none"}`, "bad")
   return propose(state, { type: "image", id, name, image })
+}
+
+/** Opens a shell in the selected task, or in the first running task of a service. */
+export function openShell(state: State, service: Named | undefined, selected?: Task): Transition {
+  if (service === undefined) return noService(state)
+  const model = modelOf(state.status, state.unicode)
+  const candidates = selected ? [selected] : tasksInOrder(model.tasksOfService.get(service.id))
+  const task = candidates.find(({ Status, NodeID = "" }) => Status.State === "running" && !model.down.has(NodeID))
+  if (task === undefined) {
+    return showMessage(state, selected ? "this task is not running" : `${service.name} has no running task`)
+  }
+  const node = model.nodes.get(task.NodeID ?? "")?.Description.Hostname
+  return doing(state, { type: "shell", task: task.ID, name: `${taskName(task, model)} on ${node}` })
 }
 
 /** Removes exactly the selected row: on a task, it does not fall back to the task's service or node. */

@@ -1,7 +1,7 @@
 import * as act from "./actions.ts"
 import { doing, showMessage, still, type Transition } from "./actions.ts"
 import type { Past } from "./history.ts"
-import { beginningOf, type Item, itemsOf, pageOf, positionOf, selectionOf, withPosition } from "./items.ts"
+import { beginningOf, chosenItem, type Item, itemsOf, pageOf, positionOf, selectionOf, withPosition } from "./items.ts"
 import { bodyRows } from "./layout.ts"
 import { describeLines, yamlLines } from "./object-lines.ts"
 import { openLogs, openSelected, openText } from "./pages.ts"
@@ -9,6 +9,7 @@ import { canGoBack, isRecorded, refusal } from "./past.ts"
 import type { State } from "./state.ts"
 import { byEvents, byLines, byTime, playAt, togglePlay, toNow } from "./time-travel.ts"
 import { type View, views } from "./views.ts"
+import { openWhy, selectedSubject } from "./why.ts"
 
 /** Handles a key while no prompt is open: navigation and actions. */
 export function browse(state: State, key: string): Transition {
@@ -53,6 +54,8 @@ export function browse(state: State, key: string): Transition {
       return openText(state, "describe", describeLines)
     case "y":
       return openText(state, "yaml", yamlLines)
+    case "w":
+      return openWhy(state, selectedSubject(state))
     case "l":
       return openLogs(state)
     case "/":
@@ -94,8 +97,12 @@ function action(state: State, key: string): Transition {
       return act.removeSelected(state)
     case "c":
       return act.confirmMachine(state, "crash", act.selectedNode(state))
-    case "s":
+    case "s": {
+      const item = chosenItem(state)
+      if (item?.type === "task") return act.openShell(state, act.selectedService(state), item.task)
+      if (item?.type === "service" || !state.status.simulation) return act.openShell(state, act.selectedService(state))
       return act.confirmMachine(state, "start", act.selectedNode(state))
+    }
     case "x":
       return act.confirmMachine(state, "cut", act.selectedNode(state))
     case "h":

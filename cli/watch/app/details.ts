@@ -21,7 +21,11 @@ type Facts = ReadonlyArray<readonly [label: string, value: string]>
 export function detailLines(state: State, item: Item, width: number, height: number): Picture {
   const model = modelOf(state.status, state.unicode)
   const node = item.type === "node" ? model.nodes.get(item.id) : undefined
-  const facts = node ? nodeFacts(node, model) : item.type === "service" ? serviceFacts(item.service, model, state) : []
+  const facts = node
+    ? nodeFacts(node, model, state)
+    : item.type === "service"
+      ? serviceFacts(item.service, model, state)
+      : []
   const lines = facts.flatMap(([label, value]) =>
     value === ""
       ? []
@@ -42,7 +46,7 @@ export function detailLines(state: State, item: Item, width: number, height: num
   ]
 }
 
-function nodeFacts({ ID, Spec, Status, Description }: Node, { reserved }: Model): Facts {
+function nodeFacts({ ID, Spec, Status, Description }: Node, { reserved }: Model, { status }: State): Facts {
   const { Resources, Platform, Engine } = Description
   const { cpu = 0, memory = 0 } = reserved.get(ID) ?? {}
   const platform = Platform?.OS ? ` on ${Platform.OS}/${Platform.Architecture}` : ""
@@ -59,6 +63,7 @@ function nodeFacts({ ID, Spec, Status, Description }: Node, { reserved }: Model)
         .map(([key, value]) => `${key}=${value}`)
         .join(" "),
     ],
+    ["use unknown", status.usage?.[ID]?.Unknown ?? ""],
     ["message", Status.Message ?? ""],
   ]
 }

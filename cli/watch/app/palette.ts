@@ -33,6 +33,7 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   { name: "node", takes: "node", meaning: "open a node" },
   { name: "service", takes: "service", meaning: "open a service" },
   { name: "logs", takes: "service", meaning: "follow the logs of a service" },
+  { name: "shell", takes: "service", meaning: "open a shell in a task of a service" },
   { name: "drain", takes: "node", meaning: "drain a node" },
   { name: "pause", takes: "node", meaning: "pause a node" },
   { name: "activate", takes: "node", meaning: "activate a node" },

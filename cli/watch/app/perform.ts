@@ -34,7 +34,7 @@ export class Performer {
   }
 
   async #prepare(change: Change, request: number): Promise<void> {
-    const prepared = prepareChange(this.#engine(), change)
+    const prepared = retriedIfOutdated(() => prepareChange(this.#engine(), change))
     this.#prepared = { request, prepared }
     const dryRun = await prepared.then(
       ({ lines }) => ({ lines, isRefused: false }),
@@ -58,15 +58,17 @@ export class Performer {
       case "drydock":
         await engine.post(effect.path, { ...(effect.body !== undefined && { body: effect.body }) })
         return effect.done
-      case "scale": {
-        const { ID, Version, Spec } = await api.inspectService(engine, effect.service)
-        const body = { ...Spec, Mode: { Replicated: { Replicas: effect.replicas } } }
-        await api.updateService(engine, ID, { query: { version: Version.Index }, body })
+      case "scale":
+        await retriedIfOutdated(async () => {
+          const { ID, Version, Spec } = await api.inspectService(engine, effect.service)
+          const body = { ...Spec, Mode: { Replicated: { Replicas: effect.replicas } } }
+          await api.updateService(engine, ID, { query: { version: Version.Index }, body })
+        })
         return `${effect.name} is scaled to ${effect.replicas}`
-      }
       case "apply": {
         if (this.#prepared?.request !== effect.request) throw new CliError("nothing was done: there is no dry run")
-        await (await this.#prepared.prepared).apply(engine)
+        const prepared = await this.#prepared.prepared
+        await retriedIfOutdated(() => prepared.apply(engine))
         return wordsFor(effect.change).done
       }
     }
@@ -88,6 +90,19 @@ export class Performer {
       reason = firstLine(error)
     }
     if (!following.signal.aborted) this.#emit({ type: "log end", stream, reason })
+  }
+}
+
+const attempts_max = 5
+
+/** An object's status can change, and with it its version, between reading it and sending the update. */
+async function retriedIfOutdated<A>(readAndWrite: () => Promise<A>): Promise<A> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await readAndWrite()
+    } catch (error) {
+      if (attempt === attempts_max || !messageOf(error).endsWith("update out of sequence")) throw error
+    }
   }
 }
 

@@ -31,20 +31,22 @@ export async function prepareChange(engine: Engine, change: Change): Promise<Pre
   const service = await read(engine)
   const { Spec, PreviousSpec } = service
   const update = { path: at("services", service.ID, "/update"), before: service, read }
+  const isUpdating = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "")
+  const caveat = isUpdating ? ["An update is under way. The steps below assume that it finishes first."] : []
   if (change.type === "restart") {
     const TaskTemplate = { ...Spec.TaskTemplate, ForceUpdate: (Spec.TaskTemplate.ForceUpdate ?? 0) + 1 }
-    return prepareUpdate(engine, { ...update, body: { ...Spec, TaskTemplate }, notes: [] })
+    return prepareUpdate(engine, { ...update, body: { ...Spec, TaskTemplate }, notes: caveat })
   }
   if (change.type === "rollback") {
     if (PreviousSpec === undefined) throw new CliError(`${change.name} has no previous version to roll back to.`)
-    const notes = differences(Spec, PreviousSpec)
+    const notes = [...differences(Spec, PreviousSpec), ...caveat]
     return prepareUpdate(engine, { ...update, body: Spec, query: { rollback: "previous" }, notes })
   }
   const ContainerSpec = { ...Spec.TaskTemplate.ContainerSpec, Image: change.image }
   const changed = { ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ContainerSpec } }
   const { spec, unpinned } = await prepareImage({ engine }, changed, true)
   const warning = `Warning: could not resolve the digest of ${unpinned}. The image may not exist, or may need a login.`
-  const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [warning])]
+  const notes = [...differences(Spec, spec), ...(unpinned === undefined ? [] : [warning]), ...caveat]
   return prepareUpdate(engine, { ...update, body: spec, notes })
 }
 

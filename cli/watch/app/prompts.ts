@@ -172,6 +172,8 @@ function onService(state: State, command: string, name: string, operand: string)
     case "restart":
     case "rollback":
       return act.changeService(state, command, service)
+    case "shell":
+      return act.openShell(state, service)
     case "image":
       return operand === "" ? act.askImage(state, service) : act.setImage(state, service, operand)
     case "remove":

@@ -22,6 +22,8 @@ export type Effect =
   /** Follow logs: their lines come as events that carry `stream`. */
   | { readonly type: "logs"; readonly path: string; readonly stream: number }
   | { readonly type: "unfollow" }
+  /** Give the terminal to a shell in a task, until that exits. */
+  | { readonly type: "shell"; readonly task: string; readonly name: string }
   /** Show an earlier moment; what is still on its way is not wanted any more. */
   | { readonly type: "look back"; readonly ask: HistoryPosition }
 

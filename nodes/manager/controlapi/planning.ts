@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
+import type { Reader } from "../../../core/store/reader.ts"
 import { type Capacity, capacity, roomFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
 import { type Plan, planOf } from "../../../scheduler/plan/plan.ts"
@@ -79,12 +80,25 @@ export function plan(context: ControlContext, requests: ReadonlyArray<Planned>, 
     const ids = new Map<string, string>()
     requests.forEach((request, i) => {
       if (refusal) return
-      const done = execute({ ...context, tx: copy, random: random.fork(`planned ${i}`) }, withIds(request, ids))
+      const planned = withVersionInCopy(withIds(request, ids), tx, copy)
+      const done = execute({ ...context, tx: copy, random: random.fork(`planned ${i}`) }, planned)
       if (Result.isFailure(done)) refusal = done.failure
       else ids.set(`planned-${i}`, idOf(done.success))
     })
   })
   return refusal ? Result.fail(refusal) : Result.succeed(result)
+}
+
+/**
+ * The copy first finishes what is under way, such as a rolling update, which gives objects new versions. A request that
+ * names the cluster's current version would be accepted, so it gets the copy's.
+ */
+function withVersionInCopy(request: Planned, real: Reader, copy: Reader): Planned {
+  if (request.op !== "service.update" && request.op !== "node.update") return request
+  const table = request.op === "node.update" ? "nodes" : "services"
+  const current = resolve(real, table, request.name)
+  if (Result.isFailure(current) || current.success.Version.Index !== request.version) return request
+  return { ...request, version: copy.get(table, current.success.ID)?.Version.Index ?? request.version }
 }
 
 const idOf = (value: unknown): string =>

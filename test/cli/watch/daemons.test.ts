@@ -52,7 +52,7 @@ describe("the screen on three real managers", () => {
   })
 
   it("shows health, the leader, and what the log's entries did", async () => {
-    await shows("✓ healthy", "via machine0", /machine\d +leader ◆/, /web +3\/3 +running/)
+    await shows("✓ healthy", "via machine0", /machine\d +leader ◆ +ready .*\d% .*\d\w?\/\d/, /web +3\/3 +running/)
     io.keyboard.write("2")
     await shows(/web running on machine\d/)
     io.keyboard.write("1")

@@ -35,7 +35,9 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
     await shows("✓ healthy", "worker3", "6/6 tasks")
     await watch.keys("G", "D")
     await shows("Dry run", "1 task would start and 1 would stop.", "Drain worker3? y yes  n no")
-    await watch.keys("n", "D")
+    await watch.keys("n")
+    await watch.until((screen) => !screen.includes("y yes"))
+    await watch.keys("D")
     await confirm()
     await watch.until((screen) => /○ worker3 +worker +drained/.test(screen))
     await watch.keys("P")
@@ -90,6 +92,20 @@ describe.skipIf(cannot !== undefined)("drydock watch in a real terminal", () => 
     await watch.type("logs chatter")
     await shows("chatter logs", "ahoy")
     await watch.keys("Escape")
+  })
+
+  it("opens a shell in a task on another node, and comes back when it exits", async () => {
+    await watch.keys("3", "/")
+    await watch.type("chatter")
+    await watch.until((screen) => /▸■ chatter .* 1\/1/.test(screen))
+    await watch.keys("s")
+    await shows("Shell in chatter.1 on ", "Type exit to return.")
+    await watch.type("echo $((6*7)) is the answer")
+    await shows("42 is the answer")
+    await watch.type("exit 3")
+    await shows("[3 Services]", "exited with code 3")
+    await watch.keys("1")
+    await watch.until((screen) => /worker1 +worker +ready +\d+% +\S+\/8G/.test(screen))
   })
 
   it("lists secrets, configs, networks and volumes with their users, and removes only what is unused", async () => {

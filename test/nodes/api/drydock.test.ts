@@ -18,6 +18,7 @@ const past = { Event: 3, At: 4, End: { Event: 5, At: 6 }, Status: then }
 
 const simulation: Simulation = {
   status: () => then,
+  usage: () => ({}),
   machines: () => [{ Name: "manager1", Role: "manager", State: "running", Port: 1, Leader: true }],
   stop: (name) => note(`stop ${name}`),
   crash: (name) => (name === "nosuch" ? Effect.fail(apiError(404, "machine nosuch not found")) : note(`crash ${name}`)),

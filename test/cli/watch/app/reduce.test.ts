@@ -184,7 +184,7 @@ describe("acting", () => {
   })
 
   it("a real cluster's machines and time are left alone, and it says so", () => {
-    for (const key of ["c", "s", "x", "h", " ", ".", "+"]) {
+    for (const key of ["c", "x", "h", " ", ".", "+"]) {
       const { state, effects } = reduce(real(), { type: "key", key })
       expect(effects).toEqual([])
       expect(state.message?.text).toContain("simulated")
