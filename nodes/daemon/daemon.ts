@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs"
-import { createServer } from "node:http"
 import { hostname } from "node:os"
 import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
@@ -18,11 +17,12 @@ import { defaultPort } from "../node/addresses.ts"
 import type { StreamHeader } from "../transport/links/links.ts"
 import { daemonBackend } from "./api/backend.ts"
 import { doctorRoutes } from "./api/doctor.ts"
-import { type ApiTls, ListenError } from "./api/listen.ts"
+import type { ApiTls, ListenError } from "./api/listen.ts"
 import { migrationRoutes } from "./api/migration.ts"
 import { serveApi } from "./api/server.ts"
 import { LiveStatus } from "./api/status.ts"
-import { type DaemonConfig, type HostPort, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
+import { ClusterMetrics } from "./cluster-metrics.ts"
+import { type DaemonConfig, parseHostPort, showHostPort, type TlsFiles } from "./config.ts"
 import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
 import { HostClock } from "./driver/host-clock.ts"
@@ -33,6 +33,7 @@ import { systemAddress } from "./host-address.ts"
 import type { Log } from "./log.ts"
 import { loggedUrl } from "./logged-url.ts"
 import { gauge, Metrics, processSamples } from "./metrics.ts"
+import { serveMetrics } from "./metrics-server.ts"
 import { doctorHeader, mayExamine, NetworkDoctor } from "./network-doctor.ts"
 import { logNodeEvents } from "./node-events.ts"
 import { ingressSamples, nodeSamples } from "./node-metrics.ts"
@@ -156,6 +157,7 @@ export const startDaemon: (
     const lacking = missingSqlite()
     if (lacking)
       log.warn("this host can be a worker, but no manager", { reason: lacking.message, remedy: lacking.remedy })
+    const clusterMetrics = new ClusterMetrics(clock.wall())
     const status = new LiveStatus(nodeName, clock, () => live?.node)
     const fork = yield* FiberSet.makeRuntime<never, void, never>()
     const nodes = new LinkedNodes({ node: () => live?.node, streams: ownStreams, runner, log, fork })
@@ -188,6 +190,7 @@ export const startDaemon: (
         eventLogger.manager(output)
         const manager = live?.node.manager
         if (output.type === "applied" && live?.node.isLeader) logNodeEvents(log, output.changes)
+        if (output.type === "applied") clusterMetrics.observe(output.changes, live?.node.isLeader === true)
         if (output.type === "applied" && manager) storeWatch.observe(manager.store.bytes)
       },
       observeMessage: (from, envelope) => status.hear(from, envelope),
@@ -215,7 +218,9 @@ export const startDaemon: (
     metrics.read(() => nodeSamples(started))
     metrics.read(() => [gauge("drydock_engine_up", "1 while the engine answers", engine.error === undefined ? 1 : 0)])
     metrics.read(() => ingressSamples(ingress.ports()))
-    if (config.metrics) yield* serveMetrics(config.metrics, metrics)
+    const scrape = async (): Promise<string> =>
+      metrics.render() + (node.manager ? await clusterMetrics.render(node.manager.store, node.isLeader) : "")
+    if (config.metrics) yield* serveMetrics(config.metrics, scrape)
     const gateway = daemonBackend({
       node,
       engine,
@@ -300,31 +305,6 @@ const keepDescription: (
     return () => known ?? describeSystem(nodeName)
   },
 )
-
-const serveMetrics: (where: HostPort, metrics: Metrics) => Effect.Effect<void, ListenError, Scope.Scope> =
-  Effect.fnUntraced(function* (where, metrics) {
-    const server = createServer((request, response) => {
-      if (request.method !== "GET" || request.url?.split("?", 1)[0] !== "/metrics") {
-        response.writeHead(404).end("not found\n")
-        return
-      }
-      response.writeHead(200, { "Content-Type": "text/plain; version=0.0.4; charset=utf-8" }).end(metrics.render())
-    })
-    yield* Effect.acquireRelease(
-      Effect.callback<void, ListenError>((resume) => {
-        server.on("error", (error) => {
-          const message = `cannot serve figures on ${showHostPort(where)}: ${error.message}`
-          resume(Effect.fail(new ListenError({ message })))
-        })
-        server.listen(where.port, where.host, () => resume(Effect.void))
-      }),
-      () =>
-        Effect.sync(() => {
-          server.close()
-          server.closeAllConnections()
-        }),
-    )
-  })
 
 const readTls = ({ verify, caCert, cert, key }: TlsFiles): Effect.Effect<ApiTls, DaemonError> =>
   Effect.try({

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto"
 import { limits } from "../../core/limits.ts"
 import type { PortStanding } from "../network/ingress/ingress.ts"
 import { counter, gauge, type Sample } from "./metrics.ts"
@@ -11,6 +12,7 @@ export function nodeSamples({ node, links, member }: LiveNode): ReadonlyArray<Sa
   return [
     gauge("drydock_swarm_active", "1 while this node is an active part of a swarm", swarm === "active" ? 1 : 0),
     gauge("drydock_swarm_manager", "1 while this node is one of the swarm's managers", manager ? 1 : 0),
+    ...certificateSamples(node),
     ...raftSamples(node),
     ...storeSamples(node),
     counter("drydock_storage_saves_total", "Saves asked of the disk", member.counts.saves),
@@ -20,6 +22,20 @@ export function nodeSamples({ node, links, member }: LiveNode): ReadonlyArray<Sa
     gauge("drydock_agent_tasks", "Tasks that this node's agent looks after", node.agent?.statuses().size ?? 0),
     gauge("drydock_agent_session", "1 while the agent has a session", node.agent?.manager === undefined ? 0 : 1),
     ...linkSamples(links.metrics()),
+  ]
+}
+
+function certificateSamples({ identity }: LiveNode["node"]): ReadonlyArray<Sample> {
+  if (!identity) return []
+  const { issuedAt, expiresAt, tls } = identity.certificate
+  const expiry = (certificate: string, at: number): Sample =>
+    gauge("drydock_certificate_expiry_timestamp_seconds", "When the certificate expires", at / 1_000, { certificate })
+  return [
+    gauge("drydock_certificate_start_timestamp_seconds", "When the certificate became valid", issuedAt / 1_000, {
+      certificate: "node",
+    }),
+    expiry("node", expiresAt),
+    ...(tls.TrustRoot ? [expiry("root", Date.parse(new X509Certificate(tls.TrustRoot).validTo))] : []),
   ]
 }
 

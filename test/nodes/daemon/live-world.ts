@@ -103,11 +103,15 @@ export class LiveWorld {
   readonly machines: ReadonlyArray<LiveMachine>
   readonly #folder = mkdtempSync(join(tmpdir(), "drydock-live-"))
 
-  constructor(count: number, config: (at: number, folder: string) => Partial<DaemonConfig> = () => ({})) {
+  constructor(
+    count: number,
+    config: (at: number, folder: string, address: string) => Partial<DaemonConfig> = () => ({}),
+  ) {
     const net = `127.${randomInt(1, 250)}.${randomInt(0, 250)}`
     this.machines = Array.from({ length: count }, (_, at) => {
       const folder = join(this.#folder, `m${at}`)
-      return new LiveMachine(`machine${at}`, `${net}.${at + 1}`, folder, config(at, this.#folder))
+      const address = `${net}.${at + 1}`
+      return new LiveMachine(`machine${at}`, address, folder, config(at, this.#folder, address))
     })
   }
 

@@ -1,0 +1,115 @@
+import { setImmediate as nextTurn } from "node:timers/promises"
+import type { Service } from "../../core/model/service.ts"
+import type { Task } from "../../core/model/task.ts"
+import type { Applied } from "../../core/store/change.ts"
+import type { Reader } from "../../core/store/reader.ts"
+
+/** Objects that a scrape reads before heartbeats and requests get their turn. */
+export const objectsPerTurn = 2_000
+
+const nodeStates = ["ready", "down", "disconnected", "unknown"] as const
+
+/** The samples of one metric in Prometheus' text format. Written directly, because there may be many thousands. */
+class Family {
+  readonly #name: string
+  #text: string
+
+  constructor(name: string, type: "gauge" | "counter", help: string) {
+    this.#name = name
+    this.#text = `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`
+  }
+
+  add(labels: Readonly<Record<string, string>>, value: number): void {
+    const pairs = Object.entries(labels).map(([name, text]) => `${name}="${escapeLabel(text)}"`)
+    this.#text += `${this.#name}{${pairs.join(",")}} ${value}\n`
+  }
+
+  get text(): string {
+    return this.#text
+  }
+}
+
+const escapeLabel = (text: string): string => text.replace(/[\\"]/g, "\\$&").replaceAll("\n", "\\n")
+
+const hasFailed = (task: Task | undefined): boolean =>
+  task?.Status.State === "failed" || task?.Status.State === "rejected"
+
+/** Metrics of the cluster's services and nodes. */
+export class ClusterMetrics {
+  readonly #startedAt: number
+  /** By service ID. */
+  readonly #failures = new Map<string, number>()
+
+  /** `startedAt`: by the wall clock. */
+  constructor(startedAt: number) {
+    this.#startedAt = startedAt
+  }
+
+  /** Only the leader counts failures, so that the sum over all managers has each of them once. */
+  observe(changes: ReadonlyArray<Applied>, isLeader: boolean): void {
+    for (const { table, id, before, after } of changes) {
+      if (table === "services" && after === undefined) this.#failures.delete(id)
+      if (!isLeader || table !== "tasks" || after === undefined || !hasFailed(after) || hasFailed(before)) continue
+      // A manager that restarts applies the entries of its log again.
+      if (Date.parse(after.UpdatedAt) < this.#startedAt) continue
+      this.#failures.set(after.ServiceID, (this.#failures.get(after.ServiceID) ?? 0) + 1)
+    }
+  }
+
+  /** Only the leader reports states: a follower that is cut off would report old ones. */
+  async render(store: Reader, isLeader: boolean): Promise<string> {
+    const help = "Tasks that failed or were rejected while this manager was the leader"
+    const failures = new Family("drydock_service_task_failures_total", "counter", help)
+    // Also the zeros: Prometheus sees no increase in a counter's first sample.
+    await inPortions(store.all("services"), ({ ID, Spec }) =>
+      failures.add({ service: Spec.Name }, this.#failures.get(ID) ?? 0),
+    )
+    return failures.text + (isLeader ? (await renderReplicas(store)) + (await renderNodes(store)) : "")
+  }
+}
+
+async function renderReplicas(store: Reader): Promise<string> {
+  const runningTasks = new Map<string, number>()
+  /** The nodes on which each global service is to run. */
+  const wantedNodes = new Map<string, Set<string>>()
+  await inPortions(store.all("tasks"), ({ ServiceID, NodeID = "", Slot, Status, DesiredState }) => {
+    // The last report of a node that is down still says "running".
+    if (Status.State === "running" && store.get("nodes", NodeID)?.Status.State !== "down")
+      runningTasks.set(ServiceID, (runningTasks.get(ServiceID) ?? 0) + 1)
+    // A task that waits for its restart is to be "ready".
+    if (Slot === undefined && (DesiredState === "running" || DesiredState === "ready"))
+      wantedNodes.set(ServiceID, (wantedNodes.get(ServiceID) ?? new Set<string>()).add(NodeID))
+  })
+  const desired = new Family("drydock_service_replicas_desired", "gauge", "Tasks that the service should have")
+  const running = new Family("drydock_service_replicas_running", "gauge", "Running tasks on nodes that are not down")
+  await inPortions(store.all("services"), ({ ID, Spec }: Service) => {
+    const { Mode } = Spec
+    if (Mode?.ReplicatedJob || Mode?.GlobalJob) return
+    const labels = { service: Spec.Name }
+    desired.add(labels, Mode?.Global ? (wantedNodes.get(ID)?.size ?? 0) : (Mode?.Replicated?.Replicas ?? 1))
+    running.add(labels, runningTasks.get(ID) ?? 0)
+  })
+  return desired.text + running.text
+}
+
+async function renderNodes(store: Reader): Promise<string> {
+  const ready = new Family("drydock_node_ready", "gauge", "1 while the node is ready")
+  const counts = new Map<string, number>(nodeStates.map((state) => [state, 0]))
+  await inPortions(store.all("nodes"), ({ ID, Description, Spec, Status }) => {
+    const labels = { node: Description.Hostname || ID, node_id: ID, role: Spec.Role, availability: Spec.Availability }
+    ready.add(labels, Status.State === "ready" ? 1 : 0)
+    counts.set(Status.State, (counts.get(Status.State) ?? 0) + 1)
+  })
+  const nodes = new Family("drydock_nodes", "gauge", "Nodes in each state")
+  for (const [state, count] of counts) nodes.add({ state }, count)
+  return nodes.text + ready.text
+}
+
+/** The store may change between portions. Its tables keep their order, so no object is visited twice. */
+async function inPortions<A>(objects: Iterable<A>, visit: (object: A) => void): Promise<void> {
+  let count = 0
+  for (const object of objects) {
+    visit(object)
+    if (++count % objectsPerTurn === 0) await nextTurn()
+  }
+}
