@@ -3,6 +3,17 @@ import { type CommandEntry, type Group, ls, named } from "./table.ts"
 // Docker's commands for one host: containers, images and volumes.
 
 const leaf = {
+  build: { summary: "Build an image from a Dockerfile", load: () => import("./image/build.ts") },
+  cp: {
+    summary: "Copy files/folders between a container and the local filesystem",
+    load: () => import("./container/cp.ts"),
+  },
+  push: { summary: "Upload an image to a registry", load: () => import("./image/push.ts").then(named("push")) },
+  run: { summary: "Create and run a new container from an image", load: () => import("./container/run.ts") },
+  tag: {
+    summary: "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE",
+    load: () => import("./image/push.ts").then(named("tag")),
+  },
   exec: {
     summary: "Execute a command in a container, or in a task on any node",
     load: () => import("./container/exec.ts"),
@@ -46,6 +57,7 @@ const leaf = {
 export const container: Group = {
   summary: "Manage containers",
   commands: {
+    cp: leaf.cp,
     exec: leaf.exec,
     inspect: leaf.inspect,
     kill: leaf.kill,
@@ -54,6 +66,7 @@ export const container: Group = {
     prune: { summary: "Remove all stopped containers", load: () => import("./container/prune.ts") },
     restart: leaf.restart,
     rm: { ...leaf.rm, aliases: ["remove"] },
+    run: leaf.run,
     start: leaf.start,
     stats: leaf.stats,
     stop: leaf.stop,
@@ -64,6 +77,7 @@ export const container: Group = {
 export const image: Group = {
   summary: "Manage images",
   commands: {
+    build: leaf.build,
     inspect: {
       summary: "Display detailed information on one or more images",
       load: () => import("./image/commands.ts").then(named("inspect")),
@@ -71,7 +85,9 @@ export const image: Group = {
     ls: { ...leaf.images, aliases: ls },
     prune: { summary: "Remove unused images", load: () => import("./image/commands.ts").then(named("prune")) },
     pull: leaf.pull,
+    push: leaf.push,
     rm: { ...leaf.rmi, aliases: ["rmi", "remove"] },
+    tag: leaf.tag,
   },
 }
 
@@ -90,4 +106,23 @@ export const volume: Group = {
 }
 
 /** Docker's commands without a group. */
-export const { exec, stats, ps, kill, logs, restart, rm, start, stop, wait, images, pull, rmi } = leaf
+export const {
+  build,
+  cp,
+  push,
+  run,
+  tag,
+  exec,
+  stats,
+  ps,
+  kill,
+  logs,
+  restart,
+  rm,
+  start,
+  stop,
+  wait,
+  images,
+  pull,
+  rmi,
+} = leaf

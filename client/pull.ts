@@ -1,20 +1,25 @@
+import { fullName, splitTag } from "../core/image-name.ts"
 import type { Caller } from "./caller.ts"
-import { splitTag } from "./image-names.ts"
 import { interruptible } from "./interruptible.ts"
 import { registryAuth } from "./registry-auth.ts"
 import { type ProgressMessage, progressOf } from "./stream.ts"
 
 type Puller = Pick<Caller, "engine" | "env" | "err" | "onInterrupt">
 
-/** Downloads an image in silence, the latest if none is named. */
-export const pullImage = (caller: Puller, name: string, platform = ""): Promise<void> => {
+/** Downloads an image, the latest if none is named. */
+export const pullImage = (
+  caller: Puller,
+  name: string,
+  platform = "",
+  onProgress?: PullOptions["onProgress"],
+): Promise<void> => {
   const isBare = !name.includes("@") && splitTag(name)[1] === undefined
-  return pull(caller, fullName(isBare ? `${name}:latest` : name), name, { platform })
+  return pull(caller, fullName(isBare ? `${name}:latest` : name), name, { platform, onProgress })
 }
 
 interface PullOptions {
   readonly platform: string
-  readonly onProgress?: (message: ProgressMessage) => void
+  readonly onProgress?: ((message: ProgressMessage) => void) | undefined
 }
 
 /** Downloads what a full reference names. `name`, as the user gave it, selects the credentials. */
@@ -36,12 +41,4 @@ export async function pull(
     const messages = progressOf(caller.engine.stream("/images/create", { ...options, signal }))
     for await (const message of messages) onProgress?.(message)
   })
-}
-
-/** With the registry and, of Docker's own, the folder that familiar names leave out. */
-export function fullName(name: string): string {
-  const [first = "", ...rest] = name.split("/")
-  if (rest.length > 0 && (/[.:]/.test(first) || first === "localhost"))
-    return first === "docker.io" && rest.length === 1 ? `docker.io/library/${rest[0]}` : name
-  return rest.length === 0 ? `docker.io/library/${name}` : `docker.io/${name}`
 }

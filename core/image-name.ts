@@ -1,9 +1,13 @@
 const isFamiliar = /^[\w.-]+:[\w.-]+$/
 
+/** Without what Docker Hub's names may leave out: "docker.io/library/nginx" is "nginx". */
+export const withoutHub = (name: string): string =>
+  name.replace(/^(?:index\.)?docker\.io\//, "").replace(/^library\/(?=[^/]+$)/, "")
+
 /** The short form of a reference as Docker shows it, with a tag: "docker.io/library/nginx" is "nginx:latest". */
 export function familiarName(image: string): string {
   if (isFamiliar.test(image)) return image
-  const short = image.replace(/^(index\.)?docker\.io\//, "").replace(/^library\//, "")
+  const short = withoutHub(image)
   const bare = short.replace(/@sha256:[0-9a-f]+$/, "")
   if (bare !== short) return hasTag(bare) ? bare : short
   return hasTag(short) ? short : `${short}:latest`
@@ -11,12 +15,52 @@ export function familiarName(image: string): string {
 
 const hasTag = (reference: string): boolean => reference.lastIndexOf(":") > reference.lastIndexOf("/")
 
-/** A familiar name with its registry: "nginx:latest" is "docker.io/library/nginx:latest". */
-export const fullName = (name: string): string =>
-  /^[^/]*[.:][^/]*\/|^localhost\//.test(name) ? name : `docker.io/${name.includes("/") ? "" : "library/"}${name}`
+/** A name with its registry: "nginx:latest" is "docker.io/library/nginx:latest". */
+export function fullName(image: string): string {
+  const name = withoutHub(image)
+  if (/^[^/]*[.:][^/]*\/|^localhost\//.test(name)) return image
+  return `docker.io/${name.includes("/") ? "" : "library/"}${name}`
+}
 
 export function repositoryOf(image: string): string {
   if (isFamiliar.test(image)) return image.slice(0, image.indexOf(":"))
   const name = familiarName(image).replace(/@.*$/, "")
   return hasTag(name) ? name.slice(0, name.lastIndexOf(":")) : name
+}
+
+/**
+ * Display name of an image, without docker.io/, library/, and, if it has a tag, its digest. Invalid names are returned
+ * unchanged.
+ */
+export function familiarImage(image: string): string {
+  const match = /^([^@]+?):([\w][\w.-]{0,127})(?:@[a-z0-9]+(?:[.+_-][a-z0-9]+)*:[0-9a-f]{32,})?$/.exec(image)
+  const [, name = "", tag = ""] = match ?? []
+  if (match === null || !/^(?:[\w.:[\]-]+\/)?[a-z0-9._/-]+$/.test(name)) return image
+  return `${withoutHub(name)}:${tag}`
+}
+
+/** Display name with ":latest" if there is no tag or digest. IDs and invalid names are returned unchanged. */
+export function taggedImage(image: string): string {
+  if (
+    image === "" ||
+    /^[0-9a-f]{64}$/.test(image) ||
+    image.includes("@") ||
+    !/^[\w.:[\]-]+(\/[a-z0-9._-]+)*(:[\w][\w.-]*)?$/.test(image)
+  )
+    return image
+  return familiarImage(/:[^/]+$/.test(image) ? image : `${image}:latest`)
+}
+
+/** Display name without the digest. */
+export function displayName(image: string): string {
+  const bare = image.replace(/@[a-z0-9]+(?:[.+_-][a-z0-9]+)*:[0-9a-f]{32,}$/, "")
+  if (/^[0-9a-f]{64}$/.test(bare) || !/^(?:[\w.:[\]-]+\/)?[a-z0-9._/-]+(?::[\w][\w.-]{0,127})?$/.test(bare))
+    return image
+  return withoutHub(bare)
+}
+
+/** "registry:5000/web:2" is "registry:5000/web" with the tag "2". */
+export function splitTag(image: string): readonly [name: string, tag: string | undefined] {
+  const [, name = image, tag] = /^(.*):([^:/]+)$/.exec(image) ?? []
+  return [name, tag]
 }

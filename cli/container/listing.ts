@@ -1,8 +1,8 @@
-import { familiarName } from "../../client/image-names.ts"
 import type { ContainerPort, ContainerSummary } from "../../client/types.ts"
 import { quote } from "../../core/go/quote.ts"
 import { localGoTime } from "../../core/go/time.ts"
 import { humanSize } from "../../core/go/units.ts"
+import { displayName } from "../../core/image-name.ts"
 import { ago, ellipsis, shortId } from "../format/human.ts"
 import { labelFields } from "../format/labels.ts"
 import type { Listing, Row } from "../format/listing.ts"
@@ -84,7 +84,7 @@ function names({ Names }: ContainerSummary, truncate: boolean): string {
 function image({ Image, ImageID }: ContainerSummary, truncate: boolean): string {
   if (Image === "") return "<no image>"
   if (!truncate) return Image
-  return shortId(Image) === shortId(ImageID) ? shortId(Image) : familiarName(Image)
+  return shortId(Image) === shortId(ImageID) ? shortId(Image) : displayName(Image)
 }
 
 interface Group {

@@ -1,7 +1,7 @@
-import { familiarName } from "../../client/image-names.ts"
 import type { ImageSummary } from "../../client/types.ts"
 import { localGoTime } from "../../core/go/time.ts"
 import { humanSize } from "../../core/go/units.ts"
+import { displayName } from "../../core/image-name.ts"
 import { ago, shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"
 
@@ -62,10 +62,10 @@ function namesOf({ RepoTags, RepoDigests }: ImageSummary, style: ImageStyle): Re
   const tags = (RepoTags ?? []).filter((tag) => tag !== `${none}:${none}`)
   const digests = (RepoDigests ?? []).filter((digest) => digest !== `${none}@${none}`)
   if (tags.length === 0 && digests.length === 0) return [{ repository: none, tag: none, digest: none }]
-  const tagged = tags.map((text) => parted(familiarName(text), ":"))
+  const tagged = tags.map((text) => parted(displayName(text), ":"))
   const digested = digests
     .map((text) => parted(text, "@"))
-    .map(([name, digest]) => [familiarName(name), digest] as const)
+    .map(([name, digest]) => [displayName(name), digest] as const)
   const named = tagged.flatMap(([repository, tag]) => {
     const own = style.needsDigest ? digested.filter(([name]) => name === repository) : []
     if (own.length === 0) return [{ repository, tag, digest: none }]

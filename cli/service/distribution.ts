@@ -1,8 +1,8 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
-import { taggedImage } from "../../client/image-names.ts"
 import type { UpdatedService } from "../../client/types.ts"
 import { membersBeyond } from "../../core/go/json/walk.ts"
+import { taggedImage } from "../../core/image-name.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { Cli } from "../cli.ts"
 

@@ -1,6 +1,6 @@
-import { familiarImage } from "../../client/image-names.ts"
 import type { Service } from "../../client/types.ts"
 import { byName } from "../../core/go/natural-order.ts"
+import { familiarImage } from "../../core/image-name.ts"
 import type { PortConfig } from "../../core/model/index.ts"
 import { shortId } from "../format/human.ts"
 import type { Listing, Row } from "../format/listing.ts"

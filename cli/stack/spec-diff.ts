@@ -1,5 +1,5 @@
-import { taggedImage } from "../../client/image-names.ts"
 import { imageLabel } from "../../compose/index.ts"
+import { taggedImage } from "../../core/image-name.ts"
 import { explicitMembers, type ServiceSpec } from "../../core/model/service.ts"
 
 /** A value that a deploy would change; `undefined` if it does not exist. */

@@ -9,11 +9,13 @@ import { interruptible } from "../interruptible.ts"
 import { lineWriter } from "../output.ts"
 import { dockerConfigFolder, type Environment } from "./environment.ts"
 
+type BuildxCaller = Pick<Caller, "env" | "host" | "tls" | "cwd" | "onInterrupt">
+
 /** A page cannot. */
 export const canRunBuildx: boolean = true
 
 /** Whether docker and its buildx plugin are installed, in the places where docker looks. */
-export function hasBuildx(caller: Caller): boolean {
+export function hasBuildx(caller: BuildxCaller): boolean {
   const system = ["/usr/local/lib", "/usr/local/libexec", "/usr/lib", "/usr/libexec", "/opt/homebrew/lib"].map(
     (folder) => `${folder}/docker`,
   )
@@ -23,6 +25,28 @@ export function hasBuildx(caller: Caller): boolean {
     isIn(caller.env.PATH?.split(delimiter) ?? [], "docker") &&
     isIn([dockerConfigFolder(caller), ...system], "cli-plugins/docker-buildx")
   )
+}
+
+/** Points the docker command at the caller's engine. */
+function dockerEnvironment(caller: BuildxCaller, env: Environment = {}): Environment {
+  // DOCKER_HOST would hide the certificates of a context.
+  const isContext = caller.tls && contextEndpoint(caller.env)?.host === caller.host
+  return { ...caller.env, ...env, ...(!isContext && { DOCKER_HOST: caller.host }) }
+}
+
+/** Runs `docker build`, which uses buildx, with this process's own streams. Returns its exit code. */
+export async function runDockerBuild(caller: BuildxCaller, args: ReadonlyArray<string>): Promise<number> {
+  let exitCode = 1
+  await interruptible(caller, async (signal) => {
+    const env = dockerEnvironment(caller)
+    const child = spawn("docker", ["build", ...args], { cwd: caller.cwd, env, stdio: "inherit" })
+    signal.addEventListener("abort", () => child.kill("SIGTERM"))
+    exitCode = await new Promise<number>((resolve, reject) => {
+      child.on("error", ({ message }) => reject(new CliError(`cannot run docker build: ${message}`)))
+      child.on("close", (code) => resolve(code ?? 1))
+    })
+  })
+  return exitCode
 }
 
 interface BuildxCall {
@@ -36,11 +60,9 @@ interface BuildxCall {
 /** Runs `docker buildx`, with its progress on standard output. Throws CliError if it fails, or is not there. */
 export const runBuildx = (caller: Caller, { args, input, env, isDrawn }: BuildxCall): Promise<void> =>
   interruptible(caller, (signal) => {
-    // DOCKER_HOST would hide the certificates of a context.
-    const isContext = caller.tls && contextEndpoint(caller.env)?.host === caller.host
     const child = spawn("docker", ["buildx", ...args], {
       cwd: caller.cwd,
-      env: { ...caller.env, ...env, ...(!isContext && { DOCKER_HOST: caller.host }) },
+      env: dockerEnvironment(caller, env),
       stdio: ["pipe", "pipe", isDrawn ? "inherit" : "pipe"],
     })
     signal.addEventListener("abort", () => child.kill("SIGTERM"))

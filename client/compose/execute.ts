@@ -1,6 +1,6 @@
 import type { Operation, PlannedOperation } from "../../compose/engine/operation.ts"
+import { taggedImage } from "../../core/image-name.ts"
 import type { Caller } from "../caller.ts"
-import { taggedImage } from "../image-names.ts"
 import type { OpenProject } from "./open.ts"
 import { type PerformOptions, perform } from "./perform.ts"
 

@@ -5,6 +5,7 @@ import { pipeline } from "node:stream/promises"
 import dockerignore, { type Ignore } from "@balena/dockerignore"
 import tar from "tar-stream"
 import { CliError } from "../errors.ts"
+import { addedDockerfile } from "./added-dockerfile.ts"
 
 /** A file of this machine, and its path in an archive. */
 interface Packed {
@@ -26,7 +27,8 @@ export async function packContext(
     isLeftIn(name) || /^\s*!/m.test(patterns) || dockerfile.name.startsWith(`${name}/`)
   const files = [...filesBelow(context, "", isEntered)].filter(({ name }) => isLeftIn(name) || name === dockerfile.name)
   const { content } = dockerfile
-  return packFiles(files, content === undefined ? [] : [[dockerfile.name, content]])
+  if (content === undefined) return packFiles(files, [])
+  return packFiles(files, addedDockerfile(dockerfile.name, content, list === undefined ? undefined : patterns))
 }
 
 /** Whether a path is not left out. Patterns are those of a .dockerignore. */

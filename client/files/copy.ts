@@ -1,12 +1,14 @@
+import type { Readable } from "node:stream"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, resolve } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
+import { printStream } from "../output.ts"
 import { isFolder, packPath } from "./archive.ts"
 import { unpackTo } from "./unpack.ts"
 
-type Copier = Pick<Caller, "engine" | "cwd" | "out" | "err">
+type Copier = Pick<Caller, "engine" | "cwd" | "out" | "err" | "drained">
 
 export interface CopyOptions {
   /** A link stands for what it leads to. */
@@ -15,6 +17,14 @@ export interface CopyOptions {
   readonly keepOwners?: boolean
   /** The archive for a container names the owners here, not root. */
   readonly sendOwners?: boolean | undefined
+  /** Gets the size of each piece of the archive. */
+  readonly onBytes?: (count: number) => void
+}
+
+/** Splits "web:/path" into a container or service and a path. A local path begins with a dot or a slash, or has no colon. */
+export function parsePlace(text: string): { readonly owner?: string; readonly path: string } {
+  const [, owner, path = ""] = /^([^./:][^:]*):(.*)$/s.exec(text) ?? []
+  return owner === undefined ? { path: text } : { owner, path }
 }
 
 interface PathStat {
@@ -55,6 +65,7 @@ export async function copyInto(
     keepOwners,
     sendOwners = keepOwners,
     followLink,
+    onBytes,
   }: CopyOptions & { readonly from: string; readonly to: string },
 ): Promise<void> {
   const named = resolve(caller.cwd, from)
@@ -72,26 +83,53 @@ export async function copyInto(
   if (stat !== undefined && !isInto && isFolderHere) throw new CliError("cannot copy directory")
   const isContent = isFolderHere && /(^|\/)\.$/.test(from)
   const [folder, name] = isInto ? [target, isContent ? "" : basename(named)] : [dirname(target), basename(target)]
+  const body: Readable | Uint8Array = packPath(path, name, sendOwners === true)
+  if (body instanceof Uint8Array) onBytes?.(body.length)
+  // Paused, so that counting does not start the stream before the request reads it.
+  else if (onBytes) body.pause().on("data", (chunk: Buffer) => onBytes(chunk.length))
   await caller.engine.put(at("containers", container, "/archive"), {
     query: { path: folder, noOverwriteDirNonDir: true, copyUIDGID: keepOwners ? true : undefined },
-    body: packPath(path, name, sendOwners === true),
+    body,
   })
+}
+
+/** Unpacks a tar archive in a folder of a container. */
+export async function copyArchiveInto(
+  caller: Copier,
+  container: string,
+  { archive, to, keepOwners }: CopyOptions & { readonly archive: Uint8Array; readonly to: string },
+): Promise<void> {
+  const link = await statIn(caller, container, to)
+  const path = (link && isLink(link) && link.linkTarget) || to
+  const stat = path === to ? link : await statIn(caller, container, path)
+  if (stat === undefined || !isDirectory(stat))
+    throw new CliError(`destination "${container}:${to}" must be a directory`)
+  const query = { path, noOverwriteDirNonDir: true, copyUIDGID: keepOwners ? true : undefined }
+  await caller.engine.put(at("containers", container, "/archive"), { query, body: archive })
 }
 
 /** Copies a file or folder out of a container; "-": its archive to standard output. */
 export async function copyFrom(
   caller: Copier,
   container: string,
-  { from, to, followLink }: CopyOptions & { readonly from: string; readonly to: string },
+  { from, to, followLink, onBytes }: CopyOptions & { readonly from: string; readonly to: string },
 ): Promise<void> {
   const stat = followLink ? await statIn(caller, container, from) : undefined
   const path = (stat && isLink(stat) && stat.linkTarget) || from
   const { signal } = new AbortController()
-  const archive = caller.engine.stream(at("containers", container, "/archive"), { query: { path }, signal })
-  if (to === "-") for await (const chunk of archive) caller.out(chunk)
+  const chunks = caller.engine.stream(at("containers", container, "/archive"), { query: { path }, signal })
+  const archive = onBytes ? counted(chunks, onBytes) : chunks
+  if (to === "-") await printStream(caller, archive, true)
   else {
     const target = `${resolve(caller.cwd, to)}${to.endsWith("/") ? "/" : ""}`
     const leftOut = await unpackTo(archive, target, { name: basename(from), isContent: /(^|\/)\.$/.test(from) })
     for (const name of leftOut) caller.err(`${JSON.stringify(name)} is left out: it is a device or a pipe\n`)
+  }
+}
+
+async function* counted(chunks: AsyncIterable<Buffer>, onBytes: (count: number) => void): AsyncGenerator<Buffer, void> {
+  for await (const chunk of chunks) {
+    onBytes(chunk.length)
+    yield chunk
   }
 }

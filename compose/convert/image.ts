@@ -1,4 +1,6 @@
 import * as Result from "effect/Result"
+import { withoutHub } from "../../core/image-name.ts"
+
 export interface ImageReference {
   readonly familiar: string
   /** with registry and path; absent for an image ID */
@@ -26,13 +28,6 @@ const splitDomain = (image: string): { domain: string; rest: string } => {
   const rest = isHost ? image.slice(slash + 1) : image
   if (domain !== "index.docker.io" && domain !== defaultDomain) return { domain, rest }
   return { domain: defaultDomain, rest: rest.includes("/") ? rest : `library/${rest}` }
-}
-
-const familiarName = (name: string): string => {
-  const prefix = `${defaultDomain}/`
-  if (!name.startsWith(prefix)) return name
-  const path = name.slice(prefix.length)
-  return /^library\/[^/]+$/.test(path) ? path.slice("library/".length) : path
 }
 
 const digestLengths: ReadonlyMap<string, number> = new Map([
@@ -68,7 +63,7 @@ export const parseImage = (image: string): Result.Result<ImageReference, string>
   if (wrong !== undefined) return Result.fail(wrong)
   const end = digest === undefined ? `:${tag ?? "latest"}` : `${tag === undefined ? "" : `:${tag}`}@${digest}`
   return Result.succeed({
-    familiar: familiarName(name) + end,
+    familiar: withoutHub(name) + end,
     name,
     ...(tag === undefined ? {} : { tag }),
     ...(digest === undefined ? {} : { digest }),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest"
-import { progressBar } from "../../cli/image/pull.ts"
+import { progressBar } from "../../cli/image/progress.ts"
 
 test.each([
   [{}, ""],

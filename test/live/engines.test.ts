@@ -4,6 +4,8 @@ import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import type { NodeProcess } from "../../testbed/node-process.ts"
 import { tasksOf } from "../../testbed/views.ts"
+import { acrossNodesContract, createServices, type Hosts } from "../cli/container/across-nodes.ts"
+import { drydockAt, Session } from "../cli/container/session.ts"
 import { eventually, hang_ms } from "../support/eventually.ts"
 
 const cannot = missingDockerd()
@@ -100,5 +102,35 @@ describe.skipIf(cannot !== undefined)("five machines, each with a real engine an
     for (const { here, there } of pairs) fleet.lan.acceptFrom(there, here)
     await settled(fleet.cluster.nodes, at(0))
     await answersOn(fleet.cluster.nodes)
+  })
+
+  describe("exec and stats across nodes", () => {
+    let hosts: Hosts
+
+    beforeAll(async () => {
+      const first = await leader()
+      const second = fleet.cluster.managers.find((node) => node !== first) ?? first
+      const hostOf = ({ socketPath }: NodeProcess): string => `unix://${socketPath}`
+      hosts = { leader: hostOf(first), follower: hostOf(second), worker: hostOf(at(3)), workerName: at(3).name }
+      await createServices(hosts)
+    })
+
+    acrossNodesContract(() => hosts)
+
+    it("a command waits for a reader that takes nothing, and delays no other session", async () => {
+      const size = 32 * 2 ** 20
+      const write = `head -c ${size} /dev/zero`
+      const slow = new Session(hosts.follower, ["exec", "db", "sh", "-c", `echo begun; ${write}; touch /written`])
+      let read = (): void => {}
+      slow.reader = new Promise((resolve) => {
+        read = resolve
+      })
+      await slow.shows("begun")
+      // It began later, so without back pressure the first would be done by its end.
+      const other = await drydockAt(hosts.follower, ["exec", "db", "sh", "-c", `${write}; test -e /written`])
+      expect([other.code, other.stdout.length]).toEqual([1, size])
+      read()
+      expect([(await slow.ended).code, slow.output.length]).toEqual([0, size + "begun\n".length])
+    })
   })
 })

@@ -91,4 +91,16 @@ describe.skipIf(cannot !== undefined)("two hosts behind proxies, and a registry 
       expect(await worker?.docker("ps", "--format", "{{.Names}}")).toContain("shop_app")
     })
   })
+
+  it("push uploads an image with the user's password, and prints what docker prints", () => {
+    const DOCKER_CONFIG = login("length9")
+    const image = `${registry}/team/pushed`
+    const env = { ...process.env, DOCKER_HOST: `unix://${fleet.cluster.nodes[0]?.socketPath}`, DOCKER_CONFIG }
+    drydock(0, "length9", "tag", "busybox", image)
+    expect(drydock(0, "length9", "push", image)).toMatch(/^latest: digest: sha256:/m)
+    for (const options of [[], ["--quiet"], ["--all-tags"]]) {
+      const args = ["push", ...options, image]
+      expect(drydock(0, "length9", ...args)).toBe(spawnSync("docker", args, { env, encoding: "utf8" }).stdout)
+    }
+  })
 })

@@ -131,10 +131,13 @@ describe("the shell", () => {
       ["docker --help | grep -cE '^  (run|exec|build|cp|port) '", "5"],
       ["sudo docker run -dq --name web -P -l a=b --cpus 0.5 --health-cmd true nginx | wc -c", "65"],
       ["docker inspect -f '{{.Config.Labels.a}} {{.HostConfig.NanoCpus}}' web", "b 500000000"],
-      ["port=$(docker port web 80 | head -1); docker cp site/. web:/usr/share/nginx/html", ""],
+      [
+        "port=$(docker port web 80 | head -1); docker cp site/. web:/usr/share/nginx/html",
+        "Successfully copied 2.05kB to web:/usr/share/nginx/html",
+      ],
       ["until curl -s $port; do sleep 0.1; done", "Grüße"],
       [
-        "docker cp web:/usr/share/nginx/html copy; docker cp web:/etc/hostname copy; ls copy | grep -v 50x",
+        "docker cp -q web:/usr/share/nginx/html copy; docker cp -q web:/etc/hostname copy; ls copy | grep -v 50x",
         "hostname\nindex.html",
       ],
       ["docker top web | grep -c 'nginx: master'; docker stats --no-stream --format '{{.Name}}'", "1\nweb"],
@@ -148,8 +151,8 @@ describe("the shell", () => {
       ["docker run -q --rm --net net busybox wget -qO- www", "Grüße"],
       ["B=2 docker run --rm --env-file env -e B busybox sh -c 'echo $A$B'", "12"],
       [
-        "docker run --rm --mount src=data,dst=/d -v ./site:/s -v /own busybox cp /s/index.html /d; docker volume ls -q",
-        "data",
+        "docker run --rm --mount src=data,dst=/d -v ./site:/s -v /own busybox cp /s/index.html /d 2>&1 | cut -c 1-39; docker volume ls -q",
+        "WARNING: the bind mount at /s is a copy\ndata",
       ],
       ["docker run --rm --read-only busybox touch /x; echo $?", "touch: /x: Read-only file system\n1"],
       ["docker run --rm busybox nothing 2>/dev/null; echo $?", "127"],

@@ -1,6 +1,7 @@
 import dockerignore, { type Ignore } from "@balena/dockerignore"
 import { CliError } from "../../client/errors.ts"
-import { bytesOf } from "../../core/files/bytes.ts"
+import { addedDockerfile } from "../../client/files/added-dockerfile.ts"
+import { bytesOf, textOf } from "../../core/files/bytes.ts"
 import { type Entry, file, partsOf } from "../../core/files/entry.ts"
 import { type ArchiveEntry, pack, unpack } from "../../core/tar/tar.ts"
 import { extract } from "../../machine/files/extract.ts"
@@ -19,7 +20,9 @@ export async function packContext(
   const make = dockerignore as unknown as (options: object) => Ignore
   const ignored = make({ ignorecase: false }).add(list?.type === "file" ? list.data : "")
   const entries = [...entriesBelow(folder)].filter(([path]) => path === name || !ignored.ignores(path))
-  return pack(content === undefined ? entries : [...entries, [name, file(bytesOf(content))]])
+  if (content === undefined) return pack(entries)
+  const added = addedDockerfile(name, content, list?.type === "file" ? textOf(list.data) : undefined)
+  return pack([...entries, ...added.map(([path, text]): ArchiveEntry => [path, file(bytesOf(text))])])
 }
 
 function existing(path: string): Entry {

@@ -2,3 +2,4 @@
 export const canRunBuildx: boolean = false
 export const hasBuildx = (): boolean => false
 export const runBuildx = (): Promise<void> => Promise.resolve()
+export const runDockerBuild = (): Promise<number> => Promise.resolve(1)

@@ -1,5 +1,6 @@
 import type { Command } from "../../cli/command.ts"
 import { root } from "../../cli/commands.ts"
+import { build } from "../../cli/engine-commands.ts"
 import { type CommandEntry, type Group, isGroup, named } from "../../cli/table.ts"
 import type { Attendant } from "./containers.ts"
 
@@ -24,7 +25,6 @@ export function commandsOf(attendant = nobody): Group {
   const container = {
     attach: entry(attached, "attach", "Attach the terminal to a running container"),
     commit: entry(containers, "commit", "Create an image from a container's changes"),
-    cp: entry(containers, "cp", "Copy files between a container and your folders"),
     create: entry(attached, "create", "Create a container"),
     diff: entry(containers, "diff", "List the files that a container has changed"),
     exec: entry(attached, "exec", "Run a command in a running container"),
@@ -40,13 +40,10 @@ export function commandsOf(attendant = nobody): Group {
     update: entry(containers, "update", "Change the limits or the restart policy of containers"),
   }
   const image = {
-    build: entry(images, "build", "Build an image from a Dockerfile"),
     history: entry(images, "history", "List the layers of an image"),
     import: entry(images, "importFiles", "Make an image of the files in an archive"),
     load: entry(images, "load", "Load images from an archive"),
-    push: entry(images, "push", "Upload an image to a registry"),
     save: entry(images, "save", "Save an image to an archive"),
-    tag: entry(images, "tag", "Give an image another name"),
   }
   const network = {
     connect: entry(networks, "connect", "Connect a container to a network"),
@@ -68,7 +65,7 @@ export function commandsOf(attendant = nobody): Group {
   const system = { df: entry(() => import("./disk-usage.ts"), "df", "Show how much of the disk is used") }
   const logins = async () => (await registries()).loginCommands(attendant)
   const prune = entry(images, "pruneCache", "Remove build cache")
-  const builder = { summary: "Build images", commands: { build: image.build, prune } }
+  const builder = { summary: "Build images", commands: { build, prune } }
   const others = {
     builder,
     buildx: builder,

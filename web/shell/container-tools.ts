@@ -1,13 +1,13 @@
-import { bool, list, text } from "../../cli/args/flag.ts"
+import { list, text } from "../../cli/args/flag.ts"
 import { atLeast, type Command, command, exactly } from "../../cli/command.ts"
+import { restartPolicyOf } from "../../cli/container/create-body.ts"
+import { runFlags } from "../../cli/container/run-flags.ts"
 import { alignColumns } from "../../cli/format/tabwriter.ts"
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, forEach } from "../../client/errors.ts"
-import { copyFrom, copyInto } from "../../client/files/copy.ts"
-import { splitTag } from "../../client/image-names.ts"
+import { splitTag } from "../../core/image-name.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import { restartPolicyOf, runFlags } from "./run-flags.ts"
 
 // Commands about containers that Drydock leaves to Docker's CLI, which a page does not have.
 
@@ -110,20 +110,5 @@ export const commit = command({
     const changes = change.join("\n") || undefined
     const query = { container, repo: repo || undefined, tag, author, comment: message, changes }
     cli.out(`${(await api.commitContainer(cli.engine, { query, body: {} })).Id}\n`)
-  },
-})
-
-export const cp = command({
-  usage: "[OPTIONS] [CONTAINER:]SRC_PATH [CONTAINER:]DEST_PATH",
-  arity: exactly(2),
-  flags: { "follow-link": bool("Follow a symbolic link in SRC_PATH", { short: "L" }) },
-  async run(cli, { flags, args }) {
-    const [[, source, from = ""] = [], [, target, to = ""] = []] = args.map(
-      (place) => /^(?:([^./:][^:]*):)?(.*)$/s.exec(place) ?? [],
-    )
-    if (source && target) throw new CliError("copying between containers is not supported")
-    if (source) await copyFrom(cli, source, { from, to, followLink: flags["follow-link"] })
-    else if (target) await copyInto(cli, target, { from, to })
-    else throw new CliError("must specify at least one container source")
   },
 })

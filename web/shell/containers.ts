@@ -5,13 +5,13 @@ import { atLeast, type Command, command, exactly, type Input } from "../../cli/c
 import { runOnConsole } from "../../cli/container/converse.ts"
 import { start } from "../../cli/container/lifecycle.ts"
 import { processFlags, processOf } from "../../cli/container/process-flags.ts"
+import { createContainer, runContainer } from "../../cli/container/run.ts"
+import { runFlags } from "../../cli/container/run-flags.ts"
 import * as api from "../../client/api/index.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError, interrupted } from "../../client/errors.ts"
-import { pullImage } from "../../client/pull.ts"
 import type { LocalEngine } from "../../machine/api/local-engine.ts"
 import type { Streams } from "./async-program.ts"
-import { containerOf, runFlags } from "./run-flags.ts"
 
 /** What commands need that talk to a container as it runs. */
 export interface Attendant {
@@ -35,17 +35,17 @@ export function attachedCommands(
     create: command({
       ...creating,
       flags: runFlags,
-      run: async (cli, input) => cli.out(`${await create(cli, input)}\n`),
+      run: async (cli, input) => cli.out(`${await createContainer(cli, input)}\n`),
     }),
     run: command({
       ...creating,
       flags: runFlags,
       async run(cli, input) {
         if (!input.flags.detach) localEngine(cli, attendant)
-        const id = await create(cli, input).catch(failedToRun)
-        const begin = () => cli.engine.post(at("containers", id, "/start")).catch(failedToRun)
-        if (input.flags.detach) return begin().then(() => cli.out(`${id}\n`))
-        await join(cli, attendant, { id, begin, ...input.flags })
+        await runContainer(cli, input, "docker", (id) => {
+          const begin = () => cli.engine.post(at("containers", id, "/start"))
+          return join(cli, attendant, { id, begin, ...input.flags })
+        })
       },
     }),
     exec: command({
@@ -87,34 +87,10 @@ export function attachedCommands(
 
 const inspect = (cli: Cli, name: string): Promise<api.InspectedContainer> => api.inspectContainer(cli.engine, name)
 
-/** With docker's exit codes. */
-function failedToRun(error: unknown): never {
-  if (!(error instanceof CliError) || error.exitCode !== 1) throw error
-  const { message } = error
-  const isMissing = /executable file not found|no such file or directory/.test(message)
-  throw new CliError(`docker: ${message}`, isMissing ? 127 : /permission denied/.test(message) ? 126 : 125)
-}
-
 function localEngine(cli: Cli, { engineOf }: Attendant): LocalEngine {
   const engine = engineOf(cli)
   if (engine) return engine
   throw new CliError(`this terminal reaches no container of ${cli.host}: use --detach, or docker on your machine`)
-}
-
-async function create(cli: Cli, { flags, args }: Input<typeof runFlags>): Promise<string> {
-  const [image = ""] = args
-  const query = { name: flags.name || undefined, platform: flags.platform || undefined }
-  const body = containerOf(flags, args, cli)
-  const post = () => api.createContainer(cli.engine, { body, query })
-  if (!/^(always|missing|never)$/.test(flags.pull)) throw new CliError(`invalid pull option: '${flags.pull}'`)
-  if (flags.pull === "always") await pullImage(cli, image, flags.platform)
-  const { Id } = await post().catch(async (error: unknown) => {
-    if (flags.pull === "never" || !/No such image/.test(String(error))) throw error
-    if (!flags.quiet) cli.err(`Unable to find image '${image}' locally\n`)
-    await pullImage(cli, image, flags.platform)
-    return post()
-  })
-  return Id
 }
 
 /** Talks to a container's own program until that ends. */

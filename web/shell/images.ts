@@ -1,21 +1,19 @@
-import { bool, format, labels, list, text } from "../../cli/args/flag.ts"
+import { bool, format, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { command, exactly, noArgs } from "../../cli/command.ts"
 import { confirmed } from "../../cli/confirm.ts"
 import { renderList } from "../../cli/format/listing.ts"
-import { toMap } from "../../cli/service/options/key-value.ts"
+import { progressPrinter } from "../../cli/image/progress.ts"
 import * as api from "../../client/api/index.ts"
 import type { StreamOptions } from "../../client/engine-client.ts"
 import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
-import { splitTag } from "../../client/image-names.ts"
 import { interruptible } from "../../client/interruptible.ts"
 import { progressOf } from "../../client/stream.ts"
 import { humanSize } from "../../core/go/units.ts"
+import { splitTag } from "../../core/image-name.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import { packContext } from "../platform/archive.ts"
 import { readFileSync, writeFileSync } from "../platform/files.ts"
-import { registryAuth, registryConfig } from "../platform/registry-auth.ts"
 
 // Commands about images and their layers that Drydock leaves to Docker's CLI, which a page does not have.
 
@@ -23,74 +21,9 @@ import { registryAuth, registryConfig } from "../platform/registry-auth.ts"
 export const follow = (cli: Cli, path: string, options: Omit<StreamOptions, "signal">): Promise<void> =>
   interruptible(cli, async (signal) => {
     const messages = progressOf(cli.engine.stream(path, { ...options, method: "POST", signal }))
-    for await (const { id, status, stream = "" } of messages)
-      cli.out(status ? `${shownLine(id ? `${id}: ${status}` : status)}\n` : stream)
+    const print = progressPrinter(cli.out, false)
+    for await (const message of messages) print(message)
   })
-
-function addName(cli: Cli, image: string, name: string): Promise<void> {
-  const [repo, tag = "latest"] = splitTag(name)
-  return cli.engine.post(api.imagePath(image, "/tag"), { query: { repo, tag } })
-}
-
-function pushImage(cli: Cli, image: string): Promise<void> {
-  const [name, tag = "latest"] = splitTag(image)
-  const headers = { "X-Registry-Auth": btoa("{}"), ...registryAuth(cli, name) }
-  return follow(cli, api.imagePath(name, "/push"), { query: { tag }, headers })
-}
-
-export const build = command({
-  usage: "[OPTIONS] PATH",
-  arity: exactly(1),
-  flags: {
-    "build-arg": list("Set build-time variables"),
-    file: text("Name of the Dockerfile", { short: "f" }),
-    label: labels("Set metadata for the image"),
-    load: { ...bool("Ignored"), hidden: true },
-    "no-cache": bool("Do not use cache when building the image"),
-    platform: text("Platform of the image"),
-    progress: { ...text("Ignored"), hidden: true },
-    pull: bool("Pull the base images anew"),
-    push: bool("Push the image when it is built"),
-    rm: { ...bool("Ignored"), hidden: true },
-    quiet: bool("Print only the image's ID", { short: "q" }),
-    tag: list("Name of the image", { short: "t" }),
-    target: text("Set the target build stage to build"),
-  },
-  async run(cli, { flags, args: [context = ""] }) {
-    const [name = "", ...otherNames] = flags.tag
-    const body = await packContext(context, {
-      name: "Dockerfile",
-      ...(flags.file && { content: String(flags.file === "-" ? await cli.stdin() : readFileSync(flags.file, "utf8")) }),
-    })
-    const query = {
-      t: name || undefined,
-      platform: flags.platform || undefined,
-      target: flags.target,
-      nocache: flags["no-cache"],
-      pull: flags.pull,
-      q: flags.quiet,
-      buildargs: JSON.stringify(toMap(flags["build-arg"])),
-      labels: JSON.stringify(toMap(flags.label)),
-    }
-    await follow(cli, "/build", { query, body, headers: registryConfig() })
-    for (const other of otherNames) await addName(cli, name, other)
-    for (const one of flags.push ? flags.tag : []) await pushImage(cli, one)
-  },
-})
-
-export const tag = command({
-  usage: "SOURCE_IMAGE[:TAG] TARGET_IMAGE[:TAG]",
-  arity: exactly(2),
-  flags: {},
-  run: (cli, { args: [source = "", target = ""] }) => addName(cli, source, target),
-})
-
-export const push = command({
-  usage: "NAME[:TAG]",
-  arity: exactly(1),
-  flags: {},
-  run: (cli, { args: [image = ""] }) => pushImage(cli, image),
-})
 
 export const history = command({
   usage: "[OPTIONS] IMAGE",

@@ -2,20 +2,14 @@ import * as api from "../../../client/api/index.ts"
 import { allContainers, containerOf, isOneOff, nameOf, numberOf, serviceOf } from "../../../client/compose/state.ts"
 import { at } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
-import { copyFrom, copyInto } from "../../../client/files/copy.ts"
-import { splitTag } from "../../../client/image-names.ts"
+import { copyFrom, copyInto, parsePlace } from "../../../client/files/copy.ts"
+import { splitTag } from "../../../core/image-name.ts"
 import { writeFileSync } from "../../../core/platform/files.ts"
 import { resolve } from "../../../core/platform/path.ts"
 import { bool, int, list, text } from "../../args/flag.ts"
 import { exactly } from "../../command.ts"
 import { composeCommand } from "../command.ts"
 import { openNamed } from "../open.ts"
-
-/** "web:/path"; a path of this machine begins with a dot or a slash, or has no colon. */
-function placeOf(text: string): { readonly service?: string; readonly path: string } {
-  const [, service, path = ""] = /^([^./:][^:]*):(.*)$/s.exec(text) ?? []
-  return service === undefined ? { path: text } : { service, path }
-}
 
 export const cp = composeCommand({
   usage: "[OPTIONS] SERVICE:SRC_PATH DEST_PATH|-\n        drydock compose cp [OPTIONS] SRC_PATH|- SERVICE:DEST_PATH",
@@ -28,10 +22,11 @@ export const cp = composeCommand({
   },
   examples: [["drydock compose cp web:/var/log/app.log .", "Copy a file out of a service's container"]],
   async run(cli, { flags, args: [source = "", target = ""] }) {
-    const [from, to] = [placeOf(source), placeOf(target)]
-    if (from.service !== undefined && to.service !== undefined)
+    const from = parsePlace(source)
+    const to = parsePlace(target)
+    if (from.owner !== undefined && to.owner !== undefined)
       throw new CliError("copying between services is not supported")
-    const service = from.service ?? to.service
+    const service = from.owner ?? to.owner
     if (service === undefined) throw new CliError("unknown copy direction")
     const { project, progress } = await openNamed(cli, flags)
     const all = (await allContainers(cli, project.name))
@@ -39,20 +34,20 @@ export const cp = composeCommand({
       .filter((one) => !flags.index || numberOf(one) === flags.index)
     const options = { followLink: flags["follow-link"], keepOwners: flags.archive, sendOwners: true }
     // What comes out comes from one container, what goes in goes to all.
-    const chosen = from.service === undefined ? all : all.slice(0, 1)
+    const chosen = from.owner === undefined ? all : all.slice(0, 1)
     if (chosen.length === 0) throw new CliError(`no container found for service ${JSON.stringify(service)}`)
     const archive = source === "-" ? await cli.stdin() : undefined
     await Promise.all(
       chosen.map(async (container) => {
         const name = nameOf(container)
-        const place = ({ service: at, path }: typeof from) => (at === undefined ? path : `${name}:${path}`)
+        const place = ({ owner: at, path }: typeof from) => (at === undefined ? path : `${name}:${path}`)
         const step = { id: name, text: `copy ${place(from)} to ${place(to)}` }
         progress.tell({ ...step, status: "Copying" })
         if (progress.isDry) return
         const paths = { from: from.path, to: to.path }
         if (archive)
           await cli.engine.put(at("containers", container.Id, "/archive"), { query: { path: to.path }, body: archive })
-        else if (from.service === undefined) await copyInto(cli, container.Id, { ...paths, ...options })
+        else if (from.owner === undefined) await copyInto(cli, container.Id, { ...paths, ...options })
         else await copyFrom(cli, container.Id, { ...paths, ...options })
         progress.tell({ ...step, status: "Copied", end: "done" })
       }),

@@ -21,7 +21,7 @@ import { resolve } from "../../../core/platform/path.ts"
 import { bool, list, text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { atLeast, type Input } from "../../command.ts"
-import { attachTo } from "../attach.ts"
+import { attachTo } from "../../container/attach.ts"
 import { composeCommand, hidden, orphansFlag } from "../command.ts"
 import { openProject } from "../open.ts"
 

@@ -1,7 +1,7 @@
 import { imageOf } from "../../../compose/engine/project.ts"
 import type { Build, Project } from "../../../compose/spec/types.ts"
+import { taggedImage } from "../../../core/image-name.ts"
 import { resolve } from "../../../core/platform/path.ts"
-import { taggedImage } from "../../image-names.ts"
 import { withValues } from "../environment.ts"
 
 export interface BuildOptions {

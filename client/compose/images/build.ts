@@ -7,12 +7,11 @@ import { existsSync } from "../../../core/platform/files.ts"
 import { relative, resolve } from "../../../core/platform/path.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Caller } from "../../caller.ts"
-import { at } from "../../engine-client.ts"
 import { CliError } from "../../errors.ts"
 import { packContext } from "../../files/archive.ts"
 import { readFile } from "../../files/read.ts"
-import { splitTag } from "../../image-names.ts"
 import { interruptible } from "../../interruptible.ts"
+import { tagImage } from "../../push.ts"
 import { registryConfig } from "../../registry-auth.ts"
 import { progressOf } from "../../stream.ts"
 import { canRunBuildx, hasBuildx, runBuildx } from "../buildx.ts"
@@ -244,6 +243,5 @@ async function buildOnEngine(
     for await (const { stream } of progressOf(caller.engine.stream("/build", { ...request, signal })))
       if (stream !== undefined && !quiet) caller.out(stream)
   })
-  for (const [repo, tag = "latest"] of (build.tags ?? []).map(splitTag))
-    await caller.engine.post(at("images", image, "/tag"), { query: { repo, tag } })
+  for (const tag of build.tags ?? []) await tagImage(caller, image, tag)
 }

@@ -1,13 +1,9 @@
 import { mountSources } from "../../../compose/engine/project.ts"
 import type { Service } from "../../../compose/spec/types.ts"
 import type { Caller } from "../../caller.ts"
-import { at } from "../../engine-client.ts"
 import { CliError, interrupted } from "../../errors.ts"
-import { splitTag } from "../../image-names.ts"
-import { interruptible } from "../../interruptible.ts"
 import { pullImage } from "../../pull.ts"
-import { registryAuth } from "../../registry-auth.ts"
-import { progressOf } from "../../stream.ts"
+import { pushImage } from "../../push.ts"
 import { limiter } from "../execute.ts"
 import type { OpenProject } from "../open.ts"
 import type { Progress } from "../progress.ts"
@@ -64,14 +60,6 @@ export async function pushImages(
     })
     if (error !== undefined && !ignoreFailures) throw error
     tell(error ? { id, text: "Error", status: error.message, end: "failed" } : { id, text: "Pushed", end: "done" })
-  })
-}
-
-function pushImage(caller: Caller, image: string): Promise<void> {
-  const [name, tag = "latest"] = splitTag(image)
-  const request = { method: "POST", query: { tag }, headers: registryAuth(caller, image) } as const
-  return interruptible(caller, async (signal) => {
-    for await (const _ of progressOf(caller.engine.stream(at("images", name, "/push"), { ...request, signal })));
   })
 }
 

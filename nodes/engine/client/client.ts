@@ -111,7 +111,10 @@ export async function hijack(address: Address, request: ApiRequest): Promise<Dup
       resolve(socket)
     })
     outgoing.on("response", (message) =>
-      accepted(message).then(() => reject(new Error("the engine did not leave HTTP")), reject),
+      accepted(message)
+        .then(() => reject(new Error("the engine did not leave HTTP")), reject)
+        // A server that keeps this connection for another request would keep the client's process alive.
+        .finally(() => outgoing.socket?.destroy()),
     )
   })
 }

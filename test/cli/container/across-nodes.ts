@@ -76,27 +76,29 @@ export function acrossNodesContract(hosts: () => Hosts): void {
       "-u",
       "1234",
       "-w",
-      "/tmp",
+      "/bin",
       "db",
       "sh",
       "-c",
       "echo $A; id -u; pwd",
     ])
-    expect(ran).toEqual({ code: 0, stdout: "b\n1234\n/tmp\n", stderr: "" })
+    expect(ran).toEqual({ code: 0, stdout: "b\n1234\n/bin\n", stderr: "" })
   })
 
   it("starts a detached command", async () => {
-    expect(await atFollower(["exec", "-d", "db.1", "touch", "/tmp/left"])).toEqual({ code: 0, stdout: "", stderr: "" })
-    await eventually("it has run", async () => (await atFollower(["exec", "db.1", "ls", "/tmp/left"])).code === 0)
+    expect(await atFollower(["exec", "-d", "db.1", "touch", "/left"])).toEqual({ code: 0, stdout: "", stderr: "" })
+    await eventually("it has run", async () => (await atFollower(["exec", "db.1", "ls", "/left"])).code === 0)
   })
 
   it("gives a shell a terminal, and resizes it", async () => {
     const session = new Session(hosts().follower, ["exec", "-it", "db", "sh"], { isTerminal: true })
-    session.input.write("stty size\n")
-    await session.shows("30 100")
+    // A real engine starts the shell before it sets the size, so the shell waits for that.
+    const waitFor = (size: string) => `until [ "$(stty size)" = "${size}" ]; do sleep 0.1; done; echo is $(stty size)\n`
+    session.input.write(waitFor("30 100"))
+    await session.shows("is 30 100")
     session.resize(41, 133)
-    session.input.write("stty size\n")
-    await session.shows("41 133")
+    session.input.write(waitFor("41 133"))
+    await session.shows("is 41 133")
     session.input.write("exit 5\n")
     expect((await session.ended).code).toBe(5)
   })

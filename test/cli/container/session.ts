@@ -19,7 +19,7 @@ export class Session {
   readonly #resized = new Set<() => void>()
   #size = { rows: 30, columns: 100 }
   #stderr = ""
-  /** The reader of the output takes more once this resolves. */
+  /** After its first piece of output, the reader takes more once this resolves. */
   reader: Promise<void> = Promise.resolve()
 
   constructor(host: string, args: ReadonlyArray<string>, { isTerminal = false } = {}) {
@@ -32,7 +32,7 @@ export class Session {
       host,
       out,
       err,
-      drained: () => this.reader,
+      drained: async () => (this.#stdout.length > 0 ? await this.reader : undefined),
       isTerminal,
       columns: 100,
       env: { DOCKER_CONFIG: "/nonexistent" },

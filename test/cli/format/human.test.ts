@@ -1,11 +1,11 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { ago, capitalize, ellipsis, shortId } from "../../../cli/format/human.ts"
-import { familiarImage, taggedImage } from "../../../client/image-names.ts"
 import { formatDuration } from "../../../core/go/duration.ts"
 import { naturalCompare } from "../../../core/go/natural-order.ts"
 import { goTime } from "../../../core/go/time.ts"
 import { bytesSize, humanDuration } from "../../../core/go/units.ts"
+import { familiarImage, taggedImage } from "../../../core/image-name.ts"
 
 const second = 1000
 const minute = 60 * second

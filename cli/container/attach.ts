@@ -4,7 +4,7 @@ import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import { objectsOf, subscribe } from "../../client/stream.ts"
 import type { Cli } from "../cli.ts"
-import { converse } from "../container/converse.ts"
+import { converse } from "./converse.ts"
 
 export interface AttachOptions {
   readonly isTerminal: boolean

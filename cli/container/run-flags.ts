@@ -1,0 +1,57 @@
+import { parsePorts } from "../../core/go/ports.ts"
+import { bool, bytes, cpus, int, labels, list, many, text } from "../args/flag.ts"
+import { serviceFlags } from "../service/flags.ts"
+import { parseMount } from "../service/options/mount.ts"
+import { parseExtraHost } from "../service/options/simple-values.ts"
+import { processFlags } from "./process-flags.ts"
+
+/** The options of `run` and `create`. */
+export const runFlags = {
+  ...processFlags,
+  "add-host": many("list", "Add a line to /etc/hosts (host:ip)", parseExtraHost),
+  "cap-add": serviceFlags["cap-add"],
+  "cap-drop": serviceFlags["cap-drop"],
+  cpus: cpus("Number of CPUs"),
+  dns: list("Set custom DNS servers"),
+  entrypoint: text("Overwrite the default ENTRYPOINT of the image"),
+  expose: many("list", "Expose a port or a range of ports", parsePorts),
+  "health-cmd": serviceFlags["health-cmd"],
+  "health-interval": serviceFlags["health-interval"],
+  "health-retries": serviceFlags["health-retries"],
+  "health-start-interval": serviceFlags["health-start-interval"],
+  "health-start-period": serviceFlags["health-start-period"],
+  "health-timeout": serviceFlags["health-timeout"],
+  hostname: text("Container host name", { short: "h" }),
+  init: bool("Run an init inside the container"),
+  label: labels("Set meta data on a container", { short: "l" }),
+  link: list("Add a link to another container"),
+  "log-driver": text("Logging driver for the container"),
+  "log-opt": list("Log driver options"),
+  memory: { ...bytes("Memory limit"), short: "m" },
+  "memory-swap": bytes("Limit of memory and swap together"),
+  mount: many("mount", "Attach a filesystem mount to the container", parseMount),
+  name: text("Assign a name to the container"),
+  net: { ...list("The same as --network"), hidden: true },
+  network: list("Connect a container to a network"),
+  "network-alias": list("Give the container another name on its network"),
+  "no-healthcheck": serviceFlags["no-healthcheck"],
+  pid: text("PID namespace to use"),
+  "pids-limit": int("Limit the number of processes"),
+  platform: text("Platform of the image"),
+  publish: many("list", "Publish a container's port(s) to the host", parsePorts, { short: "p" }),
+  "publish-all": bool("Publish all exposed ports to free ports", { short: "P" }),
+  pull: text('When the image is pulled: "always", "missing" or "never"', { initial: "missing" }),
+  quiet: bool("Suppress the pull output", { short: "q" }),
+  "read-only": bool("Mount the container's root filesystem as read only"),
+  restart: text("Restart policy to apply when a container exits"),
+  rm: bool("Automatically remove the container when it exits"),
+  "security-opt": list("Security options"),
+  "shm-size": bytes("Size of /dev/shm"),
+  "stop-signal": text("Signal to stop the container"),
+  "stop-timeout": int("Seconds to wait before killing the container"),
+  sysctl: list("Set kernel parameters"),
+  tmpfs: list("Mount a tmpfs directory"),
+  ulimit: list("Set a limit (name=soft[:hard])"),
+  volume: list("Bind mount a volume", { short: "v" }),
+  "volumes-from": list("Mount the volumes of another container"),
+}
