@@ -116,10 +116,13 @@ function parseCommand(command: Command, path: ReadonlyArray<string>, words: Read
 /** The exit code for a command line that cannot be read: docker's, and docker compose's. */
 const misused = ([, group]: ReadonlyArray<string>): number => (group === "compose" ? 1 : 125)
 
-/** The global options, without the ones whose name or letter the command uses itself. */
+/** The global options, without the letters that the command uses itself: `run -h` is the host name, and `--help` still works. */
 const withoutTakenShorts = (own: FlagTable): FlagTable =>
   Object.fromEntries(
-    Object.entries(globals).filter(([, flag]) => !Object.values(own).some((taken) => taken.short === flag.short)),
+    Object.entries(globals).map(([name, flag]) => {
+      const { short, ...long } = flag
+      return [name, Object.values(own).some((taken) => taken.short === short) ? long : flag]
+    }),
   )
 
 function flagHint(error: string, known: ReadonlyArray<string>): string {
