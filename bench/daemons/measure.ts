@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import { Agent, request } from "node:http"
 
 export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((a, b) => a + b, 0)
@@ -6,7 +6,7 @@ export const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((a
 export const row = (...cells: ReadonlyArray<string | number>): void =>
   console.log(`| ${cells.map((cell) => (typeof cell === "number" ? Number(cell.toPrecision(3)) : cell)).join(" | ")} |`)
 
-/** Linux counts the time of children that have exited in ticks. */
+/** Linux counts CPU time in ticks. */
 const tick_ms = 10
 
 /** CPU time of a process in milliseconds, with all its threads and the programs that it ran. 0 if it has exited. */
@@ -15,10 +15,8 @@ export function cpu_ms(pid: number | undefined): number {
     const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
       .replace(/^.*\) /, "")
       .split(" ")
-    const threads = readdirSync(`/proc/${pid}/task`).map(
-      (id) => Number.parseInt(readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8"), 10) / 1e6,
-    )
-    return sum(threads) + (Number(fields[13]) + Number(fields[14])) * tick_ms
+    // Not the sum of the threads' finer counters: dockerd copies files in threads that end.
+    return sum(fields.slice(11, 15).map(Number)) * tick_ms
   } catch {
     return 0
   }

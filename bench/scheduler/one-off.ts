@@ -2,14 +2,9 @@ import { Random } from "../../core/random.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
 import { now, serviceNumber, show, storeOf, typical } from "./setting.ts"
 
-const swarmkit: ReadonlyMap<number, number> = new Map([
-  [1_000, 8_500],
-  [100_000, 30],
-])
-
 /** Schedules services with one task each, so that every task is ranked separately. */
 export function oneOff(): void {
-  console.log("| nodes | one-off tasks a second, decided | swarmkit |")
+  console.log("| nodes | one-off tasks a second, decided |")
   const tasks = 10_000
   for (const nodes of [1_000, 10_000, 100_000]) {
     const services = Array.from({ length: tasks }, (_, i) => serviceNumber(i, {}, 1))
@@ -26,6 +21,6 @@ export function oneOff(): void {
         if (scheduler.decide(now).placed.length !== tasks) throw new Error("not all were placed")
       },
     )
-    console.log(`| ${nodes} | ${show((tasks * 1_000) / ms)} | ${show(swarmkit.get(nodes) ?? 0)} |`)
+    console.log(`| ${nodes} | ${show((tasks * 1_000) / ms)} |`)
   }
 }

@@ -4,10 +4,10 @@ import type { ClusterStore } from "../../core/store/store.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
 import { now, serviceNumber, show, storeOf, typical } from "./setting.ts"
 
-const sizes: ReadonlyArray<readonly [nodes: number, tasks: number, peerDecides: number, peerWrites: number]> = [
-  [1_000, 10_000, 27, 490],
-  [10_000, 100_000, 400, 8_600],
-  [100_000, 100_000, 706, 8_400],
+const sizes: ReadonlyArray<readonly [nodes: number, tasks: number]> = [
+  [1_000, 10_000],
+  [10_000, 100_000],
+  [100_000, 100_000],
 ]
 
 const kinds: Readonly<Record<string, TaskSpec>> = {
@@ -27,8 +27,8 @@ function begin(store: ClusterStore) {
 
 /** Schedules the pending tasks of one service, with and without writing them to the store. */
 export function placeOneService(): void {
-  console.log("| nodes | tasks | kind | decide, ms | swarmkit, ms | decide and write, ms | swarmkit, ms |")
-  for (const [nodes, tasks, peerDecides, peerWrites] of sizes) {
+  console.log("| nodes | tasks | kind | decide, ms | decide and write, ms |")
+  for (const [nodes, tasks] of sizes) {
     // A manager has long been compiled when it meets its next ten thousand tasks; short runs are repeated until this
     // process is too.
     const runs = tasks > 10_000 ? 5 : 40
@@ -49,8 +49,7 @@ export function placeOneService(): void {
           if (store.apply(tx.changeSet(), 2).length !== tasks) throw new Error("not all were written")
         },
       )
-      const peers = kind === "plain" ? [show(peerDecides), show(peerWrites)] : ["", ""]
-      console.log(`| ${nodes} | ${tasks} | ${kind} | ${show(decide)} | ${peers[0]} | ${show(write)} | ${peers[1]} |`)
+      console.log(`| ${nodes} | ${tasks} | ${kind} | ${show(decide)} | ${show(write)} |`)
     }
   }
 }

@@ -33,6 +33,12 @@ const split = (store: ClusterStore, changes: ChangeSet, most: number) =>
   complete(entriesOf(store, changes, [], { changes_max: most, bytes_max: 1e9 })).map((entry) => entry.map(idOf))
 
 describe("the entries of a cycle", () => {
+  it("begin with the tasks that were rejected, which a new leader would not look for", () => {
+    const store = storeWith(task("a", 1, "running", "n1"), task("b", 2, "running", "n1"))
+    const changes = [task("d", 4, "pending"), task("a", 1, "rejected", "n1"), task("b", 2, "rejected", "n1")].map(put)
+    expect(split(store, changes, 1)).toEqual([["a", "b"], ["d"]])
+  })
+
   it("are one while it fits, in the order of the changes, and none where nothing changed", () => {
     const changes = [put(task("b", 2, "new")), put(task("a", 1, "new"))]
     expect(split(new ClusterStore(), changes, 2)).toEqual([["b", "a"]])

@@ -80,7 +80,7 @@ export class LoneManager {
         clusterId: "cluster",
         spec: defaultClusterSpec,
         root,
-        tokens: { Worker: "", Manager: "" },
+        tokens: { Worker: "worker", Manager: "manager" },
         defaultAddrPool: [],
         subnetSize: 24,
         dataPathPort: 4789,

@@ -59,6 +59,21 @@ export function managerStorageContract(name: string, sealing: Sealing | undefine
       expect(storage.mend(store)).toEqual([])
     })
 
+    it("writes many rows in several transactions, each with whole entries", () => {
+      const storage = opened(temporaryPath())
+      const store = new ClusterStore()
+      storage.save([{ entries: [entry(1), entry(2), entry(3)] }])
+      for (const index of [1, 2, 3]) {
+        const objects = Array.from({ length: 600 }, (_, i) => network(`n${index}-${i}`, `net${index}-${i}`))
+        const changes = objects.map((object) => ({ op: "put", table: "networks", object }) as const)
+        storage.note(index, store.apply(changes, index))
+      }
+      const written: Array<number> = []
+      while (storage.writeRows()) written.push(storage.applied)
+      expect([...written, storage.applied]).toEqual([1, 2, 3])
+      expect(storage.mend(store)).toEqual([])
+    })
+
     it("writes what was applied when there is nothing to save, if asked to, once", () => {
       const storage = opened(temporaryPath())
       const store = new ClusterStore()
