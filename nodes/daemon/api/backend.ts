@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import type { ApiError } from "../../../core/errors.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
+import { withFields } from "../../../core/with-fields.ts"
 import type { Gateway, LocalView, NodeAccess } from "../../api/backend.ts"
 import { logStream } from "../../api/log-stream.ts"
 import { swarmBackend } from "../../api/swarm-backend.ts"
@@ -79,8 +80,7 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
 function localView({ node, engine, describe, now }: DaemonBackendOptions): LocalView {
   const { Hostname, Resources } = describe()
   const { version, apiVersion, networks } = engine.info
-  return {
-    ...node.local(),
+  return withFields(node.local(), {
     hostname: Hostname,
     engineVersion: version,
     apiVersion,
@@ -89,10 +89,10 @@ function localView({ node, engine, describe, now }: DaemonBackendOptions): Local
     containers: { running: 0, paused: 0, stopped: 0 },
     images: 0,
     networks,
-    ...(node.agent?.view && { networkView: node.agent.view }),
     joinedNetworks: node.agent?.networks() ?? [],
     now: now(),
-  }
+    ...(node.agent?.view && { networkView: node.agent.view }),
+  })
 }
 
 const swarmPort = 2377
