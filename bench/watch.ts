@@ -20,7 +20,9 @@ const server = `
   const meta = (ID) => ({ ID, Version: { Index: 10 }, CreatedAt: "2026-01-01T00:00:00Z", UpdatedAt: "2026-01-01T00:00:00Z" })
   const states = ["preparing", "starting", "running", "running", "running", "running", "running", "running"]
   const at = (turn) => ({
-    now: Date.UTC(2026, 0, 1) + turn * 1000, index: 100 + turn, events: [],
+    now: Date.UTC(2026, 0, 1) + turn * 1000, index: 100 + turn,
+    events: Array.from({ length: 200 }, (_, i) => ({ at: Date.UTC(2026, 0, 1) + i, kind: "task", text: "app1." + (turn * 8 + i) + " running on node7" })),
+    usage: Object.fromEntries(Array.from({ length: ${nodes} }, (_, i) => ["node" + (i + 1), { NanoCPUs: ((i + turn) % 40) * 1e8, MemoryBytes: 2 ** 31 + turn * 1e8 }])),
     managers: [1, 2, 3].map((n) => ({ name: "node" + n, nodeId: "node" + n, running: true, role: n === 1 ? "leader" : "follower",
       term: 2, vote: 1, commit: 100 + turn, applied: 100 + turn, lastIndex: 100 + turn })),
     nodes: Array.from({ length: ${nodes} }, (_, i) => ({ ...meta("node" + (i + 1)),

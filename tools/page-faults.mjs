@@ -7,6 +7,8 @@
 export function faultsOfPage() {
   // Nobody reads a phone from the last row.
   const letters_min = innerWidth > 820 && innerHeight > 480 ? 0.02 * innerHeight : 11
+  // The terminal is for whoever types: it is hidden in a presentation, and must have room for Docker's tables.
+  const minimumFor = (element) => (element.closest(".console") ? Math.min(letters_min, 13) : letters_min)
   /** What is drawn over whatever lies below it. */
   const labels = ".message > *, .client, .pointer, .copies, .choices button, .head"
   const faults = new Set()
@@ -71,7 +73,7 @@ export function faultsOfPage() {
     const text = data.trim().slice(0, 30)
     if (text === "" || !element.checkVisibility() || element.closest(".unseen, textarea")) continue
     const size = Number.parseFloat(getComputedStyle(element).fontSize)
-    if (size < letters_min - 0.01) faults.add(`letters of ${size.toFixed(1)} px in ${nameOf(element)}`)
+    if (size < minimumFor(element) - 0.01) faults.add(`letters of ${size.toFixed(1)} px in ${nameOf(element)}`)
     if (contrastOf(element) < 4.5) faults.add(`too little contrast in ${nameOf(element)}`)
     const range = new Range()
     range.selectNode(texts.currentNode)
@@ -88,7 +90,8 @@ export function faultsOfPage() {
     for (const b of drawn.slice(0, i))
       if (a.owner !== b.owner && hasArea(common(a.box, b.box))) faults.add(`"${a.text}" covers "${b.text}"`)
   for (const field of document.querySelectorAll("textarea, select"))
-    if (Number.parseFloat(getComputedStyle(field).fontSize) < letters_min - 0.01) faults.add("small letters in a field")
+    if (Number.parseFloat(getComputedStyle(field).fontSize) < minimumFor(field) - 0.01)
+      faults.add("small letters in a field")
   if (document.documentElement.scrollWidth > innerWidth) faults.add("the page is too wide")
   if (letters_min > 11 && document.documentElement.scrollHeight > innerHeight + 1) faults.add("the page is too high")
   return [...faults]

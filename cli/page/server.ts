@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, request as plain, type Server, type
 import { request as secure } from "node:https"
 import type { AddressInfo } from "node:net"
 import { pipeline } from "node:stream"
+import { messageOf } from "../../client/errors.ts"
 import { type Address, connection } from "../../nodes/engine/client/client.ts"
 import { serveFile } from "./files.ts"
 
@@ -13,19 +14,32 @@ export interface PageServer {
   readonly close: () => void
 }
 
+/** A cluster with several managers, of which any one that answers is used. */
+export interface ClusterSource {
+  /** Of the manager in use. */
+  address(): Promise<Address>
+  /** Rejects if no manager answers. */
+  status(): Promise<unknown>
+}
+
 /**
  * Serves the page on loopback, and under /api/ the engine's API to whoever has the token: other pages in this machine's browser do not.
  *
  * @example
  * const { url } = await serveCluster("dist/web", { socketPath: "/var/run/docker.sock" }, 0)
  */
-export async function serveCluster(folder: string, address: Address, port: number): Promise<PageServer> {
+export async function serveCluster(
+  folder: string,
+  cluster: Address | ClusterSource,
+  port: number,
+): Promise<PageServer> {
   const token = randomBytes(16).toString("hex")
   const server = createServer((request, response) => {
     if (serveFile(folder, request, response)) return
     if (!request.url?.startsWith("/api/")) response.writeHead(404).end()
     else if (!isSame(String(request.headers["x-drydock-token"] ?? ""), token)) response.writeHead(403).end()
-    else passOn(address, request, response)
+    else if (!("status" in cluster)) passOn(cluster, request, response)
+    else answer(cluster, request, response).catch((error: unknown) => fail(response, error))
   })
   const close = () => {
     server.close()
@@ -33,6 +47,19 @@ export async function serveCluster(folder: string, address: Address, port: numbe
     server.closeAllConnections()
   }
   return { url: `http://127.0.0.1:${await listen(server, port)}/#live=${token}`, close }
+}
+
+async function answer(cluster: ClusterSource, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const isStatus = request.method === "GET" && request.url?.split("?")[0] === "/api/drydock/status"
+  if (!isStatus) return passOn(await cluster.address(), request, response)
+  const body = JSON.stringify(await cluster.status())
+  response.writeHead(200, { "Content-Type": "application/json" }).end(body)
+}
+
+function fail(response: ServerResponse, error: unknown): void {
+  if (response.headersSent) response.destroy()
+  else
+    response.writeHead(502, { "Content-Type": "application/json" }).end(JSON.stringify({ message: messageOf(error) }))
 }
 
 async function listen(server: Server, port: number): Promise<number> {
@@ -62,10 +89,7 @@ function passOn(address: Address, request: IncomingMessage, response: ServerResp
     // An answer that breaks off must not look like one that goes on.
     pipeline(answer, response, () => {})
   })
-  outgoing.on("error", (error) => {
-    if (response.headersSent) response.destroy()
-    else response.writeHead(502, { "Content-Type": "application/json" }).end(JSON.stringify({ message: error.message }))
-  })
+  outgoing.on("error", (error) => fail(response, error))
   response.on("close", () => outgoing.destroy())
   request.pipe(outgoing)
 }

@@ -3,12 +3,14 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { addressOf } from "../../client/address.ts"
 import { CliError } from "../../client/errors.ts"
+import { httpEngine } from "../../client/http.ts"
 import { buildInClone } from "../../core/platform/clone.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { linkLength_max, runToLink } from "../../sim/session/run-link.ts"
 import type { Cli } from "../cli.ts"
+import { Managers } from "../watch/managers.ts"
 import { playable, recordingIn } from "../watch/replay.ts"
-import { serveCluster } from "./server.ts"
+import { type ClusterSource, serveCluster } from "./server.ts"
 
 /** Serves the page for the cluster, or for a recording, until the user interrupts. */
 export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<void> {
@@ -16,12 +18,23 @@ export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<v
   buildInClone("page")
   if (!existsSync(join(folder, "index.html"))) throw new CliError("the page is not built yet: npm run web:build")
   const link = replay === "" ? undefined : await linkOf(replay)
-  const page = await serveCluster(folder, await addressOf(cli.host, cli.tls), port).catch((error: Error) => {
+  const page = await serveCluster(folder, await clusterAt(cli), port).catch((error: Error) => {
     throw new CliError(`cannot serve the page: ${error.message}`)
   })
   cli.out(`${link === undefined ? page.url : `${new URL(page.url).origin}/#${link}`}\n`)
   await new Promise<void>((resolve) => cli.onInterrupt(resolve))
   page.close()
+}
+
+/** Throws if the address is malformed. Connects only when the page asks. */
+export async function clusterAt({ host, tls }: Pick<Cli, "host" | "tls">): Promise<ClusterSource> {
+  const managers = new Managers(host, (address) => httpEngine(address, "drydock-watch", tls))
+  // An SSH address keeps its connections, so it is made once.
+  const named = await addressOf(host, tls)
+  return {
+    address: async () => (managers.host === host ? named : addressOf(managers.host, tls)),
+    status: () => managers.status(),
+  }
 }
 
 async function linkOf(path: string): Promise<string> {

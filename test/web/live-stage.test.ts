@@ -62,9 +62,9 @@ it("a leader that is cut off stands beyond a gap, and is not said to lead", () =
   ).toContainEqual([old])
   expect(narration(sceneIn(session))).toContain(`${old} still believes that it leads`)
   session.run(5_000)
-  expect(narration(sceneIn(session))).toContain(`${session.leader()} leads term 2. ${old} is cut off`)
+  expect(narration(sceneIn(session))).toContain(`${session.leader()} is the leader of term 2. ${old} is cut off`)
   session.isolate(session.leader() ?? "")
-  expect(narration(sceneIn(session))).toContain("Without a majority nothing can be changed")
+  expect(narration(sceneIn(session))).toContain("Quorum lost: 1 of 3 managers reachable.")
 })
 
 it("the page is sent only the hosts that have changed, and ends up with the whole scene", () => {

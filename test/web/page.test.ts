@@ -11,6 +11,8 @@ import { build } from "vite"
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest"
 import { serveFile } from "../../cli/page/files.ts"
 import { serveCluster } from "../../cli/page/server.ts"
+import { clusterAt } from "../../cli/page/watch.ts"
+import { StateFolder } from "../../cli/up/state.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { LiveSession } from "../../sim/session/live-session.ts"
 import { runToLink } from "../../sim/session/run-link.ts"
@@ -350,29 +352,72 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     expect(await copied(page, "Copy as rehearsal")).toContain("the run of the page")
   })
 
-  it("offers no example for a real cluster, and drains a node only after a dry run and a confirmation", async () => {
+  it("welcomes a visitor with a plain sentence and two buttons, and has room for Docker's tables", async () => {
+    const page = await open("", ".host.leader", { viewport: { width: 1_280, height: 720 } })
+    await page.getByText(/^This is a Docker Swarm of 6 machines, simulated in your browser. manager\d is its/).waitFor()
+    await type(page, "clear; docker node ls; docker service ps shop_vote")
+    await printed(page, "CURRENT STATE")
+    const scrolls = "[...document.querySelectorAll('.printed')].some((one) => one.scrollWidth > one.clientWidth)"
+    expect(await page.evaluate(scrolls)).toBe(false)
+    const leader = await page.locator(".host.leader").getAttribute("data-name")
+    await click(page, "Crash the leader")
+    await page.locator(`.host.down[data-name="${leader}"]`).waitFor()
+    await page.getByRole("link", { name: "Learn Docker" }).click()
+    await page.locator(".sentence").getByText("A container is a program").waitFor()
+  })
+
+  it("shows a real cluster's health in the screen's words, asks before any change, and outlives its manager", async () => {
     const folder = mkdtempSync(join(tmpdir(), "drydock-page-"))
-    const socketPath = join(folder, "manager1.sock")
-    const env = { ...process.env, DOCKER_HOST: `unix://${socketPath}` }
+    const host = `unix://${folder}/manager1.sock`
+    const env = { ...process.env, DOCKER_HOST: host }
     const drydock = async (...args: string[]) =>
       (await promisify(execFile)(process.execPath, [main, ...args], { env })).stdout
-    const availability = () => drydock("node", "inspect", "--format", "{{.Spec.Availability}}", "worker1")
-    const served = await serveCluster("dist/web", { socketPath }, 0)
+    const availability = () => drydock("node", "inspect", "--format", "{{.Spec.Availability}}", "manager3")
+    const kill = (at: number) =>
+      process.kill(new StateFolder(folder).read()?.machines[at]?.pid ?? Number.NaN, "SIGKILL")
+    const served = await serveCluster("dist/web", await clusterAt({ host }), 0)
     try {
-      await drydock("up", "--engine", "sim:", "--managers", "1", "--workers", "1", "--state-dir", folder)
-      await drydock("service", "create", "-q", "--name", "web", "--replicas", "2", "--update-monitor", "1ms", "nginx")
+      await drydock("up", "--engine", "sim:", "--managers", "3", "--workers", "0", "--state-dir", folder)
+      await drydock("service", "create", "-d", "--name", "web", "--mode", "global", "nginx")
+      await drydock("service", "create", "-d", "--name", "stuck", "--constraint", "node.labels.gpu==yes", "nginx")
       const page = await browser.newPage({ serviceWorkers: "block" })
       await prepare(page)
       await page.goto(served.url)
-      await page.locator(".host").filter({ hasText: "worker1" }).click()
-      expect(await page.locator("textarea[aria-label='docker-stack.yml']").inputValue()).toBe("")
+      const health = (text: string | RegExp) => page.locator(".health").getByText(text).waitFor()
+      const idle = () => page.locator(".console[data-busy=false]").waitFor()
+      await health(/1 service degraded$/)
+      const services = () => page.getByRole("region", { name: "Services" }).innerText()
+      await until(async () => /stuck\s+0\/1\s+degraded.*no suitable node.*web\s+3\/3/s.test(await services()))
+      expect(await page.getByRole("region", { name: "Latest events" }).innerText()).toMatch(/^\d\d:\d\d:\d\d\s/m)
+      expect(await page.locator(".editor").count()).toBe(0)
       expect(await page.getByRole("button", { name: "Deploy", includeHidden: true }).count()).toBe(0)
-      await click(page, "Drain")
-      await printed(page, "manager1")
-      await page.locator(".console[data-busy=false]").waitFor()
+
+      await page.getByRole("row", { name: "manager3" }).getByRole("button", { name: "Drain" }).click()
+      await page.getByRole("dialog", { name: "Drain node manager3?" }).getByText("and 1 would stop").waitFor()
       expect(await availability()).toBe("active\n")
-      await click(page, "Yes, drain it")
-      await until(async () => (await availability()) === "drain\n")
+      await click(page, "Apply")
+      await page.getByRole("row", { name: "manager3" }).getByText("drained").waitFor()
+      await idle()
+      await type(page, "docker service rm web")
+      await page.getByRole("dialog", { name: "Remove service web?" }).waitFor()
+      await page.keyboard.press("Escape")
+      await printed(page, "cancelled: this request was not sent")
+      await idle()
+      await type(page, "docker swarm leave --force")
+      await page.getByRole("dialog").getByText("there is no dry run").waitFor()
+      await click(page, "Cancel")
+      expect(await drydock("service", "ls", "--format", "{{.Name}}")).toBe("stuck\nweb\n")
+
+      kill(0)
+      await page.getByText(/via manager[23]/).waitFor()
+      kill(1)
+      await health("quorum lost: 1 of 3 managers reachable")
+      await page.getByRole("tab", { name: "Raft" }).click()
+      await until(async () => (await page.locator(".member.down").count()) === 2)
+      expect(await page.locator(".member.down .task").count()).toBe(0)
+      kill(2)
+      await health(/no manager answers: last seen \S+ \d\d:\d\d:\d\d UTC/)
+      await page.locator(".stale").waitFor()
     } finally {
       served.close()
       await drydock("down", "--state-dir", folder)

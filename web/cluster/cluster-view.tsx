@@ -1,6 +1,8 @@
-import { useMemo, useState } from "preact/hooks"
+import type { VNode } from "preact"
+import { useEffect, useMemo, useState } from "preact/hooks"
 import { drydockVersion } from "../../core/version.ts"
 import { releaseNames } from "../../sim/session/run.ts"
+import type { DashboardProps } from "../dashboard/dashboard.tsx"
 import { LessonPanel } from "../lessons/lesson-panel.tsx"
 import { storyAddress } from "../page/address.ts"
 import { Frame, Refusal } from "../page/frame.tsx"
@@ -8,9 +10,9 @@ import type { Scene } from "../simulation/scene.ts"
 import { Terminal } from "../terminal/terminal.tsx"
 import { Editor } from "./editor.tsx"
 import { Findings, Played } from "./findings.tsx"
+import { Headline } from "./headline.tsx"
 import { HostActions } from "./host-actions.tsx"
 import { Hosts } from "./hosts.tsx"
-import { narration } from "./narration.ts"
 import { ShareRun } from "./share-run.tsx"
 import { Timeline } from "./timeline.tsx"
 import { type ClusterSource, useCluster } from "./use-cluster.ts"
@@ -34,6 +36,12 @@ export function ClusterView(source: ClusterSource) {
   const [past, setPast] = useState<Scene>()
   const [chosen, choose] = useState<string>()
   const { run } = source.visit
+  const [real, setReal] = useState<{ readonly Dashboard: (props: DashboardProps) => VNode }>()
+  // Loaded on demand: the teaching page does not need it.
+  useEffect(
+    () => void (present?.facts && import("../dashboard/dashboard.tsx").then(setReal, setOpened)),
+    [present?.facts === undefined],
+  )
   const tools = useMemo(
     () =>
       run && (
@@ -43,7 +51,7 @@ export function ClusterView(source: ClusterSource) {
             Reset
           </button>
           {!lesson && (
-            <a class="button main wide" href={storyAddress("why")}>
+            <a class="button wide" href={storyAddress("why")}>
               Learn Raft
             </a>
           )}
@@ -68,13 +76,11 @@ export function ClusterView(source: ClusterSource) {
         )}
       </Refusal>
     )
-  const title =
-    lesson?.title ??
-    (run ? "A Docker Swarm in this page. Break it: nothing leaves your browser." : "Your cluster, as it is now")
-  if (present === undefined || opened === undefined)
+  const title = lesson?.title ?? (run ? "Try anything: nothing leaves your browser." : "Your cluster")
+  if (present === undefined || opened === undefined || (present.facts && real === undefined))
     return (
       <Frame title={title}>
-        <main class="sentence">{run ? "Starting the machines …" : "Asking the cluster …"}</main>
+        <main class="sentence">{run ? "Starting the machines …" : "Connecting to the cluster …"}</main>
       </Frame>
     )
   const scene = past ?? present
@@ -85,6 +91,12 @@ export function ClusterView(source: ClusterSource) {
     setPast(undefined)
     commandLine.enter(line, false)
   }
+  if (present.facts && real)
+    return (
+      <real.Dashboard scene={present} facts={present.facts} client={client} onCommand={enter}>
+        <Terminal commandLine={commandLine} isPaused={false} />
+      </real.Dashboard>
+    )
   const play = (finding?: number) => {
     setPast(undefined)
     void client.call("play", finding)
@@ -99,12 +111,15 @@ export function ClusterView(source: ClusterSource) {
             </p>
           )}
           {present.played && <Played finding={present.played} onBack={play} />}
-          <p class="sentence" aria-live="polite">
-            {past && <b>As it was: </b>}
-            {narration(scene)}
-          </p>
+          <Headline
+            scene={scene}
+            isPast={past !== undefined}
+            step={lesson?.steps[progress.at]}
+            welcomes={run !== undefined && !lesson && !present.played}
+            onCommand={enter}
+          />
           <Hosts scene={scene} chosen={chosen} onChoose={choose} />
-          <HostActions key={chosen} name={chosen} scene={present} onCommand={enter} />
+          <HostActions name={chosen} scene={present} onCommand={enter} />
           {present.speed !== undefined && <Timeline present={present} past={past} client={client} onPast={setPast} />}
         </section>
         <section class="desk" aria-label="Commands">

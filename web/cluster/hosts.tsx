@@ -15,8 +15,10 @@ export const Hosts = ({
   ...choice
 }: Choice & { readonly scene: Scene }) => (
   <>
-    {managers.length > 0 && <Managers picture={pictureOf(managers)} hosts={hosts} traffic={traffic} {...choice} />}
-    <Workers hosts={hosts} {...choice} />
+    <div class="machines">
+      {managers.length > 0 && <Managers picture={pictureOf(managers)} hosts={hosts} traffic={traffic} {...choice} />}
+      <Workers hosts={hosts} {...choice} />
+    </div>
     <Services services={services} />
   </>
 )

@@ -16,54 +16,65 @@ export const reachesMajority = (manager: ManagerView, managers: ReadonlyArray<Ma
 
 const counted = (count: number, noun: string): string => `${count || "no"} ${noun}${count === 1 ? "" : "s"}`
 
-/** What the cluster is about at this moment, and why, in a sentence or two. */
-export function narration(scene: Scene): string {
+/** What the cluster is doing at this moment, and why, in a sentence or two. `welcomes`: for someone who has just arrived. */
+export function narration(scene: Scene, welcomes = false): string {
   const { managers, hosts } = scene
   if (managers.length === 0) {
     const containers = hosts.flatMap(({ tasks }) => tasks).filter(({ state }) => state === "running")
     return `${counted(hosts.length, "machine")} with Docker, ${counted(containers.length, "running container")}, and no swarm.`
   }
   const able = managers.filter((manager) => reachesMajority(manager, managers))
-  const down = managers.filter(({ running }) => !running).length
   if (able.length === 0) {
-    const cause =
-      down * 2 >= managers.length
-        ? `${down} of ${managers.length} managers ${down === 1 ? "is" : "are"} down`
-        : "The managers are cut off from each other"
-    return `${cause}. Without a majority nothing can be changed, but containers go on running.`
+    const reachable = Math.max(...managers.map((one) => (one.running ? reachedBy(one, managers).length : 0)))
+    return `Quorum lost: ${reachable} of ${counted(managers.length, "manager")} reachable. Nothing can be changed, but containers keep running.`
   }
   const leader = leaderOf(able)
   const deposed = managers.find((manager) => manager.role === "leader" && manager !== leader)
   if (leader && deposed)
-    return `${leader.name} leads term ${leader.term}. ${deposed.name} still believes that it leads, but can commit nothing.`
-  // A real follower may know who leads, and nothing more of it.
-  if (leader)
-    return `${leader.name} leads${leader.term === 0 ? "" : ` term ${leader.term}`}. ${concernOf(leader, scene)}`
+    return `${leader.name} is the leader of term ${leader.term}. ${deposed.name} still believes that it leads, but cannot commit anything.`
+  const welcome = `This is a Docker Swarm of ${counted(hosts.length, "machine")}, simulated in your browser.`
+  if (leader) {
+    const concern = concernOf(leader, scene)
+    if (welcomes && concern === undefined) return `${welcome} ${missingTasks(scene) ?? `${leader.name} is its leader.`}`
+    // A real follower may know who leads, and nothing more about it.
+    const term = leader.term === 0 ? "" : ` of term ${leader.term}`
+    const calm =
+      managers.length === 1
+        ? "As the only manager, it is a majority by itself."
+        : "While its heartbeats arrive, no other manager starts an election."
+    return `${leader.name} is the leader${term}. ${concern ?? missingTasks(scene) ?? calm}`
+  }
+  if (welcomes && managers.every(({ running, term }) => running && term === 0)) return `${welcome} It is starting.`
   const candidate = able.find(({ role }) => role === "candidate")
   if (candidate)
-    return `${candidate.name} asks for votes in term ${candidate.term}. It needs ${Math.floor(managers.length / 2) + 1}, with its own.`
+    return `${candidate.name} asks for votes in term ${candidate.term}. It needs ${Math.floor(managers.length / 2) + 1}, including its own.`
   const asking = able.find(({ role }) => role === "pre-candidate")
-  if (asking)
-    return `The ring of ${asking.name} has run out. Before it begins a term, it asks whether it would be elected.`
-  if (deposed)
-    return `${deposed.name} still believes that it leads, but reaches no majority. What it writes stays hollow.`
-  return "Nobody leads. The manager whose ring runs out first will stand for election."
+  if (asking) return `${asking.name} has stopped hearing from a leader, and asks whether the others would vote for it.`
+  if (deposed) return `${deposed.name} still believes that it leads, but has no majority, so it cannot commit anything.`
+  return "There is no leader. The manager whose election timer runs out first will ask for votes."
 }
 
-function concernOf(leader: ManagerView, { managers, hosts, services, speed, isSlow }: Scene): string {
-  // At full pace these last for milliseconds: the sentence would only flicker.
+/** What Raft is doing in slow motion, or which host is lost. Undefined if neither. */
+function concernOf(leader: ManagerView, scene: Scene): string | undefined {
+  const { managers, hosts, speed, isSlow } = scene
+  // At full speed these last for milliseconds: the sentence would only flicker.
   if (isSlow || speed === 0) {
     if (leader.lastIndex > leader.commit) return `Entry ${leader.lastIndex} is committed as soon as a majority has it.`
     const behind = reachedBy(leader, managers).find(({ commit }) => commit < leader.commit)
-    if (behind) return `It brings the log of ${behind.name} in line with its own.`
+    if (behind) return `It is bringing the log of ${behind.name} up to date.`
   }
   const lost = hosts.find(({ isDown, isIsolated }) => isDown || isIsolated)
-  const loss = lost && `${lost.name} is ${lost.isDown ? "down" : "cut off"}`
-  const missing = services.reduce((sum, { running, wanted }) => sum + Math.max(0, wanted - running), 0)
-  if (missing > 0) return loss ? `${loss}, and some tasks do not run.` : "Not all tasks that were asked for run yet."
-  return loss
-    ? `${loss}, and the others go on without it.`
-    : managers.length === 1
-      ? "It is the only manager, and a majority by itself."
-      : "Its heartbeats fill the rings, so nobody calls an election."
+  if (lost === undefined) return undefined
+  const loss = `${lost.name} is ${lost.isDown ? "down" : "cut off"}`
+  return missingTasks(scene)
+    ? `${loss}, and some tasks are not running.`
+    : `${loss}, and the others continue without it.`
+}
+
+function missingTasks({ services }: Scene): string | undefined {
+  const [first, ...others] = services.filter(({ running, wanted }) => running < wanted)
+  if (first === undefined) return undefined
+  return others.length === 0
+    ? `${first.name} has ${first.running} of ${counted(first.wanted, "task")} running.`
+    : `Tasks are not running yet in ${others.length + 1} services.`
 }

@@ -16,6 +16,8 @@ export interface Lesson {
 
 export interface LessonStep {
   readonly title: string
+  /** Above the stage. Undefined: the sentence about what Raft is doing. */
+  readonly headline: string | undefined
   readonly text: ReadonlyArray<string>
   /** For the terminal. */
   readonly commands: ReadonlyArray<string>
@@ -60,7 +62,7 @@ function readStep(part: string): LessonStep {
   const until = /^Until: (.*)$/m.exec(part)?.[1]
   if (until === undefined) throw new Error(`"${title}" does not say when it is done`)
   const text = lines
-    .filter((line) => !/^(Until: |Time: |Files: | {4})/.test(line))
+    .filter((line) => !/^(Until: |Headline: |Time: |Files: | {4})/.test(line))
     .join("\n")
     .split(/\n{2,}/)
     .map((paragraph) => paragraph.replaceAll("\n", " ").trim())
@@ -68,6 +70,7 @@ function readStep(part: string): LessonStep {
   const commands = lines.filter((line) => /^ {4}\S/.test(line)).map((line) => line.trim())
   return {
     title,
+    headline: /^Headline: (.*)$/m.exec(part)?.[1],
     text,
     commands,
     until,

@@ -36,13 +36,15 @@ function switchTheme(): void {
 
 interface FrameProps {
   readonly title: string
+  /** Shown in the page instead of the title. Such a page is no lesson: it has no menu and no presentation mode. */
+  readonly heading?: string
   readonly tools?: ComponentChildren
   readonly children: ComponentChildren
 }
 
 /** What is around every view of the page. */
-export function Frame({ title, tools, children }: FrameProps) {
-  useKeys({ f: () => present(!root.classList.contains("presenting")), Escape: () => present(false) })
+export function Frame({ title, heading, tools, children }: FrameProps) {
+  useKeys(heading ? {} : { f: () => present(!root.classList.contains("presenting")), Escape: () => present(false) })
   useEffect(() => {
     document.title = `${title} · Drydock`
     document.onfullscreenchange = () => document.fullscreenElement ?? present(false)
@@ -51,17 +53,21 @@ export function Frame({ title, tools, children }: FrameProps) {
     <>
       <header>
         <a href={location.pathname}>Drydock</a>
-        <h1>{title}</h1>
-        <Menu title="Lessons">
-          <Contents />
-        </Menu>
+        <h1>{heading ?? title}</h1>
+        {!heading && (
+          <Menu title="Lessons">
+            <Contents />
+          </Menu>
+        )}
         {tools}
         <button type="button" class="wide" aria-label="Light or dark" title="Light or dark" onClick={switchTheme}>
           ◐
         </button>
-        <button type="button" class="wide" onClick={() => present(true)}>
-          Present <kbd>F</kbd>
-        </button>
+        {!heading && (
+          <button type="button" class="wide" onClick={() => present(true)}>
+            Present <kbd>F</kbd>
+          </button>
+        )}
       </header>
       {children}
     </>

@@ -31,7 +31,7 @@ const help = `This is a shell with pipes, variables, loops, files and busybox's 
 docker --help lists all commands. Tab completes, and ctrl-C interrupts.
 `
 
-const editor = `[ -z "$1" ] || touch "$1" && echo "This terminal has no full-screen programs: edit $1 in the files below it."`
+const editor = `[ -z "$1" ] || touch "$1" && echo "This terminal has no full-screen programs: edit $1 in the panel of files."`
 
 /** What tutorials have their readers type. */
 const scripts: Readonly<Record<string, string>> = {

@@ -1,24 +1,43 @@
 import type { Handler } from "../../client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
+import type { Facts } from "../dashboard/facts.ts"
+import type { Question } from "../dashboard/guard.ts"
 import { RemoteStage } from "./remote-stage.ts"
 import type { Scene } from "./scene.ts"
+
+/** What only a real cluster needs. It is loaded when one is shown. */
+interface RealCluster {
+  readonly facts: (status: ClusterStatus) => Facts
+  readonly guard: (handler: Handler) => Handler
+}
 
 /** A cluster that runs elsewhere. This page's server passes requests on to its API. */
 export class RemoteCluster {
   readonly #token: string
+  readonly #real: RealCluster | undefined
   readonly #stage = new RemoteStage()
   #status: ClusterStatus
   #scene: Scene
 
-  private constructor(token: string, status: ClusterStatus) {
+  private constructor(token: string, status: ClusterStatus, real: RealCluster | undefined) {
     this.#token = token
+    this.#real = real
     this.#status = status
-    this.#scene = this.#stage.next(status)
+    this.#scene = this.#sceneOf(status)
   }
 
-  static async connect(token: string): Promise<RemoteCluster> {
-    return new RemoteCluster(token, await statusOf(handlerOf(token)))
+  /** `confirm` is asked before each request that would change a real cluster. */
+  static async connect(token: string, confirm: (question: Question) => Promise<boolean>): Promise<RemoteCluster> {
+    const status = await statusOf(handlerOf(token))
+    if (status.simulation) return new RemoteCluster(token, status, undefined)
+    const { dashboardFacts } = await import("../dashboard/facts.ts")
+    const { guarded } = await import("../dashboard/guard.ts")
+    return new RemoteCluster(token, status, { facts: dashboardFacts, guard: (handler) => guarded(handler, confirm) })
+  }
+
+  #sceneOf(status: ClusterStatus): Scene {
+    return { ...this.#stage.next(status), ...(this.#real && { facts: this.#real.facts(status) }) }
   }
 
   get now(): number {
@@ -31,7 +50,7 @@ export class RemoteCluster {
 
   async refresh(): Promise<ClusterStatus> {
     this.#status = await statusOf(handlerOf(this.#token))
-    this.#scene = this.#stage.next(this.#status)
+    this.#scene = this.#sceneOf(this.#status)
     return this.#status
   }
 
@@ -41,7 +60,9 @@ export class RemoteCluster {
 
   /** Only the host that was asked for is reached. */
   async handler(name: string): Promise<Handler | undefined> {
-    return name === "" ? handlerOf(this.#token) : undefined
+    if (name !== "") return undefined
+    const handler = handlerOf(this.#token)
+    return this.#real?.guard(handler) ?? handler
   }
 
   engine(): undefined {}
@@ -62,7 +83,12 @@ const handlerOf =
   }
 
 async function statusOf(handler: Handler): Promise<ClusterStatus> {
-  const response = await handler(new Request("/drydock/status?said=1"))
-  if (!response.ok) throw new Error(`the cluster answers ${response.status}`)
+  const response = await handler(new Request("/drydock/status?said=1&usage=1")).catch(() => {
+    throw new Error("drydock watch --web is not running any more")
+  })
+  if (!response.ok) {
+    const { message } = Object(await response.json().catch(() => undefined))
+    throw new Error(typeof message === "string" ? message : `the server answered with status ${response.status}`)
+  }
   return (await response.json()) as ClusterStatus
 }

@@ -12,6 +12,23 @@ const rounds_max = 6
 
 const isVote = ({ type }: Message): boolean => /vote|timeout-now/.test(type)
 
+const raftNames: Readonly<Record<string, string>> = {
+  "pre-vote": "pre-vote",
+  "pre-vote-reply": "granted",
+  vote: "vote request",
+  "vote-reply": "granted",
+  append: "append",
+  "timeout-now": "transfer",
+  "read-index": "read index",
+  "read-index-reply": "read index",
+}
+
+/** An operator reads Raft's own terms, not those of the lessons. */
+function withRaftName(message: SaidView): SaidView & Message {
+  const label = raftNames[message.type]
+  return label === undefined ? message : { ...message, label }
+}
+
 /** What flies together: an election's messages kind by kind, then the last that the logs had to say on each arc. */
 function roundsOf(messages: ReadonlyArray<SaidView>): ReadonlyArray<Traffic["flying"]> {
   const votes = messages.filter(isVote)
@@ -65,7 +82,9 @@ export class RemoteStage {
   next(status: ClusterStatus): Scene {
     const managers = this.#lastSeen.complete(inferred(status.managers))
     // A manager that is cut off asks for ever whether it would be elected.
-    const news = this.#newsIn(status.said ?? []).filter(({ type, isLost }) => !(isLost && type === "pre-vote"))
+    const news = this.#newsIn(status.said ?? [])
+      .filter(({ type, isLost }) => !(isLost && type === "pre-vote"))
+      .map((message) => (status.simulation ? message : withRaftName(message)))
     // Entries that have not flown yet give way to newer ones.
     const waiting = news.length > 0 ? this.#rounds.filter((round) => round.some(isVote)) : this.#rounds
     const [round = [], ...rounds] = [...waiting, ...roundsOf(news)].slice(-rounds_max)

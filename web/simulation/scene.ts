@@ -3,6 +3,7 @@ import { modeOf, replicasOf } from "../../core/model/index.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { ClusterStatus, ManagerView, StatusEvent } from "../../nodes/protocol/status.ts"
+import type { Facts } from "../dashboard/facts.ts"
 import type { Traffic } from "../stage/picture.ts"
 
 /** What the page draws of a cluster: a small part of its status, so that thousands of tasks reach the page in time. */
@@ -17,6 +18,8 @@ export interface Scene {
   readonly played?: Found
   /** Why a cluster elsewhere does not answer. */
   readonly trouble?: string
+  /** Of a real cluster, for its dashboard. */
+  readonly facts?: Facts
   readonly managers: ReadonlyArray<ManagerView>
   readonly traffic?: Traffic
   readonly hosts: ReadonlyArray<HostView>
@@ -66,8 +69,10 @@ export function sceneOf(
 ): Scene {
   const { now, managers, nodes, services, tasks, simulation, events } = status
   const { down = [], isolated = [], outside = [] } = simulation ?? {}
-  const isUp = ({ Description, Status }: Node): boolean =>
-    simulation ? !down.includes(Description.Hostname) : Status.State !== "down"
+  const isUp = ({ Description, Status, ManagerStatus }: Node): boolean =>
+    simulation
+      ? !down.includes(Description.Hostname)
+      : Status.State !== "down" && ManagerStatus?.Reachability !== "unreachable"
   const byNode = new Map(nodes.filter(isUp).map(({ ID }): [string, TaskView[]] => [ID, []]))
   const counts = new Map(services.map(({ ID, Spec }) => [ID, { Spec, running: 0, desired: 0 }]))
   for (const task of tasks) {

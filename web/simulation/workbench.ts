@@ -2,6 +2,7 @@ import type { Found, Playable } from "../../cli/cli.ts"
 import { requestOf } from "../../client/request.ts"
 import type { SimulatedPast } from "../../nodes/api/backend.ts"
 import type { Act, Run } from "../../sim/session/run.ts"
+import type { Question } from "../dashboard/guard.ts"
 import { type Files, ownFiles, writeOwnFile } from "../platform/files.ts"
 import { loadRest } from "../platform/later.ts"
 import type { Shell } from "../shell/shell.ts"
@@ -21,6 +22,8 @@ export interface Notices {
   /** By a rehearsal. */
   readonly found: ReadonlyArray<Found>
   readonly files: Files
+  /** A request waits until `answer` is called with this ID. */
+  readonly question: Question & { readonly id: number }
   /** What was done to the user's own cluster since the last such notice, and all commands so far. */
   readonly done: { readonly entries: Run["entries"]; readonly acts: ReadonlyArray<Act> }
 }
@@ -54,6 +57,8 @@ export class Workbench {
   readonly #seats: Seat[] = []
   #found: ReadonlyArray<Playable> = []
   readonly #changes = new SceneChanges()
+  readonly #questions = new Map<number, (isYes: boolean) => void>()
+  #questionCount = 0
   #isBusy = false
   #toldDone = { entries: 0, acts: 0 }
   #timer: ReturnType<typeof setInterval> | undefined
@@ -79,7 +84,7 @@ export class Workbench {
 
   /** To the cluster behind this page's server. */
   async connect(token: string): Promise<void> {
-    const cluster = await RemoteCluster.connect(token)
+    const cluster = await RemoteCluster.connect(token, (question) => this.#ask(question))
     this.#seats.push({ cluster, acts: [] })
     const poll = async () => {
       this.#show(
@@ -91,6 +96,17 @@ export class Workbench {
       this.#timer = setTimeout(poll, poll_ms)
     }
     await poll()
+  }
+
+  answer(id: number, isYes: boolean): void {
+    this.#questions.get(id)?.(isYes)
+    this.#questions.delete(id)
+  }
+
+  #ask(question: Question): Promise<boolean> {
+    const id = ++this.#questionCount
+    this.#notify("question", { ...question, id })
+    return new Promise((resolve) => this.#questions.set(id, resolve))
   }
 
   stop(): void {

@@ -54,6 +54,8 @@ export interface Message {
   /** Terms of the entries that it carries. */
   readonly entries?: ReadonlyArray<number>
   readonly isRefusal?: boolean
+  /** In place of the words that the lessons use. */
+  readonly label?: string
   /** It ends at a cut. */
   readonly isLost?: boolean
 }
@@ -92,7 +94,7 @@ export const isReply = ({ type }: Message): boolean => type.endsWith("-reply")
 export function labelOf(message: Message): string {
   const { type, isRefusal, entries = [] } = message
   if (entries.length > 0) return entries.length === 1 ? "1 entry" : `${entries.length} entries`
-  return isRefusal ? "no" : (labels[type] ?? (isReply(message) ? "ok" : type))
+  return isRefusal ? "no" : (message.label ?? labels[type] ?? (isReply(message) ? "ok" : type))
 }
 
 /** Messages of the same key share an arc. */

@@ -1,0 +1,65 @@
+import { clusterViewOf } from "../../cli/watch/cluster-view.ts"
+import { unicodeGlyphs } from "../../cli/watch/glyphs.ts"
+import type { ClusterHealth } from "../../cli/watch/health.ts"
+import { eventLevel, latestEvents } from "../../cli/watch/latest-events.ts"
+import { type NodeRow, nodeGlyph, troubledNodesFirst } from "../../cli/watch/node-rows.ts"
+import { problemsFirst, type ServiceRow } from "../../cli/watch/services.ts"
+import { clock, staleHealth } from "../../cli/watch/title.ts"
+import type { Level } from "../../cli/watch/words.ts"
+import type { ClusterStatus } from "../../nodes/protocol/status.ts"
+
+/** What the dashboard shows: the first view of `drydock watch`, from the same code, as plain data. */
+export interface Facts {
+  readonly health: ClusterHealth
+  /** Takes the place of `health` while no manager answers. */
+  readonly staleHealth: ClusterHealth
+  readonly time: string
+  readonly via: string | undefined
+  readonly nodes: ReadonlyArray<NodeFacts>
+  readonly nodeCount: number
+  readonly readyCount: number
+  readonly services: ReadonlyArray<ServiceRow>
+  readonly serviceCount: number
+  readonly healthyCount: number
+  readonly events: ReadonlyArray<{ readonly time: string; readonly level: Level; readonly text: string }>
+}
+
+export interface NodeFacts extends Omit<NodeRow, "tasks"> {
+  readonly glyph: string
+  readonly tasks: ReadonlyArray<{ readonly text: string; readonly condition: string }>
+  readonly taskCount: number
+}
+
+/** Rows with problems come first, so the rest can be counted. */
+const shown_max = { rows: 100, tasks: 12, events: 50 } as const
+
+export function dashboardFacts(status: ClusterStatus): Facts {
+  const { health, now, via, nodes, services, events } = clusterViewOf(status, unicodeGlyphs)
+  return {
+    health,
+    staleHealth: staleHealth(now),
+    time: `${clock(now)} UTC`,
+    via,
+    nodes: troubledNodesFirst(nodes).slice(0, shown_max.rows).map(nodeFacts),
+    nodeCount: nodes.length,
+    readyCount: nodes.filter(({ state }) => state === "ready").length,
+    services: problemsFirst(services).slice(0, shown_max.rows),
+    serviceCount: services.length,
+    healthyCount: services.filter(({ condition }) => condition.level === "good").length,
+    events: latestEvents(events, shown_max.events).map((event) => ({
+      time: clock(event.at),
+      level: eventLevel(event),
+      text: event.text,
+    })),
+  }
+}
+
+const nodeFacts = (node: NodeRow): NodeFacts => ({
+  ...node,
+  glyph: nodeGlyph(node, unicodeGlyphs),
+  tasks: node.tasks
+    .cells()
+    .slice(0, shown_max.tasks)
+    .map(({ glyph, label, condition }) => ({ text: `${glyph} ${label}`, condition })),
+  taskCount: node.tasks.count,
+})
