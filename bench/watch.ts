@@ -1,8 +1,7 @@
-// What the screen costs: `drydock watch` on a cluster of 1,000 nodes and 20,000 tasks whose state never rests. The
-// work: a server in a process of its own tells one of eight statuses in turn; the screen (200 by 60, 256 colours) asks
-// it over HTTP as usual and shows it for SECONDS (20, or
-// --seconds N), while somebody goes through its views. What counts is this process's share of a core, the frames and
-// the bytes that it wrote.
+// What the screen costs on a cluster of 1,000 nodes and 20,000 tasks that changes all the time. A server in another
+// process returns eight statuses in turn. The screen (200 by 60, 256 colours) polls it over HTTP for 20 seconds, or
+// --seconds N: first without input, then while someone moves through its views. The result is this process's share of
+// a core, how often it polled and drew, and how much it wrote.
 import { type ChildProcess, spawn } from "node:child_process"
 import { EventEmitter } from "node:events"
 import { PassThrough } from "node:stream"
@@ -85,8 +84,10 @@ try {
   const client = httpEngine(host, "bench")
   const stdout = new CountingOutput()
   const keyboard = new Keyboard()
+  let polls = 0
+  const status = () => fetchStatus(client, host, true).finally(() => polls++)
   const showing = await startScreen(
-    { status: () => fetchStatus(client, host), interval_ms: 500, engine: { client: () => client, remote: true } },
+    { status, interval_ms: 500, engine: { client: () => client, remote: true } },
     {
       stdout,
       stderr: process.stderr,
@@ -97,11 +98,13 @@ try {
     },
   )
   console.log(`${nodes} nodes, ${tasks} tasks, a status of ${(Number(size) / 1e6).toFixed(1)} MB; ${seconds} s each:`)
+  // The first polls include compiling the code, which is paid once.
+  while (polls < 4) await pause(100)
   for (const [what, keys] of [
     ["nobody types", []],
     ["a key each 100 ms", ["j", "j", "G", "k", "3", "j", "\r", "G", "\u001b", "1"]],
   ] as const) {
-    const before = { cpu: process.cpuUsage(), frames: stdout.frames, bytes: stdout.bytes, at: performance.now() }
+    const before = { polls, cpu: process.cpuUsage(), frames: stdout.frames, bytes: stdout.bytes, at: performance.now() }
     for (let turn = 0; performance.now() - before.at < seconds * 1_000; turn++) {
       const key = keys[turn % Math.max(1, keys.length)]
       if (key !== undefined) keyboard.write(key)
@@ -113,7 +116,7 @@ try {
     const frames = (stdout.frames - before.frames) / took_s
     const bytes = (stdout.bytes - before.bytes) / took_s / 1_000
     console.log(
-      `  ${what.padEnd(18)} ${(share * 100).toFixed(1)}% of a core, ${frames.toFixed(1)} frames/s, ${bytes.toFixed(1)} kB/s`,
+      `  ${what.padEnd(18)} ${(share * 100).toFixed(1)}% of a core, ${((polls - before.polls) / took_s).toFixed(1)} polls/s, ${frames.toFixed(1)} frames/s, ${bytes.toFixed(1)} kB/s`,
     )
   }
   showing.stop()

@@ -3,7 +3,7 @@
 set -e
 cd "$(dirname "$0")/.."
 log=$(mktemp)
-node dist/cli/main.js sim --demo --seed monday --no-screen > "$log" 2>&1 &
+node dist/cli/main.js sim --demo --seed monday --port 0 --no-screen > "$log" 2>&1 &
 sim=$!
 trap 'kill $sim; rm -f "$log"' EXIT
 until grep -q DOCKER_HOST= "$log"; do sleep 0.2; done
@@ -17,14 +17,16 @@ picture() { drydock watch --once --view "$1" --format svg > "docs/images/watch-$
 drydock service scale shop_vote=6 shop_result=3
 drydock service create -d --name reports --replicas 2 --reserve-cpu 3 nginx > /dev/null 2>&1
 drydock service create -d --name archive --reserve-memory 64g nginx > /dev/null 2>&1
+drydock service create -d --name mailer busybox sh -c 'sleep 1; exit 3' > /dev/null 2>&1
+drydock node update --availability drain worker2 > /dev/null
 sleep 4
 drydock service update -d --image dockersamples/examplevotingapp_vote:after shop_vote > /dev/null 2>&1
 sleep 1
 picture services
 drydock machine crash worker3
-sleep 13
+sleep 17
 picture cluster
-drydock watch --once --format svg > docs/images/watch.svg
+mv docs/images/watch-cluster.svg docs/images/watch.svg
 past time 9000 time
 leader=$(drydock machine ls --format '{{.Name}} {{.Leader}}' | sed -n 's/ \*$//p')
 drydock machine cut "$leader"

@@ -16,8 +16,10 @@ import { openScreen, type Terminal } from "./terminal.ts"
 const interval_ms_min = 100
 /** Frames follow each other no faster than this: twenty a second. */
 const frame_ms = 50
-/** Polling and drawing may take this share of a core. The rest of a tenth is left for keys and garbage collection. */
-const workShare_max = 0.07
+/** The share of a core that the screen aims for. It polls a large cluster less often, to stay below a tenth. */
+const workShare_max = 0.09
+/** Keys and garbage collection slow the polling down by at most this factor, so that the picture never stands still. */
+const slowdown_max = 3
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const
 
 /** Full-screen display of the cluster, until the user quits. Rejects if the first status fails. */
@@ -42,6 +44,8 @@ class LiveView {
   #turnTimer: NodeJS.Timeout | undefined
   #frameTimer: NodeJS.Timeout | undefined
   #turned_ms = performance.now()
+  /** The process's CPU time at the end of the last poll. */
+  #polledCpu = process.cpuUsage()
   #drawn_ms = Number.NEGATIVE_INFINITY
   /** The time that the last frame took. */
   #drawing_ms = 0
@@ -80,6 +84,7 @@ class LiveView {
     // The terminal is gone.
     this.#io.stdout.on("error", this.#quit)
     this.#readInput()
+    this.#polledCpu = process.cpuUsage()
     this.#turnTimer = setTimeout(this.#turn, this.#pause(0))
     return { done, stop: this.#stop }
   }
@@ -126,10 +131,12 @@ class LiveView {
     const passed_ms = performance.now() - this.#turned_ms
     this.#turned_ms += passed_ms
     this.#dispatch({ type: "passed", passed_ms })
-    const used = process.cpuUsage(begun.cpu)
     // Waiting for another process costs nothing. In a simulation's own process, the CPU time is not all the screen's.
-    const asking_ms = this.#options.engine?.remote ? (used.user + used.system) / 1_000 : performance.now() - begun.at_ms
-    this.#turnTimer = setTimeout(this.#turn, this.#pause(asking_ms + this.#drawing_ms))
+    const work_ms = this.#options.engine?.remote
+      ? Math.min(cpuSince(this.#polledCpu), slowdown_max * (cpuSince(begun.cpu) + this.#drawing_ms))
+      : performance.now() - begun.at_ms + this.#drawing_ms
+    this.#polledCpu = process.cpuUsage()
+    this.#turnTimer = setTimeout(this.#turn, this.#pause(work_ms))
   }
 
   #pause(work_ms: Millis): Millis {
@@ -208,6 +215,11 @@ class LiveView {
     this.#stop()
     this.#options.onQuit?.()
   }
+}
+
+function cpuSince(before: NodeJS.CpuUsage): Millis {
+  const { user, system } = process.cpuUsage(before)
+  return (user + system) / 1_000
 }
 
 /** Long enough for the signal to have stopped us. A process that was stopped finds its timers due when it goes on. */

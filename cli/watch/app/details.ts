@@ -8,7 +8,7 @@ import { printable } from "../width.ts"
 import { bytes, cpus } from "../words.ts"
 import type { Item } from "./items.ts"
 import { taskAge, taskStyle } from "./lists.ts"
-import { type Model, modelOf, taskName, tasksInOrder } from "./model.ts"
+import { type Model, modelOf, reservedOn, taskName, tasksInOrder } from "./model.ts"
 import type { State } from "./state.ts"
 
 const faint: Style = { fg: "faint" }
@@ -46,9 +46,9 @@ export function detailLines(state: State, item: Item, width: number, height: num
   ]
 }
 
-function nodeFacts({ ID, Spec, Status, Description }: Node, { reserved }: Model, { status }: State): Facts {
+function nodeFacts({ ID, Spec, Status, Description }: Node, model: Model, { status }: State): Facts {
   const { Resources, Platform, Engine } = Description
-  const { cpu = 0, memory = 0 } = reserved.get(ID) ?? {}
+  const { cpu, memory } = reservedOn(ID, model)
   const platform = Platform?.OS ? ` on ${Platform.OS}/${Platform.Architecture}` : ""
   return [
     ["address", Status.Addr ?? ""],

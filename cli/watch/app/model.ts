@@ -29,8 +29,6 @@ export interface Model {
   readonly services: ReadonlyMap<string, Service>
   readonly tasksOfService: ReadonlyMap<string, ReadonlyArray<Task>>
   readonly tasksOfNode: ReadonlyMap<string, ReadonlyArray<Task>>
-  /** By node ID. While a service is updated, the tasks of its former version count with what the new one reserves. */
-  readonly reserved: ReadonlyMap<string, Amount>
 }
 
 const known = { unicode: new WeakMap<ClusterStatus, Model>(), ascii: new WeakMap<ClusterStatus, Model>() }
@@ -48,16 +46,9 @@ function build(status: ClusterStatus, glyphs: Glyphs): Model {
   const services = new Map(status.services.map((service) => [service.ID, service]))
   const tasksOfService = new Map<string, Task[]>()
   const tasksOfNode = new Map<string, Task[]>()
-  const reserved = new Map<string, Amount>()
-  const wants = new Map(status.services.map((service) => [service.ID, reservationOf(service)]))
   for (const task of status.tasks) {
     add(tasksOfService, task.ServiceID, task)
-    if (task.NodeID === undefined) continue
-    add(tasksOfNode, task.NodeID, task)
-    const want = wants.get(task.ServiceID)
-    if (want === undefined || hasEnded(task)) continue
-    const sum = reserved.get(task.NodeID) ?? { cpu: 0, memory: 0 }
-    reserved.set(task.NodeID, { cpu: sum.cpu + want.cpu, memory: sum.memory + want.memory })
+    if (task.NodeID !== undefined) add(tasksOfNode, task.NodeID, task)
   }
   const cluster = clusterViewOf(status, glyphs)
   return {
@@ -70,7 +61,6 @@ function build(status: ClusterStatus, glyphs: Glyphs): Model {
     services,
     tasksOfService,
     tasksOfNode,
-    reserved,
   }
 }
 
@@ -86,9 +76,17 @@ function add(lists: Map<string, Task[]>, key: string, task: Task): void {
   else lists.set(key, [task])
 }
 
-function reservationOf({ Spec }: Service): Amount {
-  const { NanoCPUs = 0, MemoryBytes = 0 } = Spec.TaskTemplate.Resources?.Reservations ?? {}
-  return { cpu: NanoCPUs, memory: MemoryBytes }
+/** What a node's tasks reserve. During an update, tasks of the former version count with what the new one reserves. */
+export function reservedOn(nodeId: string, { tasksOfNode, services }: Model): Amount {
+  let cpu = 0
+  let memory = 0
+  for (const task of tasksOfNode.get(nodeId) ?? []) {
+    if (hasEnded(task)) continue
+    const reservations = services.get(task.ServiceID)?.Spec.TaskTemplate.Resources?.Reservations
+    cpu += reservations?.NanoCPUs ?? 0
+    memory += reservations?.MemoryBytes ?? 0
+  }
+  return { cpu, memory }
 }
 
 const sortedTasks = new WeakMap<ReadonlyArray<Task>, ReadonlyArray<Task>>()
