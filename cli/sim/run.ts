@@ -1,6 +1,7 @@
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
 import type { ServeError } from "effect/http/HttpServerError"
 import { processEnvironment } from "../../client/environment.ts"
 import { CliError } from "../../client/errors.ts"
@@ -103,7 +104,7 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
   yield* file ? Effect.catchDefect(preparing, (defect) => Effect.andThen(file.ifBroken, Effect.die(defect))) : preparing
   const first = cluster.world.hosts[0]
   const host = (first && servers.hostOf(first)) ?? ""
-  yield* Effect.forkScoped(paced.pump)
+  const pump = yield* Effect.forkScoped(paced.pump)
   yield* servePublishedPorts(paced, (port, reason) =>
     cli.err(`published port ${port} cannot be opened on this machine: ${reason}\n`),
   )
@@ -125,7 +126,9 @@ const simulation = Effect.fnUntraced(function* (cli: Cli, options: SimulationOpt
     workers,
     status: () => (options.screen ? servers.statusWithUsage() : servers.status()),
   })
-  yield* file ? Effect.raceFirst(shown, file.broken) : shown
+  // The pump only ends when an event has thrown. The command then exits with that error.
+  const running = Effect.raceFirst(shown, Fiber.join(pump))
+  yield* file ? Effect.raceFirst(running, file.broken) : running
 })
 
 const cannotListen = ({ cause }: ServeError): CliError => {

@@ -157,6 +157,8 @@ export class ClusterApis {
       if (speed !== undefined || paused === false) yield* this.#paced.run(speed)
       if (paused === true) yield* this.#paced.pause
       if (step !== undefined) this.#paced.step(step)
+      const { failure } = this.#paced
+      if (failure) return yield* Effect.die(failure.error)
       return this.#time()
     })
   }

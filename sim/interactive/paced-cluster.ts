@@ -30,6 +30,7 @@ export class PacedCluster extends ClusterRequests {
   /** The pump's last turn has left events that were due. */
   #isBehind = false
   readonly #mustWait: () => boolean
+  #failure: { readonly error: unknown } | undefined
 
   /** `coming`: what is still to be done to it by itself. `mustWait`: the next event needs something that is being loaded. */
   constructor(session: LiveSession, speed: number, coming: ReadonlyArray<Entry> = [], mustWait = (): boolean => false) {
@@ -41,6 +42,11 @@ export class PacedCluster extends ClusterRequests {
     this.#speed = speed
   }
 
+  /** What an event has thrown. It left the world half changed, so no further event runs, and the pump and all requests die with it. */
+  get failure(): { readonly error: unknown } | undefined {
+    return this.#failure
+  }
+
   /** Virtual time per wall-clock time; 0 while paused. */
   get speed(): number {
     return this.#paused ? 0 : this.#speed
@@ -48,7 +54,7 @@ export class PacedCluster extends ClusterRequests {
 
   /** Sets the speed, and resumes if paused. */
   run(speed = this.#speed): Effect.Effect<void> {
-    return Effect.map(this.catchUp, () => {
+    return Effect.map(this.#turnUnlessBehind, () => {
       this.#speed = speed
       this.#paused = false
     })
@@ -56,28 +62,40 @@ export class PacedCluster extends ClusterRequests {
 
   /** Stops the virtual clock. Requests wait until it resumes. */
   readonly pause: Effect.Effect<void> = Effect.suspend(() =>
-    Effect.map(this.catchUp, () => {
+    Effect.map(this.#turnUnlessBehind, () => {
       this.#paused = true
     }),
   )
 
-  /** While paused: runs the next event, or advances by a time span. */
+  /** While paused: runs the next event, or advances by a time span. If an event throws, `failure` has the error. */
   step(span: Millis | "event"): void {
-    if (span === "event") this.#sequel.runNext()
-    else this.#sequel.runUntil(this.cluster.now + span)
+    this.#runEvents(() => {
+      if (span === "event") this.#sequel.runNext()
+      else this.#sequel.runUntil(this.cluster.now + span)
+    })
   }
 
-  /** Runs events as they become due, until interrupted. */
+  /** Runs events as they become due, until interrupted. Dies when an event has thrown, whoever ran it. */
   readonly pump: Effect.Effect<never> = Effect.gen({ self: this }, function* () {
     while (true) {
       this.#isBehind = !(yield* this.#turn)
+      yield* this.#dieIfFailed
       yield* Effect.sleep(this.#untilNext())
     }
   })
 
-  /** Brings the clock up to date for a request. One that is behind stays so: a turn for each request would keep the others waiting. */
+  /** Brings the clock up to date for a request. */
   readonly catchUp: Effect.Effect<void> = Effect.suspend(() =>
+    Effect.andThen(this.#turnUnlessBehind, this.#dieIfFailed),
+  )
+
+  /** A clock that is behind stays so: a turn for each request would keep the others waiting. */
+  readonly #turnUnlessBehind: Effect.Effect<void> = Effect.suspend(() =>
     this.#isBehind ? Effect.void : Effect.asVoid(this.#turn),
+  )
+
+  readonly #dieIfFailed: Effect.Effect<void> = Effect.suspend(() =>
+    this.#failure ? Effect.die(this.#failure.error) : Effect.void,
   )
 
   /** Runs the events that are due by now, and says whether it got to all: a simulation that has too much to do falls behind, and its APIs still answer. */
@@ -94,9 +112,11 @@ export class PacedCluster extends ClusterRequests {
       const until = from + Math.floor(this.#remainder_ms)
       if (until === from) return true
       let hasTime = !this.#mustWait()
-      while (hasTime && this.#sequel.runNext(until))
-        hasTime = !this.#mustWait() && clock.currentTimeMillisUnsafe() < wall + maxTurn_ms
-      if (hasTime) this.#sequel.runUntil(until)
+      this.#runEvents(() => {
+        while (hasTime && this.#sequel.runNext(until))
+          hasTime = !this.#mustWait() && clock.currentTimeMillisUnsafe() < wall + maxTurn_ms
+        if (hasTime) this.#sequel.runUntil(until)
+      })
       this.#remainder_ms -= this.cluster.now - from
       return hasTime
     }),
@@ -122,6 +142,16 @@ export class PacedCluster extends ClusterRequests {
         yield* this.catchUp
       }
     })
+  }
+
+  /** Requests and steps run events too, so an error is kept here and not left to the caller. */
+  #runEvents(run: () => void): void {
+    if (this.#failure) return
+    try {
+      run()
+    } catch (error) {
+      this.#failure = { error }
+    }
   }
 
   #untilNext(): Millis {

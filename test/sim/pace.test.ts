@@ -1,3 +1,4 @@
+import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -121,4 +122,35 @@ test("requests run no events of their own while the simulation is behind", () =>
   for (let round = 0; round < 100; round++) Effect.runSync(catchUp)
   expect(one.cluster.now).toBe(now)
   pump.interruptUnsafe()
+})
+
+const runners: Record<string, (one: PacedCluster) => Effect.Effect<void>> = {
+  "the pump": (one) => one.pump,
+  "a request": (one) => Effect.andThen(one.catchUp, one.catchUp),
+  "a pause": (one) => Effect.andThen(one.run(), one.pause),
+  "a step": (one) => Effect.sync(() => one.step(1_000)),
+}
+
+test.each(Object.entries(runners))("an event that throws in %s stops the simulation for good", async (_, runner) => {
+  const one = new PacedCluster(alone(), 100)
+  const clock = Object.assign(ticking(1), { sleep: () => Effect.void })
+  const errorOf = async (effect: Effect.Effect<void>): Promise<unknown> => {
+    const exit = await Effect.runPromiseExit(Effect.provideService(effect, Clock.Clock, clock))
+    return Exit.isFailure(exit) ? Cause.squash(exit.cause) : undefined
+  }
+  const { queue } = one.cluster.world
+  const error = new Error("quickjs.bin cannot be loaded: 404")
+  queue.runUntil(queue.now)
+  queue.after(0, () => {
+    throw error
+  })
+  await errorOf(runner(one))
+  expect(one.failure).toEqual({ error })
+
+  const { processed, now } = queue
+  one.step("event")
+  expect(await errorOf(one.run())).toBeUndefined()
+  expect(await errorOf(one.pump)).toBe(error)
+  expect(await errorOf(one.apply({ type: "heal" }))).toBe(error)
+  expect([queue.processed, queue.now, one.session.log.entries]).toEqual([processed, now, []])
 })

@@ -3,7 +3,7 @@ import { expect, vi } from "vitest"
 import { tiersOf } from "../tiers.ts"
 
 // These tiers have tests of many steps. Each step's wait has its own timeout, and fails with the logs (testbed/eventually.ts).
-const long = ["engines", "conformance", "browser", "planted"]
+const long = ["engines", "conformance", "planted"]
 const path = relative(".", expect.getState().testPath ?? "")
 // A chaos test runs hundreds of clusters.
 const isLong = path.startsWith("test/sim/chaos/") || tiersOf(path).some((tier) => long.includes(tier))

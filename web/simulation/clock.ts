@@ -122,7 +122,7 @@ export class Clock {
   #runToMessage(span_ms: number): boolean {
     const { queue, network } = this.#world
     const end = queue.now + span_ms
-    while (queue.nextAt !== undefined && queue.nextAt <= end) {
+    while (!this.#paced.failure && queue.nextAt !== undefined && queue.nextAt <= end) {
       const [next] = network.inFlight()
       const packet = next?.at === queue.nextAt ? next.message : undefined
       if (next && packet?.kind === "envelope" && packet.envelope.kind === "raft" && !this.#shown.has(packet)) {

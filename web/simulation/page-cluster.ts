@@ -1,4 +1,3 @@
-import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { messageOf } from "../../client/errors.ts"
@@ -84,9 +83,8 @@ export class PageCluster {
 
   /** Why time has stopped for good, as when an interpreter could not be fetched. */
   get trouble(): string | undefined {
-    const exit = this.#pump.pollUnsafe()
-    if (exit?._tag !== "Failure" || !Cause.hasDies(exit.cause)) return undefined
-    return `${messageOf(Cause.squash(exit.cause)).replace(/\.$/, "")}. Reload the page to go on.`
+    const { failure } = this.#paced
+    return failure && `${messageOf(failure.error).replace(/\.$/, "")}. Reload the page to go on.`
   }
 
   /** Stands still until it is resumed. */
