@@ -251,6 +251,11 @@ export const root: Group = {
       summary: "Explain the placement of tasks",
       load: () => import("./planning/explain.ts"),
     },
+    why: { summary: "Show why tasks were started, restarted or moved", load: () => import("./history/why.ts") },
+    history: {
+      summary: "List deploys, failures, elections and node events",
+      load: () => import("./history/history.ts"),
+    },
     rebalance: { summary: "Move tasks to less busy nodes", load: () => import("./planning/rebalance.ts") },
     rehearse: {
       summary: "Test a stack against failures and suggest fixes",

@@ -51,6 +51,15 @@ export const limits = {
   specBytes: 2 * 1024 * 1024,
   /** Events in a manager's memory, for `docker events --since`. */
   rememberedEvents: 1_000,
+  /** Events in the replicated history: about 2 MB. */
+  historyEvents: 5_000,
+  /** Of these, per node and per service, where deploys, incidents and rolling updates count separately. */
+  historyEventsPerGroup: 100,
+  /** Events that one control cycle adds for the tasks of one service, and in all. Tasks keep their own causes. */
+  historyEventsPerService: 20,
+  historyEventsPerCycle: 1_000,
+  /** Specs of a service to which it can be rolled back, the present one included. */
+  revisions: 10,
   /** Task statuses in one batch of an agent, and characters of their messages. */
   statusesPerBatch: 1_000,
   statusTextPerBatch: 128 * 1024,

@@ -20,3 +20,7 @@ export const shownText = (text: string): string =>
     if (character === "\n" || character === "\t") return character
     return character === "\r" && text[at + 1] === "\n" ? "" : visible(character)
   })
+
+/** The beginning of a text, with an ellipsis if it is longer than `length`. No surrogate pair is cut. */
+export const shortened = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, length - 1).replace(/[\ud800-\udbff]$/, "")}…`

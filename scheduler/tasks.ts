@@ -1,12 +1,14 @@
 import { newId } from "../core/id.ts"
 import type { Instant } from "../core/instant.ts"
 import type { EndpointSpec } from "../core/model/endpoint.ts"
+import type { Cause } from "../core/model/history.ts"
 import type { Service } from "../core/model/service.ts"
 import { isOnNode, isToRun, specId, stateRank, type Task, type TaskState } from "../core/model/task.ts"
 import type { Random } from "../core/random.ts"
 import { type Reader, specRecordOf } from "../core/store/reader.ts"
 import { createdAt, updatedAt } from "../core/store/steady-time.ts"
 import type { Transaction } from "../core/store/transaction.ts"
+import { withFields } from "../core/with-fields.ts"
 
 /** Where a task belongs: a numbered slot, or a node for global services. */
 export type SlotOrNode = { readonly Slot: number } | { readonly NodeID: string }
@@ -48,11 +50,12 @@ export interface ReconcileContext extends NewTaskContext {
   readonly budget: TaskBudget
 }
 
-/** Creates a task from the service's current spec, storing that spec if it is new. */
+/** Creates a task from the service's current spec, storing that spec if it is new. `cause` is undefined if it is not known. */
 export function newTask(
   { tx, random }: NewTaskContext,
   service: Service,
   place: SlotOrNode,
+  cause: Cause | undefined,
   desired: TaskState = "running",
 ): Task {
   recordSpec(tx, service)
@@ -63,6 +66,7 @@ export function newTask(
     ...place,
     Status: { Timestamp: tx.timestamp, State: "new", Message: "created" },
     DesiredState: desired,
+    ...(cause !== undefined && { Cause: cause }),
     ...logDriver(tx, service),
     ...(service.JobStatus && { JobIteration: service.JobStatus.JobIteration }),
   })
@@ -83,10 +87,18 @@ export const slotOrNodeOf = (task: Task): SlotOrNode =>
   task.Slot === undefined ? { NodeID: task.NodeID ?? "" } : { Slot: task.Slot }
 
 /** Advances a task's desired state. Desired states never go back. */
-export function setDesiredState(tx: Transaction, id: string, state: TaskState): void {
+export function setDesiredState(tx: Transaction, id: string, state: "running" | "complete"): void {
   const task = tx.get("tasks", id)
   if (!task || stateRank(task.DesiredState) >= stateRank(state)) return
   tx.update("tasks", { ...task, DesiredState: state })
+}
+
+/** Tells a task to stop, and with "remove" to be deleted afterwards. Only the first cause is kept. */
+export function stopTask(tx: Transaction, id: string, state: "shutdown" | "remove", cause: Cause | undefined): void {
+  const task = tx.get("tasks", id)
+  if (!task || stateRank(task.DesiredState) >= stateRank(state)) return
+  const isKnown = cause !== undefined && isDesiredRunning(task)
+  tx.update("tasks", withFields(task, isKnown ? { DesiredState: state, StopCause: cause } : { DesiredState: state }))
 }
 
 /** Whether a task should be running, now or soon. Tasks of jobs should complete, and count even after they have. */

@@ -18,6 +18,8 @@ export const command = define({
     }
     if (explained.Tasks.length === 0) cli.out(`${name} has no tasks\n`)
     for (const task of explained.Tasks) cli.out(renderTask(task))
+    if (explained.Tasks.some(({ Nodes }) => Nodes.some(({ RecentFailures }) => RecentFailures > 0)))
+      cli.out(`To see why tasks have failed: drydock why ${shownLine(name)}\n`)
     const room = await api
       .getCapacity(cli.engine, { query: { service: explained.Tasks[0]?.ServiceName ?? name } })
       .catch(() => undefined)

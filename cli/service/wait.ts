@@ -1,7 +1,10 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import type { Service, Task } from "../../client/types.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
 import { drawn } from "../written.ts"
+import { CauseFeed } from "./progress/causes.ts"
 import { Convergence, type ProgressUpdate } from "./progress/convergence.ts"
 import { plainDisplay, terminalDisplay } from "./progress/display.ts"
 
@@ -16,17 +19,28 @@ export async function waitOnService(cli: Cli, name: string, quiet = false): Prom
     if (step.outcome?.error !== undefined) throw new CliError(step.outcome.error)
     return step.outcome !== undefined
   }
+  const causes = new CauseFeed(cli.engine)
+  const report = async (service: Service, tasks: ReadonlyArray<Task>): Promise<void> => {
+    for (const text of quiet ? [] : await causes.read(service, tasks)) {
+      // On a terminal the progress lines start again below it. Elsewhere stdout stays as docker's.
+      if (cli.isTerminal) cli.out(drawn(display.show({ id: "", text })))
+      else cli.err(`${shownLine(text)}\n`)
+    }
+  }
   const interrupt = interruption(cli)
   try {
     for (;;) {
       const service = await api.inspectService(cli.engine, name, { query: { insertDefaults: false } })
-      if (isOver(convergence.seeService(service, cli.now()))) return
+      const update = convergence.seeService(service, cli.now())
+      if (update.outcome) await report(service, [])
+      if (isOver(update)) return
       const tasks = await api.listTasks(cli.engine, {
         filters: [
           ["_up-to-date", "true"],
           ["service", service.ID],
         ],
       })
+      await report(service, tasks)
       const nodes = await api.listNodes(cli.engine)
       if (isOver(convergence.seeTasks(service, tasks, nodes, cli.now()))) return
       const next = await Promise.race([interrupt.happened, cli.sleep(pollMs)])

@@ -3,12 +3,13 @@ import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Service } from "../../client/types.ts"
 import { convertStack, descope, renderErrors, type StackSpecs } from "../../compose/index.ts"
+import type { Change } from "../../scheduler/spec-diff.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
 import { checkCompat, loadFiles, readFile } from "./files.ts"
 import { checkStackName, stackFilter } from "./namespace.ts"
-import { type Change, specChanges } from "./spec-diff.ts"
+import { specChanges } from "./spec-diff.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",

@@ -3,6 +3,8 @@ import { at } from "../../client/engine-client.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Task } from "../../client/types.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import { sentence } from "../../nodes/protocol/history.ts"
 import type { Cli } from "../cli.ts"
 import type { Followed } from "./follow.ts"
 
@@ -43,9 +45,24 @@ const exitOf = (task: Task): string => {
     : `, exit code ${code}`
 }
 
+/** The last failure. A wait that ran out without one has a task that is stuck, which `why` names. */
+async function causeOf(cli: Cli, { id, verdict, cause }: Followed): Promise<string | undefined> {
+  if (cause !== undefined || verdict !== "timed out") return cause
+  try {
+    const { Statements } = await api.explainState(cli.engine, id)
+    const stuck = Statements.find(({ Depth, At }) => Depth === 1 && At === undefined)
+    return stuck && sentence(stuck)
+  } catch (error) {
+    if (error instanceof CliError) return undefined
+    throw error
+  }
+}
+
 /** Explains why a service failed: its failing task with node, exit code and last log lines. */
-export async function explain(cli: Cli, { id, name, verdict, reason }: Followed): Promise<string> {
-  const head = `${name}: ${verdict}${reason === undefined ? "" : `: ${reason}`}\n`
+export async function explain(cli: Cli, followed: Followed): Promise<string> {
+  const { id, name, verdict } = followed
+  const reason = (await causeOf(cli, followed)) ?? followed.reason
+  const head = `${name}: ${verdict}${reason === undefined ? "" : `: ${shownLine(reason)}`}\n`
   const tasks = await api.listTasks(cli.engine, { filters: [["service", id]] })
   const [task] = failedTasks(tasks)
   if (task === undefined) return head

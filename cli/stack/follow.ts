@@ -3,6 +3,7 @@ import { isNotFound } from "../../client/errors.ts"
 import type { Node, Service, Task } from "../../client/types.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { Cli } from "../cli.ts"
+import { CauseFeed } from "../service/progress/causes.ts"
 import { Convergence, type ProgressUpdate } from "../service/progress/convergence.ts"
 import { type Display, terminalDisplay } from "../service/progress/display.ts"
 import { errorOf, type Line } from "../service/progress/line.ts"
@@ -45,6 +46,8 @@ export interface Followed {
   readonly verdict: Verdict
   /** why, where the cluster said so */
   readonly reason?: string
+  /** The last failure that the cluster's history has of this deployment. */
+  readonly cause?: string
 }
 
 const pollMs = 200
@@ -55,6 +58,7 @@ interface Watched {
   readonly id: string
   readonly name: string
   readonly convergence: Convergence
+  readonly causes: CauseFeed
   /** the last overall progress that was shown */
   shown: string
   idleSince: number | undefined
@@ -131,6 +135,12 @@ class Screen {
     this.#write({ id: watched.name, text })
   }
 
+  showCauses(causes: ReadonlyArray<string>): void {
+    for (const text of this.#quiet ? [] : causes) {
+      this.#cli.out(this.#display ? drawn(this.#display.show({ id: "", text })) : `${shownLine(text)}\n`)
+    }
+  }
+
   #write(line: Line): void {
     this.#cli.out(this.#display ? drawn(this.#display.show(line)) : `${shownLine(`${line.id}: ${line.text}`)}\n`)
   }
@@ -149,12 +159,16 @@ async function check(
     return step.outcome === undefined ? undefined : outcomeOf(service, step.outcome.error)
   }
   const first = over(watched.convergence.seeService(service, cli.now()))
-  if (first !== undefined) return first
+  if (first !== undefined) {
+    screen.showCauses(await watched.causes.read(service, []))
+    return first
+  }
   const filters = [
     ["_up-to-date", "true"],
     ["service", watched.id],
   ] as const
   const tasks = await api.listTasks(cli.engine, { filters })
+  screen.showCauses(await watched.causes.read(service, tasks))
   return (
     over(watched.convergence.seeTasks(service, tasks, nodes, cli.now()), errorOf(tasks)) ??
     failedJob(service, tasks, watched, cli.now())
@@ -177,13 +191,20 @@ export async function follow(
   const open = new Map<string, Watched>(
     services.map(({ id, name }) => [
       id,
-      { id, name, convergence: new Convergence(name), shown: "", idleSince: undefined },
+      {
+        id,
+        name,
+        convergence: new Convergence(name),
+        causes: new CauseFeed(cli.engine),
+        shown: "",
+        idleSince: undefined,
+      },
     ]),
   )
   const done = new Map<string, Followed>()
-  const settle = ({ id, name }: Watched, outcome: Outcome): void => {
+  const settle = ({ id, name, causes }: Watched, outcome: Outcome): void => {
     open.delete(id)
-    done.set(id, { id, name, ...outcome })
+    done.set(id, { id, name, ...outcome, ...(causes.latest && { cause: causes.latest }) })
   }
   const started = cli.now()
   const interrupt = interruption(cli)

@@ -1,6 +1,7 @@
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import type { Rebalanced } from "../../nodes/manager/controlapi/planning.ts"
 import type { ExaminedNode } from "../../nodes/network/doctor/diagnose.ts"
+import type { History, Why } from "../../nodes/protocol/history.ts"
 import type { ClusterUsage, ContainerUsage } from "../../nodes/protocol/usage.ts"
 import type { Capacity } from "../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../scheduler/explain/explain.ts"
@@ -35,6 +36,15 @@ export const explainTasks = (
   name: string,
   options?: RequestOptions,
 ): Promise<{ readonly Tasks: List<Explanation> }> => getObject(engine, at("drydock/explain", name), options)
+
+export const explainState = (engine: Engine, name: string): Promise<Why> => getObject(engine, at("drydock/why", name))
+
+/** Query: `service`, `since` (seconds since 1970) and `limit`. */
+export const listHistory = (engine: Engine, options?: RequestOptions): Promise<History> =>
+  getObject(engine, "/drydock/history", options)
+
+export const restoreService = (engine: Engine, name: string, revision: number): Promise<object> =>
+  postObject(engine, at("drydock/services", name, "/rollback"), { query: { to: revision } })
 
 export const planChanges = (engine: Engine, options?: RequestOptions): Promise<Plan> =>
   postObject(engine, "/drydock/plan", options)

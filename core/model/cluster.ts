@@ -81,6 +81,8 @@ export interface Cluster extends Meta {
   readonly LastRaftID?: number
   /** The sum of all steps of the leaders' wall clocks, in milliseconds (not shown by the Engine API). */
   readonly ClockStepSum?: number
+  /** The format that managers may write. Absent: 1 (not shown by the Engine API). */
+  readonly StoreFormat?: number
 }
 
 /** The default address pool for the subnets of networks. */

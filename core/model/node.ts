@@ -73,6 +73,8 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   State: always(word("swarm.NodeState", ["unknown", "down", "ready", "disconnected"])),
   Message: text,
   Addr: text,
+  /** How it went down, where `Message`, which is Docker's text, does not say: "missed its heartbeats for 15 s". */
+  Detail: own(text),
 })
 export interface NodeStatus extends TypeOf<typeof NodeStatus> {}
 export type NodeState = NodeStatus["State"]

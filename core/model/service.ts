@@ -18,6 +18,7 @@ import {
 import { membersWithin } from "../go/json/walk.ts"
 import { meta, Version } from "./common.ts"
 import { Endpoint, EndpointSpec } from "./endpoint.ts"
+import type { Deploy } from "./history.ts"
 import { NetworkAttachmentConfig, TaskSpec } from "./task-spec.ts"
 
 /** Exactly one of the four is present. */
@@ -104,4 +105,7 @@ export const Service = struct("swarm.Service", {
   ServiceStatus: pointer(ServiceStatus),
   JobStatus: pointer(JobStatus),
 })
-export interface Service extends TypeOf<typeof Service> {}
+export interface Service extends TypeOf<typeof Service> {
+  /** How it got its present spec (not shown by the Engine API). */
+  readonly Deploy?: Deploy
+}

@@ -1,5 +1,6 @@
 import type { Driver, Labels, Meta, Version } from "./common.ts"
 import type { EndpointSpec, PortConfig } from "./endpoint.ts"
+import type { Cause, Incident } from "./history.ts"
 import type { NetworkAttachment } from "./network.ts"
 import type { GenericResource } from "./resources.ts"
 import type { TaskSpec } from "./task-spec.ts"
@@ -24,6 +25,8 @@ export interface TaskStatus {
   readonly Err?: string
   readonly ContainerStatus?: ContainerStatus
   readonly PortStatus?: { readonly Ports?: ReadonlyArray<PortConfig> }
+  /** Why the task ended, where `Err`, which is Docker's text, does not say (not shown by the Engine API). */
+  readonly Failure?: Incident
 }
 
 /**
@@ -45,6 +48,9 @@ export interface Task extends Meta {
   readonly LogDriver?: Driver
   /** The task is to be replaced by one on a less loaded node (not shown by the Engine API). */
   readonly Moving?: boolean
+  /** Why it was created, and why it was told to stop (not shown by the Engine API). */
+  readonly Cause?: Cause
+  readonly StopCause?: Cause
 }
 
 /** One version of a service's task template, shared by all its tasks. ID is `specId(ServiceID, SpecVersion)`. */

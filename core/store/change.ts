@@ -1,6 +1,6 @@
 import { NewerDataError } from "../format.ts"
 import { migrate, type StoredChange, storeFormat } from "./migrations.ts"
-import { type TableName, type Tables, tableNames } from "./tables.ts"
+import { secondFormatTables, type TableName, type Tables, tableNames } from "./tables.ts"
 
 /** An object that was written or deleted. */
 export type Change = { [T in TableName]: Put<T> | Delete<T> }[TableName]
@@ -36,12 +36,16 @@ export interface AppliedTo<T extends TableName> {
 const encoder = new TextEncoder()
 const decoder = new TextDecoder("utf-8", { fatal: true })
 
+/** The oldest format that can hold these changes, so that managers of earlier releases can follow during an upgrade. */
+export const formatFor = (changes: ChangeSet): number =>
+  changes.some(({ table }) => secondFormatTables.has(table)) ? 2 : 1
+
 /** Encodes a change set as JSON in UTF-8, with a format version. */
 export const encodeChangeSet = (changes: ChangeSet): Uint8Array =>
-  encoder.encode(JSON.stringify({ format: storeFormat, changes }))
+  encoder.encode(JSON.stringify({ format: formatFor(changes), changes }))
 
-/** The prefix of every encoded change set, up to its first change. */
-export const changeSetHead = JSON.stringify({ format: storeFormat, changes: [] }).slice(0, -2)
+/** The prefix of every encoded change set of a format, up to its first change. */
+export const changeSetHead = (format: number): string => JSON.stringify({ format, changes: [] }).slice(0, -2)
 
 /**
  * Inverse of encodeChangeSet(), also for what earlier releases have written. Throws NewerDataError for what a later one

@@ -7,10 +7,10 @@ export interface StoredChange {
 }
 
 /**
- * The format of change sets that this release writes: of log entries and of snapshots. What managers of the release
- * before cannot read needs a new number here, a migration below, and an example in test/releases/.
+ * The newest format of change sets, in log entries and snapshots. What managers of the release before cannot read needs
+ * a new number here, a migration below, and an example in test/releases/. Format 2 adds tables to format 1.
  */
-export const storeFormat = 1
+export const storeFormat = 2
 
 /** Migrations by format number. Each converts a change to the next format. */
 const migrations: Readonly<Record<number, (change: StoredChange) => StoredChange>> = {
@@ -20,7 +20,7 @@ const migrations: Readonly<Record<number, (change: StoredChange) => StoredChange
 /** A change as this release would have written it. `format` is at most storeFormat. */
 export function migrate(change: StoredChange, format: number): StoredChange {
   let migrated = change
-  for (let from = format; from <= storeFormat; from++) migrated = migrations[from]?.(migrated) ?? migrated
+  for (let from = format; from < storeFormat; from++) migrated = migrations[from]?.(migrated) ?? migrated
   return migrated
 }
 

@@ -1,4 +1,4 @@
-import { type Change, type ChangeSet, changeSetHead, parseChangeSet } from "./change.ts"
+import { type Change, type ChangeSet, changeSetHead, formatFor, parseChangeSet } from "./change.ts"
 import type { Reader } from "./reader.ts"
 import { sizeOf } from "./size.ts"
 import { type TableName, tableNames } from "./tables.ts"
@@ -32,7 +32,7 @@ export class SnapshotWriter {
     this.#changes = tableNames.flatMap((table) => Array.from(store.all(table), (object) => put(table, object)))
     this.#bytes = new Uint8Array(Math.ceil(expected_bytes * 1.1) + 1024)
     new DataView(this.#bytes.buffer).setBigUint64(0, BigInt(index))
-    this.#add(changeSetHead)
+    this.#add(changeSetHead(formatFor(this.#changes)))
   }
 
   /** Encodes on, about so many bytes. Returns the snapshot once it is complete. */

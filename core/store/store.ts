@@ -27,6 +27,8 @@ export class ClusterStore implements Reader {
     secrets: new Table("secrets"),
     configs: new Table("configs"),
     requests: new Table("requests"),
+    revisions: new Table("revisions"),
+    history: new Table("history"),
   }
   #index = 0
   #bytes = 0

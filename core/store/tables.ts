@@ -1,10 +1,13 @@
+import { historyGroup } from "../model/history.ts"
 import type {
   Cluster,
   Config,
   ContainerAttachment,
+  HistoryRecord,
   Network,
   Node,
   RequestRecord,
+  RevisionRecord,
   Secret,
   Service,
   SpecRecord,
@@ -24,6 +27,8 @@ export interface Tables {
   readonly secrets: Secret
   readonly configs: Config
   readonly requests: RequestRecord
+  readonly revisions: RevisionRecord
+  readonly history: HistoryRecord
 }
 
 export type TableName = keyof Tables
@@ -40,7 +45,12 @@ export const tableNames: ReadonlyArray<TableName> = [
   "tasks",
   "attachments",
   "requests",
+  "revisions",
+  "history",
 ]
+
+/** The tables that only format 2 of the store has. See cluster-format.ts. */
+export const secondFormatTables: ReadonlySet<TableName> = new Set(["revisions", "history"])
 
 type Keys<T> = (object: T) => string | ReadonlyArray<string> | undefined
 
@@ -101,6 +111,12 @@ export const indexes = {
     name: (config: Config) => config.Spec.Name,
   },
   requests: {},
+  revisions: {
+    service: (revision: RevisionRecord) => revision.ServiceID,
+  },
+  history: {
+    group: (record: HistoryRecord) => historyGroup(record.Event),
+  },
 } as const satisfies { [T in TableName]: Readonly<Record<string, Keys<Tables[T]>>> }
 
 export type IndexName<T extends TableName> = Extract<keyof (typeof indexes)[T], string>

@@ -134,6 +134,8 @@ export class ContainerRuntime {
   stop(now: Instant, command: number, id: string, signal: string | undefined, grace_ms: Millis): boolean {
     const run = this.#runs.get(id)
     if (run === undefined) return false
+    const check = run.probe?.log.at(-1)
+    if (run.stops.length === 0 && check !== undefined && check.ExitCode !== 0) run.failedCheck = check.Output
     run.stops.push(command)
     // What is paused hears no signal.
     if (run.paused) this.unpause(now, id)
@@ -202,8 +204,9 @@ export class ContainerRuntime {
     if (how.outOfMemory) outbox.emitContainerMessage(now, container, "oom")
     outbox.emitNetworkMessages(now, container, "disconnect")
     outbox.emitContainerMessage(now, container, "die", { exitCode: String(how.exitCode) })
+    const failed = run.failedCheck !== undefined && { failedCheck: run.failedCheck }
     for (const command of run.stops) {
-      outbox.emit({ type: "done", command, reply: { op: "stop", exitCode: how.exitCode } })
+      outbox.emit({ type: "done", command, reply: { op: "stop", exitCode: how.exitCode, ...failed } })
     }
     if (isStopped) outbox.emitContainerMessage(now, container, "stop")
     if (restarts) {
@@ -216,7 +219,13 @@ export class ContainerRuntime {
     }
     if (run.stops.length > 0) return
     const error = how.error === undefined ? {} : { error: how.error }
-    outbox.emit({ type: "exited", containerId: id, exitCode: how.exitCode, ...error })
+    outbox.emit({
+      type: "exited",
+      containerId: id,
+      exitCode: how.exitCode,
+      ...error,
+      ...(how.outOfMemory && { outOfMemory: true }),
+    })
   }
 
   /** From now on the container accepts no connections, and its health checks time out. */

@@ -420,7 +420,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       return
     }
     if (event.type === "vanished") controller.vanished(this.#now)
-    else if (event.type === "exited") controller.exited(event.exitCode, event.error)
+    else if (event.type === "exited") controller.exited(event, this.#engine.error !== undefined)
     else controller.health(event.health)
     this.#drive(controller)
   }

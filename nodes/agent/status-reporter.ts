@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { statusText_max, type TaskStatus } from "../../core/model/task.ts"
+import { shortened } from "../../core/shown-text.ts"
 import type { AgentMessage, TaskReport } from "../protocol/dispatcher.ts"
 import type { AgentTiming } from "./timing.ts"
 
@@ -70,7 +71,7 @@ export class StatusReporter {
     let room: number = limits.statusTextPerBatch
     for (const [taskId, status] of this.#news) {
       if (reports.length === limits.statusesPerBatch || room <= 0) break
-      room -= (status.Err?.length ?? 0) + (status.Message?.length ?? 0)
+      room -= (status.Err?.length ?? 0) + (status.Message?.length ?? 0) + (status.Failure?.Detail?.length ?? 0)
       reports.push({ taskId, status })
     }
     return { number: ++this.#number, reports, resendAt: now, patience: this.#timing.resend }
@@ -83,10 +84,7 @@ function fitting(status: TaskStatus): TaskStatus {
   if (Err.length <= statusText_max && Message.length <= statusText_max) return status
   return {
     ...status,
-    ...(status.Err !== undefined && { Err: beginning(Err) }),
-    ...(status.Message !== undefined && { Message: beginning(Message) }),
+    ...(status.Err !== undefined && { Err: shortened(Err, statusText_max) }),
+    ...(status.Message !== undefined && { Message: shortened(Message, statusText_max) }),
   }
 }
-
-const beginning = (text: string): string =>
-  text.length <= statusText_max ? text : `${text.slice(0, statusText_max - 1).replace(/[\ud800-\udbff]$/, "")}…`

@@ -1,21 +1,25 @@
 import * as Result from "effect/Result"
 import { InvariantViolation } from "../../core/errors.ts"
 import { type Instant, toRfc3339 } from "../../core/instant.ts"
+import type { Incident } from "../../core/model/history.ts"
 import type { Network } from "../../core/model/network.ts"
 import { isTerminal, stateRank, type TaskState, type TaskStatus } from "../../core/model/task.ts"
 import { withFields } from "../../core/with-fields.ts"
 import {
   type ContainerSummary,
   type EngineCommand,
+  type EngineEvent,
   type EngineOp,
   type EngineReply,
   type Health,
   isNameConflict,
   isNoSuchContainer,
+  isNoSuchImage,
 } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { type Container, containerFrom } from "./container.ts"
 import { containerName, containerRequest, filesError, stopGrace, taskIdLabel } from "./container-request.ts"
+import { failureWithDetail } from "./failure.ts"
 import { waitsForPredecessor } from "./predecessor.ts"
 import type { TemplateNode } from "./template/context.ts"
 import type { AgentTiming } from "./timing.ts"
@@ -41,6 +45,10 @@ export class TaskController {
   /** The command that the engine has not answered yet. */
   #busy: EngineOp | undefined
   #pulled = false
+  /** Why the pull failed. That matters only if the engine does not have the image already. */
+  #pullError: string | undefined
+  /** Why the task ends, where that is more than Docker's error says. */
+  #failure: Incident | undefined
   /** The name is taken: by a container of this very task, made before the agent lost its memory. */
   #nameTaken = false
   #removing = false
@@ -166,6 +174,7 @@ export class TaskController {
         break
       case "stop":
         this.#setContainer({ state: "exited", pid: 0, exitCode: reply.exitCode })
+        if (this.isUnhealthy && reply.failedCheck) this.#explain("unhealthy", reply.failedCheck)
         break
       case "remove":
         this.#container = undefined
@@ -184,8 +193,10 @@ export class TaskController {
       case "pull":
         // Whoever has the image runs without a registry.
         this.#pulled = true
+        this.#pullError = error
         break
       case "create":
+        if (this.#pullError !== undefined && isNoSuchImage(error)) this.#explain("pull-failed", this.#pullError)
         if (isNameConflict(error)) this.#nameTaken = true
         else if (!this.#shouldStop) this.#fail(now, error)
         break
@@ -202,16 +213,20 @@ export class TaskController {
     }
   }
 
-  exited(exitCode: number, error: string | undefined): void {
+  /** `wasEngineDown`: the engine reports what happened while it did not answer. */
+  exited({ exitCode, error, outOfMemory }: Extract<EngineEvent, { type: "exited" }>, wasEngineDown: boolean): void {
     this.#setContainer({ state: "exited", pid: 0, exitCode, error })
+    if (outOfMemory) this.#failure ??= { Type: "out-of-memory" }
+    else if (wasEngineDown) this.#failure ??= { Type: "engine-down" }
   }
 
   /** Its container has ended, and the engine cannot say how. Where that makes no difference, nobody waits for it. */
   vanished(now: Instant): void {
     const { task, spec } = this.#needAssignment()
     const isStartedAgain = task.JobIteration === undefined && (spec.RestartPolicy?.Condition ?? "any") === "any"
-    if (isStartedAgain && !this.#shouldStop && !isTerminal(this.#status.State))
-      this.#fail(now, "the container ended while its engine was away")
+    if (!isStartedAgain || this.#shouldStop || isTerminal(this.#status.State)) return
+    this.#failure ??= { Type: "engine-down" }
+    this.#fail(now, "the container ended while its engine was away")
   }
 
   /** Once that is true the task will be stopped, even if a later health check passes. */
@@ -222,6 +237,7 @@ export class TaskController {
   health(health: Health): void {
     // Once unhealthy it is on its way out.
     if (this.#container?.health !== "unhealthy") this.#setContainer({ health })
+    if (this.isUnhealthy) this.#failure ??= { Type: "unhealthy" }
   }
 
   #cleanUp(): EngineCommand | undefined {
@@ -311,8 +327,9 @@ export class TaskController {
     const { State } = this.#status
     const state = this.#container?.state
     if (State === "starting" ? state === undefined || state === "exited" : State === "running" && state !== "running") {
+      this.#failure = { Type: "node-restarted" }
       this.#ended(now)
-    }
+    } else if (state === "running" && this.isUnhealthy) this.#failure = { Type: "unhealthy" }
   }
 
   #stop(now: Instant): EngineCommand | undefined {
@@ -346,6 +363,11 @@ export class TaskController {
       throw new InvariantViolation(`task ${this.taskId}: ${this.#status.State} -> ${state}`)
     }
     this.#status = { Timestamp: toRfc3339(now), State: state, Message: message, ...this.#containerStatus(state) }
+    if (this.#failure && isTerminal(state)) this.#status = { ...this.#status, Failure: this.#failure }
+  }
+
+  #explain(type: Incident["Type"], detail: string): void {
+    this.#failure = failureWithDetail(type, detail, this.#assignment)
   }
 
   #fail(now: Instant, error: string): undefined {

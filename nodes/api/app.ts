@@ -13,6 +13,7 @@ import type { Gateway, Simulation } from "./backend.ts"
 import { distributionRoutes } from "./distribution.ts"
 import { drydockRoutes, statusRoutes } from "./drydock.ts"
 import { eventRoutes } from "./events.ts"
+import { historyRoutes } from "./history.ts"
 import { infoRoutes } from "./info.ts"
 import { logRoutes } from "./logs.ts"
 import { networkRoutes } from "./networks.ts"
@@ -92,6 +93,7 @@ export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Ro
   ...eventRoutes(gateway),
   ...logRoutes(gateway),
   ...(gateway.engine?.routes(gateway) ?? []),
+  ...historyRoutes(gateway),
   ...planningRoutes(gateway),
   ...(gateway.nodes ? nodeAccessRoutes(gateway, gateway.nodes) : []),
   ...(simulation ? drydockRoutes(simulation) : gateway.status ? statusRoutes(gateway.status, gateway.nodes) : []),

@@ -1,10 +1,12 @@
 import * as Effect from "effect/Effect"
 import type { HttpServerResponse } from "effect/http/HttpServerResponse"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import type { Actor } from "../../core/model/history.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
 import type { Gateway, LocalView } from "./backend.ts"
 import { json } from "./reply.ts"
+import type { Call } from "./route.ts"
 
 /** Asks the cluster, which only a manager can. Errors: 503 on any other host, and whatever the cluster answers. */
 export const ask = (gateway: Gateway, request: ControlRequest): Effect.Effect<unknown, ApiError> =>
@@ -20,6 +22,9 @@ export const list = (gateway: Gateway, request: ListRequest): Effect.Effect<Http
     if (error) return Effect.fail(error)
     return gateway.list?.(request) ?? Effect.map(gateway.request(request), (items) => json(items))
   })
+
+/** The sender of a request, for the history. */
+export const actorOf = (gateway: Gateway, call: Call): Actor => ({ Via: gateway.local().hostname, ...call.client() })
 
 /** Why this host cannot speak for the cluster (moby daemon/cluster/errors.go). */
 export function noManager(local: LocalView): ApiError | undefined {

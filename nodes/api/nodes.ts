@@ -1,7 +1,7 @@
 import * as Effect from "effect/Effect"
 import { NodeSpec } from "../../core/model/node.ts"
 import type { Gateway } from "./backend.ts"
-import { ask, list } from "./control-request.ts"
+import { actorOf, ask, list } from "./control-request.ts"
 import { parseVersion } from "./object-version.ts"
 import { json, nothing } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
@@ -21,11 +21,19 @@ export const nodeRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
     Effect.gen(function* () {
       const { value: spec } = yield* call.read(NodeSpec)
       const version = yield* fromAnswer(parseVersion("node", call.query("version") ?? ""))
-      yield* ask(gateway, { op: "node.update", name: call.param("name"), version, spec })
+      yield* ask(gateway, { op: "node.update", name: call.param("name"), version, spec, by: actorOf(gateway, call) })
       return nothing()
     }),
   ),
   route("DELETE", "/nodes/:name", (call) =>
-    Effect.as(ask(gateway, { op: "node.remove", name: call.param("name"), force: call.flag("force") }), nothing()),
+    Effect.as(
+      ask(gateway, {
+        op: "node.remove",
+        name: call.param("name"),
+        force: call.flag("force"),
+        by: actorOf(gateway, call),
+      }),
+      nothing(),
+    ),
   ),
 ]

@@ -6,7 +6,7 @@ import { type GoType, readAs } from "../../core/go/json/types.ts"
 import { ConfigSpec, NetworkCreate, NodeSpec, SecretSpec, ServiceSpec } from "../../core/model/index.ts"
 import type { Planned } from "../manager/controlapi/request.ts"
 import type { Gateway } from "./backend.ts"
-import { ask } from "./control-request.ts"
+import { actorOf, ask } from "./control-request.ts"
 import { decodeWith } from "./decode.ts"
 import { highestApiVersion } from "./protocol-version.ts"
 import { json } from "./reply.ts"
@@ -22,7 +22,12 @@ export const planningRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
   route("POST", "/drydock/rebalance", (call) =>
     Effect.map(
-      ask(gateway, { op: "rebalance", moves: Number(call.query("moves") ?? 10), dryRun: call.flag("dryRun") }),
+      ask(gateway, {
+        op: "rebalance",
+        moves: Number(call.query("moves") ?? 10),
+        dryRun: call.flag("dryRun"),
+        by: actorOf(gateway, call),
+      }),
       (found) => json(found),
     ),
   ),

@@ -8,6 +8,7 @@ import { type Answer, type ApiError, apiError, refuse, rpcError } from "../../co
 import type { GoType, Read } from "../../core/go/json/types.ts"
 import { limits } from "../../core/limits.ts"
 import type { Filters } from "../manager/controlapi/request.ts"
+import { type Client, clientOf } from "./client-identity.ts"
 import { decodeText, parseJson } from "./decode.ts"
 import { parseFilters } from "./filters.ts"
 import { ApiLevel } from "./protocol-version.ts"
@@ -34,6 +35,7 @@ export interface Call {
   readonly stream: Stream.Stream<Uint8Array, ApiError>
   /** The body as Go reads it into a type; one that is not there is that type's zero value. */
   readonly read: <A>(type: GoType<A>) => Effect.Effect<Read<A>, ApiError>
+  readonly client: () => Client
   readonly header: (name: string) => string | undefined
 }
 
@@ -73,6 +75,7 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
         if (text.length > limits.specBytes) return yield* Effect.fail(tooLarge)
         return yield* fromAnswer(decodeText(type, text, yield* ApiLevel))
       }),
+    client: () => clientOf(request),
     header: (name) => request.headers[name.toLowerCase()],
   }
 }

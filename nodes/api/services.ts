@@ -6,7 +6,7 @@ import { serviceNetworks } from "../../core/model/network.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import type { NetworkAttachmentConfig } from "../../core/model/task-spec.ts"
 import type { Gateway, LocalNetwork } from "./backend.ts"
-import { ask, list } from "./control-request.ts"
+import { actorOf, ask, list } from "./control-request.ts"
 import { objectAt } from "./json.ts"
 import { parseVersion } from "./object-version.ts"
 import { ApiLevel } from "./protocol-version.ts"
@@ -25,7 +25,10 @@ export const serviceRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("POST", "/services/create", (call) =>
     Effect.gen(function* () {
       const { spec, warnings } = yield* specOf(gateway, call)
-      return json(warned(yield* ask(gateway, { op: "service.create", spec }), warnings), 201)
+      return json(
+        warned(yield* ask(gateway, { op: "service.create", spec, by: actorOf(gateway, call) }), warnings),
+        201,
+      )
     }),
   ),
   route("GET", "/services/:name", (call) =>
@@ -36,7 +39,7 @@ export const serviceRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
   route("POST", "/services/:name/update", (call) => update(gateway, call)),
   route("DELETE", "/services/:name", (call) =>
-    Effect.as(ask(gateway, { op: "service.remove", name: call.param("name") }), nothing()),
+    Effect.as(ask(gateway, { op: "service.remove", name: call.param("name"), by: actorOf(gateway, call) }), nothing()),
   ),
 ]
 
@@ -53,7 +56,20 @@ const update = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
     return yield* Effect.fail(apiError(500, "unsupported registryAuthFrom value"))
   }
   const name = call.param("name")
-  return json(warned(yield* ask(gateway, { op: "service.update", name, version, spec, rollback, authFrom }), warnings))
+  return json(
+    warned(
+      yield* ask(gateway, {
+        op: "service.update",
+        name,
+        version,
+        spec,
+        rollback,
+        authFrom,
+        by: actorOf(gateway, call),
+      }),
+      warnings,
+    ),
+  )
 })
 
 const specOf = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {

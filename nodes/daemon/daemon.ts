@@ -29,6 +29,7 @@ import { HostClock } from "./driver/host-clock.ts"
 import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
 import { EventLogger } from "./event-logger.ts"
+import { logHistory } from "./history-log.ts"
 import { systemAddress } from "./host-address.ts"
 import type { Log } from "./log.ts"
 import { loggedUrl } from "./logged-url.ts"
@@ -189,7 +190,10 @@ export const startDaemon: (
         status.observe(output)
         eventLogger.manager(output)
         const manager = live?.node.manager
-        if (output.type === "applied" && live?.node.isLeader) logNodeEvents(log, output.changes)
+        if (output.type === "applied" && manager && live?.node.isLeader) {
+          logNodeEvents(log, output.changes)
+          logHistory(log, manager.store, output.changes)
+        }
         if (output.type === "applied") clusterMetrics.observe(output.changes, live?.node.isLeader === true)
         if (output.type === "applied" && manager) storeWatch.observe(manager.store.bytes)
       },

@@ -94,7 +94,8 @@ export type EngineReply =
       readonly health?: "starting"
       readonly ports?: ReadonlyArray<PortConfig>
     }
-  | { readonly op: "stop"; readonly exitCode: number }
+  /** `failedCheck`: the output of the last health check before the stop, if that check failed. */
+  | { readonly op: "stop"; readonly exitCode: number; readonly failedCheck?: string }
   | { readonly op: "remove" }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
   | { readonly op: "logs" }
@@ -104,7 +105,13 @@ export type EngineEvent =
   | { readonly type: "done"; readonly command: number; readonly reply: EngineReply }
   /** The engine's own words, e.g. "No such image: nosuch/image:1". */
   | { readonly type: "failed"; readonly command: number; readonly error: string }
-  | { readonly type: "exited"; readonly containerId: string; readonly exitCode: number; readonly error?: string }
+  | {
+      readonly type: "exited"
+      readonly containerId: string
+      readonly exitCode: number
+      readonly error?: string
+      readonly outOfMemory?: true
+    }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
   | { readonly type: "log"; readonly command: number; readonly entries: ReadonlyArray<LogEntry> }
   /** The engine does not answer any more, or not yet. What its containers did meanwhile is told before it is back. */
@@ -112,6 +119,9 @@ export type EngineEvent =
   | { readonly type: "back" }
   /** While the engine was away, a container that ran has ended. How, the engine alone knows: `exited` tells it once that is back. */
   | { readonly type: "vanished"; readonly containerId: string }
+
+/** How the engine says that it does not have an image. */
+export const isNoSuchImage = (error: string): boolean => error.startsWith("No such image")
 
 /** How the engine says that a container is not there (any more), and that its name is taken. */
 export const isNoSuchContainer = (error: string): boolean => error.startsWith("No such container")

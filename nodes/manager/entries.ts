@@ -16,7 +16,7 @@ export interface EntryLimits {
 /**
  * Splits the changes of a control cycle into entries within the limits; nearly always that is one. Otherwise the first
  * entry has all effects and answers of requests, then come other objects, then the tasks, slot by slot, and last the
- * deletion of unused specs. If the leader is lost in between, every request is executed whole or not at all, and the next
+ * history and the deletion of unused specs. If the leader is lost in between, every request is executed whole or not at all, and the next
  * leader's control loops can continue. Changes that depend on each other share an entry, even if it gets larger.
  * `requested`: what the requests wrote.
  */
@@ -28,8 +28,8 @@ export function* entriesOf(
 ): Work<ReadonlyArray<ChangeSet>> {
   if (changes.length === 0) return []
   if (changes.length <= changes_max && sizeOf(changes) <= bytes_max) return [changes]
-  const gone = changes.filter(isSpecGone).map((change) => [change])
-  const rest = changes.filter((change) => change.table !== "tasks" && !isSpecGone(change))
+  const last = changes.filter(comesLast).map((change) => [change])
+  const rest = changes.filter((change) => change.table !== "tasks" && !comesLast(change))
   const slots = yield* slotsIn(store, changes)
   // A new leader does not look for tasks whose node no longer suits them, so these go with the change of their node.
   const rejected = slots.filter(isOnlyRejected).flatMap((slot) => slot.changes)
@@ -39,7 +39,7 @@ export function* entriesOf(
   return [
     ...(yield* packed(first, { changes_max: Number.POSITIVE_INFINITY, bytes_max })),
     ...(yield* packed(others, { changes_max, bytes_max })),
-    ...(yield* packed(gone, { changes_max, bytes_max })),
+    ...(yield* packed(last, { changes_max, bytes_max })),
   ]
 }
 
@@ -170,4 +170,5 @@ function groupByNode(slots: ReadonlyArray<SlotChanges>): ReadonlyArray<ReadonlyA
   return [...groups.values()]
 }
 
-const isSpecGone = ({ table, op }: Change): boolean => table === "specs" && op === "delete"
+/** Tasks may still refer to a deleted spec, and the history must not name a change that was lost with its leader. */
+const comesLast = ({ table, op }: Change): boolean => table === "history" || (table === "specs" && op === "delete")

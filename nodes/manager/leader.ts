@@ -10,11 +10,13 @@ import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/
 import { sizeOf } from "../../core/store/size.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
 import { bootstrap } from "./bootstrap.ts"
+import { raiseFormat } from "./cluster-format.ts"
 import { groupOf } from "./consensus-group.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { Dispatcher } from "./dispatcher/dispatcher.ts"
 import { toAgent } from "./dispatcher/session.ts"
 import { entriesOf } from "./entries.ts"
+import { HistoryRecorder } from "./history/recorder.ts"
 import type { BootstrapOptions } from "./initial-members.ts"
 import type { ManagerOutput } from "./io.ts"
 import type { Membership } from "./membership.ts"
@@ -86,6 +88,7 @@ export class Leader {
   readonly roles = new RoleManager()
   readonly #options: LeaderOptions
   readonly #controlPlane: ControlPlane
+  readonly #history: HistoryRecorder
   readonly #queue = new RequestQueue()
   /** Requests that the present cycle has executed, until an entry or ReadIndex takes them. */
   #results: Array<RequestResult> = []
@@ -107,6 +110,7 @@ export class Leader {
     this.#notBefore = options.notBefore
     this.#wallOffset = options.wallOffset
     this.#controlPlane = new ControlPlane({ random: options.random.fork("control plane") })
+    this.#history = new HistoryRecorder(options.raft.store, options.nodeId, options.raft.status().term)
     this.dispatcher = new Dispatcher({
       random: options.random.fork("dispatcher"),
       now: options.now,
@@ -249,7 +253,11 @@ export class Leader {
     if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)
     if (tx.steps.length > 0) finishRootRotation(tx)
     this.#controlPlane.turn(now, tx)
-    if (tx.steps.length > 0) deleteExpiredRecords(tx)
+    if (tx.steps.length > 0) {
+      deleteExpiredRecords(tx)
+      raiseFormat(tx)
+      this.#history.write(tx)
+    }
     return yield* entriesOf(raft.store, yield* tx.collectChanges(), tx.steps.slice(0, requested))
   }
 
@@ -267,6 +275,7 @@ export class Leader {
       const answer = executeOnce(context, pending)
       const refusal = quota.refusal(before.steps)
       if (refusal !== undefined) context.tx.rollback(before)
+      this.#history.requested(pending.request, steps.slice(before.steps))
       this.#results.push({ pending, answer: refusal === undefined ? answer : Result.fail(refusal) })
       for (let i = before.steps; i < steps.length; i++) bytes += sizeOf(steps[i]?.after)
       yield

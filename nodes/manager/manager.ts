@@ -8,6 +8,7 @@ import { type Entry, type MemberId, type Metrics, none, type RaftStatus } from "
 import type { Envelope } from "../protocol/envelope.ts"
 import type { LogMessage } from "../protocol/log-broker.ts"
 import type { Peer } from "../protocol/peer.ts"
+import { formatError } from "./cluster-format.ts"
 import { groupOf } from "./consensus-group.ts"
 import type { ControlContext, Managers } from "./controlapi/context.ts"
 import { clusterOf } from "./controlapi/swarm.ts"
@@ -150,7 +151,9 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
       case "request": {
         const pending = clientRequest(now, this.#processId, input)
         this.#deadlines.add(input.number, pending.deadline)
-        if (!this.#deadlines.isStalled(now)) this.#submit(pending)
+        const tooNew = formatError(this.store, input.request)
+        if (tooNew) this.#outputs.push(replyTo(pending, Result.fail(tooNew)))
+        else if (!this.#deadlines.isStalled(now)) this.#submit(pending)
         break
       }
       case "logs":

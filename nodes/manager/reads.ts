@@ -23,6 +23,8 @@ const readers: Partial<Record<ControlRequest["op"], "any manager" | "leader">> =
   "secret.inspect": "any manager",
   "config.list": "any manager",
   "config.inspect": "any manager",
+  why: "any manager",
+  history: "any manager",
   "swarm.inspect": "any manager",
   "swarm.unlockkey": "any manager",
   "swarm.info": "any manager",

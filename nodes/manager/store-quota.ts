@@ -32,7 +32,7 @@ export class StoreQuota {
       if (step === undefined) break
       growth += growthOf(step.before, step.after)
       newTasks += newTasksOf(step)
-      creates ||= step.before === undefined && step.table !== "requests"
+      creates ||= step.before === undefined && step.table !== "requests" && step.table !== "revisions"
     }
     // Tasks are made in later cycles: many together count before they are there, with those of other services.
     const promised = newTasks > manyTasks ? this.#missingTasks() * task_bytes : newTasks * task_bytes

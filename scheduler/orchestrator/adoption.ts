@@ -3,7 +3,8 @@ import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { isDesiredRunning, mayBeAlive, setDesiredState } from "../tasks.ts"
+import { onNode } from "../causes.ts"
+import { isDesiredRunning, mayBeAlive, stopTask } from "../tasks.ts"
 import { mayGetTask } from "./nodes.ts"
 import { isTaskDirty } from "./update/dirty.ts"
 import { isUnderWay } from "./update/status.ts"
@@ -19,8 +20,10 @@ export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArr
     if (task?.NodeID !== nodeId || !isStillWanted(tx, task)) continue
     const others = tx.find("tasks", "slot", slotKey(task)).filter(({ ID }) => ID !== taskId)
     if (others.some(hasTakenOver)) continue
-    for (const other of others) if (isDesiredRunning(other)) setDesiredState(tx, other.ID, "remove")
-    tx.update("tasks", { ...task, DesiredState: "running" })
+    const cause = onNode("node-returned", tx.get("nodes", nodeId))
+    for (const other of others) if (isDesiredRunning(other)) stopTask(tx, other.ID, "remove", cause)
+    const { StopCause: _, ...kept } = task
+    tx.update("tasks", { ...kept, DesiredState: "running" })
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Incident } from "../../core/model/history.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isToRun, type Task } from "../../core/model/task.ts"
 import { specOf } from "../../core/store/reader.ts"
@@ -43,7 +44,7 @@ function enforce(tx: Transaction, node: Node): void {
     const given = task.GenericResources ?? []
     const hasRoom = NanoCPUs <= free.cpu && MemoryBytes <= free.memory && generic.choose(offered, given) !== undefined
     if (!hasRoom || !meetsConstraints(tx, task, node)) {
-      reject(tx, task)
+      reject(tx, task, hasRoom ? { Type: "constraint" } : { Type: "constraint", Detail: "resource reservations" })
       continue
     }
     free.cpu -= NanoCPUs
@@ -59,7 +60,7 @@ function meetsConstraints(tx: Transaction, task: Task, node: Node): boolean {
 }
 
 /** Observed, not desired: what follows from it is the restart supervisor's to decide. */
-function reject(tx: Transaction, task: Task): void {
+function reject(tx: Transaction, task: Task, failure: Incident): void {
   tx.update("tasks", {
     ...task,
     Status: {
@@ -68,6 +69,7 @@ function reject(tx: Transaction, task: Task): void {
       State: "rejected",
       Message: "task rejected by constraint enforcer",
       Err: "assigned node no longer meets constraints",
+      Failure: failure,
     },
   })
 }

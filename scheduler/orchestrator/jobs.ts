@@ -4,8 +4,9 @@ import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { lossOf } from "../causes.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
-import { isDesiredRunning, isOfIteration, newTask, type ReconcileContext, setDesiredState } from "../tasks.ts"
+import { isDesiredRunning, isOfIteration, newTask, type ReconcileContext, stopTask } from "../tasks.ts"
 import { isLost } from "./nodes.ts"
 import { mayRestart } from "./restart-policy.ts"
 
@@ -22,7 +23,7 @@ export function reconcileReplicatedJob(context: ReconcileContext, service: Servi
   let completed = 0
   for (const task of tx.find("tasks", "service", service.ID)) {
     if (!isOfIteration(task, service)) {
-      stopOldIteration(tx, task)
+      stopOldIteration(tx, service, task)
       continue
     }
     if (task.Status.State === "complete") completed++
@@ -35,7 +36,7 @@ export function reconcileReplicatedJob(context: ReconcileContext, service: Servi
   for (let made = 0; made < room; made++) {
     while (slots.has(slot)) slot++
     if (slot >= totalCompletions || !context.budget.take()) return
-    newTask(context, service, { Slot: slot++ }, "complete")
+    newTask(context, service, { Slot: slot++ }, service.Deploy?.Revision, "complete")
   }
 }
 
@@ -43,8 +44,8 @@ export function reconcileReplicatedJob(context: ReconcileContext, service: Servi
 const isGivenUp = (tx: Transaction, task: Task): boolean => isTerminal(task.Status.State) && !mayRestart(tx, task)
 
 /** A task of an earlier run: what of it may still be alive goes. */
-function stopOldIteration(tx: Transaction, task: Task): void {
-  if (!isTerminal(task.Status.State)) setDesiredState(tx, task.ID, "remove")
+function stopOldIteration(tx: Transaction, { Deploy }: Service, task: Task): void {
+  if (!isTerminal(task.Status.State)) stopTask(tx, task.ID, "remove", Deploy?.Revision)
 }
 
 /**
@@ -60,13 +61,13 @@ export function reconcileGlobalJobOnNode(
   const { tx } = context
   const node = tx.get("nodes", nodeId)
   const current = tasks.filter((task) => isOfIteration(task, service))
-  for (const task of tasks) if (!current.includes(task)) stopOldIteration(tx, task)
+  for (const task of tasks) if (!current.includes(task)) stopOldIteration(tx, service, task)
   if (!node) {
     for (const task of tasks) tx.delete("tasks", task.ID)
   } else if (isLost(node)) {
-    for (const task of current) if (!isTerminal(task.Status.State)) setDesiredState(tx, task.ID, "shutdown")
+    for (const task of current) if (!isTerminal(task.Status.State)) stopTask(tx, task.ID, "shutdown", lossOf(node))
   } else if (takesJobs(tx, node, service) && !current.some((task) => isDesiredRunning(task) || isGivenUp(tx, task))) {
-    if (context.budget.take()) newTask(context, service, { NodeID: nodeId }, "complete")
+    if (context.budget.take()) newTask(context, service, { NodeID: nodeId }, service.Deploy?.Revision, "complete")
   }
 }
 

@@ -3,8 +3,9 @@ import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
+import { lossOf, onNode } from "../causes.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
-import { type NewTaskContext, newTask, type ReconcileContext, setDesiredState } from "../tasks.ts"
+import { type NewTaskContext, newTask, type ReconcileContext, stopTask } from "../tasks.ts"
 import { reconcileGlobalJobOnNode } from "./jobs.ts"
 import { isLost } from "./nodes.ts"
 import { type Slot, slotsOf, updatableTasksInSlot } from "./slots.ts"
@@ -15,11 +16,11 @@ import { type Slot, slotsOf, updatableTasksInSlot } from "./slots.ts"
  */
 export function reconcileReplicated(context: ReconcileContext, service: Service): void {
   const { occupied, leftovers } = slotsOf(context.tx, service)
-  for (const task of leftovers) setDesiredState(context.tx, task.ID, "remove")
+  for (const task of leftovers) stopTask(context.tx, task.ID, "remove", service.Deploy?.Revision)
   const replicas = replicasOf(service.Spec)
   if (occupied.size < replicas) addTasks(context, service, [...occupied.values()], replicas - occupied.size)
   else if (occupied.size > replicas) {
-    for (const [task] of byPriority([...occupied.values()]).slice(replicas)) removeSlot(context, task)
+    for (const [task] of byPriority([...occupied.values()]).slice(replicas)) removeSlot(context, service, task)
   }
 }
 
@@ -28,13 +29,13 @@ function addTasks(context: ReconcileContext, service: Service, occupied: Readonl
   let slot = 1
   for (let made = 0; made < count && context.budget.take(); made++) {
     while (taken.has(slot)) slot++
-    newTask(context, service, { Slot: slot++ })
+    newTask(context, service, { Slot: slot++ }, service.Deploy?.Revision)
   }
 }
 
 /** The slot goes with its history. */
-function removeSlot({ tx }: NewTaskContext, slot: Task): void {
-  for (const task of tx.find("tasks", "slot", slotKey(slot))) setDesiredState(tx, task.ID, "remove")
+function removeSlot({ tx }: NewTaskContext, { Deploy }: Service, slot: Task): void {
+  for (const task of tx.find("tasks", "slot", slotKey(slot))) stopTask(tx, task.ID, "remove", Deploy?.Revision)
 }
 
 /**
@@ -62,9 +63,15 @@ const tasksOn = (reader: Reader, service: Service, nodeId: string): ReadonlyArra
 
 /**
  * Ensures that a node runs exactly one task of a global service if it is eligible, and none otherwise. A paused node
- * keeps its task but gets no new one. Source: swarmkit manager/orchestrator/global/global.go.
+ * keeps its task but gets no new one. `revision`: the service was changed; without one, the node was.
+ * Source: swarmkit manager/orchestrator/global/global.go.
  */
-export function reconcileOnNode(context: ReconcileContext, service: Service, nodeId: string): void {
+export function reconcileOnNode(
+  context: ReconcileContext,
+  service: Service,
+  nodeId: string,
+  revision: number | undefined,
+): void {
   const { tx } = context
   const tasks = tasksOn(tx, service, nodeId)
   if (modeOf(service.Spec) === "global-job") {
@@ -78,16 +85,17 @@ export function reconcileOnNode(context: ReconcileContext, service: Service, nod
   }
   const updatable = updatableTasksInSlot(tx, service, tasks) ?? []
   if (isLost(node) || !nodeMatches(constraintsOf(service.Spec.TaskTemplate), node)) {
-    for (const task of updatable) setDesiredState(tx, task.ID, "shutdown")
+    const cause = isLost(node) ? lossOf(node) : (revision ?? onNode("constraint", node))
+    for (const task of updatable) stopTask(tx, task.ID, "shutdown", cause)
   } else if (node.Spec.Availability === "active" && updatable.length === 0) {
-    if (context.budget.take()) newTask(context, service, { NodeID: nodeId })
+    if (context.budget.take()) newTask(context, service, { NodeID: nodeId }, revision ?? onNode("node-available", node))
   }
 }
 
 /** Reconciles a global service on all nodes, including former nodes that still have tasks. */
-export function reconcileGlobal(context: ReconcileContext, service: Service): void {
+export function reconcileGlobal(context: ReconcileContext, service: Service, revision: number | undefined): void {
   const nodes = new Set<string>()
   for (const node of context.tx.all("nodes")) nodes.add(node.ID)
   for (const task of context.tx.find("tasks", "service", service.ID)) if (task.NodeID) nodes.add(task.NodeID)
-  for (const nodeId of nodes) reconcileOnNode(context, service, nodeId)
+  for (const nodeId of nodes) reconcileOnNode(context, service, nodeId, revision)
 }

@@ -5,9 +5,10 @@ import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { withFields } from "../../core/with-fields.ts"
+import { serviceRemoved } from "../causes.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { isDesiredRunning, type ReconcileContext, setDesiredState, TaskBudget } from "../tasks.ts"
+import { isDesiredRunning, type ReconcileContext, stopTask, TaskBudget } from "../tasks.ts"
 import { reconcileReplicatedJob } from "./jobs.ts"
 import { reconcileGlobal, reconcileOnNode, reconcileReplicated } from "./modes.ts"
 
@@ -98,7 +99,7 @@ export class Orchestrator implements ControlLoop {
     const { tx, budget } = turn
     for (const id of work.removed) {
       if (tx.get("services", id)) continue
-      for (const task of tx.find("tasks", "service", id)) setDesiredState(tx, task.ID, "remove")
+      for (const task of tx.find("tasks", "service", id)) stopTask(tx, task.ID, "remove", serviceRemoved)
     }
     for (const id of work.services) {
       const service = tx.get("services", id)
@@ -108,7 +109,7 @@ export class Orchestrator implements ControlLoop {
     for (const [id, nodes] of work.onNodes) {
       const service = tx.get("services", id)
       if (!service || work.services.has(id)) continue
-      for (const nodeId of nodes) reconcileOnNode(turn, service, nodeId)
+      for (const nodeId of nodes) reconcileOnNode(turn, service, nodeId, undefined)
       if (budget.isExhausted) this.#unfinished.add(id)
     }
   }
@@ -120,9 +121,13 @@ function addNode(work: Work, service: string, node: string): void {
   else work.onNodes.set(service, new Set([node]))
 }
 
-function reconcile(turn: ReconcileContext, service: Service): void {
+function reconcile(turn: CycleInput & ReconcileContext, service: Service): void {
   const mode = modeOf(service.Spec)
   if (mode === "replicated") reconcileReplicated(turn, service)
   else if (mode === "replicated-job") reconcileReplicatedJob(turn, service)
-  else reconcileGlobal(turn, service)
+  else {
+    // A new leader looks at every service. Unless that has just been changed, what it finds to do is due to a node.
+    const isChanged = !turn.first || service.UpdatedAt === turn.tx.timestamp
+    reconcileGlobal(turn, service, isChanged ? service.Deploy?.Revision : undefined)
+  }
 }

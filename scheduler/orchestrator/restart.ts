@@ -1,5 +1,6 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
+import type { Cause } from "../../core/model/history.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
@@ -8,8 +9,9 @@ import { type Reader, specOf } from "../../core/store/reader.ts"
 import { createdAt } from "../../core/store/steady-time.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { endOf } from "../causes.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
-import { isDesiredRunning, isOfIteration, newTask, setDesiredState, slotOrNodeOf } from "../tasks.ts"
+import { isDesiredRunning, isOfIteration, newTask, slotOrNodeOf, stopTask } from "../tasks.ts"
 import { isLost, isStranded, mayGetTask, mayLoseTasks } from "./nodes.ts"
 import { mayRestart, restartDelayOf } from "./restart-policy.ts"
 import type { DelayedStarts } from "./starts.ts"
@@ -69,13 +71,14 @@ export class RestartSupervisor implements ControlLoop {
     if (verdict === "keep") return
     // A task that ended while it waited for its start is replaced when its wait is over: what fails at once does not spin.
     if (verdict === "restart" && this.#starts.has(task.ID)) return
-    setDesiredState(turn.tx, task.ID, "shutdown")
+    const cause = endOf(task, node)
+    stopTask(turn.tx, task.ID, "shutdown", cause)
     if (isTakenByAnother(turn.tx, service, task)) return
-    if (verdict === "restart" && mayRestart(turn.tx, task)) this.#restart(turn, service, task, node)
+    if (verdict === "restart" && mayRestart(turn.tx, task)) this.#restart(turn, service, task, node, cause)
   }
 
-  #restart(turn: CycleInput, service: Service, old: Task, node: Node | undefined): void {
-    const replacement = newTask(turn, service, slotOrNodeOf(old), "ready")
+  #restart(turn: CycleInput, service: Service, old: Task, node: Node | undefined, cause: Cause): void {
+    const replacement = newTask(turn, service, slotOrNodeOf(old), cause, "ready")
     const drained = node?.Spec.Availability === "drain"
     const delay = drained ? 0 : restartDelayOf(specOf(turn.tx, old))
     this.#starts.add(turn.tx, turn.now, replacement, delay)

@@ -41,10 +41,15 @@ export function rolledBack(service: Service, now: Instant): Service | undefined 
     PreviousSpec: service.Spec,
     PreviousSpecVersion: service.SpecVersion,
   }
-  // A job is run anew as a whole: nothing rolls, so nothing would ever be completed (in Swarm it stays rollback_started for ever).
-  if (service.JobStatus) return back
+  return rollingBack(back, now)
+}
+
+/** A service whose tasks are now rolled back to its spec, because a client has asked for it. */
+export function rollingBack(service: Service, now: Instant): Service {
+  // A job runs again as a whole, so its rollback would never complete. (In Swarm it stays rollback_started for ever.)
+  if (service.JobStatus) return service
   return {
-    ...back,
+    ...service,
     UpdateStatus: { State: "rollback_started", StartedAt: toRfc3339(now), Message: "manually requested rollback" },
   }
 }

@@ -85,7 +85,7 @@ export const deployedFile = (acts: ReadonlyArray<Act>): string | undefined =>
 
 /** What only asks is no part of a test. */
 const asks =
-  /^(docker|drydock)( -H \S+)?( \w+)? (ls|ps|inspect|logs|info|version|explain|rehearse|services|stats|top|images|--help)\b|^(ls|cat|help|clear|export)\b/
+  /^(docker|drydock)( -H \S+)?( \w+)? (ls|ps|inspect|logs|info|version|explain|why|history|rehearse|services|stats|top|images|--help)\b|^(ls|cat|help|clear|export)\b/
 
 /** What was done, and the waits between. */
 export function* sayingsOf({ acts, end, files }: Played): Generator<Saying & { readonly line: string }> {

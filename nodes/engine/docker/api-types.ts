@@ -11,7 +11,10 @@ export interface ContainerInspect {
     readonly Running: boolean
     readonly Pid: number
     readonly ExitCode: number
-    readonly Health?: { readonly Status: string }
+    readonly Health?: {
+      readonly Status: string
+      readonly Log?: ReadonlyArray<{ readonly End: string; readonly ExitCode: number; readonly Output: string }> | null
+    }
   }
   readonly Config: {
     readonly Labels: Readonly<Record<string, string>>

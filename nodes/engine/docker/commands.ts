@@ -242,6 +242,7 @@ export class Commands {
     answer: (reply: EngineReply) => void,
   ): Effect.Effect<void, EngineError> {
     const { docker, tracker } = this.#options
+    const askedAt = Date.now()
     return Effect.suspend(() => {
       tracker.stopping(containerId)
       // The stop signal is the container's own, given when it was made. The engine counts in whole seconds, as Swarm does.
@@ -261,7 +262,11 @@ export class Commands {
       thenDo(({ State }) => {
         tracker.stopped(containerId)
         this.ended(containerId)
-        answer({ op: "stop", exitCode: State.ExitCode })
+        // A check that ended later may have failed only because the container was stopping.
+        const checks = State.Health?.Log ?? []
+        const check = checks.findLast(({ End }) => Date.parse(End) <= askedAt) ?? checks[0]
+        const failed = check !== undefined && check.ExitCode !== 0 && { failedCheck: check.Output }
+        answer({ op: "stop", exitCode: State.ExitCode, ...failed })
       }),
     )
   }

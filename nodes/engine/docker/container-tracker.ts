@@ -10,6 +10,8 @@ interface TrackedContainer {
   health: Health | undefined
   /** What its health became before its start was answered. */
   early: Health | undefined
+  /** The kernel has killed one of its processes, not necessarily the first. */
+  outOfMemory: boolean
   /** How it ended, while that may not be told yet. */
   ended: { readonly exitCode: number } | undefined
 }
@@ -20,6 +22,7 @@ const untracked: Readonly<TrackedContainer> = {
   stops: 0,
   health: undefined,
   early: undefined,
+  outOfMemory: false,
   ended: undefined,
 }
 
@@ -88,6 +91,11 @@ export class ContainerTracker {
     const container = this.#container(containerId)
     container.stops -= 1
     return this.#settle(containerId, container)
+  }
+
+  ranOutOfMemory(containerId: string): void {
+    const container = this.#containers.get(containerId)
+    if (container) container.outOfMemory = true
   }
 
   died(containerId: string, exitCode: number): ReadonlyArray<EngineEvent> {
@@ -167,6 +175,8 @@ export class ContainerTracker {
     const { exitCode } = container.ended
     container.ended = undefined
     container.running = false
-    return [{ type: "exited", containerId, exitCode }]
+    return [
+      { type: "exited", containerId, exitCode, ...(container.outOfMemory && exitCode !== 0 && { outOfMemory: true }) },
+    ]
   }
 }

@@ -88,6 +88,10 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     })
     const happened = (happening: ContainerEvent): void => {
       const { containerId } = happening
+      if (happening.type === "oom") {
+        tracker.ranOutOfMemory(containerId)
+        return
+      }
       if (happening.type === "died") commands.ended(containerId)
       const events =
         happening.type === "died"

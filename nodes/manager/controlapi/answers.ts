@@ -4,6 +4,7 @@ import type { Config, Secret } from "../../../core/model/secrets-and-configs.ts"
 import type { Capacity } from "../../../scheduler/explain/capacity.ts"
 import type { Explanation } from "../../../scheduler/explain/explain.ts"
 import type { Plan } from "../../../scheduler/plan/plan.ts"
+import type { History, Why } from "../../protocol/history.ts"
 import type { Admission } from "./admission.ts"
 import type { NetworkCreated } from "./networks.ts"
 import type { Rebalanced } from "./planning.ts"
@@ -23,6 +24,7 @@ export interface ControlAnswers {
   "service.inspect": ApiService
   "service.create": { readonly ID: string }
   "service.update": { readonly Warnings: null }
+  "service.restore": { readonly Warnings: null }
   "service.remove": null
   "task.list": ReadonlyArray<ApiTask>
   "task.inspect": ApiTask
@@ -48,6 +50,8 @@ export interface ControlAnswers {
   capacity: Capacity
   rebalance: Rebalanced
   plan: Plan
+  why: Why
+  history: History
 }
 
 export type AnswerTo<Request extends ControlRequest> = ControlAnswers[Request["op"]]

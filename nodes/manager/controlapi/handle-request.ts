@@ -1,6 +1,8 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { complete } from "../../../core/files/work.ts"
+import { listHistory } from "../history/list.ts"
+import { why } from "../history/why.ts"
 import { admitNode, renewNode } from "./admission.ts"
 import type { ControlAnswers } from "./answers.ts"
 import type { ControlContext } from "./context.ts"
@@ -10,7 +12,14 @@ import { inspectNode, leaveGroup, listNodes, removeNode, updateNode } from "./no
 import { explain, plan, rebalance, showCapacity } from "./planning.ts"
 import type { ControlRequest } from "./request.ts"
 import { createData, inspectData, listData, removeData, updateData } from "./secrets-and-configs.ts"
-import { createService, inspectService, listServices, removeService, updateService } from "./services.ts"
+import {
+  createService,
+  inspectService,
+  listServices,
+  removeService,
+  restoreService,
+  updateService,
+} from "./services.ts"
 import { inspectSwarm, swarmInfo } from "./swarm.ts"
 import { unlockKey, updateSwarm } from "./swarm-update.ts"
 import { inspectTask, listTasks } from "./tasks.ts"
@@ -31,8 +40,9 @@ const handlers: { readonly [O in Op]: (context: ControlContext, request: Request
   "node.leave": (context, request) => leaveGroup(context, request.nodeId),
   "service.list": (context, request) => whole(listServices(context, request.filters, request.status)),
   "service.inspect": (context, request) => inspectService(context, request.name, request.insertDefaults),
-  "service.create": (context, request) => createService(context, request.spec),
+  "service.create": (context, request) => createService(context, request.spec, request.by),
   "service.update": (context, request) => updateService(context, request),
+  "service.restore": (context, request) => restoreService(context, request),
   "service.remove": (context, request) => removeService(context, request.name),
   "task.list": (context, request) => whole(listTasks(context, request.filters)),
   "task.inspect": (context, request) => inspectTask(context, request.name),
@@ -54,6 +64,8 @@ const handlers: { readonly [O in Op]: (context: ControlContext, request: Request
   capacity: (context, request) => showCapacity(context, request.service),
   rebalance: (context, request) => rebalance(context, request.moves, request.dryRun),
   plan: (context, request) => plan(context, request.requests, handleRequest),
+  why: (context, request) => why(context.tx, request.name),
+  history: (context, request) => listHistory(context.tx, request),
   "swarm.inspect": (context) => inspectSwarm(context),
   "swarm.unlockkey": (context) => unlockKey(context),
   "swarm.update": (context, request) => updateSwarm(context, request, request.secrets),

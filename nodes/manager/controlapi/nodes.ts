@@ -3,6 +3,8 @@ import { type Answer, type ApiError, outOfSequence, refuseRpc, rpcError } from "
 import { toRfc3339 } from "../../../core/instant.ts"
 import type { ManagerStatus, Node, NodeSpec } from "../../../core/model/node.ts"
 import { isTerminal } from "../../../core/model/task.ts"
+import { onNode } from "../../../scheduler/causes.ts"
+import { promotionError } from "../cluster-format.ts"
 import { deleteAttachments } from "../dispatcher/attachments.ts"
 import { demoteLeavingManager } from "../dispatcher/node-records.ts"
 import { type ControlContext, type Managers, withShownVersion } from "./context.ts"
@@ -48,7 +50,7 @@ export function updateNode(context: ControlContext, name: string, version: numbe
   const found = resolve(context.tx, "nodes", name)
   if (Result.isFailure(found)) return Result.fail(found.failure)
   const node = found.success
-  const error = demotionError(context, node, spec)
+  const error = demotionError(context, node, spec) ?? promotionError(context.tx, node, spec)
   if (error) return Result.fail(error)
   if (version !== node.Version.Index) return Result.fail(outOfSequence)
   context.tx.update("nodes", { ...node, Spec: spec })
@@ -95,7 +97,7 @@ export function removeNode(context: ControlContext, name: string, force: boolean
   if (!force && node.Status.State === "ready") {
     return refuseRpc("FailedPrecondition", `node ${node.ID} is not down and can't be removed`)
   }
-  orphanTasks(context, node.ID)
+  orphanTasks(context, node)
   deleteAttachments(context.tx, node.ID)
   context.tx.delete("nodes", node.ID)
   blockNode(context, node.ID)
@@ -110,8 +112,9 @@ function blockNode(context: ControlContext, nodeId: string): void {
 }
 
 /** Orphans the tasks of a removed node, on which nobody will report (swarmkit orphanNodeTasks). */
-function orphanTasks(context: ControlContext, nodeId: string): void {
-  for (const task of context.tx.find("tasks", "node", nodeId)) {
+function orphanTasks(context: ControlContext, node: Node): void {
+  const Failure = onNode("node-removed", node)
+  for (const task of context.tx.find("tasks", "node", node.ID)) {
     if (isTerminal(task.Status.State)) continue
     context.tx.update("tasks", {
       ...task,
@@ -119,6 +122,7 @@ function orphanTasks(context: ControlContext, nodeId: string): void {
         Timestamp: toRfc3339(context.now),
         State: "orphaned",
         Message: "Task belonged to a node that has been deleted",
+        Failure,
       },
     })
   }
@@ -126,7 +130,9 @@ function orphanTasks(context: ControlContext, nodeId: string): void {
 
 /** A node in the form of the Engine API. Leader and reachability are the leader's present view, not the stored one. */
 function renderNode(stored: Node, managers: Managers): Node {
-  const { Role: _, RaftID: __, JoinID: ___, Attachments: ____, ...node } = withShownVersion(withoutEmptyLabels(stored))
+  const { Role: _, RaftID: __, JoinID: ___, Attachments: ____, ...shown } = withShownVersion(withoutEmptyLabels(stored))
+  const { Detail, ...Status } = shown.Status
+  const node = Detail === undefined ? shown : { ...shown, Status }
   if (node.ManagerStatus === undefined) return node
   return { ...node, ManagerStatus: renderManagerStatus(node.ID, node.ManagerStatus, managers) }
 }

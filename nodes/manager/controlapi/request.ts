@@ -1,4 +1,5 @@
 import type { ClusterSpec } from "../../../core/model/cluster.ts"
+import type { Actor } from "../../../core/model/history.ts"
 import type { NetworkCreate } from "../../../core/model/network.ts"
 import type { Availability, NodeSpec } from "../../../core/model/node.ts"
 import type { JoinTokens, RootRotation } from "../../../core/model/root-ca.ts"
@@ -13,8 +14,13 @@ export type Filters = Readonly<Record<string, ReadonlyArray<string>>>
 export type ControlRequest =
   | { readonly op: "node.list"; readonly filters: Filters }
   | { readonly op: "node.inspect"; readonly name: string }
-  | { readonly op: "node.update"; readonly name: string; readonly version: number; readonly spec: NodeSpec }
-  | { readonly op: "node.remove"; readonly name: string; readonly force: boolean }
+  | ({
+      readonly op: "node.update"
+      readonly name: string
+      readonly version: number
+      readonly spec: NodeSpec
+    } & Attributed)
+  | ({ readonly op: "node.remove"; readonly name: string; readonly force: boolean } & Attributed)
   /** A host with a join token's secret asks to be let in: it becomes a node with a new ID. Answer: Admission. */
   | {
       readonly op: "node.admit"
@@ -32,8 +38,8 @@ export type ControlRequest =
   | { readonly op: "node.leave"; readonly nodeId: string }
   | { readonly op: "service.list"; readonly filters: Filters; readonly status: boolean }
   | { readonly op: "service.inspect"; readonly name: string; readonly insertDefaults: boolean }
-  | { readonly op: "service.create"; readonly spec: ServiceSpec }
-  | {
+  | ({ readonly op: "service.create"; readonly spec: ServiceSpec } & Attributed)
+  | ({
       readonly op: "service.update"
       readonly name: string
       readonly version: number
@@ -41,8 +47,10 @@ export type ControlRequest =
       readonly rollback: boolean
       /** The source of registry credentials for a spec without any; by default the service's present spec. */
       readonly authFrom?: "spec" | "previous-spec"
-    }
-  | { readonly op: "service.remove"; readonly name: string }
+    } & Attributed)
+  | ({ readonly op: "service.remove"; readonly name: string } & Attributed)
+  /** Rolls a service back to one of the specs that the cluster keeps. */
+  | ({ readonly op: "service.restore"; readonly name: string; readonly revision: number } & Attributed)
   | { readonly op: "task.list"; readonly filters: Filters }
   | { readonly op: "task.inspect"; readonly name: string }
   | { readonly op: "network.list"; readonly filters: Filters }
@@ -73,11 +81,20 @@ export type ControlRequest =
   | { readonly op: "explain"; readonly name: string }
   /** The nodes' resources and reservations; with `service`, how many more of its tasks would fit. */
   | { readonly op: "capacity"; readonly service: string | undefined }
-  | { readonly op: "rebalance"; readonly moves: number; readonly dryRun: boolean }
+  | ({ readonly op: "rebalance"; readonly moves: number; readonly dryRun: boolean } & Attributed)
+  /** What led to the present state of a service, a task or a node. */
+  | { readonly op: "why"; readonly name: string }
+  /** The last events of the cluster, or of a service. `since`: milliseconds since 1970. */
+  | { readonly op: "history"; readonly service?: string; readonly since?: number; readonly limit?: number }
   /** A dry run of requests. */
   | { readonly op: "plan"; readonly requests: ReadonlyArray<Planned> }
   /** The swarm part of GET /info: counts of nodes and managers, the cluster, the managers' addresses. */
   | { readonly op: "swarm.info" }
+
+/** A request that the history records with its sender. */
+export interface Attributed {
+  readonly by?: Actor
+}
 
 /** The request POST /swarm/update. */
 export interface SwarmUpdate {

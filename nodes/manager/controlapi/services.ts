@@ -1,8 +1,9 @@
 import * as Result from "effect/Result"
-import { type Answer, type ApiError, outOfSequence, refuseRpc, rpcError } from "../../../core/errors.ts"
+import { type Answer, type ApiError, outOfSequence, refuse, refuseRpc, rpcError } from "../../../core/errors.ts"
 import { newId } from "../../../core/id.ts"
 import { toRfc3339 } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
+import type { Actor } from "../../../core/model/history.ts"
 import type { ApiService } from "../../../core/model/responses.ts"
 import type { JobStatus, Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -11,7 +12,19 @@ import {
   portConflictMessage,
   publishesThroughIngress,
 } from "../../../scheduler/allocator/ports.ts"
-import { firstSpecVersion, rolledBack, withNewSpec } from "../../../scheduler/orchestrator/spec-versions.ts"
+import {
+  deleteRevisions,
+  firstDeploy,
+  presentDeploy,
+  revisionsOf,
+  withRevision,
+} from "../../../scheduler/orchestrator/revisions.ts"
+import {
+  firstSpecVersion,
+  rolledBack,
+  rollingBack,
+  withNewSpec,
+} from "../../../scheduler/orchestrator/spec-versions.ts"
 import type { ControlContext } from "./context.ts"
 import { hasLabels, hasPrefix, isOneOf, unknownFilter, valuesOf } from "./filters.ts"
 import { generatedName } from "./generated-name.ts"
@@ -55,7 +68,11 @@ export function inspectService(context: ControlContext, name: string, insertDefa
 }
 
 /** Creates a service. The control loops add its ports, addresses and tasks in the same cycle. */
-export function createService(context: ControlContext, asked: ServiceSpec): Answer<{ readonly ID: string }> {
+export function createService(
+  context: ControlContext,
+  asked: ServiceSpec,
+  by?: Actor,
+): Answer<{ readonly ID: string }> {
   const taken = (name: string) => byName(context.tx, "services", name).length > 0
   const checked = checkedSpec(context.tx, asked, asked.Name || generatedName(context.random, taken))
   if (Result.isFailure(checked)) return Result.fail(checked.failure)
@@ -71,6 +88,7 @@ export function createService(context: ControlContext, asked: ServiceSpec): Answ
     Spec: spec,
     SpecVersion: firstSpecVersion,
     Endpoint: {},
+    ...firstDeploy(context.tx, spec, by),
     ...(isJob(spec) && { JobStatus: jobStatus(context, 0) }),
   })
   return Result.succeed({ ID: service.ID, Warnings: null })
@@ -115,6 +133,7 @@ export interface ServiceUpdate {
   readonly spec: ServiceSpec
   readonly rollback: boolean
   readonly authFrom?: "spec" | "previous-spec"
+  readonly by?: Actor
 }
 
 export function updateService(context: ControlContext, update: ServiceUpdate): Answer<{ readonly Warnings: null }> {
@@ -130,7 +149,38 @@ export function updateService(context: ControlContext, update: ServiceUpdate): A
   const after = update.rollback ? rolledBack(service, context.now) : withNewSpec(service, spec)
   if (!after) return refuseRpc("FailedPrecondition", `service ${service.ID} does not have a previous spec`)
   if (update.version !== service.Version.Index) return Result.fail(outOfSequence)
-  context.tx.update("services", { ...after, ...(after.JobStatus && { JobStatus: nextIteration(context, after) }) })
+  const how = { Action: update.rollback ? "rollback" : "update", ...(update.by && { By: update.by }) } as const
+  context.tx.update("services", withRevision(context.tx, service, withNextIteration(context, after), how))
+  return Result.succeed({ Warnings: null })
+}
+
+/** Rolls a service back to a kept spec. That is checked like a new one: its secrets or networks may be gone. */
+export function restoreService(
+  context: ControlContext,
+  { name, revision, by }: { readonly name: string; readonly revision: number; readonly by?: Actor },
+): Answer<{ readonly Warnings: null }> {
+  const { tx } = context
+  const found = resolve(tx, "services", name)
+  if (Result.isFailure(found)) return Result.fail(found.failure)
+  const service = found.success
+  if (revision === presentDeploy(service).Revision)
+    return refuse(400, `revision ${revision} is the current revision of ${service.Spec.Name}`)
+  const kept = revisionsOf(tx, service.ID)
+  const former = kept.find(({ Deploy }) => Deploy.Revision === revision)
+  if (former === undefined) {
+    const others = kept.map(({ Deploy }) => Deploy.Revision).join(", ")
+    const hint = others === "" ? "it has no earlier ones" : `it can be rolled back to ${others}`
+    return refuse(404, `the cluster has no revision ${revision} of ${service.Spec.Name}; ${hint}`)
+  }
+  const checked = checkedSpec(tx, withAuthOf(service.Spec, former.Spec), service.Spec.Name)
+  if (Result.isFailure(checked)) return Result.fail(checked.failure)
+  const error = changeError(tx, service, checked.success)
+  if (error) return Result.fail(error)
+  const after = withNextIteration(context, rollingBack(withNewSpec(service, checked.success), context.now))
+  tx.update(
+    "services",
+    withRevision(tx, service, after, { Action: "rollback", Restores: revision, ...(by && { By: by }) }),
+  )
   return Result.succeed({ Warnings: null })
 }
 
@@ -157,13 +207,14 @@ const jobStatus = (context: ControlContext, iteration: number): JobStatus => ({
   LastExecution: toRfc3339(context.now),
 })
 
-/** Every update of a job runs it anew. */
-const nextIteration = (context: ControlContext, service: Service): JobStatus =>
-  jobStatus(context, (service.JobStatus?.JobIteration.Index ?? 0) + 1)
+/** Every update of a job runs it again. */
+const withNextIteration = (context: ControlContext, service: Service): Service =>
+  service.JobStatus ? { ...service, JobStatus: jobStatus(context, service.JobStatus.JobIteration.Index + 1) } : service
 
 export function removeService(context: ControlContext, name: string): Answer<null> {
   return Result.map(resolve(context.tx, "services", name), (service) => {
     context.tx.delete("services", service.ID)
+    deleteRevisions(context.tx, service.ID)
     return null
   })
 }

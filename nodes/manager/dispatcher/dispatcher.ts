@@ -147,10 +147,10 @@ export class Dispatcher {
       updates.registrations.delete(nodeId)
       this.#leave(tx, now, nodeId)
     }
-    for (const [nodeId, message] of this.#liveness.takeSilent()) {
+    for (const [nodeId, { message, detail }] of this.#liveness.takeSilent()) {
       this.#endSession(nodeId)
       const isBack = updates.registrations.has(nodeId) || this.#incoming.registrations.has(nodeId)
-      if (!isBack && setNodeState(tx, nodeId, "down", message)) this.#liveness.down(now, nodeId)
+      if (!isBack && setNodeState(tx, nodeId, "down", message, detail)) this.#liveness.down(now, nodeId)
     }
     this.#engines.write(tx, now)
     for (const [taskId, { nodeId, status }] of updates.reports) applyReport(tx, nodeId, taskId, status)
@@ -298,7 +298,7 @@ export class Dispatcher {
     this.#left.set(nodeId, this.#sessions.get(nodeId)?.attempt ?? "")
     this.#incoming.registrations.delete(nodeId)
     this.#endSession(nodeId)
-    if (setNodeState(tx, nodeId, "down", "node left the swarm")) this.#liveness.down(now, nodeId)
+    if (setNodeState(tx, nodeId, "down", "node left the swarm", "left the swarm")) this.#liveness.down(now, nodeId)
     deleteAttachments(tx, nodeId)
     demoteLeavingManager(tx, nodeId)
   }

@@ -58,7 +58,7 @@ export class EngineWatch {
     this.#news.clear()
     for (const nodeId of this.#expired) {
       const why = tx.get("nodes", nodeId)?.Status.Message ?? ""
-      if (setNodeState(tx, nodeId, "down", why)) this.#liveness.down(now, nodeId)
+      if (setNodeState(tx, nodeId, "down", why, "lost its Docker engine")) this.#liveness.down(now, nodeId)
     }
     this.#expired.clear()
   }

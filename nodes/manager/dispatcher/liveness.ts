@@ -21,13 +21,23 @@ const orphaned_ms = hours(24)
 
 const orphanedAtOnce = 10
 
+/** Why a node is down: Docker's message for its status, and a detail for `drydock why`. */
+export interface Silence {
+  readonly message: string
+  readonly detail: string
+}
+
 /** The heartbeat deadlines of nodes, and how long they have been down. */
 export class Liveness {
   readonly #random: Random
   readonly #silence = new Timers()
   readonly #orphans = new Timers()
-  /** Nodes whose deadline has passed, each with the message for its status. */
-  readonly #silent = new Map<string, string>()
+  /** Nodes whose deadline has passed. */
+  readonly #silent = new Map<string, Silence>()
+  /** When each node was last heard, or first expected. */
+  readonly #heardAt = new Map<string, Instant>()
+  /** Nodes whose links broke after that. */
+  readonly #unlinked = new Set<string>()
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
   /** Nodes whose daemons have announced their stop. */
@@ -46,6 +56,7 @@ export class Liveness {
   /** A node has yet to register. */
   expect(now: Instant, nodeId: string): void {
     this.#unheard.add(nodeId)
+    this.#heardAt.set(nodeId, now)
     this.#silence.set(nodeId, now + this.#vary(gracePeriodsUnknown * this.period))
   }
 
@@ -58,6 +69,8 @@ export class Liveness {
   }
 
   heartbeat(now: Instant, nodeId: string): void {
+    this.#heardAt.set(nodeId, now)
+    this.#unlinked.delete(nodeId)
     this.#silent.delete(nodeId)
     this.#silence.set(nodeId, now + this.patience())
   }
@@ -65,6 +78,7 @@ export class Liveness {
   /** A node's daemon stops, and is expected back. */
   stopped(now: Instant, nodeId: string): void {
     this.#stopped.add(nodeId)
+    this.#heardAt.set(nodeId, now)
     this.#silent.delete(nodeId)
     this.#silence.set(nodeId, now + gracePeriodsStopped * this.period)
   }
@@ -78,7 +92,9 @@ export class Liveness {
   shorten(now: Instant, nodeId: string): void {
     if (this.#stopped.has(nodeId)) return
     const due = this.#silence.at(nodeId)
-    if (due !== undefined) this.#silence.set(nodeId, Math.min(due, now + this.#vary(this.period)))
+    if (due === undefined) return
+    this.#unlinked.add(nodeId)
+    this.#silence.set(nodeId, Math.min(due, now + this.#vary(this.period)))
   }
 
   /**
@@ -113,6 +129,8 @@ export class Liveness {
   /** No heartbeat is expected any more. How long the node has been down still counts. */
   forget(nodeId: string): void {
     this.#silence.clear(nodeId)
+    this.#heardAt.delete(nodeId)
+    this.#unlinked.delete(nodeId)
     this.#silent.delete(nodeId)
     this.#unheard.delete(nodeId)
     this.#stopped.delete(nodeId)
@@ -128,7 +146,7 @@ export class Liveness {
   update(now: Instant): void {
     for (const nodeId of this.isHeld(now) ? [] : this.#silence.due(now)) {
       const message = this.#unheard.has(nodeId) ? 'heartbeat failure for node in "unknown" state' : "heartbeat failure"
-      this.#silent.set(nodeId, message)
+      this.#silent.set(nodeId, { message, detail: this.#describe(now, nodeId) })
     }
     for (const nodeId of this.#orphans.due(now)) this.#orphaned.add(nodeId)
   }
@@ -138,8 +156,8 @@ export class Liveness {
     return this.#silent.size > 0 || this.#orphaned.size > 0
   }
 
-  /** The nodes that are down now, each with the message for its status. */
-  takeSilent(): ReadonlyArray<readonly [nodeId: string, message: string]> {
+  /** The nodes that are down now. */
+  takeSilent(): ReadonlyArray<readonly [nodeId: string, silence: Silence]> {
     const silent = [...this.#silent]
     this.#silent.clear()
     return silent
@@ -154,6 +172,13 @@ export class Liveness {
 
   nextWake(): Instant | undefined {
     return earliest(this.held(this.#silence.next()), this.#orphans.next())
+  }
+
+  #describe(now: Instant, nodeId: string): string {
+    const span = `${Math.round((now - (this.#heardAt.get(nodeId) ?? now)) / 1_000)} s`
+    if (this.#stopped.has(nodeId)) return `was shut down and did not come back within ${span}`
+    if (this.#unheard.has(nodeId)) return `did not connect to the leader within ${span}`
+    return `${this.#unlinked.has(nodeId) ? "lost its connection and " : ""}missed its heartbeats for ${span}`
   }
 
   /** The span, give or take a tenth. */

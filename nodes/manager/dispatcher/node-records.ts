@@ -45,10 +45,19 @@ export const setStopped = (tx: Transaction, nodeId: string): boolean =>
 export const isStopped = ({ State, Message }: NodeStatus): boolean => State === "unknown" && Message === stoppedMessage
 
 /** Sets a node's state. Returns whether that changed anything. */
-export function setNodeState(tx: Transaction, nodeId: string, state: NodeState, message: string): boolean {
+export function setNodeState(
+  tx: Transaction,
+  nodeId: string,
+  state: NodeState,
+  message: string,
+  detail?: string,
+): boolean {
   const node = tx.get("nodes", nodeId)
   if (node === undefined || node.Status.State === state) return false
-  tx.update("nodes", { ...node, Status: { ...addressOf(node), State: state, Message: message } })
+  tx.update("nodes", {
+    ...node,
+    Status: { ...addressOf(node), State: state, Message: message, ...(detail && { Detail: detail }) },
+  })
   return true
 }
 

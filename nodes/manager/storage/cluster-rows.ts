@@ -117,4 +117,6 @@ const names: { readonly [T in TableName]: (object: Tables[T]) => string | undefi
   secrets: (secret) => secret.Spec.Name,
   configs: (config) => config.Spec.Name,
   requests: () => undefined,
+  revisions: (revision) => revision.Spec.Name,
+  history: ({ Event }) => ("Service" in Event ? Event.Service : "Node" in Event ? Event.Node : undefined),
 }

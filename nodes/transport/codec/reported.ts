@@ -2,6 +2,7 @@ import * as Schema from "effect/Schema"
 import { schemaOf } from "../../../core/go/json/schema.ts"
 import { fromRfc3339, toRfc3339 } from "../../../core/instant.ts"
 import { PortConfig } from "../../../core/model/endpoint.ts"
+import { detail_max, failureTypes } from "../../../core/model/history.ts"
 import type { NodeDescription } from "../../../core/model/node.ts"
 import { statusText_max, type TaskStatus, taskStates } from "../../../core/model/task.ts"
 
@@ -96,4 +97,7 @@ export const ReportedStatus = Schema.Struct({
     }),
   ),
   PortStatus: Schema.optionalKey(Schema.Struct({ Ports: Schema.optionalKey(list(ReportedPort, 1_000)) })),
+  Failure: Schema.optionalKey(
+    Schema.Struct({ Type: Schema.Literals(failureTypes), Detail: Schema.optionalKey(Text(detail_max)) }),
+  ),
 }) satisfies Shape<TaskStatus>

@@ -1,5 +1,7 @@
+import { readsSecondFormat } from "../../../core/store/cluster-format.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
 import { firstRelease } from "../links/hello.ts"
+import { firstFormatRefusal } from "./first-format.ts"
 import { FirstRelease } from "./first-release.ts"
 
 /** Translates what is said on one link to a peer of an earlier release. */
@@ -11,8 +13,14 @@ export interface Dialect {
 }
 
 /** Undefined for a peer that speaks as this release does. */
-export const dialectOf = (release: string): Dialect | undefined =>
-  release === firstRelease ? new FirstRelease() : undefined
+export function dialectOf(release: string): Dialect | undefined {
+  if (readsSecondFormat(release)) return undefined
+  const older = release === firstRelease ? new FirstRelease() : undefined
+  return {
+    send: (envelope) => firstFormatRefusal(envelope) ?? older?.send(envelope) ?? [envelope],
+    receive: (envelope) => older?.receive(envelope) ?? [envelope],
+  }
+}
 
 /** The engine label with the release of Drydock that a node runs. Managers of today set it from what the node's link says. */
 export const releaseLabel = "drydock.release"

@@ -2,9 +2,9 @@ import type { Instant } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { stateRank, type Task } from "../../../core/model/task.ts"
-import type { Transaction } from "../../../core/store/transaction.ts"
+import { updateCause } from "../../causes.ts"
 import type { CycleInput } from "../../loop.ts"
-import { isDesiredRunning, newTask, setDesiredState, slotOrNodeOf } from "../../tasks.ts"
+import { isDesiredRunning, newTask, slotOrNodeOf, stopTask } from "../../tasks.ts"
 import { mayGetTask } from "../nodes.ts"
 import { givenUp, type Slot, updatableTasksInSlot } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
@@ -72,7 +72,7 @@ function settleOn(context: SlotContext, slot: string, updatable: Slot, existing:
     if (existing.DesiredState === "ready" && !context.starts.has(existing.ID)) context.starts.add(tx, now, existing, 0)
     return { phase: "coming-up", slot, taskId: existing.ID, startFirst: true }
   }
-  stopOthers(tx, updatable, existing.ID)
+  stopOthers(context, updatable, existing.ID)
   if (existing.DesiredState === "running") return finish(context, slot)
   // A task in its restart delay goes on waiting.
   if (!context.starts.has(existing.ID)) context.starts.add(tx, now, existing, 0)
@@ -84,11 +84,18 @@ const runs = (task: Task): boolean => task.Status.State === "running"
 /** Starting the new one first keeps one of those that stand for the slot: what an update before this one had begun there goes. */
 function replace(context: SlotContext, slot: string, updatable: Slot): SlotUpdate {
   const { turn, service, startFirst } = context
-  const task = newTask(turn, service, slotOrNodeOf(updatable[0]), startFirst ? "running" : "ready")
+  const [old] = updatable
+  const task = newTask(
+    turn,
+    service,
+    slotOrNodeOf(old),
+    updateCause(turn.tx, service, old),
+    startFirst ? "running" : "ready",
+  )
   context.onTaskCreated(task.ID)
-  if (startFirst) stopOthers(turn.tx, updatable, (updatable.find(runs) ?? updatable[0]).ID)
+  if (startFirst) stopOthers(context, updatable, (updatable.find(runs) ?? updatable[0]).ID)
   else {
-    stopOthers(turn.tx, updatable, task.ID)
+    stopOthers(context, updatable, task.ID)
     context.starts.add(turn.tx, turn.now, task, 0)
   }
   return { phase: "coming-up", slot, taskId: task.ID, startFirst }
@@ -100,7 +107,7 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
   if (task && stateRank(task.Status.State) >= stateRank("running")) {
     context.onTaskStarted(task.ID)
     if (update.startFirst && task.Status.State === "running")
-      stopOthers(tx, tx.find("tasks", "slot", update.slot), task.ID)
+      stopOthers(context, tx.find("tasks", "slot", update.slot), task.ID)
     return finish(context, update.slot)
   }
   if (task && isDesiredRunning(task)) return update
@@ -114,6 +121,7 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
 const finish = (context: SlotContext, slot: string): SlotUpdate =>
   context.until > context.turn.now ? { phase: "delay", slot, until: context.until } : { phase: "done" }
 
-function stopOthers(tx: Transaction, tasks: ReadonlyArray<Task>, keep: string): void {
-  for (const task of tasks) if (task.ID !== keep && isDesiredRunning(task)) setDesiredState(tx, task.ID, "shutdown")
+function stopOthers({ turn: { tx }, service }: SlotContext, tasks: ReadonlyArray<Task>, keep: string): void {
+  for (const task of tasks)
+    if (task.ID !== keep && isDesiredRunning(task)) stopTask(tx, task.ID, "shutdown", updateCause(tx, service, task))
 }

@@ -1,5 +1,8 @@
 import type { Service, UpdateStatus } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
+import { failedTask } from "../../causes.ts"
+import { withRevision } from "../revisions.ts"
 import { rolledBackByFailure } from "../spec-versions.ts"
 
 export const withStatus = (tx: Transaction, service: Service, UpdateStatus: UpdateStatus): Service =>
@@ -37,7 +40,8 @@ export function paused(tx: Transaction, service: Service, message: string): void
 }
 
 /** Rolls a service back to its previous spec; undefined if there is none. */
-export function rolledBackIn(tx: Transaction, service: Service, message: string): Service | undefined {
+export function rolledBackIn(tx: Transaction, service: Service, message: string, failed: Task): Service | undefined {
   const back = rolledBackByFailure(service, message)
-  return back && tx.update("services", back)
+  const how = { Action: "rollback", Failed: failedTask(tx, service.Spec.Name, failed) } as const
+  return back && tx.update("services", withRevision(tx, service, back, how))
 }

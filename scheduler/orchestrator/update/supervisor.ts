@@ -2,6 +2,7 @@ import type { Instant } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -68,7 +69,7 @@ export class UpdateSupervisor implements ControlLoop {
       if (!task || !update) return
       due.add(task.ServiceID)
       const verdict = update.observe(turn.now, task)
-      if (verdict) this.#execute(turn, update, verdict)
+      if (verdict) this.#execute(turn, update, verdict, task)
     }
   }
 
@@ -118,12 +119,12 @@ export class UpdateSupervisor implements ControlLoop {
     else this.#timers.set(id, wake)
   }
 
-  #execute(turn: CycleInput, update: ServiceUpdate, { action, message }: FailureAction): void {
+  #execute(turn: CycleInput, update: ServiceUpdate, { action, message }: FailureAction, failed: Task): void {
     update.stop()
     const service = turn.tx.get("services", update.serviceId)
     if (!service) return
     // Tasks that were only moved say nothing against the spec.
-    const back = action === "rollback" && update.isOfSpec ? rolledBackIn(turn.tx, service, message) : undefined
+    const back = action === "rollback" && update.isOfSpec ? rolledBackIn(turn.tx, service, message, failed) : undefined
     if (back) this.#consider(turn, back)
     else paused(turn.tx, service, message)
   }

@@ -2,6 +2,7 @@ import type { Task } from "../../../core/model/task.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { isUp, type SimulatedContainer } from "../../../machine/engine/container.ts"
+import { describeIncident } from "../../../nodes/manager/history/words.ts"
 import type { Host } from "../host.ts"
 import type { World } from "../world.ts"
 
@@ -40,7 +41,9 @@ export function describeTask(world: World, store: Reader, task: Task): string {
   const subject = `${taskLabel(store, task)}${host ? ` on ${host.name}` : ""}`
   const check = host && lastFailedCheck(host, task)
   if (check) return `${subject} ${check}`
-  const { State, Err } = task.Status
+  const { State, Err, Failure } = task.Status
+  if (Failure?.Type === "pull-failed" || Failure?.Type === "out-of-memory")
+    return `${subject} failed because ${shownLine(describeIncident(Failure))}${Err ? ` (${shownLine(Err)})` : ""}`
   if (State === "complete" && host && wasUnhealthy(host, task)) return `${subject} was stopped as unhealthy`
   const state = State === "failed" ? "failed" : `is ${State}`
   return `${subject} ${state}${Err ? `: ${shownLine(Err)}` : ""}`

@@ -1,3 +1,4 @@
+import { isSecretName } from "../../../core/secret-name.ts"
 import { sha256 } from "../../../machine/engine/image.ts"
 import type { Input } from "../../cluster/input.ts"
 import type { SessionOptions } from "../session.ts"
@@ -6,7 +7,6 @@ import { type Decision, inputs } from "./decisions.ts"
 import { secretsIn } from "./known-secrets.ts"
 import { Texts } from "./texts.ts"
 import { uploadsIn, withArchive } from "./uploads.ts"
-import { isSecretName } from "./words.ts"
 
 type Json = Readonly<Record<string, unknown>>
 type Table = { readonly [name: string]: Decision | Table }

@@ -50,21 +50,23 @@ type FieldDecision<A> = [A] extends [ControlRequest]
 const named = { name: "text" } as const
 const filtered = { filters: "text" } as const
 const changed = { name: "text", version: "plain", spec: "text" } as const
+const attributed = { by: "hidden" } as const
 const onContainer = { containerId: "text" } as const
 
 export const requests: Decisions<ControlRequest, "op"> = {
   "node.list": filtered,
   "node.inspect": named,
-  "node.update": changed,
-  "node.remove": { ...named, force: "plain" },
+  "node.update": { ...changed, ...attributed },
+  "node.remove": { ...named, ...attributed, force: "plain" },
   "node.admit": { secret: "hidden", availability: "plain", joinId: "text" },
   "node.renew": { nodeId: "text", lostMember: "plain" },
   "node.leave": { nodeId: "text" },
   "service.list": { ...filtered, status: "plain" },
   "service.inspect": { ...named, insertDefaults: "plain" },
-  "service.create": { spec: "text" },
-  "service.update": { ...changed, rollback: "plain", authFrom: "plain" },
-  "service.remove": named,
+  "service.create": { ...attributed, spec: "text" },
+  "service.update": { ...changed, ...attributed, rollback: "plain", authFrom: "plain" },
+  "service.restore": { ...named, ...attributed, revision: "plain" },
+  "service.remove": { ...named, ...attributed },
   "task.list": filtered,
   "task.inspect": named,
   "network.list": filtered,
@@ -93,7 +95,9 @@ export const requests: Decisions<ControlRequest, "op"> = {
   },
   explain: named,
   capacity: { service: "text" },
-  rebalance: { moves: "plain", dryRun: "plain" },
+  why: named,
+  history: { service: "text", since: "plain", limit: "plain" },
+  rebalance: { ...attributed, moves: "plain", dryRun: "plain" },
   plan: { requests: "text" },
   "swarm.info": {},
 }

@@ -1,6 +1,6 @@
+import { isSecretName } from "../../../core/secret-name.ts"
 import type { Input } from "../../cluster/input.ts"
 import { loginIn, secretsInArchive } from "./bytes.ts"
-import { isSecretName } from "./words.ts"
 
 /** The secrets that an input has where secrets belong: they may stand elsewhere, too, where nothing tells them from other words. */
 export function* secretsIn(input: Input): Generator<string> {

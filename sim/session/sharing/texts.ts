@@ -1,4 +1,5 @@
-import { isDate, isHarmless, isSecretName } from "./words.ts"
+import { isSecretName } from "../../../core/secret-name.ts"
+import { isDate, isHarmless } from "./words.ts"
 
 const word = /[A-Za-z0-9]+/g
 

@@ -1,0 +1,36 @@
+import { formatDuration } from "../../core/go/duration.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import { type SpecChange, type Statement, sentence } from "../../nodes/protocol/history.ts"
+
+const twoDigits = (number: number): string => String(number).padStart(2, "0")
+
+const localDate = (date: Date): string =>
+  `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`
+
+const localClock = (date: Date): string =>
+  [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(":")
+
+/** "2026-12-26 03:12:07", in the local time zone. */
+export const fullTime = (at: string): string => `${localDate(new Date(at))} ${localClock(new Date(at))}`
+
+/** "03:12:07", with the date unless that is today's. */
+export const shortTime = (at: string, now: number): string =>
+  localDate(new Date(at)) === localDate(new Date(now)) ? localClock(new Date(at)) : fullTime(at)
+
+/** A statement as a line for a terminal. It can quote what a container has printed. */
+export const statementLine = (statement: Statement, now: number): string =>
+  shownLine(sentence(statement, (at) => shortTime(at, now)))
+
+const durations = /\.(Delay|Monitor|Window|Interval|Timeout|StartPeriod|StartInterval|StopGracePeriod)$/
+
+/** "TaskTemplate.ContainerSpec.Image: nginx:1.26 -> nginx:1.27" */
+export function changeLine({ Path, Before, After }: SpecChange): string {
+  const shown = (value: unknown): string => {
+    if (typeof value === "number" && durations.test(Path)) return formatDuration(BigInt(Math.round(value)))
+    return typeof value === "string" ? value : JSON.stringify(value)
+  }
+  if (Before === undefined) return shownLine(`${Path}: added ${shown(After)}`)
+  if (After === undefined) return shownLine(`${Path}: removed ${shown(Before)}`)
+  const [before, after] = [Before, After].map(shown)
+  return shownLine(`${Path}: ${before === after ? "changed (hidden)" : `${before} -> ${after}`}`)
+}

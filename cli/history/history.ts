@@ -1,0 +1,45 @@
+import * as api from "../../client/api/index.ts"
+import { CliError } from "../../client/errors.ts"
+import { shownLine } from "../../core/shown-text.ts"
+import type { History, ShownEvent } from "../../nodes/protocol/history.ts"
+import { bool, text, uint } from "../args/flag.ts"
+import { timestamp } from "../args/timestamp.ts"
+import { command as define } from "../command.ts"
+import { changeLine, fullTime, statementLine } from "./format.ts"
+import { needingHistory } from "./supported.ts"
+
+export const command = define({
+  usage: "[OPTIONS] [SERVICE]",
+  arity: { min: 0, max: 1 },
+  flags: {
+    json: bool("Print the events as JSON"),
+    limit: uint("Show at most this many events, the latest ones (default 100)"),
+    since: text('Show events since a time (e.g. "2026-01-02T13:23:37Z") or for a duration (e.g. "42m")'),
+  },
+  examples: [
+    ["drydock history --since 12h", "List deploys, failures, elections and node events"],
+    ["drydock history web", "List the revisions of a service, with their changes"],
+  ],
+  async run(cli, { flags, args: [service] }) {
+    if (flags.limit === 0) throw new CliError("--limit must be at least 1")
+    const query = { service, since: timestamp(flags.since, cli.now(), "since"), limit: flags.limit }
+    const history = await needingHistory(api.listHistory(cli.engine, { query }))
+    if (flags.json) return cli.out(`${JSON.stringify(history, null, 2)}\n`)
+    if (history.Omitted > 0) cli.err(`${history.Omitted} earlier events are not shown; use --limit to see more\n`)
+    if (history.Events.length === 0) cli.err("no events\n")
+    cli.out(history.Events.flatMap((event) => eventLines(event, cli.now())).join(""))
+    if (service !== undefined) cli.err(rollbackHint(service, history))
+  },
+})
+
+function eventLines({ At, Changes = [], ...statement }: ShownEvent, now: number): ReadonlyArray<string> {
+  const time = fullTime(At)
+  const indent = " ".repeat(time.length + 4)
+  return [`${time}  ${statementLine(statement, now)}\n`, ...Changes.map((change) => `${indent}${changeLine(change)}\n`)]
+}
+
+function rollbackHint(service: string, { Revisions = [] }: History): string {
+  if (Revisions.length === 0) return ""
+  const kept = Revisions.length === 1 ? `revision ${Revisions[0]}` : `revisions ${Revisions[0]} to ${Revisions.at(-1)}`
+  return `To return to ${kept}: drydock service rollback --to ${Revisions.at(-1)} ${shownLine(service)}\n`
+}

@@ -1,0 +1,21 @@
+import * as api from "../../client/api/index.ts"
+import { bool } from "../args/flag.ts"
+import { command as define, exactly } from "../command.ts"
+import { statementLine } from "./format.ts"
+import { needingHistory } from "./supported.ts"
+
+export const command = define({
+  usage: "[OPTIONS] SERVICE|TASK|NODE",
+  arity: exactly(1),
+  flags: { json: bool("Print the statements as JSON") },
+  examples: [
+    ["drydock why web", "Show why the tasks of a service were started, restarted or moved"],
+    ["drydock why web.2", "Follow one replica through its tasks"],
+    ["drydock why worker1", "Show what happened to a node and its tasks"],
+  ],
+  async run(cli, { flags, args: [name = ""] }) {
+    const why = await needingHistory(api.explainState(cli.engine, name))
+    if (flags.json) return cli.out(`${JSON.stringify(why, null, 2)}\n`)
+    cli.out(why.Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, cli.now())}\n`).join(""))
+  },
+})

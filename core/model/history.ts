@@ -1,0 +1,171 @@
+import type { Meta } from "./common.ts"
+
+/** Who sent a request, as far as the manager that took it could tell. */
+export interface Actor {
+  /** The host name of that manager. */
+  readonly Via: string
+  /** The common name of the client's certificate, if the API verifies clients. */
+  readonly Name?: string
+  /** The client's IP address. Absent for a unix socket. */
+  readonly Address?: string
+  /** What the client calls itself, such as "Docker-Client/28.5.1". It is not verified. */
+  readonly Program?: string
+}
+
+/** Why a task ended, as its agent knows it. */
+export const failureTypes = ["out-of-memory", "unhealthy", "pull-failed", "node-restarted", "engine-down"] as const
+
+/** Longest `Detail` of an incident. */
+export const detail_max = 300
+
+/** Something that happened to a task or its node. */
+export interface Incident {
+  readonly Type:
+    | (typeof failureTypes)[number]
+    | "exit"
+    | "error"
+    | "constraint"
+    | "node-down"
+    | "node-drained"
+    | "node-removed"
+    | "node-available"
+    | "node-returned"
+    | "rebalance"
+    | "service-removed"
+  /** The host name of the node on which it happened. */
+  readonly Node?: string
+  readonly ExitCode?: number
+  /** A health check's output, an engine's error, or how a node went down. */
+  readonly Detail?: string
+}
+
+/**
+ * Why a task was created or stopped: an incident, or the revision of its service that asked for it. Most tasks have the
+ * second kind, which is a plain number to keep them small.
+ */
+export type Cause = Incident | number
+
+/** A task whose failure made an update pause or roll back. */
+export interface FailedTask {
+  /** "web.2" */
+  readonly Name: string
+  readonly Cause: Incident
+}
+
+/** How a service got one of its specs. */
+export interface Deploy {
+  /** Counts a service's specs from 1. A rollback is a new revision, too. */
+  readonly Revision: number
+  /** "unknown": the service had this spec before the cluster kept a history. */
+  readonly Action: "create" | "update" | "scale" | "rollback" | "unknown"
+  readonly At: string
+  readonly By?: Actor
+  /** The image and the number of replicas, if this revision changed them. */
+  readonly Image?: string
+  readonly Replicas?: number
+  /** The earlier revision to which a rollback returned. */
+  readonly Restores?: number
+  /** Why the managers rolled back. */
+  readonly Failed?: FailedTask
+  /** The last revision that changed the spec of tasks, if it is not this one. */
+  readonly TasksRevision?: number
+}
+
+/** Events name their objects, since they outlive them. */
+interface OfService {
+  readonly ServiceID: string
+  readonly Service: string
+}
+
+interface OfNode {
+  readonly NodeID: string
+  readonly Node: string
+}
+
+export interface TaskReference {
+  readonly ID: string
+  /** The host name of its node, if it had one. */
+  readonly Node?: string
+}
+
+export interface DeployEvent extends OfService {
+  readonly Kind: "deploy"
+  readonly Deploy: Deploy
+}
+
+export interface ServiceEvent extends OfService {
+  readonly Kind: "service"
+  readonly Action: "removed" | "completed" | "paused" | "rollback_completed" | "rollback_paused"
+  readonly By?: Actor
+  readonly Failed?: FailedTask
+}
+
+/** A task was stopped, created, or both: replaced. */
+export interface TaskEvent extends OfService {
+  readonly Kind: "task"
+  /** "web.2", or "agent.worker1" for a global service. */
+  readonly Task: string
+  readonly Stopped?: TaskReference
+  readonly Created?: TaskReference
+  readonly Cause: Cause
+}
+
+export interface NodeEvent extends OfNode {
+  readonly Kind: "node"
+  readonly Action:
+    | "joined"
+    | "ready"
+    | "stopped"
+    | "disconnected"
+    | "down"
+    | "active"
+    | "pause"
+    | "drain"
+    | "promoted"
+    | "demoted"
+    | "labelled"
+    | "removed"
+  readonly Detail?: string
+  readonly By?: Actor
+}
+
+export interface ElectionEvent extends OfNode {
+  readonly Kind: "election"
+  readonly Term: number
+  /** The host name of the leader before, if that was another node. */
+  readonly Previous?: string
+}
+
+export interface RebalanceEvent {
+  readonly Kind: "rebalance"
+  readonly Moves: number
+  readonly By?: Actor
+}
+
+export type HistoryEvent = DeployEvent | ServiceEvent | TaskEvent | NodeEvent | ElectionEvent | RebalanceEvent
+
+/** An event in the table "history". IDs count up from "1", and `CreatedAt` is the event's time. */
+export interface HistoryRecord extends Meta {
+  readonly Event: HistoryEvent
+}
+
+/** The kinds of events of one service. Each has its own limit, so that a crash loop cannot push out the deploys. */
+export type ServiceGroup = "deploys" | "incidents" | "rollouts"
+
+/** The events among which the oldest is dropped when there are too many. */
+export function historyGroup(event: HistoryEvent): string {
+  switch (event.Kind) {
+    case "deploy":
+    case "service":
+      return `deploys ${event.Service}`
+    case "task":
+      return `${isRoutine(event.Cause) ? "rollouts" : "incidents"} ${event.Service}`
+    case "node":
+      return `node ${event.NodeID}`
+    default:
+      return event.Kind
+  }
+}
+
+/** Whether the cause is a change of the service itself, which has an event of its own. */
+export const isRoutine = (cause: Cause): boolean => typeof cause === "number" || cause.Type === "service-removed"

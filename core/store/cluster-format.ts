@@ -1,0 +1,19 @@
+import type { Reader } from "./reader.ts"
+
+/** The format of the store with the tables that 0.4.0 added, and the first release that reads it. */
+export const secondFormat = { format: 2, release: "0.4.0" } as const
+
+/**
+ * Whether the tables of format 2 may be written. A cluster gets that format when all its managers can read it, and keeps
+ * it from then on.
+ */
+export function hasSecondFormat(reader: Reader): boolean {
+  for (const cluster of reader.all("clusters")) return (cluster.StoreFormat ?? 1) >= secondFormat.format
+  return false
+}
+
+/** Whether a release reads format 2. False if the release is not known. */
+export function readsSecondFormat(release: string | undefined): boolean {
+  const [major = 0, minor = 0] = (release ?? "").split(".").map(Number)
+  return major > 0 || minor >= 4
+}

@@ -1,0 +1,37 @@
+import { detail_max, type Incident } from "../../core/model/history.ts"
+import { isSecretName } from "../../core/secret-name.ts"
+import { shortened } from "../../core/shown-text.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+
+/** Shorter values would match ordinary words and numbers. */
+const secretLength_min = 4
+
+const urlPassword = /(?<=:\/\/[^\s/:@]{0,200}:)[^\s/]{1,500}(?=@)/g
+
+/**
+ * A failure with what a health check or the engine printed, on one line. A program may print its password, and the
+ * history keeps this text, so the task's secrets are removed before it leaves the node.
+ */
+export function failureWithDetail(type: Incident["Type"], text: string, assignment: Assignment | undefined): Incident {
+  let cleaned = text
+  // The longest first: one may contain another.
+  for (const secret of secretsOf(assignment).toSorted((a, b) => b.length - a.length))
+    cleaned = cleaned.replaceAll(secret, "***")
+  const line = cleaned
+    .replace(urlPassword, "***")
+    .replace(/\p{Surrogate}/gu, "\ufffd")
+    .replace(/\s+/g, " ")
+    .trim()
+  return line === "" ? { Type: type } : { Type: type, Detail: shortened(line, detail_max) }
+}
+
+function secretsOf(assignment: Assignment | undefined): ReadonlyArray<string> {
+  const files = (assignment?.secrets ?? []).map(({ spec }) => Buffer.from(spec.Data ?? "", "base64").toString())
+  const lines = files.flatMap((file) => file.split("\n"))
+  // A secret is often a file of NAME=value lines, of which a program prints only the value.
+  const variables = [...(assignment?.spec.ContainerSpec?.Env ?? []), ...lines].flatMap((variable) => {
+    const [, name = "", value = ""] = /^([^=]*)=(.*)$/s.exec(variable) ?? []
+    return isSecretName(name.trim()) ? [value] : (value.match(urlPassword) ?? [])
+  })
+  return [...lines, ...variables].map((value) => value.trim()).filter((value) => value.length >= secretLength_min)
+}

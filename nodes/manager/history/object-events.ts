@@ -1,0 +1,66 @@
+import type { Actor, DeployEvent, NodeEvent, ServiceEvent } from "../../../core/model/history.ts"
+import { type Node, nodeName } from "../../../core/model/node.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { AppliedTo } from "../../../core/store/change.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { failedTask } from "../../../scheduler/causes.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { isStopped } from "../dispatcher/node-records.ts"
+
+/** The events of one write to a service. `by`: the sender, if a request made it. */
+export function serviceEvents(
+  reader: Reader,
+  { id, before, after }: AppliedTo<"services">,
+  by: Actor | undefined,
+): ReadonlyArray<DeployEvent | ServiceEvent> {
+  const subject = { ServiceID: id, Service: (after ?? before)?.Spec.Name ?? "" }
+  if (after === undefined) return [{ Kind: "service", ...subject, Action: "removed", ...(by && { By: by }) }]
+  if (after.Deploy !== undefined && after.Deploy.Revision !== before?.Deploy?.Revision)
+    return [{ Kind: "deploy", ...subject, Deploy: after.Deploy }]
+  const state = after.UpdateStatus?.State
+  if (state === undefined || state === before?.UpdateStatus?.State) return []
+  if (state === "updating" || state === "rollback_started") return []
+  return [{ Kind: "service", ...subject, Action: state, ...pausedBy(reader, after) }]
+}
+
+/** Swarm's message for a paused update ends with the ID of the task that failed. */
+export function pausedBy(reader: Reader, { Spec, UpdateStatus }: Service): Pick<ServiceEvent, "Failed"> {
+  const task = reader.get("tasks", UpdateStatus?.Message?.split(" ").at(-1) ?? "")
+  return task ? { Failed: failedTask(reader, Spec.Name, task) } : {}
+}
+
+type NodeNews = Pick<NodeEvent, "Action" | "Detail">
+
+/** The events of one write to a node. */
+export function nodeEvents({ id, before, after }: AppliedTo<"nodes">, by: Actor | undefined): ReadonlyArray<NodeEvent> {
+  if (before === undefined) return []
+  const news: ReadonlyArray<NodeNews> = after
+    ? [...statusNews(before, after), ...specNews(before, after)]
+    : [{ Action: "removed" }]
+  const name = nodeName(after ?? before)
+  return news.map((one) => ({ Kind: "node", NodeID: id, Node: name, ...one, ...(by && { By: by }) }))
+}
+
+function statusNews(before: Node, after: Node): ReadonlyArray<NodeNews> {
+  // A node has no host name until it first registers.
+  if (before.Description.Hostname === "" && after.Description.Hostname !== "")
+    return [{ Action: "joined", Detail: after.Spec.Role }]
+  const { State, Detail, Message } = after.Status
+  if (State === before.Status.State) return []
+  if (State === "down") return [{ Action: "down", ...(Detail && { Detail }) }]
+  if (State === "disconnected") return [{ Action: "disconnected", ...(Message && { Detail: Message }) }]
+  if (isStopped(after.Status)) return [{ Action: "stopped" }]
+  // After each election all nodes are unknown for a moment, which is no news.
+  const wasOut = before.Status.State !== "unknown" || isStopped(before.Status)
+  return State === "ready" && wasOut ? [{ Action: "ready" }] : []
+}
+
+function specNews({ Spec: before }: Node, { Spec: after }: Node): ReadonlyArray<NodeNews> {
+  if (before === after) return []
+  const news: Array<NodeNews> = []
+  if (before.Availability !== after.Availability) news.push({ Action: after.Availability })
+  if (before.Role !== after.Role) news.push({ Action: after.Role === "manager" ? "promoted" : "demoted" })
+  if (!isEqualSpec(Object.entries(before.Labels).sort(), Object.entries(after.Labels).sort()))
+    news.push({ Action: "labelled" })
+  return news
+}

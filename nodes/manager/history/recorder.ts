@@ -1,0 +1,100 @@
+import { limits } from "../../../core/limits.ts"
+import {
+  type Actor,
+  type ElectionEvent,
+  type HistoryEvent,
+  historyGroup,
+  type TaskEvent,
+} from "../../../core/model/history.ts"
+import type { Applied } from "../../../core/store/change.ts"
+import { hasSecondFormat } from "../../../core/store/cluster-format.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import type { ControlRequest } from "../controlapi/request.ts"
+import { nodeEvents, serviceEvents } from "./object-events.ts"
+import { hostnameOf, taskEvents } from "./task-events.ts"
+
+/**
+ * Writes the history at the end of each control cycle, from what the cycle has changed. The events are committed with
+ * those changes, so every manager has them. One recorder for each leader.
+ */
+export class HistoryRecorder {
+  #lastNumber = 0
+  /** This leader's election, until it is written. */
+  #election: { readonly nodeId: string; readonly term: number } | undefined
+  /** The sender of each write that a request made in this cycle. */
+  readonly #actors = new Map<Applied, Actor>()
+  #requested: Array<HistoryEvent> = []
+
+  constructor(store: Reader, nodeId: string, term: number) {
+    for (const { ID } of store.all("history")) this.#lastNumber = Math.max(this.#lastNumber, Number(ID))
+    this.#election = { nodeId, term }
+  }
+
+  /** A request was executed in this cycle, and made these writes. */
+  requested(request: ControlRequest, steps: ReadonlyArray<Applied>): void {
+    const by = "by" in request ? request.by : undefined
+    if (by) for (const step of steps) if (step.table !== "tasks") this.#actors.set(step, by)
+    const moves = request.op === "rebalance" ? steps.filter(({ table }) => table === "tasks").length : 0
+    if (moves > 0) this.#requested.push({ Kind: "rebalance", Moves: moves, ...(by && { By: by }) })
+  }
+
+  write(tx: Transaction): void {
+    if (hasSecondFormat(tx)) this.#append(tx, this.#eventsOf(tx).slice(0, limits.historyEventsPerCycle))
+    this.#election = undefined
+    this.#actors.clear()
+    this.#requested = []
+  }
+
+  /** Causes come before their effects. */
+  #eventsOf(tx: Transaction): ReadonlyArray<HistoryEvent> {
+    const events = [...this.#elected(tx), ...this.#requested]
+    // What became of an update follows from what happened to its tasks.
+    const outcomes: Array<HistoryEvent> = []
+    for (const step of tx.steps) {
+      if (step.table === "nodes") events.push(...nodeEvents(step, this.#actors.get(step)))
+      if (step.table !== "services") continue
+      for (const event of serviceEvents(tx, step, this.#actors.get(step))) {
+        const isOutcome = event.Kind === "deploy" ? event.Deploy.Failed !== undefined : event.Action !== "removed"
+        if (isOutcome) outcomes.push(event)
+        else events.push(event)
+      }
+    }
+    const tasks = taskEvents(tx)
+    const isIncident = (event: TaskEvent): boolean => typeof event.Cause !== "number"
+    return [...events, ...tasks.filter(isIncident), ...outcomes, ...tasks.filter((event) => !isIncident(event))]
+  }
+
+  #elected(tx: Transaction): ReadonlyArray<HistoryEvent> {
+    if (this.#election === undefined) return []
+    const { nodeId, term } = this.#election
+    const last = tx.find("history", "group", "election").at(-1)?.Event
+    const before = last?.Kind === "election" ? last : undefined
+    // A manager starts its leader's work again within one term if a cycle could not be proposed.
+    if (before?.Term === term && before.NodeID === nodeId) return []
+    const previous = before && before.NodeID !== nodeId ? (hostnameOf(tx, before.NodeID) ?? before.Node) : undefined
+    const event: ElectionEvent = {
+      Kind: "election",
+      NodeID: nodeId,
+      Node: hostnameOf(tx, nodeId) ?? nodeId,
+      Term: term,
+      ...(previous && { Previous: previous }),
+    }
+    return [event]
+  }
+
+  #append(tx: Transaction, events: ReadonlyArray<HistoryEvent>): void {
+    if (events.length === 0) return
+    for (const event of events) tx.create("history", { ID: String(++this.#lastNumber), Event: event })
+    for (const group of new Set(events.map(historyGroup))) {
+      const records = tx.find("history", "group", group)
+      for (const { ID } of records.slice(0, -limits.historyEventsPerGroup)) tx.delete("history", ID)
+    }
+    // Records are never changed, so the table has them in the order of their creation.
+    let excess = tx.count("history") - limits.historyEvents
+    for (const { ID } of tx.all("history")) {
+      if (excess-- <= 0) break
+      tx.delete("history", ID)
+    }
+  }
+}

@@ -1,0 +1,92 @@
+import type { Deploy, HistoryEvent, HistoryRecord, ServiceGroup } from "../../../core/model/history.ts"
+import { revisionId } from "../../../core/model/revision.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
+import type { ShownEvent } from "../../protocol/history.ts"
+import { hostnameOf } from "./task-events.ts"
+import { describeEvent, type FindDeploy } from "./words.ts"
+
+/** A service's records of some kinds, the oldest first. Earlier services of the same name are included. */
+export const recordsOfService = (
+  reader: Reader,
+  name: string,
+  groups: ReadonlyArray<ServiceGroup>,
+): ReadonlyArray<HistoryRecord> =>
+  groups.flatMap((group) => reader.find("history", "group", `${group} ${name}`)).sort(byNumber)
+
+export const byNumber = (a: HistoryRecord, b: HistoryRecord): number => Number(a.ID) - Number(b.ID)
+
+/** Looks in the service, its kept specs and the history. `name` finds the history of a service that was removed. */
+export const deployFinder =
+  (reader: Reader, name?: string): FindDeploy =>
+  (serviceId, revision): Deploy | undefined => {
+    const service = reader.get("services", serviceId)
+    if (service && presentDeploy(service).Revision === revision) return presentDeploy(service)
+    const kept = reader.get("revisions", revisionId(serviceId, revision))
+    if (kept) return kept.Deploy
+    for (const { Event } of recordsOfService(reader, service?.Spec.Name ?? name ?? "", ["deploys"])) {
+      if (Event.Kind === "deploy" && Event.ServiceID === serviceId && Event.Deploy.Revision === revision)
+        return Event.Deploy
+    }
+    return undefined
+  }
+
+/** A record in words, without the changes of a deploy. */
+export function showRecord(reader: Reader, record: HistoryRecord): ShownEvent {
+  const event = withPresentNodes(reader, record.Event)
+  const service = "Service" in event ? event.Service : undefined
+  return {
+    Number: Number(record.ID),
+    Kind: event.Kind,
+    ...(service !== undefined && { Service: service }),
+    ...("Task" in event && { Task: event.Task }),
+    ...("Node" in event && { Node: event.Node }),
+    ...describeEvent(event, deployFinder(reader, service)),
+    At: record.CreatedAt,
+  }
+}
+
+/** The first leader is elected before it has a host name, and a task may get its node after it was created. */
+function withPresentNodes(reader: Reader, event: HistoryEvent): HistoryEvent {
+  if (event.Kind === "election") return { ...event, Node: hostnameOf(reader, event.NodeID) ?? event.Node }
+  if (event.Kind !== "task" || event.Created === undefined || event.Created.Node !== undefined) return event
+  const node = hostnameOf(reader, reader.get("tasks", event.Created.ID)?.NodeID)
+  return node === undefined ? event : { ...event, Created: { ...event.Created, Node: node } }
+}
+
+/** A record, and the earlier ones that say the same. */
+export interface Run {
+  readonly last: HistoryRecord
+  readonly count: number
+  readonly since: string
+}
+
+/** Folds a crash loop into its last event: the same incident in the same slot, with no deploy in between. */
+export function foldRepeats(records: Iterable<HistoryRecord>): ReadonlyArray<Run> {
+  const runs = new Map<string, Run>()
+  const deploys = new Map<string, string>()
+  for (const record of records) {
+    const { ID, Event, CreatedAt } = record
+    if (Event.Kind === "deploy") deploys.set(Event.Service, ID)
+    const key = failureKey(Event, deploys) ?? ID
+    const before = runs.get(key)
+    // Deleted first, so that the run moves to the end.
+    runs.delete(key)
+    runs.set(key, { last: record, count: (before?.count ?? 0) + 1, since: before?.since ?? CreatedAt })
+  }
+  return [...runs.values()]
+}
+
+const ownFailures: ReadonlySet<string> = new Set(["exit", "out-of-memory", "unhealthy", "pull-failed", "error"])
+
+/** Equal for the events of one crash loop. `deploys`: the last deploy of each service. */
+function failureKey(event: HistoryEvent, deploys: ReadonlyMap<string, string>): string | undefined {
+  if (event.Kind !== "task" || typeof event.Cause === "number" || !ownFailures.has(event.Cause.Type)) return undefined
+  const { Service, Task, Cause, Created } = event
+  return [Task, Cause.Type, Cause.ExitCode, Created === undefined, deploys.get(Service)].join(" ")
+}
+
+export function showRun(reader: Reader, { last, count, since }: Run): ShownEvent {
+  const shown = showRecord(reader, last)
+  return count === 1 ? shown : { ...shown, Repeated: { Count: count, Since: since } }
+}

@@ -1,0 +1,113 @@
+import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { slotKey } from "../../../core/store/tables.ts"
+import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
+import { isDesiredRunning, isOfIteration, newestOf } from "../../../scheduler/tasks.ts"
+import type { Statement, WhyStatement } from "../../protocol/history.ts"
+import { pausedBy } from "./object-events.ts"
+import { recordsOfService, showRecord } from "./records.ts"
+import { abandonmentOf, creationOf, detail, isWell, main, originOf, stateOf, taskName } from "./why-task.ts"
+import { becauseFailed, describeDeploy } from "./words.ts"
+
+/** Groups of tasks that are described. The rest is counted. */
+const groups_max = 6
+
+/** The task that stands for a slot: the newest that should run, or else the newest. */
+export const currentTask = (slot: ReadonlyArray<Task>): Task | undefined =>
+  newestOf(slot.filter(isDesiredRunning)) ?? newestOf(slot)
+
+/** A service's state, then its tasks by cause: those with problems first, then the latest incidents. */
+export function whyService(reader: Reader, service: Service): ReadonlyArray<WhyStatement> {
+  const tasks = currentTasks(reader, service)
+  const groups = groupByCause(reader, tasks)
+  const statements = [main(summaryOf(reader, service, tasks)), ...updateOf(reader, service).map(main)]
+  const isNew = ({ What, At }: Statement): boolean => !statements.some((said) => said.What === What && said.At === At)
+  for (const group of groups.slice(0, groups_max)) {
+    const [task] = group
+    if (task === undefined) continue
+    const problem = isWell(reader, task) ? [] : [stateOf(reader, task), ...abandonmentOf(reader, task)]
+    const origin = originOf(reader, task, task.Cause, task.CreatedAt).filter(isNew)
+    statements.push(main(creationOf(reader, task, otherNames(reader, group))), ...[...origin, ...problem].map(detail))
+  }
+  const more = groups.slice(groups_max).flat().length
+  if (more > 0)
+    statements.push(
+      main({ What: `${more} more ${more === 1 ? "task has" : "tasks have"} other causes`, Level: "info" }),
+    )
+  const deploy = describeDeploy(service.Spec.Name, presentDeploy(service))
+  return isNew(deploy) ? [...statements, main(deploy)] : statements
+}
+
+function currentTasks(reader: Reader, service: Service): ReadonlyArray<Task> {
+  const slots = new Map<string, Array<Task>>()
+  for (const task of reader.find("tasks", "service", service.ID)) {
+    if (task.DesiredState === "remove" || !isOfIteration(task, service)) continue
+    const key = slotKey(task)
+    const slot = slots.get(key)
+    if (slot) slot.push(task)
+    else slots.set(key, [task])
+  }
+  return [...slots.values()].flatMap((slot) => currentTask(slot) ?? []).sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
+}
+
+function summaryOf(reader: Reader, service: Service, current: ReadonlyArray<Task>): Statement {
+  const { ID, Spec } = service
+  const mode = modeOf(Spec)
+  let wanted = current.filter((task) => isDesiredRunning(task) || abandonmentOf(reader, task).length > 0).length
+  if (mode === "replicated") wanted = replicasOf(Spec)
+  if (mode === "replicated-job") wanted = jobSizeOf(Spec).totalCompletions
+  // During a start-first update a slot's old task serves while its current one starts.
+  const good = isJobMode(mode)
+    ? current.filter((task) => task.Status.State === "complete").length
+    : new Set(
+        reader
+          .find("tasks", "service", ID)
+          .filter((task) => isWell(reader, task))
+          .map(slotKey),
+      ).size
+  const What = `${Spec.Name} has ${good} of ${wanted} ${wanted === 1 ? "task" : "tasks"} ${isJobMode(mode) ? "complete" : "running"}`
+  if (wanted === 0 && mode.startsWith("global"))
+    return { What, Because: "no node is eligible for it", Level: "warning" }
+  return { What, Level: good < wanted ? "warning" : "info" }
+}
+
+function updateOf(reader: Reader, service: Service): ReadonlyArray<Statement> {
+  const name = service.Spec.Name
+  const state = service.UpdateStatus?.State
+  if (state === "updating") return [{ What: `an update of ${name} is in progress`, Level: "info" }]
+  if (state === "rollback_started") return [{ What: `a rollback of ${name} is in progress`, Level: "info" }]
+  if (state !== "paused" && state !== "rollback_paused") return []
+  const record = recordsOfService(reader, name, ["deploys"]).findLast(
+    ({ Event }) => Event.Kind === "service" && Event.ServiceID === service.ID && Event.Action === state,
+  )
+  if (record) return [showRecord(reader, record)]
+  const What = `the ${state === "paused" ? "update" : "rollback"} of ${name} is paused`
+  return [{ What, ...becauseFailed(pausedBy(reader, service).Failed), Level: "warning" }]
+}
+
+function groupByCause(reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<ReadonlyArray<Task>> {
+  const groups = new Map<string, Array<Task>>()
+  for (const task of tasks) {
+    const { Cause, StopCause, Status, CreatedAt } = task
+    // Incidents that happened at different times are different ones, even on one node.
+    const cause = typeof Cause === "object" ? `${JSON.stringify(Cause)} ${CreatedAt}` : Cause
+    const key = isWell(reader, task) ? `${cause}` : `${cause} ${JSON.stringify([Status.State, Status.Err, StopCause])}`
+    const group = groups.get(key)
+    if (group) group.push(task)
+    else groups.set(key, [task])
+  }
+  const rank = ([task]: ReadonlyArray<Task>): number => (task && isWell(reader, task) ? 1 : 0)
+  const time = ([task]: ReadonlyArray<Task>): number => Date.parse(task?.CreatedAt ?? "")
+  return [...groups.values()].sort((a, b) => rank(a) - rank(b) || time(b) - time(a))
+}
+
+/** What follows the first name of a group: " and web.3", or " and 5 more". */
+function otherNames(reader: Reader, [, second, ...rest]: ReadonlyArray<Task>): string | undefined {
+  if (second === undefined) return undefined
+  const name = taskName(reader, second)
+  const [third] = rest
+  if (third === undefined) return ` and ${name}`
+  return `, ${name} and ${rest.length === 1 ? taskName(reader, third) : `${rest.length} more`}`
+}

@@ -1,0 +1,132 @@
+import type { Cause, HistoryRecord, NodeEvent } from "../../../core/model/history.ts"
+import { nodeName } from "../../../core/model/node.ts"
+import { isTerminal, type Task } from "../../../core/model/task.ts"
+import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
+import { slotKey } from "../../../core/store/tables.ts"
+import { endOf, slotName } from "../../../scheduler/causes.ts"
+import { mayRestart } from "../../../scheduler/orchestrator/restart-policy.ts"
+import { isDesiredRunning } from "../../../scheduler/tasks.ts"
+import type { Statement, WhyStatement } from "../../protocol/history.ts"
+import { deployFinder, foldRepeats, recordsOfService, showRecord } from "./records.ts"
+import { hostnameOf } from "./task-events.ts"
+import { because, describeDeploy, describeReplacement } from "./words.ts"
+
+export const main = (statement: Statement): WhyStatement => ({ ...statement, Depth: 0 })
+export const detail = (statement: Statement): WhyStatement => ({ ...statement, Depth: 1 })
+
+export const serviceNameOf = (reader: Reader, task: Task): string =>
+  reader.get("services", task.ServiceID)?.Spec.Name ?? specRecordOf(reader, task)?.ServiceName ?? task.ServiceID
+
+export const taskName = (reader: Reader, task: Task): string => slotName(reader, serviceNameOf(reader, task), task)
+
+function causePart(reader: Reader, task: Task, cause: Cause): ReturnType<typeof because> {
+  const service = serviceNameOf(reader, task)
+  return because({ ServiceID: task.ServiceID, Service: service }, cause, deployFinder(reader, service))
+}
+
+/** Why a task was created. `others`: the names of further tasks that have the same cause. */
+export function creationOf(reader: Reader, task: Task, others?: string): Statement {
+  const name = taskName(reader, task)
+  const node = hostnameOf(reader, task.NodeID)
+  const { Cause, CreatedAt: At } = task
+  const isReplacement = typeof Cause === "object" && Cause.Type !== "node-available"
+  let What = `${name} was created${node ? ` on ${node}` : ""}`
+  if (others !== undefined) What = `${name}${others} were ${isReplacement ? "replaced" : "created"}`
+  else if (isReplacement) What = describeReplacement(name, Cause, Cause.Node, node)
+  if (Cause === undefined) return { What: `${What}, before causes were recorded,`, At, Level: "info" }
+  return { What, At, ...causePart(reader, task, Cause), ...(others === undefined && repeatsOf(reader, task)) }
+}
+
+/** How often the incident that created this task has happened in its slot. */
+function repeatsOf(reader: Reader, task: Task): Pick<Statement, "Repeated"> {
+  if (typeof task.Cause !== "object") return {}
+  const runs = foldRepeats(recordsOfService(reader, serviceNameOf(reader, task), ["deploys", "incidents"]))
+  const run = runs.find(({ last: { Event } }) => Event.Kind === "task" && Event.Created?.ID === task.ID)
+  return run && run.count > 1 ? { Repeated: { Count: run.count, Since: run.since } } : {}
+}
+
+/** The node events that explain an incident further. */
+const nodeActions: Readonly<Record<string, NodeEvent["Action"]>> = {
+  "node-drained": "drain",
+  "node-removed": "removed",
+  constraint: "labelled",
+}
+
+/** The next link of the chain: the request behind a cause. `at`: when the cause took effect. */
+export function originOf(reader: Reader, task: Task, cause: Cause | undefined, at: string): ReadonlyArray<Statement> {
+  if (cause === undefined) return []
+  const service = serviceNameOf(reader, task)
+  if (typeof cause === "number") {
+    const deploy = deployFinder(reader, service)(task.ServiceID, cause)
+    return deploy ? [describeDeploy(service, deploy)] : []
+  }
+  const isOrigin = ({ Event, CreatedAt }: HistoryRecord): boolean => {
+    if (Date.parse(CreatedAt) > Date.parse(at)) return false
+    if (Event.Kind === "rebalance") return cause.Type === "rebalance"
+    if (Event.Kind === "service")
+      return cause.Type === "service-removed" && Event.Service === service && Event.Action === "removed"
+    return Event.Kind === "node" && Event.Node === cause.Node && Event.Action === nodeActions[cause.Type]
+  }
+  const hasOrigin = cause.Type in nodeActions || cause.Type === "rebalance" || cause.Type === "service-removed"
+  const record = hasOrigin ? [...reader.all("history")].findLast(isOrigin) : undefined
+  return record ? [showRecord(reader, record)] : []
+}
+
+/** Whether a task does what it should: it runs on a node that is there, or it is a job's and has completed. */
+export function isWell(reader: Reader, task: Task): boolean {
+  const { State } = task.Status
+  if (State === "complete") return task.JobIteration !== undefined && task.Status.Failure === undefined
+  return (
+    State === "running" && isDesiredRunning(task) && reader.get("nodes", task.NodeID ?? "")?.Status.State === "ready"
+  )
+}
+
+/** What a task does now, or how it has ended. */
+export function stateOf(reader: Reader, task: Task): Statement {
+  const name = taskName(reader, task)
+  const node = reader.get("nodes", task.NodeID ?? "")
+  const on = node ? ` on ${nodeName(node)}` : ""
+  const { State, Err, Timestamp } = task.Status
+  if (isWell(reader, task) && State === "complete")
+    return { What: `${name} completed${on}`, At: Timestamp, Level: "info" }
+  if (isWell(reader, task)) return { What: `${name} is running${on}`, Level: "info" }
+  if (!isDesiredRunning(task) || isTerminal(State)) {
+    const cause = task.StopCause ?? (isTerminal(State) && State !== "shutdown" ? endOf(task, node) : undefined)
+    const end = isTerminal(State) ? { What: `${name} stopped`, At: Timestamp } : { What: `${name} was told to stop` }
+    return { ...end, ...(cause === undefined ? { Level: "info" } : causePart(reader, task, cause)) }
+  }
+  if (node && node.Status.State !== "ready") {
+    const Because = node.Status.Message ?? `the node is ${node.Status.State}`
+    return { What: `the state of ${name}${on} is unknown`, Because, Level: "warning" }
+  }
+  if (Err) return { What: `${name} is ${State}: ${Err}`, Level: "warning" }
+  return { What: `${name} ${progressOf(reader, task, on)}`, Level: "info" }
+}
+
+function progressOf(reader: Reader, task: Task, on: string): string {
+  const { State } = task.Status
+  if (State === "preparing") return `is pulling its image or creating its container${on}`
+  if (task.DesiredState === "ready") return `is waiting${on} for its restart delay, or for the old task to stop`
+  const [test = "NONE"] = specOf(reader, task)?.ContainerSpec?.Healthcheck?.Test ?? []
+  if (State === "starting" && test !== "NONE") return `is starting${on}: its health check has not passed yet`
+  return `is ${State}${on}`
+}
+
+/** Says so if a task was the last of its slot, and its restart policy leaves the slot empty. */
+export function abandonmentOf(reader: Reader, task: Task): ReadonlyArray<Statement> {
+  if (task.DesiredState !== "shutdown" || mayRestart(reader, task)) return []
+  if (reader.find("tasks", "slot", slotKey(task)).some(isDesiredRunning)) return []
+  const What = `${taskName(reader, task)} is not replaced`
+  return [{ What, Because: "its restart policy allows no further attempt", Level: "warning" }]
+}
+
+/** Why a task exists, and what became of it. */
+export function whyTask(reader: Reader, task: Task): ReadonlyArray<WhyStatement> {
+  return [
+    main(creationOf(reader, task)),
+    ...originOf(reader, task, task.Cause, task.CreatedAt).map(detail),
+    main(stateOf(reader, task)),
+    ...originOf(reader, task, task.StopCause, task.UpdatedAt).map(detail),
+    ...abandonmentOf(reader, task).map(main),
+  ]
+}

@@ -1,0 +1,124 @@
+import * as Result from "effect/Result"
+import { type Answer, refuse } from "../../../core/errors.ts"
+import type { HistoryEvent, HistoryRecord } from "../../../core/model/history.ts"
+import { type Node, nodeName } from "../../../core/model/node.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { slotKey } from "../../../core/store/tables.ts"
+import { isDesiredRunning } from "../../../scheduler/tasks.ts"
+import type { ShownEvent, Why, WhyStatement } from "../../protocol/history.ts"
+import { byName, resolve } from "../controlapi/resolve.ts"
+import { foldRepeats, recordsOfService, showRun } from "./records.ts"
+import { currentTask, whyService } from "./why-service.ts"
+import { detail, main, whyTask } from "./why-task.ts"
+
+/** Earlier events that are listed for a slot, a node, or something that was removed. */
+const events_max = 8
+
+type Statements = ReadonlyArray<WhyStatement>
+
+/**
+ * GET /drydock/why/NAME. A name is that of a service or a node, a task as `docker service ps` or `docker ps` shows it,
+ * or an ID or its beginning. What was removed is looked up in the history.
+ */
+export function why(reader: Reader, name: string): Answer<Why> {
+  const named = [
+    ...byName(reader, "services", name).flatMap((service) => whyService(reader, service)),
+    ...byName(reader, "nodes", name).flatMap((node) => whyNode(reader, node)),
+  ]
+  if (named.length > 0) return Result.succeed({ Statements: named })
+  const slot = whySlot(reader, name)
+  if (slot.length > 0) return Result.succeed({ Statements: slot })
+  // A container's name is its slot's, and its task's ID.
+  const id = /\.([0-9a-z]{25})$/.exec(name)?.[1] ?? name
+  const lookups: ReadonlyArray<() => Answer<Statements>> = [
+    () => Result.map(resolve(reader, "services", id), (service) => whyService(reader, service)),
+    () => Result.map(resolve(reader, "nodes", id), (node) => whyNode(reader, node)),
+    () => Result.map(resolve(reader, "tasks", id), (task) => whyTask(reader, task)),
+  ]
+  const past = (isAbout: (event: HistoryEvent) => boolean): Statements =>
+    latest(reader, recordsAbout(reader, isAbout)).map(main)
+  // A name comes before the beginning of an ID, also if it is the name of something that was removed.
+  const removed = past((event) => namesIn(event).includes(name))
+  if (removed.length > 0) return Result.succeed({ Statements: [gone(name), ...removed] })
+  for (const lookup of lookups) {
+    const found = lookup()
+    if (Result.isSuccess(found) || found.failure.status !== 404)
+      return Result.map(found, (Statements) => ({ Statements }))
+  }
+  const byId = id.length < idLength_min ? [] : past((event) => idsIn(event).some((one) => one.startsWith(id)))
+  if (byId.length > 0) return Result.succeed({ Statements: [gone(name), ...byId] })
+  return refuse(404, `no such service, task or node: ${name}`)
+}
+
+/** Of something that was removed. A shorter beginning would match several. */
+const idLength_min = 6
+
+const gone = (name: string): WhyStatement => main({ What: `${name} does not exist any more`, Level: "info" })
+
+function namesIn(event: HistoryEvent): ReadonlyArray<string> {
+  if (event.Kind === "task") return [event.Task]
+  if (event.Kind === "rebalance") return []
+  return ["Service" in event ? event.Service : event.Node]
+}
+
+function idsIn(event: HistoryEvent): ReadonlyArray<string> {
+  if (event.Kind === "task") return [event.Stopped?.ID ?? "", event.Created?.ID ?? ""]
+  if (event.Kind === "rebalance") return []
+  return ["ServiceID" in event ? event.ServiceID : event.NodeID]
+}
+
+const recordsAbout = (reader: Reader, isAbout: (event: HistoryEvent) => boolean): ReadonlyArray<HistoryRecord> =>
+  [...reader.all("history")].filter(({ Event }) => isAbout(Event))
+
+/** The last of these records in words, the latest first. */
+const latest = (reader: Reader, records: ReadonlyArray<HistoryRecord>): ReadonlyArray<ShownEvent> =>
+  foldRepeats(records)
+    .slice(-events_max)
+    .toReversed()
+    .map((run) => showRun(reader, run))
+
+/** "web.2", or "agent.worker1": the slot's present task, and what happened there before. */
+function whySlot(reader: Reader, name: string): Statements {
+  // Names of services have no dot.
+  const [, serviceName = "", place = ""] = /^([^.]+)\.(.+)$/.exec(name) ?? []
+  const [service] = byName(reader, "services", serviceName)
+  if (service === undefined) return []
+  const [node = reader.get("nodes", place)] = byName(reader, "nodes", place)
+  const slots = [...(/^\d+$/.test(place) ? [{ Slot: Number(place) }] : []), ...(node ? [{ NodeID: node.ID }] : [])]
+  const task = currentTask(
+    slots.flatMap((slot) => reader.find("tasks", "slot", slotKey({ ServiceID: service.ID, ...slot }))),
+  )
+  if (task === undefined) return []
+  const records = recordsOfService(reader, serviceName, ["deploys", "incidents", "rollouts"]).filter(
+    ({ Event }) => Event.Kind === "deploy" || (Event.Kind === "task" && Event.Task === name),
+  )
+  const earlier = foldRepeats(records).filter(
+    ({ last: { Event } }) => Event.Kind === "task" && Event.ServiceID === service.ID && !idsIn(Event).includes(task.ID),
+  )
+  const before = earlier
+    .slice(-events_max)
+    .toReversed()
+    .map((run) => detail(showRun(reader, run)))
+  return [
+    ...whyTask(reader, task),
+    ...(before.length === 0 ? [] : [main({ What: "Earlier:", Level: "info" }), ...before]),
+  ]
+}
+
+/** A node's state, its latest events, and the tasks that it has lost. */
+function whyNode(reader: Reader, node: Node): Statements {
+  const name = nodeName(node)
+  const { State, Message } = node.Status
+  const { Availability, Role } = node.Spec
+  const count = reader.find("tasks", "node", node.ID).filter(isDesiredRunning).length
+  const availability = { active: "active", pause: "paused", drain: "drained" }[Availability]
+  const why = State === "unknown" && Message ? `: ${Message}` : ""
+  const What = `${name} is a ${Role} that is ${State} and ${availability}, with ${count} ${count === 1 ? "task" : "tasks"}${why}`
+  const own = recordsAbout(reader, (event) => "NodeID" in event && event.NodeID === node.ID)
+  const tasks = recordsAbout(
+    reader,
+    (event) => event.Kind === "task" && typeof event.Cause === "object" && event.Cause.Node === name,
+  )
+  const events = [...latest(reader, own), ...latest(reader, tasks)].sort((a, b) => b.Number - a.Number)
+  return [main({ What, Level: State === "ready" ? "info" : "warning" }), ...events.map(main)]
+}

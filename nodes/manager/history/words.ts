@@ -1,0 +1,187 @@
+import type {
+  Cause,
+  Deploy,
+  FailedTask,
+  HistoryEvent,
+  Incident,
+  NodeEvent,
+  ServiceEvent,
+  TaskEvent,
+} from "../../../core/model/history.ts"
+import type { Statement } from "../../protocol/history.ts"
+
+/** Finds how a service got one of its revisions, if the cluster still knows. */
+export type FindDeploy = (serviceId: string, revision: number) => Deploy | undefined
+
+/** An incident as the end of "because ...". `task`: what to call the task to which it happened. */
+export function describeIncident({ Type, Node, ExitCode, Detail }: Incident, task = "it"): string {
+  const node = Node ?? "its node"
+  const on = Node === undefined ? "" : ` on ${Node}`
+  const detail = Detail === undefined ? "" : `: ${Detail}`
+  const its = task === "it" ? "its" : `${task}'s`
+  switch (Type) {
+    case "exit":
+      return `${task} exited with code ${ExitCode}${on}`
+    case "out-of-memory":
+      return `${task} ran out of memory${on}`
+    case "unhealthy":
+      return `${task} failed its health check${on}${detail}`
+    case "pull-failed":
+      return `${node} could not pull ${its} image${detail}`
+    case "error":
+      return `${task} failed${on}${detail}`
+    case "constraint":
+      return `${node} no longer met ${its} ${Detail ?? "constraints"}`
+    case "node-restarted":
+      return `${its} container stopped while ${node} or its daemon was down`
+    case "engine-down":
+      return `the Docker engine of ${node} was down`
+    case "node-down":
+      return `${node} ${Detail ?? "was down"}`
+    case "node-drained":
+      return `${node} was drained`
+    case "node-removed":
+      return `${node} was removed from the swarm`
+    case "node-available":
+      return `${node} became eligible for it`
+    case "node-returned":
+      return `${node} came back with the earlier task still running`
+    case "rebalance":
+      return "the cluster was rebalanced"
+    case "service-removed":
+      return "its service was removed"
+    default:
+      // Recorded by a later release.
+      return `of ${String(Type)}${on}${detail}`
+  }
+}
+
+/** Incidents that somebody has asked for, or that are good news. */
+const harmless: ReadonlySet<Incident["Type"]> = new Set([
+  "node-drained",
+  "node-available",
+  "node-returned",
+  "rebalance",
+  "service-removed",
+])
+
+/** The part of a statement that gives a task's cause. */
+export function because(
+  service: Pick<TaskEvent, "ServiceID" | "Service">,
+  cause: Cause,
+  findDeploy: FindDeploy,
+): Pick<Statement, "Because" | "Cause" | "Revision" | "Level"> {
+  if (typeof cause !== "number")
+    return { Because: describeIncident(cause), Cause: cause, Level: harmless.has(cause.Type) ? "info" : "warning" }
+  const action = findDeploy(service.ServiceID, cause)?.Action ?? "unknown"
+  return { Because: `${service.Service} was ${actions[action]} (revision ${cause})`, Revision: cause, Level: "info" }
+}
+
+const actions: Readonly<Record<Deploy["Action"], string>> = {
+  create: "created",
+  update: "updated",
+  scale: "scaled",
+  rollback: "rolled back",
+  unknown: "changed",
+}
+
+export const becauseFailed = (failed: FailedTask | undefined): Pick<Statement, "Because" | "Cause"> =>
+  failed === undefined ? {} : { Because: describeIncident(failed.Cause, failed.Name), Cause: failed.Cause }
+
+export function describeDeploy(service: string, deploy: Deploy): Statement {
+  const { Revision, Action, At, By, Image, Replicas, Restores, Failed } = deploy
+  if (Action === "unknown")
+    return { What: `revision ${Revision} of ${service} is older than the history`, Revision, Level: "info" }
+  // The digest is in the diff.
+  const image = Image?.replace(/(?<=:[^/@]+)@sha256:\w+$/, "")
+  const replicas = Replicas === undefined ? undefined : `${Replicas} ${Replicas === 1 ? "replica" : "replicas"}`
+  const news = Restores === undefined ? [image, replicas].filter(Boolean).join(" and ") : `revision ${Restores}`
+  const to = news === "" ? "" : ` ${Action === "create" ? "with" : "to"} ${news}`
+  return {
+    What: `${service} was ${actions[Action]}${to} (${Restores === undefined ? "" : "now "}revision ${Revision})`,
+    At,
+    ...(By && { By }),
+    ...becauseFailed(Failed),
+    Revision,
+    Level: Failed ? "warning" : "info",
+  }
+}
+
+/** What happened in a slot. `from` and `to`: the nodes of the old and the new task, where they are known. */
+export function describeReplacement(
+  task: string,
+  cause: Cause,
+  from: string | undefined,
+  to: string | undefined,
+): string {
+  if (typeof cause === "number" || to === undefined) return `${task} was replaced${to ? ` on ${to}` : ""}`
+  return to === from ? `${task} was restarted on ${to}` : `${task} moved to ${to}`
+}
+
+function describeTaskEvent({ Task, Stopped, Created, Cause }: TaskEvent): string {
+  if (Stopped && Created) return describeReplacement(Task, Cause, Stopped.Node, Created.Node)
+  return Created ? `${Task} was created${Created.Node ? ` on ${Created.Node}` : ""}` : `${Task} was stopped`
+}
+
+const serviceActions: Readonly<Record<ServiceEvent["Action"], (service: string) => string>> = {
+  removed: (service) => `${service} was removed`,
+  completed: (service) => `the update of ${service} completed`,
+  paused: (service) => `the update of ${service} was paused`,
+  rollback_completed: (service) => `the rollback of ${service} completed`,
+  rollback_paused: (service) => `the rollback of ${service} was paused`,
+}
+
+const nodeActions: Readonly<Record<NodeEvent["Action"], string>> = {
+  joined: "joined",
+  ready: "came back",
+  stopped: "shut down its daemon",
+  disconnected: "stopped getting tasks",
+  down: "went down",
+  active: "was set to active",
+  pause: "was paused",
+  drain: "was drained",
+  promoted: "was promoted to manager",
+  demoted: "was demoted to worker",
+  labelled: "had its labels changed",
+  removed: "was removed",
+}
+
+function describeNodeEvent({ Node, Action, Detail, By }: NodeEvent): Statement {
+  const What = `${Node} ${nodeActions[Action]}`
+  if (Action === "joined") return { What: `${What} as a ${Detail}`, Level: "info" }
+  return {
+    What,
+    ...(By && { By }),
+    ...(Detail && { Because: Action === "down" ? `it ${Detail}` : Detail }),
+    Level: Action === "down" || Action === "disconnected" ? "warning" : "info",
+  }
+}
+
+/** An event in words, without its time. */
+export function describeEvent(event: HistoryEvent, findDeploy: FindDeploy): Statement {
+  switch (event.Kind) {
+    case "deploy":
+      return describeDeploy(event.Service, event.Deploy)
+    case "service":
+      return {
+        What: serviceActions[event.Action](event.Service),
+        ...(event.By && { By: event.By }),
+        ...becauseFailed(event.Failed),
+        Level: event.Action.endsWith("paused") ? "warning" : "info",
+      }
+    case "task":
+      return { What: describeTaskEvent(event), ...because(event, event.Cause, findDeploy) }
+    case "node":
+      return describeNodeEvent(event)
+    case "election": {
+      const after = event.Previous === undefined ? "" : ` after ${event.Previous}`
+      return { What: `${event.Node} was elected leader${after} (term ${event.Term})`, Level: "info" }
+    }
+    case "rebalance":
+      return {
+        What: `${event.Moves} ${event.Moves === 1 ? "task was" : "tasks were"} rebalanced`,
+        ...(event.By && { By: event.By }),
+        Level: "info",
+      }
+  }
+}

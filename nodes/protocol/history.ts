@@ -1,0 +1,80 @@
+import type { Actor, HistoryEvent, Incident } from "../../core/model/history.ts"
+
+/** A fact in words, in parts, so that each client can put the time where it wants it and in its own zone. */
+export interface Statement {
+  /** "web.2 moved to worker3" */
+  readonly What: string
+  /** RFC 3339. Absent for what is the case now. */
+  readonly At?: string
+  readonly By?: Actor
+  /** "worker1 missed its heartbeats for 15 s" */
+  readonly Because?: string
+  /** The same for programs, unless the cause is a revision. */
+  readonly Cause?: Incident
+  /** The revision that was deployed, or that is the cause. */
+  readonly Revision?: number
+  /** How often the same has happened, if more than once, and when it first did. */
+  readonly Repeated?: { readonly Count: number; readonly Since: string }
+  readonly Level: "info" | "warning"
+}
+
+/** A value that a deploy changed. Values that may be secret are "(hidden)". */
+export interface SpecChange {
+  readonly Path: string
+  readonly Before?: unknown
+  readonly After?: unknown
+}
+
+export interface ShownEvent extends Statement {
+  /** Counts the cluster's events. */
+  readonly Number: number
+  readonly At: string
+  readonly Kind: HistoryEvent["Kind"]
+  readonly Service?: string
+  /** "web.2" */
+  readonly Task?: string
+  readonly Node?: string
+  /** Of a deploy, as long as the cluster has the specs before and after it. */
+  readonly Changes?: ReadonlyArray<SpecChange>
+}
+
+/** The response to GET /drydock/history. */
+export interface History {
+  /** The oldest first. */
+  readonly Events: ReadonlyArray<ShownEvent>
+  /** How many earlier events were left out because of the limit. */
+  readonly Omitted: number
+  /** For one service: the revisions to which it can be rolled back. */
+  readonly Revisions?: ReadonlyArray<number>
+}
+
+/** `Depth` 1 is a detail of the last statement with depth 0. */
+export interface WhyStatement extends Statement {
+  readonly Depth: 0 | 1
+}
+
+/** The response to GET /drydock/why/NAME. */
+export interface Why {
+  readonly Statements: ReadonlyArray<WhyStatement>
+}
+
+/** A statement as one sentence. `formatTime` gets an RFC 3339 time; without it, times are left out. */
+export function sentence(statement: Statement, formatTime?: (at: string) => string): string {
+  const { What, At, By, Because, Repeated } = statement
+  const since = Repeated && formatTime ? ` since ${formatTime(Repeated.Since)}` : ""
+  return [
+    What,
+    At && formatTime && `at ${formatTime(At)}`,
+    By && `by ${describeActor(By)}`,
+    Because && `because ${Because}`,
+    Repeated && `(${Repeated.Count} times${since})`,
+  ]
+    .filter(Boolean)
+    .join(" ")
+}
+
+/** "alice from 10.0.0.7 via manager1", or "Docker-Client/28.5.1 on manager1". */
+export function describeActor({ Via, Name, Address, Program }: Actor): string {
+  const isLocal = Address === undefined || Address === "::1" || Address.startsWith("127.")
+  return `${Name ?? Program ?? "a client"} ${isLocal ? "on" : `from ${Address} via`} ${Via}`
+}
