@@ -7,7 +7,7 @@ import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { objectAt } from "../api/json.ts"
 import { missingSource } from "../engine/docker/files.ts"
 import { mountTmpfs, releaseIfEmpty, taskFilesFolder } from "../engine/docker/files-folder.ts"
-import { missingForOverlay } from "../network/driver/support.ts"
+import { hostFeatures, missingFeatures, missingForOverlay } from "../network/driver/support.ts"
 import { tryNameNamespace } from "../network/names/namespace.ts"
 import type { ApiHost } from "./api/listen.ts"
 import { type DaemonConfig, type EngineChoice, type HostPort, showHostPort } from "./config.ts"
@@ -224,11 +224,14 @@ const checkNetworks: Effect.Effect<ReadonlyArray<Finding>> = Effect.suspend(() =
     const what = `networks end at this host and published ports hide the client's address: it lacks ${why.missing}`
     return Effect.succeed([warning(what, why.fix)])
   }
-  const fine = ok("networks can span hosts, and published ports keep the client's address")
+  const fine = [
+    ok("networks can span hosts, and published ports keep the client's address"),
+    ...missingFeatures(hostFeatures()).map(({ what, fix }) => warning(what, fix)),
+  ]
   return Effect.match(tryNameNamespace, {
-    onSuccess: () => [fine, ok("containers can find services by name")],
+    onSuccess: () => [...fine, ok("containers can find services by name")],
     onFailure: ({ command, message }) => [
-      fine,
+      ...fine,
       warning(
         `containers may find no service by its name: ${command}: ${message}`,
         "upgrade iproute2 and the kernel (4.20 or newer), and let the daemon make network namespaces",

@@ -46,6 +46,7 @@ import { requestType } from "./remote/requests.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
 import { describeSystem } from "./system-description.ts"
+import { knownUnderlay } from "./underlay.ts"
 
 /** The reason why the daemon cannot start. */
 class DaemonError extends Schema.TaggedError<DaemonError>()("DaemonError", { message: Schema.String }) {}
@@ -109,6 +110,7 @@ export const startDaemon: (
       publishAddr: config.publishAddr,
       dataPath: config.dataPath,
       nameServers: config.nameServers ?? [],
+      underlay: () => knownUnderlay(live?.node),
       openFrames: ({ nodeId, dataPathAddr }) =>
         openDirectly(ownStreams(), nodeId, framesHeader, showHostPort({ host: dataPathAddr, port: peerPort() })),
       clock,

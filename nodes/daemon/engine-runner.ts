@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
 import { type ApiError, apiError } from "../../core/errors.ts"
+import { routesLabel } from "../../core/model/host-addresses.ts"
 import type { Network } from "../../core/model/network.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
 import type { HostFolders } from "../api/backend.ts"
@@ -13,10 +14,12 @@ import type { NetworkLease } from "../engine/docker/networks.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
 import { NetworkExaminer } from "../network/doctor/examiner.ts"
 import { makeNetworkDriver } from "../network/driver/host-networks.ts"
-import { missingForOverlay } from "../network/driver/support.ts"
+import { hostFeatures, missingFeatures, missingForOverlay } from "../network/driver/support.ts"
+import type { Underlay } from "../network/driver/underlay.ts"
+import { readRoutes, reportedSubnets } from "../network/host/routes.ts"
 import type { IngressRoute } from "../network/ingress/routes.ts"
 import { hostResolver } from "../network/names/host-resolver.ts"
-import { dataPathLabel, networksLabel, type RecordChanges } from "../network/record.ts"
+import { dataPathLabel, networksLabel, type RecordChanges, sourcePortsLabel } from "../network/record.ts"
 import { type FrameTunnel, type FrameTunnelOptions, makeFrameTunnel } from "../network/tunnel/frame-tunnel.ts"
 import type { AttachmentRequest, RefusedAttachment } from "../protocol/dispatcher.ts"
 import type { NodeUsage } from "../protocol/usage.ts"
@@ -78,6 +81,7 @@ export interface EngineRunnerOptions {
   readonly dataPath: DataPath
   /** Whom containers ask for names of the outside; none: whom the host asks. */
   readonly nameServers: ReadonlyArray<string>
+  readonly underlay: () => Underlay
   /** A stream for frames to another node. */
   readonly openFrames: FrameTunnelOptions["open"]
   readonly clock: HostClock
@@ -121,6 +125,9 @@ const dockerRunner: (
   const outer = yield* Effect.scope
   const missing = missingForOverlay()
   if (missing) options.log.warn("networks end at this host", { missing: missing.missing })
+  const features = missing ? undefined : hostFeatures()
+  for (const { what, fix } of features ? missingFeatures(features) : [])
+    options.log.warn("networks", { reason: what, remedy: fix })
   const open = (nodeId: string) => {
     const scope = Scope.forkUnsafe(outer)
     const inScope = <A>(made: Effect.Effect<A, never, Scope.Scope>): A => Effect.runSync(Scope.provide(made, scope))
@@ -128,6 +135,7 @@ const dockerRunner: (
     const tunnel = missing ? undefined : inScope(makeFrameTunnel({ warn, open: options.openFrames }))
     const networks =
       tunnel &&
+      features &&
       inScope(
         makeNetworkDriver({
           warn,
@@ -135,6 +143,10 @@ const dockerRunner: (
           tunnel,
           publishAddr: options.publishAddr,
           resolver: hostResolver({ nameServers: options.nameServers }),
+          nameServers: options.nameServers,
+          dataDir: options.dataDir,
+          features,
+          underlay: options.underlay,
           unreachable: (nodes) => {
             if (current?.nodeId === nodeId) options.unreachable(nodes)
           },
@@ -158,7 +170,7 @@ const dockerRunner: (
     return {
       nodeId,
       scope,
-      examiner: networks && new NetworkExaminer(nodeId, networks.view, networks.containerAddresses),
+      examiner: networks && new NetworkExaminer(nodeId, networks),
       tunnel,
       networks,
       engine: Effect.runPromise(Scope.provide(made, scope)),
@@ -182,7 +194,10 @@ const dockerRunner: (
     },
     describe: Effect.zipWith(callEngine(address, { path: "/info" }), managedPlugins(address), (info, plugins) => {
       const description = describeEngine(info, plugins)
+      const routes = missing ? "" : reportedSubnets(readRoutes()).join(" ")
       const own = {
+        ...(routes !== "" && { [routesLabel]: routes }),
+        ...(features?.hasZones && { [sourcePortsLabel]: "any" }),
         ...(missing && { [networksLabel]: "host" }),
         ...(options.dataPath === "tunnel" && { [dataPathLabel]: options.dataPath }),
       }

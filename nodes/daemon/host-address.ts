@@ -12,7 +12,7 @@ type Interfaces = Readonly<
 >
 
 /** Made for containers, by engines or this daemon: nobody else reaches this host there. */
-const isOfContainers = (name: string): boolean => /^(docker|br-|veth|d[div]-)/.test(name)
+const isOfContainers = (name: string): boolean => /^(docker|br-|veth|d[dinv]-)/.test(name)
 
 /** The address to advertise when the host has only one candidate. Rules and errors are swarmkit's. */
 export function systemAddress(interfaces: Interfaces = networkInterfaces()): Answer<string> {

@@ -22,7 +22,7 @@ export const mayExamine = (
 export interface NetworkDoctorOptions {
   readonly nodeId: () => string
   /** Undefined: this node's networks end at its host, for the reason given. */
-  readonly examiner: () => Pick<NetworkExaminer, "networks" | "probe" | "report"> | undefined
+  readonly examiner: () => Pick<NetworkExaminer, "networks" | "ping" | "silentPeers" | "probe" | "report"> | undefined
   readonly missing: string | undefined
   readonly open: (nodeId: string, header: StreamHeader) => Duplex
   readonly warn: (message: string) => void
@@ -97,7 +97,9 @@ export class NetworkDoctor {
       const heard = new Set<string>()
       const unheard = new Map<string, { readonly networkId: string; readonly address: string; readonly port: number }>()
       for (const networkId of examiner?.networks ?? []) {
-        yield* examiner?.probe(networkId, watchRound, true) ?? Effect.void
+        yield* examiner?.ping(networkId, watchRound) ?? Effect.void
+        // A report starts programs, and most often the failure detector has heard everybody.
+        if (examiner?.silentPeers(networkId).every((nodeId) => heard.has(nodeId))) continue
         const { device, peers } = yield* this.#answer({ networkId, round: watchRound, act: "report" })
         if (device === undefined) continue
         for (const { nodeId, dataPathAddr: address, received_bytes } of peers.filter((peer) => !peer.isTunnelled)) {

@@ -4,6 +4,7 @@ import { listAt, objectAt } from "../api/json.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { type Addressing, type AddressUsage, freeAddressing } from "../network/free-addressing.ts"
+import { readRoutes } from "../network/host/routes.ts"
 import { callEngine } from "./engine-client.ts"
 
 export const swarmModeWarning =
@@ -23,6 +24,10 @@ export const addressingBeside = (engine: UnixAddress): Effect.Effect<Addressing 
       : Effect.succeed(undefined),
   )
 
+/** A pool that the host has no route to. Docker's own, 10.0.0.0/8, begins where clouds put their hosts. */
+export const freePool = (engine: UnixAddress): Effect.Effect<string | undefined> =>
+  Effect.map(addressUsage(engine, {}), (used) => freeAddressing([used]).pool)
+
 export const addressUsage = (engine: UnixAddress, info: unknown): Effect.Effect<AddressUsage> =>
   Effect.map(askEngine(engine, "/networks"), (networks) => {
     const configs = (Array.isArray(networks) ? networks : []).flatMap((one) => listAt(objectAt(one, "IPAM"), "Config"))
@@ -30,7 +35,7 @@ export const addressUsage = (engine: UnixAddress, info: unknown): Effect.Effect<
     return {
       tcpPorts: boundPorts("tcp"),
       udpPorts: [...boundPorts("udp"), ...(typeof DataPathPort === "number" ? [DataPathPort] : [])],
-      subnets: [...routes(), ...configs.map((one) => String(objectAt(one).Subnet))],
+      subnets: [...readRoutes().map(({ subnet }) => subnet), ...configs.map((one) => String(objectAt(one).Subnet))],
     }
   })
 
@@ -40,12 +45,6 @@ const boundPorts = (protocol: "tcp" | "udp"): ReadonlyArray<number> =>
   [...kernelTable(protocol), ...kernelTable(`${protocol}6`)]
     .filter(([, , , state]) => protocol === "udp" || state === listening)
     .map(([, local = ""]) => Number.parseInt(local.slice(-4), 16))
-
-const routes = (): ReadonlyArray<string> =>
-  kernelTable("route").map(([, destination = "", , , , , , mask = ""]) => {
-    const prefix = Number.parseInt(mask, 16).toString(2).replaceAll("0", "").length
-    return `${Buffer.from(destination, "hex").reverse().join(".")}/${prefix}`
-  })
 
 function kernelTable(name: string): ReadonlyArray<ReadonlyArray<string>> {
   try {

@@ -118,6 +118,15 @@ export class NetworkView {
     return [...(this.#networks.get(id)?.services.values() ?? [])]
   }
 
+  endpoints(id: string): ReadonlyArray<Endpoint> {
+    return [...(this.#networks.get(id)?.endpoints.values() ?? [])].flatMap((ofService) => [...ofService.values()])
+  }
+
+  /** Whether a name is that of a service, or of a container on another node than this one. */
+  isNamedElsewhere(id: string, name: string, nodeId: string): boolean {
+    return this.#find(id, "named", name.toLowerCase()).some((one) => isService(one) || one.nodeId !== nodeId)
+  }
+
   /** The IDs of a node's containers that are no tasks. */
   attachedOn(nodeId: string): ReadonlyArray<string> {
     const containers = [...this.#networks.values()].flatMap(({ endpoints }) => [...(endpoints.get("")?.values() ?? [])])

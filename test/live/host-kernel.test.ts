@@ -3,10 +3,8 @@ import { readlink } from "node:fs/promises"
 import { promisify } from "node:util"
 import fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
-import { ingressPlaces } from "../../nodes/network/driver/ingress-network.ts"
-import { tableName } from "../../nodes/network/driver/virtual-ips.ts"
+import { hostPlaces } from "../../nodes/network/driver/wanted-host.ts"
 import { hostKernel } from "../../nodes/network/host/kernel.ts"
-import { tunnelTable } from "../../nodes/network/tunnel/device.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { Lan, within } from "../../testbed/lan.ts"
@@ -16,6 +14,7 @@ import { TestedHost, told } from "../nodes/network/host/host-world.ts"
 const hands = [
   "ip rule flush; ip rule add pref 32766 lookup main",
   "ip route flush table 56577",
+  "ip route flush table 56578",
   "ip neigh flush dev dd-ingress nud permanent",
   "iptables -F",
   "nft flush ruleset",
@@ -45,7 +44,7 @@ describe.skipIf(missingDockerd() !== undefined)("a host", () => {
     const sh = async (script: string) =>
       (await promisify(execFile)(...within(namespace, "sh", ["-c", `{ ${script}; } 2>&1; true`]))).stdout
     await sh("sysctl -qw net.ipv4.ip_forward=1; iptables -P FORWARD DROP; iptables -N DOCKER-USER")
-    await sh("iptables -A FORWARD -j DOCKER-USER")
+    await sh("iptables -A FORWARD -j DOCKER-USER; ip route add default via 10.77.0.1")
     const sleeper = spawn(...within(namespace, "sleep", ["1d"]))
     sleepers.push(sleeper)
     const { pid } = sleeper
@@ -54,7 +53,7 @@ describe.skipIf(missingDockerd() !== undefined)("a host", () => {
       const [its, own] = await Promise.all([`/proc/${pid}/ns/net`, "/proc/self/ns/net"].map((path) => readlink(path)))
       return its !== own
     })
-    const kernel = hostKernel({ ...ingressPlaces, tables: [tableName, tunnelTable], pid })
+    const kernel = hostKernel({ ...hostPlaces, pid })
     const addBridge = async (name: string, address: string) => {
       await sh(`ip link add ${name} type bridge && ip address add ${address} dev ${name} && ip link set ${name} up`)
     }

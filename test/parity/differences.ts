@@ -39,25 +39,9 @@ export const differences: ReadonlyArray<Difference> = [
     drydock: { client: { "reverse a virtual IP": "web.front" } },
   },
   {
-    difference:
-      "If a container on the same host has a name as its hostname, the name resolves only to such containers, even if a service or containers on other hosts have it too.",
-    reason: "The engine answers before it asks the cluster. `tasks.NAME` has all tasks",
-    drydock: {
-      client: {
-        "resolve member": "<address of pool@manager1 on front>",
-        "resolve near": "<address of near.1 on front>",
-      },
-    },
-  },
-  {
     difference: "The resolver option `ndots` is always 0 on overlay networks.",
     reason: "With it, the engine would not pass service names on",
     drydock: { "two-networks": { resolver: "nameserver 127.0.0.11\noptions timeout:1 ndots:0\nsearch example.test" } },
-  },
-  {
-    difference: "A task on an `--internal` network can reach servers on the hosts, at their addresses in that network.",
-    reason: "A known fault. Block it in the hosts' firewalls",
-    drydock: { internal: { "reach its host inside the subnet": "host" } },
   },
   {
     difference: "SCTP ports in ingress mode are refused.",

@@ -16,7 +16,7 @@ import { isOnHost } from "../data-path-address.ts"
 import type { EngineState } from "../engine-state.ts"
 import { systemAddress } from "../host-address.ts"
 import { ask } from "../platform/admission.ts"
-import { addressingBeside } from "../swarm-mode.ts"
+import { addressingBeside, freePool } from "../swarm-mode.ts"
 import { listResponse } from "./list-stream.ts"
 import type { LiveStatus } from "./status.ts"
 
@@ -64,9 +64,11 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
     swarm: {
       ...swarm,
       init: Effect.fnUntraced(function* (request) {
-        const free = yield* addressing
+        const isNew = !node.identity && config.engine.type === "docker"
+        const free: Partial<Addressing> =
+          (yield* addressing) ?? (isNew ? { pool: yield* freePool(options.engine.address) } : {})
         return yield* swarm.init(
-          yield* withDefaultAddresses(withPort(config, free?.port ?? ownPort()), withDataPath(request, free)),
+          yield* withDefaultAddresses(withPort(config, free.port ?? ownPort()), withDataPath(request, free)),
         )
       }),
       join: Effect.fnUntraced(function* (request) {
@@ -104,10 +106,10 @@ const withPort = (config: DaemonConfig, port: number | undefined): DaemonConfig 
     : config
 
 /** What is free, where the client has no wish. */
-const withDataPath = (request: InitRequest, free: Addressing | undefined): InitRequest => ({
+const withDataPath = (request: InitRequest, free: Partial<Addressing>): InitRequest => ({
   ...request,
-  ...(free && !request.dataPathPort && { dataPathPort: free.dataPathPort }),
-  ...(free?.pool &&
+  ...(free.dataPathPort && !request.dataPathPort && { dataPathPort: free.dataPathPort }),
+  ...(free.pool &&
     !request.defaultAddrPool?.length && { defaultAddrPool: [free.pool], subnetSize: request.subnetSize || 24 }),
 })
 

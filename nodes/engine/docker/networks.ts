@@ -6,6 +6,7 @@ import type { NetworkCreate } from "../../../core/model/network.ts"
 import { mtuOption } from "../../../core/model/network-mtu.ts"
 import { type ContainerPlace, correctPlaces } from "../../network/driver/container-places.ts"
 import type { Bridge, NetworkDriver } from "../../network/driver/driver.ts"
+import { bridgeName } from "../../network/driver/overlay.ts"
 import type { ContainerNetwork } from "../engine.ts"
 import type { ContainerInspect, ContainerListItem, Ipam, NetworkInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
@@ -49,7 +50,14 @@ export class Networks {
   }
 
   /** A container runs: it gets the virtual IPs of its networks, which are joined to those of other hosts. */
-  started({ Id, State, Config, HostConfig, NetworkSettings }: ContainerInspect): Effect.Effect<void, EngineError> {
+  started({
+    Id,
+    Name,
+    State,
+    Config,
+    HostConfig,
+    NetworkSettings,
+  }: ContainerInspect): Effect.Effect<void, EngineError> {
     const driver = this.#driver
     // One on the host's network has the host's rules.
     if (driver === undefined || !State.Running || HostConfig.NetworkMode === "host") return Effect.void
@@ -75,14 +83,21 @@ export class Networks {
       const nameServers = (Dns ?? []).filter((server) => !isOfCluster(server))
       const clusterServers = (Dns ?? []).filter(isOfCluster)
       const taskId = Config.Labels["com.docker.swarm.task.id"] ?? ""
+      const aliases = Object.values(NetworkSettings.Networks).flatMap(({ Aliases }) => Aliases ?? [])
+      const container = {
+        id: Id,
+        pid: State.Pid,
+        taskId,
+        networkIds,
+        addresses,
+        nameServers,
+        clusterServers,
+        engineNames: [Name.replace(/^\//, ""), Config.Hostname ?? "", ...aliases],
+        hasOtherNetworks: own.length < attached.size,
+      }
       return Effect.andThen(
         Effect.forEach(networkIds, (id) => this.#connect(id)),
-        correctPlaces(State.Pid, places).pipe(
-          Effect.ignore,
-          Effect.andThen(
-            driver.started({ id: Id, pid: State.Pid, taskId, networkIds, addresses, nameServers, clusterServers }),
-          ),
-        ),
+        correctPlaces(State.Pid, places).pipe(Effect.ignore, Effect.andThen(driver.started(container))),
       )
     })
   }
@@ -357,9 +372,6 @@ function bridge(id: string, name: string, spec: NetworkCreate, place?: Bridge): 
     }),
   }
 }
-
-/** Fits an interface's 15 characters. The same for all nodes of an engine, so that they cannot make the network twice at once. */
-const bridgeName = (id: string): string => `dd-${id.slice(0, 12)}`
 
 const isTaken = ({ status, message }: EngineError): boolean => status === 409 || message.includes("same bridge name")
 

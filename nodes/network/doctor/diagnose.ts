@@ -11,6 +11,8 @@ export interface NetworkReport {
   readonly hasNames?: boolean
   /** Other routes of its host into the network's subnet, as interface names. */
   readonly conflicts: ReadonlyArray<string>
+  /** The addresses of nodes that are in the network's subnet; absent before 0.4.0. */
+  readonly nodeAddresses?: ReadonlyArray<string>
   /** The network's addresses that its host and the containers there have; absent: an earlier release does not tell. */
   readonly addresses?: ReadonlyArray<string>
 }
@@ -69,7 +71,16 @@ export function diagnose(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<stri
       .filter((from) => from !== to && !to.report?.peers.some(({ nodeId }) => nodeId === from.nodeId))
       .map((from) => `${to.name} does not know that ${from.name} is on the network: the manager has not told it yet`),
   )
-  return [...own, ...unknown, ...twice(nodes), ...blocked(pairs), ...cut(pairs)]
+  return [...own, ...unknown, ...hiddenNodes(nodes), ...twice(nodes), ...blocked(pairs), ...cut(pairs)]
+}
+
+function hiddenNodes(nodes: ReadonlyArray<ExaminedNode>): ReadonlyArray<string> {
+  const [first, ...others] = new Set(nodes.flatMap(({ report }) => report?.nodeAddresses ?? []))
+  if (first === undefined) return []
+  const more = others.length > 0 ? ` (and ${others.length} more)` : ""
+  return [
+    `the network's subnet contains ${first}, the address of a node${more}: create the network with another --subnet`,
+  ]
 }
 
 /** Addresses that several hosts have. */

@@ -1,15 +1,20 @@
 import { createSocket } from "node:dgram"
 import * as Effect from "effect/Effect"
-import { contains, overlap, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
+import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
 import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
+import { directPeers } from "../driver/data-path.ts"
+import type { NetworkDriver } from "../driver/driver.ts"
 import { deviceName } from "../driver/overlay.ts"
+import { findCollision } from "../driver/underlay.ts"
+import { ownPeer } from "../driver/wanted-host.ts"
+import { readRoutes } from "../host/routes.ts"
 import { isNameServer } from "../names/exchange.ts"
+import { type Peer, vxlanPort } from "../record.ts"
 import type { NetworkView } from "../view.ts"
 import type { NetworkReport } from "./diagnose.ts"
-import { encodeProbe, largestProbe, probeSizes } from "./probe.ts"
+import { encodeProbe, largestProbe, probeSizes, smallestProbe } from "./probe.ts"
 
-/** The addresses of this host's containers on the cluster's networks. */
-export type ContainerAddresses = () => ReadonlyArray<string>
+type ExaminedDriver = Pick<NetworkDriver, "view" | "containerAddresses" | "answers" | "underlay">
 
 interface Entry {
   readonly mac?: string
@@ -26,12 +31,12 @@ interface Device {
 export class NetworkExaminer {
   readonly #nodeId: string
   readonly #view: NetworkView
-  readonly #containers: ContainerAddresses
+  readonly #driver: ExaminedDriver
 
-  constructor(nodeId: string, view: NetworkView, containers: ContainerAddresses) {
+  constructor(nodeId: string, driver: ExaminedDriver) {
     this.#nodeId = nodeId
-    this.#view = view
-    this.#containers = containers
+    this.#view = driver.view
+    this.#driver = driver
   }
 
   /** IDs of the networks that this node is on. */
@@ -42,8 +47,23 @@ export class NetworkExaminer {
   /** Whether a node is on a network that this one is on. */
   readonly isOn = (networkId: string, nodeId: string): boolean => this.#view.peer(networkId, nodeId) !== undefined
 
-  /** Sends probes to all hosts on the network; `isShort`: none that tell an MTU. */
-  readonly probe = (networkId: string, round: number, isShort = false): Effect.Effect<void> =>
+  /** The nodes on a network that VXLAN is to reach, and that do not answer the failure detector. */
+  readonly silentPeers = (networkId: string): ReadonlyArray<string> =>
+    this.#directPeers(networkId).flatMap(({ nodeId }) => (this.#driver.answers(nodeId) ? [] : [nodeId]))
+
+  /** Sends one small probe to each host that VXLAN is to reach. It starts no program, so an idle node can afford it. */
+  readonly ping = (networkId: string, round: number): Effect.Effect<void> =>
+    Effect.promise(async () => {
+      const own = this.#view.peer(networkId, this.#nodeId)
+      const vni = this.#view.network(networkId)?.Allocation?.VNI
+      const hosts = this.#directPeers(networkId).map(({ dataPathAddr }) => dataPathAddr)
+      if (own === undefined || vni === undefined || hosts.length === 0) return
+      const probe = encodeProbe(vni, { round, size: smallestProbe, address: withoutPrefix(own.address) })
+      await sendAll(own.dataPathAddr, own.dataPathPort ?? vxlanPort, hosts, [probe])
+    })
+
+  /** Sends probes of several sizes to all hosts that the network's device knows. */
+  readonly probe = (networkId: string, round: number): Effect.Effect<void> =>
     Effect.gen({ self: this }, function* () {
       const device = yield* this.#device(networkId)
       const address = this.#address(networkId, this.#nodeId)
@@ -51,8 +71,7 @@ export class NetworkExaminer {
       const { id, local, port } = device.linkinfo.info_data
       const entries = yield* this.#entries(networkId)
       const hosts = new Set(entries.flatMap(({ mac, dst }) => (mac === "00:00:00:00:00:00" && dst ? [dst] : [])))
-      const sizes = probeSizes(device.mtu)
-      const probes = (isShort ? sizes.slice(-1) : sizes).map((size) => encodeProbe(id, { round, size, address }))
+      const probes = probeSizes(device.mtu).map((size) => encodeProbe(id, { round, size, address }))
       yield* Effect.promise(() => sendAll(local, port, [...hosts], probes))
     }).pipe(Effect.ignore)
 
@@ -65,8 +84,10 @@ export class NetworkExaminer {
       const own = peers.find(({ nodeId }) => nodeId === this.#nodeId)
       const others = peers.filter(({ dataPathAddr }) => dataPathAddr !== own?.dataPathAddr)
       const network = this.#view.network(networkId)
-      // The ingress network has no names.
-      const server = network?.Spec.Ingress ? undefined : network?.Allocation?.IPAM.Config?.[0]?.Gateway
+      const { Subnet = "", Gateway } = network?.Allocation?.IPAM.Config?.[0] ?? {}
+      const collision = findCollision(Subnet, readRoutes(), this.#driver.underlay().nodeAddresses)
+      // The ingress network has no names. In a subnet that collides, the host would ask a machine of the underlay.
+      const server = network?.Spec.Ingress || collision ? undefined : Gateway
       const isEncrypted = network?.Spec.Options?.encrypted !== undefined
       return {
         ...(device && { device: { ...device.linkinfo.info_data, mtu: device.mtu } }),
@@ -77,10 +98,16 @@ export class NetworkExaminer {
           isTunnelled: isTunnelled || own?.isTunnelled === true || isEncrypted,
           received_bytes: largestProbe(macs, round, withoutPrefix(address)),
         })),
-        conflicts: yield* this.#conflicts(networkId, device?.master),
+        conflicts: [...new Set(collision?.routes.map((route) => route.device))],
+        nodeAddresses: collision?.nodeAddresses ?? [],
         ...(device?.master && { addresses: yield* this.#addresses(networkId, device.master) }),
       }
     })
+
+  #directPeers(networkId: string): ReadonlyArray<Peer> {
+    const own = ownPeer(this.#view, this.#nodeId, networkId)
+    return own ? directPeers(this.#view.network(networkId), own, this.#view.peers(networkId)) : []
+  }
 
   #address(networkId: string, nodeId: string): string {
     return withoutPrefix(this.#view.peer(networkId, nodeId)?.address ?? "")
@@ -110,23 +137,10 @@ export class NetworkExaminer {
     return Effect.map(hostCommand("ip", ["-j", "-4", "address", "show", "dev", bridge]), (text) => {
       const links: ReadonlyArray<{ readonly addr_info?: ReadonlyArray<{ readonly local: string }> }> = JSON.parse(text)
       const own = links.flatMap(({ addr_info = [] }) => addr_info.map(({ local }) => local))
-      return [...own, ...this.#containers()].filter((one) => {
+      return [...own, ...this.#driver.containerAddresses()].filter((one) => {
         const address = parseAddress(one)
         return subnet !== undefined && address !== undefined && contains(subnet, address)
       })
-    })
-  }
-
-  #conflicts(networkId: string, bridge: string | undefined): Effect.Effect<ReadonlyArray<string>, HostNetworkError> {
-    const subnet = parseCidr(this.#view.network(networkId)?.Allocation?.IPAM.Config?.[0]?.Subnet ?? "")
-    if (subnet === undefined) return Effect.succeed([])
-    return Effect.map(hostCommand("ip", ["-j", "route", "show"]), (text) => {
-      const routes: ReadonlyArray<{ readonly dst: string; readonly dev?: string }> = JSON.parse(text || "[]")
-      const others = routes.filter(({ dst, dev }) => {
-        const route = parseCidr(dst.includes("/") ? dst : `${dst}/32`)
-        return dev !== bridge && !dev?.startsWith(`dd-${networkId.slice(0, 12)}`) && route && overlap(route, subnet)
-      })
-      return [...new Set(others.flatMap(({ dev }) => dev ?? []))]
     })
   }
 }
@@ -140,7 +154,7 @@ const sendAll = (
 ): Promise<void> =>
   new Promise((resolve) => {
     const socket = createSocket("udp4")
-    socket.once("error", () => resolve())
+    socket.once("error", () => socket.close(resolve))
     socket.bind(0, local, async () => {
       const sent = hosts.flatMap((host) =>
         probes.map((probe) => new Promise((done) => socket.send(probe, port, host, done))),

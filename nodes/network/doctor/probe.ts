@@ -11,8 +11,10 @@ export interface Probe {
   readonly address: string
 }
 
+export const smallestProbe = 100
+
 /** What shorter probes than a full one tell: the MTU that would do. */
-const sizes = [1_400, 1_350, 1_300, 1_200, 100]
+const sizes = [1_400, 1_350, 1_300, 1_200, smallestProbe]
 
 export const probeSizes = (mtu: number): ReadonlyArray<number> => [mtu, ...sizes.filter((size) => size < mtu)]
 

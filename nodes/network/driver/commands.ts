@@ -20,7 +20,7 @@ export interface CommandPlace {
 
 /** Runs a program. Succeeds with what it printed. */
 export const hostCommand = (
-  program: "ip" | "bridge" | "nft" | "iptables" | "tee" | "sh",
+  program: "ip" | "bridge" | "nft" | "iptables" | "conntrack" | "tee" | "sh",
   args: ReadonlyArray<string>,
   { input = "", pid, namespace = pid === undefined ? undefined : `/proc/${pid}/ns/net` }: CommandPlace = {},
 ): Effect.Effect<string, HostNetworkError> =>

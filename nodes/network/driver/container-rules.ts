@@ -13,24 +13,19 @@ export interface ContainerRulesOptions {
 /** The rules of virtual IPs in this host's containers. They are changed one after the other, and do not wait for changes of devices. */
 export class ContainerRules {
   readonly #options: ContainerRulesOptions
-  /** Those that have the rules of their networks from this process, and from one before it. */
+  /** Those that have the rules of their networks from this process. */
   readonly #ruled = new WeakSet<AttachedContainer>()
-  readonly #inherited = new WeakSet<AttachedContainer>()
   readonly #one = Semaphore.makeUnsafe(1)
 
   constructor(options: ContainerRulesOptions) {
     this.#options = options
   }
 
-  has(container: AttachedContainer): boolean {
-    return this.#ruled.has(container) || this.#inherited.has(container)
-  }
-
   /** To a container that runs now. One that was there before this process has rules, which hold until the managers have told what there is. */
   give(container: AttachedContainer): Effect.Effect<void> {
-    if (this.#options.view.revision > 0) return this.#one.withPermit(this.#give(container))
-    this.#inherited.add(container)
-    return Effect.void
+    if (this.#options.view.revision === 0) return Effect.void
+    // The rules are written when it is its turn: the view may change meanwhile.
+    return this.#one.withPermit(Effect.suspend(() => this.#give(container)))
   }
 
   /** Those for these virtual IPs, by network, have changed; containers that have none of this process get all. */

@@ -7,6 +7,8 @@ import type { RecordChanges } from "../record.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
 import type { HostNetworkError } from "./commands.ts"
+import type { HostFeatures } from "./support.ts"
+import type { Underlay } from "./underlay.ts"
 
 export interface NetworkDriverOptions {
   readonly nodeId: string
@@ -16,6 +18,13 @@ export interface NetworkDriverOptions {
   readonly publishAddr: string
   /** How the host itself finds names. */
   readonly resolver: () => HostResolver
+  /** Whom containers ask for outside names; none: whom the host asks. */
+  readonly nameServers: ReadonlyArray<string>
+  /** The daemon's, by which it finds its name server again. */
+  readonly dataDir: string
+  readonly features: HostFeatures
+  /** What the node knows of the other nodes, besides those on its networks. */
+  readonly underlay: () => Underlay
   readonly warn: (message: string) => void
   /** Where the networks are made; this host's own unless said otherwise. */
   readonly kernel?: HostKernel
@@ -37,8 +46,8 @@ export interface Bridge {
 
 /**
  * Makes this host's bridges parts of the cluster's networks: VXLAN devices between hosts, virtual IPs in the containers, a name server
- * on each network. It is made from what the node believes, so every call may be repeated. When the scope ends, only the name servers
- * go: containers run on without their daemon.
+ * on each network. It is made from what the node believes, so every call may be repeated. All of it stays when the scope
+ * ends: containers run on without their daemon.
  */
 export interface NetworkDriver {
   readonly view: NetworkView
@@ -59,6 +68,10 @@ export interface NetworkDriver {
   readonly leave: Effect.Effect<void>
   readonly started: (container: AttachedContainer) => Effect.Effect<void>
   readonly stopped: (containerId: string) => void
+  /** Whether a node answers the failure detector. */
+  readonly answers: (nodeId: string) => boolean
+  /** With the addresses of the nodes on this one's networks. */
+  readonly underlay: () => Underlay
   /** Of those that run, on all networks. */
   readonly containerAddresses: () => ReadonlyArray<string>
 }

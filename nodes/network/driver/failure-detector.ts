@@ -1,77 +1,123 @@
 import { connect } from "node:net"
 import * as Effect from "effect/Effect"
 
-/** The other nodes and where each answers on the cluster's networks, by node ID. */
-export type PeerAddresses = ReadonlyMap<string, string>
+/** The other nodes by ID, and the address at which each answers on every network that it shares with this one. */
+export type PeerAddresses = ReadonlyMap<string, ReadonlyArray<string>>
+
+export interface Probe {
+  readonly nodeId: string
+  readonly address: string
+}
 
 const interval_ms = 1_000
-const patience_ms = 1_000
-/** Where containers ask for names. */
-const port = 53
+const timeout_ms = 1_000
+export const probePort = 53
 /** So often in a row a node must not answer. */
 const misses_max = 2
-/** In one interval. Of more nodes, each is asked less often. */
-const probes_max = 100
+/** In one interval. Of more nodes, each is probed less often. */
+const nodes_max = 100
+/** How many intervals an address is remembered after it was last probed. */
+const memory_rounds = 600
 
-/** Which nodes do not answer. One that has never answered proves nothing: something may forbid the question. */
+/**
+ * Which nodes do not answer. A node is lost only if it is silent on all networks, because one network may be broken on
+ * a healthy host. An address that has never answered proves nothing: a firewall may forbid the probe.
+ */
 export class FailureDetector {
-  /** How often in a row each address that has answered once has not. */
-  #misses = new Map<string, number>()
+  /** For each address that has answered once: how often in a row it has not, and the round of its last probe. */
+  readonly #answered = new Map<string, { misses: number; round: number }>()
+  #round = 0
   #turn = 0
+  /** How often each node was probed. */
+  readonly #visits = new Map<string, number>()
 
-  /** Whom to ask next. */
-  next(peers: PeerAddresses): ReadonlyArray<string> {
-    const addresses = [...new Set(peers.values())]
-    this.#misses = new Map([...this.#misses].filter(([address]) => addresses.includes(address)))
-    return Array.from({ length: Math.min(addresses.length, probes_max) }, () => {
-      return addresses[this.#turn++ % addresses.length] ?? ""
-    })
+  /** The probes of the next round. */
+  next(peers: PeerAddresses): ReadonlyArray<Probe> {
+    this.#round++
+    for (const [key, { round }] of this.#answered) if (round < this.#round - memory_rounds) this.#answered.delete(key)
+    for (const nodeId of this.#visits.keys()) if (!peers.has(nodeId)) this.#visits.delete(nodeId)
+    const nodes = [...peers.keys()]
+    const due = Array.from(
+      { length: Math.min(nodes.length, nodes_max) },
+      () => nodes[this.#turn++ % nodes.length] ?? "",
+    )
+    return due.flatMap((nodeId) => this.#probes(nodeId, peers.get(nodeId) ?? []))
   }
 
-  heard(address: string, isThere: boolean): void {
-    const missed = this.#misses.get(address)
-    if (isThere) this.#misses.set(address, 0)
-    else if (missed !== undefined) this.#misses.set(address, missed + 1)
+  heard(probe: Probe, isThere: boolean): void {
+    const misses = isThere ? 0 : this.#misses(probe)
+    if (misses !== undefined) this.#answered.set(key(probe), { misses: isThere ? 0 : misses + 1, round: this.#round })
   }
 
   /** The IDs of the nodes that do not answer. */
   unreachable(peers: PeerAddresses): ReadonlyArray<string> {
-    return [...peers].flatMap(([nodeId, address]) => ((this.#misses.get(address) ?? 0) >= misses_max ? [nodeId] : []))
+    return [...peers].flatMap(([nodeId, addresses]) => {
+      const misses = addresses.flatMap((address) => this.#misses({ nodeId, address }) ?? [])
+      return !misses.includes(0) && misses.some((count) => count >= misses_max) ? [nodeId] : []
+    })
+  }
+
+  /** Whether a node has answered its last probe on some network. */
+  answers(peers: PeerAddresses, nodeId: string): boolean {
+    return (peers.get(nodeId) ?? []).some((address) => this.#misses({ nodeId, address }) === 0)
+  }
+
+  /** A node's addresses take turns, until one misses: then all are probed. */
+  #probes(nodeId: string, addresses: ReadonlyArray<string>): ReadonlyArray<Probe> {
+    const visit = this.#visits.get(nodeId) ?? 0
+    this.#visits.set(nodeId, visit + 1)
+    const oneOf = (some: ReadonlyArray<Probe>) => some[visit % some.length] ?? []
+    const all = addresses.map((address) => ({ nodeId, address }))
+    const known = all.filter((probe) => this.#misses(probe) !== undefined)
+    const unknown = all.filter((probe) => this.#misses(probe) === undefined)
+    const isSuspect = known.some((probe) => this.#misses(probe) !== 0)
+    return [isSuspect ? known : oneOf(known), oneOf(unknown)].flat()
+  }
+
+  #misses(probe: Probe): number | undefined {
+    return this.#answered.get(key(probe))?.misses
   }
 }
 
+const key = ({ nodeId, address }: Probe): string => `${nodeId} ${address}`
+
 /**
- * Asks the other nodes every second whether they are there, over the networks that carry what containers send: connections to a node that is lost
- * end sooner than the managers can know of it, and also while there is no leader. `tell` hears every second which nodes do not answer.
+ * Probes the other nodes every second, over the networks that carry what containers send. So a lost node gets no new
+ * connections sooner than the managers can know of it, and also while there is no leader. `report` is called every
+ * second with the nodes that do not answer.
  */
 export const detectFailures = (
+  detector: FailureDetector,
   peersNow: () => PeerAddresses,
-  tell: (unreachable: ReadonlyArray<string>) => void,
-): Effect.Effect<never> => {
-  const detector = new FailureDetector()
-  const round = Effect.suspend(() => {
-    const peers = peersNow()
-    const ask = (address: string) =>
-      Effect.map(answers(address), (isThere) => {
-        detector.heard(address, isThere)
-      })
-    return Effect.forEach(detector.next(peers), ask, { concurrency: "unbounded", discard: true }).pipe(
-      Effect.andThen(Effect.sync(() => tell(detector.unreachable(peers)))),
-    )
+  report: (unreachable: ReadonlyArray<string>) => void,
+): Effect.Effect<never> =>
+  Effect.callback(() => {
+    let timer: NodeJS.Timeout | undefined
+    let isOver = false
+    const round = async (): Promise<void> => {
+      const began = performance.now()
+      const probes = detector.next(peersNow())
+      await Promise.all(probes.map(async (probe) => detector.heard(probe, await answers(probe.address))))
+      if (isOver) return
+      report(detector.unreachable(peersNow()))
+      timer = setTimeout(round, Math.max(0, began + interval_ms - performance.now()))
+    }
+    void round()
+    return Effect.sync(() => {
+      isOver = true
+      clearTimeout(timer)
+    })
   })
-  return Effect.forever(Effect.all([round, Effect.sleep(interval_ms)], { concurrency: 2 }))
-}
 
 /** Whether a host answers, if only that nobody listens there: its kernel does that, also while its daemon is down. */
-const answers = (host: string): Effect.Effect<boolean> =>
-  Effect.callback((resume) => {
-    const socket = connect({ host, port })
+const answers = (host: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port: probePort })
     const settle = (isThere: boolean): void => {
       socket.destroy()
-      resume(Effect.succeed(isThere))
+      resolve(isThere)
     }
-    socket.setTimeout(patience_ms, () => settle(false))
+    socket.setTimeout(timeout_ms, () => settle(false))
     socket.on("connect", () => settle(true))
     socket.on("error", (error: NodeJS.ErrnoException) => settle(error.code === "ECONNREFUSED"))
-    return Effect.sync(() => socket.destroy())
   })

@@ -1,16 +1,16 @@
 import * as Effect from "effect/Effect"
 import { addressText, macOf, withoutPrefix } from "../../../core/ip.ts"
 import { unnumbered } from "../host/changes.ts"
-import type { KernelOptions } from "../host/kernel.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
 import type { Peer } from "../record.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "./commands.ts"
-import { dataPathOf, directPeers, mtuOf } from "./data-path.ts"
+import { dataPathOf, mtuOf } from "./data-path.ts"
 import { deviceName, vxlanDevice } from "./overlay.ts"
 import { ingressContainerRules, ingressInterface, ingressMark, markOf, publishedPortRules } from "./published-ports.ts"
+import { earlierConnectionRules, sourcePortRange, zoneRules, zonesTable } from "./source-ports.ts"
 import { tableName } from "./virtual-ips.ts"
 
 export interface IngressNetworkOptions {
@@ -20,6 +20,8 @@ export interface IngressNetworkOptions {
   /** The address that ports are published on. */
   readonly host: string
   readonly tunnel: FrameTunnel
+  /** Whether the kernel has conntrack zones. */
+  readonly hasZones: boolean
 }
 
 /** A container that may be behind a published port. */
@@ -38,16 +40,18 @@ export interface IngressNetwork {
   readonly parts: (routes: ReadonlyArray<IngressRoute>, have: HostState) => WantedHost
   /** Gives a container its place on the network, if its task has one. */
   readonly attach: (container: PublishedContainer) => Effect.Effect<void, HostNetworkError>
-  /** Where other nodes answer on this network, by node ID; empty while it is not there. */
-  readonly peers: () => ReadonlyMap<string, string>
+  readonly isAttached: (container: PublishedContainer) => boolean
+  /** Whether this node has only a range of the source ports, because the tasks of some node have no zones. */
+  readonly dividesSourcePorts: () => boolean
 }
 
-const bridge = "dd-ingress"
+export const ingressBridge = "dd-ingress"
+const bridge = ingressBridge
 /** Its VXLAN device. */
 export const ingressDevice = deviceName("ingress")
 
 /** Where a node answers on the bridge: the host may use the ingress network's own addresses for something else. */
-const linkLocal = (address: string): string => `fe80::${address}`
+export const linkLocal = (address: string): string => `fe80::${address}`
 
 const mark = `0x${ingressMark.toString(16)}`
 
@@ -61,14 +65,10 @@ const looseReversePath = "2"
 /** The engine switches it on when it begins. */
 const forwarding = "net/ipv4/ip_forward"
 
-/** Where the network is in the kernel. */
-export const ingressPlaces: Pick<KernelOptions, "ingress" | "routingTable" | "settings"> = {
-  ingress: bridge,
-  routingTable: ingressMark,
-  settings: [reversePath, forwarding],
-}
+/** The kernel settings that the network needs. */
+export const ingressSettings: ReadonlyArray<string> = [reversePath, forwarding]
 
-export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOptions): IngressNetwork {
+export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: IngressNetworkOptions): IngressNetwork {
   /** The host's ends of containers' interfaces; undefined while there is no network. */
   let ports: Set<string> | undefined
   /** Whether packets were forwarded when this was looked at first. */
@@ -93,6 +93,8 @@ export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOp
     return { network, vni: allocation.VNI, subnet, node, address, peers, nodes }
   }
 
+  const dividesSourcePorts = (): boolean => place()?.peers.some((peer) => !peer.takesAnySourcePort) ?? false
+
   const parts = (routes: ReadonlyArray<IngressRoute>, have: HostState): WantedHost => {
     const here = place()
     forwards ||= have.settings.get(forwarding) === "1"
@@ -115,7 +117,7 @@ export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOp
     // Also those that get no new connections any more: the open ones go on.
     const known = view.byNetwork().get(network.ID) ?? []
     const endpoints = known.flatMap((one) => (one.kind === "endpoint" && one.address !== "" ? [one.address] : []))
-    const sourcePorts = sourcePortsOf(nodes.indexOf(address))
+    const sourcePorts = dividesSourcePorts() ? sourcePortRange(nodes.indexOf(address)) : undefined
     const addresses = new Set([unnumbered, addressText(`${linkLocal(address)}/64`)])
     return {
       devices: new Map([
@@ -140,6 +142,7 @@ export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOp
     const state = [address, ...here.nodes].join(" ")
     const device = deviceOf(id)
     if (attached.get(container) === state && ports.has(device)) return
+    const isInherited = !attached.has(container) && ports.has(device)
     const mtu = mtuOf(here.network)
     const peer = `peer name ${ingressInterface} address ${macOf(address)} mtu ${mtu} netns ${pid}`
     yield* Effect.ignore(batch([`link add ${device} mtu ${mtu} type veth ${peer}`]))
@@ -168,18 +171,16 @@ export function makeIngressNetwork({ view, own, host, tunnel }: IngressNetworkOp
       yield* hostCommand("ip", ["-j", "route", "get", "192.0.2.1"], { pid }),
     )
     if (route?.prefsrc === undefined) return
-    yield* applyRules(ingressContainerRules(address, route.prefsrc, here.nodes), pid)
+    const tables = [ingressContainerRules(address, route.prefsrc, here.nodes)]
+    if (hasZones) tables.push(zoneRules(ingressInterface, here.nodes))
+    if (hasZones && isInherited && !(yield* hostCommand("nft", ["list", "tables"], { pid })).includes(zonesTable))
+      tables.push(earlierConnectionRules(ingressInterface, here.nodes))
+    yield* applyRules(tables.join("\n"), pid)
     attached.set(container, state)
-    ports.add(device)
+    ports?.add(device)
   })
 
-  const peers = (): ReadonlyMap<string, string> => {
-    const here = ports && place()
-    const others = here ? directPeers(here.network, here.node, here.peers) : []
-    return new Map(others.map(({ nodeId, address }) => [nodeId, `${linkLocal(withoutPrefix(address))}%${bridge}`]))
-  }
-
-  return { parts, attach, peers }
+  return { parts, attach, dividesSourcePorts, isAttached: (container) => attached.has(container) }
 }
 
 const batch = (lines: ReadonlyArray<string>, pid?: number): Effect.Effect<string, HostNetworkError> =>
@@ -187,9 +188,3 @@ const batch = (lines: ReadonlyArray<string>, pid?: number): Effect.Effect<string
 
 /** The host's end of a container's interface; fits an interface's 15 characters. */
 const deviceOf = (containerId: string): string => `di-${containerId.slice(0, 12)}`
-
-/** One of sixteen ranges. */
-function sourcePortsOf(node: number): string {
-  const first = 1024 + (node % 16) * 4032
-  return `${first}-${first + 4031}`
-}

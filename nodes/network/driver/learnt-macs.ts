@@ -1,4 +1,5 @@
 import { addressOfMac, macOf, withoutPrefix } from "../../../core/ip.ts"
+import type { HostEvent } from "../host/watch.ts"
 import type { Peer } from "../record.ts"
 import type { NetworkView } from "../view.ts"
 
@@ -21,4 +22,15 @@ export function outdatedMacs(
     const nodeId = nodes.get(mac) ?? view.endpointAt(networkId, address)?.nodeId
     return nodeId !== undefined && hosts.get(nodeId) === host ? [] : [mac]
   })
+}
+
+/** Whether what a VXLAN device has just learnt may be wrong. Through a tunnel it always may: hosts have other addresses there. */
+export function isMislearnt(view: NetworkView, { device, mac, host }: Extract<HostEvent, { type: "learnt" }>): boolean {
+  const name = device.slice("dv-".length)
+  const id = view.networks.find((one) => (view.network(one)?.Spec.Ingress ? name === "ingress" : one.startsWith(name)))
+  const address = addressOfMac(mac)
+  if (id === undefined || address === undefined) return false
+  const owner = view.endpointAt(id, address)?.nodeId
+  const peer = owner ? view.peer(id, owner) : view.peers(id).find((one) => withoutPrefix(one.address) === address)
+  return peer?.dataPathAddr !== host
 }

@@ -12,6 +12,9 @@ const prefix = "dv-"
 /** Of a network's VXLAN device; fits an interface's 15 characters. */
 export const deviceName = (networkId: string): string => `${prefix}${networkId.slice(0, 12)}`
 
+/** Of the engine's bridge of a network. The same for all nodes of an engine, so that they cannot make the network twice at once. */
+export const bridgeName = (networkId: string): string => `dd-${networkId.slice(0, 12)}`
+
 export interface Overlay {
   readonly view: NetworkView
   readonly network: Network
@@ -49,8 +52,8 @@ export const overlayDevices = (overlay: Overlay): WantedHost["devices"] => {
   ])
 }
 
-/** The engine's bridges of networks. */
-const enginesBridge = /^dd-[a-z0-9]{12}$/
+/** Whether a device is the engine's bridge of a network. */
+export const isEngineBridge = (name: string): boolean => /^dd-[a-z0-9]{12}$/.test(name)
 
 /**
  * What was left of networks that the node is not on: no bridge keeps an address there, and none is joined to those of other hosts. The engine keeps a
@@ -58,7 +61,7 @@ const enginesBridge = /^dd-[a-z0-9]{12}$/
  */
 export function leftovers(have: HostState, isOn: (device: string) => boolean): WantedHost["devices"] {
   const names = [...have.devices.keys()]
-  const bridges = names.filter((name) => enginesBridge.test(name) && !isOn(name.replace("dd-", prefix)))
+  const bridges = names.filter((name) => isEngineBridge(name) && !isOn(name.replace("dd-", prefix)))
   const joined = names.filter((name) => name.startsWith(prefix) && !isOn(name))
   return new Map<string, WantedDevice | "gone">([
     ...bridges.map((name) => [name, { addresses: new Set<string>() }] as const),
@@ -68,4 +71,4 @@ export function leftovers(have: HostState, isOn: (device: string) => boolean): W
 
 /** Bridges of the cluster's networks that are not among those that the engine knows. */
 export const strayBridges = (devices: HostState["devices"], known: ReadonlySet<string>): ReadonlyArray<string> =>
-  [...devices.keys()].filter((name) => enginesBridge.test(name) && !known.has(name))
+  [...devices.keys()].filter((name) => isEngineBridge(name) && !known.has(name))

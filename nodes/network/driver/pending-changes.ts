@@ -12,12 +12,18 @@ export class PendingChanges {
   readonly moved = new Map<string, Set<string>>()
   /** Virtual IPs with other endpoints, or another service. */
   readonly virtualIps = new Map<string, Set<string>>()
+  /** Virtual IPs whose UDP flows may lead nowhere: they are new, or have lost an endpoint. */
+  readonly staleFlows = new Map<string, Set<string>>()
 
   /** `view`: with these changes in it. */
   note(view: NetworkView, changes: ReadonlyArray<AppliedRecord>): void {
     for (const { before, after } of changes) {
       const hasMoved = placeOf(before) !== placeOf(after)
       if (before?.kind === "peer" && after === undefined) this.left.add(before.networkId)
+      if (after?.kind === "service" && (before?.kind !== "service" || before.virtualIp !== after.virtualIp))
+        add(this.staleFlows, after.networkId, after.virtualIp)
+      if (before?.kind === "endpoint" && (hasMoved || (before === after && view.unreachable.has(before.nodeId))))
+        add(this.staleFlows, before.networkId, view.service(before.networkId, before.serviceId)?.virtualIp)
       for (const record of [before, after]) {
         if (record?.kind === "network" || (record?.kind === "peer" && after)) this.overlays.add(record.networkId)
         if (record?.kind === "service") add(this.virtualIps, record.networkId, record.virtualIp)

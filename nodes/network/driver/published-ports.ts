@@ -10,15 +10,12 @@ export interface PublishedPorts {
   /** The address that ports are published on; "::" and "0.0.0.0": all of this host's. */
   readonly host: string
   readonly routes: ReadonlyArray<IngressRoute>
-  /** Source ports for connections that this host forwards: other hosts take others, so that an endpoint can tell them apart. */
-  readonly sourcePorts: string
+  /** The range of source ports for connections that this host forwards (source-ports.ts). Undefined: clients keep theirs. */
+  readonly sourcePorts: string | undefined
 }
 
 /** The packet mark, and the number of the routing table, of what this host sends to the ingress network. */
 export const ingressMark = 0xdd01
-
-/** How long a UDP client whose task has ended is left to the daemon: until the kernel has forgotten its old endpoint. */
-const moved = "130s"
 
 /**
  * The nftables rules of a host: a new connection to a published port goes to one of the service's active endpoints, in turn, and keeps its source
@@ -30,33 +27,24 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }
   const own = `ip daddr != 127.0.0.0/8 ${isEverywhere ? "fib daddr type local" : `ip daddr ${host}`}`
   const isOwnPort = ({ protocol, publishedPort }: IngressRoute): string => `${own} ${protocol} dport ${publishedPort}`
   const forwarded = routes.flatMap((route) => {
-    const { protocol, targets } = route
+    const { targets } = route
     const addresses = targets.flatMap(({ address }) => address ?? [])
     if (!isIpv4 || targets.length === 0 || addresses.length < targets.length) return []
-    return [{ protocol, isOwn: isOwnPort(route), targets, addresses }]
+    return [{ isOwn: isOwnPort(route), targets }]
   })
   // Who gets no answer asks again: by then there may be a task.
   const opening = isIpv4 ? routes.filter(({ isOpening }) => isOpening) : []
   const redirect = forwarded.flatMap(({ isOwn, targets }) => balancingRules(targets).map((rule) => `${isOwn} ${rule}`))
   const mark = forwarded.map(({ isOwn }) => `${isOwn} meta mark set ${ingressMark}`)
-  const datagrams = new Set(forwarded.flatMap(({ protocol, addresses }) => (protocol === "udp" ? addresses : [])))
-  const isGone = datagrams.size === 0 ? "" : `ip daddr != { ${[...datagrams].join(", ")} } `
-  const move = `ip daddr ${subnet} ct status dnat meta l4proto udp ${isGone}add @moved { ip saddr . udp sport . ct original proto-dst timeout ${moved} }`
+  const divide = (protocol: string): string =>
+    `oifname ${bridge} ct status dnat meta l4proto ${protocol} snat to :${sourcePorts}`
   return table(tableName, [
-    "set moved {",
-    "type ipv4_addr . inet_service . inet_service",
-    "flags dynamic, timeout",
-    "}",
     ...chain("nat hook prerouting priority -101", redirect),
     ...chain("nat hook output priority -101", redirect),
     // The subnet has no route on the host: it may be that of somebody else around here.
-    ...chain("filter hook prerouting priority -90", [
-      `ip daddr ${subnet} ct status dnat meta mark set ${ingressMark}`,
-      move,
-    ]),
+    ...chain("filter hook prerouting priority -90", [`ip daddr ${subnet} ct status dnat meta mark set ${ingressMark}`]),
     ...chain("route hook output priority -150", mark),
     ...chain("filter hook output priority -90", [
-      move,
       // Where somebody has removed the way to the ingress network, clients are to ask again, not to give up.
       `icmp type destination-unreachable ct state related ct reply ip saddr ${subnet} drop`,
     ]),
@@ -64,16 +52,7 @@ export function publishedPortRules({ bridge, subnet, host, routes, sourcePorts }
       "filter hook prerouting priority -150",
       opening.map((route) => `iifname != lo ${isOwnPort(route)} ct state new drop`),
     ),
-    // Past connection tracking, a datagram comes to the daemon.
-    ...chain("filter hook prerouting priority -300", ["ip saddr . udp sport . udp dport @moved notrack"]),
-    ...chain("filter hook output priority -300", [
-      "ip saddr . udp sport . udp dport @moved notrack",
-      "ip daddr . udp dport . udp sport @moved notrack",
-    ]),
-    ...chain(
-      "nat hook postrouting priority 110",
-      ["tcp", "udp"].map((one) => `oifname ${bridge} ct status dnat meta l4proto ${one} snat to :${sourcePorts}`),
-    ),
+    ...chain("nat hook postrouting priority 110", sourcePorts === undefined ? [] : ["tcp", "udp"].map(divide)),
     // Nothing but published ports leads into the ingress network, and nothing out of it.
     ...chain("filter hook forward priority 0", [
       `meta mark ${ingressMark} oifname != ${bridge} drop`,
@@ -123,7 +102,7 @@ export function ingressContainerRules(address: string, local: string, nodes: Rea
   ])
 }
 
-/** A table's rules in place of those that it had. Its sets keep their elements. */
+/** A table's rules in place of those that it had. */
 const table = (name: string, lines: ReadonlyArray<string>): string =>
   [`table ip ${name} {}`, `flush table ip ${name}`, `table ip ${name} {`, ...lines, "}"].join("\n")
 

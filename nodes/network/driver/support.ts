@@ -1,22 +1,26 @@
 import { spawnSync } from "node:child_process"
 import { accessSync, constants } from "node:fs"
 
+import { isolationRules } from "./isolation.ts"
 import { ingressContainerRules, publishedPortRules } from "./published-ports.ts"
+import { zoneRules } from "./source-ports.ts"
 
 const programs = ["ip", "bridge", "nft", "nsenter", "unshare"] as const
 
 /** Why this host cannot join its networks to those of others: what is missing, and what to do about it. Undefined: it can. */
 export function missingForOverlay(): { readonly missing: string; readonly fix: string } | undefined {
   if (process.getuid?.() !== 0) return { missing: "root's rights", fix: "run the daemon as root" }
-  const folders = (process.env.PATH ?? "").split(":").concat("/usr/sbin", "/sbin")
-  const absent = programs.filter((program) => !folders.some((folder) => isProgram(`${folder}/${program}`)))
+  const absent = programs.filter((program) => !isInstalled(program))
   if (absent.length > 0) return { missing: absent.join(", "), fix: "install iproute2, nftables and util-linux" }
   // What the daemon will ask of the kernel, in a network namespace that ends with the command.
   const ports = { bridge: "none", subnet: "10.0.0.0/24", host: "::", sourcePorts: "1024-2047" }
   const targets = [{ nodeId: "", taskId: "", port: 80, address: "10.0.0.2" }]
   const routes = [{ protocol: "tcp" as const, publishedPort: 80, targets }]
-  const input = `${publishedPortRules({ ...ports, routes })}\n${ingressContainerRules("10.0.0.2", "10.0.1.2", ["10.0.0.3"])}`
-  const tried = spawnSync("unshare", ["--net", "nft", "-f", "-"], { input, encoding: "utf8" })
+  const tried = tryRules([
+    publishedPortRules({ ...ports, routes }),
+    ingressContainerRules("10.0.0.2", "10.0.1.2", ["10.0.0.3"]),
+    isolationRules(["none"], "other"),
+  ])
   if (tried.status === 0) {
     const vxlan = "link add dv type vxlan id 1 dstport 4789".split(" ")
     const isThere = spawnSync("unshare", ["--net", "ip", ...vxlan]).status === 0
@@ -27,6 +31,41 @@ export function missingForOverlay(): { readonly missing: string; readonly fix: s
     missing: `a kernel that takes its rules (${reason})`,
     fix: "load nf_tables and nf_nat, or upgrade the kernel",
   }
+}
+
+/** What a host may lack without losing its networks. */
+export interface HostFeatures {
+  /** The program that removes entries of the kernel's connection tracking. */
+  readonly hasConntrack: boolean
+  /** Whether the kernel's connection tracking has zones. */
+  readonly hasZones: boolean
+}
+
+export const hostFeatures = (): HostFeatures => ({
+  hasConntrack: spawnSync("conntrack", ["--version"]).status === 0,
+  hasZones: tryRules([zoneRules("none", ["10.0.0.3"])]).status === 0,
+})
+
+/** What each missing feature costs, and what to do about it. */
+export function missingFeatures(
+  features: HostFeatures,
+): ReadonlyArray<{ readonly what: string; readonly fix: string }> {
+  const udp = features.hasZones
+    ? "when a task ends, the UDP clients of its service's other tasks may be moved too"
+    : "UDP clients that keep their socket go on sending to a task that has ended"
+  const zones = "the kernel has no conntrack zones: each node forwards only 4032 connections from one address to a task"
+  return [
+    ...(features.hasConntrack ? [] : [{ what: `there is no conntrack: ${udp}`, fix: "install conntrack" }]),
+    ...(features.hasZones ? [] : [{ what: zones, fix: "use a kernel with CONFIG_NF_CONNTRACK_ZONES" }]),
+  ]
+}
+
+const tryRules = (tables: ReadonlyArray<string>) =>
+  spawnSync("unshare", ["--net", "nft", "-f", "-"], { input: tables.join("\n"), encoding: "utf8" })
+
+function isInstalled(program: string): boolean {
+  const folders = (process.env.PATH ?? "").split(":").concat("/usr/sbin", "/sbin")
+  return folders.some((folder) => isProgram(`${folder}/${program}`))
 }
 
 function isProgram(path: string): boolean {

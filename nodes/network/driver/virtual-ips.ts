@@ -16,6 +16,9 @@ export const virtualIpRules = (view: NetworkView, networkIds: ReadonlyArray<stri
     "set refused { type ipv4_addr; }",
     "chain output { type nat hook output priority -100; ip daddr vmap @services; }",
     "chain refuse { type filter hook output priority 0; ip daddr @refused reject with icmp type port-unreachable; }",
+    // For packets that the container forwards, as a VPN gateway does.
+    "chain prerouting { type nat hook prerouting priority -100; ip daddr vmap @services; }",
+    "chain forward { type filter hook forward priority 0; ip daddr @refused reject with icmp type port-unreachable; }",
     "}",
     ...networkIds.flatMap((id) => view.services(id).flatMap(({ virtualIp }) => rulesOf(view, id, virtualIp))),
   ].join("\n")

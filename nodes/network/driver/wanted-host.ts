@@ -1,12 +1,28 @@
+import { withoutPrefix } from "../../../core/ip.ts"
+import type { Network } from "../../../core/model/network.ts"
+import type { KernelOptions } from "../host/kernel.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
 import type { Peer } from "../record.ts"
-import { tunnelParts } from "../tunnel/device.ts"
+import { tunnelParts, tunnelTable } from "../tunnel/device.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
 import { dataPathOf } from "./data-path.ts"
-import { type IngressNetwork, ingressDevice } from "./ingress-network.ts"
-import { deviceName, leftovers, overlayDevices } from "./overlay.ts"
+import { flowsTable } from "./flow-mover.ts"
+import { type IngressNetwork, ingressBridge, ingressDevice, ingressSettings } from "./ingress-network.ts"
+import { isolationRules, isolationTable } from "./isolation.ts"
+import { bridgeName, deviceName, leftovers, overlayDevices } from "./overlay.ts"
+import { ingressMark } from "./published-ports.ts"
+import { type LocalOverlay, type Underlay, underlayRouting, underlayTable } from "./underlay.ts"
+import { tableName } from "./virtual-ips.ts"
+
+/** Where the driver keeps things in the kernel. */
+export const hostPlaces: KernelOptions = {
+  ingress: ingressBridge,
+  routingTables: [ingressMark, underlayTable],
+  tables: [tableName, tunnelTable, isolationTable, flowsTable],
+  settings: ingressSettings,
+}
 
 /** What this host has to do with the cluster's networks. */
 export interface HostUses {
@@ -22,6 +38,9 @@ export interface HostUses {
   readonly ingress: IngressNetwork
   /** The published ports that the kernel forwards; undefined: nobody has said yet. */
   readonly routes: ReadonlyArray<IngressRoute> | undefined
+  readonly underlay: Underlay
+  /** The rules of the host's table of UDP flows; "": none. */
+  readonly flowRules: string
 }
 
 /** This node on a network. Nodes on a loopback address share a host, and its bridges. */
@@ -33,8 +52,35 @@ export function ownPeer(view: NetworkView, nodeId: string, networkId: string): P
 /** What the host of no node is to be like. The bridges of networks are the engine's, and other nodes may share them. */
 export function emptyHost(ingress: IngressNetwork, have: HostState): WantedHost {
   const overlays = [...leftovers(have, () => false)].filter(([, device]) => device === "gone")
-  const [ports, tunnel] = [ingress.parts([], have), tunnelParts(undefined)]
-  return { ...ports, ...tunnel, devices: new Map([...tunnel.devices, ...overlays, ...ports.devices]) }
+  const ports = ingress.parts([], have)
+  const tunnel = tunnelParts(undefined)
+  return {
+    ...ports,
+    devices: new Map([...tunnel.devices, ...overlays, ...ports.devices]),
+    tables: new Map([...ports.tables, [flowsTable, ""]]),
+    guards: new Map([...(tunnel.guards ?? []), [isolationTable, ""]]),
+  }
+}
+
+/**
+ * The overlays that have a bridge on this host. Not only those in `bridges`: a daemon that has just started finds its
+ * containers one by one.
+ */
+export function localOverlays(
+  { view, nodeId, unused }: HostUses,
+  have: HostState,
+): ReadonlyArray<LocalOverlay & { readonly network: Network }> {
+  return view.networks.flatMap((id) => {
+    const network = view.network(id)
+    const subnet = network?.Allocation?.IPAM.Config?.[0]?.Subnet
+    const bridge = bridgeName(id)
+    if (!network || !subnet || unused.has(id) || !ownPeer(view, nodeId, id) || !have.devices.has(bridge)) return []
+    const members = () => [
+      ...view.peers(id).flatMap((peer) => (peer.nodeId === nodeId ? [] : [withoutPrefix(peer.address)])),
+      ...view.endpoints(id).flatMap((one) => (one.nodeId === nodeId && one.address !== "" ? [one.address] : [])),
+    ]
+    return [{ network, subnet, bridge, members }]
+  })
 }
 
 /** What this host is to be like. It follows from what the node believes now, not from what it did before. */
@@ -57,9 +103,28 @@ export function wantedHost(uses: HostUses, have: HostState): WantedHost {
   const ingress = routes && uses.ingress.parts(routes, have)
   // Only now it is known who uses the tunnel.
   const parts = tunnel.parts()
-  return {
+  const wanted = {
     ...(ingress ?? { tables: new Map() }),
     ...(parts.guards && { guards: parts.guards }),
     devices: new Map([...parts.devices, ...devices, ...(ingress?.devices ?? [])]),
+  }
+  return uses.isOwnHost ? withHostProtection(wanted, uses, have) : wanted
+}
+
+/** Adds what keeps the overlays out of the host's own networks and servers. */
+function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState): WantedHost {
+  const overlays = localOverlays(uses, have)
+  const routing = underlayRouting(overlays, uses.underlay, have.hostRoutes)
+  const internal = overlays.filter(({ network }) => network.Spec.Internal).map(({ bridge }) => bridge)
+  // Until the published ports are known, the ingress network stays as it is.
+  const ingress = wanted.devices.get(ingressBridge) ?? have.devices.get(ingressBridge) ?? "gone"
+  const ofIngress = (all: ReadonlySet<string>) => [...all].filter((one) => one.endsWith(` ${ingressMark}`))
+  const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge)
+  return {
+    ...wanted,
+    rules: new Set([...(wanted.rules ?? ofIngress(have.rules)), ...routing.rules]),
+    routes: new Set([...(wanted.routes ?? ofIngress(have.routes)), ...routing.routes]),
+    tables: new Map([...wanted.tables, ...(uses.routes ? [[flowsTable, uses.flowRules] as const] : [])]),
+    guards: new Map([...(wanted.guards ?? []), [isolationTable, isolation]]),
   }
 }

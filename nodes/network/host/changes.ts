@@ -1,5 +1,5 @@
 import { passageChanges } from "./firewall.ts"
-import type { Device, HostState, WantedDevice, WantedHost } from "./state.ts"
+import { type Device, type HostState, type WantedDevice, type WantedHost, withFamily } from "./state.ts"
 
 /** What one program of the host is to do: lines of a batch, or a ruleset. */
 export interface HostChange {
@@ -29,7 +29,7 @@ export function changesTo(
   const guards = [...(want.guards ?? [])].filter(isOther)
   const tables = [...want.tables].filter(isOther)
   const isGone = ([, rules]: readonly [string, string]): boolean => rules === ""
-  const removed = [...guards, ...tables].filter(isGone).map(([name]) => `delete table ip ${name}`)
+  const removed = [...guards, ...tables].filter(isGone).map(([name]) => `delete table ${withFamily(name)}`)
   const rulesOf = (some: typeof tables) => some.filter((one) => !isGone(one)).map(([, rules]) => rules)
   const devices = [...want.devices].flatMap(([name, device]) => deviceChanges(name, have.devices.get(name), device))
   // With its MAC address an interface forgets all neighbours.

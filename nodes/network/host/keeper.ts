@@ -70,5 +70,5 @@ const withoutLearnt = ({ devices, ...rest }: WantedHost): WantedHost => ({
 
 const describe = ({ program, lines }: HostChange): ReadonlyArray<string> =>
   program === "nft"
-    ? [...lines.join("\n").matchAll(/^table ip (\S+) \{$/gm)].map(([, name]) => `nft table ${name}`)
+    ? [...lines.join("\n").matchAll(/^table \S+ (\S+) \{$/gm)].map(([, name]) => `nft table ${name}`)
     : lines.map((line) => `${program} ${line}`)

@@ -2,20 +2,24 @@ import * as Effect from "effect/Effect"
 import { parseAddress } from "../../../core/ip.ts"
 import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
 import { type HostChange, unknownMac } from "./changes.ts"
-import type { Device, HostState } from "./state.ts"
+import { parseRoutes, routesFile, routesFile_bytes_max } from "./routes.ts"
+import { type Device, type HostState, withFamily } from "./state.ts"
+import { type HostEvent, watchKernel } from "./watch.ts"
 
 /** Where a host's devices and rules are: its kernel. */
 export interface HostKernel {
   readonly read: Effect.Effect<HostState, HostNetworkError>
   readonly tables: Effect.Effect<HostState["tables"], HostNetworkError>
   readonly change: (change: HostChange) => Effect.Effect<void, HostNetworkError>
+  /** Reports changes as they happen. Succeeds when it cannot any more. Absent: this kernel has to be polled. */
+  readonly watch?: (onEvent: (event: HostEvent) => void) => Effect.Effect<void>
 }
 
 export interface KernelOptions {
   /** The ingress network's bridge. */
   readonly ingress: string
-  /** The number of its routing table. */
-  readonly routingTable: number
+  /** The numbers of the routing tables that are looked after. */
+  readonly routingTables: ReadonlyArray<number>
   /** The nftables tables that are looked after. */
   readonly tables: ReadonlyArray<string>
   /** Kernel settings that are, by path below /proc/sys. */
@@ -28,20 +32,23 @@ export interface KernelOptions {
 const separator = "\u001e"
 
 /** Sets of nftables change by themselves: what they hold is not shown. */
-const questions = ({ ingress, routingTable, tables, settings }: KernelOptions): ReadonlyArray<string> => [
+const questions = ({ ingress, routingTables, tables, settings }: KernelOptions): ReadonlyArray<string> => [
   "ip -d -j address show type bridge",
   "ip -d -j link show type vxlan",
   `ip -j link show type veth master ${ingress}`,
   "bridge -j fdb show",
   "ip -d -j rule",
-  `ip -j route show table ${routingTable}`,
+  ...routingTables.map((table) => `ip -j route show table ${table}`),
   `ip -j -4 neigh show nud permanent dev ${ingress}`,
   "iptables -w -S FORWARD; iptables -w -S DOCKER-USER",
+  `head -c ${routesFile_bytes_max} ${routesFile}`,
   ...tables.map(listing),
   ...settings.map((path) => `cat /proc/sys/${path}`),
 ]
 
-const listing = (table: string): string => `nft -s -t list table ip ${table}`
+/** Most hosts lack most of the tables, and `nft` is slow to start. */
+const listing = (table: string): string =>
+  `case "\${tables=$(nft list tables)\n}" in *"table ${withFamily(table)}\n"*) nft -s -t list table ${withFamily(table)};; esac`
 
 /** The real one. One shell asks it everything: each process that a daemon starts takes longer the larger the daemon is. */
 export const hostKernel = (options: KernelOptions): HostKernel => {
@@ -59,6 +66,7 @@ export const hostKernel = (options: KernelOptions): HostKernel => {
   return {
     read: Effect.map(ask(questions(options)), (answers) => stateOf(answers, options)),
     tables: Effect.map(ask(options.tables.map(listing)), (answers) => tablesOf(answers, options)),
+    watch: (onEvent) => watchKernel(onEvent, pid),
     change: ({ program, lines }) => {
       const input = lines.join("\n")
       switch (program) {
@@ -99,10 +107,14 @@ interface Shown {
   readonly priority?: number
   readonly fwmark?: string
   readonly table?: string
+  readonly dstlen?: number
+  readonly iif?: string
+  readonly sport?: number | string
+  readonly gateway?: string
 }
 
 export function stateOf(shown: ReadonlyArray<string>, options: KernelOptions): HostState {
-  const { ingress, routingTable, tables, settings } = options
+  const { ingress, routingTables, tables, settings } = options
   const answers = [...shown]
   const next = (): string => answers.shift()?.trim() ?? ""
   /** `ip` has begun its list before it finds that there is none. */
@@ -115,7 +127,7 @@ export function stateOf(shown: ReadonlyArray<string>, options: KernelOptions): H
   const ports = list()
   const entries = list()
   const rules = list()
-  const routes = list()
+  const routes = routingTables.flatMap((table) => list().map((route) => routeText(route, table)))
   const neighbours = list()
   const forwarding = new Map<string, Array<Shown>>()
   for (const entry of entries)
@@ -148,19 +160,30 @@ export function stateOf(shown: ReadonlyArray<string>, options: KernelOptions): H
       ...vxlans.map((link) => device(vxlanType(link.linkinfo?.info_data), link)),
       ...ports.map((link) => device("veth", link)),
     ]),
-    rules: new Set(
-      rules.flatMap(({ priority, fwmark, table }) =>
-        table === String(routingTable)
-          ? [`pref ${priority} ${fwmark === undefined ? "" : `fwmark ${fwmark} `}lookup ${table}`]
-          : [],
-      ),
-    ),
-    routes: new Set(routes.map(({ dst, dev }) => `${dst} dev ${dev} table ${routingTable}`)),
+    rules: new Set(rules.filter(({ table }) => routingTables.includes(Number(table))).map(ruleText)),
+    routes: new Set(routes),
     neighbours: new Set(neighbours.map(({ dst, lladdr }) => `${dst} lladdr ${lladdr} dev ${ingress}`)),
     firewall: next().split("\n"),
+    hostRoutes: parseRoutes(next()),
     tables: tablesOf(answers.splice(0, tables.length), options),
     settings: new Map(settings.map((path) => [path, next()] as const)),
   }
+}
+
+/** The only rule that the driver makes with a port is for TCP. */
+function ruleText({ priority, fwmark, dst, dstlen = 32, iif, sport, table }: Shown): string {
+  const selectors = [
+    fwmark && `fwmark ${fwmark}`,
+    dst && `to ${dst}/${dstlen}`,
+    iif && `iif ${iif}`,
+    sport && `ipproto 6 sport ${Number(sport)}`,
+  ]
+  return [`pref ${priority}`, ...selectors.filter(Boolean), `lookup ${table}`].join(" ")
+}
+
+function routeText({ dst = "", gateway, dev }: Shown, table: number): string {
+  const destination = /^[\d.]+$/.test(dst) ? `${dst}/32` : dst
+  return `${destination} ${gateway ? `via ${gateway} dev ${dev} onlink` : `dev ${dev}`} table ${table}`
 }
 
 const tablesOf = (shown: ReadonlyArray<string>, { tables }: KernelOptions): HostState["tables"] =>

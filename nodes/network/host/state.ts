@@ -1,3 +1,5 @@
+import type { HostRoute } from "./routes.ts"
+
 /** A network interface that the driver makes, or the engine's bridge of a network. */
 export interface Device {
   /** As `ip link add` takes it: what it stays as long as it exists. */
@@ -19,15 +21,17 @@ export interface Device {
 export interface HostState {
   /** By name: bridges, VXLAN devices, and the host's ends of containers' interfaces. */
   readonly devices: ReadonlyMap<string, Device>
-  /** Policy routing rules into the ingress network's table: "pref 30000 fwmark 0xdd01 lookup 56577". */
+  /** Policy routing rules into the driver's tables: "pref 30000 fwmark 0xdd01 lookup 56577". */
   readonly rules: ReadonlySet<string>
-  /** Of that table: "10.0.0.0/24 dev dd-ingress". */
+  /** Of those tables: "10.0.0.0/24 dev dd-ingress table 56577". */
   readonly routes: ReadonlySet<string>
+  /** The host's own routes, which are never changed. */
+  readonly hostRoutes: ReadonlyArray<HostRoute>
   /** Permanent ones on the ingress network: "10.0.0.5 lladdr 02:42:0a:00:00:05". */
   readonly neighbours: ReadonlySet<string>
   /** The engine's firewall, as far as it decides about the ingress network: `iptables -S` of FORWARD and DOCKER-USER. */
   readonly firewall: ReadonlyArray<string>
-  /** nftables tables by name, as `nft list` shows them. */
+  /** nftables tables as `nft list` shows them, by name: see `withFamily`. */
   readonly tables: ReadonlyMap<string, string>
   /** Kernel settings by path below /proc/sys. */
   readonly settings: ReadonlyMap<string, string>
@@ -50,3 +54,6 @@ export interface WantedHost extends Partial<Pick<HostState, "rules" | "routes" |
   /** The same, of tables that guard devices: they come first. */
   readonly guards?: ReadonlyMap<string, string>
 }
+
+/** A table as `nft` names it. Those of IPv4 go by their name alone, others have their family before it. */
+export const withFamily = (table: string): string => (table.includes(" ") ? table : `ip ${table}`)

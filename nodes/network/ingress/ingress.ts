@@ -122,6 +122,9 @@ class Ports implements Ingress {
   readonly ports = (): ReadonlyArray<PortStanding> => [...this.#open.values()].map((port) => port.standing)
 }
 
+/** How long the warning that a port is full is not repeated. */
+const fullWarning_ms = 600_000
+
 const keyOf = ({ protocol, publishedPort }: IngressRoute): string => `${publishedPort}/${protocol}`
 
 /** A port that is to be open; tried again while something else on the host has it. */
@@ -136,11 +139,12 @@ class OpenPort {
   #retry: NodeJS.Timeout | undefined
   #warned = false
   #isClosed = false
+  #fullAt = Number.NEGATIVE_INFINITY
   /** Runs until the first task is there, or long enough. */
   #opening: NodeJS.Timeout | undefined
 
   constructor(reach: TaskDialer, route: IngressRoute, options: IngressOptions, changed: () => void) {
-    this.#reach = reach
+    this.#reach = { ...reach, full: () => this.#warnFull() }
     this.#route = route
     this.#options = options
     this.#changed = changed
@@ -189,6 +193,13 @@ class OpenPort {
     this.#isClosed = true
     this.#opened()
     this.#stop()
+  }
+
+  #warnFull(): void {
+    if (performance.now() < this.#fullAt + fullWarning_ms) return
+    this.#fullAt = performance.now()
+    const limit = this.#reach.limits.connections
+    this.#options.warn(`published port ${this.key} refuses clients: the daemon forwards at most ${limit} at a time`)
   }
 
   #opened(): void {

@@ -11,6 +11,8 @@ export interface TaskDialer {
   readonly addressOf: (taskId: string) => string | undefined
   readonly tunnel: Tunnel
   readonly limits: IngressLimits
+  /** A client was turned away, because its port has as many as it may. */
+  readonly full?: () => void
 }
 
 /** A connection to the first of the targets that can be reached; undefined when none can. `wanted` says whether anybody still waits for it. */

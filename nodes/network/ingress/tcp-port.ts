@@ -18,6 +18,7 @@ export class TcpPort implements PublishedPort {
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: reach.limits.silence_ms }
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true, ...keepAlive })
     this.#server.maxConnections = reach.limits.connections
+    this.#server.on("drop", () => reach.full?.())
     this.#server.on("connection", (client) => void this.#accept(client))
   }
 

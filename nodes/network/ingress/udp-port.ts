@@ -62,7 +62,10 @@ export class UdpPort implements PublishedPort {
       flow = undefined
     }
     if (flow === undefined) {
-      if (this.#flows.size >= this.#reach.limits.connections) return
+      if (this.#flows.size >= this.#reach.limits.connections) {
+        this.#reach.full?.()
+        return
+      }
       flow = { client, early: [], bytes: 0, stream: undefined, target: undefined, last: 0 }
       this.#flows.set(key, flow)
       void this.#open(key, flow)

@@ -1,93 +1,159 @@
 import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
-import * as Scope from "effect/Scope"
-import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
-import { type Answerer, serveNames } from "./name-server.ts"
-import { type NamedNetwork, type NameNamespace, nameDevice, openNameNamespace } from "./namespace.ts"
-
-/** The name server of this host on the networks of its containers. One call at a time. */
-export interface NameService {
-  /** Answers on these networks from now on, and on no others. */
-  readonly serve: (networks: ReadonlyArray<NamedNetwork>) => Effect.Effect<void>
-  /** Makes anew what failed, or what somebody else removed. */
-  readonly repair: Effect.Effect<void>
-}
+import { drydockVersion } from "../../../core/version.ts"
+import type { HostNetworkError } from "../driver/commands.ts"
+import { bridgePorts, joinNetwork, leaveNetwork, nameDevice } from "./namespace.ts"
+import type { NamedNetwork, NameServerMessage } from "./protocol.ts"
+import { connectToServer, type ServerConnection, startServer } from "./server-process.ts"
 
 export interface NameServiceOptions {
-  readonly answer: Answerer
+  /** Each data directory has its own server. */
+  readonly dataDir: string
+  /** All that a server has to know, for one that was just connected. */
+  readonly snapshot: () => ReadonlyArray<NameServerMessage>
   readonly warn: (message: string) => void
-  /** The server lives as long as this. */
-  readonly scope: Scope.Scope
 }
 
-interface Served extends NamedNetwork {
-  readonly failure?: string
-}
+/** A server that leaves this much unread is hung, and is replaced. */
+const unread_bytes_max = 256 * 1024 ** 2
 
-export function makeNameService({ answer, warn, scope }: NameServiceOptions): NameService {
-  const served = new Map<string, Served>()
-  let opened: NameNamespace | undefined
-  const namespace = Effect.suspend(() => {
-    if (opened) return Effect.succeed(opened)
-    return Effect.map(Scope.provide(openNameNamespace, scope), (made) => {
-      serveNames(made.sockets, answer)
-      opened = made
-      return made
+/**
+ * The daemon's end of this host's name server: starts or adopts its process, keeps it informed, and connects it to the
+ * networks of this host's containers. One effect at a time.
+ */
+export class NameService {
+  readonly #options: NameServiceOptions
+  #server: ServerConnection | undefined
+  /** Whether it was tried to adopt a server that an earlier process left. */
+  #hasLooked = false
+  #isClosed = false
+  /** The networks that the server is on, and those that it is to be on, by ID. */
+  #joined = new Map<string, NamedNetwork>()
+  #wanted: ReadonlyArray<NamedNetwork> = []
+  /** Why a network could not be joined, by ID. */
+  readonly #failures = new Map<string, string>()
+
+  constructor(options: NameServiceOptions) {
+    this.#options = options
+  }
+
+  /** Whether containers find no names on some network. */
+  get isBroken(): boolean {
+    return this.#wanted.some(({ id }) => !this.#joined.has(id))
+  }
+
+  send(message: NameServerMessage): void {
+    const socket = this.#server?.socket
+    socket?.write(`${JSON.stringify(message)}\n`)
+    if (socket && socket.writableLength > unread_bytes_max) socket.destroy()
+  }
+
+  /**
+   * Answers on these networks from now on. `mayStay`: whether it goes on answering on another one, whose containers a
+   * daemon that has just started may not have found yet.
+   */
+  serve(networks: ReadonlyArray<NamedNetwork>, mayStay: (network: NamedNetwork) => boolean): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      this.#wanted = networks
+      if (!this.#hasLooked) yield* this.#adopt
+      const isWanted = ({ id }: NamedNetwork): boolean => networks.some((one) => one.id === id)
+      for (const network of [...this.#joined.values()]) {
+        if (isWanted(network) || mayStay(network)) continue
+        this.#setJoined(network.id, undefined)
+        yield* leaveNetwork(network.id)
+      }
+      for (const network of networks)
+        if (!isDeepStrictEqual(this.#joined.get(network.id), network)) yield* this.#join(network)
     })
-  })
-  const join = (network: NamedNetwork): Effect.Effect<void> =>
-    namespace.pipe(
-      Effect.flatMap((made) => made.join(network)),
+  }
+
+  /** Connects the server again where somebody has removed its device. */
+  get repair(): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      if (this.#wanted.length === 0) return
+      const ports = yield* bridgePorts
+      for (const network of this.#wanted)
+        if (this.#joined.has(network.id) && ports.get(nameDevice(network.id)) !== network.bridge)
+          yield* this.#join(network)
+    }).pipe(Effect.ignore)
+  }
+
+  /** Stops the server, also one that an earlier process left. */
+  get stop(): Effect.Effect<void> {
+    return Effect.gen({ self: this }, function* () {
+      this.#wanted = []
+      this.#hasLooked = true
+      const server = this.#server ?? (yield* connectToServer(this.#options.dataDir))
+      const networks = this.#server ? [...this.#joined.values()] : (server?.networks ?? [])
+      this.#server = undefined
+      this.#joined = new Map()
+      // The kernel removes the devices of a process that exits, but later.
+      for (const { id } of networks) yield* leaveNetwork(id)
+      if (server) dismiss(server)
+    })
+  }
+
+  /** The daemon stops. The server goes on answering with what it knows. */
+  close(): void {
+    this.#isClosed = true
+    this.#server?.socket.end().unref()
+    this.#server = undefined
+  }
+
+  get #adopt(): Effect.Effect<void> {
+    return Effect.map(connectToServer(this.#options.dataDir), (server) => {
+      this.#hasLooked = true
+      if (server?.release === drydockVersion) this.#use(server)
+      else if (server) dismiss(server)
+    })
+  }
+
+  #use(server: ServerConnection): ServerConnection {
+    this.#server = server
+    this.#joined = new Map(server.networks.map((network) => [network.id, network]))
+    server.socket.on("close", () => {
+      if (this.#server !== server) return
+      this.#server = undefined
+      this.#joined = new Map()
+      this.#options.warn("the name server has exited, and is started again")
+    })
+    for (const message of this.#options.snapshot()) this.send(message)
+    if (this.#isClosed) this.close()
+    return server
+  }
+
+  #join(network: NamedNetwork): Effect.Effect<void> {
+    if (this.#isClosed) return Effect.void
+    const { dataDir, warn } = this.#options
+    const running: Effect.Effect<ServerConnection, HostNetworkError> = this.#server
+      ? Effect.succeed(this.#server)
+      : Effect.map(startServer(dataDir, warn), (server) => this.#use(server))
+    return running.pipe(
+      Effect.tap(({ namespace }) => joinNetwork(namespace, network)),
       Effect.match({
-        onSuccess: () => void served.set(network.id, network),
+        onSuccess: (server) => {
+          this.#failures.delete(network.id)
+          if (server === this.#server) this.#setJoined(network.id, network)
+        },
         onFailure: ({ message }) => {
-          // The same again and again tells nothing new.
-          if (served.get(network.id)?.failure !== message)
+          // It is tried again every few seconds.
+          if (this.#failures.get(network.id) !== message)
             warn(`containers on network ${network.id} find no names: ${message}`)
-          served.set(network.id, { ...network, failure: message })
+          this.#failures.set(network.id, message)
+          this.#setJoined(network.id, undefined)
         },
       }),
     )
-  const leave = (id: string): Effect.Effect<void> => {
-    served.delete(id)
-    return opened ? opened.leave(id) : Effect.void
   }
-  return {
-    serve: (networks) =>
-      Effect.suspend(() => {
-        const gone = [...served.keys()].filter((id) => !networks.some((one) => one.id === id))
-        const changed = networks.filter(({ id, ...place }) => {
-          const { failure: _, id: __, ...known } = served.get(id) ?? { id }
-          return !isDeepStrictEqual(known, place)
-        })
-        return Effect.andThen(
-          Effect.forEach(gone, leave, { discard: true }),
-          Effect.forEach(changed, join, { discard: true }),
-        )
-      }),
-    repair: Effect.suspend(() => {
-      if (served.size === 0) return Effect.void
-      const isWhole = ({ id, bridge, failure }: Served, masters: ReadonlyMap<string, string>): boolean =>
-        failure === undefined && masters.get(nameDevice(id)) === bridge
-      return Effect.flatMap(bridgeOfEach, (masters) =>
-        Effect.forEach(
-          [...served.values()].filter((one) => !isWhole(one, masters)),
-          join,
-          { discard: true },
-        ),
-      )
-    }).pipe(Effect.ignore),
+
+  #setJoined(id: string, network: NamedNetwork | undefined): void {
+    if (network) this.#joined.set(id, network)
+    else this.#joined.delete(id)
+    this.send({ type: "networks", networks: [...this.#joined.values()] })
   }
 }
 
-/** The bridge that each virtual device of this host is a port of. */
-const bridgeOfEach: Effect.Effect<ReadonlyMap<string, string>, HostNetworkError> = Effect.map(
-  hostCommand("ip", ["-o", "link", "show", "type", "veth"]),
-  (shown) =>
-    new Map(
-      [...shown.matchAll(/^\d+: ([^:@]+)\S* .* master (\S+)/gm)].map(([, device = "", bridge = ""]) => [
-        device,
-        bridge,
-      ]),
-    ),
-)
+function dismiss({ socket }: ServerConnection): void {
+  const message: NameServerMessage = { type: "exit" }
+  socket.end(`${JSON.stringify(message)}\n`).unref()
+}

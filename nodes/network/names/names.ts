@@ -17,6 +17,10 @@ export interface AttachedContainer {
   readonly nameServers: ReadonlyArray<string>
   /** The addresses on the cluster's networks that it was made to ask for names; none: it asks its engine alone. */
   readonly clusterServers: ReadonlyArray<string>
+  /** The names under which the engine itself answers with its address. */
+  readonly engineNames?: ReadonlyArray<string>
+  /** Whether it is also on networks of the engine alone. */
+  readonly hasOtherNetworks?: boolean
 }
 
 /** What the answers depend on. */
@@ -28,10 +32,8 @@ export interface NamesHost {
   /** Name servers for what the cluster does not know. */
   readonly upstream: () => ReadonlyArray<string>
   readonly outside: Pick<OutsideServers, "ask">
-  /** The container of this host that has this address. */
+  /** The container of this host that has this address, once it has the rules of its networks. */
   readonly containerAt: (address: string) => AttachedContainer | undefined
-  /** Whether a container has the rules of its networks. */
-  readonly isRuled: (container: AttachedContainer) => boolean
   /** When containers have rules for this virtual IP; undefined: they do. */
   readonly ruled: (virtualIp: string) => Promise<void> | undefined
 }
@@ -65,7 +67,7 @@ export function answerNames(host: NamesHost): Answerer {
   const whenStarted = async (networkId: string, address: string, end: number): Promise<boolean> => {
     if (view.endpointAt(networkId, address)?.nodeId !== host.nodeId) return true
     const isReady = (container = containerAt(address)) =>
-      container !== undefined && host.isRuled(container) && existsSync(`/proc/${container.pid}`)
+      container !== undefined && existsSync(`/proc/${container.pid}`)
     while (!isReady() && performance.now() < end) await new Promise((done) => setTimeout(done, 20))
     return isReady()
   }

@@ -1,55 +1,26 @@
-import { spawn } from "node:child_process"
-import { closeSync, openSync } from "node:fs"
-import { createServer, Server } from "node:net"
-import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
-import type * as Scope from "effect/Scope"
 import { macOf, withoutPrefix } from "../../../core/ip.ts"
 import { HostNetworkError, hostCommand } from "../driver/commands.ts"
-import type { NameSockets } from "./name-server.ts"
+import type { NamedNetwork } from "./protocol.ts"
+import { openSockets } from "./sockets.ts"
 
-/** A network's bridge on this host, and where containers on it ask for names. */
-export interface NamedNetwork {
-  readonly id: string
-  readonly bridge: string
-  /** The gateway's address of the network, which nobody has, in CIDR form. */
-  readonly address: string
-  readonly mtu: number
-}
-
-/**
- * The network namespace of this host's name server. It is on each network like a container, so no firewall of the host is between them, and no name
- * server of the host in the way. It lives by the sockets and the file that this process has open, and ends with them however that ends.
+/*
+ * The network namespace of a host's name server is on each network like a container. So no firewall of the host is
+ * between them, and no name server of the host is in the way.
  *
- * All nodes have the same address on a network, and the same MAC address. A host's bridge sends questions to its own node's server, and to those of all
- * other nodes when that is gone.
+ * All nodes have the same address on a network, and the same MAC address. A host's bridge sends queries to its own
+ * node's server, and to those of all other nodes when that is gone.
  */
-export interface NameNamespace {
-  readonly sockets: NameSockets
-  /** Its file. */
-  readonly namespace: string
-  /** Joins a network, or what is left of it after somebody else's hand. */
-  readonly join: (network: NamedNetwork) => Effect.Effect<void, HostNetworkError>
-  readonly leave: (networkId: string) => Effect.Effect<void>
-}
 
 /** On both ends; fits an interface's 15 characters. */
 export const nameDevice = (networkId: string): string => `dn-${networkId.slice(0, 12)}`
 
-export const openNameNamespace: Effect.Effect<NameNamespace, HostNetworkError, Scope.Scope> = Effect.gen(function* () {
-  const { sockets, file } = yield* Effect.acquireRelease(openSockets, ({ sockets: { udp, tcp }, file }) =>
-    Effect.sync(() => {
-      udp.close()
-      tcp.close()
-      closeSync(file)
-    }),
-  )
-  const namespace = `/proc/${process.pid}/fd/${file}`
-  const join = Effect.fnUntraced(function* ({ id, bridge, address, mtu }: NamedNetwork) {
+/** Connects the namespace at a file to a network, in place of whatever is left of an earlier connection. */
+export const joinNetwork: (namespace: string, network: NamedNetwork) => Effect.Effect<void, HostNetworkError> =
+  Effect.fnUntraced(function* (namespace, { id, bridge, address, mtu }) {
     const device = nameDevice(id)
     const mac = macOf(withoutPrefix(address))
-    // A process before this one may have made it just before it ended.
-    yield* Effect.ignore(hostCommand("ip", ["link", "del", device]))
+    yield* leaveNetwork(id)
     const peer = `peer name ${device} address ${mac} mtu ${mtu} netns ${namespace}`
     yield* hostCommand("ip", `link add ${device} mtu ${mtu} type veth ${peer}`.split(" "))
     const inside = [
@@ -64,13 +35,26 @@ export const openNameNamespace: Effect.Effect<NameNamespace, HostNetworkError, S
     const entry = `fdb replace ${mac} dev ${device} master static`.split(" ")
     yield* Effect.catch(hostCommand("bridge", [...entry, "sticky"]), () => hostCommand("bridge", entry))
   })
-  return { sockets, namespace, join, leave: (id) => Effect.ignore(hostCommand("ip", ["link", "del", nameDevice(id)])) }
-})
+
+export const leaveNetwork = (networkId: string): Effect.Effect<void> =>
+  Effect.ignore(hostCommand("ip", ["link", "del", nameDevice(networkId)]))
+
+/** The bridge that each virtual Ethernet device of this host is a port of. */
+export const bridgePorts: Effect.Effect<ReadonlyMap<string, string>, HostNetworkError> = Effect.map(
+  hostCommand("ip", ["-o", "link", "show", "type", "veth"]),
+  (shown) => {
+    const ports = shown.matchAll(/^\d+: ([^:@]+)\S* .* master (\S+)/gm)
+    return new Map([...ports].map(([, device = "", bridge = ""]) => [device, bridge]))
+  },
+)
 
 /** Fails where a host cannot have such a namespace. Does all that it takes within one, so nothing is left. */
-export const tryNameNamespace: Effect.Effect<void, HostNetworkError> = Effect.scoped(
-  Effect.gen(function* () {
-    const { namespace } = yield* openNameNamespace
+export const tryNameNamespace: Effect.Effect<void, HostNetworkError> = Effect.acquireUseRelease(
+  Effect.tryPromise({
+    try: openSockets,
+    catch: (error) => new HostNetworkError({ command: "unshare --net", message: (error as Error).message }),
+  }),
+  Effect.fnUntraced(function* ({ namespace }) {
     const devices = [
       "link add network type bridge",
       `link add here type veth peer name there netns ${namespace}`,
@@ -81,33 +65,5 @@ export const tryNameNamespace: Effect.Effect<void, HostNetworkError> = Effect.sc
       namespace,
     })
   }),
+  ({ close }) => Effect.sync(close),
 )
-
-interface Opened {
-  readonly sockets: NameSockets
-  /** Keeps the namespace, and leads into it. */
-  readonly file: number
-}
-
-const openSockets: Effect.Effect<Opened, HostNetworkError> = Effect.callback((resume) => {
-  const program = fileURLToPath(new URL("./open-sockets.js", import.meta.url))
-  const child = spawn("unshare", ["--net", process.execPath, program], { stdio: ["ignore", "ignore", "pipe", "ipc"] })
-  let said = ""
-  let udp: NameSockets["udp"] | undefined
-  let file: number | undefined
-  const fail = (message: string): void =>
-    resume(Effect.fail(new HostNetworkError({ command: "unshare --net", message })))
-  child.stderr?.on("data", (text) => {
-    said += text
-  })
-  child.on("error", (error) => fail(error.message))
-  child.on("exit", (code) => fail(said.trim() || `it ended with ${code}`))
-  child.on("message", (_, handle) => {
-    if (handle instanceof Server && udp) {
-      file = openSync(`/proc/${child.pid}/ns/net`, "r")
-      resume(Effect.succeed({ sockets: { udp, tcp: createServer({ allowHalfOpen: true }).listen(handle) }, file }))
-      child.send("taken")
-    } else if (handle && !(handle instanceof Server)) udp = handle as NameSockets["udp"]
-  })
-  return Effect.sync(() => child.kill())
-})

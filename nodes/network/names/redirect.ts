@@ -25,20 +25,37 @@ export const redirectNames = (
     const udp = yield* resolverPort(pid, "udp")
     const tcp = yield* resolverPort(pid, "tcp")
     if (udp === undefined || tcp === undefined) return
-    const both = "meta l4proto { tcp, udp } th dport 53"
-    yield* replaceTable(pid, [
-      // Only what is redirected here may come to the container's loopback addresses.
-      "chain guard { type filter hook prerouting priority -300; iifname != lo ip daddr 127.0.0.0/8 drop; }",
-      `chain ask { type nat hook output priority -101; ip daddr ${engineResolver} ${both} dnat to ${server}; }`,
-      `chain leave { type nat hook postrouting priority 99; ip saddr 127.0.0.0/8 ip daddr ${server} masquerade; }`,
+    yield* redirectResolver(pid, server, [
       "chain serve {",
       "type nat hook prerouting priority -101;",
       `ip saddr ${node} udp dport 53 dnat to ${engineResolver}:${udp}`,
       `ip saddr ${node} tcp dport 53 dnat to ${engineResolver}:${tcp}`,
       "}",
     ])
-    yield* hostCommand("tee", ["/proc/sys/net/ipv4/conf/all/route_localnet"], { input: "1", pid })
   })
+
+/** Lets a container ask the cluster's name server in place of its engine, which would answer some names by itself. */
+export const askClusterFirst = (pid: number, server: string): Effect.Effect<void, HostNetworkError> =>
+  redirectResolver(pid, server, [])
+
+function redirectResolver(
+  pid: number,
+  server: string,
+  more: ReadonlyArray<string>,
+): Effect.Effect<void, HostNetworkError> {
+  const both = "meta l4proto { tcp, udp } th dport 53"
+  // Only what is redirected here may come to the container's loopback addresses.
+  const guard = "chain guard { type filter hook prerouting priority -300; iifname != lo ip daddr 127.0.0.0/8 drop; }"
+  const rules = tableRules([
+    guard,
+    `chain ask { type nat hook output priority -101; ip daddr ${engineResolver} ${both} dnat to ${server}; }`,
+    `chain leave { type nat hook postrouting priority 99; ip saddr 127.0.0.0/8 ip daddr ${server} masquerade; }`,
+    ...more,
+  ])
+  // In this order no query fails: one that is redirected cannot leave the loopback without the setting.
+  const script = `nft 'table ip ${table} { ${guard}; }' && echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet && nft -f -`
+  return Effect.asVoid(hostCommand("sh", ["-c", script], { input: rules, pid }))
+}
 
 /** Leads a container that was made to ask at other addresses to the name server. */
 export const redirectServers = (
@@ -53,11 +70,11 @@ export const redirectServers = (
     "}",
   ])
 
+const tableRules = (chains: ReadonlyArray<string>): string =>
+  [`table ip ${table} {}`, `delete table ip ${table}`, `table ip ${table} {`, ...chains, "}"].join("\n")
+
 const replaceTable = (pid: number, chains: ReadonlyArray<string>): Effect.Effect<void, HostNetworkError> =>
-  applyRules(
-    [`table ip ${table} {}`, `delete table ip ${table}`, `table ip ${table} {`, ...chains, "}"].join("\n"),
-    pid,
-  )
+  applyRules(tableRules(chains), pid)
 
 /** Where the engine's resolver listens in a container: another port each time. */
 const resolverPort = (pid: number, protocol: "udp" | "tcp"): Effect.Effect<number | undefined> =>

@@ -45,6 +45,8 @@ class Nodes {
       missing: undefined,
       examiner: () => ({
         networks: ["front", "vault"],
+        ping: () => Effect.void,
+        silentPeers: () => ["a", "b", "c"].filter((other) => other !== id),
         probe: () => Effect.void,
         report: (networkId) => Effect.sync(() => this.#report(id, networkId === "vault")),
       }),

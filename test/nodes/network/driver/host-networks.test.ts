@@ -29,8 +29,12 @@ test.each([
       kernel,
       tunnel: steadyTunnel(),
       publishAddr: "::",
+      nameServers: [],
+      dataDir: "/nonexistent",
+      features: { hasConntrack: false, hasZones: true },
+      underlay: () => ({ nodeAddresses: [] }),
       resolver: expect.unreachable,
-      warn: expect.unreachable,
+      warn: (message) => expect(message).toContain("overlaps this host's route"),
     })
     if (told) driver.apply({ leave: [], drop: [], put: recordsOf(told) }, true)
     yield* driver.applied

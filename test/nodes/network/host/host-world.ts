@@ -78,7 +78,7 @@ export function recordsOf(all: Told): ReadonlyArray<NetworkRecord> {
       Spec: {
         Name: name,
         ...(name === "ingress" && { Ingress: true }),
-        ...(name === "vault" && { Options: { encrypted: "" } }),
+        ...(name === "vault" && { Internal: true, Options: { encrypted: "" } }),
       },
       Allocation: { VNI: 4097 + at, IPAM: { Driver: "default", Config: [{ Subnet: `${subnets[name]}.0/24` }] } },
     }
@@ -138,6 +138,7 @@ export class TestedHost {
     view: this.#view,
     tunnel: this.#tunnel,
     host: "::",
+    hasZones: true,
     own: (id) => ownPeer(this.#view, "own", id),
   })
   readonly #bridges = new Map<string, string>()
@@ -167,7 +168,8 @@ export class TestedHost {
   async look(): Promise<void> {
     this.#isOwnHost ||= this.#view.networks.some((id) => ownPeer(this.#view, "own", id) !== undefined)
     const node = { view: this.#view, nodeId: "own", isOwnHost: this.#isOwnHost, tunnel: this.#tunnel }
-    const uses = { ...node, bridges: this.#bridges, unused: new Set<string>() }
+    const underlay = { nodeAddresses: ["10.0.2.3"], joinPort: 2377 }
+    const uses = { ...node, bridges: this.#bridges, unused: new Set<string>(), underlay, flowRules: "" }
     const wanted = { ...uses, ingress: this.#ingress, routes: ingressRoutes(this.#view) }
     await Effect.runPromise(this.#keeper.keep((have) => wantedHost(wanted, have)))
   }

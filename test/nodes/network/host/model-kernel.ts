@@ -20,6 +20,8 @@ export class ModelKernel implements HostKernel {
   readonly rules = new Set<string>()
   routes = new Set<string>()
   neighbours = new Set<string>()
+  /** The host's LAN is that of the network "front". */
+  readonly hostRoutes = [{ subnet: "10.0.1.0/24", device: "eth0", metric: 0 }]
   readonly firewall = ["-P FORWARD DROP", "-A FORWARD -j DOCKER-USER", "-A DOCKER-USER -j RETURN"]
   readonly given = new Map<string, string>()
   readonly settings = new Map([
@@ -47,6 +49,7 @@ export class ModelKernel implements HostKernel {
       rules: new Set(rules),
       routes: new Set(routes),
       neighbours: new Set(neighbours),
+      hostRoutes: this.hostRoutes,
       firewall: [...firewall],
       tables: new Map(given),
       settings: new Map(settings),
@@ -63,8 +66,8 @@ export class ModelKernel implements HostKernel {
     })
 
   #load(rules: string): void {
-    const [, removed] = /^delete table ip (\S+)$/.exec(rules) ?? []
-    const [, name = ""] = /^table ip (\S+) \{\}/.exec(rules) ?? []
+    const [, removed] = /^delete table (?:ip )?(.+)$/.exec(rules) ?? []
+    const [, name = ""] = /^table (?:ip )?(.+) \{\}/.exec(rules) ?? []
     if (removed === undefined) this.given.set(name, rules)
     else must(this.given.delete(removed), rules)
   }
@@ -115,7 +118,7 @@ export class ModelKernel implements HostKernel {
         remove(this.rules, rest, line)
         return
       case "route replace":
-        must(device?.isUp, line)
+        must(device?.isUp ?? word("dev") === "eth0", line)
         add(this.routes, rest.replace(" protocol kernel", ""), line)
         return
       case "route del":

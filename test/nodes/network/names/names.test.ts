@@ -80,7 +80,6 @@ async function ask(from: string, name: string, type = "A", change: Partial<Names
     upstream: () => ["192.0.2.53"],
     outside: { ask: async (servers) => Buffer.from(servers.join()) },
     containerAt: (address) => containers.find(({ addresses }) => addresses.includes(address)),
-    isRuled: () => true,
     ruled: () => undefined,
     ...change,
   })

@@ -1,0 +1,93 @@
+import * as Effect from "effect/Effect"
+import type { HostState } from "../host/state.ts"
+import { NameService } from "../names/name-service.ts"
+import type { AttachedContainer } from "../names/names.ts"
+import type { NamedNetwork, NameServerMessage } from "../names/protocol.ts"
+import { noChanges, type RecordChanges } from "../record.ts"
+import type { AppliedRecord, NetworkView } from "../view.ts"
+import { nameServerOf } from "./container-names.ts"
+import { mtuOf } from "./data-path.ts"
+import type { NetworkDriverOptions } from "./driver.ts"
+import { ownPeer } from "./wanted-host.ts"
+
+/** The networks of this host, as far as the name server depends on them. */
+export interface ServedBridges {
+  /** The engine's bridges that containers are on, by network ID. */
+  readonly bridges: ReadonlyMap<string, string>
+  /** Networks that no container here needs any more. */
+  readonly unused: ReadonlySet<string>
+  readonly devices: HostState["devices"]
+}
+
+/** Passes on to this host's name server what the driver learns. */
+export class HostNames {
+  readonly service: NameService
+  readonly #view: NetworkView
+  readonly #options: NetworkDriverOptions
+  /** Those that have their rules, by ID. */
+  readonly #containers = new Map<string, AttachedContainer>()
+  /** Virtual IPs that containers have no rules for yet, and when they do. */
+  readonly #pending = new Map<string, Promise<void>>()
+
+  constructor(view: NetworkView, options: NetworkDriverOptions) {
+    this.#view = view
+    this.#options = options
+    this.service = new NameService({ dataDir: options.dataDir, warn: options.warn, snapshot: () => this.#snapshot() })
+  }
+
+  /** `ruled`: when containers have the rules for these changes. Until then the names of new virtual IPs wait. */
+  apply(changes: RecordChanges, complete: boolean, applied: ReadonlyArray<AppliedRecord>, ruled: Promise<void>): void {
+    const fresh = applied.flatMap(({ before, after }) => {
+      if (after?.kind !== "service" || after.virtualIp === undefined) return []
+      return before?.kind === "service" && before.virtualIp === after.virtualIp ? [] : [after.virtualIp]
+    })
+    for (const virtualIp of fresh) this.#pending.set(virtualIp, ruled)
+    if (fresh.length > 0) this.service.send(this.#pendingMessage())
+    this.service.send({ type: "records", changes, complete })
+    if (fresh.length === 0) return
+    void ruled.then(() => {
+      for (const virtualIp of fresh) if (this.#pending.get(virtualIp) === ruled) this.#pending.delete(virtualIp)
+      this.service.send(this.#pendingMessage())
+    })
+  }
+
+  /** A container has the rules of its virtual IPs. */
+  started(container: AttachedContainer): void {
+    this.#containers.set(container.id, container)
+    this.service.send({ type: "container", container })
+  }
+
+  stopped(id: string): void {
+    if (this.#containers.delete(id)) this.service.send({ type: "container-gone", id })
+  }
+
+  /** Answers on the networks that containers of this host are on. */
+  serve({ bridges, unused, devices }: ServedBridges): Effect.Effect<void> {
+    const isOn = (id: string): boolean => ownPeer(this.#view, this.#options.nodeId, id) !== undefined
+    const networks = [...bridges].flatMap(([id, bridge]): ReadonlyArray<NamedNetwork> => {
+      const network = isOn(id) ? this.#view.network(id) : undefined
+      const server = network && nameServerOf(network)
+      const [, length] = network?.Allocation?.IPAM.Config?.[0]?.Subnet?.split("/") ?? []
+      if (!server || !length || !devices.has(bridge)) return []
+      return [{ id, bridge, address: `${server}/${length}`, mtu: mtuOf(network) }]
+    })
+    return Effect.suspend(() =>
+      this.service.serve(networks, ({ id, bridge }) => isOn(id) && !unused.has(id) && devices.has(bridge)),
+    )
+  }
+
+  #pendingMessage(): NameServerMessage {
+    return { type: "pending", virtualIps: [...this.#pending.keys()] }
+  }
+
+  #snapshot(): ReadonlyArray<NameServerMessage> {
+    const { nodeId, nameServers } = this.#options
+    return [
+      { type: "settings", nodeId, nameServers },
+      this.#pendingMessage(),
+      { type: "records", changes: { ...noChanges, put: [...this.#view.records.values()] }, complete: true },
+      { type: "unreachable", nodes: [...this.#view.unreachable] },
+      ...[...this.#containers.values()].map((container) => ({ type: "container" as const, container })),
+    ]
+  }
+}

@@ -1,0 +1,62 @@
+import * as Effect from "effect/Effect"
+import type { HostState } from "../host/state.ts"
+import { describeCollision, findCollision } from "./underlay.ts"
+import { type HostUses, localOverlays } from "./wanted-host.ts"
+
+/** How much of what was restored is logged. */
+const restored_max = 5
+
+/** The driver's warnings. What is tried or checked again and again is logged when it begins. */
+export class HostWarnings {
+  readonly #warn: (message: string) => void
+  /** What fails, and why. */
+  readonly #failures = new Map<string, string>()
+  #collisions: ReadonlySet<string> = new Set()
+
+  constructor(warn: (message: string) => void) {
+    this.#warn = warn
+  }
+
+  /** Whether something failed at its last attempt. */
+  get isFailing(): boolean {
+    return this.#failures.size > 0
+  }
+
+  /** `stillMatters`: asked after a failure, because what it was for may be gone by then. */
+  attempt(
+    what: string,
+    effect: Effect.Effect<unknown, { readonly message: string }>,
+    stillMatters: () => boolean = () => true,
+  ): Effect.Effect<void> {
+    return Effect.match(effect, {
+      onSuccess: () => this.succeeded(what),
+      onFailure: ({ message }) => {
+        if (!stillMatters()) return
+        if (this.#failures.get(what) !== message) this.#warn(`${what}: ${message}`)
+        this.#failures.set(what, message)
+      },
+    })
+  }
+
+  succeeded(what: string): void {
+    this.#failures.delete(what)
+  }
+
+  restored(changes: ReadonlyArray<string>): void {
+    const more = changes.length > restored_max ? `; and ${changes.length - restored_max} more` : ""
+    this.#warn(`restored what somebody had changed: ${changes.slice(0, restored_max).join("; ")}${more}`)
+  }
+
+  reportCollisions(uses: HostUses, have: HostState): void {
+    const messages = localOverlays(uses, have).flatMap(({ network, subnet }) => {
+      const collision = findCollision(subnet, have.hostRoutes, uses.underlay.nodeAddresses)
+      if (collision === undefined) return []
+      return [
+        `the subnet ${subnet} of network ${network.Spec.Name} ${describeCollision(collision)}. Nodes stay reachable, ` +
+          "but machines with the address of a container do not: create the network with another --subnet",
+      ]
+    })
+    for (const message of messages) if (!this.#collisions.has(message)) this.#warn(message)
+    this.#collisions = new Set(messages)
+  }
+}

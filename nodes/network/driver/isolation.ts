@@ -1,0 +1,37 @@
+import { probePort } from "./failure-detector.ts"
+
+/** For IPv4 and IPv6. */
+export const isolationTable = "inet drydock-isolation"
+
+/**
+ * The nftables rules that keep containers away from the host, which has an address on every bridge. `internal`: the
+ * bridges of internal networks. `ingress`: that of the ingress network, which their tasks may be on too.
+ */
+export function isolationRules(internal: ReadonlyArray<string>, ingress: string | undefined): string {
+  const bridges = [...internal, ...(ingress ? [ingress] : [])]
+  if (bridges.length === 0) return ""
+  return [
+    `table ${isolationTable} {}`,
+    `flush table ${isolationTable}`,
+    `table ${isolationTable} {`,
+    "chain isolated {",
+    "ct state established,related accept",
+    "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
+    // Other nodes probe whether this one is there. A reset answers them, whatever listens on that port of the host.
+    `meta nfproto ipv4 tcp dport ${probePort} reject with tcp reset`,
+    // The kernel cannot route such a reset to a link-local address. Only nodes have addresses of this form.
+    ...(ingress ? [`iifname ${ingress} ip6 saddr fe80::/96 tcp dport ${probePort} accept`] : []),
+    "drop",
+    "}",
+    "chain input {",
+    "type filter hook input priority -10;",
+    ...bridges.map((bridge) => `iifname ${bridge} jump isolated`),
+    "}",
+    // The engine has such rules too, but published ports are let through before them.
+    "chain forward {",
+    "type filter hook forward priority -10;",
+    ...internal.flatMap((one) => [`iifname ${one} oifname != ${one} drop`, `oifname ${one} iifname != ${one} drop`]),
+    "}",
+    "}",
+  ].join("\n")
+}

@@ -1,0 +1,56 @@
+import { macOf } from "../../../core/ip.ts"
+
+/*
+ * Tasks see the client's own address. So if a client uses one source port towards two nodes, a task gets two
+ * connections that look the same. Its kernel keeps them apart by a conntrack zone for each node, and gives the second
+ * another port. Before 0.4.0 each node used only a range of the source ports instead.
+ */
+
+export const zonesTable = "drydock-zones"
+const earlierTable = "drydock-earlier"
+
+export const dividedSourcePorts = 4_032
+
+/** The range of the n-th node, as long as any node's tasks have no zones. There are sixteen. */
+export function sourcePortRange(node: number): string {
+  const first = 1_024 + (node % 16) * dividedSourcePorts
+  return `${first}-${first + dividedSourcePorts - 1}`
+}
+
+/** The nftables rules of a container that give the connections from each of these nodes a zone. */
+export function zoneRules(device: string, nodes: ReadonlyArray<string>): string {
+  const zones = nodes.map((node) => `${macOf(node)} : ${zoneNumber(node)}`).join(", ")
+  return rawTable(zonesTable, -300, [`iifname ${device} ct original zone set ether saddr map { ${zones} }`])
+}
+
+/**
+ * For a container that 0.3.0 has attached. Its open connections are in no zone, and would be reset if they moved to
+ * one. They are known by their node's range. These rules are written once, because the ranges shift when nodes join.
+ */
+export const earlierConnectionRules = (device: string, nodes: ReadonlyArray<string>): string =>
+  rawTable(
+    earlierTable,
+    -301,
+    nodes.map((node, i) => {
+      const ports = `meta l4proto { tcp, udp } th sport ${sourcePortRange(i)}`
+      return `iifname ${device} ether saddr ${macOf(node)} ${ports} ct zone set 0`
+    }),
+  )
+
+/** The last two bytes of a node's address on the ingress network. */
+function zoneNumber(address: string): number {
+  const [, , high = 0, low = 0] = address.split(".").map(Number)
+  return high * 256 + low
+}
+
+const rawTable = (name: string, priority: number, rules: ReadonlyArray<string>): string =>
+  [
+    `table ip ${name} {}`,
+    `flush table ip ${name}`,
+    `table ip ${name} {`,
+    "chain prerouting {",
+    `type filter hook prerouting priority ${priority};`,
+    ...rules,
+    "}",
+    "}",
+  ].join("\n")

@@ -1,0 +1,103 @@
+import { contains, parseAddress, parseCidr } from "../../../core/ip.ts"
+import type { IngressRoute } from "../ingress/routes.ts"
+import type { NetworkView } from "../view.ts"
+
+/*
+ * The kernel chooses a task for the first datagram of a socket, and remembers it for as long as more follow. So a
+ * sender that never pauses would go on sending to a task that has ended, unless its entry is removed.
+ */
+
+/** An entry of the kernel's connection tracking. */
+export interface UdpFlow {
+  readonly source: string
+  readonly sourcePort: number
+  readonly destination: string
+  readonly port: number
+  /** Where its datagrams really go: the destination itself, unless a rule has replaced it. */
+  readonly receiver: string
+}
+
+/** Parses /proc/net/nf_conntrack, or the output of `conntrack -L`. */
+export function parseUdpFlows(text: string): ReadonlyArray<UdpFlow> {
+  const entries = text.matchAll(/\budp +17 .*?src=([\d.]+) dst=([\d.]+) sport=(\d+) dport=(\d+) .*?src=([\d.]+) /g)
+  return [...entries].map(([, source = "", destination = "", sourcePort, port, receiver = ""]) => ({
+    source,
+    sourcePort: Number(sourcePort),
+    destination,
+    port: Number(port),
+    receiver,
+  }))
+}
+
+/** Whether a container on these networks sends to a virtual IP, and no task of that service gets it. */
+export function isStaleForVirtualIp(view: NetworkView, networkIds: ReadonlyArray<string>, flow: UdpFlow): boolean {
+  return networkIds.some((id) => {
+    const service = view.serviceAt(id, flow.destination)
+    if (service === undefined) return false
+    const endpoint = view.endpointAt(id, flow.receiver)
+    if (endpoint?.serviceId !== service.serviceId) return true
+    // A task that is about to stop keeps its flows, like its connections. One on a lost node does not.
+    return view.unreachable.has(endpoint.nodeId) && !view.activeEndpoints(id, service.serviceId).includes(endpoint)
+  })
+}
+
+interface PortState {
+  /** Whether the kernel forwards the port, and not the daemon. */
+  readonly isForwarded: boolean
+  /** The tasks to which flows may go on, by address: those that are or were targets, as long as they last. */
+  readonly tasks: ReadonlyMap<string, string>
+}
+
+/** The published UDP ports of a host, and the tasks that their flows may lead to. */
+export class PublishedUdpPorts {
+  readonly #view: NetworkView
+  #ports: ReadonlyMap<number, PortState> = new Map()
+
+  constructor(view: NetworkView) {
+    this.#view = view
+  }
+
+  has(port: number): boolean {
+    return this.#ports.has(port)
+  }
+
+  /** Takes the routes of now. Returns the ports that may have stale flows because of that. */
+  set(routes: ReadonlyArray<IngressRoute>): ReadonlyArray<number> {
+    const before = this.#ports
+    const udp = routes.filter(({ protocol }) => protocol === "udp")
+    this.#ports = new Map(
+      udp.map(({ publishedPort, targets }) => {
+        const current = targets.flatMap(({ address, taskId }) => (address ? [[address, taskId] as const] : []))
+        const lasting = [...(before.get(publishedPort)?.tasks ?? [])].filter(([, taskId]) => this.#isAlive(taskId))
+        const isForwarded = current.length > 0 && current.length === targets.length
+        return [publishedPort, { isForwarded, tasks: new Map([...lasting, ...current]) }]
+      }),
+    )
+    return [...new Set([...before.keys(), ...this.#ports.keys()])].filter((port) => {
+      const earlier = before.get(port)
+      const now = this.#ports.get(port)
+      if (now?.isForwarded && !earlier?.isForwarded) return true
+      return [...(earlier?.tasks ?? [])].some(([address, taskId]) => now?.tasks.get(address) !== taskId)
+    })
+  }
+
+  /** Whether a flow to one of the host's addresses misses the tasks of its published port. */
+  isStale({ destination, port, receiver }: UdpFlow): boolean {
+    const state = this.#ports.get(port)
+    // The sender began before the kernel forwarded the port. It reaches the daemon at best, which hides its address.
+    if (receiver === destination) return state?.isForwarded === true
+    const subnet = parseCidr(this.#view.network(this.#ingressId)?.Allocation?.IPAM.Config?.[0]?.Subnet ?? "")
+    const address = parseAddress(receiver)
+    // What the engine has redirected is not ours.
+    return subnet !== undefined && address !== undefined && contains(subnet, address) && !state?.tasks.has(receiver)
+  }
+
+  get #ingressId(): string {
+    return this.#view.networks.find((id) => this.#view.network(id)?.Spec.Ingress) ?? ""
+  }
+
+  #isAlive(taskId: string): boolean {
+    const endpoint = this.#view.endpointOf(this.#ingressId, taskId)
+    return endpoint !== undefined && !this.#view.unreachable.has(endpoint.nodeId)
+  }
+}

@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
+import type { HostKernel } from "../host/kernel.ts"
+import type { HostEvent } from "../host/watch.ts"
+
+/** A host that is kept as it should be. */
+export interface KeptHost {
+  /** Whether anything of the cluster's networks is on it. */
+  readonly isUsed: boolean
+  /** Whether it needs a repair that the kernel does not announce. Asked often, so it starts no program. */
+  readonly isDue: boolean
+  readonly isAffectedBy: (event: HostEvent) => boolean
+  readonly repair: Effect.Effect<void>
+}
+
+const tick_ms = 3_000
+/** Changes come in bursts. */
+const gather_ms = 100
+/** The least time between two repairs, each of which starts some fifteen programs. */
+const rest_ms = 1_000
+/** A monitor does not say when it has subscribed, so the host is also polled for this long after its start. */
+const subscribe_ms = 10_000
+/** In case a change has gone unnoticed. */
+const recheck_ms = 600_000
+
+/** Repairs a host when its kernel reports a change. Where it cannot report them, every three seconds. */
+export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never, never, Scope.Scope> =
+  Effect.fnUntraced(function* (host, { watch }) {
+    const changed = Latch.makeUnsafe(false)
+    const onEvent = (event: HostEvent): void => {
+      if (!changed.isOpen() && host.isAffectedBy(event)) changed.openUnsafe()
+    }
+    let watchedSince: number | undefined
+    let repairedAt = 0
+    const stopWatching = Effect.sync(() => {
+      watchedSince = undefined
+    })
+    for (;;) {
+      yield* Effect.timeoutOption(changed.await, tick_ms)
+      if (!host.isUsed) {
+        changed.closeUnsafe()
+        continue
+      }
+      const now = performance.now()
+      if (watchedSince === undefined && watch) {
+        watchedSince = now
+        yield* Effect.forkScoped(Effect.andThen(watch(onEvent), stopWatching))
+      }
+      const isWatched = watchedSince !== undefined && repairedAt > watchedSince + subscribe_ms && !hasLegacyIptables()
+      if (isWatched && !changed.isOpen() && !host.isDue && now < repairedAt + recheck_ms) continue
+      yield* Effect.sleep(gather_ms)
+      changed.closeUnsafe()
+      repairedAt = performance.now()
+      yield* host.repair
+      yield* Effect.sleep(rest_ms)
+    }
+  })
+
+/** The kernel announces no changes of iptables-legacy. */
+function hasLegacyIptables(): boolean {
+  try {
+    return readFileSync("/proc/net/ip_tables_names", "utf8").includes("filter")
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,51 @@
+import { spawn } from "node:child_process"
+import { createInterface } from "node:readline"
+import * as Effect from "effect/Effect"
+
+/** What the kernel reports of the things that the driver keeps on a host. */
+export type HostEvent =
+  | { readonly type: "changed" }
+  /** A VXLAN device has learnt behind which host a MAC address is. */
+  | { readonly type: "learnt"; readonly device: string; readonly mac: string; readonly host: string }
+
+const monitors = ["ip -o monitor label link address route rule netconf neigh", "nft monitor"]
+
+/** The lines of the monitors after which the host may differ from what it should be. */
+const changes = [
+  /^\[(LINK|ADDR)\](Deleted )?\d+: d[dvin]-/,
+  // IPv4 alone: routers repeat their IPv6 routes all the time.
+  /^\[ROUTE\](Deleted )?(default|\d+\.)[^:]*$/,
+  /^\[RULE\]/,
+  /^\[NETCONF\]inet (all|dd-ingress) /,
+  /^\[NEIGH\](Deleted )?[\d.]+ dev dd-ingress /,
+  /^\[NEIGH\].* dev dv-\S+ lladdr 00:00:00:00:00:00/,
+  /^\w+ \w+ (ip|inet) drydock/,
+  /^\w+ \w+ ip filter( FORWARD| DOCKER-USER|$)/,
+  // Events were lost.
+  /^(# ERROR|netlink receive error)/,
+]
+
+export function parseHostEvent(line: string): HostEvent | undefined {
+  const [, host, device, mac] = /^\[NEIGH\]([\d.]+) dev (dv-\S+) lladdr (02:42:\S+)/.exec(line) ?? []
+  if (host && device && mac) return { type: "learnt", device, mac, host }
+  return changes.some((pattern) => pattern.test(line)) ? { type: "changed" } : undefined
+}
+
+/** Follows the kernel's notifications. Succeeds when a monitor has exited: changes may be missed from then on. */
+export const watchKernel = (onEvent: (event: HostEvent) => void, pid?: number): Effect.Effect<void> =>
+  Effect.raceAll(monitors.map((command) => monitor(command, onEvent, pid)))
+
+const monitor = (command: string, onEvent: (event: HostEvent) => void, pid?: number): Effect.Effect<void> =>
+  Effect.callback((resume) => {
+    const inNamespace = pid === undefined ? command : `nsenter --net=/proc/${pid}/ns/net ${command}`
+    // The second job ends the monitor when its input closes, so that it does not outlive a daemon that is killed.
+    const script = `exec 3<&0; { read -r _ <&3; kill $$; } >/dev/null 2>&1 & exec ${inNamespace} 2>&1`
+    const child = spawn("sh", ["-c", script], { stdio: ["pipe", "pipe", "ignore"] })
+    createInterface({ input: child.stdout }).on("line", (line) => {
+      const event = parseHostEvent(line)
+      if (event) onEvent(event)
+    })
+    child.on("error", () => resume(Effect.void))
+    child.on("exit", () => resume(Effect.void))
+    return Effect.sync(() => child.stdin.destroy())
+  })

@@ -1,0 +1,81 @@
+// The name server: a process of its own, so that containers find names while the daemon is stopped, paused or busy.
+// Its arguments are the socket at which daemons reach it, and their data directory.
+import { existsSync, rmSync, statSync } from "node:fs"
+import { createServer, type Socket } from "node:net"
+import { createInterface } from "node:readline"
+import { drydockVersion } from "../../../core/version.ts"
+import { serveNames } from "./name-server.ts"
+import { NameState } from "./name-state.ts"
+import { answerNames } from "./names.ts"
+import type { Greeting, NameServerMessage } from "./protocol.ts"
+import { openSockets } from "./sockets.ts"
+
+const check_ms = 10_000
+
+const [socketPath = "", dataDir = ""] = process.argv.slice(2)
+const { sockets, namespace } = await openSockets().catch((error: Error) => {
+  process.stderr.write(error.message)
+  process.exit(1)
+})
+const state = new NameState()
+serveNames(sockets, answerNames(state))
+
+let daemon: Socket | undefined
+let ownSocket = ""
+
+/** Another file at the path is a successor's. Inode numbers alone are reused. */
+function socketIdentity(): string {
+  const file = statSync(socketPath, { throwIfNoEntry: false })
+  return file ? `${file.ino} ${file.mtimeMs}` : ""
+}
+
+function exit(): never {
+  if (socketIdentity() === ownSocket) rmSync(socketPath, { force: true })
+  process.exit(0)
+}
+
+function exitIfUseless(): void {
+  if (daemon !== undefined) return
+  if (state.networks.length === 0 || !existsSync(dataDir) || socketIdentity() !== ownSocket) exit()
+}
+
+function accept(socket: Socket): void {
+  const earlier = daemon
+  daemon = socket
+  earlier?.destroy()
+  // The daemon before this one could not report the containers that exited after it.
+  state.forgetContainers(({ pid }) => !existsSync(`/proc/${pid}`))
+  const greeting: Greeting = { release: drydockVersion, namespace, networks: state.networks }
+  socket.write(`${JSON.stringify(greeting)}\n`)
+  const lines = createInterface({ input: socket })
+  lines.on("error", () => socket.destroy())
+  lines.on("line", (line) => {
+    const message = parseMessage(line)
+    if (message?.type === "exit") exit()
+    if (message) state.receive(message)
+  })
+  socket.on("error", () => socket.destroy())
+  socket.on("close", () => {
+    if (daemon !== socket) return
+    daemon = undefined
+    exitIfUseless()
+  })
+}
+
+/** The last line of a daemon that was killed may be incomplete. */
+function parseMessage(line: string): NameServerMessage | undefined {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return undefined
+  }
+}
+
+rmSync(socketPath, { force: true })
+// The daemon stops reading these when it has connected.
+for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined)
+createServer(accept).listen(socketPath, () => {
+  ownSocket = socketIdentity()
+  process.stdout.write("ready\n")
+  setInterval(exitIfUseless, check_ms)
+})
