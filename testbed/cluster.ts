@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { removeFolder, taskFilesFolder } from "../nodes/engine/docker/files-folder.ts"
+import { nameServerSocket } from "../nodes/network/names/server-process.ts"
 import { eventually, hang_ms } from "./eventually.ts"
 import type { Machine } from "./lan.ts"
 import { NodeProcess } from "./node-process.ts"
@@ -13,6 +14,7 @@ export interface HostPlace {
   readonly engine: string
   readonly machine?: Machine
   readonly flags?: ReadonlyArray<string>
+  readonly env?: Readonly<Record<string, string>>
   readonly swarm?: string
   readonly fakeClock?: boolean
   /** More of its request to init or join. */
@@ -84,7 +86,12 @@ export class LiveCluster {
   /** Ends every process and leaves nothing behind, but, to look into it, the folder when it is to be kept. */
   async end({ keep = false }: { readonly keep?: boolean } = {}): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.retire()))
-    for (const node of this.nodes) await removeFolder(taskFilesFolder(dirname(node.databasePath)))
+    for (const node of this.nodes) {
+      const dataDir = dirname(node.databasePath)
+      await removeFolder(taskFilesFolder(dataDir))
+      // A name server outlives its daemon, but not its socket.
+      if (process.getuid?.() === 0) rmSync(nameServerSocket(dataDir), { force: true })
+    }
     for (const line of readFileSync("/proc/self/mounts", "utf8").split("\n").reverse()) {
       const at = line.split(" ")[1] ?? ""
       if (at.startsWith(`${this.folder}/`)) spawnSync("umount", ["-l", at])

@@ -1,8 +1,9 @@
 import { type HostPlace, LiveCluster, nodeName } from "./cluster.ts"
 import { type Dockerd, startDockerd } from "./dockerd.ts"
 import { hostState } from "./host-state.ts"
-import { Lan, type Machine } from "./lan.ts"
-import { HostWithSetups, setupsNamed } from "./setups/apply.ts"
+import type { Lan, Machine } from "./lan.ts"
+import { HostWithSetups, lanFor, setupsNamed } from "./setups/apply.ts"
+import type { HostSetup } from "./setups/setup.ts"
 
 /** Hosts with a network namespace, a real engine and a daemon each, in one cluster, and one machine that is no part of it. */
 export interface Fleet {
@@ -10,6 +11,7 @@ export interface Fleet {
   readonly outside: Machine
   readonly engines: ReadonlyArray<Dockerd>
   readonly cluster: LiveCluster
+  readonly setups: ReadonlyArray<HostSetup>
   /** What the hosts were like before their daemons began. Swarm mode leaves networks behind, so nothing is said of its hosts. */
   readonly before: ReadonlyArray<string>
   /** Ends everything and leaves nothing behind, but, when it is to be kept, the folder with the daemons' logs. */
@@ -28,7 +30,7 @@ export interface FleetOptions {
   /** Changes the hosts before their daemons begin. */
   readonly prepare?: (engines: ReadonlyArray<Dockerd>, hosts: ReadonlyArray<Machine>) => Promise<unknown>
   /** What the daemon of a host is told besides its engine; managers first. */
-  readonly settings?: (index: number) => Pick<HostPlace, "flags" | "membership">
+  readonly settings?: (index: number) => Pick<HostPlace, "flags" | "env" | "membership">
 }
 
 export async function startFleet({
@@ -41,7 +43,7 @@ export async function startFleet({
   settings,
 }: FleetOptions): Promise<Fleet> {
   const chosen = setupsNamed(setups)
-  const lan = new Lan()
+  const lan = lanFor(chosen)
   const hosts = Array.from({ length: managers + workers }, () => lan.add())
   const outside = lan.add()
   const withSetups = hosts.map((machine, index) => new HostWithSetups(nodeName(index, managers), machine, chosen))
@@ -78,7 +80,7 @@ export async function startFleet({
     cluster = await LiveCluster.start({ managers, workers, place })
     for (const { formed } of chosen) await formed?.(cluster)
     for (const host of withSetups) host.begin()
-    return { lan, outside, engines, cluster, before, end }
+    return { lan, outside, engines, cluster, setups: chosen, before, end }
   } catch (error) {
     await end()
     throw error

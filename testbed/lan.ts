@@ -16,14 +16,20 @@ let lans = 0
  */
 export class Lan {
   readonly #prefix = `ddl${process.pid}t${threadId}l${++lans}`
+  readonly #isRouted: boolean
   #count = 0
 
-  constructor() {
+  /** `isRouted`: the n-th machine is in 10.0.n.0/24, and reaches the others through the router 10.0.n.1. */
+  constructor({ isRouted = false }: { readonly isRouted?: boolean } = {}) {
+    this.#isRouted = isRouted
     const bridge = this.#name(0)
     ip("netns", "add", bridge)
-    ip("-n", bridge, "link", "add", "br0", "type", "bridge")
+    // Otherwise its MAC address, which is the router's, would change when a machine is added.
+    ip("-n", bridge, "link", "add", "br0", "address", "02:00:00:00:00:01", "type", "bridge")
     ip("-n", bridge, "link", "set", "br0", "up")
     switchOnly(bridge)
+    const router = ["ip_forward=1", "conf.all.send_redirects=0", "conf.br0.send_redirects=0"]
+    if (isRouted) enter(bridge, "sysctl", "-qw", ...router.map((setting) => `net.ipv4.${setting}`))
   }
 
   /** One more machine: its namespace, and its address. */
@@ -31,13 +37,17 @@ export class Lan {
     const number = ++this.#count
     const namespace = this.#name(number)
     const bridge = this.#name(0)
-    const address = `10.77.0.${10 + number}`
+    const address = `${this.#isRouted ? `10.0.${number}` : "10.77.0"}.${10 + number}`
     ip("netns", "add", namespace)
     ip("link", "add", "eth0", "netns", namespace, "type", "veth", "peer", "name", `p${number}`, "netns", bridge)
     ip("-n", bridge, "link", "set", `p${number}`, "master", "br0", "up")
     ip("-n", namespace, "link", "set", "lo", "up")
     ip("-n", namespace, "addr", "add", `${address}/24`, "dev", "eth0")
     ip("-n", namespace, "link", "set", "eth0", "up")
+    if (this.#isRouted) {
+      ip("-n", bridge, "addr", "add", `10.0.${number}.1/24`, "dev", "br0")
+      ip("-n", namespace, "route", "add", "default", "via", `10.0.${number}.1`)
+    }
     switchOnly(namespace)
     return { namespace, address }
   }

@@ -12,16 +12,19 @@ interface Seen {
   readonly targets: ReadonlySet<string>
 }
 
-/** Hosts hear of a task's end while they are looked at, and clear up every ten seconds: only what is found again is left over. */
+/** Hosts learn of a task's end while they are looked at: only what is still found after this long is left over. */
 const again_ms = 30_000
 
 /** What hosts and containers still know of tasks that are gone, or are elsewhere now: a sentence for each. */
 export async function staleEntries(fleet: Fleet): Promise<ReadonlyArray<string>> {
-  const found = await findStale(fleet)
-  if (found.length === 0) return found
-  await pause(again_ms)
-  const again = new Set(await findStale(fleet))
-  return found.filter((one) => again.has(one))
+  let found = await findStale(fleet)
+  const end = performance.now() + again_ms
+  while (found.length > 0 && performance.now() < end) {
+    await pause(1_000)
+    const again = new Set(await findStale(fleet))
+    found = found.filter((one) => again.has(one))
+  }
+  return found
 }
 
 async function findStale({ cluster, engines }: Fleet): Promise<ReadonlyArray<string>> {

@@ -23,6 +23,8 @@ export interface NodeOptions {
   readonly swarm?: string
   /** More options of the daemon. */
   readonly flags?: ReadonlyArray<string>
+  /** More of its environment. */
+  readonly env?: Readonly<Record<string, string>>
   /** The daemon gets a wall clock of its own. */
   readonly fakeClock?: boolean
 }
@@ -82,7 +84,7 @@ export class NodeProcess {
     const [command, all] = machine
       ? within(machine.namespace, process.execPath, args)
       : ([process.execPath, args] as const)
-    const env = { ...process.env, ...this.clock?.environment }
+    const env = { ...process.env, ...this.#options.env, ...this.clock?.environment }
     const started = spawn(command, all, { env, stdio: ["ignore", log, log] })
     const orphan = () => started.kill("SIGKILL")
     process.once("exit", orphan)

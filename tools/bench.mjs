@@ -11,6 +11,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   daemons: { file: "bench/daemons.js", about: "real managers under load, beside Docker's swarm" },
   elections: { file: "bench/elections.js", about: "the election property, beside one that is written by hand" },
   "first-start": { file: "bench/first-start.js", about: "npm start in a fresh clone, beside an earlier commit" },
+  idle: { file: "bench/live/idle.js", about: "the CPU time of an idle node, beside Docker's swarm" },
   install: { file: "bench/install.js", about: "installing the package" },
   live: { file: "bench/live/compare.js", about: "real daemons, beside Docker's swarm" },
   load: { file: "bench/programs/load.js", about: "a simulated engine's latency under load" },

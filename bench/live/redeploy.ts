@@ -1,12 +1,14 @@
 // npm run chaos -- redeploy --minutes 10 [--faults 8] [--seed S] [--managers 1] [--workers 4] [--services 10] [--users 3]
-//   [--setups tidied-rules]: on hosts with these set-ups (setups/index.ts)
+//   [--setups tidied-rules]: on hosts with these set-ups (setups/index.ts); otherwise the seed draws some
 //   [--as swarm --faults 0]: the calm part on Docker's own swarm; [--mode dnsrr]: on Drydock in the same way
 // Hosts with a real engine each. Users deploy, scale and drain all the time, while clients ask every service by name and
 // on its published port. In calm times no request may fail. Then hosts fail, and only what was at them may.
+
 import { Random } from "../../core/random.ts"
 import { missingDockerd } from "../../testbed/dockerd.ts"
 import { startFleet } from "../../testbed/fleet.ts"
 import { play } from "../../testbed/redeploy/play.ts"
+import { drawSetups } from "../../testbed/setups/apply.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
 
@@ -21,17 +23,18 @@ const usual = {
   users: 3,
   as: "drydock",
   mode: "vip",
-  setups: "",
+  setups: "drawn",
 }
 
 async function main(): Promise<boolean> {
   const options = readOptions(process.argv.slice(2), usual)
   const began = performance.now()
   const log = (line: string) => console.log(`${((performance.now() - began) / 1_000).toFixed(1).padStart(7)}  ${line}`)
-  log(`seed ${options.seed}`)
+  const setups = options.setups === "drawn" ? drawSetups(new Random(`${options.seed} set-ups`), 0.5) : options.setups
+  log(`seed ${options.seed}, set-ups: ${setups || "none"}`)
   const as = options.as === "swarm" ? "swarm" : "drydock"
   const isPublished = as === "drydock" && options.mode === "vip"
-  const fleet = await startFleet({ ...options, as })
+  const fleet = await startFleet({ ...options, as, setups })
   let ok = false
   try {
     const random = new Random(options.seed)

@@ -4,7 +4,7 @@ import { answering } from "../../testbed/cluster.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("an address on a network is one machine's alone", () => {
   let fleet: Fleet
@@ -16,7 +16,7 @@ describe.skipIf(missingDockerd() !== undefined)("an address on a network is one 
     await swarm("network", "create", "--driver", "overlay", "--subnet", "10.96.0.0/27", "other")
     networkId = await swarm("network", "inspect", "--format", "{{.ID}}", "small")
     // So that every node is on it that may be.
-    await create("anchor", "--mode", "global", "--network", "small", "busybox", "sleep", "1d")
+    await create("anchor", ...quick, "--mode", "global", "--network", "small", "busybox", "sleep", "1d")
   })
 
   afterAll(() => fleet?.end())
@@ -53,14 +53,14 @@ describe.skipIf(missingDockerd() !== undefined)("an address on a network is one 
       const all = await everywhere()
       expect(new Set(all).size).toBe(all.length)
       expect(all.length).toBeGreaterThan(3)
-      expect(await findings()).toEqual([])
+      const pingAll = `set -e; for address in ${all.join(" ")}; do ping -c 1 -W 2 $address; done`
       for (const host of fleet.engines.keys())
-        for (const id of await running(host))
-          for (const address of all) await at(host).docker("exec", id, "ping", "-c", "1", "-W", "2", address)
+        await Promise.all((await running(host)).map((id) => at(host).docker("exec", id, "sh", "-c", pingAll)))
+      expect(await findings()).toEqual([])
     })
 
   it("while nodes are drained and activated, and tasks get the addresses that they had", async () => {
-    await create("web", "--replicas", "6", "--network", "small", "nginx:alpine")
+    await create("web", ...quick, "--replicas", "6", "--network", "small", "nginx:alpine")
     for (const node of ["worker1", "worker2", "worker1"]) {
       await swarm("node", "update", "--availability", "drain", node)
       await eventually("its tasks run elsewhere", async () => {
@@ -74,7 +74,7 @@ describe.skipIf(missingDockerd() !== undefined)("an address on a network is one 
   })
 
   it("after restarts of daemons and engines", async () => {
-    for (const host of [1, 2]) {
+    const restart = async (host: number) => {
       const node = fleet.cluster.nodes[host] ?? expect.unreachable("there is no such node")
       await node.end("SIGKILL")
       await at(host).kill()
@@ -82,6 +82,7 @@ describe.skipIf(missingDockerd() !== undefined)("an address on a network is one 
       node.start()
       await answering(node)
     }
+    await Promise.all([1, 2].map(restart))
     await eventually("all tasks run", async () =>
       expect((await swarm("service", "ls", "--format", "{{.Replicas}}")).split("\n").sort()).toEqual(["3/3", "6/6"]),
     )
@@ -91,6 +92,7 @@ describe.skipIf(missingDockerd() !== undefined)("an address on a network is one 
   it("and a container's MAC addresses follow from its addresses, on all of its networks", async () => {
     await create(
       "both",
+      ...quick,
       "--network",
       "small",
       "--network",

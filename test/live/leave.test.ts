@@ -4,7 +4,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { hostState } from "../../testbed/host-state.ts"
 import { cli } from "../../testbed/network-paths.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 describe.skipIf(missingDockerd() !== undefined)("a host is as it was before, as soon as it has left the swarm", () => {
   let fleet: Fleet
@@ -13,8 +13,8 @@ describe.skipIf(missingDockerd() !== undefined)("a host is as it was before, as 
   beforeAll(async () => {
     fleet = await startFleet({ managers: 1, workers: 1 })
     await swarm("network", "create", "--driver", "overlay", "--opt", "encrypted", "vault")
-    const options = ["--mode", "global", "--network", "vault", "--publish", "8080:80", "--stop-signal", "SIGKILL"]
-    await create("web", ...options, "nginx:alpine")
+    const options = ["--mode", "global", "--network", "vault", "--publish", "8080:80"]
+    await create("web", ...quick, ...options, "nginx:alpine")
     await swarm("swarm", "update", "--autolock=true")
     for (const node of fleet.cluster.nodes) await node.end("SIGTERM")
   })

@@ -1,6 +1,9 @@
 import type { Fleet } from "../../testbed/fleet.ts"
 import { docker } from "../conformance/docker.ts"
 
+/** Options of a service without the default waits: 5 s after it runs, 10 s for it to stop, 5 s before it restarts. */
+export const quick = ["--update-monitor", "1ms", "--stop-signal", "SIGKILL", "--restart-delay", "500ms"]
+
 /** The docker CLI at the first manager of a fleet. */
 export const managerCli = (fleet: () => Fleet) => {
   /** What it prints; it must succeed. */

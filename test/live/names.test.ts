@@ -4,7 +4,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { missingForSetups } from "../../testbed/setups/apply.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 /** What hosts have, and whether port 53 is free there. */
 const places = [
@@ -21,8 +21,18 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
   beforeAll(async () => {
     fleet = await startFleet({ managers: 1, workers: 1, setups })
     await swarm("network", "create", "--driver", "overlay", "--attachable", "front")
-    await create("web", "--mode", "global", "--network", "front", image)
-    await create("client", "--network", "front", "--constraint", "node.role==manager", "busybox", "sleep", "1d")
+    await create("web", ...quick, "--mode", "global", "--network", "front", image)
+    await create(
+      "client",
+      ...quick,
+      "--network",
+      "front",
+      "--constraint",
+      "node.role==manager",
+      "busybox",
+      "sleep",
+      "1d",
+    )
   })
 
   afterAll(() => fleet?.end())
@@ -41,9 +51,11 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
 
   it("a service is found by its name, wherever its tasks run", async () => {
     expect(await addressesOf("web")).toBe(1)
-    expect(await addressesOf("tasks.web")).toBe(2)
-    const answers = new Set([await ask("wget", "-qO-", "http://web"), await ask("wget", "-qO-", "http://web")])
-    expect(answers.size).toBe(2)
+    await eventually("both tasks are known", async () => {
+      expect(await addressesOf("tasks.web")).toBe(2)
+      const answers = new Set([await ask("wget", "-qO-", "http://web"), await ask("wget", "-qO-", "http://web")])
+      expect(answers.size).toBe(2)
+    })
   })
 
   it("a container that asks where an earlier release answered is led to the name server", async () => {
@@ -75,7 +87,7 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
   })
 
   it.runIf(isFree)("a service may publish port 53", async () => {
-    await create("dns", "--mode", "global", "-p", "53:80", "--network", "front", image)
+    await create("dns", ...quick, "--mode", "global", "-p", "53:80", "--network", "front", image)
     const [first] = fleet.cluster.nodes
     await eventually("it answers", async () =>
       expect(await fleet.engines[1]?.inNamespace("curl", "-sf", `http://${first?.address}:53`)).not.toBe(""),

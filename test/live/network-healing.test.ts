@@ -6,7 +6,7 @@ import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { hostState } from "../../testbed/host-state.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 const cannot = missingDockerd()
 
@@ -28,7 +28,7 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
     await swarm("network", "create", "--driver", "overlay", "front")
     await swarm("network", "create", "--driver", "overlay", "--opt", "encrypted", "vault")
     const networks = ["--network", "front", "--network", "vault"]
-    await create("web", "--mode", "global", ...networks, "--publish", "5000:80", "nginx:alpine")
+    await create("web", ...quick, "--mode", "global", ...networks, "--publish", "5000:80", "nginx:alpine")
   })
 
   afterAll(() => fleet?.end())
@@ -154,7 +154,7 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
 
   it("when a host that shares nothing but published ports does not answer", async () => {
     await swarm("service", "rm", "web")
-    await create("edge", "--mode", "global", "--publish", "5002:80", "nginx:alpine")
+    await create("edge", ...quick, "--mode", "global", "--publish", "5002:80", "nginx:alpine")
     const answer = (count: number) =>
       eventually(`${count} containers answer`, async () => {
         const ask = ["--silent", "--fail", "--max-time", "5", "http://10.77.0.11:5002"]

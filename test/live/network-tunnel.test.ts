@@ -5,7 +5,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { within } from "../../testbed/lan.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 const cannot = missingDockerd()
 
@@ -56,7 +56,7 @@ describe.skipIf(cannot !== undefined)(
 
     it("an encrypted network spans all of them, with full-size packets", async () => {
       await swarm("network", "create", "--driver", "overlay", "--opt", "encrypted", "vault")
-      await create("safe", "--mode", "global", "--network", "vault", "nginx:alpine")
+      await create("safe", ...quick, "--mode", "global", "--network", "vault", "nginx:alpine")
       for (const host of fleet.engines.keys())
         await eventually("all answer", async () => expect((await answers(host, "safe")).size).toBe(3))
       const [address] = (await inside(1, "safe", "nslookup", "tasks.safe")).match(/(?<=^Address: )\S+$/gm) ?? []
@@ -73,14 +73,14 @@ describe.skipIf(cannot !== undefined)(
 
     it("a node with the data path tunnel shares every network with the others", async () => {
       await swarm("network", "create", "--driver", "overlay", "front")
-      await create("web", "--mode", "global", "--network", "front", "nginx:alpine")
+      await create("web", ...quick, "--mode", "global", "--network", "front", "nginx:alpine")
       await eventually("all answer", async () => expect((await answers(2, "web")).size).toBe(3))
     })
 
     it("a published port of such a node leads to containers elsewhere, and they see the client's own address", async () => {
       const command = ["busybox", "chroot", "/host", process.execPath, "-e", mirrorScript]
       const mount = ["--mount", "type=bind,source=/,target=/host,readonly"]
-      await create("mirror", "--constraint", "node.role==manager", "-p", "5000:80", ...mount, ...command)
+      await create("mirror", ...quick, "--constraint", "node.role==manager", "-p", "5000:80", ...mount, ...command)
       const [file, args] = within(fleet.outside.namespace, process.execPath, [
         "-e",
         askScript,

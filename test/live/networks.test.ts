@@ -9,10 +9,13 @@ import { hostState } from "../../testbed/host-state.ts"
 import { within } from "../../testbed/lan.ts"
 import type { NodeProcess } from "../../testbed/node-process.ts"
 import { docker } from "../conformance/docker.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 const cannot = missingDockerd()
 const image = "nginx:alpine"
+
+/** A task that takes requests before its server listens would refuse some. */
+const checked = ["--health-cmd", "wget -qO- 127.0.0.1", "--health-interval", "1s", "--health-retries", "100"]
 
 /** Asks a service by its name until it is told to stop; prints how many requests were made, and each that failed. */
 const clientScript = `
@@ -59,9 +62,19 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
   it("a service is found by its name, reached through its virtual IP, and balanced over all hosts", async () => {
     await swarm("network", "create", "--driver", "overlay", "front")
     await swarm("network", "create", "--driver", "overlay", "back")
-    await create("web", "--mode", "global", "--network", "name=front,alias=www", "--stop-grace-period", "1s", image)
-    await create("db", "--network", "back", "--constraint", "node.role==worker", image)
-    await create("client", "--network", "front", "--constraint", "node.role==manager", "busybox", "sleep", "1d")
+    await create("web", ...quick, ...checked, "--mode", "global", "--network", "name=front,alias=www", image)
+    await create("db", ...quick, "--network", "back", "--constraint", "node.role==worker", image)
+    await create(
+      "client",
+      ...quick,
+      "--network",
+      "front",
+      "--constraint",
+      "node.role==manager",
+      "busybox",
+      "sleep",
+      "1d",
+    )
     const addresses = async (name: string) =>
       [...(await inside("client", "nslookup", name)).matchAll(/^Address: (\S+)$/gm)].map(([, address]) => address)
     const [virtualIp] = JSON.parse(
@@ -69,9 +82,8 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
     )
     for (const name of ["web", "www"]) expect(await addresses(name)).toEqual([virtualIp.Addr.split("/")[0]])
     expect(new Set(await addresses("tasks.web")).size).toBe(3)
-    const answers = new Set<string>()
-    for (let i = 0; i < 6; i++) answers.add(await inside("client", "wget", "-qO-", "http://web"))
-    expect(answers.size).toBe(3)
+    const sixTimes = "set -e; for i in 1 2 3 4 5 6; do wget -qO- http://web; done"
+    expect(new Set((await inside("client", "sh", "-c", sixTimes)).split("\n")).size).toBe(3)
   })
 
   it("the first thing that a container does may be a request", async () => {
@@ -92,7 +104,6 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
   })
 
   it("no request of a client fails while the service is updated, a node drained and the daemons restarted", async () => {
-    await swarm("service", "update", "--detach=false", "--quiet", "--update-parallelism", "1", "--force", "web")
     const asked = inside("client", "sh", "-c", clientScript, "client", "web")
     await swarm("service", "update", "--detach=false", "--quiet", "--force", "web")
     await swarm("node", "update", "--availability", "drain", "worker2")
@@ -113,7 +124,7 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
   it("a container behind a published port sees the client's own address, whichever node was asked", async () => {
     const mirror = ["busybox", "chroot", "/host", process.execPath, "-e", mirrorScript]
     const mount = ["--mount", "type=bind,source=/,target=/host,readonly"]
-    await create("mirror", "--mode", "global", "-p", "5000:80", "-p", "5001:81/udp", ...mount, ...mirror)
+    await create("mirror", ...quick, "--mode", "global", "-p", "5000:80", "-p", "5001:81/udp", ...mount, ...mirror)
     const ask = async ({ address }: NodeProcess) => {
       const [file, args] = within(fleet.outside.namespace, process.execPath, ["-e", askScript, address])
       return (await promisify(execFile)(file, args, { timeout: 5_000 })).stdout.trim().split("\n").sort()
@@ -128,7 +139,7 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
   it("containers made by hand find services and each other across hosts, and their addresses are free once they are gone", async () => {
     const subnets = ["--subnet", "10.90.0.0/28", "--ipv6", "--subnet", "fd00:90::/64"]
     await swarm("network", "create", "--driver", "overlay", "--attachable", ...subnets, "meeting")
-    await create("clerk", "--network", "meeting", "--mode", "global", image)
+    await create("clerk", ...quick, "--network", "meeting", "--mode", "global", image)
     const on = async (index: number, ...args: ReadonlyArray<string>): Promise<string> => {
       const { code, stdout, stderr } = await docker(`unix://${at(index).socketPath}`, args)
       if (code !== 0) throw new Error(`docker ${args.join(" ")}: ${code} ${stderr}`)

@@ -5,7 +5,7 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { within } from "../../testbed/lan.ts"
-import { managerCli } from "./manager-cli.ts"
+import { managerCli, quick } from "./manager-cli.ts"
 
 /** Answers a line with the address of who asks. */
 const server = `
@@ -66,7 +66,7 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
   it("so is every later one, whatever is removed from the hosts", async () => {
     // As engines and ufw have it.
     for (const engine of fleet.engines) await engine.inNamespace("iptables", "-P", "FORWARD", "DROP")
-    await create("mirror", "--mode", "global", "-p", "5000:80", ...mirror)
+    await create("mirror", ...quick, "--mode", "global", "-p", "5000:80", ...mirror)
     const hands = ["ip rule flush; ip rule add pref 32766 lookup main", "iptables -F", "nft delete table ip drydock"]
     for (const hand of [...hands, "ip link del dd-ingress", "sysctl -qw net.ipv4.ip_forward=0"]) {
       await Promise.all(fleet.engines.map((engine) => engine.inNamespace("sh", "-c", hand)))

@@ -40,10 +40,12 @@ export async function play(fleet: Fleet, options: PlayOptions): Promise<Readonly
   await shop.setHeartbeat("60s")
   log(`${services} services run`)
   await shop.ask()
-  const { clients } = shop
+  const { clients, lasting } = shop
   // A busy machine may have taken a node for dead before the heartbeat was set.
   await churn.settled()
+  await lasting.answered()
   clients.begin()
+  lasting.failures.length = 0
   let shown = 0
   const report = () => {
     const counts = [...churn.counts].map(([kind, count]) => `${count} times ${kind}`).join(", ")
@@ -68,6 +70,8 @@ export async function play(fleet: Fleet, options: PlayOptions): Promise<Readonly
     await deploy(() => pause(calm_ms))
     report()
     note(clients.failures.map((failure) => `in calm times: ${show(failure)}`))
+    note(lasting.failures.map((failure) => `in calm times: ${failure}`))
+    await lasting.answered()
     note(await staleEntries(fleet))
     const before = clients.failures.length
     const watch = new TaskWatch()
@@ -86,6 +90,8 @@ export async function play(fleet: Fleet, options: PlayOptions): Promise<Readonly
       watched.abort()
       await watching
     }
+    await lasting.answered()
+    lasting.end()
     await shop.clients.end()
     const late = clients.failures.slice(before)
     log(`${late.length} requests failed while hosts did`)
@@ -95,6 +101,7 @@ export async function play(fleet: Fleet, options: PlayOptions): Promise<Readonly
     return findings
   } finally {
     clearInterval(ticking)
+    lasting.end()
     await shop.clients.end()
   }
 }

@@ -4,11 +4,16 @@ import type { Fleet } from "../fleet.ts"
 import { hostState } from "../host-state.ts"
 import type { NodeProcess } from "../node-process.ts"
 import { Clients } from "./clients.ts"
+import type { LastingTarget } from "./lasting-client.ts"
+import { LastingClients } from "./lasting-clients.ts"
+import { serverCommand, webSocketPort } from "./server.ts"
 
 /** Small, so that addresses are soon given to others. */
-const subnet = "10.95.0.0/25"
+const usualSubnet = "10.95.0.0/25"
 const network = "shop"
 const firstPort = 8_000
+/** How far a service's published port for WebSockets is from its other one. */
+const webSocketOffset = 1_000
 const second_ns = 1_000_000_000
 /** Between two attempts at what is work for the cluster. */
 const every_ms = 1_000
@@ -18,33 +23,12 @@ const pause_ms = 1_000
 /** How long a node may be silent, threefold: in calm times none is to be taken for dead because the machine is busy. */
 export type Heartbeat = "5s" | "60s"
 
-/**
- * Answers lines. Once it is to end, it says so with each connection's last answer, and ends when nobody is left. In Perl, which every Debian
- * has and which starts in a tenth of the time that Node.js takes: hundreds of them start in a run.
- */
-const server = `
-  use IO::Socket::INET; use IO::Select;
-  my $ending; $SIG{TERM} = sub { $ending = time };
-  my $server = IO::Socket::INET->new(LocalPort => 80, Listen => 128, ReuseAddr => 1) or die $!;
-  my $open = IO::Select->new($server);
-  while (1) {
-    my @ready = $open->can_read(1);
-    for my $one (@ready) {
-      if ($one == $server) { my $client = $server->accept; $open->add($client) if $client; next }
-      # The signal may come at any moment.
-      my $last = $ending;
-      next if sysread($one, my $line, 4096) && syswrite($one, $last ? "bye\\n" : "here\\n") && !$last;
-      $open->remove($one); close $one;
-    }
-    # Some may be connected and not taken yet.
-    exit if !@ready && $ending && time > $ending && $open->count == 1;
-  }`
-
 /** Services on one network, each with a published port; a server that finishes what it began, and a health check. */
 export class Shop {
   readonly fleet: Fleet
   readonly services: ReadonlyArray<string>
   readonly clients = new Clients()
+  readonly lasting = new LastingClients()
   readonly #isPublished: boolean
 
   private constructor(fleet: Fleet, services: ReadonlyArray<string>, isPublished: boolean) {
@@ -69,8 +53,10 @@ export class Shop {
         // An answer may have been lost.
         if (status !== 201 && status !== 409) throw new Error(`${status} ${error}`)
       })
-    const IPAM = { Config: [{ Subnet: subnet }] }
-    await create("/networks/create", { Name: network, Driver: "overlay", Attachable: true, IPAM })
+    const overlays = fleet.setups.flatMap(({ overlay }) => overlay ?? [])
+    const IPAM = { Config: [{ Subnet: overlays.find(({ subnet }) => subnet)?.subnet ?? usualSubnet }] }
+    const Options = Object.fromEntries(overlays.flatMap(({ options = {} }) => Object.entries(options)))
+    await create("/networks/create", { Name: network, Driver: "overlay", Attachable: true, IPAM, Options })
     for (const [i, name] of shop.services.entries()) {
       const port = isPublished ? firstPort + i : undefined
       await create("/services/create", specOf(name, port, random.chance(0.5) ? "start-first" : "stop-first"))
@@ -109,6 +95,8 @@ export class Shop {
     const pid = await this.#client(node)
     const targets = this.services.map((service) => ({ service, host: service, port: 80 }))
     this.clients.start(node.name, `/proc/${pid}/ns/net`, { targets, pause_ms }, () => ({ node: node.name, pid }))
+    const lasting = this.services.flatMap((service) => this.#lastingTargets(service, 80, webSocketPort))
+    this.lasting.start(node.name, `/proc/${pid}/ns/net`, lasting)
   }
 
   /** Asks from every node, and on every node's published ports from outside. */
@@ -119,11 +107,19 @@ export class Shop {
     const published = cluster.nodes.flatMap(({ address }) =>
       this.services.map((service, i) => ({ service, host: address, port: firstPort + i })),
     )
+    const lasting = published.flatMap(({ host, port }) => this.#lastingTargets(host, port, port + webSocketOffset))
+    this.lasting.start("outside", `/run/netns/${outside.namespace}`, lasting)
     const options = { targets: published, pause_ms: pause_ms * 2 }
     this.clients.start("outside", `/run/netns/${outside.namespace}`, options, ({ host }) => {
       const index = cluster.nodes.findIndex(({ address }) => address === host)
       return { node: cluster.nodes[index]?.name ?? host, pid: engines[index]?.pid }
     })
+  }
+
+  /** Those that the set-ups ask for. Without virtual IPs, a socket would stay with the address of one task. */
+  #lastingTargets(host: string, udp: number, websocket: number): ReadonlyArray<LastingTarget> {
+    const protocols = this.#isPublished ? this.fleet.setups.flatMap(({ clients }) => clients ?? []) : []
+    return protocols.map((protocol) => ({ protocol, host, port: { udp, websocket }[protocol] }))
   }
 
   /** The first process of a new container on the node's host, which is on the network and no task: it stays when the node is drained. */
@@ -148,7 +144,7 @@ const specOf = (name: string, port: number | undefined, order: "start-first" | "
   TaskTemplate: {
     ContainerSpec: {
       Image: "busybox:latest",
-      Command: ["chroot", "/host", "/usr/bin/perl", "-e", server],
+      Command: serverCommand,
       Mounts: [{ Type: "bind", Source: "/", Target: "/host", ReadOnly: true }],
       StopGracePeriod: 20 * second_ns,
       Healthcheck: {
@@ -165,5 +161,11 @@ const specOf = (name: string, port: number | undefined, order: "start-first" | "
   },
   Mode: { Replicated: { Replicas: 3 } },
   UpdateConfig: { Parallelism: 1, Order: order, Monitor: 0.1 * second_ns, FailureAction: "continue" },
-  EndpointSpec: port ? { Ports: [{ Protocol: "tcp", TargetPort: 80, PublishedPort: port }] } : { Mode: "dnsrr" },
+  EndpointSpec: port ? { Ports: publishedPorts(port) } : { Mode: "dnsrr" },
 })
+
+const publishedPorts = (port: number) => [
+  { Protocol: "tcp", TargetPort: 80, PublishedPort: port },
+  { Protocol: "udp", TargetPort: 80, PublishedPort: port },
+  { Protocol: "tcp", TargetPort: webSocketPort, PublishedPort: port + webSocketOffset },
+]

@@ -3,8 +3,8 @@ import { setTimeout as pause } from "node:timers/promises"
 import { promisify } from "node:util"
 import { Random } from "../../core/random.ts"
 import type { Dockerd } from "../dockerd.ts"
-import { type Machine, within } from "../lan.ts"
-import { setups } from "./index.ts"
+import { Lan, type Machine, within } from "../lan.ts"
+import { redeploySetups, setups } from "./index.ts"
 import type { HostSetup, TestHost } from "./setup.ts"
 
 const usual_ms = [2_000, 15_000] as const
@@ -21,6 +21,14 @@ export function setupsNamed(names: string): ReadonlyArray<HostSetup> {
     return found
   })
 }
+
+/** The names of set-ups for the redeploy test, with commas between them. Each is drawn with this probability. */
+export const drawSetups = (random: Random, probability: number): string =>
+  redeploySetups.flatMap(({ name }) => (random.chance(probability) ? [name] : [])).join(",")
+
+/** The network between hosts that have these set-ups. */
+export const lanFor = (chosen: ReadonlyArray<HostSetup>): Lan =>
+  new Lan({ isRouted: chosen.some(({ lan }) => lan === "routed") })
 
 /** What this machine lacks for set-ups of these names; undefined: nothing. On CI nothing may be missing. */
 export function missingForSetups(names: string): string | undefined {

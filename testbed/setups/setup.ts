@@ -26,6 +26,12 @@ export interface HostSetup {
   readonly engineFlags?: ReadonlyArray<string>
   /** More options of the host's daemon. */
   readonly daemonFlags?: ReadonlyArray<string>
+  /** How the hosts are connected, if not by one switch. */
+  readonly lan?: "routed"
+  /** How the redeploy test creates its network on such hosts. */
+  readonly overlay?: { readonly subnet?: string; readonly options?: Readonly<Record<string, string>> }
+  /** Long-lived clients that the redeploy test runs on each host, and outside. */
+  readonly clients?: "udp" | "websocket"
   /** Before the engine begins. */
   readonly boot?: (host: TestHost) => Promise<void>
   /** Once the engine runs, before the daemon begins. */

@@ -1,0 +1,110 @@
+// npm run bench -- idle [--containers 20] [--seconds 60] [--workers 0]
+// The CPU time of hosts on which nothing happens, in Drydock and in Docker's swarm at the same time. Each host runs
+// the same containers on an overlay network, with a published port. Every process of a host counts, except the
+// containers: dockerd, containerd, its shims, and for Drydock the daemon, the name server and all that they start.
+import { execFileSync } from "node:child_process"
+import { readdirSync, readFileSync } from "node:fs"
+import { setTimeout as pause } from "node:timers/promises"
+import { post } from "../../testbed/cluster.ts"
+import { missingDockerd } from "../../testbed/dockerd.ts"
+import { eventually, hang_ms } from "../../testbed/eventually.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { tasksOf } from "../../testbed/views.ts"
+import { interrupted } from "./interrupted.ts"
+import { readOptions } from "./options.ts"
+
+const { containers, seconds, workers } = readOptions(process.argv.slice(2), { containers: 20, seconds: 60, workers: 0 })
+
+/** Until both have finished what follows the start of containers. */
+const settle_ms = 20_000
+const tick_ms = 10
+
+async function deploy({ cluster }: Fleet): Promise<void> {
+  const [manager] = cluster.managers
+  if (manager === undefined) throw new Error("no manager")
+  const Replicas = containers * cluster.nodes.length
+  await post(manager, "/networks/create", { Name: "front", Driver: "overlay" })
+  await post(manager, "/services/create", {
+    Name: "idle",
+    TaskTemplate: {
+      ContainerSpec: { Image: "busybox:latest", Args: ["sleep", "1d"] },
+      Networks: [{ Target: "front" }],
+    },
+    Mode: { Replicated: { Replicas } },
+    EndpointSpec: { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] },
+  })
+  const allRun = async () =>
+    tasksOf(await manager.get("/tasks")).filter(({ Status }) => Status.State === "running").length === Replicas
+  await eventually("all tasks run", allRun, { every_ms: 1_000, patience_ms: 3 * hang_ms })
+}
+
+interface Usage {
+  readonly name: string
+  /** Its own threads', and that of the children that it has waited for. */
+  readonly cpu_ms: number
+}
+
+function usage(pid: string): Usage | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8")
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ")
+    const children_ms = (Number(fields[13]) + Number(fields[14])) * tick_ms
+    const threads_ns = readdirSync(`/proc/${pid}/task`).map((thread) =>
+      Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8"), 10),
+    )
+    const command = readFileSync(`/proc/${pid}/cmdline`, "utf8")
+    const ours = command.includes("names/main.js")
+      ? "name server"
+      : command.includes("\0daemon\0")
+        ? "daemon"
+        : undefined
+    const name = ours ?? stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")"))
+    return { name, cpu_ms: children_ms + threads_ns.reduce((sum, one) => sum + one, 0) / 1e6 }
+  } catch {
+    // It has just exited.
+    return undefined
+  }
+}
+
+/** Of all processes in a host's network namespace, by process ID. */
+function sample(namespace: string): ReadonlyMap<string, Usage | undefined> {
+  const pids = execFileSync("ip", ["netns", "pids", namespace], { encoding: "utf8" }).match(/\d+/g) ?? []
+  return new Map(pids.map((pid) => [pid, usage(pid)]))
+}
+
+/** Milliseconds of CPU time in each second since a sample, by program. */
+function since(before: ReturnType<typeof sample>, namespace: string): ReadonlyMap<string, number> {
+  const used = new Map<string, number>()
+  for (const [pid, now] of sample(namespace))
+    if (now) used.set(now.name, (used.get(now.name) ?? 0) + (now.cpu_ms - (before.get(pid)?.cpu_ms ?? 0)) / seconds)
+  return used
+}
+
+async function measure(fleets: ReadonlyArray<Fleet>): Promise<void> {
+  await Promise.all(fleets.map(deploy))
+  await pause(settle_ms)
+  const before = fleets.map(({ engines }) => engines.map(({ namespace }) => ({ namespace, first: sample(namespace) })))
+  await pause(seconds * 1_000)
+  const [swarm = [], drydock = []] = before.map((hosts) => hosts.map(({ namespace, first }) => since(first, namespace)))
+  const total = (used: ReadonlyMap<string, number> = new Map()) => [...used.values()].reduce((sum, one) => sum + one, 0)
+  const show = (used: ReadonlyMap<string, number> = new Map()) => {
+    const parts = [...used].filter(([, ms]) => ms >= 0.005).map(([name, ms]) => `${name} ${ms.toFixed(2)}`)
+    return `${total(used).toFixed(2)} (${parts.join(", ")})`
+  }
+  console.log(`ms of CPU time in a second, with ${containers} idle containers on each host, over ${seconds} s`)
+  for (const [i, { name }] of (fleets[0]?.cluster.nodes ?? []).entries()) {
+    console.log(`${name}: ${(total(drydock[i]) / total(swarm[i])).toFixed(2)} times Docker's swarm`)
+    console.log(`  Swarm    ${show(swarm[i])}\n  Drydock  ${show(drydock[i])}`)
+  }
+}
+
+if (missingDockerd() === undefined) {
+  const fleets: Array<Fleet> = []
+  try {
+    for (const as of ["swarm", "drydock"] as const) fleets.push(await startFleet({ managers: 1, workers, as }))
+    await Promise.race([measure(fleets), interrupted()])
+  } finally {
+    await Promise.all(fleets.map((fleet) => fleet.end()))
+  }
+  process.exit()
+}
