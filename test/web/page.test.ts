@@ -20,7 +20,7 @@ import { loadUntilExampleRuns } from "../../testbed/page-first-load.ts"
 import { faultsOfPage } from "../../tools/page-faults.mjs"
 import { contents } from "../../web/page/contents.ts"
 import { missingBrowser, startBrowser } from "../support/browser.ts"
-import { until } from "../support/eventually.ts"
+import { hang_ms, until } from "../support/eventually.ts"
 import { main } from "../support/watched-simulation.ts"
 
 const cannot = missingBrowser()
@@ -72,9 +72,9 @@ describe.skipIf(cannot)("Drydock in a tab, from a subfolder with a strict conten
     server.close()
   })
 
-  /** It waits as long as the test does, and each new cluster has the same seed. */
+  /** A wait that hangs fails before its test does and names what it waited for. Each new cluster has the same seed. */
   async function prepare(page: Page): Promise<void> {
-    page.setDefaultTimeout(0)
+    page.setDefaultTimeout(hang_ms)
     await page.addInitScript("Math.random = () => 0.123456789")
   }
 

@@ -9,6 +9,7 @@ import type { SwarmNode } from "../../../nodes/node/swarm-node.ts"
 import { issue, rootExtensions } from "../../../nodes/transport/ca/issue.ts"
 import { type RootKeys, toPem } from "../../../nodes/transport/ca/root-ca.ts"
 import { createRequest, importKey, x509 } from "../../../nodes/transport/ca/x509.ts"
+import { hang_ms } from "../../support/eventually.ts"
 import { makeOwnRoot } from "../transport/own-root.ts"
 import { LiveWorld } from "./live-world.ts"
 
@@ -53,7 +54,7 @@ interface Swarm extends Pick<Cluster, "Version" | "Spec" | "RootRotationInProgre
   readonly JoinTokens: JoinTokens
 }
 
-const patient = { timeout: 30_000 }
+const patient = { timeout: hang_ms }
 
 async function certifyAuthority(root: RootKeys, csr: string): Promise<string> {
   const { publicKey, subjectName } = new x509.Pkcs10CertificateRequest(csr)

@@ -332,8 +332,10 @@ describe("A port", () => {
     worker.links.send("m1", { kind: "agent", message: { type: "heartbeat", session: "s" } })
     await eventually("it is up", () => worker.links.peers().length === 1)
     const stream = worker.links.openStream("m1", {})
+    // The stream may close before the node has stopped.
+    const closed = once(stream, "close").catch(() => {})
     await node.stop()
-    await once(stream, "close").catch(() => {})
+    await closed
     await eventually("it is down", () => worker.links.peers().length === 0)
   })
 })

@@ -84,7 +84,7 @@ describe("the package @drydock/raft, installed alone", () => {
     const port = await freePorts()
     const output = run(process.execPath, join(modules, "@drydock/raft/dist/examples/kv/main.js"), String(port))
     expect(output.match(/reads \w+/g)).toEqual([..."bbbbbggg"].map((c) => `reads ${c === "b" ? "blue" : "green"}`))
-  }, 60_000)
+  })
 })
 
 /** A port after which the example's six are free. */

@@ -19,6 +19,7 @@ import {
 } from "../../../../../raft/serve/index.ts"
 import { checkServeOptions } from "../../../../../raft/serve/serve.ts"
 import { counter } from "../../../../state-machine/counter.ts"
+import { hang_ms } from "../../../../support/eventually.ts"
 import { freeMembers } from "./worlds.ts"
 
 const root = mkdtempSync(join(tmpdir(), "serve-"))
@@ -127,7 +128,7 @@ describe("authentication", () => {
     expect(await connected({ members, secret: clientSecret, ca, timeout_ms: 30_000 }).call.add(2)).toBe(2)
     const failure = (options: Partial<ConnectOptions>) => {
       const { call } = connected({ members, timeout_ms: 150, ...options })
-      return expect.poll(() => call.add(1).catch(String), { timeout: 30_000 })
+      return expect.poll(() => call.add(1).catch(String), { timeout: hang_ms })
     }
     await failure({ ca }).toMatch(/^NotAppliedError: add was not applied: .*the secret is wrong or missing/)
     await failure({ secret }).toMatch(/^NotAppliedError: .*self.signed certificate/)
