@@ -40,7 +40,10 @@ export async function unsettled(host: string): Promise<ReadonlyArray<string>> {
     const [, running, wanted] = / (\d+)\/(\d+)/.exec(line) ?? []
     return running !== wanted
   })
-  return [...short, ...(await movingTasks(host)), ...(await updating(host, services))]
+  // Each further question starts a docker process, and one reason to wait is enough.
+  if (short.length > 0) return short
+  const updates = await updating(host, services)
+  return updates.length > 0 ? updates : movingTasks(host)
 }
 
 /** Tasks of every node, those of removed services too. */

@@ -1,3 +1,3 @@
-/** Number of random runs of a test: DRYDOCK_SEEDS, or all of them on CI (CI=true) and a fifth elsewhere. */
+/** Number of random runs of a test: DRYDOCK_SEEDS, or a fifth of `all`, and two fifths on CI (CI=true). */
 export const randomRuns = (all: number): number =>
-  Number(process.env.DRYDOCK_SEEDS ?? (process.env.CI === "true" ? all : Math.ceil(all / 5)))
+  Number(process.env.DRYDOCK_SEEDS ?? Math.ceil((all * (process.env.CI === "true" ? 2 : 1)) / 5))

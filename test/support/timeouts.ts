@@ -3,11 +3,18 @@ import { expect, vi } from "vitest"
 import { tiersOf } from "../tiers.ts"
 
 // These tiers have tests of many steps. Each step's wait has its own timeout, and fails with the logs (testbed/eventually.ts).
-const long = ["engines", "conformance", "planted"]
+const long = ["engines", "conformance"]
 const path = relative(".", expect.getState().testPath ?? "")
-// A chaos test runs hundreds of clusters.
-const isLong = path.startsWith("test/sim/chaos/") || tiersOf(path).some((tier) => long.includes(tier))
 
-// A timeout ends a test that hangs. It is no demand on speed.
-const timeout_ms = isLong ? 600_000 : 120_000
+/** A timeout ends a test that hangs. It is no demand on speed. */
+function chooseTimeout(): number {
+  const tiers = tiersOf(path)
+  // CI runs these at a low priority, beside other jobs.
+  if (tiers.includes("planted")) return 1_500_000
+  // A chaos test runs hundreds of clusters.
+  const isLong = path.startsWith("test/sim/chaos/") || tiers.some((tier) => long.includes(tier))
+  return isLong ? 600_000 : 120_000
+}
+
+const timeout_ms = chooseTimeout()
 vi.setConfig({ testTimeout: timeout_ms, hookTimeout: timeout_ms })
