@@ -4,6 +4,11 @@ import { runBuilt } from "./run-built.mjs"
 const gc = "--expose-gc"
 
 runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
+  causes: {
+    file: "bench/causes.js",
+    about: "what causes and the history cost",
+    node: [gc, "--max-old-space-size=3500"],
+  },
   clients: { file: "bench/clients/main.js", about: "the test suites of Docker's client libraries" },
   cluster: { file: "bench/cluster.js", about: "a large simulated cluster", node: [gc, "--max-old-space-size=3500"] },
   compose: { file: "bench/compose.js", about: "loading compose files" },

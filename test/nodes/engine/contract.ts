@@ -327,6 +327,19 @@ export function engineContract(name: string, options: ContractOptions): void {
       }
     })
 
+    test("the answer to a stop has the output of the health check that failed", async () => {
+      const Healthcheck = { Test: ["CMD-SHELL", "echo no page; exit 1"], Interval: 300 * ms, Retries: 1 }
+      const created = await engine.ask({ op: "create", container: request(["sleep", "1d"], { Healthcheck }) })
+      if (created.type !== "done" || created.reply.op !== "create") throw new Error(JSON.stringify(created))
+      const { containerId } = created.reply
+      made.push(containerId)
+      await engine.ask({ op: "start", containerId })
+      expect(await engine.event(containerId)).toMatchObject({ health: "unhealthy" })
+      expect(await engine.ask({ op: "stop", containerId, grace_ms: 0 })).toMatchObject({
+        reply: { failedCheck: "no page\n" },
+      })
+    })
+
     test("what a container wrote is told line by line, with its time and the stream it was written to", async () => {
       const from = engine.now()
       const containerId = await start(["sh", "-c", "echo one; echo two; echo three"])

@@ -1,5 +1,6 @@
 import type { Checker } from "../observation.ts"
 import { AddressesFollowed, AllocatedOnce } from "./addresses.ts"
+import { CausesRecorded } from "./causes.ts"
 import { MembershipKept } from "./membership.ts"
 import { EligibleNode, EngineKnownAway, PlacedForGood, WithinCapacity } from "./placement.ts"
 import { RestartPolicyKept } from "./restart-policy.ts"
@@ -23,4 +24,5 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
   new AddressesFollowed(),
   new UpdateStatusOnce(),
   new MembershipKept(),
+  new CausesRecorded(),
 ]

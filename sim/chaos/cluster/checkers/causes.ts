@@ -1,0 +1,20 @@
+import type { Task } from "../../../../core/model/task.ts"
+import type { Checker, CommittedEntry } from "../observation.ts"
+import { isWanted } from "./tasks.ts"
+
+/** Every task has its cause in the entry that creates it, and in the one that tells it to stop. */
+export class CausesRecorded implements Checker {
+  readonly name = "causes recorded"
+
+  committed({ changes, after: store }: CommittedEntry): string | undefined {
+    // Services without a revision have no history: those of tests, and those from before an upgrade.
+    const hasHistory = (task: Task): boolean => store.get("services", task.ServiceID)?.Deploy !== undefined
+    for (const { table, before, after } of changes) {
+      if (table !== "tasks" || after === undefined || !hasHistory(after)) continue
+      if (before === undefined && after.Cause === undefined) return `task ${after.ID} was created without a cause`
+      const isStopped = before !== undefined && isWanted(before) && !isWanted(after)
+      if (isStopped && after.StopCause === undefined) return `task ${after.ID} was stopped without a cause`
+    }
+    return undefined
+  }
+}

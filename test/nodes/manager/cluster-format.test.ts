@@ -1,0 +1,93 @@
+import { describe, expect, it } from "vitest"
+import { Random } from "../../../core/random.ts"
+import { encodeChangeSet } from "../../../core/store/change.ts"
+import { hasSecondFormat } from "../../../core/store/cluster-format.ts"
+import { ClusterStore } from "../../../core/store/store.ts"
+import { formatError, promotionError, raiseFormat } from "../../../nodes/manager/cluster-format.ts"
+import { handleRequest } from "../../../nodes/manager/controlapi/handle-request.ts"
+import { HistoryRecorder } from "../../../nodes/manager/history/recorder.ts"
+import type { Envelope } from "../../../nodes/protocol/envelope.ts"
+import { dialectOf } from "../../../nodes/transport/releases/dialect.ts"
+import { deployed } from "./history/helper.ts"
+
+const present = deployed("web: { image: nginx }").world.bestStore() ?? new ClusterStore()
+
+/** The cluster as an earlier release has left it. Nodes that are not named run 0.4.0. */
+function upgrading(releases: Record<string, string | undefined>) {
+  const store = ClusterStore.decode(present.encode())
+  const tx = store.begin(0)
+  for (const { ID } of store.all("history")) tx.delete("history", ID)
+  for (const { StoreFormat: _, ...cluster } of store.all("clusters")) tx.update("clusters", cluster)
+  for (const { Deploy: _, ...service } of store.all("services")) tx.update("services", service)
+  for (const node of store.all("nodes")) {
+    const { Hostname, Engine } = node.Description
+    const release = Hostname in releases ? releases[Hostname] : "0.4.0"
+    const Labels = release === undefined ? {} : { "drydock.release": release }
+    tx.update("nodes", { ...node, Description: { ...node.Description, Engine: { ...Engine, Labels } } })
+  }
+  store.apply(tx.changeSet(), store.index + 1)
+  return store
+}
+
+/** A cycle of a new leader that scales the service. Returns the format of its entry. */
+function scale(store: ClusterStore, Replicas: number) {
+  const tx = store.begin(0)
+  const [service] = store.all("services")
+  if (!service) throw new Error("no service")
+  const spec = { ...service.Spec, Mode: { Replicated: { Replicas } } }
+  const context = { tx, now: 0, random: new Random("r"), managers: { leader: "", reachable: new Set<string>() } }
+  handleRequest(context, {
+    op: "service.update",
+    name: service.ID,
+    version: service.Version.Index,
+    spec,
+    rollback: false,
+  })
+  raiseFormat(tx)
+  new HistoryRecorder(store, "leader", Replicas).write(tx)
+  const changes = tx.changeSet()
+  store.apply(changes, store.index + 1)
+  return JSON.parse(Buffer.from(encodeChangeSet(changes)).toString()).format
+}
+
+describe("format 2 of the store", () => {
+  it.each(["0.3.0", undefined])(
+    "is not written while a manager runs the release %s, and the history says so",
+    (release) => {
+      const store = upgrading({ manager2: release })
+      expect(scale(store, 2)).toBe(1)
+      expect(Buffer.from(store.encode()).toString("utf8", 8, 20)).toBe('{"format":1,')
+      expect(formatError(store, { op: "why", name: "s_web" })?.message).toBe(
+        "the history needs Drydock 0.4.0 on all managers; upgrade manager2",
+      )
+    },
+  )
+
+  it("begins when all managers are upgraded, with the spec from before as revision 1", () => {
+    const store = upgrading({ worker1: "0.3.0" })
+    scale(store, 2)
+    expect(hasSecondFormat(store)).toBe(true)
+    expect(scale(store, 3)).toBe(2)
+    expect([...store.all("revisions")].map(({ Deploy, Spec }) => [Deploy.Revision, Spec.Mode])).toEqual([
+      [1, { Replicated: { Replicas: 2 } }],
+    ])
+    const [worker] = store.find("nodes", "name", "worker1")
+    expect(worker && promotionError(store, worker, { ...worker.Spec, Role: "manager" })?.message).toBe(
+      "worker1 runs Drydock 0.3.0, and managers of this swarm need 0.4.0 or later: upgrade it first",
+    )
+  })
+
+  it.each(["0.1.0", "0.2.0", "0.3.0"])("is never sent to a node of %s, which could not apply it", (release) => {
+    const raft = (message: object) => ({ kind: "raft", member: 1, message }) as Envelope
+    const append = (table: "history" | "tasks") =>
+      raft({
+        type: "append",
+        entries: [{ kind: "command", data: encodeChangeSet([{ op: "delete", table, id: "1" }]) }],
+      })
+    const send = (envelope: Envelope) => dialectOf(release)?.send(envelope)
+    const refusal = "managers of this swarm need Drydock 0.4.0 or later"
+    expect(send(append("history"))).toBe(refusal)
+    expect(send(raft({ type: "snapshot", offset: 0, data: present.encode() }))).toBe(refusal)
+    expect(send(append("tasks"))).toEqual([append("tasks")])
+  })
+})

@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs"
+import * as Result from "effect/Result"
+import { expect, it } from "vitest"
+import { ClusterStore } from "../../../core/store/store.ts"
+import { listHistory } from "../../../nodes/manager/history/list.ts"
+import { why } from "../../../nodes/manager/history/why.ts"
+
+it("a snapshot of format 2 opens whole, with its causes, revisions and history", () => {
+  const stored = readFileSync("test/releases/0.4.0/snapshot.txt")
+  // A snapshot starts with the index of its last entry.
+  const store = ClusterStore.decode(Buffer.concat([Buffer.alloc(8), stored]))
+  const objects = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()).changes
+  expect(objects(store.encode().subarray(8))).toMatchObject(objects(stored))
+  const { Events, Revisions } = Result.getOrThrow(listHistory(store, { service: "s_web" }))
+  expect(Revisions).toEqual([1])
+  expect(Events.map(({ Kind }) => Kind)).toEqual(["deploy", "deploy", "service", "task"])
+  expect(Result.getOrThrow(why(store, "s_web.1")).Statements[0]?.Cause).toMatchObject({ Type: "exit", ExitCode: 3 })
+})
