@@ -15,8 +15,12 @@ afterAll(() => simulation.close())
 async function run(line: string, stdin = "") {
   const host = simulation.hosts.get("manager1") ?? ""
   const printed = { stdout: "", stderr: "" }
-  const out = (text: string | Uint8Array) => void (printed.stdout += text)
-  const err = (text: string | Uint8Array) => void (printed.stderr += text)
+  const out = (text: string | Uint8Array) => {
+    printed.stdout += text
+  }
+  const err = (text: string | Uint8Array) => {
+    printed.stderr += text
+  }
   const connect = (): Cli => ({
     engine: httpEngine(host, "drydock/0.4.0"),
     host,

@@ -46,7 +46,12 @@ const ends: ReadonlyArray<End> = [
   {
     title: "an image that nobody has rejects the task",
     spec: runs("nosuch/image:1"),
-    status: { State: "rejected", Message: "preparing", Err: "No such image: nosuch/image:1" },
+    status: {
+      State: "rejected",
+      Message: "preparing",
+      Err: "No such image: nosuch/image:1",
+      Failure: { Type: "pull-failed", Detail: expect.stringContaining("pull access denied for nosuch/image") },
+    },
   },
   {
     title: "a bind mount without its source rejects the task",
@@ -96,6 +101,7 @@ const ends: ReadonlyArray<End> = [
       State: "failed",
       Message: "starting",
       Err: "task: non-zero exit (137): dockerexec: unhealthy container",
+      Failure: { Type: "unhealthy" },
     },
     exitCode: 137,
   },

@@ -80,3 +80,14 @@ test("a container that was listed as running is told when it ends", () => {
   tracker.listed([listed("running")])
   expect(tracker.died("c", 2)).toEqual(exited(2))
 })
+
+test("an exit is blamed on memory only if the kernel has killed a process and the container has failed", () => {
+  for (const [exitCode, more] of [
+    [137, { outOfMemory: true }],
+    [0, {}],
+  ] as const) {
+    const tracker = running()
+    tracker.ranOutOfMemory("c")
+    expect(tracker.died("c", exitCode)).toEqual([{ type: "exited", containerId: "c", exitCode, ...more }])
+  }
+})

@@ -29,7 +29,7 @@ describe("a connected node whose engine does not answer", () => {
     beat(session, 2, engineError)
     expect(bench.nodeStatus()?.State).toBe("disconnected")
     beat(session, 2, engineError)
-    expect(bench.nodeStatus()).toEqual({ State: "down", Addr: "10.0.0.2", Message })
+    expect(bench.nodeStatus()).toEqual({ State: "down", Addr: "10.0.0.2", Message, Detail: "lost its Docker engine" })
     expect(of("heartbeat-ack", bench.say({ type: "heartbeat", session, engineError })).session).toBe(session)
   })
 

@@ -153,7 +153,8 @@ describe("nodes that fall silent", () => {
       expect(span).toBeGreaterThan(13_500)
       expect(span).toBeLessThanOrEqual(16_600)
       spans.add(span)
-      expect(bench.nodeStatus()).toEqual({ State: "down", Addr: "10.0.0.2", Message: "heartbeat failure" })
+      const Detail = expect.stringMatching(/^missed its heartbeats for 1[4-7] s$/)
+      expect(bench.nodeStatus()).toEqual({ State: "down", Addr: "10.0.0.2", Message: "heartbeat failure", Detail })
     }
     expect(spans.size).toBeGreaterThan(10)
   })
