@@ -127,7 +127,7 @@ function leaderOf(managers: ReadonlyArray<NodeProcess>): NodeProcess {
 }
 
 async function until(what: string, condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + 300_000
+  const deadline = Date.now() + 900_000
   while (!condition()) {
     if (Date.now() > deadline) throw new Error(`waited in vain until ${what}`)
     await pause(100)

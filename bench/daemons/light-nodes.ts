@@ -119,6 +119,8 @@ export class LightNode {
     if (sequence <= this.#sequence) return
     this.#sequence = sequence
     if (this.#number === 0) this.#view.apply(message)
+    // Their reports were committed in an earlier session, which ended before it said so.
+    for (const { task } of assign) if (task.Status.State === "running") this.running.add(task.ID)
     const started = assign.filter(({ task }) => task.Status.State === "assigned")
     if (started.length === 0) return
     const status = { Timestamp: toRfc3339(Date.now()), State: "running", Message: "started" } as const

@@ -101,6 +101,7 @@ export class Dispatcher {
       this.#liveness.expect(now, ID)
       if (this.#options.unlinked?.has(ID)) this.linkDown(now, ID)
     }
+    this.#liveness.expectCrowd()
   }
 
   hasSession(nodeId: string): boolean {

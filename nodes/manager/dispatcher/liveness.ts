@@ -1,4 +1,5 @@
 import { earliest, hours, type Instant, type Millis, seconds } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
 import type { Random } from "../../../core/random.ts"
 import { Timers } from "../../../core/timers.ts"
 
@@ -27,6 +28,9 @@ export interface Silence {
   readonly detail: string
 }
 
+/** While a crowd of nodes registers with a new leader, the rest is waited for until none has come for this long. */
+const crowdPause_ms = seconds(3)
+
 /** The heartbeat deadlines of nodes, and how long they have been down. */
 export class Liveness {
   readonly #random: Random
@@ -40,6 +44,8 @@ export class Liveness {
   readonly #unlinked = new Set<string>()
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
+  /** Those of them that a large swarm had when this leader started. */
+  #crowd = new Set<string>()
   /** Nodes whose daemons have announced their stop. */
   readonly #stopped = new Set<string>()
   readonly #orphaned = new Set<string>()
@@ -60,8 +66,14 @@ export class Liveness {
     this.#silence.set(nodeId, now + this.#vary(gracePeriodsUnknown * this.period))
   }
 
+  /** All nodes that are expected now come at the same time. If they are many, the last ones have to queue. */
+  expectCrowd(): void {
+    if (this.#unheard.size > limits.registrationsPerCycle) this.#crowd = new Set(this.#unheard)
+  }
+
   /** A node's session starts. */
   registered(now: Instant, nodeId: string): void {
+    if (this.#crowd.delete(nodeId)) this.#heldUntil = Math.max(this.#heldUntil, now + crowdPause_ms)
     this.#unheard.delete(nodeId)
     this.#stopped.delete(nodeId)
     this.up(nodeId)
@@ -133,6 +145,7 @@ export class Liveness {
     this.#unlinked.delete(nodeId)
     this.#silent.delete(nodeId)
     this.#unheard.delete(nodeId)
+    this.#crowd.delete(nodeId)
     this.#stopped.delete(nodeId)
   }
 
