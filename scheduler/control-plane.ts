@@ -1,3 +1,4 @@
+import type { Work } from "../core/files/work.ts"
 import { earliest, type Instant } from "../core/instant.ts"
 import type { Random } from "../core/random.ts"
 import type { Applied } from "../core/store/change.ts"
@@ -53,17 +54,18 @@ export class ControlPlane {
   }
 
   /** Runs the loops that have something to look at: writes they have not seen, a timer that is due, or the cluster for the first time. */
-  turn(now: Instant, tx: Transaction): void {
-    const ends = this.#stages.map((stage) => {
+  *turn(now: Instant, tx: Transaction): Work<void> {
+    const ends: Array<number> = []
+    for (const stage of this.#stages) {
       const { loop, first } = stage
       const changes = stage.missed.concat(tx.steps)
       const wake = loop.nextWake()
       if (first || changes.length > 0 || (wake !== undefined && wake <= now)) {
-        loop.turn({ now, tx, first, changes: first ? [] : changes, random: this.#random })
+        yield* loop.turn({ now, tx, first, changes: first ? [] : changes, random: this.#random })
         stage.first = false
       }
-      return tx.steps.length
-    })
+      ends.push(tx.steps.length)
+    }
     this.#stages.forEach((stage, i) => {
       stage.missed = tx.steps.slice(ends[i])
     })

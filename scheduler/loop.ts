@@ -1,3 +1,4 @@
+import type { Work } from "../core/files/work.ts"
 import type { Instant } from "../core/instant.ts"
 import type { Random } from "../core/random.ts"
 import type { Applied } from "../core/store/change.ts"
@@ -20,7 +21,8 @@ export interface CycleInput {
  */
 export interface ControlLoop {
   readonly name: string
-  turn(turn: CycleInput): void
+  /** Yields after each object, so that a long turn is spread over many steps. Nothing else writes in between. */
+  turn(turn: CycleInput): Work<void>
   /** When a timer of the loop is due. */
   nextWake(): Instant | undefined
 }

@@ -1,3 +1,4 @@
+import type { Work } from "../core/files/work.ts"
 import { Heap } from "../core/heap.ts"
 import type { Instant } from "../core/instant.ts"
 import { modeOf } from "../core/model/defaults.ts"
@@ -26,31 +27,32 @@ export interface Move {
  * busiest node, if the scheduler's choice for it would still have fewer tasks afterwards. Services with a running or
  * paused update are left alone.
  */
-export function rebalancing(reader: Reader, now: Instant, most: number): ReadonlyArray<Move> {
+export function* rebalancing(reader: Reader, now: Instant, most: number): Work<ReadonlyArray<Move>> {
   const placer = new Placer()
-  placer.scanAll(reader)
+  yield* placer.scanAll(reader)
   const moves: Array<Move> = []
   for (const service of reader.all("services")) {
     if (moves.length >= most) break
     if (modeOf(service.Spec) !== "replicated" || isUnderWay(service) || isPaused(service)) continue
     // Its data would stay behind.
     if (localVolumes(service.Spec.TaskTemplate).length > 0) continue
-    movesOf(reader, now, placer, service, most, moves)
+    yield* movesOf(reader, now, placer, service, most, moves)
   }
   return moves
 }
 
-function movesOf(
+function* movesOf(
   reader: Reader,
   now: Instant,
   placer: Placer,
   service: Service,
   most: number,
   moves: Array<Move>,
-): void {
+): Work<void> {
   const loaded = new Loaded(placer, service.ID, reader.find("tasks", "service", service.ID).filter(mayMove))
   let places: Places | undefined
   while (moves.length < most) {
+    yield
     const task = loaded.take()
     const from = placer.nodes.get(task?.NodeID ?? "")
     if (!task || !from) return

@@ -1,3 +1,4 @@
+import { complete } from "../../core/files/work.ts"
 import { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
@@ -21,7 +22,7 @@ export function large(): void {
   const cycle = (write: (tx: Transaction) => void = () => {}): ReadonlyArray<string> => {
     const tx = store.begin(now)
     write(tx)
-    plane.turn(now, tx)
+    complete(plane.turn(now, tx))
     const applied = store.apply(tx.changeSet(), ++index)
     return applied.flatMap((one) => (one.table === "tasks" && one.after && nextStatus(store, one.after) ? one.id : []))
   }

@@ -1,3 +1,4 @@
+import { complete } from "../../core/files/work.ts"
 import { Random } from "../../core/random.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
 import { now, serviceNumber, show, storeOf, typical } from "./setting.ts"
@@ -14,11 +15,11 @@ export function oneOff(): void {
       () => {
         const tx = store.begin(now)
         const scheduler = new Scheduler()
-        scheduler.observe({ now, tx, first: true, changes: [], random: new Random("bench") })
+        complete(scheduler.observe({ now, tx, first: true, changes: [], random: new Random("bench") }))
         return scheduler
       },
       (scheduler) => {
-        if (scheduler.decide(now).placed.length !== tasks) throw new Error("not all were placed")
+        if (complete(scheduler.decide(now)).placed.length !== tasks) throw new Error("not all were placed")
       },
     )
     console.log(`| ${nodes} | ${show((tasks * 1_000) / ms)} |`)

@@ -1,3 +1,4 @@
+import { complete } from "../../core/files/work.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { Random } from "../../core/random.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
@@ -21,7 +22,7 @@ const kinds: Readonly<Record<string, TaskSpec>> = {
 function begin(store: ClusterStore) {
   const tx = store.begin(now)
   const scheduler = new Scheduler()
-  scheduler.observe({ now, tx, first: true, changes: [], random: new Random("bench") })
+  complete(scheduler.observe({ now, tx, first: true, changes: [], random: new Random("bench") }))
   return { store, tx, scheduler }
 }
 
@@ -38,14 +39,14 @@ export function placeOneService(): void {
         runs,
         () => begin(store),
         ({ scheduler }) => {
-          if (scheduler.decide(now).placed.length !== tasks) throw new Error("not all were placed")
+          if (complete(scheduler.decide(now)).placed.length !== tasks) throw new Error("not all were placed")
         },
       )
       const write = typical(
         runs,
         () => begin(storeOf(nodes, [serviceNumber(0, TaskTemplate, tasks)])),
         ({ store, tx, scheduler }) => {
-          scheduler.turn({ now, tx, first: false, changes: [], random: new Random("bench") })
+          complete(scheduler.turn({ now, tx, first: false, changes: [], random: new Random("bench") }))
           if (store.apply(tx.changeSet(), 2).length !== tasks) throw new Error("not all were written")
         },
       )

@@ -92,6 +92,8 @@ export class Leader {
   readonly #queue = new RequestQueue()
   /** Requests that the present cycle has executed, until an entry or ReadIndex takes them. */
   #results: Array<RequestResult> = []
+  /** The request that is half executed, if there is one. */
+  #executing: ReadonlyArray<PendingRequest> = []
   /** IDs of the requests that are queued or in flight: a manager that forwards one may send it again. */
   readonly #requestIds = new Set<string>()
   readonly #portion: Portion
@@ -152,7 +154,7 @@ export class Leader {
 
   /** Takes back the requests that had no effect. */
   takeQueue(): ReadonlyArray<PendingRequest> {
-    return [...this.#results.map(({ pending }) => pending), ...this.#queue.takeAll()]
+    return [...this.#results.map(({ pending }) => pending), ...this.#executing, ...this.#queue.takeAll()]
   }
 
   wake(now: Instant): ReadonlyArray<ManagerOutput> {
@@ -252,11 +254,11 @@ export class Leader {
     this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)
     if (tx.steps.length > 0) finishRootRotation(tx)
-    this.#controlPlane.turn(now, tx)
+    yield* this.#controlPlane.turn(now, tx)
     if (tx.steps.length > 0) {
       deleteExpiredRecords(tx)
       raiseFormat(tx)
-      this.#history.write(tx)
+      yield* this.#history.write(tx)
     }
     return yield* entriesOf(raft.store, yield* tx.collectChanges(), tx.steps.slice(0, requested))
   }
@@ -272,7 +274,9 @@ export class Leader {
       const pending = this.#queue.take()
       if (pending === undefined) break
       const before = context.tx.savepoint()
-      const answer = executeOnce(context, pending)
+      this.#executing = [pending]
+      const answer = yield* executeOnce(context, pending)
+      this.#executing = []
       const refusal = quota.refusal(before.steps)
       if (refusal !== undefined) context.tx.rollback(before)
       this.#history.requested(pending.request, steps.slice(before.steps))

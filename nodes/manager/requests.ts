@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, rpcError } from "../../core/errors.ts"
+import type { Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { sizeOf } from "../../core/store/size.ts"
@@ -7,7 +8,7 @@ import { createdAt } from "../../core/store/steady-time.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { Outcome } from "../protocol/envelope.ts"
 import type { ControlContext } from "./controlapi/context.ts"
-import { handleRequest } from "./controlapi/handle-request.ts"
+import { executeRequest } from "./controlapi/handle-request.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
 import type { ManagerInput, ManagerOutput } from "./io.ts"
 
@@ -120,12 +121,12 @@ export class RequestQueue {
  */
 
 /** Executes a request, unless an earlier leader committed it: then its recorded answer. A refused request leaves no change. */
-export function executeOnce(context: ControlContext, { id, origin, request }: PendingRequest): Answer<unknown> {
+export function* executeOnce(context: ControlContext, { id, origin, request }: PendingRequest): Work<Answer<unknown>> {
   const { tx } = context
   const record = tx.get("requests", id)
   if (record) return Result.succeed(record.Body)
   const savepoint = tx.savepoint()
-  const result = handleRequest(context, request)
+  const result = yield* executeRequest(context, request)
   if (Result.isFailure(result)) tx.rollback(savepoint)
   else if (origin.type === "manager" && tx.steps.length > savepoint.steps) {
     tx.create("requests", { ID: id, Body: result.success })

@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import type { ContainerAttachment, Network } from "../../core/model/network.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -22,16 +23,17 @@ export class NodeAllocator implements ControlLoop {
     this.#allocation = allocation
   }
 
-  turn({ tx, first, changes }: CycleInput): void {
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
     const changed = new Set<string>()
     /** By node: those that were placed there just now. */
     const placed = new Map<string, Array<string>>()
     if (first) {
-      for (const task of tx.all("tasks")) this.#count(task, 1, changed)
-      for (const attachment of tx.all("attachments")) this.#count(attachment, 1, changed)
+      yield* each(tx.all("tasks"), (task) => this.#count(task, 1, changed))
+      yield* each(tx.all("attachments"), (attachment) => this.#count(attachment, 1, changed))
       for (const { ID } of tx.all("nodes")) changed.add(ID)
     }
     for (const change of changes) {
+      yield
       if (change.table === "networks" && (change.after ?? change.before)?.Spec.Ingress)
         for (const { ID } of tx.all("nodes")) changed.add(ID)
       if (change.table === "nodes" && !change.before) changed.add(change.id)
@@ -50,7 +52,7 @@ export class NodeAllocator implements ControlLoop {
       if (after?.NodeID !== undefined && mayBeAlive(after) && !(before && mayBeAlive(before)))
         placed.set(after.NodeID, [...(placed.get(after.NodeID) ?? []), after.ID])
     }
-    for (const id of changed) this.#allocate(tx, id, placed.get(id) ?? [])
+    yield* each(changed, (id) => this.#allocate(tx, id, placed.get(id) ?? []))
   }
 
   nextWake(): undefined {

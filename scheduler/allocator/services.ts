@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import { isTerminal } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -22,12 +23,12 @@ export class ServiceAllocator implements ControlLoop {
     this.#allocation = allocation
   }
 
-  turn({ tx, first, changes }: CycleInput): void {
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
     const fresh = new Set<string>()
-    if (first) this.#restore(tx, fresh)
-    for (const change of changes) this.#note(tx, change, fresh)
-    this.#allocateNetworks(tx, fresh)
-    this.#allocateServices(tx, fresh)
+    if (first) yield* this.#restore(tx, fresh)
+    yield* each(changes, (change) => this.#note(tx, change, fresh))
+    yield* this.#allocateNetworks(tx, fresh)
+    yield* this.#allocateServices(tx, fresh)
     this.#lastGeneration = this.#allocation.generation
   }
 
@@ -35,20 +36,27 @@ export class ServiceAllocator implements ControlLoop {
     return undefined
   }
 
-  #restore(tx: Transaction, fresh: Set<string>): void {
+  *#restore(tx: Transaction, fresh: Set<string>): Work<void> {
     for (const network of tx.all("networks")) {
+      yield
       this.#allocation.claimNetwork(network)
       if (!network.Allocation) fresh.add(network.ID)
     }
     for (const service of tx.all("services")) {
+      yield
       this.#allocation.claimService(service)
       fresh.add(service.ID)
     }
-    for (const { ID, Status, NetworksAttachments } of tx.all("tasks"))
+    for (const { ID, Status, NetworksAttachments } of tx.all("tasks")) {
+      yield
       if (!isTerminal(Status.State)) this.#allocation.claimAttachments(ID, NetworksAttachments)
-    for (const { ID, NetworksAttachments } of tx.all("attachments"))
+    }
+    for (const { ID, NetworksAttachments } of tx.all("attachments")) {
+      yield
       this.#allocation.claimAttachments(ID, NetworksAttachments)
+    }
     for (const node of tx.all("nodes")) {
+      yield
       this.#allocation.claimAttachments(node.ID, node.Attachments)
       this.#allocation.networks.hosts.set(node.ID, node)
     }
@@ -73,12 +81,13 @@ export class ServiceAllocator implements ControlLoop {
   }
 
   /** The ingress network comes first, so that it has the pool's first subnet. */
-  #allocateNetworks(tx: Transaction, fresh: ReadonlySet<string>): void {
+  *#allocateNetworks(tx: Transaction, fresh: ReadonlySet<string>): Work<void> {
     const again = this.#allocation.generation !== this.#lastGeneration
     const networks = [...new Set([...(again ? this.#networks : []), ...fresh])].flatMap(
       (id) => tx.get("networks", id) ?? [],
     )
     for (const network of networks.sort((a, b) => Number(b.Spec.Ingress ?? false) - Number(a.Spec.Ingress ?? false))) {
+      yield
       if (network.Allocation || !isOverlay(network)) continue
       const given = this.#allocation.networks.allocate(tx, network)
       if (!given) {
@@ -92,9 +101,10 @@ export class ServiceAllocator implements ControlLoop {
     }
   }
 
-  #allocateServices(tx: Transaction, fresh: ReadonlySet<string>): void {
+  *#allocateServices(tx: Transaction, fresh: ReadonlySet<string>): Work<void> {
     const again = this.#allocation.generation !== this.#lastGeneration
     for (const id of new Set([...(again ? this.#services : []), ...fresh])) {
+      yield
       const service = tx.get("services", id)
       if (!service) continue
       const endpoint = this.#allocation.endpoint(tx, service)

@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
@@ -18,16 +19,17 @@ export class TaskAllocator implements ControlLoop {
     this.#allocation = allocation
   }
 
-  turn(turn: CycleInput): void {
+  *turn(turn: CycleInput): Work<void> {
     const { tx, first, changes } = turn
     const fresh = new Set<string>()
-    if (first) for (const task of tx.all("tasks")) if (isNew(task)) fresh.add(task.ID)
-    for (const { table, id } of changes) if (table === "tasks" && isNew(tx.get("tasks", id))) fresh.add(id)
-    if (first) for (const { ID } of tx.all("attachments")) fresh.add(ID)
-    for (const { table, id } of changes) if (table === "attachments") fresh.add(id)
+    if (first) yield* each(tx.all("tasks"), (task) => isNew(task) && fresh.add(task.ID))
+    yield* each(changes, ({ table, id }) => table === "tasks" && isNew(tx.get("tasks", id)) && fresh.add(id))
+    if (first) yield* each(tx.all("attachments"), ({ ID }) => fresh.add(ID))
+    yield* each(changes, ({ table, id }) => table === "attachments" && fresh.add(id))
     const again = this.#allocation.generation !== this.#lastGeneration
     this.#lastGeneration = this.#allocation.generation
     for (const id of new Set([...(again ? this.#waiting : []), ...fresh])) {
+      yield
       if (this.#attach(tx, id) && this.#allocate(turn, tx.get("tasks", id))) this.#waiting.delete(id)
       else this.#waiting.add(id)
     }

@@ -1,3 +1,4 @@
+import type { Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -25,9 +26,9 @@ export interface Capacity {
   readonly Service?: Room & { readonly Name: string }
 }
 
-export function capacity(reader: Reader): ReadonlyArray<NodeCapacity> {
+export function* capacity(reader: Reader): Work<ReadonlyArray<NodeCapacity>> {
   const placer = new Placer()
-  placer.scanAll(reader)
+  yield* placer.scanAll(reader)
   return [...placer.nodes.present()].map((info) => ({
     ID: info.id,
     Hostname: info.node?.Description.Hostname ?? "",
@@ -50,9 +51,9 @@ export interface Room {
 }
 
 /** Counts how many more tasks of the service would fit, by placing them one after another. */
-export function roomFor(reader: Reader, now: Instant, service: Service): Room {
+export function* roomFor(reader: Reader, now: Instant, service: Service): Work<Room> {
   const placer = new Placer()
-  placer.scanAll(reader)
+  yield* placer.scanAll(reader)
   const spec = service.Spec.TaskTemplate
   const request = requestOfSpec(reader, {
     ServiceID: service.ID,
@@ -69,6 +70,7 @@ export function roomFor(reader: Reader, now: Instant, service: Service): Room {
   }
   const ranking = placer.ranking(now, pipeline)
   for (let placed = 0; placed < enough; placed++) {
+    yield
     const info = ranking.next()
     if (!info) return { Fit: placed, Unlimited: false }
     const generic = request.generic.length > 0 ? info.chooseGeneric(request.generic) : undefined

@@ -1,3 +1,4 @@
+import type { Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
@@ -37,9 +38,9 @@ export interface Explanation {
 }
 
 /** Explains why a task is on its node, or pending, based on the present state of the cluster. */
-export function explainTask(reader: Reader, now: Instant, task: Task): Explanation {
+export function* explainTask(reader: Reader, now: Instant, task: Task): Work<Explanation> {
   const placer = new Placer()
-  placer.scanAll(reader)
+  yield* placer.scanAll(reader)
   const pipeline = new Pipeline(placer.nodes.requestOf(reader, task))
   placer.take(reader, task.ID, undefined)
   const avoided = placer.context(now, pipeline).avoided

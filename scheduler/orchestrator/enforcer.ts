@@ -1,3 +1,4 @@
+import type { Work } from "../../core/files/work.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isToRun, type Task } from "../../core/model/task.ts"
@@ -17,28 +18,30 @@ import { isOtherNode } from "./nodes.ts"
 export class ConstraintEnforcer implements ControlLoop {
   readonly name = "enforce"
 
-  turn({ tx, first, changes }: CycleInput): void {
+  nextWake(): undefined {
+    return undefined
+  }
+
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
     const nodes = new Set<string>()
     // An earlier leader enforced its changes in their own entries, so a new one looks only at its own.
     for (const change of first ? tx.steps : changes) {
+      yield
       if (change.table === "nodes" && isOtherNode(change.before, change.after)) nodes.add(change.id)
     }
     for (const id of nodes) {
       const node = tx.get("nodes", id)
-      if (node?.Spec.Availability === "active") enforce(tx, node)
+      if (node?.Spec.Availability === "active") yield* enforce(tx, node)
     }
-  }
-
-  nextWake(): undefined {
-    return undefined
   }
 }
 
-function enforce(tx: Transaction, node: Node): void {
+function* enforce(tx: Transaction, node: Node): Work<void> {
   const { NanoCPUs: cpu, MemoryBytes: memory, GenericResources: offered = [] } = node.Description.Resources
   const free = { cpu, memory }
   const generic = new GenericClaims()
   for (const task of tx.find("tasks", "node", node.ID)) {
+    yield
     if (!mayBeAlive(task) || !isToRun(task.DesiredState)) continue
     const { NanoCPUs = 0, MemoryBytes = 0 } = specOf(tx, task)?.Resources?.Reservations ?? {}
     const given = task.GenericResources ?? []

@@ -1,3 +1,4 @@
+import type { Work } from "../../core/files/work.ts"
 import { fromRfc3339 } from "../../core/instant.ts"
 import { jobSizeOf } from "../../core/model/defaults.ts"
 import type { Node } from "../../core/model/node.ts"
@@ -15,13 +16,14 @@ import { mayRestart } from "./restart-policy.ts"
  * with one completed task. Tasks of earlier iterations are removed; finished ones stay as history. Source: swarmkit
  * manager/orchestrator/jobs/replicated/reconciler.go.
  */
-export function reconcileReplicatedJob(context: ReconcileContext, service: Service): void {
+export function* reconcileReplicatedJob(context: ReconcileContext, service: Service): Work<void> {
   const { tx } = context
   const { maxConcurrent, totalCompletions } = jobSizeOf(service.Spec)
   const slots = new Set<number>()
   let underWay = 0
   let completed = 0
   for (const task of tx.find("tasks", "service", service.ID)) {
+    yield
     if (!isOfIteration(task, service)) {
       stopOldIteration(tx, service, task)
       continue
@@ -34,6 +36,7 @@ export function reconcileReplicatedJob(context: ReconcileContext, service: Servi
   const room = Math.min(maxConcurrent - underWay, totalCompletions - completed - underWay)
   let slot = 0
   for (let made = 0; made < room; made++) {
+    yield
     while (slots.has(slot)) slot++
     if (slot >= totalCompletions || !context.budget.take()) return
     newTask(context, service, { Slot: slot++ }, service.Deploy?.Revision, "complete")

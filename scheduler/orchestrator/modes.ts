@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -14,20 +15,26 @@ import { type Slot, slotsOf, updatableTasksInSlot } from "./slots.ts"
  * Scales a replicated service: creates tasks in the lowest free slots, or removes tasks. Source: swarmkit
  * manager/orchestrator/replicated/services.go reconcile.
  */
-export function reconcileReplicated(context: ReconcileContext, service: Service): void {
-  const { occupied, leftovers } = slotsOf(context.tx, service)
-  for (const task of leftovers) stopTask(context.tx, task.ID, "remove", service.Deploy?.Revision)
+export function* reconcileReplicated(context: ReconcileContext, service: Service): Work<void> {
+  const { occupied, leftovers } = yield* slotsOf(context.tx, service)
+  yield* each(leftovers, (task) => stopTask(context.tx, task.ID, "remove", service.Deploy?.Revision))
   const replicas = replicasOf(service.Spec)
-  if (occupied.size < replicas) addTasks(context, service, [...occupied.values()], replicas - occupied.size)
+  if (occupied.size < replicas) yield* addTasks(context, service, [...occupied.values()], replicas - occupied.size)
   else if (occupied.size > replicas) {
-    for (const [task] of byPriority([...occupied.values()]).slice(replicas)) removeSlot(context, service, task)
+    yield* each(byPriority([...occupied.values()]).slice(replicas), ([task]) => removeSlot(context, service, task))
   }
 }
 
-function addTasks(context: ReconcileContext, service: Service, occupied: ReadonlyArray<Slot>, count: number): void {
+function* addTasks(
+  context: ReconcileContext,
+  service: Service,
+  occupied: ReadonlyArray<Slot>,
+  count: number,
+): Work<void> {
   const taken = new Set(occupied.map(([task]) => task.Slot))
   let slot = 1
   for (let made = 0; made < count && context.budget.take(); made++) {
+    yield
     while (taken.has(slot)) slot++
     newTask(context, service, { Slot: slot++ }, service.Deploy?.Revision)
   }
@@ -93,9 +100,13 @@ export function reconcileOnNode(
 }
 
 /** Reconciles a global service on all nodes, including former nodes that still have tasks. */
-export function reconcileGlobal(context: ReconcileContext, service: Service, revision: number | undefined): void {
+export function* reconcileGlobal(
+  context: ReconcileContext,
+  service: Service,
+  revision: number | undefined,
+): Work<void> {
   const nodes = new Set<string>()
   for (const node of context.tx.all("nodes")) nodes.add(node.ID)
   for (const task of context.tx.find("tasks", "service", service.ID)) if (task.NodeID) nodes.add(task.NodeID)
-  for (const nodeId of nodes) reconcileOnNode(context, service, nodeId, revision)
+  yield* each(nodes, (nodeId) => reconcileOnNode(context, service, nodeId, revision))
 }

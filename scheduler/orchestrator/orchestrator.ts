@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
@@ -13,7 +14,7 @@ import { reconcileReplicatedJob } from "./jobs.ts"
 import { reconcileGlobal, reconcileOnNode, reconcileReplicated } from "./modes.ts"
 
 /** The work of a turn, each object once. */
-interface Work {
+interface Agenda {
   readonly services: Set<string>
   readonly removed: Set<string>
   /** Service -> nodes on which it is looked at. */
@@ -32,42 +33,46 @@ export class Orchestrator implements ControlLoop {
   #unfinished = new Set<string>()
   #retryAt: Instant | undefined
 
-  turn(turn: CycleInput): void {
-    const work: Work = { services: this.#unfinished, removed: new Set(), onNodes: new Map() }
-    if (turn.first) this.#scanAll(turn, work)
-    for (const change of turn.changes) this.#observe(change, work)
-    this.#unfinished = new Set()
-    this.#execute(withFields(turn, { budget: new TaskBudget(limits.tasksMadePerCycle) }), work)
-    this.#retryAt = this.#unfinished.size > 0 ? turn.now : undefined
-  }
-
   /** At once, when there was more to do than a cycle has room for. */
   nextWake(): Instant | undefined {
     return this.#retryAt
   }
 
-  #scanAll({ tx }: CycleInput, work: Work): void {
+  *turn(turn: CycleInput): Work<void> {
+    const agenda: Agenda = { services: this.#unfinished, removed: new Set(), onNodes: new Map() }
+    if (turn.first) yield* this.#scanAll(turn, agenda)
+    yield* each(turn.changes, (change) => this.#observe(change, agenda))
+    this.#unfinished = new Set()
+    yield* this.#execute(withFields(turn, { budget: new TaskBudget(limits.tasksMadePerCycle) }), agenda)
+    this.#retryAt = this.#unfinished.size > 0 ? turn.now : undefined
+  }
+
+  *#scanAll({ tx }: CycleInput, agenda: Agenda): Work<void> {
     for (const service of tx.all("services")) {
-      work.services.add(service.ID)
+      yield
+      agenda.services.add(service.ID)
       this.#index(service)
     }
-    for (const task of tx.all("tasks")) if (!work.services.has(task.ServiceID)) work.removed.add(task.ServiceID)
+    for (const task of tx.all("tasks")) {
+      yield
+      if (!agenda.services.has(task.ServiceID)) agenda.removed.add(task.ServiceID)
+    }
   }
 
-  #observe(change: Applied, work: Work): void {
-    if (change.table === "services") this.#observeService(change.before, change.after, work)
+  #observe(change: Applied, agenda: Agenda): void {
+    if (change.table === "services") this.#observeService(change.before, change.after, agenda)
     else if (change.table === "nodes") {
-      for (const service of this.#global) addNode(work, service, change.id)
-    } else if (change.table === "tasks") this.#observeTask(change.before, change.after, work)
+      for (const service of this.#global) addNode(agenda, service, change.id)
+    } else if (change.table === "tasks") this.#observeTask(change.before, change.after, agenda)
   }
 
-  #observeTask(before: Task | undefined, after: Task | undefined, work: Work): void {
+  #observeTask(before: Task | undefined, after: Task | undefined, agenda: Agenda): void {
     if (!before) return
     const { ServiceID, NodeID } = before
     const isRemoved = !after && isDesiredRunning(before)
     const hasEnded = after !== undefined && isTerminal(after.Status.State) && !isTerminal(before.Status.State)
-    if (isRemoved && this.#global.has(ServiceID) && NodeID) addNode(work, ServiceID, NodeID)
-    else if (isRemoved || (hasEnded && this.#jobs.has(ServiceID))) work.services.add(ServiceID)
+    if (isRemoved && this.#global.has(ServiceID) && NodeID) addNode(agenda, ServiceID, NodeID)
+    else if (isRemoved || (hasEnded && this.#jobs.has(ServiceID))) agenda.services.add(ServiceID)
   }
 
   #index(service: Service): void {
@@ -76,9 +81,9 @@ export class Orchestrator implements ControlLoop {
     if (mode === "replicated-job") this.#jobs.add(service.ID)
   }
 
-  #observeService(before: Service | undefined, after: Service | undefined, work: Work): void {
+  #observeService(before: Service | undefined, after: Service | undefined, agenda: Agenda): void {
     if (after === undefined) {
-      if (before) work.removed.add(before.ID)
+      if (before) agenda.removed.add(before.ID)
       if (before) this.#global.delete(before.ID)
       if (before) this.#jobs.delete(before.ID)
       return
@@ -92,42 +97,43 @@ export class Orchestrator implements ControlLoop {
       (this.#global.has(after.ID)
         ? !isEqualSpec(before.Spec.TaskTemplate.Placement, after.Spec.TaskTemplate.Placement)
         : replicasOf(before.Spec) !== replicasOf(after.Spec))
-    if (relevant || after.UpdateStatus?.State === "rollback_started") work.services.add(after.ID)
+    if (relevant || after.UpdateStatus?.State === "rollback_started") agenda.services.add(after.ID)
   }
 
-  #execute(turn: CycleInput & ReconcileContext, work: Work): void {
+  *#execute(turn: CycleInput & ReconcileContext, agenda: Agenda): Work<void> {
     const { tx, budget } = turn
-    for (const id of work.removed) {
+    for (const id of agenda.removed) {
       if (tx.get("services", id)) continue
-      for (const task of tx.find("tasks", "service", id)) stopTask(tx, task.ID, "remove", serviceRemoved)
+      yield* each(tx.find("tasks", "service", id), (task) => stopTask(tx, task.ID, "remove", serviceRemoved))
     }
-    for (const id of work.services) {
+    for (const id of agenda.services) {
+      yield
       const service = tx.get("services", id)
-      if (service) reconcile(turn, service)
+      if (service) yield* reconcile(turn, service)
       if (service && budget.isExhausted) this.#unfinished.add(id)
     }
-    for (const [id, nodes] of work.onNodes) {
+    for (const [id, nodes] of agenda.onNodes) {
       const service = tx.get("services", id)
-      if (!service || work.services.has(id)) continue
-      for (const nodeId of nodes) reconcileOnNode(turn, service, nodeId, undefined)
+      if (!service || agenda.services.has(id)) continue
+      yield* each(nodes, (nodeId) => reconcileOnNode(turn, service, nodeId, undefined))
       if (budget.isExhausted) this.#unfinished.add(id)
     }
   }
 }
 
-function addNode(work: Work, service: string, node: string): void {
-  const nodes = work.onNodes.get(service)
+function addNode(agenda: Agenda, service: string, node: string): void {
+  const nodes = agenda.onNodes.get(service)
   if (nodes) nodes.add(node)
-  else work.onNodes.set(service, new Set([node]))
+  else agenda.onNodes.set(service, new Set([node]))
 }
 
-function reconcile(turn: CycleInput & ReconcileContext, service: Service): void {
+function* reconcile(turn: CycleInput & ReconcileContext, service: Service): Work<void> {
   const mode = modeOf(service.Spec)
-  if (mode === "replicated") reconcileReplicated(turn, service)
-  else if (mode === "replicated-job") reconcileReplicatedJob(turn, service)
+  if (mode === "replicated") yield* reconcileReplicated(turn, service)
+  else if (mode === "replicated-job") yield* reconcileReplicatedJob(turn, service)
   else {
     // A new leader looks at every service. Unless that has just been changed, what it finds to do is due to a node.
     const isChanged = !turn.first || service.UpdatedAt === turn.tx.timestamp
-    reconcileGlobal(turn, service, isChanged ? service.Deploy?.Revision : undefined)
+    yield* reconcileGlobal(turn, service, isChanged ? service.Deploy?.Revision : undefined)
   }
 }

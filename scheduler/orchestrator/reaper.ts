@@ -1,3 +1,4 @@
+import { collect, each, type Work } from "../../core/files/work.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { isTerminal, specId, stateRank, type Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -18,22 +19,22 @@ export class Reaper implements ControlLoop {
   /** Slots that got a task and may have too many: looked at when one of their tasks changes. */
   readonly #overfullSlots = new Set<string>()
 
-  turn({ tx, first, changes }: CycleInput): void {
-    const slots = new Map<string, Task>()
-    const specs = new Set<string>()
-    if (first) this.#scanAll(tx, slots, specs)
-    for (const change of changes) this.#note(tx, change, slots, specs)
-    for (const [key, task] of slots) this.#trim(tx, key, task, specs)
-    for (const id of specs) dropSpec(tx, id)
-  }
-
   nextWake(): undefined {
     return undefined
   }
 
-  #scanAll(tx: Transaction, slots: Map<string, Task>, specs: Set<string>): void {
-    for (const task of [...tx.all("tasks")]) this.#noteTask(tx, task, true, slots, specs)
-    for (const record of tx.all("specs")) specs.add(record.ID)
+  *turn({ tx, first, changes }: CycleInput): Work<void> {
+    const slots = new Map<string, Task>()
+    const specs = new Set<string>()
+    if (first) yield* this.#scanAll(tx, slots, specs)
+    yield* each(changes, (change) => this.#note(tx, change, slots, specs))
+    yield* each(slots, ([key, task]) => this.#trim(tx, key, task, specs))
+    yield* each(specs, (id) => dropSpec(tx, id))
+  }
+
+  *#scanAll(tx: Transaction, slots: Map<string, Task>, specs: Set<string>): Work<void> {
+    yield* each(yield* collect(tx.all("tasks")), (task) => this.#noteTask(tx, task, true, slots, specs))
+    yield* each(tx.all("specs"), (record) => specs.add(record.ID))
   }
 
   #note(tx: Transaction, change: Applied, slots: Map<string, Task>, specs: Set<string>): void {

@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { Cause } from "../../core/model/history.ts"
@@ -30,11 +31,12 @@ export class RestartSupervisor implements ControlLoop {
     this.#starts = starts
   }
 
-  turn(turn: CycleInput): void {
-    if (turn.first) this.#restore(turn)
-    for (const change of turn.changes) this.#note(turn, change)
-    this.#starts.startDue(turn.tx, turn.now)
+  *turn(turn: CycleInput): Work<void> {
+    if (turn.first) yield* this.#restore(turn)
+    yield* each(turn.changes, (change) => this.#note(turn, change))
+    yield* this.#starts.startDue(turn.tx, turn.now)
     for (const id of this.#starts.takeStarted()) {
+      yield
       const task = turn.tx.get("tasks", id)
       if (task) this.#examine(turn, task)
     }
@@ -44,11 +46,15 @@ export class RestartSupervisor implements ControlLoop {
     return this.#starts.nextWake()
   }
 
-  #restore(turn: CycleInput): void {
-    const tasks = [...turn.tx.all("tasks")].filter(isDesiredRunning)
+  *#restore(turn: CycleInput): Work<void> {
+    const tasks: Array<Task> = []
+    yield* each(turn.tx.all("tasks"), (task) => isDesiredRunning(task) && tasks.push(task))
     // First what waits: a task that ended while it waited is replaced no sooner for a change of leaders.
-    for (const task of tasks) if (task.DesiredState === "ready") this.#resume(turn, task.ID)
-    for (const task of tasks) this.#examine(turn, turn.tx.get("tasks", task.ID) ?? task)
+    for (const task of tasks) {
+      yield
+      if (task.DesiredState === "ready") this.#resume(turn, task.ID)
+    }
+    yield* each(tasks, (task) => this.#examine(turn, turn.tx.get("tasks", task.ID) ?? task))
   }
 
   #note(turn: CycleInput, change: Applied): void {

@@ -1,3 +1,4 @@
+import type { Work } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
@@ -33,9 +34,10 @@ export interface Slots {
   readonly leftovers: ReadonlyArray<Task>
 }
 
-export function slotsOf(reader: Reader, service: Service): Slots {
+export function* slotsOf(reader: Reader, service: Service): Work<Slots> {
   const groups = new Map<string, Array<Task>>()
   for (const task of reader.find("tasks", "service", service.ID)) {
+    yield
     const key = slotKey(task)
     const group = groups.get(key)
     if (group) group.push(task)
@@ -44,6 +46,7 @@ export function slotsOf(reader: Reader, service: Service): Slots {
   const occupied = new Map<string, Slot>()
   const leftovers: Array<Task> = []
   for (const [key, tasks] of groups) {
+    yield
     const updatable = updatableTasksInSlot(reader, service, tasks)
     if (updatable) occupied.set(key, updatable)
     else leftovers.push(...tasks)

@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import { type Instant, type Millis, minutes } from "../../core/instant.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -63,8 +64,8 @@ export class DelayedStarts {
   }
 
   /** Starts what time alone kept waiting. */
-  startDue(tx: Transaction, now: Instant): void {
-    for (const id of this.#timers.due(now)) this.#recheck(tx, now, id)
+  *startDue(tx: Transaction, now: Instant): Work<void> {
+    yield* each(this.#timers.due(now), (id) => this.#recheck(tx, now, id))
   }
 
   nextWake(): Instant | undefined {

@@ -1,4 +1,6 @@
+import { each, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
 import { specId, type Task } from "../../core/model/task.ts"
 import type { Applied, AppliedTo } from "../../core/store/change.ts"
@@ -24,6 +26,8 @@ export interface Placed {
 export interface Unplaced {
   readonly taskId: string
   readonly reason: string
+  /** The reason will soon be another: it is not worth replacing one that the task has. */
+  readonly isProvisional?: boolean
 }
 
 export interface Decisions {
@@ -45,15 +49,24 @@ export class Placer {
   #changedNodes = new Set<string>()
   /** Whether a task that did not fit may fit now. */
   #hasFreedResources = false
+  /** Nodes that have not registered with this leader yet. */
+  readonly #awaited = new Set<string>()
   #placed: Array<Placed> = []
   #unplaced: Array<Unplaced> = []
 
-  scanAll(reader: Reader): void {
+  /** Explanations count nodes. While those register with a new leader, every cycle would rewrite all pending tasks. */
+  get #isProvisional(): boolean {
+    return this.#awaited.size > 0 && this.#waiting.size > limits.changesPerEntry
+  }
+
+  *scanAll(reader: Reader): Work<void> {
     for (const node of reader.all("nodes")) {
+      yield
       this.nodes.putNode(node)
       this.#changedNodes.add(node.ID)
+      if (node.Status.State === "unknown") this.#awaited.add(node.ID)
     }
-    for (const task of reader.all("tasks")) this.take(reader, task.ID, task)
+    yield* each(reader.all("tasks"), (task) => this.take(reader, task.ID, task))
   }
 
   note(reader: Reader, now: Instant, change: Applied): void {
@@ -64,6 +77,7 @@ export class Placer {
       const node = reader.get("nodes", change.id)
       if (node) this.nodes.putNode(node)
       else this.nodes.removeNode(change.id)
+      if (node?.Status.State !== "unknown") this.#awaited.delete(change.id)
       this.#changedNodes.add(change.id)
       this.#hasFreedResources = true
     } else if (change.table === "specs" && !reader.get("specs", change.id)) {
@@ -89,7 +103,7 @@ export class Placer {
   }
 
   /** Places the pending tasks. Those that fit nowhere are named only if they were tried. */
-  decide(now: Instant): Decisions {
+  *decide(now: Instant): Work<Decisions> {
     const changedNodes = this.#changedNodes
     const fresh = this.#fresh
     const changed = this.#hasFreedResources ? this.nodes.changed : undefined
@@ -99,11 +113,11 @@ export class Placer {
     this.#hasFreedResources = false
     this.#placed = []
     this.#unplaced = []
-    for (const nodeId of changedNodes) this.#confirmOn(nodeId)
+    yield* each(changedNodes, (nodeId) => this.#confirmOn(nodeId))
     if (changed) {
-      for (const group of [...this.#waiting.groups()]) if (group.verdicts) this.#retry(now, group, changed)
+      for (const group of [...this.#waiting.groups()]) if (group.verdicts) yield* this.#retry(now, group, changed)
     }
-    for (const group of fresh) this.#place(now, group)
+    for (const group of fresh) yield* this.#place(now, group)
     if (this.#waiting.isEmpty) this.nodes.changed.clear()
     return { placed: this.#placed, unplaced: this.#unplaced }
   }
@@ -143,33 +157,35 @@ export class Placer {
   }
 
   /** Tasks of one kind: one after the other goes to the node that is best at that moment. */
-  #place(now: Instant, group: Group): void {
+  *#place(now: Instant, group: Group): Work<void> {
     const pipeline = new Pipeline(group.request)
-    if (this.#distribute(group, this.ranking(now, pipeline))) return
-    group.verdicts = new Verdicts(pipeline, this.nodes.present(), this.nodes.capacity)
-    this.#explain(group, group.verdicts)
+    if (yield* this.#distribute(group, this.ranking(now, pipeline))) return
+    const verdicts = new Verdicts(pipeline, [], this.nodes.capacity)
+    yield* each(this.nodes.present(), (info) => verdicts.check(info))
+    group.verdicts = verdicts
+    yield* this.#explain(group, verdicts)
   }
 
   /** Looks for room on the nodes that changed. */
-  #retry(now: Instant, group: Group, changed: ReadonlySet<NodeInfo>): void {
+  *#retry(now: Instant, group: Group, changed: ReadonlySet<NodeInfo>): Work<void> {
     const verdicts = group.verdicts
     if (!verdicts) return
     const passing: Array<NodeInfo> = []
-    for (const info of changed) if (verdicts.check(info)) passing.push(info)
+    yield* each(changed, (info) => verdicts.check(info) && passing.push(info))
     if (passing.length > 0) {
       const pipeline = new Pipeline(group.request)
       const ranking =
         group.request.preferences.length > 0
           ? this.ranking(now, pipeline)
           : new AvoidingRanking(this.context(now, pipeline), passing)
-      if (this.#distribute(group, ranking)) return
+      if (yield* this.#distribute(group, ranking)) return
       for (const info of passing) verdicts.check(info)
     }
-    this.#explain(group, verdicts)
+    if (!this.#isProvisional) yield* this.#explain(group, verdicts)
   }
 
   /** Whether all tasks of the group have a node now. */
-  #distribute(group: Group, ranking: Ranking): boolean {
+  *#distribute(group: Group, ranking: Ranking): Work<boolean> {
     const given: Array<string> = []
     for (const id of group.ids) {
       const info = ranking.next()
@@ -179,6 +195,7 @@ export class Placer {
       }
       this.#assign(id, info, group.request, false)
       given.push(id)
+      yield
     }
     this.#waiting.removeGroup(group)
     return true
@@ -190,9 +207,12 @@ export class Placer {
     this.#placed.push({ taskId, nodeId: info.id, preassigned, generic })
   }
 
-  #explain(group: Group, verdicts: Verdicts): void {
+  *#explain(group: Group, verdicts: Verdicts): Work<void> {
     const reason = verdicts.explain()
     const text = reason === "" ? "no suitable node" : `no suitable node (${reason})`
-    for (const taskId of group.ids) this.#unplaced.push({ taskId, reason: text })
+    if (text === group.reason) return
+    const isProvisional = this.#isProvisional
+    group.reason = isProvisional ? undefined : text
+    yield* each(group.ids, (taskId) => this.#unplaced.push({ taskId, reason: text, isProvisional }))
   }
 }

@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -14,22 +15,25 @@ export class Scheduler implements ControlLoop {
   readonly name = "schedule"
   readonly #placer = new Placer()
 
-  turn(turn: CycleInput): void {
-    this.observe(turn)
-    this.#write(turn, this.#placer.decide(turn.now))
-  }
-
   nextWake(): undefined {
     return undefined
   }
 
+  *turn(turn: CycleInput): Work<void> {
+    yield* this.observe(turn)
+    yield* this.#write(turn, yield* this.#placer.decide(turn.now))
+  }
+
   /** Takes in what changed. */
-  observe({ tx, now, first, changes }: CycleInput): void {
+  *observe({ tx, now, first, changes }: CycleInput): Work<void> {
     if (first) {
-      for (const task of [...tx.all("tasks")]) if (task.Status.State === "pending") shutDownUnassigned(tx, task)
-      this.#placer.scanAll(tx)
+      const pending: Array<Task> = []
+      yield* each(tx.all("tasks"), (task) => task.Status.State === "pending" && pending.push(task))
+      yield* each(pending, (task) => shutDownUnassigned(tx, task))
+      yield* this.#placer.scanAll(tx)
     }
     for (const change of changes) {
+      yield
       if (change.table === "tasks" && change.after?.Status.State === "pending") {
         const task = tx.get("tasks", change.id)
         if (task?.Status.State === "pending") shutDownUnassigned(tx, task)
@@ -39,22 +43,24 @@ export class Scheduler implements ControlLoop {
   }
 
   /** Decides without writing. */
-  decide(now: Instant): Decisions {
+  decide(now: Instant): Work<Decisions> {
     return this.#placer.decide(now)
   }
 
-  #write({ tx }: CycleInput, { placed, unplaced }: Decisions): void {
+  *#write({ tx }: CycleInput, { placed, unplaced }: Decisions): Work<void> {
     const [chosen, confirmed] = [
       assigned(tx, "scheduler assigned task to node"),
       assigned(tx, "scheduler confirmed task can run on preassigned node"),
     ]
     for (const one of placed) {
+      yield
       const task = tx.get("tasks", one.taskId)
       if (task) tx.update("tasks", withNode(task, one, one.preassigned ? confirmed : chosen))
     }
-    for (const { taskId, reason } of unplaced) {
+    for (const { taskId, reason, isProvisional } of unplaced) {
+      yield
       const task = tx.get("tasks", taskId)
-      if (task) explain(tx, task, reason)
+      if (task && !(isProvisional && task.Status.Err)) explain(tx, task, reason)
     }
   }
 }

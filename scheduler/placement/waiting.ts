@@ -46,6 +46,8 @@ export interface Group {
   readonly ids: Set<string>
   /** The nodes' verdicts at the group's last attempt; undefined while it has untried members. */
   verdicts: Verdicts | undefined
+  /** The explanation that all members were given. */
+  reason: string | undefined
 }
 
 /** Pending tasks, grouped by requirements or, if preassigned, by node. */
@@ -65,10 +67,16 @@ export class Waiting {
       this.#places.set(task.ID, task.NodeID)
       return undefined
     }
-    const group = this.#groups.get(request.specId) ?? { request, ids: new Set(), verdicts: undefined }
+    const group = this.#groups.get(request.specId) ?? {
+      request,
+      ids: new Set(),
+      verdicts: undefined,
+      reason: undefined,
+    }
     this.#groups.set(request.specId, group)
     group.ids.add(task.ID)
     group.verdicts = undefined
+    group.reason = undefined
     this.#places.set(task.ID, group)
     return group
   }
@@ -93,6 +101,11 @@ export class Waiting {
     if (this.#places.size === group.ids.size) this.#places.clear()
     else for (const id of group.ids) this.#places.delete(id)
     group.ids.clear()
+  }
+
+  /** How many tasks wait. */
+  get size(): number {
+    return this.#places.size
   }
 
   get isEmpty(): boolean {

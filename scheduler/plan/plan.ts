@@ -1,3 +1,4 @@
+import { each, type Work } from "../../core/files/work.ts"
 import { hours, type Instant, toRfc3339 } from "../../core/instant.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
@@ -49,12 +50,10 @@ export interface Plan {
 const limits = { cycles: 100_000, span: hours(24) } as const
 
 /** A store with the same objects. They are never changed in place, so they are shared. */
-function copyOf(reader: Reader): ClusterStore {
+function* copyOf(reader: Reader): Work<ClusterStore> {
   const store = new ClusterStore()
-  const copy = <T extends TableName>(name: T): void => {
-    for (const object of reader.all(name)) store.table(name).put(object)
-  }
-  for (const name of tableNames) copy(name)
+  const copy = <T extends TableName>(name: T) => each(reader.all(name), (object) => store.table(name).put(object))
+  for (const name of tableNames) yield* copy(name)
   return store
 }
 
@@ -62,10 +61,10 @@ function copyOf(reader: Reader): ClusterStore {
  * Predicts the effects of a change: runs the leader's own control loops on a copy of the cluster, in virtual time and
  * with healthy agents, until nothing more happens. Effects that are due anyway are not counted.
  */
-export function planOf(reader: Reader, now: Instant, random: Random, change: (tx: Transaction) => void): Plan {
-  const rehearsal = new Rehearsal(copyOf(reader), now, random)
-  rehearsal.settle()
-  return rehearsal.execute(change)
+export function* planOf(reader: Reader, now: Instant, random: Random, change: (tx: Transaction) => void): Work<Plan> {
+  const rehearsal = new Rehearsal(yield* copyOf(reader), now, random)
+  yield* rehearsal.begin()
+  return yield* rehearsal.execute(change)
 }
 
 class Rehearsal {
@@ -90,14 +89,18 @@ class Rehearsal {
     this.#since = now
     this.#index = store.index
     for (const { ID, Spec } of store.all("services")) this.#names.set(ID, Spec.Name)
-    for (const task of store.all("tasks")) if (nextStatus(store, task)) this.#due.add(task.ID)
+  }
+
+  *begin(): Work<void> {
+    yield* each(this.#store.all("tasks"), (task) => nextStatus(this.#store, task) && this.#due.add(task.ID))
+    yield* this.#settle()
   }
 
   /** Lets everything happen that is under way. */
-  settle(): boolean {
+  *#settle(): Work<boolean> {
     const end = this.#now + limits.span
     let lastChange = this.#now
-    this.#cycle(() => {})
+    yield* this.#cycle(() => {})
     for (;;) {
       if (++this.#cycles > limits.cycles) return false
       const wake = this.#plane.nextWake()
@@ -108,20 +111,20 @@ class Rehearsal {
       } else if (this.#due.size > 0) this.#now += 1
       const due = this.#due
       this.#due = new Set()
-      if (this.#cycle((tx) => this.#report(tx, due)) > 0) lastChange = this.#now
+      if ((yield* this.#cycle((tx) => this.#report(tx, due))) > 0) lastChange = this.#now
     }
     this.#now = lastChange
     return true
   }
 
-  execute(change: (tx: Transaction) => void): Plan {
+  *execute(change: (tx: Transaction) => void): Work<Plan> {
     const before = new Map([...this.#store.all("services")].map((service) => [service.ID, service]))
     const waiting = new Set([...this.#store.all("tasks")].filter(waits).map((task) => task.ID))
     this.#volumes = volumeNodes(this.#store)
     this.#steps = []
     this.#since = this.#now
-    this.#cycle(change)
-    const settled = this.settle()
+    yield* this.#cycle(change)
+    const settled = yield* this.#settle()
     const leftBehind = [...this.#leftBehind()]
     return {
       Steps: this.#steps,
@@ -132,12 +135,13 @@ class Rehearsal {
     }
   }
 
-  #cycle(write: (tx: Transaction) => void): number {
+  *#cycle(write: (tx: Transaction) => void): Work<number> {
     const tx = this.#store.begin(this.#now)
     write(tx)
-    this.#plane.turn(this.#now, tx)
-    const applied = this.#store.apply(tx.changeSet(), ++this.#index)
-    for (const one of applied) this.#note(one)
+    yield* this.#plane.turn(this.#now, tx)
+    const applied = this.#store.apply(yield* tx.collectChanges(), ++this.#index)
+    yield* each(applied, (one) => this.#note(one))
+    yield
     return applied.length
   }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { complete } from "../../core/files/work.ts"
 import { Random } from "../../core/random.ts"
 import { ClusterStore } from "../../core/store/store.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
@@ -33,11 +34,11 @@ describe("the control plane", () => {
     const tx = store.begin(0)
     expect(plane.pending()).toBe(false)
     tx.create("services", { ID: "web", Spec: serviceSpec("web"), SpecVersion: firstSpecVersion, Endpoint: {} })
-    plane.turn(0, tx)
+    complete(plane.turn(0, tx))
     expect(plane.pending()).toBe(true)
     store.apply(tx.changeSet(), 1)
     const next = store.begin(1)
-    plane.turn(1, next)
+    complete(plane.turn(1, next))
     expect(plane.pending()).toBe(false)
     expect(next.changeSet()).toEqual([])
   })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { complete } from "../../core/files/work.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { capacity, roomFor } from "../../scheduler/explain/capacity.ts"
 import { explainTask } from "../../scheduler/explain/explain.ts"
@@ -20,7 +21,7 @@ const wanting = (
 function explained(world: World, id: string, nth = 0) {
   const task = world.tasks(id).at(nth)
   if (!task) throw new Error("no task")
-  return explainTask(world.store, world.now, task)
+  return complete(explainTask(world.store, world.now, task))
 }
 
 describe("the explanation of a pending task", () => {
@@ -154,7 +155,7 @@ describe("capacity", () => {
     world.node("node1", { cpus: 4 })
     world.create("web", wanting(1.5, {}, 2))
     world.run(1_000)
-    expect(capacity(world.store)).toEqual([
+    expect(complete(capacity(world.store))).toEqual([
       expect.objectContaining({ ID: "node1", NanoCPUs: 4e9, ReservedNanoCPUs: 3e9, Tasks: 2 }),
     ])
   })
@@ -164,7 +165,7 @@ describe("capacity", () => {
     world.node("node1", { cpus: 7 })
     world.node("node2", { cpus: 5 })
     const id = world.create("web", wanting(cpus))
-    const room = roomFor(world.store, world.now, world.service(id))
+    const room = complete(roomFor(world.store, world.now, world.service(id)))
     expect(room.Unlimited).toBe(false)
     world.scale(id, 1 + room.Fit + 3)
     expect(world.tasks(id).filter((task) => task.NodeID !== undefined)).toHaveLength(1 + room.Fit)
@@ -174,6 +175,6 @@ describe("capacity", () => {
     const world = new World()
     world.nodes(1)
     const id = world.create("web")
-    expect(roomFor(world.store, world.now, world.service(id))).toEqual({ Fit: 0, Unlimited: true })
+    expect(complete(roomFor(world.store, world.now, world.service(id)))).toEqual({ Fit: 0, Unlimited: true })
   })
 })

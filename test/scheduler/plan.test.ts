@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from "vitest"
+import { complete } from "../../core/files/work.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -9,7 +10,7 @@ import { execute, rebalancing } from "../../scheduler/rebalance.ts"
 import { ms, replicas, World } from "./world.ts"
 
 const plan = (world: World, change: (tx: Transaction) => void) =>
-  planOf(world.store, world.now, new Random("plan"), change)
+  complete(planOf(world.store, world.now, new Random("plan"), change))
 
 const changing = (id: string, change: (spec: ServiceSpec) => ServiceSpec) => (tx: Transaction) => {
   const service = tx.get("services", id)
@@ -149,17 +150,17 @@ describe("rebalancing", () => {
 
   it("moves as many tasks as it takes to be even, and no more", () => {
     const { world, id } = unbalanced({ UpdateConfig: { Parallelism: 2 } })
-    const moves = rebalancing(world.store, world.now, 100)
+    const moves = complete(rebalancing(world.store, world.now, 100))
     expect(moves.map(({ from, to }) => [from, to])).toEqual(Array(3).fill(["node1", "node2"]))
     world.commit((tx) => execute(tx, moves))
     world.run(60_000)
     expect([on(world, id, "node1"), on(world, id, "node2")]).toEqual([3, 3])
-    expect(rebalancing(world.store, world.now, 100)).toEqual([])
+    expect(complete(rebalancing(world.store, world.now, 100))).toEqual([])
   })
 
   it("moves at most as many as it may, as the update options say, start-first where they say so", () => {
     const { world, id } = unbalanced({ UpdateConfig: { Parallelism: 1, Order: "start-first" } })
-    world.commit((tx) => execute(tx, rebalancing(tx, world.now, 2)))
+    world.commit((tx) => execute(tx, complete(rebalancing(tx, world.now, 2))))
     let least = 6
     for (let at = 0; at < 30_000; at += 50) {
       world.run(50)
@@ -175,7 +176,7 @@ describe("rebalancing", () => {
     world.run(1_000)
     const spec = world.service(id).Spec
     world.behaviours.set("app:1", { exit: { after: 100, code: 1 } })
-    world.commit((tx) => execute(tx, rebalancing(tx, world.now, 1)))
+    world.commit((tx) => execute(tx, complete(rebalancing(tx, world.now, 1))))
     world.changeLeader()
     world.run(30_000)
     expect(world.service(id).Spec).toEqual(spec)
@@ -188,7 +189,7 @@ describe("rebalancing", () => {
     world.run(10_000)
     for (let i = 9; i <= 16; i++) world.node(`node${i}`)
     const asked = vi.spyOn(NodeInfo.prototype, "tasksOf")
-    const moves = rebalancing(world.store, world.now, 1_000)
+    const moves = complete(rebalancing(world.store, world.now, 1_000))
     expect(asked.mock.calls.length).toBeLessThan(10 * 400)
     asked.mockRestore()
     expect(moves).toHaveLength(200)
@@ -209,6 +210,6 @@ describe("rebalancing", () => {
     })
     world.node("node2")
     world.run(10_000)
-    expect(rebalancing(world.store, world.now, 10)).toEqual([])
+    expect(complete(rebalancing(world.store, world.now, 10))).toEqual([])
   })
 })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { complete } from "../../core/files/work.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { Random } from "../../core/random.ts"
@@ -27,10 +28,12 @@ function running(mount?: Mount): { readonly world: World; readonly id: string } 
 }
 
 const drained = (world: World) =>
-  planOf(world.store, world.now, new Random("plan"), (tx) => {
-    const node = tx.get("nodes", "node1")
-    if (node) tx.update("nodes", { ...node, Spec: { ...node.Spec, Availability: "drain" } })
-  })
+  complete(
+    planOf(world.store, world.now, new Random("plan"), (tx) => {
+      const node = tx.get("nodes", "node1")
+      if (node) tx.update("nodes", { ...node, Spec: { ...node.Spec, Availability: "drain" } })
+    }),
+  )
 
 describe("data in local volumes", () => {
   const driver = (Name: string, type?: string): Mount => ({
@@ -68,7 +71,7 @@ describe("data in local volumes", () => {
     cluster.runUntil(() => pending() !== undefined)
     const task = pending()
     if (!store || !task) throw new Error("it is placed")
-    const { NearestChange, Data } = explainTask(store, cluster.now, task)
+    const { NearestChange, Data } = complete(explainTask(store, cluster.now, task))
     expect(NearestChange).toEqual([`make ${home} active`, `add label zone=a to ${home}`])
     expect(Data).toEqual([{ Volume: "data", Nodes: [home] }])
   })
@@ -79,6 +82,6 @@ describe("data in local volumes", () => {
     world.create("db", { ...database(), ...replicas(4) })
     world.run(10_000)
     world.node("node2")
-    expect(rebalancing(world.store, world.now, 10)).toEqual([])
+    expect(complete(rebalancing(world.store, world.now, 10))).toEqual([])
   })
 })

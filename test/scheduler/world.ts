@@ -1,3 +1,4 @@
+import { complete } from "../../core/files/work.ts"
 import { type Instant, millisToNanos, toRfc3339 } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
@@ -95,7 +96,7 @@ export class World {
   #cycle(write: (tx: Transaction) => void): ReadonlyArray<Applied> {
     const tx = this.store.begin(this.now + this.#wallOffset)
     write(tx)
-    this.#plane.turn(this.now, tx)
+    complete(this.#plane.turn(this.now, tx))
     const changes = tx.changeSet()
     if (changes.length === 0) return []
     this.commits++

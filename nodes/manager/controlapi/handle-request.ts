@@ -1,6 +1,6 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
-import { complete } from "../../../core/files/work.ts"
+import { complete, type Work } from "../../../core/files/work.ts"
 import { listHistory } from "../history/list.ts"
 import { why } from "../history/why.ts"
 import { admitNode, renewNode } from "./admission.ts"
@@ -30,7 +30,13 @@ type Requests = { [O in Op]: Extract<ControlRequest, { readonly op: O }> }
 const whole = <Item>(list: Answer<Listing<Item>>): Answer<ReadonlyArray<Item>> =>
   Result.map(list, (items) => complete(collectItems(items)))
 
-const handlers: { readonly [O in Op]: (context: ControlContext, request: Requests[O]) => Answer<ControlAnswers[O]> } = {
+/** Handlers that look at the whole cluster work in portions. */
+type Handler<O extends Op> = (
+  context: ControlContext,
+  request: Requests[O],
+) => Answer<ControlAnswers[O]> | Work<Answer<ControlAnswers[O]>>
+
+const handlers: { readonly [O in Op]: Handler<O> } = {
   "node.list": (context, request) => whole(listNodes(context, request.filters)),
   "node.inspect": (context, request) => inspectNode(context, request.name),
   "node.update": (context, request) => updateNode(context, request.name, request.version, request.spec),
@@ -78,10 +84,17 @@ export const isControlOp = (op: string): boolean => Object.hasOwn(handlers, op)
  * The control API (swarmkit manager/controlapi): executes a client's request in the transaction of the leader's control
  * cycle. Returns the body of the Engine API's response, or null.
  */
-export function handleRequest<O extends Op>(
+export function* executeRequest<O extends Op>(
   context: ControlContext,
   request: Requests[O] & { readonly op: O },
-): Answer<ControlAnswers[O]> {
+): Work<Answer<ControlAnswers[O]>> {
   const op: O = request.op
-  return handlers[op](context, request)
+  const result = handlers[op](context, request)
+  return "next" in result ? yield* result : result
 }
+
+/** The same in one step. */
+export const handleRequest = <O extends Op>(
+  context: ControlContext,
+  request: Requests[O] & { readonly op: O },
+): Answer<ControlAnswers[O]> => complete(executeRequest<O>(context, request))

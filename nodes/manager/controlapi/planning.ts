@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, apiError } from "../../../core/errors.ts"
+import type { Work } from "../../../core/files/work.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { type Capacity, capacity, roomFor } from "../../../scheduler/explain/capacity.ts"
 import { type Explanation, explainTask } from "../../../scheduler/explain/explain.ts"
@@ -11,30 +12,34 @@ import type { ControlRequest, Planned } from "./request.ts"
 import { resolve } from "./resolve.ts"
 
 /** Explains the placement of one task, or of a service's pending tasks and one of its running ones. */
-export function explain(context: ControlContext, name: string): Answer<{ readonly Tasks: ReadonlyArray<Explanation> }> {
+export function* explain(
+  context: ControlContext,
+  name: string,
+): Work<Answer<{ readonly Tasks: ReadonlyArray<Explanation> }>> {
   const { tx, now } = context
   const service = resolve(tx, "services", name)
   if (Result.isFailure(service)) {
-    return Result.mapError(
-      Result.map(resolve(tx, "tasks", name), (task) => ({ Tasks: [explainTask(tx, now, task)] })),
-      () => apiError(404, `no such service or task: ${name}`),
-    )
+    const task = resolve(tx, "tasks", name)
+    if (Result.isFailure(task)) return Result.fail(apiError(404, `no such service or task: ${name}`))
+    return Result.succeed({ Tasks: [yield* explainTask(tx, now, task.success)] })
   }
   const tasks = tx.find("tasks", "service", service.success.ID).filter(isDesiredRunning)
   // Tasks of one spec wait for the same reason; one of them speaks for all.
   const waiting = tasks.filter((task) => task.NodeID === undefined || task.Status.State === "pending").slice(0, 1)
   const placed = newestOf(tasks.filter((task) => !waiting.includes(task) && task.NodeID !== undefined))
-  return Result.succeed({ Tasks: [...waiting, ...(placed ? [placed] : [])].map((task) => explainTask(tx, now, task)) })
+  const Tasks: Array<Explanation> = []
+  for (const task of placed ? [...waiting, placed] : waiting) Tasks.push(yield* explainTask(tx, now, task))
+  return Result.succeed({ Tasks })
 }
 
 /** Resources and reservations of every node. With a service, also how many more of its tasks would fit. */
-export function showCapacity(context: ControlContext, service: string | undefined): Answer<Capacity> {
-  const Nodes = capacity(context.tx)
+export function* showCapacity(context: ControlContext, service: string | undefined): Work<Answer<Capacity>> {
+  const Nodes = yield* capacity(context.tx)
   if (service === undefined) return Result.succeed({ Nodes })
-  return Result.map(resolve(context.tx, "services", service), (found) => ({
-    Nodes,
-    Service: { Name: found.Spec.Name, ...roomFor(context.tx, context.now, found) },
-  }))
+  const found = resolve(context.tx, "services", service)
+  if (Result.isFailure(found)) return Result.fail(found.failure)
+  const room = yield* roomFor(context.tx, context.now, found.success)
+  return Result.succeed({ Nodes, Service: { Name: found.success.Spec.Name, ...room } })
 }
 
 export interface Rebalanced {
@@ -49,10 +54,10 @@ export interface Rebalanced {
 }
 
 /** Moves tasks to less busy nodes. A dry run only returns the moves and their effects. */
-export function rebalance(context: ControlContext, moves: number, dryRun: boolean): Answer<Rebalanced> {
+export function* rebalance(context: ControlContext, moves: number, dryRun: boolean): Work<Answer<Rebalanced>> {
   const { tx, now, random } = context
   if (!Number.isInteger(moves) || moves < 1) return Result.fail(apiError(400, "the number of moves must be at least 1"))
-  const found = rebalancing(tx, now, moves)
+  const found = yield* rebalancing(tx, now, moves)
   const Moves = found.map(({ taskId, serviceId, from, to }) => ({
     TaskID: taskId,
     Service: tx.get("services", serviceId)?.Spec.Name ?? serviceId,
@@ -61,7 +66,7 @@ export function rebalance(context: ControlContext, moves: number, dryRun: boolea
     To: tx.get("nodes", to)?.Description.Hostname ?? to,
   }))
   if (dryRun)
-    return Result.succeed({ Moves, Plan: planOf(tx, now, random.fork("plan"), (copy) => execute(copy, found)) })
+    return Result.succeed({ Moves, Plan: yield* planOf(tx, now, random.fork("plan"), (copy) => execute(copy, found)) })
   execute(tx, found)
   return Result.succeed({ Moves })
 }
@@ -73,10 +78,10 @@ type Execute = (context: ControlContext, request: ControlRequest) => Answer<unkn
  * Predicts the effects of a sequence of requests on a copy of the cluster. The first request that fails, fails the
  * plan. Later requests can refer to objects created by earlier ones as planned-0, planned-1, and so on.
  */
-export function plan(context: ControlContext, requests: ReadonlyArray<Planned>, execute: Execute): Answer<Plan> {
+export function* plan(context: ControlContext, requests: ReadonlyArray<Planned>, execute: Execute): Work<Answer<Plan>> {
   let refusal: ApiError | undefined
   const { tx, now, random } = context
-  const result = planOf(tx, now, random.fork("plan"), (copy) => {
+  const result = yield* planOf(tx, now, random.fork("plan"), (copy) => {
     const ids = new Map<string, string>()
     requests.forEach((request, i) => {
       if (refusal) return

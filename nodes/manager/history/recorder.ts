@@ -1,3 +1,4 @@
+import type { Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import {
   type Actor,
@@ -39,19 +40,20 @@ export class HistoryRecorder {
     if (moves > 0) this.#requested.push({ Kind: "rebalance", Moves: moves, ...(by && { By: by }) })
   }
 
-  write(tx: Transaction): void {
-    if (hasSecondFormat(tx)) this.#append(tx, this.#eventsOf(tx).slice(0, limits.historyEventsPerCycle))
+  *write(tx: Transaction): Work<void> {
+    if (hasSecondFormat(tx)) this.#append(tx, (yield* this.#eventsOf(tx)).slice(0, limits.historyEventsPerCycle))
     this.#election = undefined
     this.#actors.clear()
     this.#requested = []
   }
 
   /** Causes come before their effects. */
-  #eventsOf(tx: Transaction): ReadonlyArray<HistoryEvent> {
+  *#eventsOf(tx: Transaction): Work<ReadonlyArray<HistoryEvent>> {
     const events = [...this.#elected(tx), ...this.#requested]
     // What became of an update follows from what happened to its tasks.
     const outcomes: Array<HistoryEvent> = []
     for (const step of tx.steps) {
+      yield
       if (step.table === "nodes") events.push(...nodeEvents(step, this.#actors.get(step)))
       if (step.table !== "services") continue
       for (const event of serviceEvents(tx, step, this.#actors.get(step))) {
@@ -60,7 +62,7 @@ export class HistoryRecorder {
         else events.push(event)
       }
     }
-    const tasks = taskEvents(tx)
+    const tasks = yield* taskEvents(tx)
     const isIncident = (event: TaskEvent): boolean => typeof event.Cause !== "number"
     return [...events, ...tasks.filter(isIncident), ...outcomes, ...tasks.filter((event) => !isIncident(event))]
   }

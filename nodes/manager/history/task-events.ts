@@ -1,3 +1,4 @@
+import type { Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import type { Cause, TaskEvent, TaskReference } from "../../../core/model/history.ts"
 import { nodeName } from "../../../core/model/node.ts"
@@ -26,7 +27,7 @@ export function hostnameOf(reader: Reader, nodeId: string | undefined): string |
  * An event for each task that a cycle has stopped, with its replacement, and for each that it created because of an
  * incident. The tasks that a revision adds have none: the deploy's own event stands for them.
  */
-export function taskEvents(tx: Transaction): ReadonlyArray<TaskEvent> {
+export function* taskEvents(tx: Transaction): Work<ReadonlyArray<TaskEvent>> {
   const news: Array<SlotNews> = []
   const stops = new Map<string, SlotNews>()
   const counts = new Map<string, number>()
@@ -38,6 +39,7 @@ export function taskEvents(tx: Transaction): ReadonlyArray<TaskEvent> {
   }
   const created: Array<Task> = []
   for (const step of tx.steps) {
+    yield
     if (step.table === "services" && step.before && !step.after) removed.set(step.id, step.before.Spec.Name)
     if (step.table !== "tasks") continue
     if (step.before === undefined && step.after) created.push(step.after)
@@ -48,6 +50,7 @@ export function taskEvents(tx: Transaction): ReadonlyArray<TaskEvent> {
     stops.set(slotKey(step.before), stop)
   }
   for (const task of created) {
+    yield
     const stop = stops.size === 0 ? undefined : stops.get(slotKey(task))
     if (stop) stop.created = task
     else if (typeof task.Cause === "object" && hasRoom(task))

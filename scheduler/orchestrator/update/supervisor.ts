@@ -1,3 +1,4 @@
+import type { Work } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Node } from "../../../core/model/node.ts"
@@ -32,30 +33,40 @@ export class UpdateSupervisor implements ControlLoop {
     this.#starts = starts
   }
 
-  turn(turn: CycleInput): void {
+  *turn(turn: CycleInput): Work<void> {
     const services = new Set<string>()
     // An update begins in the entry that asks for it. So a new leader resumes running ones, and begins only those of its first entry.
     if (turn.first) {
-      for (const service of turn.tx.all("services")) if (isUnderWay(service)) services.add(service.ID)
+      for (const service of turn.tx.all("services")) {
+        yield
+        if (isUnderWay(service)) services.add(service.ID)
+      }
       for (const step of turn.tx.steps) {
         if (step.table === "services" && isNewGoal(step.before, step.after)) services.add(step.id)
       }
     }
     const due = new Set<string>(this.#timers.due(turn.now))
-    for (const change of turn.changes) this.#note(turn, change, services, due)
+    for (const change of turn.changes) {
+      yield
+      yield* this.#note(turn, change, services, due)
+    }
     for (const id of services) {
+      yield
       const service = turn.tx.get("services", id)
-      if (service) this.#consider(turn, service)
+      if (service) yield* this.#consider(turn, service)
       else this.#drop(id)
     }
-    for (const id of due) this.#advance(turn, id)
+    for (const id of due) {
+      yield
+      yield* this.#advance(turn, id)
+    }
   }
 
   nextWake(): Instant | undefined {
     return this.#timers.next()
   }
 
-  #note(turn: CycleInput, change: Applied, services: Set<string>, due: Set<string>): void {
+  *#note(turn: CycleInput, change: Applied, services: Set<string>, due: Set<string>): Work<void> {
     if (change.table === "services") {
       if (isNewGoal(change.before, change.after)) services.add(change.id)
     } else if (change.table === "nodes") {
@@ -69,30 +80,35 @@ export class UpdateSupervisor implements ControlLoop {
       if (!task || !update) return
       due.add(task.ServiceID)
       const verdict = update.observe(turn.now, task)
-      if (verdict) this.#execute(turn, update, verdict, task)
+      if (verdict) yield* this.#execute(turn, update, verdict, task)
     }
   }
 
   /** Starts an update of the service if it needs one and has none towards the same spec. */
-  #consider(turn: CycleInput, service: Service): void {
+  *#consider(turn: CycleInput, service: Service): Work<void> {
     const { tx } = turn
     const existing = this.#updates.get(service.ID)
     if (existing && !existing.stopped && isEqualSpec(existing.spec, service.Spec)) {
       // Nodes that have come back meanwhile bring slots along.
-      existing.include(dirtySlotsOf(turn, service, slotsOf(tx, service).occupied))
+      existing.include(yield* dirtySlotsOf(turn, service, (yield* slotsOf(tx, service)).occupied))
       // Asked for once more, it goes on as what it was, and the next leader finds it (in Swarm its status is gone from then on).
       if (existing.status && !isUnderWay(service)) withStatus(tx, service, existing.status)
-      this.#advance(turn, service.ID)
+      yield* this.#advance(turn, service.ID)
       return
     }
     this.#drop(service.ID)
     const mode = modeOf(service.Spec)
     if (isPaused(service) || mode === "replicated-job" || mode === "global-job") return
-    const { occupied } = slotsOf(tx, service)
+    const { occupied } = yield* slotsOf(tx, service)
     const inProgress = turn.first ? slotsInProgress(service, occupied, turn) : noneInProgress
-    const dirty = dirtySlotsOf(turn, service, occupied).filter((key) => !inProgress.slots.has(key))
+    const dirty = (yield* dirtySlotsOf(turn, service, occupied)).filter((key) => !inProgress.slots.has(key))
     const isWatched = inProgress.made.size > 0 && isUnderWay(service)
-    if (dirty.length === 0 && inProgress.slots.size === 0 && !isWatched && !isRefilled(tx, service, occupied.size)) {
+    if (
+      dirty.length === 0 &&
+      inProgress.slots.size === 0 &&
+      !isWatched &&
+      !(yield* isRefilled(tx, service, occupied.size))
+    ) {
       if (isUnderWay(service)) completed(tx, service)
       return
     }
@@ -100,18 +116,18 @@ export class UpdateSupervisor implements ControlLoop {
     const current = isUnderWay(service) ? service : started(tx, service)
     const scope = { dirty, inProgress, isOfSpec: replacedSpecs(tx, inProgress) || isOfSpec(tx, service, dirty) }
     this.#updates.set(service.ID, new ServiceUpdate(current, scope, this.#starts))
-    this.#advance(turn, service.ID)
+    yield* this.#advance(turn, service.ID)
   }
 
-  #advance(turn: CycleInput, id: string): void {
+  *#advance(turn: CycleInput, id: string): Work<void> {
     const update = this.#updates.get(id)
     const service = turn.tx.get("services", id)
     const outcome = update && service ? update.advance(turn, service) : "stopped"
     if (service && outcome === "completed") completed(turn.tx, service)
     if (outcome !== "going-on") this.#drop(id)
     // A task that it started may have been replaced before it ran: then the one that it was to replace is there still.
-    if (service && outcome === "completed" && hasSurplus(turn.tx, service)) {
-      this.#consider(turn, turn.tx.get("services", id) ?? service)
+    if (service && outcome === "completed" && (yield* hasSurplus(turn.tx, service))) {
+      yield* this.#consider(turn, turn.tx.get("services", id) ?? service)
       return
     }
     const wake = outcome === "going-on" ? update?.nextWake() : undefined
@@ -119,13 +135,13 @@ export class UpdateSupervisor implements ControlLoop {
     else this.#timers.set(id, wake)
   }
 
-  #execute(turn: CycleInput, update: ServiceUpdate, { action, message }: FailureAction, failed: Task): void {
+  *#execute(turn: CycleInput, update: ServiceUpdate, { action, message }: FailureAction, failed: Task): Work<void> {
     update.stop()
     const service = turn.tx.get("services", update.serviceId)
     if (!service) return
     // Tasks that were only moved say nothing against the spec.
     const back = action === "rollback" && update.isOfSpec ? rolledBackIn(turn.tx, service, message, failed) : undefined
-    if (back) this.#consider(turn, back)
+    if (back) yield* this.#consider(turn, back)
     else paused(turn.tx, service, message)
   }
 
@@ -136,12 +152,14 @@ export class UpdateSupervisor implements ControlLoop {
 }
 
 /** Whether the service is rolled back and has slots that only this sets free: the orchestrator fills them while the rollback lasts. */
-const isRefilled = (tx: Transaction, { UpdateStatus, ...service }: Service, occupied: number): boolean =>
-  UpdateStatus?.State === "rollback_started" && slotsOf(tx, service).occupied.size > occupied
+function* isRefilled(tx: Transaction, { UpdateStatus, ...service }: Service, occupied: number): Work<boolean> {
+  return UpdateStatus?.State === "rollback_started" && (yield* slotsOf(tx, service)).occupied.size > occupied
+}
 
 /** Whether some slot has more than one task that is to run. */
-const hasSurplus = (tx: Transaction, service: Service): boolean =>
-  [...slotsOf(tx, service).occupied.values()].some((slot) => slot.length > 1)
+function* hasSurplus(tx: Transaction, service: Service): Work<boolean> {
+  return [...(yield* slotsOf(tx, service)).occupied.values()].some((slot) => slot.length > 1)
+}
 
 /** Whether the service's tasks may have to change. Progress of an update is written to the service too, and is no new goal. */
 function isNewGoal(before: Service | undefined, after: Service | undefined): boolean {
@@ -185,18 +203,18 @@ const replacedSpecs = (tx: Transaction, { made }: InProgressUpdate): boolean =>
   })
 
 /** Slots in the order of their numbers. Those of a global service only where it may have a new task. */
-function dirtySlotsOf(
+function* dirtySlotsOf(
   { tx }: CycleInput,
   service: Service,
   occupied: ReadonlyMap<string, Slot>,
-): ReadonlyArray<string> {
+): Work<ReadonlyArray<string>> {
   const global = modeOf(service.Spec) === "global"
-  return (
-    [...occupied]
-      .filter(([, slot]) => isSlotDirty(tx, service, slot))
-      .filter(([, [task]]) => !global || mayGetTask(service, tx.get("nodes", task.NodeID ?? "")))
-      // Slots in the middle of an update come first, whichever leader began it.
-      .sort(([, a], [, b]) => b.length - a.length || (a[0].Slot ?? 0) - (b[0].Slot ?? 0))
-      .map(([key]) => key)
-  )
+  const dirty: Array<readonly [key: string, slot: Slot]> = []
+  for (const [key, slot] of occupied) {
+    yield
+    if (!isSlotDirty(tx, service, slot)) continue
+    if (!global || mayGetTask(service, tx.get("nodes", slot[0].NodeID ?? ""))) dirty.push([key, slot])
+  }
+  // Slots in the middle of an update come first, whichever leader began it.
+  return dirty.sort(([, a], [, b]) => b.length - a.length || (a[0].Slot ?? 0) - (b[0].Slot ?? 0)).map(([key]) => key)
 }

@@ -2,7 +2,7 @@ import { Random } from "../../../core/random.ts"
 import type { Limits } from "../../../raft/index.ts"
 import { faults, isFaultName } from "../../cluster/faults.ts"
 import type { NetworkFaults } from "../../cluster/input.ts"
-import type { Load } from "./load.ts"
+import { type Load, usualLoad } from "./load.ts"
 import {
   engineOperations,
   hostOperations,
@@ -59,7 +59,8 @@ export function drawPlan(seed: number): ClusterPlan {
     managers,
     workers,
     spares: random.int(3),
-
+    // Such a run costs as much as twenty others.
+    ...(seed % 100 === 25 && { load: usualLoad }),
     raftLimits: random.chance(0.5) ? {} : { snapshotInterval_entries: 10, tail_entries: 3 },
     network: bad
       ? {

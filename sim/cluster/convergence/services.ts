@@ -1,3 +1,4 @@
+import { complete } from "../../../core/files/work.ts"
 import { fromRfc3339, type Instant, nanosToMillis, seconds } from "../../../core/instant.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
@@ -75,7 +76,7 @@ function updateProblem({ UpdateStatus }: Service): Problem | undefined {
 
 function replicaProblem(world: World, store: ClusterStore, service: Service): Problem | undefined {
   const isGlobal = modeOf(service.Spec) === "global"
-  const slots = [...slotsOf(store, service).occupied.values()].filter(
+  const slots = [...complete(slotsOf(store, service)).occupied.values()].filter(
     // A global service keeps the history of nodes on which it should no longer run.
     ([task]) => !isGlobal || isToRun(task.DesiredState) || hasEndedByItself(store, task),
   )

@@ -132,7 +132,7 @@ const filterOf = (name: string) => {
 function seeing(shown: (change: Applied) => boolean): void {
   const { turn } = Orchestrator.prototype
   vi.spyOn(Orchestrator.prototype, "turn").mockImplementation(function (this: Orchestrator, given) {
-    turn.call(this, { ...given, changes: given.changes.filter(shown) })
+    return turn.call(this, { ...given, changes: given.changes.filter(shown) })
   })
 }
 
@@ -212,7 +212,7 @@ describe("a bug planted in orchestration is found by its checker", () => {
   })
 
   it("a history that grows for ever", () => {
-    vi.spyOn(Reaper.prototype, "turn").mockReturnValue()
+    vi.spyOn(Reaper.prototype, "turn").mockImplementation(function* () {})
     expect(find("nothing is reaped")).toBe("eventually")
   })
 

@@ -27,6 +27,18 @@ it.each([
   }
 })
 
+it("work that is interrupted after every few objects keeps every property", () => {
+  const numbers: Record<string, number> = limits
+  vi.spyOn(numbers, "workPerPortion", "get").mockReturnValue(30)
+  vi.spyOn(numbers, "reportsPerCycle", "get").mockReturnValue(2)
+  vi.spyOn(numbers, "registrationsPerCycle", "get").mockReturnValue(2)
+  for (let seed = 1; seed <= randomRuns(20); seed++) {
+    // Steps take time, so that faults and messages fall between the portions of a cycle.
+    const { failure } = runPlan({ ...drawPlan(seed), load: { services: 0, work_us: 25 } })
+    if (failure) expect.fail(`seed ${seed}: ${failure.kind}, at ${failure.at_ms} ms: ${failure.what}`)
+  }
+})
+
 it("a request is answered once what it asked for is committed, and its tasks are made over several cycles", () => {
   const cluster = new Cluster({ seed: "small entries", managers: 3, workers: 5 })
   const sizes: Array<number> = []
