@@ -41,6 +41,11 @@ export function changesTo(
       ),
     )
   const neighbours = new Set([...have.neighbours].filter((one) => !isForgotten(one)))
+  // With its last address an interface loses its routes.
+  const readdressed = devices.flatMap(({ ip }) =>
+    ip.flatMap((line) => /^address del \S+( dev \S+)/.exec(line)?.[1] ?? []),
+  )
+  const routes = new Set([...have.routes].filter((one) => !readdressed.some((device) => one.includes(`${device} `))))
   const settings = [...(want.settings ?? [])].filter(([path, value]) => have.settings.get(path) !== value)
   const changes: ReadonlyArray<HostChange> = [
     { program: "nft", lines: [...removed, ...rulesOf(guards)] },
@@ -53,7 +58,7 @@ export function changesTo(
         ...without("neigh", have.neighbours, want.neighbours),
         ...devices.flatMap(({ ip }) => ip),
         ...having("neigh replace", neighbours, want.neighbours, "nud permanent"),
-        ...having("route replace", have.routes, want.routes, "protocol kernel"),
+        ...having("route replace", routes, want.routes, "protocol kernel"),
         ...having("rule add", have.rules, want.rules, "protocol kernel"),
       ],
     },

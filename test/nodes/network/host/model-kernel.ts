@@ -109,6 +109,8 @@ export class ModelKernel implements HostKernel {
         // The first address of a subnet takes the others with it.
         if (before.find((one) => subnet(one) === subnet(what)) === what)
           for (const one of before) if (subnet(one) === subnet(what)) device?.addresses.delete(one)
+        if (device?.addresses.size === 0)
+          this.routes = new Set([...this.routes].filter((one) => !one.includes(` dev ${word("dev")} `)))
         return
       }
       case "rule add":
@@ -119,7 +121,7 @@ export class ModelKernel implements HostKernel {
         return
       case "route replace":
         must(device?.isUp ?? word("dev") === "eth0", line)
-        add(this.routes, rest.replace(" protocol kernel", ""), line)
+        this.routes.add(rest.replace(" protocol kernel", ""))
         return
       case "route del":
         remove(this.routes, rest, line)
