@@ -101,7 +101,9 @@ function unreachable(host: string, error: unknown): CliError {
   const code = error instanceof Error && "code" in error ? String(error.code) : ""
   if (refused.has(code)) return new ConnectionError(`cannot reach ${host}: is a cluster running? try: drydock sim`)
   if (code === "ECONNRESET") {
-    return new ConnectionError(`${host} took the connection and cut it: is that machine down? try: drydock machine ls`)
+    return new ConnectionError(
+      `${host} closed the connection without an answer: is that machine down? try: drydock machine ls`,
+    )
   }
   if (code === "EACCES") return new ConnectionError(`permission denied while trying to connect to ${host}`)
   return new ConnectionError(`error during connect: ${host}: ${error instanceof Error ? error.message : String(error)}`)

@@ -1,15 +1,29 @@
 import type { Instant, Millis } from "../../core/instant.ts"
-import { toRfc3339 } from "../../core/instant.ts"
 import type { ClusterView } from "./cluster-view.ts"
 import type { Glyphs } from "./glyphs.ts"
 import type { ClusterHealth } from "./health.ts"
 import { clip, type Line, lineWidth, type Style, sized, span } from "./text.ts"
 
-/** Time of day in UTC: 12:03:27. Invalid times are shown as the epoch. */
-export const clock = (at: Instant): string =>
-  new Date(Number.isFinite(at) && Math.abs(at) < 8.64e15 ? at : 0).toISOString().slice(11, 19)
+/** Invalid times are shown as the epoch. */
+const dateAt = (at: Instant): Date => new Date(Math.abs(at) < 2.5e14 ? at : 0)
 
-const date = (at: Instant): string => toRfc3339(Math.abs(at) < 2.5e14 ? Math.floor(at) : 0).slice(0, 10)
+/** The local date and time: "2026-03-01T12:03:27". */
+function localTime(at: Instant): string {
+  const date = dateAt(at)
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(-24, -5)
+}
+
+/** The local time of day, as `drydock why` prints it: 12:03:27. */
+export const clock = (at: Instant): string => localTime(at).slice(11)
+
+/** "UTC", "UTC+2", "UTC-3:30". */
+export function zoneName(at: Instant): string {
+  const ahead = -dateAt(at).getTimezoneOffset()
+  if (ahead === 0) return "UTC"
+  const minutes = Math.abs(ahead) % 60
+  const fraction = minutes === 0 ? "" : `:${String(minutes).padStart(2, "0")}`
+  return `UTC${ahead < 0 ? "-" : "+"}${Math.floor(Math.abs(ahead) / 60)}${fraction}`
+}
 
 /** Formats a duration: 47s, 3m27s, 2h05m, 3d04h. */
 export function elapsed(span_ms: Millis): string {
@@ -84,7 +98,7 @@ export function titleLine(cluster: ClusterView, width: number, glyphs: Glyphs, o
 /** What stands in place of the cluster's health while no manager answers. */
 export const staleHealth = (at: Instant): ClusterHealth => ({
   level: "bad",
-  text: `no manager answers: last seen ${date(at)} ${clock(at)} UTC`,
+  text: `no manager answers: last seen ${localTime(at).replace("T", " ")} ${zoneName(at)}`,
 })
 
 function totals({ nodes, services }: ClusterView, width: number): ReadonlyArray<Part> {
@@ -104,7 +118,7 @@ function totals({ nodes, services }: ClusterView, width: number): ReadonlyArray<
 }
 
 function timeParts({ now, simulation, via }: ClusterView, glyphs: Glyphs, past?: TitlePast): ReadonlyArray<Part> {
-  const time: Part = { rank: 2, line: [span(clock(now), { bold: true }), span(" UTC", faint)] }
+  const time: Part = { rank: 2, line: [span(clock(now), { bold: true }), span(` ${zoneName(now)}`, faint)] }
   if (past) {
     const place = `${past.recorded ? "REPLAY" : "PAST"} ${offset(past.at_ms)} of ${offset(past.end_ms)} `
     const speed = span(speedText(past.speed, glyphs), past.speed > 0 ? {} : faint)

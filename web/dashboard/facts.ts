@@ -4,7 +4,7 @@ import type { ClusterHealth } from "../../cli/watch/health.ts"
 import { eventLevel, latestEvents } from "../../cli/watch/latest-events.ts"
 import { type NodeRow, nodeGlyph, troubledNodesFirst } from "../../cli/watch/node-rows.ts"
 import { problemsFirst, type ServiceRow } from "../../cli/watch/services.ts"
-import { clock, staleHealth } from "../../cli/watch/title.ts"
+import { clock, staleHealth, zoneName } from "../../cli/watch/title.ts"
 import type { Level } from "../../cli/watch/words.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 
@@ -38,7 +38,7 @@ export function dashboardFacts(status: ClusterStatus): Facts {
   return {
     health,
     staleHealth: staleHealth(now),
-    time: `${clock(now)} UTC`,
+    time: `${clock(now)} ${zoneName(now)}`,
     via,
     nodes: troubledNodesFirst(nodes).slice(0, shown_max.rows).map(nodeFacts),
     nodeCount: nodes.length,

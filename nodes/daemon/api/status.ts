@@ -1,8 +1,9 @@
 import * as Effect from "effect/Effect"
 import { type ApiError, apiError } from "../../../core/errors.ts"
-import type { Instant } from "../../../core/instant.ts"
+import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
 import type { Node } from "../../../core/model/node.ts"
+import type { Applied } from "../../../core/store/change.ts"
 import type { ManagerOutput } from "../../manager/io.ts"
 import type { Manager } from "../../manager/manager.ts"
 import { type MemberView, memberView } from "../../manager/member-status.ts"
@@ -64,7 +65,7 @@ export class LiveStatus {
     if (output.type !== "applied" || output.index <= this.#index || !store) return
     this.#index = output.index
     const names = { node: host, service: (id: string) => store.get("services", id)?.Spec.Name ?? id }
-    this.#add(eventsOf(at, output.index, output.changes, names))
+    this.#add(eventsOf(writtenAt(output.changes) ?? at, output.index, output.changes, names))
   }
 
   status(withSaid = false): Effect.Effect<ClusterStatus, ApiError> {
@@ -103,6 +104,12 @@ export class LiveStatus {
     this.#events.push(...events)
     if (this.#events.length > limits.rememberedEvents) this.#events = this.#events.slice(-limits.rememberedEvents)
   }
+}
+
+/** When the leader wrote an entry. A manager that restarts applies old entries, which must not look new. */
+function writtenAt(changes: ReadonlyArray<Applied>): Instant | undefined {
+  const written = changes.find(({ after }) => after !== undefined)?.after
+  return written && fromRfc3339(written.UpdatedAt)
 }
 
 /** This manager as it knows itself; of the others, what their nodes and, if it leads, their confirmations say. */

@@ -47,6 +47,16 @@ describe("the live screen", () => {
     expect(title()).toContain("12:04:27")
   })
 
+  it.each([
+    [-330, "17:33:27 UTC+5:30"],
+    [300, "07:03:27 UTC-5"],
+  ])("shows the local time where UTC is %i minutes ahead", async (offset, time) => {
+    const zone = vi.spyOn(Date.prototype, "getTimezoneOffset").mockReturnValue(offset)
+    io = fakeIo({ columns: 120 })
+    await start().finally(() => zone.mockRestore())
+    expect(title()).toContain(time)
+  })
+
   it("looks at most ten times a second, and nothing when nothing changed", async () => {
     await start()
     const drawn = io.stdout.writes.length
