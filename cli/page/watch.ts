@@ -8,6 +8,7 @@ import { buildInClone } from "../../core/platform/clone.ts"
 import { digestOf } from "../../sim/session/digest.ts"
 import { linkLength_max, runToLink } from "../../sim/session/run-link.ts"
 import type { Cli } from "../cli.ts"
+import { userAgent } from "../watch/fetch.ts"
 import { Managers } from "../watch/managers.ts"
 import { playable, recordingIn } from "../watch/replay.ts"
 import { type ClusterSource, serveCluster } from "./server.ts"
@@ -28,7 +29,7 @@ export async function watchInPage(cli: Cli, replay: string, port = 0): Promise<v
 
 /** Throws if the address is malformed. Connects only when the page asks. */
 export async function clusterAt({ host, tls }: Pick<Cli, "host" | "tls">): Promise<ClusterSource> {
-  const managers = new Managers(host, (address) => httpEngine(address, "drydock-watch", tls))
+  const managers = new Managers(host, (address) => httpEngine(address, userAgent, tls))
   // An SSH address keeps its connections, so it is made once.
   const named = await addressOf(host, tls)
   return {

@@ -4,7 +4,7 @@ import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { Cli } from "../cli.ts"
 import { anyManager } from "../watch/any-manager.ts"
 import type { ReadHistory } from "../watch/app/history-reader.ts"
-import { fetchPast } from "../watch/fetch.ts"
+import { fetchPast, userAgent } from "../watch/fetch.ts"
 import { startScreen } from "../watch/screen.ts"
 
 export interface ShowOptions {
@@ -30,7 +30,7 @@ export const show = (cli: Cli, options: ShowOptions): Effect.Effect<void> =>
     const hint = screen ? [`export DOCKER_HOST=${host}`, "? help  : command  q quit"] : []
     const { stdout, stderr, stdin } = process
     const io = { stdout, stderr, stdin, isTTY: screen, env: cli.env, ...(!screen && { columns: 100 }) }
-    const client = anyManager(host, (address) => httpEngine(address, "drydock-sim"))
+    const client = anyManager(host, (address) => httpEngine(address, userAgent))
     const readHistory: ReadHistory = (ask) => fetchPast(client(status()), ask)
     const showing = await startScreen({ status, hint, isDemo, engine: { client, remote: false }, readHistory }, io)
     // The signal may have come before the screen was up.

@@ -1,12 +1,13 @@
 import { naturalCompare } from "../../core/go/natural-order.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Service } from "../../core/model/service.ts"
-import type { ClusterStatus, ManagerView, StatusEvent } from "../../nodes/protocol/status.ts"
+import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import { namespaceLabel } from "../stack/namespace.ts"
 import { type CellStyle, nodeTasks, type Waiting, waitingGroups } from "./cells.ts"
 import { coloursOf } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
 import { type ClusterHealth, clusterHealth } from "./health.ts"
+import { type LatestEvent, latestEvents } from "./latest-events.ts"
 import { type NodeRow, nodeRows } from "./node-rows.ts"
 import { quorumOf } from "./quorum.ts"
 import { type ServiceRow, serviceRows } from "./services.ts"
@@ -27,7 +28,8 @@ export interface ClusterView {
   readonly outside: ReadonlyArray<string>
   readonly services: ReadonlyArray<ServiceRow>
   readonly waiting: ReadonlyArray<Waiting>
-  readonly events: ReadonlyArray<StatusEvent>
+  /** Newest first. */
+  readonly events: ReadonlyArray<LatestEvent>
 }
 
 /**
@@ -41,7 +43,7 @@ export interface ManagerRow extends Omit<ManagerView, "vote" | "host"> {
 }
 
 /** More than any screen shows. */
-const events_max = 300
+const events_max = 100
 
 /** Builds the overview of a status. Pure. */
 export function clusterViewOf(status: ClusterStatus, glyphs: Glyphs): ClusterView {
@@ -68,7 +70,9 @@ export function clusterViewOf(status: ClusterStatus, glyphs: Glyphs): ClusterVie
     outside: (status.simulation?.outside ?? []).map(clean),
     services,
     waiting: waitingGroups(known, style, glyphs).map((group) => ({ ...group, reason: clean(group.reason) })),
-    events: status.events.slice(-events_max).map((event) => ({ ...event, text: clean(event.text) })),
+    events: latestEvents(status)
+      .slice(0, events_max)
+      .map((event) => ({ ...event, text: clean(event.text) })),
   }
 }
 

@@ -11,7 +11,7 @@ import { render } from "./app/render.ts"
 import { listResources } from "./app/resources.ts"
 import { opening, type State } from "./app/state.ts"
 import { isResourceView, type View } from "./app/views.ts"
-import { fetchPast } from "./fetch.ts"
+import { fetchPast, userAgent } from "./fetch.ts"
 import { page } from "./lines.ts"
 import { Managers } from "./managers.ts"
 import type { WatchIo } from "./options.ts"
@@ -51,7 +51,7 @@ export async function run(args: WatchArgs, io: WatchIo): Promise<number> {
 }
 
 async function watchCluster(args: WatchArgs, io: WatchIo): Promise<void> {
-  const connect = (host: string) => httpEngine(host, "drydock-watch", args.tls)
+  const connect = (host: string) => httpEngine(host, userAgent, args.tls)
   const managers = new Managers(args.host, connect)
   if (args.once || args.format === "svg") {
     io.stdout.write(still(await loadPicture(managers, args), args, io))

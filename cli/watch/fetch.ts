@@ -1,8 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
+import { drydockVersion } from "../../core/version.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import type { HistoryPosition, HistorySnapshot } from "./app/history.ts"
+
+/** How the screen and the dashboard appear in the history. */
+export const userAgent = `Drydock-Watch/${drydockVersion}`
 
 /** A manager that has not answered by then is not going to. */
 export const timeout_ms = 5_000

@@ -118,12 +118,12 @@ const isConverging = ({ done, desired, update }: ServiceRow): boolean => done !=
 export function eventsSection(cluster: ClusterView, width: number, height: number, glyphs: Glyphs): Picture {
   if (height < 2 || cluster.events.length === 0) return []
   const lines = cluster.events
-    .slice(-(height - 1))
+    .slice(0, height - 1)
+    .toReversed()
     .map(
-      ({ at, kind, text }): Line => [
-        span(` ${clock(at)} `, faint),
-        span(kind.padEnd(8), { fg: kind === "raft" ? "title" : "faint" }),
-        span(text),
+      ({ at, level, text }): Line => [
+        span(` ${clock(at)}  `, faint),
+        span(text, level === "good" ? {} : { fg: level }),
       ],
     )
   return [[span(" EVENTS", titleStyle)], ...lines].map((line) => clip(line, width, glyphs.ellipsis))

@@ -2,6 +2,7 @@ import { type Instant, minutes } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { describeIncident } from "../../nodes/manager/history/words.ts"
 import type { Counts } from "./task-counts.ts"
 import { counted, type Level, listed } from "./words.ts"
 
@@ -79,6 +80,7 @@ const endedAt = ({ Status }: Task): Instant => Date.parse(Status.Timestamp)
 
 function lastError(failed: ReadonlyArray<Task>): string {
   const { Status } = failed.reduce((last, task) => (endedAt(task) > endedAt(last) ? task : last))
+  if (Status.Failure) return describeIncident(Status.Failure, "a task")
   if (Status.Err) return Status.Err
   return Status.State === "complete"
     ? "a task exited with code 0"

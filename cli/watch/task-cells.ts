@@ -1,6 +1,6 @@
 import type { Cell } from "./cells.ts"
 import type { Glyphs } from "./glyphs.ts"
-import { clip, type Line, type Span, type Style, span } from "./text.ts"
+import { clip, type Line, lineWidth, type Span, type Style, span } from "./text.ts"
 import { widthOf } from "./width.ts"
 
 /** A sign, one letter and a space. */
@@ -33,7 +33,10 @@ export function taskCells(
   if (grouped.length <= height) return grouped
   const kept = grouped.slice(0, height)
   const last = kept.pop() ?? []
-  return [...kept, [...clip(last, width - 2), span(` ${glyphs.ellipsis}`, { fg: "faint" })]]
+  // Whole tasks are left out, as long as one remains: half a name would be another name.
+  const fitting = [...last]
+  while (fitting.length > 1 && lineWidth(fitting) > width - 2) fitting.splice(-2)
+  return [...kept, [...clip(fitting, width - 2), span(` ${glyphs.ellipsis}`, { fg: "faint" })]]
 }
 
 /** A running task is a block of its service's colour; anything else is drawn in outline, so that what is not right stands out. */

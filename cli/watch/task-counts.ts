@@ -86,7 +86,8 @@ export function countTasks(status: ClusterStatus): TaskCounts {
   for (const task of lastFailures(failed, status.tasks)) {
     countsOf(counts, task).failing.push(task)
     if (task.NodeID !== undefined && hasFailed(task)) place(task, task.NodeID)
-    if (/unhealthy/.test(task.Status.Err ?? "")) countsOf(counts, task).unhealthy++
+    if (task.Status.Failure?.Type === "unhealthy" || /unhealthy/.test(task.Status.Err ?? ""))
+      countsOf(counts, task).unhealthy++
   }
   return { counts, onNode, waiting, down, outages }
 }

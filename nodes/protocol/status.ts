@@ -2,6 +2,7 @@ import type { Instant, Millis } from "../../core/instant.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import type { ShownEvent } from "./history.ts"
 import type { ClusterUsage } from "./usage.ts"
 
 /** What GET /drydock/status answers and the terminal shows: the cluster as one manager knows it, and the hosts as the simulation does. */
@@ -19,6 +20,8 @@ export interface ClusterStatus {
   readonly tasks: ReadonlyArray<Task>
   /** Newest last. */
   readonly events: ReadonlyArray<StatusEvent>
+  /** The latest events of the replicated history, with their causes, newest last. Absent before release 0.4.0. */
+  readonly history?: ReadonlyArray<ShownEvent>
   /** The log index up to which this was applied where it was asked. */
   readonly index: number
   /** With `?usage=1`: the CPU and memory in use on each node. A simulation's past has none. */

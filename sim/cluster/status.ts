@@ -1,3 +1,4 @@
+import { historyForStatus } from "../../nodes/manager/history/for-status.ts"
 import { memberView } from "../../nodes/manager/member-status.ts"
 import { withManagerStatus } from "../../nodes/manager/node-status.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
@@ -55,6 +56,7 @@ export function statusOf(
     services: store ? Array.from(store.all("services"), withoutCredentials) : [],
     tasks: store ? [...store.all("tasks")] : [],
     events: journal.events.slice(-events_max),
+    history: store ? historyForStatus(store) : [],
     index: store?.index ?? 0,
   }
 }

@@ -1,7 +1,6 @@
 import { clusterViewOf } from "../../cli/watch/cluster-view.ts"
 import { unicodeGlyphs } from "../../cli/watch/glyphs.ts"
 import type { ClusterHealth } from "../../cli/watch/health.ts"
-import { eventLevel, latestEvents } from "../../cli/watch/latest-events.ts"
 import { type NodeRow, nodeGlyph, troubledNodesFirst } from "../../cli/watch/node-rows.ts"
 import { problemsFirst, type ServiceRow } from "../../cli/watch/services.ts"
 import { clock, staleHealth, zoneName } from "../../cli/watch/title.ts"
@@ -46,11 +45,7 @@ export function dashboardFacts(status: ClusterStatus): Facts {
     services: problemsFirst(services).slice(0, shown_max.rows),
     serviceCount: services.length,
     healthyCount: services.filter(({ condition }) => condition.level === "good").length,
-    events: latestEvents(events, shown_max.events).map((event) => ({
-      time: clock(event.at),
-      level: eventLevel(event),
-      text: event.text,
-    })),
+    events: events.slice(0, shown_max.events).map(({ at, level, text }) => ({ time: clock(at), level, text })),
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Task } from "../../../core/model/task.ts"
+import { describeIncident } from "../../../nodes/manager/history/words.ts"
 import { type Column, listing, listRow, titleStyle, windowStart } from "../table.ts"
 import { hasEnded, hasFailed, isDesiredRunning } from "../task-counts.ts"
 import { blank, clip, type Line, type Picture, type Style, span } from "../text.ts"
@@ -59,9 +60,17 @@ function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArra
       rank: 2,
       optional: true,
       least: 36,
-      cell: ({ task }) => [span(clean(task.Status.Err ?? ""), hasFailed(task) ? { fg: "bad" } : {})],
+      cell: ({ task }) => [span(clean(errorOf(task)), hasFailed(task) ? { fg: "bad" } : {})],
     },
   ]
+}
+
+/** The agent may know more than Docker's error says, such as the output of a health check. */
+const errorOf = ({ Status: { Failure, Err = "" } }: Task): string => {
+  if (Failure === undefined) return Err
+  // The node has a column of its own.
+  const { Node: _, ...incident } = Failure
+  return describeIncident(incident).replace(/^it /, "")
 }
 
 export function taskStyle(task: Task): Style {

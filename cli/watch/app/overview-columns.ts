@@ -69,13 +69,13 @@ export const overviewServiceColumns = (glyphs: Glyphs): ReadonlyArray<Column<Ser
   },
   {
     title: "REPLICAS",
-    rank: 1,
+    rank: 0,
     align: "right",
     cell: (row) => [span(`${row.done}/${row.desired}`, progressStyle(row))],
   },
   {
     title: "STATE",
-    rank: 1,
+    rank: 0,
     minWidth: 8,
     cell: ({ condition: { state, level } }) => [span(state, level === "good" ? faint : { fg: level, bold: true })],
   },

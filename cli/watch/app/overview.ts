@@ -1,11 +1,8 @@
-import type { StatusEvent } from "../../../nodes/protocol/status.ts"
-import type { Glyphs } from "../glyphs.ts"
-import { eventLevel, latestEvents } from "../latest-events.ts"
+import type { LatestEvent } from "../latest-events.ts"
 import { shareRows } from "../picture.ts"
 import { listing, titleStyle } from "../table.ts"
 import { beside, blank, type Line, type Picture, type Style, span, withHeight, wrap } from "../text.ts"
 import { clock } from "../title.ts"
-import { printable } from "../width.ts"
 import { demoLines } from "./demo.ts"
 import { detailLines } from "./details.ts"
 import { type Item, selectionOf } from "./items.ts"
@@ -50,7 +47,7 @@ export function overview(state: State, items: ReadonlyArray<Item>): Picture {
   }
   const above = lists.flatMap((panel, i) => framed(panel, columns, shares[i] ?? 0))
   const rest = height - above.length
-  const events = eventsPanel(state, glyphs, !isRoomy)
+  const events = eventsPanel(model, !isRoomy)
   const selected = items[selectionOf(state, items).index]
   if (!isRoomy || selected === undefined) return [...guide, ...above, ...framed(events, columns, rest)]
   const detailsWidth = Math.min(70, Math.floor(columns * 0.36))
@@ -105,14 +102,14 @@ function servicesPanel(state: State, { cluster, glyphs }: Model, items: Readonly
 
 const emptyList = (title: string, hint: string): Picture => [[span(` ${title}`, titleStyle)], [span(` ${hint}`, faint)]]
 
-function eventsPanel(state: State, glyphs: Glyphs, hasHeading: boolean): Panel {
+function eventsPanel({ cluster }: Model, hasHeading: boolean): Panel {
   return {
     title: "Latest events",
     hasSelection: false,
     preferred: 0,
     draw(width, height) {
       const heading: Picture = hasHeading ? [[span(" LATEST EVENTS", titleStyle)]] : []
-      const lines = latestEvents(state.events, height).flatMap((event) => eventLines(event, width, glyphs))
+      const lines = cluster.events.slice(0, height).flatMap((event) => eventLines(event, width))
       return [...heading, ...(lines.length > 0 ? lines : [[span(" none yet", faint)]])]
     },
   }
@@ -121,13 +118,12 @@ function eventsPanel(state: State, glyphs: Glyphs, hasHeading: boolean): Panel {
 const eventLines_max = 3
 
 /** Long events wrap, because their cause is at the end. */
-function eventLines(event: StatusEvent, width: number, glyphs: Glyphs): Picture {
-  const time = ` ${clock(event.at)}  `
-  const level = eventLevel(event)
+function eventLines({ at, text, level }: LatestEvent, width: number): Picture {
+  const time = ` ${clock(at)}  `
   const style: Style = level === "good" ? {} : { fg: level }
-  return wrap(printable(event.text, glyphs.unicode), width - time.length - 1)
+  return wrap(text, width - time.length - 1)
     .slice(0, eventLines_max)
-    .map((text, i): Line => [span(i === 0 ? time : " ".repeat(time.length), faint), span(text, style)])
+    .map((part, i): Line => [span(i === 0 ? time : " ".repeat(time.length), faint), span(part, style)])
 }
 
 const detailsPanel = (state: State, item: Item): Panel => ({

@@ -4,7 +4,7 @@ import type { State } from "./state.ts"
 import { type View, views } from "./views.ts"
 
 /** The kind of argument that a command after `:` takes. */
-type Operand = "none" | "time" | "node" | "machine" | "service" | "service and value" | "number" | "number?"
+type Operand = "none" | "name" | "time" | "node" | "machine" | "service" | "service and value" | "number" | "number?"
 
 export interface PaletteCommand {
   readonly name: string
@@ -32,6 +32,7 @@ const paletteCommands: ReadonlyArray<PaletteCommand> = [
   ...views.map((name): PaletteCommand => ({ name, takes: "none", meaning: viewMeaning[name] })),
   { name: "node", takes: "node", meaning: "open a node" },
   { name: "service", takes: "service", meaning: "open a service" },
+  { name: "why", takes: "name", meaning: "explain what happened to a service, task or node" },
   { name: "logs", takes: "service", meaning: "follow the logs of a service" },
   { name: "shell", takes: "service", meaning: "open a shell in a task of a service" },
   { name: "drain", takes: "node", meaning: "drain a node" },
@@ -78,6 +79,7 @@ export function completions(state: State, text: string): ReadonlyArray<string> {
 
 function namesFor(state: State, takes: Operand): ReadonlyArray<string> {
   const { cluster } = modelOf(state.status, state.unicode)
+  if (takes === "name") return [...cluster.services, ...cluster.nodes].map(({ name }) => name)
   if (takes === "node" || takes === "machine") return cluster.nodes.map(({ name }) => name)
   if (takes === "service" || takes === "service and value") return cluster.services.map(({ name }) => name)
   return []

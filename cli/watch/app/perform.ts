@@ -1,7 +1,9 @@
 import * as api from "../../../client/api/index.ts"
-import type { Engine } from "../../../client/engine-client.ts"
+import { type Engine, engineNow } from "../../../client/engine-client.ts"
 import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
 import { frames } from "../../../client/stream.ts"
+import { statementLine } from "../../history/format.ts"
+import { needingHistory } from "../../history/supported.ts"
 import { type Change, wordsFor } from "./changes.ts"
 import { type PreparedChange, prepareChange } from "./prepare-change.ts"
 import type { ScreenEvent } from "./reduce.ts"
@@ -21,16 +23,29 @@ export class Performer {
   }
 
   /** Never rejects: errors are shown on the screen. */
-  async perform(effect: Extract<Effect, { type: "unfollow" | "logs" | "dry run" }> | Action): Promise<void> {
+  async perform(effect: Extract<Effect, { type: "unfollow" | "logs" | "dry run" | "why" }> | Action): Promise<void> {
     if (effect.type === "unfollow") this.stop()
     else if (effect.type === "logs") await this.#follow(effect.path, effect.stream)
     else if (effect.type === "dry run") await this.#prepare(effect.change, effect.request)
+    else if (effect.type === "why") await this.#explain(effect.id, effect.request)
     else await this.#act(effect)
   }
 
   stop(): void {
     this.#following?.abort()
     this.#following = undefined
+  }
+
+  async #explain(id: string, request: number): Promise<void> {
+    const engine = this.#engine()
+    const answer = await needingHistory(api.explainState(engine, id)).then(
+      ({ Statements }) => {
+        const now = engineNow({ engine, now: Date.now })
+        return { lines: Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, now)}`) }
+      },
+      (error: unknown) => ({ error: firstLine(error) }),
+    )
+    this.#emit({ type: "why", request, answer })
   }
 
   async #prepare(change: Change, request: number): Promise<void> {

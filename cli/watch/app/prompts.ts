@@ -11,6 +11,7 @@ import { refusal } from "./past.ts"
 import { type ChangePrompt, type Prompt, type State, top } from "./state.ts"
 import { byEvents, byTime, playAt, togglePlay, toNow, toTime } from "./time-travel.ts"
 import { views } from "./views.ts"
+import { openWhy, selectedSubject } from "./why.ts"
 
 const text_max = 500
 
@@ -110,6 +111,7 @@ function execute(state: State, { name, takes }: PaletteCommand, [first = "", sec
   if (refused !== undefined) return showMessage(state, refused)
   const there = state.past && inPast(state, state.past, name, first)
   if (there !== undefined) return there
+  if (name === "why") return openWhy(state, first === "" ? selectedSubject(state) : { id: first, name: first })
   if (takes === "node" || takes === "machine") return onNode(state, name, takes, first)
   if (takes === "service" || takes === "service and value") return onService(state, name, first, second)
   switch (name) {
@@ -135,7 +137,7 @@ function execute(state: State, { name, takes }: PaletteCommand, [first = "", sec
 }
 
 /** Commands that are allowed while the past is shown. */
-const harmless = new Set(["node", "service", "goto", "now", "freeze", "go", "speed", "step", "help", "quit"])
+const harmless = new Set(["why", "node", "service", "goto", "now", "freeze", "go", "speed", "step", "help", "quit"])
 
 function onNode(state: State, command: string, takes: "node" | "machine", name: string): Transition {
   const row = modelOf(state.status, state.unicode).cluster.nodes.find((node) => node.name === name || node.id === name)

@@ -16,6 +16,7 @@ import type { Listing } from "./resources.ts"
 import { type Message, type State, withEvents } from "./state.ts"
 import { failed, meanwhile, playOn, withSnapshot } from "./time-travel.ts"
 import type { ResourceView } from "./views.ts"
+import { type WhyAnswer, withWhy } from "./why.ts"
 
 /** Input of the screen. A key is a character or a name ("enter", "up", "ctrl-c"). */
 export type ScreenEvent =
@@ -23,6 +24,7 @@ export type ScreenEvent =
   /** Counted from 0. */
   | { readonly type: "click"; readonly column: number; readonly row: number }
   | { readonly type: "dry run"; readonly request: number; readonly dryRun: DryRun }
+  | { readonly type: "why"; readonly request: number; readonly answer: WhyAnswer }
   | { readonly type: "listed"; readonly view: ResourceView; readonly listing: Listing }
   | { readonly type: "status"; readonly status: ClusterStatus }
   | { readonly type: "silent"; readonly notice: string }
@@ -50,6 +52,8 @@ export function reduce(state: State, happening: ScreenEvent): Transition {
       const isAwaited = prompt?.type === "change" && prompt.request === happening.request
       return still(isAwaited ? { ...state, prompt: { ...prompt, dryRun: happening.dryRun } } : state)
     }
+    case "why":
+      return still(withWhy(state, happening.request, happening.answer))
     case "listed":
       return still({ ...state, listings: { ...state.listings, [happening.view]: happening.listing } })
     case "status": {

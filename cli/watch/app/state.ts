@@ -22,6 +22,8 @@ export type Effect =
   /** Follow logs: their lines come as events that carry `stream`. */
   | { readonly type: "logs"; readonly path: string; readonly stream: number }
   | { readonly type: "unfollow" }
+  /** Ask the leader about a service, task or node. */
+  | { readonly type: "why"; readonly id: string; readonly request: number }
   /** Give the terminal to a shell in a task, until that exits. */
   | { readonly type: "shell"; readonly task: string; readonly name: string }
   /** Show an earlier moment; what is still on its way is not wanted any more. */
@@ -49,6 +51,8 @@ export type Page =
   | { readonly type: "service"; readonly id: string; readonly name: string; readonly position: ListPosition }
   | {
       readonly type: "text"
+      /** The request whose answer will replace the lines. */
+      readonly request?: number
       readonly name: string
       readonly lines: ReadonlyArray<string>
       readonly position: ListPosition
@@ -113,7 +117,7 @@ export interface State {
   /** A notice about the picture itself: "no answer for 3s". */
   readonly notice: string | undefined
   readonly hint: ReadonlyArray<string>
-  /** The number of the last request for logs or a dry run. Late answers to earlier ones are dropped. */
+  /** The number of the last request for logs, a dry run or an explanation. Late answers to earlier ones are dropped. */
   readonly requests: number
   readonly listings: Readonly<Partial<Record<ResourceView, Listing>>>
   /** The first view has a guide for new users. */

@@ -64,7 +64,11 @@ describe("the screen on three real managers", () => {
     io.keyboard.write(":pause machine2\r")
     await shows("Pause machine2? y yes")
     io.keyboard.write("y")
-    await shows(/‖ machine2 .* paused/)
+    await shows(/‖ machine2 .* paused/, "machine2 was paused by ")
+    io.keyboard.write(":why machine2\r")
+    await shows(/machine2 was paused at \d\d:\d\d:\d\d/)
+    io.keyboard.write("1")
+    await shows("Latest events")
   })
 
   it("says that the quorum is lost, and draws neither the dead managers nor their tasks as running", async () => {

@@ -49,14 +49,14 @@ describe("the line of health of a running simulation", () => {
 
 describe("a service that does not work is degraded at every moment, comes first, and has its reason", () => {
   it.each([
-    ['command: sh -c "exit 3"', /non-zero exit \(3\)/],
-    ['command: sh -c "sleep 4; exit 3"', /non-zero exit \(3\)/],
+    ['command: sh -c "exit 3"', /exited with code 3|non-zero exit \(3\)/],
+    ['command: sh -c "sleep 4; exit 3"', /exited with code 3|non-zero exit \(3\)/],
     ["command: 'true'", /exited with code 0/],
-    ['command: sh -c "exit 3", deploy: { restart_policy: { condition: none } }', /not restarted: .*exit \(3\)/],
+    ['command: sh -c "exit 3", deploy: { restart_policy: { condition: none } }', /not restarted: .*3/],
     ["deploy: { placement: { constraints: [node.labels.gpu == yes] } }", /no suitable node/],
     [
       "command: sleep 1d, init: true, healthcheck: { test: 'false', interval: 1s, retries: 1 }",
-      /unhealthy|health check/,
+      /failed its health check/,
     ],
   ])("%s", (keys, reason) => {
     const { cluster, screen, view } = running()
@@ -90,6 +90,34 @@ describe("the first view", () => {
       [/(\S) worker\d +worker +(.+?) {2}/.exec(line)?.slice(1).join(" ")].filter(Boolean),
     )
     expect(rows).toEqual(["x crashed", "/ cut off", "o drained", "= paused", "+ ready"])
+  })
+
+  it("lists the latest events with their causes, also once the quorum is lost", () => {
+    const { cluster, screen } = running()
+    cluster.deploy(
+      { text: "services: { db: { image: redis, deploy: { placement: { constraints: [node.role == worker] } } } }" },
+      "b",
+    )
+    cluster.converge()
+    const host = cluster.node(cluster.tasks("b_db")[0]?.NodeID ?? "").Description.Hostname
+    cluster.crash(host)
+    cluster.run("40s")
+    for (const name of followers(cluster)) cluster.crash(name)
+    cluster.run("5s")
+    expect(screen(160, 50).join("\n")).toMatch(
+      new RegExp(
+        `b_db.1 running on worker\\d.*b_db.1 moved to worker\\d because ${host} missed its heartbeats.*${host} crashed`,
+        "s",
+      ),
+    )
+  })
+
+  it("says that a health check fails, with its output, although the container exits with 0", () => {
+    const { cluster, screen } = running()
+    const check = 'healthcheck: { test: "echo no database; false", interval: 2s, retries: 2 }'
+    cluster.deploy({ text: `services: { app: { image: nginx, ${check} } }` }, "b")
+    cluster.run("30s")
+    expect(screen(160, 50).join("\n")).toMatch(/b_app +0\/1 +degraded .*failed its health check.*no database/)
   })
 
   it("shows a node with a problem on the first screen of a large cluster", () => {

@@ -114,6 +114,26 @@ describe("the mouse", () => {
   })
 })
 
+describe("why", () => {
+  const asking = press(start(), ["G", "w"])
+  const words = (state: State) => itemsOf(state).map((item) => item.words)
+
+  it("asks about what is selected, and shows the answer", () => {
+    expect(effectsOf(start(), "G", "w")).toEqual([{ type: "why", id: "node-worker3", request: 1 }])
+    expect(effectsOf(start(), "3", "enter", "w")).toMatchObject([{ id: "task-db-1-running" }])
+    expect(words(reduce(asking, { type: "why", request: 1, answer: { lines: ["because"] } }).state)).toEqual([
+      "because",
+    ])
+  })
+
+  it("keeps the recent events of its subject when there is no answer", () => {
+    const lines = words(reduce(asking, { type: "why", request: 1, answer: { error: "no leader" } }).state)
+    expect(lines[0]).toBe("No explanation: no leader")
+    expect(lines.slice(2).every((line) => line.includes("worker3"))).toBe(true)
+    expect(lines).toContain("12:02:57  worker3 crashed")
+  })
+})
+
 describe("the filter", () => {
   it("narrows the list while one types, stays with enter and goes with esc", () => {
     const typed = press(start(), ["3", "/", "v", "o", "t", "e", "enter"])
