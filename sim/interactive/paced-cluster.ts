@@ -42,9 +42,9 @@ export class PacedCluster extends ClusterRequests {
     this.#speed = speed
   }
 
-  /** What an event has thrown. It left the world half changed, so no further event runs, and the pump and all requests die with it. */
+  /** What an event or an input has thrown. It left the world half changed, so no further event runs, and the pump and all requests die with it. */
   get failure(): { readonly error: unknown } | undefined {
-    return this.#failure
+    return this.#failure ?? this.session.failure
   }
 
   /** Virtual time per wall-clock time; 0 while paused. */
@@ -95,7 +95,7 @@ export class PacedCluster extends ClusterRequests {
   )
 
   readonly #dieIfFailed: Effect.Effect<void> = Effect.suspend(() =>
-    this.#failure ? Effect.die(this.#failure.error) : Effect.void,
+    this.failure ? Effect.die(this.failure.error) : Effect.void,
   )
 
   /** Runs the events that are due by now, and says whether it got to all: a simulation that has too much to do falls behind, and its APIs still answer. */
@@ -146,7 +146,7 @@ export class PacedCluster extends ClusterRequests {
 
   /** Requests and steps run events too, so an error is kept here and not left to the caller. */
   #runEvents(run: () => void): void {
-    if (this.#failure) return
+    if (this.failure) return
     try {
       run()
     } catch (error) {

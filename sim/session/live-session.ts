@@ -20,6 +20,7 @@ export class LiveSession extends Session {
   readonly #record: ((line: string) => boolean) | undefined
   #marked: Moment | undefined
   #readers = 0
+  #failure: { readonly error: unknown } | undefined
 
   constructor({ record, program = "", log, trace = false, ...options }: LiveSessionOptions) {
     super(options, { trace })
@@ -38,7 +39,18 @@ export class LiveSession extends Session {
     const entry: Entry = { ...this.moment, input }
     if (!this.#written((writer) => writer.entry(entry))) return false
     this.log.add(entry, text.length)
-    return super.apply(input, callbacks)
+    try {
+      return super.apply(input, callbacks)
+    } catch (error) {
+      // An input is a step too: an engine first runs the programs that are due at this instant.
+      this.#failure ??= { error }
+      throw error
+    }
+  }
+
+  /** What was thrown while an accepted input was applied, which left the world half changed. */
+  get failure(): { readonly error: unknown } | undefined {
+    return this.#failure
   }
 
   /** A new number for a log stream. */

@@ -3,7 +3,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Scope from "effect/Scope"
-import { afterAll, beforeAll, expect, test } from "vitest"
+import { afterAll, beforeAll, expect, test, vi } from "vitest"
 import { defaultStart } from "../../sim/cluster/world.ts"
 import { PacedCluster } from "../../sim/interactive/paced-cluster.ts"
 import { Servers } from "../../sim/interactive/servers.ts"
@@ -153,4 +153,18 @@ test.each(Object.entries(runners))("an event that throws in %s stops the simulat
   expect(await errorOf(one.pump)).toBe(error)
   expect(await errorOf(one.apply({ type: "heal" }))).toBe(error)
   expect([queue.processed, queue.now, one.session.log.entries]).toEqual([processed, now, []])
+})
+
+test("an input that throws halfway stops the simulation too, and one that is refused does not", async () => {
+  const one = new PacedCluster(alone(), 1)
+  await expect(Effect.runPromise(one.apply({ type: "crash", host: "nobody" }))).rejects.toThrow()
+  expect(one.failure).toBeUndefined()
+
+  const error = new Error("quickjs.bin cannot be loaded: 404")
+  const host = one.cluster.world.host("manager1") ?? expect.unreachable()
+  vi.spyOn(host, "engineRequest").mockImplementation(() => {
+    throw error
+  })
+  await expect(Effect.runPromise(one.engineRequest(host, { op: "disconnect", id: "a" }))).rejects.toBe(error)
+  await expect(Effect.runPromise(one.pump)).rejects.toBe(error)
 })
