@@ -53,8 +53,10 @@ export const limits = {
   rememberedEvents: 1_000,
   /** Events in the replicated history: about 2 MB. */
   historyEvents: 5_000,
-  /** Of these, per node and per service, where deploys, incidents and rolling updates count separately. */
+  /** Of these, per node and per service, where deploys and incidents count separately. */
   historyEventsPerGroup: 100,
+  /** Tasks of one service that were stopped by its own changes. There are many, and their deploy explains them. */
+  historyRolloutEvents: 30,
   /** Events that one control cycle adds for the tasks of one service, and in all. Tasks keep their own causes. */
   historyEventsPerService: 20,
   historyEventsPerCycle: 1_000,

@@ -90,7 +90,8 @@ export class HistoryRecorder {
     for (const event of events) tx.create("history", { ID: String(++this.#lastNumber), Event: event })
     for (const group of new Set(events.map(historyGroup))) {
       const records = tx.find("history", "group", group)
-      for (const { ID } of records.slice(0, -limits.historyEventsPerGroup)) tx.delete("history", ID)
+      const limit = group.startsWith("rollouts ") ? limits.historyRolloutEvents : limits.historyEventsPerGroup
+      for (const { ID } of records.slice(0, -limit)) tx.delete("history", ID)
     }
     // Records are never changed, so the table has them in the order of their creation.
     let excess = tx.count("history") - limits.historyEvents

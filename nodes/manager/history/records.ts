@@ -1,4 +1,4 @@
-import type { Deploy, HistoryEvent, HistoryRecord, ServiceGroup } from "../../../core/model/history.ts"
+import type { Cause, Deploy, HistoryEvent, HistoryRecord, Incident, ServiceGroup } from "../../../core/model/history.ts"
 import { revisionId } from "../../../core/model/revision.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
@@ -79,9 +79,13 @@ export function foldRepeats(records: Iterable<HistoryRecord>): ReadonlyArray<Run
 
 const ownFailures: ReadonlySet<string> = new Set(["exit", "out-of-memory", "unhealthy", "pull-failed", "error"])
 
+/** Whether a task has failed by itself, and not with its node. */
+export const isOwnFailure = (cause: Cause | undefined): cause is Incident =>
+  typeof cause === "object" && ownFailures.has(cause.Type)
+
 /** Equal for the events of one crash loop. `deploys`: the last deploy of each service. */
 function failureKey(event: HistoryEvent, deploys: ReadonlyMap<string, string>): string | undefined {
-  if (event.Kind !== "task" || typeof event.Cause === "number" || !ownFailures.has(event.Cause.Type)) return undefined
+  if (event.Kind !== "task" || !isOwnFailure(event.Cause)) return undefined
   const { Service, Task, Cause, Created } = event
   return [Task, Cause.Type, Cause.ExitCode, Created === undefined, deploys.get(Service)].join(" ")
 }

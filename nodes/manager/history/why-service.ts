@@ -7,7 +7,7 @@ import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
 import { isDesiredRunning, isOfIteration, newestOf } from "../../../scheduler/tasks.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
 import { pausedBy } from "./object-events.ts"
-import { recordsOfService, showRecord } from "./records.ts"
+import { isOwnFailure, recordsOfService, showRecord } from "./records.ts"
 import { abandonmentOf, creationOf, detail, isWell, main, originOf, stateOf, taskName } from "./why-task.ts"
 import { becauseFailed, describeDeploy } from "./words.ts"
 
@@ -29,7 +29,16 @@ export function whyService(reader: Reader, service: Service): ReadonlyArray<WhyS
     if (task === undefined) continue
     const problem = isWell(reader, task) ? [] : [stateOf(reader, task), ...abandonmentOf(reader, task)]
     const origin = originOf(reader, task, task.Cause, task.CreatedAt).filter(isNew)
-    statements.push(main(creationOf(reader, task, otherNames(reader, group))), ...[...origin, ...problem].map(detail))
+    // A failure is told of one task, with its node and its count.
+    const alike = isOwnFailure(task.Cause) ? group.slice(1) : []
+    const creation = creationOf(
+      reader,
+      task,
+      alike.length > 0 || group.length === 1 ? undefined : namesOf(reader, group),
+    )
+    const same: ReadonlyArray<Statement> =
+      alike.length > 0 ? [{ What: `${namesOf(reader, alike)} failed in the same way`, Level: "warning" }] : []
+    statements.push(main(creation), ...[...origin, ...problem, ...same].map(detail))
   }
   const more = groups.slice(groups_max).flat().length
   if (more > 0)
@@ -90,10 +99,7 @@ function updateOf(reader: Reader, service: Service): ReadonlyArray<Statement> {
 function groupByCause(reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<ReadonlyArray<Task>> {
   const groups = new Map<string, Array<Task>>()
   for (const task of tasks) {
-    const { Cause, StopCause, Status, CreatedAt } = task
-    // Incidents that happened at different times are different ones, even on one node.
-    const cause = typeof Cause === "object" ? `${JSON.stringify(Cause)} ${CreatedAt}` : Cause
-    const key = isWell(reader, task) ? `${cause}` : `${cause} ${JSON.stringify([Status.State, Status.Err, StopCause])}`
+    const key = groupKey(reader, task)
     const group = groups.get(key)
     if (group) group.push(task)
     else groups.set(key, [task])
@@ -103,11 +109,20 @@ function groupByCause(reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray
   return [...groups.values()].sort((a, b) => rank(a) - rank(b) || time(b) - time(a))
 }
 
-/** What follows the first name of a group: " and web.3", or " and 5 more". */
-function otherNames(reader: Reader, [, second, ...rest]: ReadonlyArray<Task>): string | undefined {
-  if (second === undefined) return undefined
-  const name = taskName(reader, second)
-  const [third] = rest
-  if (third === undefined) return ` and ${name}`
-  return `, ${name} and ${rest.length === 1 ? taskName(reader, third) : `${rest.length} more`}`
+function groupKey(reader: Reader, task: Task): string {
+  const { Cause, StopCause, Status, CreatedAt } = task
+  // Incidents at different times are different ones, even on one node.
+  const cause = typeof Cause === "object" ? [Cause, CreatedAt] : Cause
+  if (isWell(reader, task)) return JSON.stringify([cause])
+  // Replicas in the same crash loop are one problem, wherever they run and whichever step each is at.
+  if (isOwnFailure(Cause) && isDesiredRunning(task) && !Status.Err)
+    return `${Cause.Type} ${Cause.ExitCode} ${Cause.Detail}`
+  return JSON.stringify([cause, Status.State, Status.Err, StopCause])
+}
+
+/** "web.1", "web.1 and web.3", or "web.1, web.3 and 5 more". */
+function namesOf(reader: Reader, tasks: ReadonlyArray<Task>): string {
+  const named = tasks.slice(0, tasks.length > 3 ? 2 : 3).map((task) => taskName(reader, task))
+  const parts = tasks.length > 3 ? [...named, `${tasks.length - 2} more`] : named
+  return parts.length === 1 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`
 }

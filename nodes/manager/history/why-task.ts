@@ -24,17 +24,17 @@ function causePart(reader: Reader, task: Task, cause: Cause): ReturnType<typeof 
   return because({ ServiceID: task.ServiceID, Service: service }, cause, deployFinder(reader, service))
 }
 
-/** Why a task was created. `others`: the names of further tasks that have the same cause. */
-export function creationOf(reader: Reader, task: Task, others?: string): Statement {
+/** Why a task was created. `all`: the names of several tasks with that cause, this one included. */
+export function creationOf(reader: Reader, task: Task, all?: string): Statement {
   const name = taskName(reader, task)
   const node = hostnameOf(reader, task.NodeID)
   const { Cause, CreatedAt: At } = task
   const isReplacement = typeof Cause === "object" && Cause.Type !== "node-available"
   let What = `${name} was created${node ? ` on ${node}` : ""}`
-  if (others !== undefined) What = `${name}${others} were ${isReplacement ? "replaced" : "created"}`
+  if (all !== undefined) What = `${all} were ${isReplacement ? "replaced" : "created"}`
   else if (isReplacement) What = describeReplacement(name, Cause, Cause.Node, node)
   if (Cause === undefined) return { What: `${What}, before causes were recorded,`, At, Level: "info" }
-  return { What, At, ...causePart(reader, task, Cause), ...(others === undefined && repeatsOf(reader, task)) }
+  return { What, At, ...causePart(reader, task, Cause), ...(all === undefined && repeatsOf(reader, task)) }
 }
 
 /** How often the incident that created this task has happened in its slot. */

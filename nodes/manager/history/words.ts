@@ -115,7 +115,8 @@ export function describeReplacement(
   to: string | undefined,
 ): string {
   if (typeof cause === "number" || to === undefined) return `${task} was replaced${to ? ` on ${to}` : ""}`
-  return to === from ? `${task} was restarted on ${to}` : `${task} moved to ${to}`
+  // The cause names the node.
+  return to === from ? `${task} was restarted` : `${task} moved to ${to}`
 }
 
 function describeTaskEvent({ Task, Stopped, Created, Cause }: TaskEvent): string {

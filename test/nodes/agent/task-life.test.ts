@@ -23,7 +23,12 @@ const passed = (made: SmallWorld, taskId: string): ReadonlyArray<TaskStatus> =>
 interface End {
   readonly title: string
   readonly spec: TaskSpec
-  readonly status: { readonly State: string; readonly Message: string; readonly Err?: string }
+  readonly status: {
+    readonly State: string
+    readonly Message: string
+    readonly Err?: string
+    readonly Failure?: object
+  }
   readonly exitCode?: number
 }
 

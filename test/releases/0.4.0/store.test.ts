@@ -13,6 +13,9 @@ it("a snapshot of format 2 opens whole, with its causes, revisions and history",
   expect(objects(store.encode().subarray(8))).toMatchObject(objects(stored))
   const { Events, Revisions } = Result.getOrThrow(listHistory(store, { service: "s_web" }))
   expect(Revisions).toEqual([1])
-  expect(Events.map(({ Kind }) => Kind)).toEqual(["deploy", "deploy", "service", "task"])
-  expect(Result.getOrThrow(why(store, "s_web.1")).Statements[0]?.Cause).toMatchObject({ Type: "exit", ExitCode: 3 })
+  expect(Events.map(({ Kind }) => Kind)).toEqual(["deploy", "deploy", "service", "task", "task"])
+  expect(Result.getOrThrow(why(store, "s_web.1")).Statements[0]?.Cause).toEqual({
+    Type: "node-drained",
+    Node: "worker2",
+  })
 })

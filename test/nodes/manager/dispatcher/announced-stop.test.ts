@@ -22,7 +22,10 @@ describe("a daemon that announces its stop", () => {
     bench.pass(29_000)
     expect(bench.nodeStatus()?.State).toBe("unknown")
     bench.pass(2_000)
-    expect(bench.nodeStatus()?.State).toBe("down")
+    expect(bench.nodeStatus()).toMatchObject({
+      State: "down",
+      Detail: expect.stringMatching(/^was shut down and did not come back within 3[01] s$/),
+    })
   })
 
   it("has as long under the next leader", () => {

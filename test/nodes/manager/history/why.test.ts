@@ -58,6 +58,18 @@ describe("why a task was replaced", () => {
     expect(history(cluster, "s_web")).toHaveLength(2)
   })
 
+  it("describes one of the replicas that fail in the same way", () => {
+    const cluster = deployed(`web: { image: busybox, command: "false", deploy: { replicas: 6 } }`, { converge: false })
+    cluster.run("18s")
+    expect(why(cluster, "s_web")).toEqual([
+      "s_web has 0 of 6 tasks running",
+      expect.stringMatching(/^s_web.1 .* because it exited with code 1 on \w+ \(\d times\)$/),
+      expect.stringMatching(/^ {2}s_web.1 is waiting on \w+ for its restart delay/),
+      "  s_web.2, s_web.3 and 3 more failed in the same way",
+      "s_web was created with busybox:latest and 6 replicas (revision 1)",
+    ])
+  })
+
   it("gives the engine's reason for a failed pull, and keeps Docker's error in the task", () => {
     const cluster = deployed(web)
     for (const host of ["worker1", "worker2"]) cluster.setRegistry(host, { reachable: false })
