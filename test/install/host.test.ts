@@ -92,8 +92,11 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
       expect(await secret()).toBe("swordfish")
     })
 
-    it("restarts the daemon in an upgrade, and keeps options, swarm and containers", async () => {
+    it("restarts the daemon in an upgrade, and keeps options, swarm, containers and name server", async () => {
       const before = await daemon()
+      const nameServer = () => host.run("systemctl list-units --no-legend 'drydock-names-*'")
+      const scope = await nameServer()
+      expect(scope).toContain("running")
       await host.run(`
         dpkg-deb --raw-extract drydock.deb next
         sed -i '/^Version:/s/$/+1/' next/DEBIAN/control
@@ -102,6 +105,7 @@ describe.skipIf(lacksTestbed())("on Debian without Node", () => {
       expect([before, "0"]).not.toContain(await daemon())
       await host.until(`${swarm} node ls | grep 'first *Ready'`)
       expect((await scale(2)).slice(1)).toEqual(kept)
+      expect(await nameServer()).toBe(scope)
     })
 
     it("leaves data and containers when it is purged, and finds them when it is installed again", async () => {

@@ -41,17 +41,12 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
   const containerAt = (host: number): Promise<string> =>
     at(host).docker("ps", "-q", "--filter", "label=com.docker.swarm.service.name=web")
 
-  const insideOf =
-    (host: number) =>
-    async (...command: ReadonlyArray<string>): Promise<string> =>
-      await at(host).docker("exec", await containerAt(host), "timeout", "5", ...command)
+  const inside = async (host: number, script: string): Promise<string> =>
+    await at(host).docker("exec", await containerAt(host), "sh", "-c", script)
 
-  /** The containers that answer one after the other, as a host asks three times. */
-  const answeringWeb = async (host: number): Promise<ReadonlyArray<string>> => {
-    const names = new Set<string>()
-    for (let i = 0; i < 3; i++) names.add(await insideOf(host)("wget", "-qO-", "http://web"))
-    return [...names]
-  }
+  /** A script that prints how many containers answer at these hosts. */
+  const countAnswers = (hosts: string): string =>
+    `names=$(for host in ${hosts}; do timeout 5 wget -qO- http://$host || exit; done) && echo "$names" | sort -u | wc -l`
 
   /** No frame of the others arrives at this host meanwhile. */
   const deafen = async (host: number, act: () => Promise<void>): Promise<void> => {
@@ -62,18 +57,14 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
   }
 
   /** Every container reaches every other, on both networks. */
-  const reachAll = (): Promise<void> =>
-    eventually("every container answers on every host", async () => {
-      for (const host of fleet.engines.keys()) {
-        const inside = insideOf(host)
-        expect(await answeringWeb(host)).toHaveLength(3)
-        for (const network of ["front", "vault"]) {
-          const found = (await inside("nslookup", `tasks.web.${network}`)).match(/(?<=^Address: )\S+$/gm) ?? []
-          expect(found).toHaveLength(3)
-          for (const address of found) await inside("wget", "-qO-", `http://${address}`)
-        }
-      }
-    })
+  const reachAll = async (): Promise<void> => {
+    const tasksOn = (network: string) => `$(nslookup tasks.web.${network} | sed -n 's/^Address: \\([^ ]*\\)$/\\1/p')`
+    const script = ["web web web", tasksOn("front"), tasksOn("vault")].map(countAnswers).join(" && ")
+    const reach = async () => {
+      for (const host of fleet.engines.keys()) expect(await inside(host, script)).toBe("3\n3\n3")
+    }
+    await eventually("every container answers on every host", reach, { every_ms: 300 })
+  }
 
   it("frames go to the address and port of the data path", async () => {
     await reachAll()
@@ -96,7 +87,9 @@ describe.skipIf(cannot !== undefined)("networks between hosts mend themselves", 
         expect.stringMatching(/^no packet of other nodes arrives at worker1: open UDP port 7789/),
       ])
       // To the managers all is well.
-      await eventually("the others send nobody there", async () => expect(await answeringWeb(0)).toHaveLength(2))
+      await eventually("the others send nobody there", async () =>
+        expect(await inside(0, countAnswers("web web web"))).toBe("2"),
+      )
     })
     await reachAll()
   })
