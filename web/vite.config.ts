@@ -3,6 +3,7 @@ import { defineConfig } from "vite"
 import { pageLicences } from "../tools/package/licences.mjs"
 import { compiledAjv } from "./platform/compiled-ajv.ts"
 import { compressed } from "./platform/compressed.ts"
+import { firstChunks } from "./platform/first-chunks.ts"
 import { replacements } from "./platform/replacements.ts"
 import { serviceWorker } from "./platform/service-worker.ts"
 
@@ -23,7 +24,7 @@ export default defineConfig({
   worker: {
     format: "es",
     plugins: () => [replacements(), compiledAjv(), licences.collect],
-    rolldownOptions: { treeshake },
+    rolldownOptions: { treeshake, output: { codeSplitting: { groups: firstChunks } } },
   },
   resolve: { alias: { path: "pathe" } },
   // What `docker version` says of its client.

@@ -14,22 +14,35 @@ export interface LatestEvent {
 export function latestEvents({ history = [], events }: ClusterStatus): ReadonlyArray<LatestEvent> {
   // A cluster with a manager of an earlier release keeps no history. A task's start follows its assignment at once.
   const plain =
-    history.length === 0 ? events.filter(({ text }) => !/^\S+ assigned on /.test(text)) : notInHistory(events)
+    history.length === 0 ? events.filter(({ text }) => !/^\S+ assigned on /.test(text)) : notInHistory(events, history)
   // The sort is stable, so within one instant a cause stays before its effect.
   const machines = plain.filter(({ kind }) => kind === "machine").map(fromStatus)
   const others = plain.filter(({ kind }) => kind !== "machine").map(fromStatus)
   return [...machines, ...history.map(fromHistory), ...others].sort((a, b) => a.at - b.at).reverse()
 }
 
-/** Faults of simulated hosts, networks, and for each slot its last start or the reason why it has no node. */
-function notInHistory(events: ReadonlyArray<StatusEvent>): ReadonlyArray<StatusEvent> {
-  const slotOf = ({ kind, text }: StatusEvent) =>
-    kind === "task" ? /^(\S+) (?:running|pending)\b/.exec(text)?.[1] : undefined
-  const last = new Map(events.map((event) => [slotOf(event), event]))
-  return events.filter((event) => {
-    const slot = slotOf(event)
-    return slot === undefined ? event.kind === "machine" || event.kind === "network" : last.get(slot) === event
-  })
+/** A task that starts this soon after the history has named it is the replacement that the history means. */
+const replacement_ms = 60_000
+
+/**
+ * Faults of simulated hosts, networks, and for each service its last start of a task or why one has no node. More starts
+ * would push the causes off a small screen.
+ */
+function notInHistory(
+  events: ReadonlyArray<StatusEvent>,
+  history: ReadonlyArray<ShownEvent>,
+): ReadonlyArray<StatusEvent> {
+  const replacedAt = new Map(history.map(({ Task, At }) => [Task, Date.parse(At)]))
+  const lastOfService = new Map<string, StatusEvent>()
+  for (const event of events) {
+    const [, task = "", service, state] = /^((\S+)\.\S+) (running|pending)\b/.exec(event.text) ?? []
+    if (event.kind !== "task" || service === undefined) continue
+    const isExplained = state === "running" && event.at - (replacedAt.get(task) ?? 0) < replacement_ms
+    if (isExplained) lastOfService.delete(service)
+    else lastOfService.set(service, event)
+  }
+  const kept = new Set(lastOfService.values())
+  return events.filter((event) => event.kind === "machine" || event.kind === "network" || kept.has(event))
 }
 
 const fromHistory = (event: ShownEvent): LatestEvent => ({

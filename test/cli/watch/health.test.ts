@@ -105,10 +105,7 @@ describe("the first view", () => {
     for (const name of followers(cluster)) cluster.crash(name)
     cluster.run("5s")
     expect(screen(160, 50).join("\n")).toMatch(
-      new RegExp(
-        `b_db.1 running on worker\\d.*b_db.1 moved to worker\\d because ${host} missed its heartbeats.*${host} crashed`,
-        "s",
-      ),
+      new RegExp(`b_db.1 moved to worker\\d because ${host} missed its heartbeats.*${host} crashed`, "s"),
     )
   })
 
