@@ -41,7 +41,13 @@ function runSuite<Plan extends ChaosPlan, Figures>(
   const withTime = (totals: string): string => `${totals}; ${((io.now_ms() - began) / 1000).toFixed(0)} s`
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
     if (io.now_ms() - began > options.minutes * 60_000) break
-    const plan = selectParts(suite.draw(seed), options)
+    const whole = suite.draw(seed)
+    const missing = missingPart(whole, options)
+    if (missing !== undefined) {
+      io.print(`seed ${seed} was not run: ${missing}`)
+      return false
+    }
+    const plan = selectParts(whole, options)
     const { failure, figures } = options.log ? playWithLog(suite, plan, io) : suite.play(plan)
     if (failure !== undefined) {
       explain(suite, plan, failure, options, io)
@@ -52,6 +58,16 @@ function runSuite<Plan extends ChaosPlan, Figures>(
   const [totals, ...details] = suite.summarize(runs)
   for (const line of [`no violation. ${withTime(totals)}`, ...details]) io.print(line)
   return true
+}
+
+/** A replay that leaves out what it was asked to run would pass without having tested that. */
+function missingPart(plan: ChaosPlan, options: ChaosOptions): string | undefined {
+  for (const part of ["steps", "clients"] as const) {
+    const count = plan[part]?.length ?? 0
+    const wrong = options[part]?.find((index) => index >= count)
+    if (wrong !== undefined) return `--${part} names ${wrong}, but it has ${count} ${part}, counted from 0`
+  }
+  return undefined
 }
 
 function explain<Plan extends ChaosPlan, Figures>(

@@ -22,6 +22,14 @@ describe("drydock chaos", () => {
     expect(stdout).toMatch(/runs 1,/)
   })
 
+  it.each([
+    [["--steps", "999"], "--steps names 999"],
+    [["--cluster", "--clients", "0"], "--clients names 0, but it has 0 clients"],
+  ])("fails instead of passing without what %s names", async (args, message) => {
+    const { exitCode, stdout } = await drydock(["chaos", "--seed", "7", ...args])
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining(`seed 7 was not run: ${message}`)])
+  })
+
   it("refuses what makes no sense, before anything is played", async () => {
     expect(await drydock(["chaos", "--minutes", "0"])).toMatchObject({
       exitCode: 125,

@@ -1,0 +1,42 @@
+import { strict as assert } from "node:assert"
+import { execFile } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { Cluster } from "../../sim/index.ts"
+import { serveSimulation } from "../support/served-simulation.ts"
+
+const readme = readFileSync("README.md", "utf8")
+const blocks = (language: string) =>
+  [...readme.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "gms"))].map(([, block = ""]) => block)
+
+function drydock(args: string[], host: string): Promise<string> {
+  const env = { ...process.env, DOCKER_HOST: host, NO_COLOR: "1" }
+  return new Promise((resolve) => {
+    execFile(process.execPath, ["dist/cli/main.js", ...args], { env }, (_, stdout, stderr) => resolve(stdout + stderr))
+  })
+}
+
+describe("the README", () => {
+  it("shows what its commands print", async () => {
+    const simulation = await serveSimulation("readme", 20, {}, { managers: 3, workers: 3 })
+    const commands = blocks("console").flatMap((block) => block.split(/^\$ /m).slice(1))
+    expect(commands.length).toBeGreaterThan(3)
+    try {
+      for (const [line = "", ...shown] of commands.map((command) => command.trimEnd().split("\n"))) {
+        if (line.startsWith("export DOCKER_HOST=")) continue
+        const printed = await drydock(line.split(" ").slice(1), simulation.hosts.get("manager1") ?? "")
+        for (const expected of shown.filter((one) => one !== "..."))
+          expect(printed.split("\n"), line).toContain(expected)
+      }
+    } finally {
+      await simulation.close()
+    }
+  })
+
+  it("has the election property of the example project", () => {
+    expect(blocks("ts")).toEqual([readFileSync("examples/testing/election.test.ts", "utf8")])
+  })
+
+  const [example = ""] = blocks("js")
+  new Function("Cluster", "assert", "test", example.replace(/^import .*$/gm, ""))(Cluster, assert, it)
+})
