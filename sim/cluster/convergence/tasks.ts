@@ -42,9 +42,10 @@ export function describeTask(world: World, store: Reader, task: Task): string {
   const check = host && lastFailedCheck(host, task)
   if (check) return `${subject} ${check}`
   const { State, Err, Failure } = task.Status
-  if (Failure?.Type === "pull-failed" || Failure?.Type === "out-of-memory")
-    return `${subject} failed because ${shownLine(describeIncident(Failure))}${Err ? ` (${shownLine(Err)})` : ""}`
   if (State === "complete" && host && wasUnhealthy(host, task)) return `${subject} was stopped as unhealthy`
   const state = State === "failed" ? "failed" : `is ${State}`
-  return `${subject} ${state}${Err ? `: ${shownLine(Err)}` : ""}`
+  // Docker's error leaves out why a pull failed, and that a container ran out of memory.
+  const isUnsaid = Failure?.Type === "pull-failed" || Failure?.Type === "out-of-memory"
+  const cause = isUnsaid ? ` (${describeIncident(Failure)})` : ""
+  return shownLine(`${subject} ${state}${Err ? `: ${Err}` : ""}${cause}`)
 }
