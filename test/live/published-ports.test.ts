@@ -23,6 +23,16 @@ const mirror = [
   server,
 ]
 
+/** Without a health check a task gets connections as soon as it starts, and refuses them until its server listens. */
+const listens = [
+  "--health-cmd",
+  "grep -q ':0050 ' /proc/net/tcp",
+  "--health-interval",
+  "200ms",
+  "--health-retries",
+  "1000",
+]
+
 /** How long a client waits for an answer: it asks again and again to be connected. */
 const patience_s = 120
 
@@ -51,7 +61,17 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
 
   it("the first client of all is served by a task, which sees its address", async () => {
     for (let port = 6000; port < 6003; port++) {
-      await swarm("service", "create", "--detach", "--quiet", "--no-resolve-image", "-p", `${port}:80`, ...mirror)
+      await swarm(
+        "service",
+        "create",
+        "--detach",
+        "--quiet",
+        "--no-resolve-image",
+        "-p",
+        `${port}:80`,
+        ...listens,
+        ...mirror,
+      )
       // The command returns before the nodes have heard of the port, and until then it is closed.
       const answers = fleet.engines.map(async (engine, host) => {
         await eventually("the host knows the port", async () =>
