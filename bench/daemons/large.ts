@@ -39,7 +39,7 @@ async function play(managers: ReadonlyArray<NodeProcess>, { nodes, tasks, client
     const leader = leaderOf(managers)
     const token = tokensOf(await leader.get("/swarm")).JoinTokens.Worker
     const view = new SharedView()
-    await concurrently(8, nodes, async (i) =>
+    await concurrently(2, nodes, async (i) =>
       workers.push(await LightNode.join(i, `${leader.address}:2377`, token, view)),
     )
     await until("every node has a session", () => workers.every(({ leader }) => leader !== undefined))

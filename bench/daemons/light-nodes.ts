@@ -71,7 +71,9 @@ export class LightNode {
   }
 
   static async join(number: number, address: string, token: string, view: SharedView): Promise<LightNode> {
-    const joined = await Effect.runPromise(join({ addresses: [address], token }))
+    // On a busy machine a join can time out.
+    const joining = join({ addresses: [address], token, joinId: `attempt-of-light-node-${number}` })
+    const joined = await Effect.runPromise(Effect.retry(joining, { times: 5 }))
     const node = new LightNode(number, joined, view)
     const links = makeLinks({
       credentials: joined.credentials,
