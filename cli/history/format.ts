@@ -1,5 +1,5 @@
 import { formatDuration } from "../../core/go/duration.ts"
-import { shownLine } from "../../core/shown-text.ts"
+import { shownLine, shownText } from "../../core/shown-text.ts"
 import { type SpecChange, type Statement, sentence } from "../../nodes/protocol/history.ts"
 
 const twoDigits = (number: number): string => String(number).padStart(2, "0")
@@ -20,6 +20,9 @@ export const shortTime = (at: string, now: number): string =>
 /** A statement as a line for a terminal. It can quote what a container has printed. */
 export const statementLine = (statement: Statement, now: number): string =>
   shownLine(sentence(statement, (at) => shortTime(at, now)))
+
+/** JSON.stringify leaves C1 control characters and changes of writing direction as they are. Escaped, they parse the same. */
+export const jsonText = (value: unknown): string => `${shownText(JSON.stringify(value, null, 2))}\n`
 
 const durations = /\.(Delay|Monitor|Window|Interval|Timeout|StartPeriod|StartInterval|StopGracePeriod)$/
 

@@ -5,7 +5,7 @@ import type { History, ShownEvent } from "../../nodes/protocol/history.ts"
 import { bool, text, uint } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
 import { command as define } from "../command.ts"
-import { changeLine, fullTime, statementLine } from "./format.ts"
+import { changeLine, fullTime, jsonText, statementLine } from "./format.ts"
 import { needingHistory } from "./supported.ts"
 
 export const command = define({
@@ -24,7 +24,7 @@ export const command = define({
     if (flags.limit === 0) throw new CliError("--limit must be at least 1")
     const query = { service, since: timestamp(flags.since, cli.now(), "since"), limit: flags.limit }
     const history = await needingHistory(api.listHistory(cli.engine, { query }))
-    if (flags.json) return cli.out(`${JSON.stringify(history, null, 2)}\n`)
+    if (flags.json) return cli.out(jsonText(history))
     if (history.Omitted > 0) cli.err(`${history.Omitted} earlier events are not shown; use --limit to see more\n`)
     if (history.Events.length === 0) cli.err("no events\n")
     cli.out(history.Events.flatMap((event) => eventLines(event, cli.now())).join(""))
@@ -38,8 +38,11 @@ function eventLines({ At, Changes = [], ...statement }: ShownEvent, now: number)
   return [`${time}  ${statementLine(statement, now)}\n`, ...Changes.map((change) => `${indent}${changeLine(change)}\n`)]
 }
 
+/** Does not choose among several revisions: after a rollback, the one before the present one is the one that failed. */
 function rollbackHint(service: string, { Revisions = [] }: History): string {
-  if (Revisions.length === 0) return ""
-  const kept = Revisions.length === 1 ? `revision ${Revisions[0]}` : `revisions ${Revisions[0]} to ${Revisions.at(-1)}`
-  return `To return to ${kept}: drydock service rollback --to ${Revisions.at(-1)} ${shownLine(service)}\n`
+  const [first] = Revisions
+  if (first === undefined) return ""
+  const command = (to: number | "N"): string => `drydock service rollback --to ${to} ${shownLine(service)}`
+  if (Revisions.length === 1) return `To return to revision ${first}: ${command(first)}\n`
+  return `To return to one of revisions ${first} to ${Revisions.at(-1)}: ${command("N")}\n`
 }

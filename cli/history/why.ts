@@ -1,7 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { bool } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
-import { statementLine } from "./format.ts"
+import { jsonText, statementLine } from "./format.ts"
 import { needingHistory } from "./supported.ts"
 
 export const command = define({
@@ -15,7 +15,7 @@ export const command = define({
   ],
   async run(cli, { flags, args: [name = ""] }) {
     const why = await needingHistory(api.explainState(cli.engine, name))
-    if (flags.json) return cli.out(`${JSON.stringify(why, null, 2)}\n`)
+    if (flags.json) return cli.out(jsonText(why))
     cli.out(why.Statements.map((one) => `${"  ".repeat(one.Depth)}${statementLine(one, cli.now())}\n`).join(""))
   },
 })

@@ -28,10 +28,22 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
 function secretsOf(assignment: Assignment | undefined): ReadonlyArray<string> {
   const files = (assignment?.secrets ?? []).map(({ spec }) => Buffer.from(spec.Data ?? "", "base64").toString())
   const lines = files.flatMap((file) => file.split("\n"))
-  // A secret is often a file of NAME=value lines, of which a program prints only the value.
-  const variables = [...(assignment?.spec.ContainerSpec?.Env ?? []), ...lines].flatMap((variable) => {
-    const [, name = "", value = ""] = /^([^=]*)=(.*)$/s.exec(variable) ?? []
-    return isSecretName(name.trim()) ? [value] : (value.match(urlPassword) ?? [])
-  })
-  return [...lines, ...variables].map((value) => value.trim()).filter((value) => value.length >= secretLength_min)
+  // A secret is often a file of settings, of which a program prints only the value.
+  const values = [...(assignment?.spec.ContainerSpec?.Env ?? []), ...lines].flatMap(secretValuesIn)
+  return [...lines, ...values].map((value) => value.trim()).filter((value) => value.length >= secretLength_min)
 }
+
+/** What is secret in `NAME=value`, `name: value` or `"name": "value",`. */
+function secretValuesIn(setting: string): ReadonlyArray<string> {
+  const passwords = setting.match(urlPassword) ?? []
+  // A variable's name may have a colon, and a value in YAML or JSON may have an equals sign.
+  const values = ["=", ":"].flatMap((separator) => {
+    const at = setting.indexOf(separator)
+    if (at < 0 || !isSecretName(unquoted(setting.slice(0, at)))) return []
+    const value = setting.slice(at + 1)
+    return [value, unquoted(value)]
+  })
+  return [...passwords, ...values]
+}
+
+const unquoted = (text: string): string => text.trim().replace(/^(["'])(.*)\1,?$/s, "$2")

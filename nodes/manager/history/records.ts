@@ -1,8 +1,11 @@
+import * as Result from "effect/Result"
 import type { Cause, Deploy, HistoryEvent, HistoryRecord, Incident, ServiceGroup } from "../../../core/model/history.ts"
+import { nodeName } from "../../../core/model/node.ts"
 import { revisionId } from "../../../core/model/revision.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { presentDeploy } from "../../../scheduler/orchestrator/revisions.ts"
 import type { ShownEvent } from "../../protocol/history.ts"
+import { resolve } from "../controlapi/resolve.ts"
 import { hostnameOf } from "./task-events.ts"
 import { describeEvent, type FindDeploy } from "./words.ts"
 
@@ -49,10 +52,32 @@ export function showRecord(reader: Reader, record: HistoryRecord): ShownEvent {
 /** The first leader is elected before it has a host name, and a task may get its node after it was created. */
 function withPresentNodes(reader: Reader, event: HistoryEvent): HistoryEvent {
   if (event.Kind === "election") return { ...event, Node: hostnameOf(reader, event.NodeID) ?? event.Node }
-  if (event.Kind !== "task" || event.Created === undefined || event.Created.Node !== undefined) return event
+  if (event.Kind !== "task" || event.Created === undefined) return event
+  const joined = joinedNodeOf(reader, event.Cause)
+  if (joined)
+    return {
+      ...event,
+      Task: `${event.Service}.${joined.Node}`,
+      Created: { ...event.Created, Node: joined.Node },
+      Cause: joined,
+    }
+  if (event.Created.Node !== undefined) return event
   const node = hostnameOf(reader, reader.get("tasks", event.Created.ID)?.NodeID)
   return node === undefined ? event : { ...event, Created: { ...event.Created, Node: node } }
 }
+
+/**
+ * A node that joins gets the tasks of global services before it has a host name, so their cause has the beginning of its
+ * ID. Returns such a cause with the name.
+ */
+export function joinedNodeOf(reader: Reader, cause: Cause): (Incident & { readonly Node: string }) | undefined {
+  if (typeof cause === "number" || cause.Type !== "node-available" || cause.Node?.length !== shortId_length)
+    return undefined
+  const found = resolve(reader, "nodes", cause.Node)
+  return Result.isSuccess(found) ? { ...cause, Node: nodeName(found.success) } : undefined
+}
+
+const shortId_length = 12
 
 /** A record, and the earlier ones that say the same. */
 export interface Run {

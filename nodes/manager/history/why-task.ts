@@ -7,7 +7,7 @@ import { endOf, slotName } from "../../../scheduler/causes.ts"
 import { mayRestart } from "../../../scheduler/orchestrator/restart-policy.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
-import { deployFinder, foldRepeats, recordsOfService, showRecord } from "./records.ts"
+import { deployFinder, foldRepeats, joinedNodeOf, recordsOfService, showRecord } from "./records.ts"
 import { hostnameOf } from "./task-events.ts"
 import { because, describeDeploy, describeReplacement } from "./words.ts"
 
@@ -21,7 +21,11 @@ export const taskName = (reader: Reader, task: Task): string => slotName(reader,
 
 function causePart(reader: Reader, task: Task, cause: Cause): ReturnType<typeof because> {
   const service = serviceNameOf(reader, task)
-  return because({ ServiceID: task.ServiceID, Service: service }, cause, deployFinder(reader, service))
+  return because(
+    { ServiceID: task.ServiceID, Service: service },
+    joinedNodeOf(reader, cause) ?? cause,
+    deployFinder(reader, service),
+  )
 }
 
 /** Why a task was created. `all`: the names of several tasks with that cause, this one included. */

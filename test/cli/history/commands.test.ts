@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import type { Cli } from "../../../cli/cli.ts"
+import { jsonText } from "../../../cli/history/format.ts"
 import { main } from "../../../cli/run.ts"
 import { httpEngine } from "../../../client/http.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
@@ -77,7 +78,7 @@ it("an update reports why it was paused; history lists it with its changes, and 
     expect.stringMatching(/^ {2}TaskTemplate.ContainerSpec.Image: nginx:1.26\S* -> nginx:1.27/),
     "  TaskTemplate.ContainerSpec.StopGracePeriod: 10s -> 2s",
   ])
-  expect(stderr).toBe("To return to revisions 1 to 2: drydock service rollback --to 2 api\n")
+  expect(stderr).toBe("To return to one of revisions 1 to 2: drydock service rollback --to N api\n")
 
   expect(await run("service rollback -q --to 1 api")).toMatchObject({ exitCode: 0, stdout: "api\n" })
   expect((await run("why api")).stdout).toMatch(
@@ -88,6 +89,12 @@ it("an update reports why it was paused; history lists it with its changes, and 
     expect(JSON.stringify(JSON.parse(json))).toContain('"Revision":4')
     expect(json).not.toContain("-secret")
   }
+})
+
+it("--json escapes what a terminal would act on, and keeps the value", () => {
+  const value = { Because: "a\u001b\u007f\u009b\u202e\u2028\n\\\u009bb" }
+  expect(jsonText(value)).toMatch(/^[ -~\n]+$/)
+  expect(JSON.parse(jsonText(value))).toEqual(value)
 })
 
 it.each([["why", "web"], ["history"], ["service", "rollback", "--to", "1", "web"]])(

@@ -127,6 +127,16 @@ describe("why a task was replaced", () => {
     expect(lines[0]).toBe("s_agent.worker1 was created on worker1 because worker1 became eligible for it")
     expect(lines.at(-1)).toBe("  s_agent.worker1 was stopped because worker1 was drained")
   })
+
+  it("names a node that got a global service's task while it was joining", () => {
+    const cluster = deployed("agent: { image: nginx, deploy: { mode: global } }")
+    cluster.addHost("worker9")
+    cluster.join("worker9", "worker")
+    cluster.run("10s")
+    const created = "s_agent.worker9 was created on worker9 because worker9 became eligible for it"
+    expect(why(cluster, "s_agent.worker9")[0]).toBe(created)
+    expect(history(cluster, "s_agent")).toContain(created)
+  })
 })
 
 it("why answers under the next leader for a task and a service that were removed, and refuses an unknown name", () => {
