@@ -1,5 +1,6 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import { complete } from "../../../../core/files/work.ts"
 import { limits } from "../../../../core/limits.ts"
 import type { ServiceSpec } from "../../../../core/model/service.ts"
 import { ClusterStore } from "../../../../core/store/store.ts"
@@ -48,7 +49,7 @@ describe("the history", () => {
       const tx = store.begin(0)
       for (let i = 0; i < 999; i++)
         tx.create("services", { ...service, ID: `${term} ${i}`, Spec: { ...service.Spec, Name: `s${term}-${i}` } })
-      new HistoryRecorder(store, "leader", term).write(tx)
+      complete(new HistoryRecorder(store, "leader", term).write(tx))
       store.apply(tx.changeSet(), store.index + 1)
     }
     const last = before + 6_000
