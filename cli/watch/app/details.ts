@@ -7,7 +7,7 @@ import { elapsed } from "../title.ts"
 import { printable } from "../width.ts"
 import { bytes, cpus } from "../words.ts"
 import type { Item } from "./items.ts"
-import { taskAge, taskStyle } from "./lists.ts"
+import { taskAge, taskGlyph, taskStyle } from "./lists.ts"
 import { type Model, modelOf, reservedOn, taskName, tasksInOrder } from "./model.ts"
 import type { State } from "./state.ts"
 
@@ -91,7 +91,7 @@ function taskLine(task: Task, state: State, withNode: boolean, width: number): L
   const name = `${taskName(task, model)}${withNode && host ? ` on ${host}` : ""}`
   const right = ` ${(isLost ? "lost" : task.Status.State).padEnd(9)}`
   return [
-    span(` ${isLost ? glyphs.lost : glyphs.task[task.Status.State]} `, style),
+    span(` ${isLost ? glyphs.lost : taskGlyph(task, glyphs)} `, style),
     ...sized([span(printable(name, state.unicode))], Math.max(0, width - right.length - 11), glyphs.ellipsis),
     span(right, style),
     span(taskAge(task, state.status.now).padStart(7), faint),

@@ -1,7 +1,8 @@
 import type { Task } from "../../../core/model/task.ts"
 import { describeIncident } from "../../../nodes/manager/history/words.ts"
+import type { Glyphs } from "../glyphs.ts"
 import { type Column, listing, listRow, titleStyle, windowStart } from "../table.ts"
-import { hasEnded, hasFailed, isDesiredRunning } from "../task-counts.ts"
+import { hasEnded, hasExited, hasFailed, isDesiredRunning } from "../task-counts.ts"
 import { blank, clip, type Line, type Picture, type Style, span } from "../text.ts"
 import { clock, elapsed } from "../title.ts"
 import { printable } from "../width.ts"
@@ -32,7 +33,7 @@ function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArra
       rank: 0,
       maxWidth: 36,
       cell: ({ task, name }) => [
-        isLost(task) ? span(`${glyphs.lost} `, faint) : span(`${glyphs.task[task.Status.State]} `, taskStyle(task)),
+        isLost(task) ? span(`${glyphs.lost} `, faint) : span(`${taskGlyph(task, glyphs)} `, taskStyle(task)),
         span(clean(name)),
       ],
     },
@@ -60,7 +61,7 @@ function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArra
       rank: 2,
       optional: true,
       least: 36,
-      cell: ({ task }) => [span(clean(errorOf(task)), hasFailed(task) ? { fg: "bad" } : {})],
+      cell: ({ task }) => [span(clean(errorOf(task)), isFailure(task) ? { fg: "bad" } : {})],
     },
   ]
 }
@@ -73,8 +74,14 @@ const errorOf = ({ Status: { Failure, Err = "" } }: Task): string => {
   return describeIncident(incident).replace(/^it /, "")
 }
 
+/** Docker calls a task "complete" if it exits with 0 when it is stopped for being unhealthy. That is no success. */
+const isFailure = (task: Task): boolean => hasFailed(task) || (hasExited(task) && task.Status.Failure !== undefined)
+
+export const taskGlyph = (task: Task, glyphs: Glyphs): string =>
+  glyphs.task[hasExited(task) && isFailure(task) ? "failed" : task.Status.State]
+
 export function taskStyle(task: Task): Style {
-  if (hasFailed(task)) return { fg: "bad", bold: true }
+  if (isFailure(task)) return { fg: "bad", bold: true }
   if (hasEnded(task) || !isDesiredRunning(task)) return { fg: "faint" }
   return task.Status.State === "running" ? { fg: "good" } : { fg: "warn" }
 }

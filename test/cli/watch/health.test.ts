@@ -6,6 +6,7 @@ import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
 import { plainText } from "../../../cli/watch/text.ts"
 import { statusOf } from "../../../sim/cluster/status.ts"
 import { Cluster } from "../../../sim/index.ts"
+import { press } from "./app/screen.ts"
 
 function running(workers = 2) {
   const cluster = new Cluster({ seed: 1, managers: 3, workers })
@@ -13,8 +14,8 @@ function running(workers = 2) {
   cluster.converge()
   const { world, journal } = cluster
   const status = () => statusOf(world, journal, world.mostUpToDateManager(), { speed: 1, hostOf: () => undefined })
-  const screen = (columns = 80, rows = 24, view: "cluster" | "raft" = "cluster") =>
-    render(opening({ size: { columns, rows }, unicode: false, status: status(), view })).map(plainText)
+  const screen = (columns = 80, rows = 24, view: "cluster" | "raft" = "cluster", keys: ReadonlyArray<string> = []) =>
+    render(press(opening({ size: { columns, rows }, unicode: false, status: status(), view }), keys)).map(plainText)
   return { cluster, screen, view: () => clusterViewOf(status(), asciiGlyphs) }
 }
 
@@ -115,6 +116,7 @@ describe("the first view", () => {
     cluster.deploy({ text: `services: { app: { image: nginx, ${check} } }` }, "b")
     cluster.run("30s")
     expect(screen(160, 50).join("\n")).toMatch(/b_app +0\/1 +degraded .*failed its health check.*no database/)
+    expect(screen(160, 50, "cluster", ["right", "enter"]).join("\n")).toMatch(/! b_app.1 .*complete .*no database/)
   })
 
   it("shows a node with a problem on the first screen of a large cluster", () => {
