@@ -2,6 +2,7 @@ import { type Cause, detail_max, type FailedTask, type Incident } from "../core/
 import { type Node, nodeName } from "../core/model/node.ts"
 import type { Service } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
+import { maskSecrets } from "../core/secret-name.ts"
 import { shortened } from "../core/shown-text.ts"
 import type { Reader } from "../core/store/reader.ts"
 
@@ -26,7 +27,7 @@ export function endOf({ Status }: Task, node: Node | undefined): Incident {
   if (State === "complete" || (State === "failed" && exitCode !== 0))
     return { ...onNode("exit", node), ExitCode: exitCode }
   if (State === "failed" || State === "rejected")
-    return { ...onNode("error", node), ...(Err && { Detail: shortened(Err, detail_max) }) }
+    return { ...onNode("error", node), ...(Err && { Detail: shortened(maskSecrets(Err), detail_max) }) }
   // An agent shuts down a task that is still wanted only when its node leaves the swarm.
   if (State === "shutdown") return { ...onNode("node-down", node), Detail: "left the swarm" }
   return lossOf(node)

@@ -1,4 +1,5 @@
 import * as api from "../../client/api/index.ts"
+import { CliError } from "../../client/errors.ts"
 import { bool, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
@@ -18,6 +19,7 @@ export const command = define({
     ["drydock service rollback --to 3 web", "Return to revision 3"],
   ],
   async run(cli, { flags, args: [name = ""] }) {
+    if (flags.to === 0) throw new CliError("--to must be at least 1")
     if (flags.to === undefined) await rollBackLast(cli, name)
     else await needingHistory(api.restoreService(cli.engine, name, flags.to))
     cli.out(`${name}\n`)

@@ -1,12 +1,10 @@
 import { detail_max, type Incident } from "../../core/model/history.ts"
-import { isSecretName } from "../../core/secret-name.ts"
+import { isSecretName, maskSecrets, urlPassword } from "../../core/secret-name.ts"
 import { shortened } from "../../core/shown-text.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 
 /** Shorter values would match ordinary words and numbers. */
 const secretLength_min = 4
-
-const urlPassword = /(?<=:\/\/[^\s/:@]{0,200}:)[^\s/]{1,500}(?=@)/g
 
 /**
  * A failure with what a health check or the engine printed, on one line. A program may print its password, and the
@@ -17,8 +15,7 @@ export function failureWithDetail(type: Incident["Type"], text: string, assignme
   // The longest first: one may contain another.
   for (const secret of secretsOf(assignment).toSorted((a, b) => b.length - a.length))
     cleaned = cleaned.replaceAll(secret, "***")
-  const line = cleaned
-    .replace(urlPassword, "***")
+  const line = maskSecrets(cleaned)
     .replace(/\p{Surrogate}/gu, "\ufffd")
     .replace(/\s+/g, " ")
     .trim()

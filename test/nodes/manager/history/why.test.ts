@@ -58,6 +58,15 @@ describe("why a task was replaced", () => {
     expect(history(cluster, "s_web")).toHaveLength(2)
   })
 
+  it("hides a password that the engine quotes from the command", () => {
+    const cluster = deployed(`web: { image: busybox, command: ["nosuch --port=1 --password=hunter22"] }`, {
+      converge: false,
+    })
+    cluster.run("10s")
+    expect(why(cluster, "s_web")[1]).toContain("nosuch --port=1 --password=***")
+    expect([...why(cluster, "s_web"), ...history(cluster)].join()).not.toContain("hunter22")
+  })
+
   it("describes one of the replicas that fail in the same way", () => {
     const cluster = deployed(`web: { image: busybox, command: "false", deploy: { replicas: 6 } }`, { converge: false })
     cluster.run("18s")
