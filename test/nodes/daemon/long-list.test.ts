@@ -1,10 +1,10 @@
-import { until } from "../../support/eventually.ts"
 import { once } from "node:events"
 import { get, type IncomingMessage } from "node:http"
 import { json } from "node:stream/consumers"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { httpEngine } from "../../../client/http.ts"
 import type { ApiTask } from "../../../core/model/responses.ts"
+import { until } from "../../support/eventually.ts"
 import { LiveWorld } from "./live-world.ts"
 
 const world = new LiveWorld(1)
