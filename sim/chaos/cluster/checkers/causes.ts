@@ -1,6 +1,6 @@
 import type { Task } from "../../../../core/model/task.ts"
+import { isDesiredRunning } from "../../../../scheduler/tasks.ts"
 import type { Checker, CommittedEntry } from "../observation.ts"
-import { isWanted } from "./tasks.ts"
 
 /** Every task has its cause in the entry that creates it, and in the one that tells it to stop. */
 export class CausesRecorded implements Checker {
@@ -12,7 +12,7 @@ export class CausesRecorded implements Checker {
     for (const { table, before, after } of changes) {
       if (table !== "tasks" || after === undefined || !hasHistory(after)) continue
       if (before === undefined && after.Cause === undefined) return `task ${after.ID} was created without a cause`
-      const isStopped = before !== undefined && isWanted(before) && !isWanted(after)
+      const isStopped = before !== undefined && isDesiredRunning(before) && !isDesiredRunning(after)
       if (isStopped && after.StopCause === undefined) return `task ${after.ID} was stopped without a cause`
     }
     return undefined
