@@ -3,6 +3,7 @@
 //   npm run bench -- causes [--services 100] [--runs 3]
 
 import { parseArgs } from "node:util"
+import { complete } from "../core/files/work.ts"
 import { defaultClusterSpec, defaultPool, defaultSubnetSize } from "../core/model/cluster.ts"
 import { Random } from "../core/random.ts"
 import { decodeChangeSet, encodeChangeSet } from "../core/store/change.ts"
@@ -49,8 +50,8 @@ class Leader {
     const { store } = this
     const tx = store.begin(this.#now)
     write(tx)
-    this.#plane.turn(this.#now, tx)
-    this.#history.write(tx)
+    complete(this.#plane.turn(this.#now, tx))
+    complete(this.#history.write(tx))
     // Through JSON, as a follower gets it.
     const applied = store.apply(decodeChangeSet(encodeChangeSet(tx.changeSet())), store.index + 1)
     return applied.flatMap((one) => (one.table === "tasks" && one.after && nextStatus(store, one.after) ? one.id : []))

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { complete } from "../../../core/files/work.ts"
 import { Random } from "../../../core/random.ts"
 import { encodeChangeSet } from "../../../core/store/change.ts"
 import { hasSecondFormat } from "../../../core/store/cluster-format.ts"
@@ -44,7 +45,7 @@ function scale(store: ClusterStore, Replicas: number) {
     rollback: false,
   })
   raiseFormat(tx)
-  new HistoryRecorder(store, "leader", Replicas).write(tx)
+  complete(new HistoryRecorder(store, "leader", Replicas).write(tx))
   const changes = tx.changeSet()
   store.apply(changes, store.index + 1)
   return JSON.parse(Buffer.from(encodeChangeSet(changes)).toString()).format
