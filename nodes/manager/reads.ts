@@ -3,7 +3,7 @@ import type { Answer } from "../../core/errors.ts"
 import type { Work } from "../../core/files/work.ts"
 import { Portion, type WorkMeter } from "../../core/portion.ts"
 import type { ControlContext } from "./controlapi/context.ts"
-import { handleRequest } from "./controlapi/handle-request.ts"
+import { executeRequest } from "./controlapi/handle-request.ts"
 import { collectItems } from "./controlapi/listing.ts"
 import { isListRequest, openList } from "./controlapi/lists.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
@@ -109,7 +109,7 @@ export class Reads {
 }
 
 function* read(context: ControlContext, { request, origin }: PendingRequest): Work<Answer<unknown>> {
-  if (!isListRequest(request)) return handleRequest(context, request)
+  if (!isListRequest(request)) return yield* executeRequest(context, request)
   const list = openList(context, request)
   if (Result.isFailure(list) || (origin.type === "client" && origin.streams)) return list
   return Result.succeed(yield* collectItems(list.success))

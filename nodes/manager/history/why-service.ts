@@ -1,3 +1,4 @@
+import { each, type Work } from "../../../core/files/work.ts"
 import { isJobMode, jobSizeOf, modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
@@ -19,10 +20,10 @@ export const currentTask = (slot: ReadonlyArray<Task>): Task | undefined =>
   newestOf(slot.filter(isDesiredRunning)) ?? newestOf(slot)
 
 /** A service's state, then its tasks by cause: those with problems first, then the latest incidents. */
-export function whyService(reader: Reader, service: Service): ReadonlyArray<WhyStatement> {
-  const tasks = currentTasks(reader, service)
-  const groups = groupByCause(reader, tasks)
-  const statements = [main(summaryOf(reader, service, tasks)), ...updateOf(reader, service).map(main)]
+export function* whyService(reader: Reader, service: Service): Work<ReadonlyArray<WhyStatement>> {
+  const { tasks, serving } = yield* slotsIn(reader, service)
+  const groups = yield* groupByCause(reader, tasks)
+  const statements = [main(summaryOf(reader, service, tasks, serving)), ...updateOf(reader, service).map(main)]
   const isNew = ({ What, At }: Statement): boolean => !statements.some((said) => said.What === What && said.At === At)
   for (const group of groups.slice(0, groups_max)) {
     const [task] = group
@@ -49,33 +50,36 @@ export function whyService(reader: Reader, service: Service): ReadonlyArray<WhyS
   return isNew(deploy) ? [...statements, main(deploy)] : statements
 }
 
-function currentTasks(reader: Reader, service: Service): ReadonlyArray<Task> {
+/** The current task of each slot, and how many slots serve. During a start-first update it is the old task that serves. */
+function* slotsIn(
+  reader: Reader,
+  service: Service,
+): Work<{ readonly tasks: ReadonlyArray<Task>; readonly serving: number }> {
   const slots = new Map<string, Array<Task>>()
-  for (const task of reader.find("tasks", "service", service.ID)) {
-    if (task.DesiredState === "remove" || !isOfIteration(task, service)) continue
+  yield* each(reader.find("tasks", "service", service.ID), (task) => {
+    if (task.DesiredState === "remove" || !isOfIteration(task, service)) return
     const key = slotKey(task)
     const slot = slots.get(key)
     if (slot) slot.push(task)
     else slots.set(key, [task])
-  }
-  return [...slots.values()].flatMap((slot) => currentTask(slot) ?? []).sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0))
+  })
+  const tasks: Array<Task> = []
+  let serving = 0
+  yield* each(slots.values(), (slot) => {
+    const current = currentTask(slot)
+    if (current) tasks.push(current)
+    if (slot.some((task) => isWell(reader, task))) serving++
+  })
+  return { tasks: tasks.sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0)), serving }
 }
 
-function summaryOf(reader: Reader, service: Service, current: ReadonlyArray<Task>): Statement {
-  const { ID, Spec } = service
+function summaryOf(reader: Reader, service: Service, current: ReadonlyArray<Task>, serving: number): Statement {
+  const { Spec } = service
   const mode = modeOf(Spec)
   let wanted = current.filter((task) => isDesiredRunning(task) || abandonmentOf(reader, task).length > 0).length
   if (mode === "replicated") wanted = replicasOf(Spec)
   if (mode === "replicated-job") wanted = jobSizeOf(Spec).totalCompletions
-  // During a start-first update a slot's old task serves while its current one starts.
-  const good = isJobMode(mode)
-    ? current.filter((task) => task.Status.State === "complete").length
-    : new Set(
-        reader
-          .find("tasks", "service", ID)
-          .filter((task) => isWell(reader, task))
-          .map(slotKey),
-      ).size
+  const good = isJobMode(mode) ? current.filter((task) => task.Status.State === "complete").length : serving
   const What = `${Spec.Name} has ${good} of ${wanted} ${wanted === 1 ? "task" : "tasks"} ${isJobMode(mode) ? "complete" : "running"}`
   if (wanted === 0 && mode.startsWith("global"))
     return { What, Because: "no node is eligible for it", Level: "warning" }
@@ -96,13 +100,14 @@ function updateOf(reader: Reader, service: Service): ReadonlyArray<Statement> {
   return [{ What, ...becauseFailed(pausedBy(reader, service).Failed), Level: "warning" }]
 }
 
-function groupByCause(reader: Reader, tasks: ReadonlyArray<Task>): ReadonlyArray<ReadonlyArray<Task>> {
+function* groupByCause(reader: Reader, tasks: ReadonlyArray<Task>): Work<ReadonlyArray<ReadonlyArray<Task>>> {
   const groups = new Map<string, Array<Task>>()
   for (const task of tasks) {
     const key = groupKey(reader, task)
     const group = groups.get(key)
     if (group) group.push(task)
     else groups.set(key, [task])
+    yield
   }
   const rank = ([task]: ReadonlyArray<Task>): number => (task && isWell(reader, task) ? 1 : 0)
   const time = ([task]: ReadonlyArray<Task>): number => Date.parse(task?.CreatedAt ?? "")

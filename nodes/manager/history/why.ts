@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../../core/errors.ts"
+import type { Work } from "../../../core/files/work.ts"
 import type { HistoryEvent, HistoryRecord } from "../../../core/model/history.ts"
 import { type Node, nodeName } from "../../../core/model/node.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -20,40 +21,46 @@ type Statements = ReadonlyArray<WhyStatement>
  * GET /drydock/why/NAME. A name is that of a service or a node, a task as `docker service ps` or `docker ps` shows it,
  * or an ID or its beginning. What was removed is looked up in the history.
  */
-export function why(reader: Reader, name: string): Answer<Why> {
+export function* why(reader: Reader, name: string): Work<Answer<Why>> {
+  const [service] = byName(reader, "services", name)
   const named = [
-    ...byName(reader, "services", name).flatMap((service) => whyService(reader, service)),
+    ...(service ? yield* whyService(reader, service) : []),
     ...byName(reader, "nodes", name).flatMap((node) => whyNode(reader, node)),
   ]
   if (named.length > 0) return Result.succeed({ Statements: named })
   const slot = whySlot(reader, name)
   if (slot.length > 0) return Result.succeed({ Statements: slot })
+  // A name comes before the beginning of an ID, also if it is the name of something that was removed.
+  const removed = whyGone(reader, name, (event) => namesIn(event).includes(name))
+  if (removed.length > 0) return Result.succeed({ Statements: removed })
   // A container's name is its slot's, and its task's ID.
   const id = /\.([0-9a-z]{25})$/.exec(name)?.[1] ?? name
-  const lookups: ReadonlyArray<() => Answer<Statements>> = [
-    () => Result.map(resolve(reader, "services", id), (service) => whyService(reader, service)),
-    () => Result.map(resolve(reader, "nodes", id), (node) => whyNode(reader, node)),
-    () => Result.map(resolve(reader, "tasks", id), (task) => whyTask(reader, task)),
-  ]
-  const past = (isAbout: (event: HistoryEvent) => boolean): Statements =>
-    latest(reader, recordsAbout(reader, isAbout)).map(main)
-  // A name comes before the beginning of an ID, also if it is the name of something that was removed.
-  const removed = past((event) => namesIn(event).includes(name))
-  if (removed.length > 0) return Result.succeed({ Statements: [gone(name), ...removed] })
-  for (const lookup of lookups) {
-    const found = lookup()
-    if (Result.isSuccess(found) || found.failure.status !== 404)
-      return Result.map(found, (Statements) => ({ Statements }))
-  }
-  const byId = id.length < idLength_min ? [] : past((event) => idsIn(event).some((one) => one.startsWith(id)))
-  if (byId.length > 0) return Result.succeed({ Statements: [gone(name), ...byId] })
-  return refuse(404, `no such service, task or node: ${name}`)
+  const found = yield* whyId(reader, id)
+  if (!isNotFound(found)) return Result.map(found, (Statements) => ({ Statements }))
+  const hasId = (event: HistoryEvent): boolean => idsIn(event).some((one) => one.startsWith(id))
+  const byId = id.length < idLength_min ? [] : whyGone(reader, name, hasId)
+  return byId.length > 0 ? Result.succeed({ Statements: byId }) : refuse(404, `no such service, task or node: ${name}`)
+}
+
+/** An ambiguous ID is an error of its own, which ends the search. */
+const isNotFound = (answer: Answer<unknown>): boolean => Result.isFailure(answer) && answer.failure.status === 404
+
+function* whyId(reader: Reader, id: string): Work<Answer<Statements>> {
+  const service = resolve(reader, "services", id)
+  if (Result.isSuccess(service)) return Result.succeed(yield* whyService(reader, service.success))
+  if (!isNotFound(service)) return Result.fail(service.failure)
+  const node = Result.map(resolve(reader, "nodes", id), (found) => whyNode(reader, found))
+  return isNotFound(node) ? Result.map(resolve(reader, "tasks", id), (task) => whyTask(reader, task)) : node
+}
+
+/** The history of something that was removed. Empty if there is none. */
+function whyGone(reader: Reader, name: string, isAbout: (event: HistoryEvent) => boolean): Statements {
+  const events = latest(reader, recordsAbout(reader, isAbout)).map(main)
+  return events.length === 0 ? [] : [main({ What: `${name} does not exist any more`, Level: "info" }), ...events]
 }
 
 /** Of something that was removed. A shorter beginning would match several. */
 const idLength_min = 6
-
-const gone = (name: string): WhyStatement => main({ What: `${name} does not exist any more`, Level: "info" })
 
 function namesIn(event: HistoryEvent): ReadonlyArray<string> {
   if (event.Kind === "task") return [event.Task]

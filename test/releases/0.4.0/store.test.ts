@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs"
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
+import { complete } from "../../../core/files/work.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { listHistory } from "../../../nodes/manager/history/list.ts"
 import { why } from "../../../nodes/manager/history/why.ts"
@@ -14,7 +15,7 @@ it("a snapshot of format 2 opens whole, with its causes, revisions and history",
   const { Events, Revisions } = Result.getOrThrow(listHistory(store, { service: "s_web" }))
   expect(Revisions).toEqual([1])
   expect(Events.map(({ Kind }) => Kind)).toEqual(["deploy", "deploy", "service", "task", "task"])
-  expect(Result.getOrThrow(why(store, "s_web.1")).Statements[0]?.Cause).toEqual({
+  expect(Result.getOrThrow(complete(why(store, "s_web.1"))).Statements[0]?.Cause).toEqual({
     Type: "node-drained",
     Node: "worker2",
   })

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { expect, it } from "vitest"
+import { complete } from "../../../../core/files/work.ts"
 import type { Task } from "../../../../core/model/task.ts"
 import { why } from "../../../../nodes/manager/history/why.ts"
 import type { WhyStatement } from "../../../../nodes/protocol/history.ts"
@@ -81,7 +82,7 @@ function causesAreTrue(counts: Map<string, number>): Check<ClusterRun> {
             (one) => one.before && inSlot(one.before) && !one.before.StopCause && one.after?.StopCause,
           )
           if (!stopped?.before) continue
-          const [said] = Result.getOrThrow(why(store, task.ID)).Statements
+          const [said] = Result.getOrThrow(complete(why(store, task.ID))).Statements
           if (!said || !isInjected(said, stopped.before))
             return `${JSON.stringify(said)} is no injected fault: ${JSON.stringify(stopped.after?.Status)}`
           const type = said.Cause?.Type ?? "revision"
