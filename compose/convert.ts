@@ -36,7 +36,7 @@ export const stackNameError = (namespace: string): string | undefined =>
 const sorted = <T>(map: ReadonlyMap<string, T>): ReadonlyArray<readonly [string, T]> =>
   [...map].sort(([a], [b]) => (a < b ? -1 : 1))
 
-/** Comes before any other check: a service without a usable image stops the deployment whole. */
+/** Runs before the other checks: a service without a valid image fails the whole deployment. */
 const checkImages = (context: ConvertContext): void => {
   for (const [key, { image }] of sorted(context.config.services)) {
     const parsed = image === undefined ? Result.fail("no image specified") : parseImage(image)

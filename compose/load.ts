@@ -30,11 +30,11 @@ export interface LoadInput {
 
 export interface LoadedStack {
   readonly config: StackConfig
-  /** the files as written, for telling where something stands */
+  /** the files as written, for source locations in messages */
   readonly documents: ReadonlyArray<Document>
   /** what Docker logs while loading (`level=warning`), in the order of the files */
   readonly warnings: ReadonlyArray<string>
-  /** what deploy leaves out; `ignoredText` words it */
+  /** keys that deploy ignores; `ignoredText` formats them */
   readonly ignored: Ignored
 }
 
@@ -57,7 +57,7 @@ const parseAll = (files: ReadonlyArray<SourceFile>): Result.Result<ReadonlyArray
   return errors.length > 0 ? Result.fail(errors) : Result.succeed(documents)
 }
 
-/** Later checks go on where earlier ones failed, but what they say of a place that is known to be wrong is left out. */
+/** Adds the errors of a later check, except those at a location that already has one. */
 const withNew = (known: Errors, found: Errors): Errors => {
   const locations = new Set(known.map(({ location }) => `${location.line}:${location.column}`))
   const lines = new Set(known.map(({ location }) => location.line))
@@ -102,7 +102,7 @@ const loadDocument = (
   return errors.length > 0 ? Result.fail(errors) : Result.succeed(config)
 }
 
-/** A forbidden key is an unknown one, too: that need not be said again. */
+/** A forbidden key also fails the schema as unknown. That duplicate error is dropped. */
 const isForbidden = (error: ComposeError, forbidden: Errors): boolean =>
   forbidden.some(({ location }) => location.line === error.location.line && location.column === error.location.column)
 

@@ -41,7 +41,7 @@ export class StateMachineDriver<
     if (this.#stepping) this.#inputs.push(input)
     else if (this.#inputs.length === 0) this.#run(input)
     else {
-      // Left by a step that has thrown.
+      // A step threw and left inputs in the queue. They come first.
       this.#inputs.push(input)
       this.#run(this.#inputs.shift())
     }

@@ -65,11 +65,11 @@ export const limits = {
   /** Task statuses in one batch of an agent, and characters of their messages. */
   statusesPerBatch: 1_000,
   statusTextPerBatch: 128 * 1024,
-  /** Networks of which a node says what it knows; of others it is told all when it connects. */
+  /** Network digests in a node's registration. For further networks, the node gets all records. */
   networkDigestsPerNode: 4_000,
   /**
-   * Containers made by hand that a node may have on the cluster's networks, those of one message, and the names of each:
-   * a message has up to 0.8 MB.
+   * Standalone containers on swarm networks per node and per message, and the names of each. A message has up to 0.8
+   * MB.
    */
   attachmentsPerNode: 1_000,
   attachmentsPerBatch: 100,
@@ -79,7 +79,7 @@ export const limits = {
   /** The log of a simulated container, and that of a task, of which there are many; with 32 of overhead per line. */
   simulatedLogBytes: 10 * 1024 * 1024,
   simulatedTaskLogBytes: 512 * 1024,
-  /** Log bytes that an agent buffers for a slow reader, before it reads on from the engine. */
+  /** Log bytes that an agent buffers for a slow reader, before it stops reading from the engine. */
   gatheredLogBytes: 256 * 1024,
   /** Log bytes in one message, with 128 of overhead per line. */
   logBatchBytes: 128 * 1024,

@@ -21,8 +21,7 @@ export interface NewTaskContext {
 }
 
 /**
- * Limit on the tasks created in one cycle. A cycle is one log entry and blocks the leader, so a large service is
- * created over several cycles, each short enough for heartbeats to be on time.
+ * Limit on the tasks created in one cycle. Requests wait during a cycle, so a large service is created over several.
  */
 export class TaskBudget {
   #left: number

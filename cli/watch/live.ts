@@ -27,7 +27,7 @@ export async function liveScreen(options: StartOptions, io: ScreenIo): Promise<S
   return new LiveView(options, io, await options.status()).start()
 }
 
-/** The one place where the screen's state lives: what happens goes through the reducer, what that wants done is carried out. */
+/** Holds the screen's state. Every event goes through the reducer, and this class executes the resulting effects. */
 class LiveView {
   readonly #options: StartOptions
   readonly #io: ScreenIo
@@ -119,7 +119,7 @@ class LiveView {
       else void this.#performer?.perform(effect)
     }
     if (isResourceView(state.view) && state.past === undefined) void this.#resources?.refresh(state.view)
-    // Nothing of what was shown is left on a screen that has another size.
+    // A resize invalidates the whole screen, so redraw at once.
     if (happening.type === "resized") this.#draw()
     else if (state !== before) this.#drawSoon()
   }
@@ -222,7 +222,7 @@ function cpuSince(before: NodeJS.CpuUsage): Millis {
   return (user + system) / 1_000
 }
 
-/** Long enough for the signal to have stopped us. A process that was stopped finds its timers due when it goes on. */
+/** Long enough for the signal to stop this process. The timer then fires as soon as the process continues. */
 const stopping_ms = 100
 
 /**

@@ -32,9 +32,11 @@ export interface SwarmContext extends MigrationContext {
 /** A plan, ready to be carried out. */
 export interface Migration {
   readonly steps: ReadonlyArray<MigrationStep>
-  /** The steps after those, from which there is no way back. */
+  /** The remaining steps, which cannot be undone. */
   readonly finalSteps: ReadonlyArray<MigrationStep>
-  /** Throws if something has changed so that it would do harm to go this way. Returns the changes that the user has to confirm. */
+  /**
+   * Throws if a change since planning makes this direction unsafe. Returns the changes that the user has to confirm.
+   */
   verify(way: "forward" | "back" | "finish"): Promise<ReadonlyArray<string>>
   /** Checks the result once all steps are done, and returns a list of what is known and what is not. */
   checkResult(): Promise<string>

@@ -4,7 +4,10 @@ import { NetworkCreate } from "../../core/model/network.ts"
 
 const names = Schema.Array(Schema.String)
 
-/** A host of the old swarm. `engine` and `daemon` are addresses or docker contexts; without them, somebody types there. */
+/**
+ * A host of the old swarm. `engine` and `daemon` are addresses or docker contexts. Without them, the user runs the
+ * commands there.
+ */
 export const PlannedHost = Schema.Struct({
   name: Schema.String,
   /** In the old swarm. */
@@ -20,7 +23,10 @@ export const PlannedPort = Schema.Struct({
   protocol: Schema.Literals(["tcp", "udp"]),
   port: Schema.Number,
   target: Schema.Number,
-  /** Of a port in host mode, which old and new task cannot have at once: the port of the stand-in service that answers between them. */
+  /**
+   * For a host-mode port, which the old and new task cannot hold at once: the port of the stand-in service that bridges
+   * the gap.
+   */
   standIn: Schema.optionalKey(Schema.Number),
 })
 export type PlannedPort = typeof PlannedPort.Type
@@ -40,11 +46,11 @@ export const ServiceMove = Schema.Struct({
   /** The host of each running task. */
   hosts: names,
   ports: Schema.Array(PlannedPort),
-  /** Of the parts of its spec on which the plan rests. */
+  /** A digest of the parts of its spec that the plan depends on. */
   digest: Schema.String,
   /** Of an idle one: its tasks succeed and restart after a long delay, so it keeps its replicas. */
   isPeriodic: Schema.optionalKey(Schema.Literal(true)),
-  /** Its replicas differ by slot and have something on their hosts: the move fails unless each slot is on the same host again. */
+  /** Its replicas differ by slot and keep data on their hosts. The move fails unless each slot stays on its host. */
   keepsSlots: Schema.optionalKey(Schema.Literal(true)),
 })
 export type ServiceMove = typeof ServiceMove.Type
@@ -102,13 +108,13 @@ export const MoveRecords = Schema.Struct({
 })
 export type MoveRecords = typeof MoveRecords.Type
 
-/** What speaks against a migration, and what its user has to know. */
+/** The reasons to refuse a migration, and warnings for the user. */
 export interface Objections {
   readonly refusals: ReadonlyArray<string>
   readonly warnings: ReadonlyArray<string>
 }
 
-/** A plan as it is put to the user. */
+/** A plan as it is shown to the user. */
 export interface Proposal<P> extends Objections {
   readonly plan: P
   readonly text: string

@@ -10,13 +10,13 @@ import { portsOf, resumed, retired, standInName, withoutHostPorts, withPorts } f
 import { prepareSpecs, resumeInOldSwarm, startInNewSwarm, verifyPlugins, verifySlots } from "./start-services.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
-/** A proxy is healthy before it knows the new tasks: Traefik asks for them so often. */
+/** Traefik's polling interval. A proxy is healthy before it has discovered the new tasks. */
 const discovery_ms = 15_000
 
 /**
- * The move of a group of stacks. Undone in reverse, it is the same move in the other direction.
+ * The steps that move a group of stacks. Undoing them in reverse order moves the stacks back.
  *
- * Each step says anew who has the ports: daemons forget that when they restart.
+ * Each step sets the port handovers again, because daemons forget them when they restart.
  */
 export function stackSteps(context: SwarmContext, { stacks, services }: StackGroup): ReadonlyArray<MigrationStep> {
   const { user, clock, docker, drydock } = context
@@ -32,10 +32,10 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
   const ports = (phase: PortPhase) => handOver(context, services, phase)
   const release = () => handOver(context, [], "new")
   const oldPortsIfServed = async () => await ports((await docker.areRunning(beside)) ? "old" : "lent")
-  // Services may not get healthy before those that stop first have come.
+  // These services may not become healthy until the stop-first services have moved.
   const awaitStart = (swarm: SwarmClient, moves: ReadonlyArray<ServiceMove>) =>
     alone.length > 0 ? swarm.awaitHeadStart(moves) : swarm.awaitRunning(moves, settle_ms)
-  // That the new tasks do not run may be the very reason to go back.
+  // Continue the rollback anyway: failing new tasks may be the very reason for it.
   const despite = (error: unknown): void => {
     if (!(error instanceof CliError)) throw error
     user.err(`${error.message}. Going back all the same, with a gap on the host ports.\n`)
@@ -164,7 +164,10 @@ const standInsOf = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceMov
 
 const withStandIns = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceMove> => [...moves, ...standInsOf(moves)]
 
-/** Two writers would ruin a volume, so the engines are asked, too. Both swarms label containers alike, but for the IDs. */
+/**
+ * Waits until the engines have no container of these services, because two writers would corrupt a volume. Only the
+ * service ID distinguishes the containers of the two swarms.
+ */
 const awaitNoContainer = (
   context: SwarmContext,
   moves: ReadonlyArray<ServiceMove>,
@@ -182,10 +185,10 @@ const awaitNoContainer = (
     return undefined
   })
 
-/** A network that has just been made may need so long until all nodes know each other. */
+/** How long the nodes of a new network may take to learn of each other. */
 const examination_ms = 30_000
 
-/** Whether packets get from host to host. Health checks seldom tell, and the new swarm's UDP port may be closed. */
+/** Checks connectivity between hosts. Health checks rarely cover that, and the new swarm's UDP port may be blocked. */
 async function examineNetworks(context: SwarmContext, moves: ReadonlyArray<ServiceMove>): Promise<void> {
   const { drydock, plan } = context
   if (plan.hosts.length === 1) return

@@ -28,10 +28,10 @@ export interface ProjectInput {
   readonly paths: ReadonlyArray<string>
   /** absolute: where relative paths begin */
   readonly directory: string
-  /** the environment of the command over what `.env` has */
+  /** the command's environment, which overrides `.env` */
   readonly env: Environment
   readonly readFile: ReadFile
-  /** what was asked for with --project-name or COMPOSE_PROJECT_NAME; the file's `name` and then the folder's come after it */
+  /** from --project-name or COMPOSE_PROJECT_NAME; defaults to the file's `name`, then to the folder's */
   readonly name?: string
   readonly profiles: ReadonlyArray<string>
   /** false: `$` stays as it is */
@@ -44,7 +44,7 @@ export interface ProjectInput {
   readonly normalise?: boolean
   /** false: paths stay as they are written */
   readonly resolvePaths?: boolean
-  /** false: whether everything fits together is not checked */
+  /** false: skip the consistency checks */
   readonly consistency?: boolean
   /** only these, with what they depend on; their profiles become active */
   readonly services?: ReadonlyArray<string>
@@ -219,7 +219,7 @@ const withFilesRead = (
   return { ...project, services: new Map(services) }
 }
 
-/** The services that were asked for, and what they depend on; what is off by its profiles is on when it is named. */
+/** Selects the named services and their dependencies. Naming a service activates its profiles. */
 const withSelected = (decoded: Decoded, input: ProjectInput): Decoded => {
   const names = input.services ?? []
   if (names.length === 0) return decoded

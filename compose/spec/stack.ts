@@ -31,7 +31,7 @@ function toStack({ project, variables }: LoadedProject): StackConfig {
         return converted === undefined ? [] : [[key, converted]]
       }),
     )
-  // Names that the project gave are the stack's to give: only what the file itself named keeps its name.
+  // Drop generated names, so that the stack adds its own prefix. Explicit names are kept.
   const unnamed = <T extends { readonly name?: string }>(entry: T, key: string): T =>
     entry.name === `${project.name}_${key}` ? defined<T>({ ...entry, name: undefined }) : entry
   const files = (kind: "secrets" | "configs") =>

@@ -35,7 +35,7 @@ export class SnapshotWriter {
     this.#add(changeSetHead(formatFor(this.#changes)))
   }
 
-  /** Encodes on, about so many bytes. Returns the snapshot once it is complete. */
+  /** Encodes about `bytes` more. Returns the snapshot once it is complete. */
   write(bytes: number): Uint8Array | undefined {
     const until = this.#length + bytes
     while (this.#next < this.#changes.length) {
@@ -50,9 +50,11 @@ export class SnapshotWriter {
     return this.#bytes.subarray(0, this.#length)
   }
 
-  /** Brackets are replaced in the bytes: to cut large texts would copy them. */
+  /**
+   * Appends changes. The list's brackets are overwritten in the buffer, because slicing a large string would copy it.
+   */
   #addList(changes: ReadonlyArray<Change>): void {
-    // The first one begins where the head ends: with the bracket of both.
+    // The first list's opening bracket overwrites the identical one that ends the head.
     const isFirst = this.#bytes[this.#length - 1] === bracket
     if (isFirst) this.#length--
     const from = this.#length
@@ -109,7 +111,7 @@ export class SnapshotReader {
         this.#next = isLast ? end : end + 1
         return changes
       } catch (error) {
-        // The comma may have been one within an object: the text then ends too early, and a longer one is right.
+        // The comma may have been inside an object, which cuts the JSON short. Retry with a longer portion.
         if (isLast || !(error instanceof SyntaxError)) throw error
       }
     }

@@ -8,7 +8,10 @@ import type { LocalVolume } from "./mounts.ts"
 import type { LocalNetwork } from "./networks.ts"
 import type { InstalledPlugin } from "./plugin.ts"
 
-/** A request to a simulated engine, as plain JSON, from its agent or a client of its API. Each has one `Outcome`. IDs are the asker's choice. */
+/**
+ * A request to a simulated engine from its agent or an API client, as plain JSON. Each has one `Outcome`. The caller
+ * chooses the IDs.
+ */
 export type EngineRequest =
   /** `files`: archives (tar, base64) by path of the host, for what is mounted from there; each has its file or folder by name. */
   | {
@@ -51,16 +54,16 @@ export type EngineRequest =
       readonly directory?: string
       readonly env?: ReadonlyArray<string>
     }
-  /** Something breaks. */
+  /** Injects a fault. */
   | { readonly op: "fault"; readonly fault: EngineFault }
-  /** A client from outside asks an application in a container. */
+  /** An external client sends a request to an application in a container. */
   | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
   /** A client from outside opens a TCP connection to a container. `engine.listen` of `id` hears what it receives, and "" at the end. */
   | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
   /** It writes (bytes as latin1); "" is its half-close. */
   | { readonly op: "send"; readonly id: string; readonly data: string }
   | { readonly op: "disconnect"; readonly id: string }
-  /** Somebody types at a container or a command in it (bytes as latin1), or will not any more. */
+  /** Input for a container or an exec (bytes as latin1). `ends`: close its stdin. */
   | { readonly op: "input"; readonly id: string; readonly data: string; readonly ends?: boolean }
   | { readonly op: "resize"; readonly id: string; readonly rows: number; readonly columns: number }
   /** Unpacks an archive (tar, base64) into a folder of a container; without one, of the host. `appends`: it has the next piece of a file. */
@@ -71,10 +74,10 @@ export type EngineRequest =
       readonly archive: string
       readonly appends?: boolean
     }
-  /** `volumes`: with those that nobody named. */
+  /** `volumes`: also remove its anonymous volumes. */
   | { readonly op: "remove"; readonly containerId: string; readonly volumes?: boolean }
   | ImageRequest
-  /** Those that are installed from now on. */
+  /** Replaces the list of installed plugins. */
   | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
   | { readonly op: "create-volume"; readonly volume: LocalVolume }
   | { readonly op: "remove-volume"; readonly name: string }

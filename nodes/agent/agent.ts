@@ -31,15 +31,15 @@ import { type AgentTiming, defaultAgentTiming } from "./timing.ts"
 
 export type { AgentInput, AgentOptions, AgentOutput }
 
-/** Who waits for the answer to an engine command: a task's controller, or the agent itself. */
+/** An engine command that awaits its reply. Without a controller, the agent itself sent it. */
 interface Asked {
   readonly op: EngineOp
   readonly controller: TaskController | undefined
 }
 
 /**
- * What runs on every node: it learns from the leader what should run here, brings it about with the node's engine, and reports what became
- * of it. It remembers nothing over a crash: the engine knows its containers, the managers know its tasks.
+ * Runs on every node: receives assignments from the leader, carries them out with the node's engine, and reports task
+ * statuses. It stores nothing: after a crash it gets its containers from the engine and its tasks from the leader.
  */
 export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly nodeId: string
@@ -51,7 +51,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly #logs: LogPublisher
   readonly #attachments: AttachmentReporter
   readonly #controllers = new Map<string, TaskController>()
-  /** What each controller stood at when its status was last put into a report. */
+  /** The status that was last reported for each task. */
   readonly #noted = new Map<string, TaskStatus>()
   readonly #byContainer = new Map<string, TaskController>()
   readonly #asked = new Map<number, Asked>()
@@ -65,7 +65,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly #unapplied = new UnappliedChanges()
   readonly #drains: DrainRequests
   #leaving: LeaveNotice | undefined
-  /** What this node believes of its networks. */
+  /** This node's view of its networks. */
   readonly view = new NetworkView()
   readonly #news: ChangeDetector
   #now: Instant
@@ -123,15 +123,15 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#leaving !== undefined) return earliest(this.#leaving.nextWake(), own)
     const next = earliest(this.#connection.nextWake(), own)
     if (this.#connection.session === undefined) return next
-    // Attachments wait for the first assignments (see #flush): a wake-up for them before that would come again and again.
+    // Attachments wait for the first assignments (see #flush). Waking for them earlier would be a busy loop.
     const attachments = this.#taken > 0 ? this.#attachments.nextWake() : undefined
     const reports = earliest(this.#reports.nextWake(), earliest(attachments, this.#drains.nextWake()))
     return earliest(next, earliest(reports, this.#logs.nextWake()))
   }
 
   /**
-   * Without knowing what the engine holds, it could not tell a task that is lost from one that runs. But that the engine does not answer is
-   * something to tell: until it does, assignments are left aside, and come again.
+   * The agent needs the engine's container list to distinguish lost tasks from running ones. If the engine is down, it
+   * connects anyway to report that, and ignores assignments, which the leader resends.
    */
   get #mayConnect(): boolean {
     return (this.#found ?? this.#engine.error) !== undefined
@@ -141,12 +141,12 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return this.#connection.session
   }
 
-  /** Whom it obeys at present. */
+  /** The manager of the current session. */
   get manager(): string | undefined {
     return this.#connection.session?.manager
   }
 
-  /** What this node believes of its tasks, for observers. */
+  /** The local status of each task, for observers. */
   statuses(): ReadonlyMap<string, TaskStatus> {
     return new Map([...this.#controllers].map(([taskId, controller]) => [taskId, controller.status]))
   }
@@ -156,7 +156,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return this.#controllers.get(taskId)?.isUnhealthy === true
   }
 
-  /** The networks of the cluster that this node is on: the ingress network, and those of its tasks. */
+  /** The swarm networks that this node is on: the ingress network, and those of its tasks. */
   networks(): ReadonlyArray<Network> {
     return this.view.networks.flatMap((id) => this.view.network(id) ?? [])
   }
@@ -179,7 +179,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#found !== undefined) this.#replaceAll([])
   }
 
-  /** Goes on leaving, until there is nothing left to do. */
+  /** Continues leaving the swarm. Outputs `left` once all tasks are removed and the managers are notified. */
   #part(leaving: LeaveNotice): void {
     const to = leaving.wake(this.#now)
     if (to !== undefined) this.#send(to, { type: "leave" })
@@ -200,12 +200,12 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     const { id, manager } = session
     this.#send(manager, this.#reports.take(this.#now, id))
     for (const message of this.#logs.take(this.#now)) this.#send(manager, message)
-    // Before it knows what the managers know, it could not tell them what is gone.
+    // The first assignments list the attachments that the managers know. Without them, removals cannot be reported.
     if (this.#taken > 0) this.#send(manager, this.#attachments.take(this.#now, id))
     this.#send(manager, this.#drains.take(this.#now, id))
   }
 
-  /** The tasks that the leader may adopt, should it have given them up while this node was unreachable. */
+  /** The running tasks, which the leader may adopt if it gave them up while this node was unreachable. */
   #offer(): { readonly running?: ReadonlyArray<string> } {
     if (!this.#offersTasks) return {}
     const running = [...(this.#found?.runningTaskIds ?? [])]
@@ -221,7 +221,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   }
 
   #receive(from: Peer, message: DispatchMessage): void {
-    // Only managers may say what runs here.
+    // Only managers may assign tasks.
     if (from.role !== "manager" || !this.#mayConnect) return
     if (this.#leaving !== undefined) {
       this.#leaving.receive(from.id, message)
@@ -243,7 +243,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     }
     if (message.type === "drained" && message.session === session?.id) this.#drained(message.tasks)
     if (message.type === "logs-end" || message.type === "log-ack") this.#logs.receive(this.#now, message)
-    // Before it knows its tasks, it could not tell one that is gone from one that it has not heard of.
+    // Before the first assignments, a removed task cannot be distinguished from one that is not known yet.
     if (message.type === "logs" && this.#taken > 0) this.#logs.receive(this.#now, message)
   }
 
@@ -252,7 +252,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (next !== undefined) this.#outputs.push({ type: "know", ...next })
   }
 
-  /** Takes the next assignment message, or a complete one; any other is answered with what was taken last. */
+  /** Applies the next assignment message in sequence, or a newer complete one. Always acknowledges the last applied. */
   #take(manager: string, message: AssignmentMessage): void {
     const isNext = message.complete ? message.sequence > this.#taken : message.sequence === this.#taken + 1
     if (isNext) {
@@ -331,7 +331,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#drive(controller)
   }
 
-  /** Lets a controller go as far as it can. */
+  /** Advances a task's controller until it has to wait for the engine or a timer. */
   #drive(controller: TaskController): void {
     if (this.#controllers.get(controller.taskId) !== controller) return
     const command = controller.next(this.#now)

@@ -12,14 +12,14 @@ interface Batch {
 }
 
 /**
- * Tells the managers which containers were made by hand on the node and belong on the cluster's networks: what differs from
- * what they know. One batch is on its way at a time, until it is confirmed.
+ * Reports the node's standalone containers on swarm networks to the managers. It sends only differences, with one batch
+ * in flight at a time.
  */
 export class AttachmentReporter {
   readonly #timing: AgentTiming
-  /** Undefined until the node has said what there is: what the managers know of it stays. */
+  /** Undefined until the node has listed its attachments. Until then, the managers keep those that they have. */
   #wanted: ReadonlyMap<string, AttachmentRequest> | undefined
-  /** What the managers have been told; undefined: known from an earlier session, and perhaps not the same. */
+  /** What the managers have confirmed. Undefined value: known from an earlier session, and possibly outdated. */
   #told = new Map<string, AttachmentRequest | undefined>()
   #isDirty = false
   #batch: Batch | undefined
@@ -29,13 +29,13 @@ export class AttachmentReporter {
     this.#timing = timing
   }
 
-  /** All there are. */
+  /** Replaces the list of attachments. */
   set(requests: ReadonlyArray<AttachmentRequest>): void {
     this.#wanted = new Map(requests.map((request) => [request.id, request]))
     this.#isDirty = true
   }
 
-  /** A new session, in which the managers know of these. */
+  /** Starts a new session. `known`: the IDs of the attachments that the managers have. */
   restart(known: ReadonlyArray<string>): void {
     this.#told = new Map(known.map((id) => [id, undefined]))
     this.#isDirty = true
@@ -50,7 +50,7 @@ export class AttachmentReporter {
     for (const id of batch.drop) this.#told.delete(id)
   }
 
-  /** What is to be sent now. */
+  /** Returns the message that is due now, if any. */
   take(now: Instant, session: string): AgentMessage | undefined {
     const isNew = this.#batch === undefined
     this.#batch ??= this.#newBatch(now)

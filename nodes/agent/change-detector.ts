@@ -2,7 +2,7 @@ import type { DesiredNode, ManagerAddress } from "../protocol/dispatcher.ts"
 import type { AgentOutput } from "./io.ts"
 import type { Session } from "./session.ts"
 
-/** What the managers last said of themselves, and of what they want, so that the node is told what is new of it. */
+/** Detects changes in the list of managers and in the node's desired state, so that each is output only once. */
 export class ChangeDetector {
   #managers: ReadonlyArray<ManagerAddress>
   #wanted: DesiredNode | undefined
@@ -11,7 +11,7 @@ export class ChangeDetector {
     this.#managers = managers
   }
 
-  /** What is new since the last time. */
+  /** Returns the changes since the last call. */
   take({ managers, wanted }: Pick<Session, "managers" | "wanted">): ReadonlyArray<AgentOutput> {
     const outputs: Array<AgentOutput> = []
     if (managers !== this.#managers && !sameManagers(managers, this.#managers))

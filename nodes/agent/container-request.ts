@@ -13,17 +13,20 @@ import { expandContainerSpec } from "./template/container-spec.ts"
 import { type TemplateNode, templateContext } from "./template/context.ts"
 import { expandPayloads } from "./template/payload.ts"
 
-/** The label by which an agent knows its containers again. */
+/** The label by which an agent recognizes its containers after a restart. */
 export const taskIdLabel = "com.docker.swarm.task.id"
 export const taskNameLabel = "com.docker.swarm.task.name"
 export const serviceIdLabel = "com.docker.swarm.service.id"
 
-/** service.slot.taskID. Where there is no slot, and for slot 0, the node stands in its place. */
+/** service.slot.taskID. The node ID replaces the slot if there is none, or if it is 0. */
 export function containerName(serviceName: string, task: Pick<Task, "ID" | "Slot">, nodeId: string): string {
   return `${serviceName}.${task.Slot ? task.Slot : nodeId}.${task.ID}`
 }
 
-/** What the engine is asked to make for a task, its templates filled in. Errors: what is wrong with them. */
+/**
+ * The engine request that creates a task's container, with templates expanded. Fails for an invalid template or a
+ * missing network.
+ */
 export function containerRequest(assignment: Assignment, node: TemplateNode): Result.Result<ContainerRequest, string> {
   const { task, serviceName, ports } = assignment
   const name = containerName(serviceName, task, node.id)
@@ -75,14 +78,14 @@ export function filesError(assignment: Assignment, node: TemplateNode): string |
   return Result.isFailure(payloads) ? payloads.failure : undefined
 }
 
-/** Owners must be numbers: nothing looks names up in the image. */
+/** Owners must be numeric: user names are not looked up in the image. */
 function ownerError({ Secrets = [], Configs = [] }: ContainerSpec): string | undefined {
   const owners = [...Secrets, ...Configs].flatMap(({ File }) => (File ? [File.UID, File.GID] : []))
   const name = owners.find((owner) => !/^([+-]?\d+)?$/.test(owner))
   return name === undefined ? undefined : `strconv.Atoi: parsing ${JSON.stringify(name)}: invalid syntax`
 }
 
-/** Which of the node's generic resources it was given, a container reads in DOCKER_RESOURCE_<KIND>: names, or how many, with commas. */
+/** Passes the task's generic resources in DOCKER_RESOURCE_<KIND>, as comma-separated names or counts. */
 function withResources(spec: ContainerSpec, given: Task["GenericResources"] = []): ContainerSpec {
   if (given.length === 0) return spec
   const kinds = new Map<string, Array<string>>()

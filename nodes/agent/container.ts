@@ -12,7 +12,7 @@ export interface Container {
   readonly error?: string | undefined
   /** Undefined without a health check. */
   readonly health?: Health | undefined
-  /** The host's ports that it has got, where the engine tells. */
+  /** The host ports that it was given, if the engine reports them. */
   readonly ports?: ReadonlyArray<PortConfig> | undefined
 }
 
@@ -26,7 +26,7 @@ export const containerFrom = (found: ContainerSummary): Container => ({
   ports: found.ports,
 })
 
-/** Containers that were there when the agent started and whose tasks it has not heard of, by task ID. */
+/** Containers that existed when the agent started and are not yet matched to an assignment, by task ID. */
 export class FoundContainers {
   readonly #containers = new Map<string, ContainerSummary>()
 
@@ -45,7 +45,7 @@ export class FoundContainers {
     return this.taskIds.filter((taskId) => this.#containers.get(taskId)?.state === "running")
   }
 
-  /** The task's container, which is not among them any more. */
+  /** Removes and returns the task's container. */
   take(taskId: string): ContainerSummary | undefined {
     const container = this.#containers.get(taskId)
     this.#containers.delete(taskId)

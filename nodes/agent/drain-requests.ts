@@ -3,7 +3,7 @@ import { limits } from "../../core/limits.ts"
 import type { AgentMessage } from "../protocol/dispatcher.ts"
 import type { AgentTiming } from "./timing.ts"
 
-/** Asks the managers to say when no node sends new connections to tasks that are to end, and again until they do. */
+/** Asks the leader to confirm that no node sends new connections to stopping tasks. Repeats until it does. */
 export class DrainRequests {
   readonly #timing: AgentTiming
   readonly #tasks = new Set<string>()

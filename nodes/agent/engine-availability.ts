@@ -1,12 +1,12 @@
 import type { EngineEvent } from "../engine/engine.ts"
 import { engineError_max } from "../protocol/dispatcher.ts"
 
-/** Whether the node's engine answers. */
+/** Whether the node's engine is reachable. */
 export class EngineAvailability {
-  /** Why it does not; undefined while it does. */
+  /** Why the engine is unreachable; undefined while it is reachable. */
   error: string | undefined
 
-  /** Whether the event changed anything. The first reason tells most; later ones only vary it. */
+  /** Returns whether the availability changed. Keeps the first reason, which is the most informative. */
   heard(event: Extract<EngineEvent, { readonly type: "away" | "back" }>): boolean {
     if ((event.type === "away") === (this.error !== undefined)) return false
     this.error = event.type === "away" ? oneLine(event.reason) : undefined
@@ -14,7 +14,7 @@ export class EngineAvailability {
   }
 }
 
-/** As the managers take it. */
+/** Converts an error to the form that managers accept: short, and printable ASCII. */
 const oneLine = (text: string): string =>
   text
     .replace(/[^\x20-\x7e]+/g, " ")

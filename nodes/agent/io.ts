@@ -21,48 +21,48 @@ export type AgentInput =
   | ClockChange
   | { readonly type: "message"; readonly from: Peer; readonly message: DispatchMessage }
   | { readonly type: "engine"; readonly event: EngineEvent }
-  /** A node that may be no manager says who they are. */
+  /** A list of managers from a node that may not be a manager itself. */
   | { readonly type: "redirect"; readonly from: string; readonly redirect: ManagerRedirect }
-  /** The link to a manager is known to be broken. Never needed: silence is noticed too, only later. */
+  /** The link to a manager broke. This only speeds up failover: missed heartbeats are detected too. */
   | { readonly type: "link-down"; readonly manager: string }
-  /** The node describes itself otherwise from now on: it has a new certificate, and was told with it who the managers are. */
+  /** The node has a new certificate, and with it a new description and list of managers. */
   | {
       readonly type: "describe"
       readonly description: NodeDescription
       readonly managers: ReadonlyArray<ManagerAddress>
     }
-  /** All containers that were made by hand, or are about to be, and belong on the cluster's networks. */
+  /** All standalone containers on swarm networks, including those that are being created. */
   | { readonly type: "attachments"; readonly attachments: ReadonlyArray<AttachmentRequest> }
-  /** The nodes that do not answer this one on the cluster's networks, by ID; all others do. */
+  /** The IDs of all nodes that this one cannot reach over the swarm networks. */
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }
-  /** The host's networks are as the next `networks` output that was not confirmed yet said. */
+  /** The host has applied the oldest unconfirmed `networks` output. */
   | { readonly type: "applied" }
-  /** The node leaves its swarm: the agent removes what runs here, tells the managers, and then says `left`. */
+  /** The node leaves its swarm: the agent removes its tasks, notifies the managers, and then outputs `left`. */
   | { readonly type: "leave" }
 
 export type AgentOutput =
   | { readonly type: "send"; readonly to: string; readonly message: AgentMessage }
-  /** What changed in the networks that the node is on; `complete`: this is all there is. */
+  /** Changes to the node's networks. `complete`: they replace all earlier records. */
   | { readonly type: "networks"; readonly changes: RecordChanges; readonly complete: boolean }
   /** New connections are to avoid these nodes, and no others: see NetworkView.setUnreachable. */
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }
-  /** Of such containers, those that may not be there. */
+  /** Attachments of standalone containers that the leader refused. */
   | { readonly type: "attachments-refused"; readonly refused: ReadonlyArray<RefusedAttachment> }
   | { readonly type: "command"; readonly number: number; readonly command: EngineCommand }
-  /** What the managers want this node to be, whenever they say otherwise than before. */
+  /** The node's desired role or root certificate changed. */
   | { readonly type: "wanted"; readonly wanted: DesiredNode }
-  /** Where a manager is reached that the agent is about to ask, and has only been told of by a node that is none. */
+  /** The address of a manager that the agent is about to contact. It came from a node that is not a manager. */
   | { readonly type: "know"; readonly nodeId: string; readonly addr: string }
-  /** The swarm's managers, whenever they are others than before. */
+  /** The list of managers changed. */
   | { readonly type: "managers"; readonly managers: ReadonlyArray<ManagerAddress> }
-  /** Nothing of the swarm runs here any more, and the managers know, or cannot be told. The agent's work is over. */
+  /** The agent is finished: all tasks are removed, and the managers were notified or are unreachable. */
   | { readonly type: "left" }
   /** For observers: a session began, or ended. */
   | { readonly type: "session"; readonly manager: string; readonly session: string }
   | { readonly type: "session-over"; readonly manager: string; readonly session: string }
-  /** For observers: the engine does not answer any more, and why, or answers again. */
+  /** For observers: the engine became unreachable, or reachable again if `error` is undefined. */
   | { readonly type: "engine"; readonly error: string | undefined }
-  /** For observers: where a task stands on this node. */
+  /** For observers: a task's status changed on this node. */
   | { readonly type: "task"; readonly taskId: string; readonly status: TaskStatus }
 
 export interface AgentOptions {
@@ -70,7 +70,7 @@ export interface AgentOptions {
   readonly description: NodeDescription
   /** The address under which others reach this node. */
   readonly addr: string
-  /** "ip:port" of the node's manager, if it has or gets one. */
+  /** "ip:port" of the node's own manager, if it is or becomes one. */
   readonly managerAddr?: string
   /** The managers to try first. Later ones are learned from them. */
   readonly managers: ReadonlyArray<ManagerAddress>

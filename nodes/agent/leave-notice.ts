@@ -1,18 +1,18 @@
 import type { Instant } from "../../core/instant.ts"
 import type { DispatchMessage, ManagerAddress } from "../protocol/dispatcher.ts"
 
-/** How often the managers are told, and after how long without an answer they are left alone: they will notice the silence. */
+/** The retry interval and the timeout of the notice. After the timeout, the managers notice the missing heartbeats. */
 const repeat_ms = 500
 const patience_ms = 3_000
 
-/** How a node that leaves tells the managers, once those that lead have changed, too. */
+/** Notifies the leader that this node leaves, following redirects if the leader has changed. */
 export class LeaveNotice {
   readonly #managers: ReadonlyArray<ManagerAddress>
   readonly #patientUntil: Instant
-  /** Who leads, as far as is known. */
+  /** The last known leader. */
   #leader: string | undefined
   #nextAt: Instant | undefined
-  /** Only who was told answers. */
+  /** The managers that were notified. Replies from others are ignored. */
   readonly #told = new Set<string>()
   #turn = 0
   #ended = false
@@ -24,7 +24,7 @@ export class LeaveNotice {
     this.#patientUntil = now + patience_ms
   }
 
-  /** Whom to tell now, if anybody. */
+  /** Returns the manager to notify now, if any. */
   wake(now: Instant): string | undefined {
     if (this.#nextAt === undefined || now < this.#nextAt) return undefined
     this.#nextAt = now >= this.#patientUntil ? undefined : now + repeat_ms
@@ -42,7 +42,7 @@ export class LeaveNotice {
     else if (message.type === "redirect" && message.leader !== undefined) this.#leader = message.leader
   }
 
-  /** True once, when nobody has to be told any more. */
+  /** Returns true once, after the notice was acknowledged or has timed out. */
   end(): boolean {
     if (this.#ended || this.#nextAt !== undefined) return false
     this.#ended = true

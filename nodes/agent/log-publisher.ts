@@ -5,7 +5,7 @@ import type { LogAck, LogBatch, LogBatchMessage, LogOptions, LogOrder } from "..
 import { type LogEntry, logEntry_bytes, sizeOf } from "../protocol/log-entry.ts"
 import { LogSource } from "./log-source.ts"
 
-/** A subscription that is not repeated for so long has no reader any more. */
+/** A subscription expires if it is not renewed within this time. */
 const lease_ms: Millis = 10_000
 const resend_ms: Millis = 1_000
 
@@ -21,9 +21,9 @@ interface Subscription {
 
 /** What the publisher needs of the agent. */
 export interface LogPublisherOptions {
-  /** A name for this agent's present life among all that ever were. */
+  /** Returns a unique ID for this run of the agent, so that batch IDs are not reused after a restart. */
   readonly newLife: () => string
-  /** Gives the engine a command; its number. */
+  /** Sends a command to the engine, and returns its number. */
   readonly command: (command: EngineCommand) => number
   /** The container of a task; "none" when it has ended without one; undefined while it may still get one. */
   readonly containerOf: (taskId: string) => string | "none" | undefined
@@ -52,7 +52,7 @@ export class LogPublisher {
     source?.take(entries)
   }
 
-  /** The engine is done with a command, or has refused it. True when it was one of these. */
+  /** An engine command finished or failed. Returns whether it was a log command. */
   done(command: number): boolean {
     const source = this.#byCommand.get(command)
     if (source === undefined) return false
@@ -61,7 +61,7 @@ export class LogPublisher {
     return true
   }
 
-  /** What is to be sent now. */
+  /** Returns the messages that are due now. */
   take(now: Instant): ReadonlyArray<LogBatchMessage> {
     const messages: Array<LogBatchMessage> = []
     if (this.#subscriptions.size === 0) return messages
@@ -101,7 +101,7 @@ export class LogPublisher {
     }
   }
 
-  /** Reads on where there is room, and stops reading where there is none. */
+  /** Back pressure: stops reading from the engine when the buffer is full, and resumes when it is empty. */
   #feed(source: LogSource): void {
     if (source.bytes >= limits.gatheredLogBytes) {
       this.#stop(source.command)

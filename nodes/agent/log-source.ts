@@ -3,30 +3,33 @@ import type { EngineCommand } from "../engine/engine.ts"
 import type { LogOptions, LogPart, LogPosition } from "../protocol/log-broker.ts"
 import { type LogEntry, sizeOf } from "../protocol/log-entry.ts"
 
-/** Beyond every entry of a millisecond: where only the last lines were asked for, nobody knows how many came before them in it. */
+/**
+ * Skips all entries of a millisecond. With `tail`, it is unknown how many entries of the first millisecond were cut
+ * off.
+ */
 const wholeMillisecond = 1_000_000_000
 
-/** The log of one task on its way to one reader: from the engine into a short queue, from there in parts to the reader. */
+/** Streams one task's log to one reader: from the engine into a short queue, and from there to the reader in parts. */
 export class LogSource {
   readonly taskId: string
   readonly #options: LogOptions
-  /** Up to where the reader has confirmed it. */
+  /** The position that the reader has confirmed. */
   #read: LogPosition | undefined
-  /** Up to where the queue goes. */
+  /** The position at the end of the queue. */
   #gathered: LogPosition | undefined
   #queue: Array<LogEntry> = []
   #bytes = 0
   /** The engine command under way. */
   command: number | undefined
-  /** Entries of the first millisecond that the reader has already. */
+  /** Entries to drop after reopening the log: `since` repeats all entries of its millisecond. */
   #toSkip: LogPosition | undefined
-  /** Whether the engine was asked for the last lines only and has told none yet. */
+  /** The engine was asked for the tail of the log, and has not returned a line yet. */
   #atTail = false
-  /** The millisecond of the first of the last lines. */
+  /** The timestamp of the tail's first line. */
   #inexactAt: Instant | undefined
-  /** The engine has told all. */
+  /** The engine has returned the whole log. */
   #exhausted = false
-  /** The reader knows that nothing more comes. */
+  /** The reader has confirmed the end of the log. */
   #told = false
   #sent: { readonly part: LogPart; readonly count: number } | undefined
 
@@ -81,13 +84,13 @@ export class LogSource {
     }
   }
 
-  /** The engine has no more; or the task never had a container, and will not have one. */
+  /** Marks the end of the log: the engine has no more lines, or the task will never have a container. */
   end(): void {
     this.command = undefined
     this.#exhausted = true
   }
 
-  /** The next part of at most so many bytes, or the last one that was sent and not confirmed. */
+  /** The next part, of about `bytesMax` bytes at most. An unconfirmed part is returned again. */
   part(bytesMax: number): LogPart | undefined {
     if (this.#sent !== undefined) return this.#sent.part
     if (this.#told || (this.#queue.length === 0 && !this.#exhausted)) return undefined
@@ -107,7 +110,7 @@ export class LogSource {
     return part
   }
 
-  /** The reader has taken what was sent. */
+  /** The reader has acknowledged the last part. */
   confirm(): void {
     const sent = this.#sent
     if (sent === undefined) return
@@ -117,7 +120,7 @@ export class LogSource {
     if (sent.part.done) this.#told = true
   }
 
-  /** The reader is elsewhere: everything gathered is in vain. Returns the engine command to stop. */
+  /** Discards the queue and continues from the reader's position. Returns the engine command to stop. */
   restart(position: LogPosition | undefined): number | undefined {
     const { command } = this
     this.#read = position

@@ -6,14 +6,14 @@ import type { AgentMessage, AssignmentMessage } from "../protocol/dispatcher.ts"
 
 type Registration = Extract<AgentMessage, { readonly type: "register" }>
 
-/** With what the node knows of its networks: until the session begins, nobody tells it anything else. */
+/** Adds digests of the node's network records to a registration, so that the leader can skip unchanged networks. */
 export function withDigests(message: Registration, view: NetworkView): Registration {
   const known = [...view.byNetwork()].slice(0, limits.networkDigestsPerNode)
   if (known.length === 0) return message
   return { ...message, networks: Object.fromEntries(known.map(([id, records]) => [id, digestOf(records)])) }
 }
 
-/** What a message changes in the node's networks, with what stays of those that it calls unchanged. Undefined: nothing. */
+/** The network changes in a message, plus the known records of networks that it lists as unchanged. Undefined: none. */
 export function networkChangesIn(
   { networks = noChanges, unchanged = [], complete }: AssignmentMessage,
   view: NetworkView,
@@ -24,7 +24,7 @@ export function networkChangesIn(
   return complete || networks !== noChanges ? networks : undefined
 }
 
-/** The messages whose changes of networks the host has not applied yet. */
+/** The messages whose network changes the host has not applied yet. */
 export class UnappliedChanges {
   readonly #messages: Array<Pick<AssignmentMessage, "session" | "sequence">> = []
 
@@ -32,12 +32,15 @@ export class UnappliedChanges {
     this.#messages.push({ session, sequence })
   }
 
-  /** The host has applied the oldest. Returns its session. */
+  /** The host has applied the oldest message. Returns that message's session. */
   applied(): string | undefined {
     return this.#messages.shift()?.session
   }
 
-  /** For a confirmation within a session: the last message before the first that is not applied; empty when all are. */
+  /**
+   * The `applied` field of an acknowledgement: the sequence before the first unapplied message. Empty if all are
+   * applied.
+   */
   confirmation(session: string): { readonly applied?: number } {
     const [first] = this.#messages
     return first ? { applied: first.session === session ? first.sequence - 1 : 0 } : {}

@@ -3,8 +3,8 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 const slotOf = (containerName: string): string => containerName.slice(0, containerName.lastIndexOf("."))
 
 /**
- * Whether a task would write to a volume beside the one that it replaces. Managers do not wait for the tasks of a node that is down, and
- * when it returns, it hears at once that the old one is to end and the new one to start.
+ * Whether a task must wait because the task that it replaces may still write to the same volume. Managers do not wait
+ * for tasks on a node that is down, so a returning node gets the stop and the start at the same time.
  */
 export function waitsForPredecessor(
   { ContainerSpec }: TaskSpec,

@@ -12,7 +12,7 @@ import type { AgentOptions } from "./io.ts"
 import type { AgentTiming } from "./timing.ts"
 
 type Phase =
-  /** Until `until`, then on to a manager. */
+  /** Backing off: registers again at `until`. */
   | { readonly kind: "idle"; readonly until: Instant }
   | { readonly kind: "registering"; readonly manager: string; readonly attempt: string; readonly until: Instant }
   | {
@@ -21,7 +21,7 @@ type Phase =
       readonly session: string
       readonly period: Millis
       readonly beatAt: Instant
-      /** When silence counts as a missed answer; undefined while none is awaited. */
+      /** The deadline for the heartbeat's reply; undefined while none is expected. */
       readonly answerBy: Instant | undefined
       readonly missed: number
     }
@@ -35,35 +35,35 @@ export interface Outgoing {
   readonly message: AgentMessage
 }
 
-/** How many redirects are followed at once before a pause: two managers may each believe in the other. */
+/** Redirects to follow before backing off. Two managers may each name the other as the leader. */
 const hopsMax = 4
 
-/** How many managers an agent takes from nodes that are none: more than a swarm has. */
+/** Limit on the managers learned from nodes that are not managers. It is more than any swarm has. */
 const shownMax = 64
 
 /**
- * The agent's way to the manager that leads: it finds it, registers with it, sends heartbeats, and looks for the next one when it falls
- * silent. What it must send gathers until `take`.
+ * The agent's connection to the leader: finds it, registers, sends heartbeats, and fails over when it stops responding.
+ * Outgoing messages are buffered until `take`.
  */
 export class Session {
   readonly #options: ConnectionOptions
   #managers: ReadonlyArray<ManagerAddress>
   #description: NodeDescription
   #wanted: DesiredNode | undefined
-  /** What `session` gave last: it is asked for several times in each step. */
+  /** Caches the result of `session`, which is read several times in each step. */
   #last: { readonly id: string; readonly manager: string } | undefined
   #phase: Phase
   #hops = 0
-  /** Managers that only nodes which are none have named, since the last session. */
+  /** Managers learned only from nodes that are not managers, since the last session. */
   readonly #shown = new Set<string>()
   #failures = 0
-  /** When the present manager was first asked to register this node. */
+  /** When the current registration attempt began. */
   #askedAt: Instant = 0
-  /** How long the present manager may take to answer a heartbeat. */
+  /** The timeout for the reply to a heartbeat. */
   #patience: Millis
-  /** Why the node's engine does not answer; undefined while it does. */
+  /** Why the node's engine is unreachable; undefined while it is reachable. */
   #engineError: string | undefined
-  /** The same, as the managers were told it last. */
+  /** The engine error that was last sent to the leader. */
   #toldEngineError: string | undefined
   #outgoing: Array<Outgoing> = []
 
@@ -75,7 +75,7 @@ export class Session {
     this.#phase = { kind: "idle", until: now }
   }
 
-  /** The session and who leads it; undefined without one. */
+  /** The current session and its manager; undefined without one. */
   get session(): { readonly id: string; readonly manager: string } | undefined {
     const phase = this.#phase
     if (phase.kind !== "connected") return undefined
@@ -84,17 +84,17 @@ export class Session {
     return this.#last
   }
 
-  /** The managers as last heard of. */
+  /** The last known list of managers. */
   get managers(): ReadonlyArray<ManagerAddress> {
     return this.#managers
   }
 
-  /** What this node is to be, as last heard; undefined before the first session. */
+  /** The node's desired role and root certificate; undefined before the first session. */
   get wanted(): DesiredNode | undefined {
     return this.#wanted
   }
 
-  /** The node describes itself otherwise from now on, and was told who the managers are; they learn it at once. */
+  /** Sets a new description and list of managers, and registers again so that the leader gets the description. */
   describe(now: Instant, description: NodeDescription, managers: ReadonlyArray<ManagerAddress>): void {
     this.#description = description
     this.#managers = managers
@@ -105,7 +105,7 @@ export class Session {
     this.#register(now, isThere ? current : this.#choose(undefined))
   }
 
-  /** The managers learn at once that the engine does not answer, or does again, and with every heartbeat. */
+  /** Reports a change of the engine's availability at once. Every later heartbeat repeats it. */
   setEngineError(now: Instant, error: string | undefined): void {
     this.#engineError = error
     this.#tellEngineError(now)
@@ -130,14 +130,14 @@ export class Session {
     else {
       this.#failures++
       const next = this.#choose(phase.manager)
-      // The same try, so that an answer on its way still counts.
+      // Reuse the attempt ID for the same manager, so that a reply in flight still counts.
       this.#register(now, next, next === phase.manager ? phase.attempt : undefined)
     }
   }
 
   /**
-   * Whether this node may say this here: the manager that is asked or obeyed may, and one that is known as a manager may say that it has begun to
-   * lead. A manager's certificate alone is not enough: it outlives a demotion.
+   * Whether to accept a message from this node. The current manager may send anything, and other known managers may
+   * announce that they lead. A manager's certificate is not enough, because it stays valid after a demotion.
    */
   hears(from: string, message: DispatchMessage): boolean {
     const phase = this.#phase
@@ -146,7 +146,7 @@ export class Session {
     return isCall && this.#managers.some(({ nodeId }) => nodeId === from)
   }
 
-  /** What concerns the connection itself. True when a new session began. */
+  /** Handles messages about the session itself. Returns true when a new session began. */
   receive(now: Instant, from: string, message: DispatchMessage): boolean {
     this.#hear(from)
     switch (message.type) {
@@ -167,8 +167,8 @@ export class Session {
   }
 
   /**
-   * A node that was asked, and is no manager any more, says who they are. That is no manager's word, so nothing that was known is given up for
-   * it: whom it names is asked once, and then those from before again. Returns whom, if it was not known where that is reached.
+   * Follows a redirect from a node that is no longer a manager. That node is not trusted, so the known managers are
+   * kept: the agent tries the named one once, then returns to them. Returns the named manager if its address is new.
    */
   follow(now: Instant, from: string, { leader, managers }: ManagerRedirect): ManagerAddress | undefined {
     const phase = this.#phase
@@ -201,7 +201,7 @@ export class Session {
     const phase = this.#phase
     const { session, heartbeatPeriod: period } = message
     if (phase.kind === "connected" && phase.session === session) {
-      // Not later than it would have been: until then the manager waits by the old period.
+      // Never postpone the next heartbeat: the manager's deadline is still based on the old period.
       const beatAt = Math.min(phase.beatAt, this.#nextBeat(now, period))
       if (period !== phase.period) this.#phase = { ...phase, period, beatAt }
       this.#managers = message.managers
@@ -214,7 +214,7 @@ export class Session {
     this.#hops = 0
     this.#shown.clear()
     this.#failures = 0
-    // Over a slow path every answer takes long, and says nothing against the manager.
+    // Scale the timeout with the registration's round trip, so that a slow link does not look like a failed manager.
     const { heartbeatPatience } = this.#options.timing
     this.#patience = Math.max(heartbeatPatience, Math.min(2 * (now - this.#askedAt), period))
     const beatAt = this.#nextBeat(now, period)
@@ -229,7 +229,7 @@ export class Session {
     if (message.managers.length > 0) this.#managers = message.managers
     const current = phase.kind === "idle" ? undefined : phase.manager
     if (leader === from) {
-      // A manager that begins to lead. Who is on the way to it already need not start again.
+      // A new leader announces itself. Register with it, unless it is already the current manager.
       if (current !== from) this.#register(now, from)
     } else if (current !== from) return
     else if (leader !== undefined && this.#hops < hopsMax) {
@@ -272,7 +272,7 @@ export class Session {
     const phase = this.#phase
     if (phase.kind !== "connected" || this.#toldEngineError === this.#engineError) return
     this.#sendHeartbeat(phase)
-    // Should it be lost, it is soon sent again.
+    // Expect a reply, so that a lost heartbeat is soon sent again.
     this.#phase = { ...phase, answerBy: phase.answerBy ?? now + this.#patience }
   }
 
@@ -293,7 +293,7 @@ export class Session {
     this.#phase = { kind: "idle", until: now + this.#vary(wait) }
   }
 
-  /** Its own manager first, where the node is one; then any, but rather not the one that just failed. */
+  /** Prefers the node's own manager. Otherwise picks one at random, avoiding the one that just failed. */
   #choose(failed: string | undefined): string | undefined {
     const { nodeId, random } = this.#options
     const managers = this.#managers.map((manager) => manager.nodeId)

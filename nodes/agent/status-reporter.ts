@@ -12,13 +12,16 @@ interface Batch {
   patience: Millis
 }
 
-/** The statuses that the managers may not have yet, the newest of each task. One batch is on its way at a time, until it is confirmed. */
+/**
+ * Reports the latest status of each task to the leader. One batch is in flight at a time, and is resent until
+ * confirmed.
+ */
 export class StatusReporter {
   readonly #timing: AgentTiming
   readonly #news = new Map<string, TaskStatus>()
   #batch: Batch | undefined
   #number = 0
-  /** When the next batch may go. The first after a rest goes at once. */
+  /** The earliest time for the next batch. After an idle period, a batch is sent at once. */
   #nextAt: Instant = 0
 
   constructor(timing: AgentTiming) {
@@ -33,7 +36,7 @@ export class StatusReporter {
     this.#news.delete(taskId)
   }
 
-  /** A new session: what was on its way is lost. */
+  /** Starts a new session. The batch in flight is dropped, and its statuses are sent again. */
   restart(): void {
     this.#batch = undefined
     this.#nextAt = 0
@@ -46,7 +49,7 @@ export class StatusReporter {
     for (const { taskId, status } of sent.reports) if (this.#news.get(taskId) === status) this.#news.delete(taskId)
   }
 
-  /** What is to be sent now. */
+  /** Returns the message that is due now, if any. */
   take(now: Instant, session: string): AgentMessage | undefined {
     const batch = this.#batch ?? this.#newBatch(now)
     if (batch === undefined) return undefined
@@ -78,7 +81,7 @@ export class StatusReporter {
   }
 }
 
-/** An engine's error may be of any length: the managers take so much of it. */
+/** Truncates a status to the length that managers accept. An engine's error can have any length. */
 function fitting(status: TaskStatus): TaskStatus {
   const { Err = "", Message = "" } = status
   if (Err.length <= statusText_max && Message.length <= statusText_max) return status

@@ -27,14 +27,14 @@ import type { AgentTiming } from "./timing.ts"
 export interface ControllerOptions {
   readonly node: TemplateNode
   readonly timing: AgentTiming
-  /** Whether a task waits with its end until the managers say that it is drained. */
+  /** Whether stopping a task waits for the leader to confirm that its connections are drained. */
   readonly asksForDrain: boolean
   readonly controllers: ReadonlyMap<string, TaskController>
 }
 
 /**
- * Brings one task from what it is to what it should be, one engine command at a time. Its state only moves forward; what ends it before its
- * start rejects it, what ends it later fails it (swarmkit agent/exec/controller.go, Do).
+ * Drives one task to its desired state, one engine command at a time. The state only moves forward. An error before the
+ * start makes the task `rejected`, and a later one `failed` (swarmkit agent/exec/controller.go, Do).
  */
 export class TaskController {
   readonly taskId: string
@@ -47,12 +47,12 @@ export class TaskController {
   #pulled = false
   /** Why the pull failed. That matters only if the engine does not have the image already. */
   #pullError: string | undefined
-  /** Why the task ends, where that is more than Docker's error says. */
+  /** Why the task failed, if more is known than Docker's error message says. */
   #failure: Incident | undefined
-  /** The name is taken: by a container of this very task, made before the agent lost its memory. */
+  /** Creating the container hit a name conflict, probably with this task's own container from before a restart. */
   #nameTaken = false
   #removing = false
-  /** When the stop signal may be sent, once it is known that it must. */
+  /** The earliest time for the stop signal. Set once the container has to stop. */
   #stopAt: Instant | undefined
   #isDrained = false
   #retryAt: Instant | undefined
@@ -78,7 +78,7 @@ export class TaskController {
     return controller
   }
 
-  /** For a container whose task is no business of this node any more. */
+  /** For a container whose task is no longer assigned to this node. The controller removes it. */
   static leftover(options: ControllerOptions, now: Instant, taskId: string, found: ContainerSummary): TaskController {
     const status: TaskStatus = { Timestamp: toRfc3339(now), State: "remove" }
     const controller = new TaskController(options, taskId, status, containerFrom(found))
@@ -86,7 +86,7 @@ export class TaskController {
     return controller
   }
 
-  /** Where the task stands, as it is to be reported. */
+  /** The status to report. */
   get status(): TaskStatus {
     return this.#status
   }
@@ -95,7 +95,7 @@ export class TaskController {
     return this.#container?.id
   }
 
-  /** Its container, once that has run; "none": there will be none. */
+  /** The container's ID once it has started; "none" if the task ended without that. */
   get containerForLogs(): string | undefined {
     const { id, state } = this.#container ?? {}
     if (id !== undefined && state !== "created") return id
@@ -111,18 +111,18 @@ export class TaskController {
     return this.#removing
   }
 
-  /** Nothing is left of it. */
+  /** Whether the removal is complete. */
   get isGone(): boolean {
     return this.#removing && this.#busy === undefined && this.#container === undefined && !this.#nameTaken
   }
 
-  /** It is to end, and other nodes may still send it new connections. */
+  /** Whether the task waits to stop because other nodes may still send it new connections. */
   get isDraining(): boolean {
     const isWaiting = this.#stopAt !== undefined && this.#container?.state === "running"
     return isWaiting && !this.#isDrained && this.#isOnOverlay && this.#options.asksForDrain
   }
 
-  /** The name of its container, while that is to end and still runs. */
+  /** The container's name, while it should stop but still runs. */
   get ending(): string | undefined {
     return this.#shouldStop && this.#container?.state === "running" ? this.#container.name : undefined
   }
@@ -138,7 +138,7 @@ export class TaskController {
 
   assign(assignment: Assignment): void {
     this.#assignment = assignment
-    // A pull changes nothing that would have to be undone; nobody waits for it.
+    // A pull leaves nothing to undo, so a stopping task does not wait for it.
     if (this.#busy === "pull" && this.#shouldStop) this.#busy = undefined
   }
 
@@ -191,7 +191,7 @@ export class TaskController {
     const gone = isNoSuchContainer(error)
     switch (op) {
       case "pull":
-        // Whoever has the image runs without a registry.
+        // Continue anyway: the image may be present locally.
         this.#pulled = true
         this.#pullError = error
         break
@@ -208,19 +208,22 @@ export class TaskController {
       case "list":
         if (gone) this.#container = undefined
         else this.#retryAt = now + this.#options.timing.engineRetry
-        // Somebody may have started it again: it is stopped before the next try.
+        // The container may have been started again, so stop it before the next attempt.
         if (op === "remove") this.#setContainer({ state: "running" })
     }
   }
 
-  /** `wasEngineDown`: the engine reports what happened while it did not answer. */
+  /** `wasEngineDown`: the container exited while the engine was unreachable. */
   exited({ exitCode, error, outOfMemory }: Extract<EngineEvent, { type: "exited" }>, wasEngineDown: boolean): void {
     this.#setContainer({ state: "exited", pid: 0, exitCode, error })
     if (outOfMemory) this.#failure ??= { Type: "out-of-memory" }
     else if (wasEngineDown) this.#failure ??= { Type: "engine-down" }
   }
 
-  /** Its container has ended, and the engine cannot say how. Where that makes no difference, nobody waits for it. */
+  /**
+   * The container exited while the engine is down, so its exit code is unknown. If the task would be restarted whatever
+   * the code, it fails now instead of waiting for the engine.
+   */
   vanished(now: Instant): void {
     const { task, spec } = this.#needAssignment()
     const isStartedAgain = task.JobIteration === undefined && (spec.RestartPolicy?.Condition ?? "any") === "any"
@@ -235,7 +238,7 @@ export class TaskController {
   }
 
   health(health: Health): void {
-    // Once unhealthy it is on its way out.
+    // An unhealthy container is being stopped, so later results are ignored.
     if (this.#container?.health !== "unhealthy") this.#setContainer({ health })
     if (this.isUnhealthy) this.#failure ??= { Type: "unhealthy" }
   }
@@ -256,7 +259,7 @@ export class TaskController {
     }
   }
 
-  /** One step: a new status, or a command, or nothing when the task is where it should be. */
+  /** Takes one step: changes the status, returns a command, or does nothing if the task has to wait. */
   #step(now: Instant): EngineCommand | undefined {
     const container = this.#container
     const running = container?.state === "running"
@@ -284,7 +287,7 @@ export class TaskController {
     const { Image: image = "", PullOptions } = assignment.spec.ContainerSpec ?? {}
     const auth = PullOptions?.RegistryAuth
     if (!this.#pulled) return { op: "pull", image, ...(auth ? { auth } : {}) }
-    // Swarm makes a container all the same, and finds out when it starts it.
+    // Swarm reports errors of secrets and configs only when it starts the container, so they are deferred until then.
     if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")
     const request = containerRequest(assignment, this.#options.node)
     return Result.isSuccess(request) ? { op: "create", container: request.success } : this.#fail(now, request.failure)
@@ -310,7 +313,7 @@ export class TaskController {
     return this.#container.health === "unhealthy" ? this.#stop(now) : undefined
   }
 
-  /** The container does not run any more, though it should. */
+  /** Ends the task because its container has exited or is missing. */
   #ended(now: Instant): undefined {
     const container = this.#container
     if (container === undefined) return this.#fail(now, `No such container: ${this.#name}`)
@@ -322,7 +325,7 @@ export class TaskController {
     return this.#fail(now, `task: non-zero exit (${container.exitCode})${cause ? `: ${cause}` : ""}`)
   }
 
-  /** The container that had been started may be gone, or have ended, while nobody was there to see it. */
+  /** Ends the task if its container exited or was removed while the agent was down. */
   #acceptLoss(now: Instant): void {
     const { State } = this.#status
     const state = this.#container?.state

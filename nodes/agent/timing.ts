@@ -1,29 +1,35 @@
 import type { Millis } from "../../core/instant.ts"
 
-/** How patient an agent is. */
+/** An agent's timeouts and retry intervals. */
 export interface AgentTiming {
-  /** Between taking a task off the overlay networks and its stop signal, so that the others have stopped sending to it. */
+  /**
+   * Delay between removing a task from the overlay networks and its stop signal, so that other nodes stop sending to
+   * it.
+   */
   readonly gossipDelay: Millis
-  /** How long a task waits for more than that, until the managers say that every node has stopped. */
+  /** How much longer a task waits for the leader to confirm that its connections are drained. */
   readonly drainPatience: Millis
-  /** How long a manager may take to answer a heartbeat, at least, before it is asked again, and then given up. */
+  /** Minimum timeout for a heartbeat's reply. After two timeouts in a row, the agent tries another manager. */
   readonly heartbeatPatience: Millis
-  /** How long a manager may take to answer a registration; doubled with each try, up to the longest. */
+  /** Timeout of a registration. It doubles with each attempt, up to the maximum. */
   readonly registerPatience: Millis
   readonly registerPatienceMax: Millis
-  /** How long to wait when no manager knows a leader; doubled with each try, up to the longest. Each wait is varied by half. */
+  /** Backoff while no leader is known. It doubles with each attempt, up to the maximum, with 25 % of jitter. */
   readonly retry: Millis
   readonly retryMax: Millis
-  /** Between one batch of status reports and the next, at least: what becomes of many tasks at a time is written together. */
+  /** Minimum interval between batches of status reports, so that the changes of many tasks are committed together. */
   readonly gather: Millis
-  /** How long status reports may stay unconfirmed before they are sent again; doubled up to the longest. */
+  /** Delay before unconfirmed reports are resent. It doubles each time, up to the maximum. */
   readonly resend: Millis
   readonly resendMax: Millis
-  /** How long to leave the engine alone after it failed to do what must be done. */
+  /** Delay before a failed engine command is retried. */
   readonly engineRetry: Millis
 }
 
-/** The gossip delay is Swarm's (daemon/cluster/executor/container/controller.go), and so is gathering for 100 ms, which its dispatcher does. */
+/**
+ * `gossipDelay` is Swarm's (daemon/cluster/executor/container/controller.go). Swarm's dispatcher also batches for 100
+ * ms.
+ */
 export const defaultAgentTiming: AgentTiming = {
   gossipDelay: 2_000,
   drainPatience: 20_000,

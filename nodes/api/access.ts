@@ -2,8 +2,8 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import { parseAddress } from "../../core/ip.ts"
 
 /**
- * Why a request is not from a client that may be served. The API has no passwords and listens on loopback; web pages in this host's
- * browser must not reach it, neither directly (they send an Origin) nor by a name of their own that leads here (a foreign Host).
+ * Refuses requests from web pages. The API has no authentication and listens on loopback, so a page in the host's
+ * browser must reach it neither directly (it sends an Origin) nor by DNS rebinding (it sends a foreign Host).
  */
 export function accessError(
   headers: Readonly<Record<string, string | undefined>>,
@@ -19,7 +19,7 @@ export function accessError(
 const isOwn = (host: string): boolean =>
   parseAddress(host) !== undefined || host === "localhost" || host.endsWith(".localhost")
 
-/** A Host header without its port; brackets of an IPv6 address come off. */
+/** A Host header without its port, and without the brackets of an IPv6 address. */
 function hostname(header: string): string {
   const bracketed = /^\[([^\]]*)\](?::\d+)?$/.exec(header)
   return (bracketed ? (bracketed[1] ?? "") : header.replace(/:\d+$/, "")).toLowerCase()

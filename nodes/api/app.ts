@@ -35,9 +35,9 @@ export interface AppOptions {
   readonly gateway: Gateway
   readonly simulation: Simulation | undefined
   readonly hosts: ReadonlyArray<string>
-  /** Why a request is not served, beside its headers. `source`: the platform's own object for it. */
+  /** An additional access check. `source`: the platform's own request object. */
   readonly refused?: (source: object) => ApiError | undefined
-  /** Routes that stand in for those of the same method and path: where a real engine has a say, too. */
+  /** Routes that replace those with the same method and path, such as those that also query a real engine. */
   readonly instead?: ReadonlyArray<Route>
 }
 
@@ -56,7 +56,7 @@ export const makeApp = Effect.fnUntraced(function* (options: AppOptions) {
     const { apiVersion: highest = apiVersion, minApiVersion: lowest } = options.gateway.local()
     const wrong = version === undefined ? undefined : versionError(version, highest, lowest)
     if (wrong) return isTooOld(version ?? "") ? plain(`${wrong.message}\n`, wrong.status) : failure(wrong)
-    // The router would answer HEAD like GET; an engine knows HEAD only where it is a route.
+    // The router would treat HEAD like GET, but Docker supports HEAD only on these routes.
     if (request.method === "HEAD" && !/^\/(_ping|containers\/[^/]+\/archive)/.test(url)) return pageNotFound
     return yield* routed.pipe(
       Effect.provideService(HttpServerRequest, request.modify({ url })),
@@ -66,7 +66,7 @@ export const makeApp = Effect.fnUntraced(function* (options: AppOptions) {
   return Effect.map(limited(app), (response) => withEngineHeaders(response, options.gateway.local()))
 })
 
-/** `/services/` is no service, and a name may be as long as names can get; longer ones are no page. */
+/** Paths must match exactly: `/services/` is not `/services`. Overlong parameters get a 404. */
 const exactly = { ignoreTrailingSlash: false, ignoreDuplicateSlashes: false, maxParamLength: 1_000 }
 
 const limited = (app: App): App => Effect.provideService(app, MaxBodySize, ByteSize.bytes(limits.requestBodyBytes))
@@ -77,7 +77,7 @@ const routes = (options: AppOptions): ReadonlyArray<Route> => {
   return [...ownRoutes(options).filter(({ method, path }) => !replaced.has(`${method} ${path}`)), ...instead]
 }
 
-/** All routes, of a cluster with these parts. */
+/** All routes that this gateway and simulation support. */
 export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Route> => [
   ...pingRoutes(gateway),
   ...versionRoutes(gateway),
@@ -99,7 +99,7 @@ export const ownRoutes = ({ gateway, simulation }: AppOptions): ReadonlyArray<Ro
   ...(simulation ? drydockRoutes(simulation) : gateway.status ? statusRoutes(gateway.status, gateway.nodes) : []),
 ]
 
-/** No route, or a defect: the one is the client's business, the other is logged and told as 500. */
+/** An unknown route gets a 404. Any other failure is a bug: it is logged, and the client gets a 500. */
 function fallback(cause: Cause.Cause<unknown>): Effect.Effect<HttpServerResponse> {
   const error = Cause.squash(cause)
   if (error instanceof HttpServerError && error.reason._tag === "RouteNotFound") return Effect.succeed(pageNotFound)

@@ -16,7 +16,7 @@ import type { ClusterUsage, ContainerUsage } from "../protocol/usage.ts"
 import type { Route } from "./route.ts"
 import type { SwarmBackend } from "./swarm-backend.ts"
 
-/** A network that one engine has for itself: bridge, host, none, docker_gwbridge. */
+/** A network that is local to one engine, such as bridge, host, none or docker_gwbridge. */
 export interface LocalNetwork {
   readonly Name: string
   /** 64 hexadecimal digits. */
@@ -26,7 +26,7 @@ export interface LocalNetwork {
   /** RFC 3339. */
   readonly Created?: string
   readonly IPAM?: Ipam
-  /** Somebody chose its addresses, and not the engine. */
+  /** The user chose its subnet, not the engine. */
   readonly HasOwnSubnet?: boolean
   readonly EnableIPv6?: boolean
   readonly Internal?: boolean
@@ -37,7 +37,7 @@ export interface LocalNetwork {
   readonly Labels?: Readonly<Record<string, string>>
 }
 
-/** A running container's place on a local network. */
+/** A running container's endpoint on a local network. */
 export interface LocalEndpoint {
   readonly Name: string
   readonly EndpointID: string
@@ -46,7 +46,7 @@ export interface LocalEndpoint {
   readonly IPv6Address: string
 }
 
-/** An engine in this process. It brings its own routes; /networks it shares with the swarm. */
+/** An engine in this process. It adds its own routes, and shares /networks with the swarm. */
 export interface EmbeddedEngine {
   readonly routes: (gateway: Gateway) => ReadonlyArray<Route>
   /** By container ID. */
@@ -55,7 +55,7 @@ export interface EmbeddedEngine {
   readonly removeNetwork: (network: LocalNetwork) => Effect.Effect<void, ApiError>
 }
 
-/** The host behind an API server, as it knows itself without asking the cluster. */
+/** What an API server knows about its host without querying the cluster. */
 export interface LocalView {
   readonly nodeId: string
   readonly hostname: string
@@ -65,14 +65,14 @@ export interface LocalView {
   readonly swarm: "inactive" | "pending" | "active" | "error" | "locked"
   /** ControlAvailable of GET /info: whether this machine is a manager. */
   readonly manager: boolean
-  /** What keeps it from the cluster, in Docker's words. */
+  /** Why the host cannot reach the cluster, in Docker's wording. */
   readonly error?: string
   /** The managers that it knows of; Addr is ip:port. */
   readonly managers: ReadonlyArray<{ readonly NodeID: string; readonly Addr: string }>
-  /** What it has to say of the cluster, for people. */
+  /** Warnings about the cluster, for users. */
   readonly warnings?: ReadonlyArray<string>
   readonly engineVersion: string
-  /** The highest API level that it offers; absent: the highest that is known here. */
+  /** The highest API version that it offers; `apiVersion` of protocol-version.ts if absent. */
   readonly apiVersion?: string
   readonly minApiVersion?: string
   readonly cpus: number
@@ -80,23 +80,23 @@ export interface LocalView {
   readonly containers: { readonly running: number; readonly paused: number; readonly stopped: number }
   readonly images: number
   readonly networks: ReadonlyArray<LocalNetwork>
-  /** Networks of the swarm that this machine is on: shown where it cannot ask the cluster. */
+  /** The swarm networks that this host is on. They are listed when it cannot query the cluster. */
   readonly joinedNetworks: ReadonlyArray<Network>
-  /** What it knows of these. */
+  /** The records of these networks. */
   readonly networkView?: NetworkView
   /** The host's clock. */
   readonly now: Instant
 }
 
-/** What a simulated cluster has of the folders of the host that it runs on. */
+/** A simulated cluster's use of the real host's folders. */
 export interface HostFolders {
-  /** A container has one, or had. */
+  /** A container has mounted one, now or earlier. */
   areMounted: boolean
   /** Another user has made something in the cluster, so builds get none of its owner's npm packages. */
   hasGuests?: boolean
 }
 
-/** Marks the requests of those who may not mount folders of this machine. A client that sends it itself only says so of itself. */
+/** Marks requests of clients that may not mount host folders. A client that sends it only restricts itself. */
 export const guestHeader = "x-drydock-guest"
 
 /** A manager's access to the engines of all nodes. Nothing of it goes through the Raft log. */
@@ -113,29 +113,29 @@ export interface NodeAccess {
   ) => Effect.Effect<ReadonlyArray<ContainerUsage>, ApiError>
 }
 
-/** What one API server stands before: its host, and through it the cluster. */
+/** The backend of one API server: its host, and through it the cluster. */
 export class ClusterBackend extends Context.Service<
   ClusterBackend,
   {
-    /** Answered by the cluster: the body of the HTTP answer, null where there is none. */
+    /** Sends a request to the cluster. Returns the body of the HTTP response, or null if it has none. */
     readonly request: (request: ControlRequest) => Effect.Effect<unknown, ApiError>
     /** Streams a list to the client. Absent: lists are answered whole, as `request` gives them. */
     readonly list?: (request: ListRequest) => Effect.Effect<HttpServerResponse, ApiError>
     readonly local: () => LocalView
-    /** The engine's own networks, as far as these IDs or names may mean one. Absent: those of `local` are up to date. */
+    /** The engine's local networks that match these IDs or names. Absent: those of `local` are up to date. */
     readonly localNetworks?: (targets: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<LocalNetwork>>
-    /** A simulated engine. Absent: the host's engine is a real one and answers for itself, elsewhere. */
+    /** A simulated engine. Absent: the host has a real engine, which serves its own routes. */
     readonly engine?: EmbeddedEngine
     /** Absent: nothing is mounted from outside. */
     readonly hostFolders?: HostFolders
-    /** What happened here and in the cluster. */
+    /** The events of this host and of the cluster. */
     readonly events: EventLog
-    /** The logs of tasks, wherever they run; an error ends them. Whoever takes slowly slows down who writes. */
+    /** The logs of tasks on any node. An error ends the stream, and a slow reader applies back pressure. */
     readonly logs: (selector: LogSelector, options: LogOptions) => Stream.Stream<LogLines, ApiError>
     readonly swarm: SwarmBackend
     /**
-     * The cluster as this manager knows it; a simulation shows its own instead. Absent: nobody shows it.
-     * `withSaid`: with its last messages, and what its entries are about.
+     * This manager's view of the cluster; a simulation serves its own instead. Absent: there is no status route.
+     * `withSaid`: include the latest messages and summaries of log entries.
      */
     readonly status?: (withSaid?: boolean) => Effect.Effect<ClusterStatus, ApiError>
     /** Absent: this is a bare engine. */
@@ -155,11 +155,11 @@ export interface SimulatedHost {
   readonly State: "running" | "crashed"
   readonly Port?: number
   readonly Leader?: boolean
-  /** Its IP address among the hosts: what `docker swarm join` takes. */
+  /** Its IP address in the simulated network, as `docker swarm join` takes it. */
   readonly Address?: string
 }
 
-/** What a new host has. NanoCPUs: 1e9 is one CPU; labels are its engine's. */
+/** The resources of a new host. NanoCPUs: 1e9 is one CPU. `labels` are engine labels. */
 export interface NewSimulatedHost {
   readonly name: string
   readonly NanoCPUs?: number
@@ -173,11 +173,11 @@ export interface SimulatedTime {
   readonly Started: Instant
   readonly Seed: string
   readonly Paused: boolean
-  /** Times the wall clock's; 0 while paused. */
+  /** A multiple of wall-clock speed; 0 while paused. */
   readonly Speed: number
 }
 
-/** Which moment of a simulated cluster's past is meant: by its clock, or by how many events had happened. */
+/** A moment in a simulated cluster's past, as a time or as a number of events. */
 export type PastMoment = { readonly at: Instant } | { readonly event: number }
 
 /** A simulated cluster as it was. Event: how many events had happened; End: the present. */
@@ -188,14 +188,14 @@ export interface SimulatedPast {
   readonly Status: ClusterStatus
 }
 
-/** What is to become of the clock. Step: milliseconds, or the next event, whenever that is. */
+/** A change of the simulated clock. `step`: advance by milliseconds, or to the next event. */
 export interface TimeChange {
   readonly paused?: boolean
   readonly speed?: number
   readonly step?: Millis | "event"
 }
 
-/** The hands that one has in a simulated cluster, and no Docker client knows of: /drydock/*. */
+/** Fault injection and time control (/drydock/*). Only simulated clusters serve these routes. */
 export class SimulationBackend extends Context.Service<
   SimulationBackend,
   {
@@ -203,24 +203,24 @@ export class SimulationBackend extends Context.Service<
     /** As the manager of `status` would report it. */
     readonly usage: () => ClusterUsage
     readonly machines: () => ReadonlyArray<SimulatedHost>
-    /** Takes its power away. */
+    /** Cuts the host's power. */
     readonly crash: (name: string) => Effect.Effect<void, ApiError>
-    /** Shuts it down in good order: if its manager leads, another one takes over first. */
+    /** Shuts the host down cleanly. A leader transfers its leadership first. */
     readonly stop: (name: string) => Effect.Effect<void, ApiError>
     readonly start: (name: string) => Effect.Effect<void, ApiError>
     /** A new host, which belongs to no swarm yet. */
     readonly create: (machine: NewSimulatedHost) => Effect.Effect<SimulatedHost, ApiError>
-    /** Takes a host away for good, its power first. */
+    /** Crashes a host and removes it permanently. */
     readonly remove: (name: string) => Effect.Effect<void, ApiError>
-    /** The link between two hosts, or, without a second, all links of the first. */
+    /** Cuts the link between two hosts, or all links of `a` if `b` is absent. */
     readonly cut: (a: string, b?: string) => Effect.Effect<void, ApiError>
     readonly heal: () => Effect.Effect<void, ApiError>
-    /** Breaks something in a host: in one container, by its name or ID, or in all that run there. Errors: 400 for an unknown fault. */
+    /** Injects a fault into one container, by name or ID, or into all on the host. Errors: 400 for an unknown fault. */
     readonly fail: (name: string, fault: string, container?: string) => Effect.Effect<void, ApiError>
     readonly time: () => SimulatedTime
-    /** Lets time stand still, go on, go faster or slower, or, while it stands still, one step on. */
+    /** Pauses, resumes or steps the clock, or changes its speed. */
     readonly setTime: (change: TimeChange) => Effect.Effect<SimulatedTime, ApiError>
-    /** The cluster as it was then. Errors: 400 for what has not been, 410 for what is no longer known. */
+    /** The cluster at an earlier moment. Errors: 400 if there was no such moment, 410 if it is no longer recorded. */
     readonly past: (moment: PastMoment) => Effect.Effect<SimulatedPast, ApiError>
   }
 >()("drydock/nodes/api/SimulationBackend") {}

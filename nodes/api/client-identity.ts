@@ -12,7 +12,7 @@ interface ClientSocket {
   getPeerCertificate?(): { readonly subject?: { readonly CN?: string | ReadonlyArray<string> } }
 }
 
-/** What a request shows of its sender. */
+/** Identifies the sender of a request. */
 export function clientOf({ source, headers }: HttpServerRequest): Client {
   const { socket }: { readonly socket?: ClientSocket | null } = source
   const name = socket?.authorized ? socket.getPeerCertificate?.().subject?.CN : undefined

@@ -5,8 +5,9 @@ import { TLSSocket } from "node:tls"
 type Upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => void
 
 /**
- * Takes a server's requests to leave HTTP. `taken` says which are granted; from the others the wish is taken away and they are served like any
- * request, body and all: some clients offer HTTP/2 with whatever they ask. A connection whose last answer goes on is left to it first.
+ * Handles a server's HTTP upgrade requests. Those that `taken` accepts go to `upgrade`. The others lose their upgrade
+ * headers and are served normally, because some clients offer HTTP/2 with every request. If an earlier response on the
+ * connection is still being written, it finishes first.
  */
 export function onUpgrade(server: Server, taken: (request: IncomingMessage) => boolean, upgrade: Upgrade): void {
   const answers = new WeakMap<Duplex, ServerResponse>()

@@ -8,7 +8,7 @@ import type { Gateway, LocalView } from "./backend.ts"
 import { json } from "./reply.ts"
 import type { Call } from "./route.ts"
 
-/** Asks the cluster, which only a manager can. Errors: 503 on any other host, and whatever the cluster answers. */
+/** Sends a request to the cluster. Errors: 503 if this host is not a manager, and the cluster's own errors. */
 export const ask = (gateway: Gateway, request: ControlRequest): Effect.Effect<unknown, ApiError> =>
   Effect.suspend(() => {
     const error = noManager(gateway.local())
@@ -26,7 +26,7 @@ export const list = (gateway: Gateway, request: ListRequest): Effect.Effect<Http
 /** The sender of a request, for the history. */
 export const actorOf = (gateway: Gateway, call: Call): Actor => ({ Via: gateway.local().hostname, ...call.client() })
 
-/** Why this host cannot speak for the cluster (moby daemon/cluster/errors.go). */
+/** The error for a host that is not a working manager (moby daemon/cluster/errors.go). */
 export function noManager(local: LocalView): ApiError | undefined {
   if (local.swarm === "active" && local.manager) return undefined
   if (local.swarm === "locked") return apiError(503, locked)

@@ -4,7 +4,7 @@ import { type Answer, apiError, refuse } from "../../core/errors.ts"
 import { Numeral, parseValue } from "../../core/go/json/parse.ts"
 import { type GoType, type Read, readAs } from "../../core/go/json/types.ts"
 
-/** The value of a JSON text. Errors: 400 with Go's words. */
+/** Parses JSON. Errors: 400 in Go's wording. */
 export const parseJson = (text: string): Answer<unknown> =>
   Result.match(parseValue(text, { number: Number }), {
     onFailure: (words) => refuse(400, words),
@@ -13,7 +13,10 @@ export const parseJson = (text: string): Answer<unknown> =>
 
 const wholeOrText = (text: string): unknown => (/^-?\d{1,15}$/.test(text) ? Number(text) : new Numeral(text))
 
-/** A body as Go reads it into a type. Of what follows its value only the beginning is looked at, as by Go. Errors: 400 with Go's words. */
+/**
+ * Decodes a body into a Go type. Like Go, it checks only the first character after the value. Errors: 400 in Go's
+ * wording.
+ */
 export const decodeText = <A>(type: GoType<A>, text: string, level: string): Answer<Read<A>> =>
   Result.match(parseValue(text, { number: wholeOrText, stream: true }), {
     onFailure: (words) => refuse(400, `invalid JSON: ${words}`),
@@ -24,7 +27,7 @@ export const decodeText = <A>(type: GoType<A>, text: string, level: string): Ans
     },
   })
 
-/** The value as the schema has it; members that it does not know are left out. Errors: 400 naming the member that is wrong. */
+/** Decodes a value with a schema, dropping unknown fields. Errors: 400, naming the invalid field. */
 export function decodeWith<S extends Schema.ConstraintDecoder<unknown>>(
   schema: S,
 ): (value: unknown) => Answer<S["Type"]> {

@@ -24,6 +24,6 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
 
 const manifestType = "application/vnd.docker.distribution.manifest.v2+json"
 
-/** What an engine without a way to the world answers; the docker CLI only warns. */
+/** The error of an engine without internet access. The docker CLI only prints a warning for it. */
 const noRegistry =
   'Get "https://registry-1.docker.io/v2/": dial tcp: lookup registry-1.docker.io: connect: network is unreachable'

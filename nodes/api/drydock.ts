@@ -44,7 +44,7 @@ function pastMoment(at: string | undefined, event: string | undefined): Answer<P
   return Result.succeed(at === undefined ? { event: value } : { at: value })
 }
 
-/** The last messages are only for who asks: a recording, and the past, have none. */
+/** Includes the latest messages only on request. Recordings and past states have none. */
 const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
   said && call.flag("said") ? { ...status, said } : status
 
@@ -52,14 +52,14 @@ const asked = ({ said, ...status }: ClusterStatus, call: Call): ClusterStatus =>
 const withUsage = (status: ClusterStatus, call: Call, source: { usage(): ClusterUsage } | undefined): ClusterStatus =>
   source && call.flag("usage") ? { ...status, usage: source.usage() } : status
 
-/** /drydock/status of a manager that is not simulated. */
+/** /drydock/status of a real manager. */
 export const statusRoutes = (status: NonNullable<Gateway["status"]>, nodes: Gateway["nodes"]): ReadonlyArray<Route> => [
   route("GET", "/drydock/status", (call) =>
     Effect.map(status(call.flag("said")), (now) => json(withUsage(now, call, nodes))),
   ),
 ]
 
-/** /drydock/*: seeing a simulated cluster whole, and breaking it. */
+/** /drydock/*: the status, fault injection and time control of a simulated cluster. */
 export const drydockRoutes = (simulation: Simulation): ReadonlyArray<Route> => [
   route("GET", "/drydock/status", (call) =>
     Effect.sync(() => json(withUsage(asked(simulation.status(), call), call, simulation))),

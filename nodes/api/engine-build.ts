@@ -1,4 +1,4 @@
-/** What an engine says of itself in /version and /info beside its own version: that of the host simulated or spoken for. */
+/** The build details that /version and /info report for a simulated engine. */
 export const engine = {
   kernelVersion: "6.1.0",
   operatingSystem: "Drydock",

@@ -54,10 +54,10 @@ export interface EventQuery {
   readonly filters: Filters
 }
 
-/** What a request for events asks for. */
+/** Parses the query of a request for events. */
 export const eventQuery = Effect.fnUntraced(function* (call: Call) {
   const until = yield* fromAnswer(parseTimestamp(call.query("until")))
-  // Who names an end, or 0 as the beginning, is told of all that is remembered.
+  // With `until`, or with `since=0`, the client gets all buffered events.
   const beginning = until !== undefined || call.query("since") === "0" ? 0 : undefined
   const since = (yield* fromAnswer(parseTimestamp(call.query("since")))) ?? beginning
   if (since !== undefined && until !== undefined && until < since) {
@@ -70,10 +70,10 @@ export const eventQuery = Effect.fnUntraced(function* (call: Call) {
 
 const tooSlow = apiError(500, "more events came than the client took")
 
-/** How often the host's own clock, which may be a virtual one, is looked at. */
+/** How often to check whether `until` has passed. The host's clock may be virtual, so a timer cannot be used. */
 const look_ms = 50
 
-/** What is remembered since then, and what happens until then. A client that does not keep up is cut off. */
+/** The buffered events from `since`, then new ones up to `until`. A client that falls behind is disconnected. */
 export function messages(
   gateway: Gateway,
   { since, until, filters }: EventQuery,
@@ -97,10 +97,10 @@ export function messages(
   )
 }
 
-/** Filters that name an object, by the type of its messages; other messages do not pass them (moby daemon/events/filter.go). */
+/** Filters that name an object. Events of other types do not match them (moby daemon/events/filter.go). */
 const named = ["daemon", "container", "plugin", "volume", "network", "node", "service", "secret", "config"]
 
-/** Unknown keys are passed over, as by the engine. */
+/** Unknown filter keys are ignored, as in Docker. */
 function messageMatches(message: EngineMessage, filters: Filters): boolean {
   const { Type, Action, Actor, scope } = message
   return (
@@ -113,7 +113,7 @@ function messageMatches(message: EngineMessage, filters: Filters): boolean {
   )
 }
 
-/** "health_status: healthy" and "exec_start: sh" are found by what stands before the colon too. */
+/** "health_status: healthy" and "exec_start: sh" also match by the part before the colon. */
 const actionMatches = (action: string, wanted: ReadonlyArray<string>): boolean =>
   wanted.length === 0 || wanted.some((one) => action === one || action.startsWith(`${one}:`))
 

@@ -4,8 +4,9 @@ import { guestHeader, type HostFolders } from "./backend.ts"
 import { isOwnClient } from "./own-client.ts"
 
 /**
- * Keeps the files of the user who runs a simulated cluster from the others on his host, all of whom reach its API. Only his own clients (and
- * root's) may mount his folders. Once one did, nobody else is answered: there are many ways to what a container holds.
+ * Protects the files of the user who runs a simulated cluster from other users of the host, who can all reach its API.
+ * Only that user and root may mount host folders. Once a folder is mounted, other users are refused altogether, because
+ * there are many ways to read a container's files.
  */
 export function guestError(request: IncomingMessage, folders: HostFolders): ApiError | undefined {
   if (request.method !== "POST" && request.headers.upgrade === undefined && !folders.areMounted) return undefined
@@ -14,7 +15,7 @@ export function guestError(request: IncomingMessage, folders: HostFolders): ApiE
     return apiError(403, "this cluster has files of its user's folders, and answers only its user")
   folders.hasGuests = true
   request.headers[guestHeader] = "1"
-  // Where the request is passed on, these are.
+  // A proxied request is rebuilt from its raw headers.
   request.rawHeaders.push(guestHeader, "1")
   return undefined
 }

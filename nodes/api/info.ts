@@ -9,7 +9,7 @@ import { json } from "./reply.ts"
 import { type Route, route } from "./route.ts"
 import { infoWarnings, swarmSection } from "./swarm-section.ts"
 
-/** GET /info. It is answered whatever state the cluster is in; what keeps the host from it stands in Swarm.Error. */
+/** GET /info. It succeeds in any state of the cluster, and reports problems in Swarm.Error. */
 export const infoRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/info", () =>
     Effect.gen(function* () {
@@ -21,7 +21,7 @@ export const infoRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
 ]
 
-/** From which API level on a member is no longer told. */
+/** The API version that removed each field. */
 const untilLevel: Readonly<Record<string, string>> = {
   KernelMemory: "1.42",
   KernelMemoryTCP: "1.52",
@@ -29,7 +29,7 @@ const untilLevel: Readonly<Record<string, string>> = {
   BridgeNfIp6tables: "1.50",
 }
 
-/** From which API level on a member is told. */
+/** The API version that added each field. */
 const sinceLevel: Readonly<Record<string, string>> = { Containerd: "1.46", FirewallBackend: "1.49" }
 
 const infoAt = (level: string, info: Readonly<Record<string, unknown>>): object =>

@@ -1,9 +1,9 @@
 import * as Predicate from "effect/Predicate"
 
-/** An object of a body that is read without a type. */
+/** An untyped JSON object. */
 export type Json = { readonly [key: string]: unknown }
 
-/** The member as an object; an empty one when it is none. */
+/** The object at a path, or an empty object if there is none. */
 export const objectAt = (value: unknown, ...path: ReadonlyArray<string>): Json => {
   let at: unknown = value
   for (const key of path) at = Predicate.isObject(at) && Object.hasOwn(at, key) ? at[key as keyof typeof at] : undefined
@@ -15,7 +15,7 @@ export const listAt = (value: Json, key: string): ReadonlyArray<unknown> => {
   return Array.isArray(list) ? list : []
 }
 
-/** As Go writes members that are `omitempty`: those named, or all. */
+/** Omits empty fields like Go's `omitempty`: the named ones, or all. */
 export const withoutEmpty = (object: object, names: ReadonlyArray<string> = Object.keys(object)): Json =>
   Object.fromEntries(
     Object.entries(object).filter(

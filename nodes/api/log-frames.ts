@@ -1,7 +1,7 @@
 import { toRfc3339 } from "../../core/instant.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
-/** How log lines are written into an answer. */
+/** The format of log lines in a response. */
 export interface LogFormat {
   readonly timestamps: boolean
   /** Without frames, as for a terminal. */
@@ -19,7 +19,7 @@ export function frame(stream: keyof typeof number, data: Uint8Array): Uint8Array
   return framed
 }
 
-/** One line. `details` are the words before it: sorted pairs, or undefined for none at all. */
+/** Renders one line. `details` is the prefix from renderDetails, or undefined for none. */
 export function renderEntry(entry: LogEntry, format: LogFormat, details: string | undefined): Uint8Array {
   const time = format.timestamps ? `${entry.time ?? nanoTime(entry)} ` : ""
   const line = Buffer.from(`${time}${details === undefined ? "" : `${details} `}${entry.data}`, "latin1")

@@ -11,7 +11,10 @@ interface Parcel {
   readonly taken: () => void
 }
 
-/** Logs as a client reads them, from a node's reader that `open` begins: what is taken is what the client has room for. The reader stops with the stream. */
+/**
+ * Turns the log reader that `open` starts into a stream. A chunk is acknowledged only after the client has consumed it,
+ * which applies back pressure. The reader stops when the stream ends.
+ */
 export function logStream(
   open: (tell: (chunk: LogChunk) => void) => Effect.Effect<LogReader, ApiError>,
 ): Stream.Stream<LogLines, ApiError> {

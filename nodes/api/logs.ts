@@ -46,7 +46,7 @@ const logs = Effect.fnUntraced(function* (gateway: Gateway, call: Call, selector
       const details = attributes && renderDetails({ ...attributes, ...detailsOf(member) })
       return Stream.make(Buffer.concat(entries.map((entry) => renderEntry(entry, format, details))))
     }),
-    // Too late for a status: clients read an error of the stream from a frame of its own kind.
+    // The HTTP status is already sent, so the error goes into a "systemerr" frame.
     Stream.catch((error) =>
       Stream.make(raw ? Buffer.from(`${error.message}\n`) : frame("systemerr", Buffer.from(error.message))),
     ),
@@ -63,7 +63,7 @@ const detailsOf = ({ nodeId, serviceId, taskId }: LogLines["member"]) => ({
 export const logContentType = (level: string, raw: boolean): string =>
   `application/vnd.docker.${!raw && atLeast(level, "1.42") ? "multiplexed" : "raw"}-stream`
 
-/** What the query of a request for logs asks for. Errors: 500, as of the engine. */
+/** Parses the query of a request for logs. Errors: 500, as in Docker. */
 export const logOptions = Effect.fnUntraced(function* (call: Call) {
   const tail = call.query("tail") ?? ""
   if (tail !== "" && tail !== "all" && !/^[+-]?\d+$/.test(tail)) {
@@ -83,7 +83,7 @@ export const logOptions = Effect.fnUntraced(function* (call: Call) {
   return options
 })
 
-/** What the log driver is told to add to each line: labels and variables of the container, by their names. */
+/** The labels and environment variables that the log driver's options add to each line. */
 function logAttributes({ LogDriver, ContainerSpec }: TaskSpec): Readonly<Record<string, string>> {
   const { labels = "", env = "" } = LogDriver?.Options ?? {}
   const variables = (ContainerSpec?.Env ?? []).map((text): readonly [string, string] => {

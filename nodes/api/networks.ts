@@ -13,7 +13,7 @@ import { ApiLevel } from "./protocol-version.ts"
 import { json, nothing } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
 
-/** /networks: those of the swarm and the engine's own, under one roof. */
+/** /networks: both swarm networks and the engine's local ones. */
 export const networkRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/networks", (call) => list(gateway, call)),
   route("POST", "/networks/create", (call) => create(gateway, call)),
@@ -25,7 +25,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const wrong = networkFilterError(filters)
   if (wrong) return yield* Effect.fail(wrong)
-  // A host that cannot ask the cluster shows what it has.
+  // A host that cannot query the cluster lists the swarm networks that it is on.
   const { networks, joinedNetworks } = gateway.local()
   const swarm = yield* Effect.catch(ask(gateway, { op: "network.list", filters }), () =>
     Effect.succeed(swarmNetworks(joinedNetworks, filters)),
@@ -34,7 +34,7 @@ const list = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   return json([...(Array.isArray(swarm) ? swarm : []), ...local.map((network) => renderLocalNetwork(network))])
 })
 
-/** An engine's own network by ID or name, else the swarm's, else the engine's by the beginning of its ID. */
+/** Looks for a local network by ID or name, then for a swarm network, then for a local one by ID prefix. */
 const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   const name = call.param("name")
   const scope = call.query("scope") ?? ""
@@ -67,7 +67,7 @@ const inspect = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   )
 })
 
-/** Of networks that there can be here; "" is any. */
+/** The valid scopes; "" matches any. */
 export const networkScopes: ReadonlyArray<string> = ["", "local", "swarm"]
 
 const exactly = (local: ReadonlyArray<LocalNetwork>, name: string): LocalNetwork | undefined =>
@@ -78,13 +78,13 @@ const startingWith = (local: ReadonlyArray<LocalNetwork>, prefix: string): Local
   return found.length === 1 ? found[0] : undefined
 }
 
-/** Services may be put on bridge and host, so these can be had as networks of the swarm too. */
+/** Services can attach to bridge and host, so these can also be inspected with swarm scope. */
 const predefined = (local: ReadonlyArray<LocalNetwork>, name: string): object | undefined => {
   const own = exactly(local, name)
   return own && serviceNetworks.includes(own.Name) ? { ...renderLocalNetwork(own), Scope: "swarm" } : undefined
 }
 
-/** On a host that is no manager, a network that is not there is just that. */
+/** On a host that is not a manager, an unknown network is a 404, not a 503. */
 const clusterless = (error: ApiError, name: string): ApiError =>
   error.status === 503 ? notFound("network", name) : error
 
@@ -112,7 +112,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   return json(yield* ask(gateway, { op: "network.create", spec: { ...spec, Driver: driver } }), 201)
 })
 
-/** A network of the embedded engine alone. */
+/** Creates a local network on the embedded engine. */
 const createLocal = Effect.fnUntraced(function* (gateway: Gateway, spec: NetworkCreate) {
   const { engine } = gateway
   if (!engine) {
@@ -122,7 +122,7 @@ const createLocal = Effect.fnUntraced(function* (gateway: Gateway, spec: Network
   return json({ Id: network.Id, Warning: "" }, 201)
 })
 
-/** The engine's own network whose ID begins so, unless the swarm has one that is meant. */
+/** The local network with this ID prefix, unless a swarm network matches too. */
 const byPrefixOnly = (gateway: Gateway, local: ReadonlyArray<LocalNetwork>, prefix: string) => {
   const found = startingWith(local, prefix)
   const inSwarm = Effect.match(ask(gateway, { op: "network.inspect", name: prefix }), {

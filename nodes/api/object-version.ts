@@ -1,7 +1,7 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
 
-/** The `version` that an update must name. Errors: 400 with Go's words for what is no number. */
+/** Parses the `version` of an update. Errors: 400 in Go's wording if it is not a number. */
 export function parseVersion(kind: string, text: string): Answer<number> {
   const problem = !/^\d+$/.test(text)
     ? "invalid syntax"

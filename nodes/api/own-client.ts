@@ -4,7 +4,7 @@ import type { Socket } from "node:net"
 import { endianness } from "node:os"
 import { parseAddress } from "../../core/ip.ts"
 
-/** Of a connection's two ends, as its server sees them. */
+/** The two ends of a connection, as the server sees them. */
 export interface Ends {
   readonly remoteAddress?: string | undefined
   readonly remotePort?: number | undefined
@@ -14,7 +14,7 @@ export interface Ends {
 
 const known = new WeakMap<Socket, boolean>()
 
-/** Whether the client of a TCP connection is a process of this process's user on this machine, or root's. False if nobody can tell. */
+/** Whether the client is a local process of the same user or of root. False if that cannot be determined. */
 export function isOwnClient(socket: Socket): boolean {
   const before = known.get(socket)
   if (before !== undefined) return before
@@ -26,14 +26,14 @@ export function isOwnClient(socket: Socket): boolean {
 
 const tables = ["/proc/net/tcp", "/proc/net/tcp6"] as const
 
-/** Linux names the user of every socket. */
+/** On Linux, /proc lists the owner of every socket. */
 function ownerInTable(ends: Ends): number | undefined {
   const client = [placeOf(ends.remoteAddress, ends.remotePort), placeOf(ends.localAddress, ends.localPort)]
   for (const table of tables) {
     const lines = existsSync(table) ? readFileSync(table, "latin1").split("\n") : []
     for (const line of lines) {
       const [, local = "", remote = "", state, , , , uid, , inode] = line.trim().split(/\s+/)
-      // A socket that its process has left belongs to nobody, which is shown as 0.
+      // Skip closed sockets: they are listed with uid 0, and would pass for root's.
       if (state !== "01" || inode === "0") continue
       if (short(local) === client[0] && short(remote) === client[1]) return Number(uid)
     }
@@ -41,7 +41,7 @@ function ownerInTable(ends: Ends): number | undefined {
   return undefined
 }
 
-/** An address and port as these tables have them: words of four bytes in the order of the processor. */
+/** Formats an address and port as in /proc/net/tcp: 32-bit words in the host's byte order. */
 function placeOf(address = "", port = 0): string | undefined {
   const bytes = parseAddress(address)?.toByteArray()
   if (bytes === undefined) return undefined
@@ -50,10 +50,10 @@ function placeOf(address = "", port = 0): string | undefined {
   return short(`${Buffer.from(hex).toString("hex")}:${port.toString(16).padStart(4, "0")}`.toUpperCase())
 }
 
-/** An IPv4 address may be written as an IPv6 one. */
+/** Strips the prefix of an IPv4-mapped IPv6 address. */
 const short = (place: string): string => place.replace(/^0{16}(FFFF0000|0000FFFF)(?=.{8}:)/, "")
 
-/** Elsewhere a program tells, which shows a user his own processes only, and root all. */
+/** Without /proc, asks lsof. It lists only the user's own processes, or all for root. */
 export function ownerByLsof({ remotePort, localPort }: Ends): number | undefined {
   if (remotePort === undefined || localPort === undefined) return undefined
   try {

@@ -6,7 +6,7 @@ import { type Route, route } from "./route.ts"
 
 const fresh = { "Cache-Control": "no-cache, no-store, must-revalidate", Pragma: "no-cache" }
 
-/** /_ping: clients negotiate the API version by its headers, and learn by them which commands make sense here. */
+/** /_ping. Clients read its headers to negotiate the API version and to detect features. */
 export const pingRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/_ping", () => Effect.sync(() => ping(gateway.local(), "OK"))),
   route("HEAD", "/_ping", () => Effect.sync(() => ping(gateway.local(), ""))),

@@ -1,6 +1,6 @@
 /**
- * A request's target as routes and the engine both read it: a path in which letters and slashes are written as such, without scheme and host, so
- * that nothing that is answered here goes past to the engine. Undefined: it has a percent sign that stands for nothing.
+ * Normalizes a request target: removes scheme and host, and decodes unreserved characters and slashes. Otherwise an
+ * encoded path could miss Drydock's routes and reach the engine. Undefined for an invalid percent escape.
  */
 export function plainTarget(target: string): string | undefined {
   const [path = "", ...query] = target.replace(/^[a-z][a-z0-9+.-]*:\/\/[^/?]*/i, "").split("?")

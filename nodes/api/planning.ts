@@ -12,7 +12,7 @@ import { highestApiVersion } from "./protocol-version.ts"
 import { json } from "./reply.ts"
 import { fromAnswer, type Route, route } from "./route.ts"
 
-/** /drydock/explain, capacity, rebalance and plan: what would be, before it is. */
+/** /drydock/explain, capacity, rebalance and plan. */
 export const planningRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/explain/:name", (call) =>
     Effect.map(ask(gateway, { op: "explain", name: call.param("name") }), (found) => json(found)),

@@ -2,17 +2,17 @@ import * as Context from "effect/Context"
 import { compareVersions } from "../../core/api-version.ts"
 import { type ApiError, apiError } from "../../core/errors.ts"
 
-/** The highest API level that is known here: that of Docker 29.7. */
+/** The highest supported API version, that of Docker 29.7. */
 export const highestApiVersion = "1.55"
 
-/** What is served where the engine says nothing else: the range of Docker 28.5. Clients negotiate in between. */
+/** The default range of API versions, that of Docker 28.5. An engine may report another. */
 export const apiVersion = "1.51"
 export const minApiVersion = "1.24"
 
-/** The API level of the request that is being answered: answers had other members in other levels. */
+/** The API version of the current request. The fields of responses depend on it. */
 export const ApiLevel = Context.Reference<string>("drydock/nodes/api/ApiLevel", { defaultValue: () => apiVersion })
 
-/** A request's path apart from the API version that it may begin with, `/v1.41`. */
+/** A request's path, split from its optional version prefix such as `/v1.41`. */
 export interface Versioned {
   readonly version: string | undefined
   /** Path and query. */
@@ -25,7 +25,10 @@ export function splitVersion(url: string): Versioned {
   return { version: match[1], url: match[2] ?? "/" }
 }
 
-/** Why a client of this version cannot be served. The one for old clients is sent as plain text, which is what they read. */
+/**
+ * The error for an unsupported client version. Very old clients get it as plain text, because they cannot read JSON
+ * errors.
+ */
 export function versionError(version: string, highest: string, lowest = minApiVersion): ApiError | undefined {
   if (compareVersions(version, highest) > 0) {
     return apiError(400, `client version ${version} is too new. Maximum supported API version is ${highest}`)
@@ -40,5 +43,5 @@ export function versionError(version: string, highest: string, lowest = minApiVe
 
 export const isTooOld = (version: string): boolean => compareVersions(version, minApiVersion) < 0
 
-/** The lower of two API levels: what two sides can both speak. */
+/** The lower of two API versions, which both sides support. */
 export const lowerVersion = (a: string, b: string): string => (compareVersions(a, b) < 0 ? a : b)

@@ -17,8 +17,8 @@ export interface Prunable {
 export type Choice = (object: Prunable) => boolean
 
 /**
- * What a prune is to take of what nobody uses: older than `until`, with all labels of `label`, not with all of `label!` (moby daemon/prune.go).
- * Errors: 400 for a filter that the resource does not know, 500 in the engine's words for an `until` that cannot be read.
+ * The filter of a prune: objects older than `until`, with all labels of `label`, and not with all of `label!` (moby
+ * daemon/prune.go). Errors: 400 for an unknown filter; 500 for an invalid `until`, as in Docker.
  */
 export function choiceOf(filters: Filters, accepted: ReadonlyArray<string>, now: Instant): Answer<Choice> {
   const unknown = unknownFilter(filters, accepted)
@@ -34,7 +34,7 @@ export function choiceOf(filters: Filters, accepted: ReadonlyArray<string>, now:
   )
 }
 
-/** A word that Go reads as a boolean; `otherwise` when the filter is not set. */
+/** Parses a boolean filter. Returns `otherwise` if it is not set. */
 export function wordOf(filters: Filters, key: string, otherwise: boolean): Answer<boolean> {
   const [word, more] = valuesOf(filters, key)
   if (word === undefined) return Result.succeed(otherwise)
@@ -43,7 +43,7 @@ export function wordOf(filters: Filters, key: string, otherwise: boolean): Answe
   return refuse(400, `invalid filter '${key}=[${valuesOf(filters, key).join(" ")}]'`)
 }
 
-/** A moment: a time ago ("24h"), seconds since 1970, or a date, which is one of UTC where it names no zone. */
+/** Parses `until`: a duration ago ("24h"), Unix seconds, or a date, which is UTC unless it has a zone. */
 function untilOf([text, more]: ReadonlyArray<string>, now: Instant): Answer<Instant | undefined> {
   if (text === undefined) return Result.succeed(undefined)
   if (more !== undefined) return refuse(500, "more than one until filter specified")
@@ -75,7 +75,7 @@ function durationOf(text: string): number | undefined {
   return sum
 }
 
-/** Removes the swarm's networks, but its ingress network, that no service or task uses; their names. On a worker there are none. */
+/** Removes unused swarm networks except ingress, and returns their names. A worker removes none. */
 export const pruneSwarmNetworks = Effect.fnUntraced(function* (gateway: Gateway, chosen: Choice) {
   const removed: Array<string> = []
   const found = yield* Effect.orElseSucceed(ask(gateway, { op: "network.list", filters: {} }), () => [])
@@ -83,7 +83,7 @@ export const pruneSwarmNetworks = Effect.fnUntraced(function* (gateway: Gateway,
     const { Id, Name, Created, Ingress, Labels } = objectAt(network)
     if (typeof Id !== "string" || typeof Name !== "string" || Ingress === true) continue
     if (!chosen({ Labels: textsOf(Labels), ...(typeof Created === "string" && { Created }) })) continue
-    // Whether it is used is the cluster's to say.
+    // The leader refuses to remove a network that is in use.
     const gone = yield* Effect.match(ask(gateway, { op: "network.remove", name: Id }), {
       onSuccess: () => true,
       onFailure: () => false,

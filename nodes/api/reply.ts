@@ -18,11 +18,11 @@ export const failure = (error: ApiError): Response => json({ message: error.mess
 
 export const pageNotFound: Response = json({ message: "page not found" }, 404)
 
-/** A body that goes on for as long as there is something to say. Its first bytes are none, so that the headers go out at once. */
+/** A streaming response. It starts with an empty chunk, so that the headers are sent at once. */
 export const streamed = (body: Stream.Stream<Uint8Array, ApiError>, contentType: string): Response =>
   HttpServerResponse.stream(Stream.concat(Stream.make(new Uint8Array()), body), { contentType })
 
-/** What engines tell of their progress: a JSON object on a line. */
+/** One line of Docker's JSON progress stream. */
 export const progressLine = (line: object): Uint8Array => Buffer.from(`${JSON.stringify(line)}\r\n`)
 
 export const progress = (lines: ReadonlyArray<object>): Response =>
@@ -33,7 +33,7 @@ export interface EngineLevels {
   readonly apiVersion?: string
 }
 
-/** What every answer of an engine carries. */
+/** Adds the headers that Docker sends with every response. */
 export const withEngineHeaders = (response: Response, { engineVersion, apiVersion: offered }: EngineLevels): Response =>
   HttpServerResponse.setHeaders(response, {
     "Api-Version": offered ?? apiVersion,

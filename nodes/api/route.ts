@@ -14,7 +14,7 @@ import { parseFilters } from "./filters.ts"
 import { ApiLevel } from "./protocol-version.ts"
 import { failure, pageNotFound } from "./reply.ts"
 
-/** One request, taken apart. */
+/** A parsed request. */
 export interface Call {
   /** A part of the path. */
   readonly param: (name: string) => string
@@ -29,11 +29,11 @@ export interface Call {
   readonly filters: () => Answer<Filters>
   /** The body's JSON value. */
   readonly body: Effect.Effect<unknown, ApiError>
-  /** The body as it is. */
+  /** The raw body. */
   readonly bytes: Effect.Effect<ArrayBuffer, ApiError>
-  /** The same as it arrives. Whoever reads it sets the limit. */
+  /** The raw body as a stream. The caller must limit its size. */
   readonly stream: Stream.Stream<Uint8Array, ApiError>
-  /** The body as Go reads it into a type; one that is not there is that type's zero value. */
+  /** The body, decoded into a Go type. A missing body gives the type's zero value. */
   readonly read: <A>(type: GoType<A>) => Effect.Effect<Read<A>, ApiError>
   readonly client: () => Client
   readonly header: (name: string) => string | undefined
@@ -80,7 +80,7 @@ function callOf(request: HttpServerRequest, params: Readonly<Record<string, stri
   }
 }
 
-/** The web's requests have no stream then. */
+/** A Fetch API request without a body has no stream. */
 const hasNoBody = ({ source }: HttpServerRequest): boolean => "body" in source && source.body === null
 
 function strictBool(key: string, text: string): Answer<boolean> {
@@ -104,7 +104,7 @@ const cutShort = apiError(413, "request body too large or cut short")
 
 const tooLarge = rpcError("Unknown", "raft: raft message is too large and can't be sent")
 
-/** The text of a body, which must say that it is JSON. "{}" stands for none. */
+/** The body's text, or "{}" if there is none. The Content-Type must be JSON. */
 const textOf = (request: HttpServerRequest): Effect.Effect<string, ApiError> =>
   Effect.gen(function* () {
     const { headers } = request

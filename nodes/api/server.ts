@@ -13,17 +13,17 @@ import { ClusterBackend, SimulationBackend } from "./backend.ts"
 import { guestError } from "./host-folders-guard.ts"
 
 export interface ApiOptions {
-  /** 0 for any that is free. */
+  /** 0 picks a free port. */
   readonly port: number
-  /** Where to listen; loopback unless said otherwise. */
+  /** The address to listen on. Default: loopback. */
   readonly host?: string
   /** Further names by which clients may call this server in their Host header. */
   readonly hosts?: ReadonlyArray<string>
-  /** False for what is to get no answer at all, the connection being cut: how a simulated host that is down answers. Default: true. */
+  /** Returns false to close the connection without a response, as a crashed simulated host does. Default: true. */
   readonly answers?: (path: string) => boolean
-  /** What the clock shows there, for the answers' Date; the wall clock unless said otherwise. */
+  /** The clock for the Date header. Default: the wall clock. */
   readonly now?: () => Instant
-  /** Takes the connections that leave HTTP, as those of `docker attach`. Absent: there are none. */
+  /** Handles upgraded connections, such as those of `docker attach`. Absent: upgrades are not supported. */
   readonly serveUpgrades?: (server: Server, refused: (request: IncomingMessage) => ApiError | undefined) => void
 }
 
@@ -34,8 +34,8 @@ export interface ApiAddress {
 }
 
 /**
- * Serves the Docker Engine API of one host until the scope ends: from then on connections are refused, and those that were open are cut,
- * as when the host stops. Any number of servers can run in one process, each with its own gateway.
+ * Serves the Docker Engine API of one host. Closing the scope stops listening and closes open connections, as when the
+ * host stops. One process can run any number of servers, each with its own gateway.
  */
 export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeError, ClusterBackend | Scope.Scope> =
   Effect.fnUntraced(function* (options) {
@@ -62,7 +62,8 @@ export const makeApi: (options: ApiOptions) => Effect.Effect<ApiAddress, ServeEr
       sockets.add(socket)
       socket.once("close", () => sockets.delete(socket))
     })
-    // Last in, first out: without this the server would wait for its clients to finish, also those of `docker exec`, which speak no HTTP any more.
+    // Finalizers run in reverse order, so this runs first. Otherwise closing the server would wait for all clients,
+    // including upgraded connections such as those of `docker exec`.
     yield* Effect.addFinalizer(() =>
       Effect.sync(() => {
         node.close()

@@ -83,14 +83,14 @@ const specOf = Effect.fnUntraced(function* (gateway: Gateway, call: Call) {
   }
 })
 
-/** An answer with further warnings, which clients print. */
+/** Adds warnings to a response. Clients print them. */
 function warned(answer: unknown, more: ReadonlyArray<string>): unknown {
   if (more.length === 0 || !Predicate.isObject(answer)) return answer
   const { Warnings } = objectAt(answer)
   return { ...answer, Warnings: [...(Array.isArray(Warnings) ? Warnings : []), ...more] }
 }
 
-/** The client says in a header who asks the registry; the spec that it sends has no place for that. */
+/** Stores the registry credentials from the X-Registry-Auth header in the spec, replacing any in the body. */
 function withRegistryAuth(spec: ServiceSpec, auth: string | undefined): ServiceSpec {
   const { ContainerSpec } = spec.TaskTemplate
   if (ContainerSpec === undefined) return spec
@@ -99,7 +99,9 @@ function withRegistryAuth(spec: ServiceSpec, auth: string | undefined): ServiceS
   return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: container } }
 }
 
-/** The cluster does not know the engines' own networks by their IDs: the predefined ones go by name, others cannot be used. */
+/**
+ * The cluster does not know the IDs of local networks. Predefined ones are referred to by name, and others are refused.
+ */
 const withoutLocalIds = Effect.fnUntraced(function* (spec: ServiceSpec, locals: ReadonlyArray<LocalNetwork>) {
   const named = (attachments: ReadonlyArray<NetworkAttachmentConfig>) =>
     Effect.forEach(attachments, (attachment) => {

@@ -5,9 +5,9 @@ import type { InitRequest, JoinRequest } from "../node/requests.ts"
 import type { SwarmNode } from "../node/swarm-node.ts"
 import { fromAnswer } from "./route.ts"
 
-/** What changes a host's place in a swarm: each is answered as the Engine API answers it. */
+/** The operations on a host's swarm membership, with the responses of the Engine API. */
 export interface SwarmBackend {
-  /** The node's ID. */
+  /** Returns the node's ID. */
   readonly init: (request: InitRequest) => Effect.Effect<string, ApiError>
   readonly join: (request: JoinRequest) => Effect.Effect<null, ApiError>
   readonly leave: (force: boolean) => Effect.Effect<null, ApiError>
@@ -16,8 +16,8 @@ export interface SwarmBackend {
 }
 
 /**
- * Asks the host's node, once `node` has found it. `failed`: told what the node throws, such as a damaged database that an unlocked manager opens.
- * That concerns the whole node, not only who asked.
+ * Forwards the operations to the host's node. `failed` gets exceptions, such as a damaged database found while
+ * unlocking, because they affect the whole node and not only this request.
  */
 export const swarmBackend = (
   node: Effect.Effect<SwarmNode, ApiError>,

@@ -3,13 +3,13 @@ import type { SwarmInfo } from "../manager/controlapi/swarm.ts"
 import type { Gateway, LocalView } from "./backend.ts"
 import { ask } from "./control-request.ts"
 
-/** The Swarm section of GET /info. Counts and the cluster are a manager's to tell, and only while somebody leads. */
+/** The Swarm section of GET /info. Only a manager with a leader can report the counts and the cluster. */
 export function swarmSection(gateway: Gateway): Effect.Effect<object> {
   const local = gateway.local()
   if (local.swarm !== "active" || !local.manager) return Effect.succeed(hostPart(local, local.error ?? ""))
   return Effect.match(ask(gateway, { op: "swarm.info" }), {
     onFailure: (error) => hostPart(local, error.message),
-    // What answers swarm.info is swarmInfo(); the gateway knows answers only as bodies to be sent on.
+    // The response comes from swarmInfo(), but the gateway's responses are untyped.
     onSuccess: (info) => managerPart(local, info as SwarmInfo),
   })
 }

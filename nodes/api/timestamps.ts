@@ -2,7 +2,7 @@ import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
 import type { Instant } from "../../core/instant.ts"
 
-/** No clock here shows more. */
+/** The largest time that a Date can hold. */
 const instant_max: Instant = 8.64e15
 
 /** A `since` or `until` of a query: seconds since 1970, maybe with nanoseconds ("1700000000.5"). Undefined when it is not there. Errors: 500, in Go's words. */

@@ -15,7 +15,7 @@ const render = ({
   apiVersion: offered = apiVersion,
   minApiVersion: lowest = minApiVersion,
 }: LocalView): object => ({
-  // So that nobody takes a rehearsal for the real thing.
+  // Identifies Drydock, so that a simulation is not mistaken for real Docker.
   Platform: { Name: engine.operatingSystem },
   Components: [
     {

@@ -6,12 +6,12 @@ import type { ConfigFile, SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
 
 /**
- * The Engine port: what an agent asks of the container engine of its host. A command is answered by exactly one `done` or `failed`
- * with its number (unless the host crashes); containers that end by themselves are told by `exited`. What a `stop` ended is told by its
- * answer alone. The `exited` of a container comes after the answer to its `start`.
+ * The commands that an agent sends to its host's container engine. Each gets exactly one `done` or `failed` event with
+ * its number, unless the host crashes. A container that exits by itself causes an `exited` event, always after the
+ * reply to its `start`. An exit caused by `stop` is reported only in that command's reply.
  */
 export type EngineCommand =
-  /** `auth`: who asks the registry, as clients put it into X-Registry-Auth (base64url of JSON). */
+  /** `auth`: registry credentials, as in the X-Registry-Auth header (base64url of JSON). */
   | { readonly op: "pull"; readonly image: string; readonly auth?: string }
   | { readonly op: "create"; readonly container: ContainerRequest }
   | { readonly op: "start"; readonly containerId: string }
@@ -19,13 +19,13 @@ export type EngineCommand =
   | { readonly op: "stop"; readonly containerId: string; readonly signal?: string; readonly grace_ms: number }
   | { readonly op: "remove"; readonly containerId: string }
   /**
-   * The containers of this node's tasks that the engine holds: asked when the agent starts, and when it is in doubt. Several nodes may
-   * share an engine; each sees only its own (label com.docker.swarm.node.id).
+   * Lists the containers of this node's tasks, when the agent starts and after a name conflict. Several nodes may share
+   * an engine; each sees only its own (label com.docker.swarm.node.id).
    */
   | { readonly op: "list" }
   /**
-   * What a container has written, oldest first, by `log` events; done once all of it is told or, followed, once the container has ended.
-   * Only what came at `since` or later, and of that only the last `tail` lines.
+   * Streams a container's output as `log` events, oldest first. It is done at the end of the log, or with `follow` when
+   * the container exits. `since` is applied first, then `tail`.
    */
   | {
       readonly op: "logs"
@@ -46,7 +46,7 @@ export interface ContainerRequest {
   /** com.docker.swarm.* and the spec's own. */
   readonly labels: Readonly<Record<string, string>>
   readonly hostname?: string
-  /** Those of the cluster that the container is on, and the engine's own ones that its spec names. None: the engine's default bridge. */
+  /** The container's swarm networks, and the local ones that its spec names. Absent: the engine's default bridge. */
   readonly networks?: ReadonlyArray<ContainerNetwork>
   /** Those published in host mode. */
   readonly ports?: ReadonlyArray<PortConfig>
@@ -54,7 +54,7 @@ export interface ContainerRequest {
   readonly configs?: ReadonlyArray<ConfigFile>
 }
 
-/** A network of the cluster (`spec`), or one that every engine has of its own (no `spec`, the name for an ID). */
+/** A swarm network (with `spec`), or a predefined local one (without `spec`; its ID is its name). */
 export interface ContainerNetwork {
   readonly id: string
   readonly name: string
@@ -85,8 +85,8 @@ export type EngineReply =
   | { readonly op: "pull" }
   | { readonly op: "create"; readonly containerId: string }
   /**
-   * `health` is "starting" when the container has a health check, its spec's or its image's own; what comes of it is told by events. `ports`: the
-   * host's ports that the container has got, one entry an address family; absent where the engine does not tell.
+   * `health` is "starting" if the spec or the image has a health check; the results follow as events. `ports`: the host
+   * ports that the container got, one entry per address family; absent if the engine does not report them.
    */
   | {
       readonly op: "start"
@@ -114,10 +114,12 @@ export type EngineEvent =
     }
   | { readonly type: "health"; readonly containerId: string; readonly health: Health }
   | { readonly type: "log"; readonly command: number; readonly entries: ReadonlyArray<LogEntry> }
-  /** The engine does not answer any more, or not yet. What its containers did meanwhile is told before it is back. */
+  /** The engine is unreachable. What its containers did in the meantime is reported before `back`. */
   | { readonly type: "away"; readonly reason: string }
   | { readonly type: "back" }
-  /** While the engine was away, a container that ran has ended. How, the engine alone knows: `exited` tells it once that is back. */
+  /**
+   * A running container exited while the engine was unreachable. `exited` follows with the exit code once it is back.
+   */
   | { readonly type: "vanished"; readonly containerId: string }
 
 /** How the engine says that it does not have an image. */

@@ -3,17 +3,19 @@ import type { MemberId, RaftStatus } from "../../raft/index.ts"
 /** The consensus group as its leader sees it. */
 export interface ConsensusGroup {
   readonly own: MemberId
-  /** Voters, also of the configuration that a change under way replaces. */
+  /** Includes the old configuration's voters during a joint configuration. */
   readonly voters: ReadonlyArray<MemberId>
   readonly learners: ReadonlyArray<MemberId>
   readonly removed: ReadonlyArray<MemberId>
   /** No configuration change is under way. */
   readonly settled: boolean
-  /** Voters that were heard from lately, the leader included. */
+  /** Voters that responded recently, including the leader. */
   readonly reachable: ReadonlySet<MemberId>
 }
 
-/** The voters that count towards the quorum of a change: not those whose node is down, even if they were heard a moment ago. */
+/**
+ * The voters that count towards the quorum of a change. A voter whose node is down does not, even if it just responded.
+ */
 export const alive = ({ reachable }: ConsensusGroup, down: ReadonlySet<MemberId>): ReadonlySet<MemberId> =>
   new Set([...reachable].filter((voter) => !down.has(voter)))
 
@@ -24,7 +26,7 @@ export function groupOf(status: RaftStatus): ConsensusGroup {
   const { voters, outgoing, learners, removed } = status.configuration
   // A user may have set a long interval between heartbeats, which is the timer of a leader.
   const silent_ms_max = Math.max(reachable_ms, 2 * status.timer_ms_max)
-  // A follower that has never answered this leader may be gone for good.
+  // A follower that has never responded to this leader may be down permanently.
   const heard = status.progress.filter((follower) => follower.heard && follower.silent_ms <= silent_ms_max)
   return {
     own: status.id,

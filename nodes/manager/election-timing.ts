@@ -138,7 +138,7 @@ export class ElectionTiming {
     return !isHandedOver && lostAt - since < shortTerm_timeouts * timeout_ms
   }
 
-  /** Counting on at the largest timeout would only delay the way back. */
+  /** The count stops at the largest timeout. Counting further would only delay shrinking it again. */
   #nextCount(): number {
     const isAtMost = this.#shortTerms > 0 && this.#capped(2 * this.#leaderFactor) === this.#capped(this.#leaderFactor)
     return isAtMost ? this.#shortTerms : this.#shortTerms + 1

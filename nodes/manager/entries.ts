@@ -31,7 +31,7 @@ export function* entriesOf(
   const last = changes.filter(comesLast).map((change) => [change])
   const rest = changes.filter((change) => change.table !== "tasks" && !comesLast(change))
   const slots = yield* slotsIn(store, changes)
-  // A new leader does not look for tasks whose node no longer suits them, so these go with the change of their node.
+  // A new leader does not recheck constraints, so rejected tasks must be committed together with their node's change.
   const rejected = slots.filter(isOnlyRejected).flatMap((slot) => slot.changes)
   const first = restInOrder(rest, requested, bytes_max)
   if (rejected.length > 0) first.push(rejected)

@@ -5,7 +5,7 @@ import { isTerminal, isToRun } from "../../core/model/task-state.ts"
 import type { Change } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 
-/** Further changes of an entry are counted. */
+/** Changes that a summary names. The rest are only counted. */
 const named_max = 3
 
 /**

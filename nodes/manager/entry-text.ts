@@ -5,10 +5,10 @@ import type { TableName } from "../../core/store/tables.ts"
 import type { Entry } from "../../raft/index.ts"
 import { summarizeChanges } from "./entry-summary.ts"
 
-/** Larger entries would hold up the manager that is asked about them. */
+/** Larger entries are not decoded, because a status request would stall the manager. */
 const decodedBytes_max = 100_000
 
-/** An entry that changes several kinds of objects is about the first of these: a new service, and not the tasks that follow from it. */
+/** Order of importance. An entry is described by its first kind: the new service, not the tasks that follow from it. */
 const kinds: ReadonlyArray<TableName> = ["secrets", "configs", "networks", "services", "nodes", "tasks"]
 
 function describe(change: Change, store: ClusterStore): string {

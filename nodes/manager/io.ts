@@ -16,12 +16,12 @@ export type ManagerInput =
   /** A client's request at this manager's own API; `number` comes back with the reply. `streams`: a list may be a Listing. */
   | { readonly type: "request"; readonly number: number; readonly request: ControlRequest; readonly streams?: boolean }
   | { readonly type: "saved"; readonly ticket: Ticket }
-  /** The disk refused: see raft RaftInput. */
+  /** A disk write failed: see RaftInput. */
   | { readonly type: "save-failed"; readonly ticket: Ticket }
   /** The snapshot of the output `prepare` is written, or could not be. */
   | { readonly type: "prepared"; readonly index: number }
   | LogInput
-  /** The managers that the agent on this node was told of. */
+  /** The list of managers that this node's agent has learned. */
   | { readonly type: "managers"; readonly managers: ReadonlyArray<ManagerAddress> }
   /** The link to another node broke; it may come back. */
   | { readonly type: "link-down"; readonly nodeId: string }
@@ -30,7 +30,7 @@ export type ManagerInput =
 
 /** From clients that read logs. */
 export type LogInput =
-  /** A client of this manager's own API reads logs; `number` comes back with every chunk, and may not be used again. */
+  /** A client of this manager starts reading logs. `number` is returned with every chunk, and must not be reused. */
   | {
       readonly type: "logs"
       readonly number: number
@@ -52,9 +52,11 @@ export type ManagerOutput =
   | { readonly type: "peer-address"; readonly nodeId: string; readonly addr: string }
   /** Its Raft member has become a voter of the consensus group. */
   | { readonly type: "voter" }
-  /** Its Raft member was removed from the group, as the log says: this manager does nothing any more. */
+  /** A committed entry removed its Raft member from the group. This manager has stopped. */
   | { readonly type: "removed" }
-  /** Another manager says so. That one may be wrong, or lie: the node has to ask for a certificate to find out. */
+  /**
+   * Another manager claims that this one was removed. That is not trusted: the node renews its certificate to find out.
+   */
   | { readonly type: "removal-claimed" }
   /** For observers: an entry of the log was applied to this manager's store. */
   | { readonly type: "applied"; readonly index: number; readonly changes: ReadonlyArray<Applied> }

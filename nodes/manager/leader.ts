@@ -61,7 +61,7 @@ export interface LeaderOptions {
   readonly storeBytes_max?: number | undefined
 }
 
-/** How long a leader that transfers its leadership waits before it looks whether it still leads. */
+/** How often a leader checks whether its leadership transfer has finished. */
 const transfer_ms = 20
 
 /** The phases of a control cycle. The store changes only while its entries are replicated. */
@@ -77,11 +77,13 @@ type Cycle =
   | { readonly phase: "distributing"; readonly work: Work<void> }
 
 /**
- * What a manager does while it leads, in control cycles: one transaction over the store executes the queued requests, writes what agents
- * reported and runs the control loops; its changes are proposed to Raft. One cycle is in flight at a time. A leader starts when everything committed
- * before its term is applied, and is dropped when the term ends: what it remembers is in the store too, or no longer true.
+ * Runs a leader's control cycles. A cycle is one transaction that executes the queued requests, writes the agents'
+ * reports and runs the control loops; its changes are then proposed to Raft. One cycle is in flight at a time. A Leader
+ * is created once all entries of earlier terms are applied, and discarded when the term ends. Its state is either in
+ * the store too, or obsolete by then.
  *
- * A large cycle takes many steps. Its transaction stays open in between, which is safe because only its own entries change the store.
+ * A large cycle takes many steps. Its transaction stays open in between, which is safe because only its own entries
+ * change the store.
  */
 export class Leader {
   readonly dispatcher: Dispatcher
@@ -195,10 +197,10 @@ export class Leader {
     return context.isLast ? this.#endCycle(now, cycle.changes) : []
   }
 
-  /** Takes the next step towards the consensus group that the nodes' roles ask for, if one is due. */
+  /** Takes the next step that reconciles the Raft group with the nodes' desired roles, if one is due. */
   changeGroup(now: Instant): void {
     const { raft } = this.#options
-    // A cycle that is being decided counts on the group as it was.
+    // The cycle that is being decided relies on the group's current configuration.
     if (this.#cycle?.phase === "deciding" || !this.roles.isDue(now)) return
     const step = this.roles.next(now, raft.store, groupOf(raft.status()))
     if (step?.type === "transfer") raft.transferLeadership(now, step.to)
@@ -316,7 +318,9 @@ export class Leader {
     return this.dispatcher.takeMessages().map(toAgent)
   }
 
-  /** Answers that no entry commits are given once a quorum confirms that this manager led when it read them (ReadIndex). */
+  /**
+   * Replies to the requests of a cycle without changes, once a quorum confirms that this manager still led (ReadIndex).
+   */
   #replyWhenConfirmed(now: Instant): ReadonlyArray<ManagerOutput> {
     const results = this.#results.splice(0)
     if (results.length === 0) return []

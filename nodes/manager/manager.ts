@@ -36,7 +36,7 @@ import {
   tooBusy,
 } from "./requests.ts"
 
-/** How long a leader waits before it runs cycles again after one that could not be proposed: it may come to the same. */
+/** Backoff after a cycle could not be proposed, because the next one may fail in the same way. */
 const failedCycle_ms = 1_000
 
 const unknownManagers: Managers = { leader: "", reachable: new Set() }
@@ -45,9 +45,9 @@ const unknownManagers: Managers = { leader: "", reachable: new Set() }
 const redirects_max = 200
 
 /**
- * A manager: a member of the consensus group with the cluster's objects. It takes inputs, hands them to the part that they are for, and executes
- * what its Raft member has ready. Requests go to its `Leader` while it leads, and to the manager that leads otherwise.
- * Most reads are answered here in any case.
+ * A manager: a Raft member together with the cluster's store. It routes each input to the responsible component, and
+ * executes Raft's outputs. Requests go to its `Leader` while it leads, and are forwarded otherwise. Most reads are
+ * answered locally in either case.
  */
 export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   readonly nodeId: string
@@ -60,17 +60,19 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   readonly #reads: Reads
   readonly #timing: ElectionTiming
   readonly #logs: LogSubscriptions
-  /** Part of its requests' IDs, so that no process ever repeats one. */
+  /** The prefix of request IDs, which makes them unique across restarts. */
   readonly #processId: string
   readonly #deadlines = new RequestDeadlines()
-  /** Nodes whose links have broken, until something comes from them again: should this manager lead, it knows whom it need not wait for. */
+  /**
+   * Nodes whose links broke, until they send again. If this manager becomes leader, it gives them a shorter timeout.
+   */
   readonly #unlinked = new Set<string>()
   #leader: Leader | undefined
   #softState: SoftState = { role: "follower", term: 0, leader: none }
   #now: Instant
   #wallOffset: Millis = 0
   #outputs: Array<ManagerOutput> = []
-  /** For the agents of its last leadership, not sent yet. */
+  /** Redirects for the agents of its last leadership, not sent yet. */
   #redirects: Array<ManagerOutput> = []
   #lastStepWork = 0
 
@@ -242,7 +244,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
   #receive(from: Peer, envelope: Envelope): void {
     this.#unlinked.delete(from.id)
     if (envelope.kind === "agent") {
-      // The leader knows every node that there is.
+      // The leader's store has every node, so an unknown sender is ignored.
       if (this.#leader && !this.#membership.isNode(this.store, from)) return
       if (envelope.message.type === "log-batch")
         this.#emit(relayBatch(this.#membership.managers(this.store), from, envelope.message))
@@ -284,7 +286,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     else this.#raft.step(this.#now, { type: "message", from: member, message })
   }
 
-  /** A node that is no manager any more, and does not know it yet, is told so. */
+  /** Notifies a former manager of its removal, if it still sends Raft messages. */
   #rejectFormerManager(from: Peer, envelope: Envelope): void {
     if (from.role !== "manager" || envelope.kind !== "raft" || envelope.message.type === "removed") return
     const message = { type: "removed", term: this.#softState.term } as const
@@ -298,7 +300,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     else if (dispatcher) this.#emit(replyToReader({ store: this.store, dispatcher }, from.id, message))
   }
 
-  /** Starts a read, or queues a request if this manager leads; otherwise the leader gets it. */
+  /** Starts a read locally, queues a request if this manager leads, or forwards it to the leader. */
   #submit(pending: PendingRequest): void {
     if (this.#startRead(pending) || this.#leader?.submit(pending)) return
     if (pending.origin.type === "manager")
@@ -307,7 +309,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     else this.#emit(this.#forwarder.forward(this.#now, pending.origin.number, pending))
   }
 
-  /** False: the request is no read, or this manager cannot answer it. */
+  /** Returns false if the request is not a read, or this manager cannot answer it. */
   #startRead(pending: PendingRequest): boolean {
     if (this.#reads.has(pending)) return true
     if (!this.#canRead(pending) || Result.isFailure(this.#raft.readIndex(this.#now, { read: pending }))) return false
@@ -445,7 +447,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     }
   }
 
-  /** The swarm's settings have election timeouts, and say how often the log is compacted unless this process was told. */
+  /** Applies the swarm's election timeouts, and its log compaction settings unless this process has its own. */
   #readSettings(): void {
     const { snapshotInterval_entries, tail_entries } = this.#options.limits ?? {}
     const compaction = (snapshotInterval_entries ?? tail_entries) === undefined ? compactionOf(this.store) : undefined

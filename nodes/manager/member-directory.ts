@@ -11,9 +11,9 @@ export function managersIn(reader: Reader): ReadonlyArray<ManagerAddress> {
 }
 
 /**
- * The node and address of every member of the consensus group. They come from the cluster's objects; a manager that joins has none yet, and uses the
- * remotes it was admitted with and the senders of messages. Entries stay for ever: Raft IDs are never used again, and a removed member may have to be
- * told that it is.
+ * The node and address of every Raft member. They come from the store. A joining manager's store is still empty, so it
+ * uses the remotes from its admission and the senders of messages. Entries are never deleted: Raft IDs are not reused,
+ * and a removed member may still have to be notified.
  */
 export class MemberDirectory {
   readonly #nodes = new Map<MemberId, string>()

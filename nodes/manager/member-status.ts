@@ -13,7 +13,7 @@ export type MemberView = Pick<
   "role" | "term" | "vote" | "commit" | "applied" | "lastIndex" | "followers" | "log" | "timer" | "votes" | "sent"
 >
 
-/** What each manager told last: an entry is decoded once. */
+/** The log that each manager last reported, so that each entry is decoded only once. */
 const toldLogs = new WeakMap<Manager, ReadonlyArray<LogEntryView>>()
 
 const entryView = ({ index, term, kind, data }: Entry): LogEntryView => ({
@@ -33,7 +33,7 @@ function logWithTexts(manager: Manager): ReadonlyArray<LogEntryView> {
   return log
 }
 
-/** `now`: on the manager's own clock. `withTexts`: entries are decoded, to tell what they are about. */
+/** `now`: on the manager's own clock. `withTexts`: decode the entries and describe them. */
 export function memberView(manager: Manager, now: Instant, withTexts = true): MemberView {
   const status = manager.status()
   const { role, term, vote, commit, delivered, lastIndex, progress, voters, votes, timer, timer_ms_max } = status

@@ -11,12 +11,12 @@ import type { ManagerOutput } from "./io.ts"
 import { MemberDirectory } from "./member-directory.ts"
 import type { ManagerOptions } from "./options.ts"
 
-/** How often a manager without a vote asks to join the consensus group. */
+/** How often a manager that is not yet a voter asks to join the Raft group. */
 const join_ms = 500
 
 type Outputs = ReadonlyArray<ManagerOutput>
 
-/** The managers and their addresses. A manager without a vote asks for one until it has it. */
+/** The managers and their addresses. A manager that is not yet a voter keeps asking to join the Raft group. */
 export class Membership {
   readonly #nodeId: string
   readonly #raftId: MemberId
@@ -128,7 +128,7 @@ export class Membership {
     })
   }
 
-  /** This member was removed from the group for good. */
+  /** This member was permanently removed from the group. */
   stopJoining(): void {
     this.#joinAt = undefined
   }

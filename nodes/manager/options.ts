@@ -24,7 +24,7 @@ export interface ManagerOptions {
   readonly limits?: Partial<Limits> | undefined
   /** How large the store may get. Default: `limits.storeBytes`. */
   readonly storeBytes_max?: number | undefined
-  /** Raft's time-outs, where they are not the usual ones. */
+  /** Overrides Raft's default timeouts. */
   readonly timing?: Partial<Timing> | undefined
   /** Reads an entry of the log, by its index. Default: `decodeChangeSet`. */
   readonly decode?: ((data: Uint8Array, index: number) => ChangeSet) | undefined

@@ -39,7 +39,9 @@ export interface RaftStoreOptions {
   readonly prepares?: boolean | undefined
 }
 
-/** A save will have this snapshot once the step `prepared` says so: until then, the storage can write it without delaying other saves. */
+/**
+ * Asks the storage to write a snapshot ahead of its save, so that it does not delay other saves. Reply with `prepared`.
+ */
 export interface PrepareOutput {
   readonly type: "prepare"
   readonly index: number
@@ -63,7 +65,9 @@ export type RaftStoreOutput<Context, Read = Context> =
   | { readonly type: "reconfigured" }
   /** The store was replaced by another member's snapshot. */
   | { readonly type: "restored"; readonly index: number }
-  /** A proposal of this member will never be applied; `unknown`: a snapshot covers its index, so nobody can tell. */
+  /**
+   * A proposal of this member will never be applied. `unknown`: a snapshot covers its index, so its outcome is unknown.
+   */
   | { readonly type: "lost" | "unknown"; readonly context: Context }
   /** The store has all that was committed when readIndex() was called. A leader still led then. */
   | { readonly type: "confirmed"; readonly context: Read }
@@ -71,7 +75,7 @@ export type RaftStoreOutput<Context, Read = Context> =
   | { readonly type: "unconfirmed"; readonly context: Read }
   | { readonly type: "role"; readonly role: Role; readonly term: Term; readonly leader: MemberId }
 
-/** How much of a snapshot is made in one step: some ten milliseconds. */
+/** Bytes of a snapshot to encode in one step, which takes tens of milliseconds. */
 const portion_bytes = 1024 * 1024
 
 /** Committed entries are applied until they have so many bytes together; the others wait for the next `wake`. */
@@ -85,8 +89,8 @@ interface Proposal<Context> {
 }
 
 /**
- * A member of the consensus group and the store that its log replicates. After any call, ready() returns what is to be done: saves, messages,
- * and what became of the store.
+ * A Raft member and the store that its log replicates. After any call, ready() returns the outputs to execute: saves,
+ * messages, and changes of the store.
  */
 export class RaftStore<Context, Read = Context> {
   /** Counts the work on the store, also across a change of stores. */
@@ -256,7 +260,7 @@ export class RaftStore<Context, Read = Context> {
     else if (!this.#making && !this.#preparing) this.#making = { index, writer: this.#store.snapshot() }
   }
 
-  /** Makes the next portion of a snapshot. All in one would keep this member from its heartbeats. */
+  /** Encodes the next portion of a snapshot. Encoding it in one step would make this member miss heartbeats. */
   #makeSnapshot(now: Instant): void {
     const making = this.#making
     const data = making?.writer.write(portion_bytes)
@@ -307,7 +311,7 @@ export class RaftStore<Context, Read = Context> {
     const isAll = count === entries.length
     this.#apply(isAll ? entries : entries.slice(0, count))
     if (!isAll) this.#backlog.unshift({ type: "committed", entries: entries.slice(count) })
-    // Also for the entries of the next message: many may arrive before any timer gets its turn.
+    // The pause also holds back the entries of later messages: many may arrive before any timer runs.
     this.#isPaused = bytes >= applied_bytes
   }
 

@@ -3,7 +3,7 @@ import { deadlineExceeded, rpcError } from "../../core/errors.ts"
 import { earliest, type Instant } from "../../core/instant.ts"
 import type { ManagerOutput } from "./io.ts"
 
-/** How long a manager whose disk refuses waits for another one to lead. */
+/** How long requests wait for another leader while this manager cannot write to its disk. */
 const diskPatience_ms = 3_000
 
 export const diskRefuses = rpcError(
@@ -11,12 +11,12 @@ export const diskRefuses = rpcError(
   "this manager cannot write to its disk, and no other one leads. Make room on the disk: the daemon's log has the reason. Requests that were under way may take effect then",
 )
 
-/** The requests of a manager's own clients that have no answer yet. Each gets exactly one, and in time. */
+/** The deadlines of the open requests of this manager's clients. Ensures that each gets exactly one reply, in time. */
 export class RequestDeadlines {
   /** By number; the earliest first. */
   readonly #deadlines = new Map<number, Instant>()
   #canSave = true
-  /** Set while the disk refuses and nobody leads: when waiting is given up. */
+  /** Set while disk writes fail and there is no leader: the time from which requests fail. */
   #stalledAt: Instant | undefined
 
   add(number: number, deadline: Instant): void {
@@ -32,7 +32,7 @@ export class RequestDeadlines {
     return this.#stalledAt !== undefined && now >= this.#stalledAt
   }
 
-  /** A step's outputs, with replies to the requests that are given up, and without second replies. */
+  /** Adds error replies for expired requests to a step's outputs, and removes duplicate replies. */
   settle(now: Instant, hasLeader: boolean, outputs: ReadonlyArray<ManagerOutput>): ReadonlyArray<ManagerOutput> {
     const isStalled = this.isStalled(now)
     this.#stalledAt = this.#canSave || hasLeader ? undefined : (this.#stalledAt ?? now + diskPatience_ms)

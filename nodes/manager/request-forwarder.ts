@@ -24,12 +24,12 @@ interface Waiting {
 }
 
 /**
- * Sends the requests of this manager's clients to the manager that leads, again and again until one answers. Repeating is safe: see request-records.ts.
- * While there is no leader, requests wait for a few seconds. Only so many bytes are on their way at a time: over a slow link, more would not arrive
- * before they are sent again.
+ * Forwards the requests of this manager's clients to the leader, and retries until they are answered. Retries are safe:
+ * see executeOnce in requests.ts. Without a leader, requests wait for a few seconds. The bytes in flight are limited,
+ * because on a slow link more would not arrive before they are resent.
  */
 export class RequestForwarder {
-  /** In the order in which they came, which is mostly that of their deadlines. */
+  /** In order of arrival, which is mostly the order of their deadlines. */
   readonly #waiting = new Map<string, Waiting>()
   #waitingBytes = 0
   /** Requests that were not sent to the present leader. */
@@ -56,12 +56,12 @@ export class RequestForwarder {
     return this.#sendMore(now)
   }
 
-  /** The process was busy for so long, as with the store at its start: nobody could have heard of a leader. */
+  /** The process was blocked, as when it loads its store. That time does not count towards the wait for a leader. */
   wasBusy(ms: Millis): void {
     if (this.#leaderlessSince !== undefined) this.#leaderlessSince += ms
   }
 
-  /** Returns all requests, for this manager leads now. */
+  /** Removes and returns all requests, because this manager now leads. */
   takeAll(): ReadonlyArray<PendingRequest> {
     const requests = this.take(() => true)
     this.#leader = undefined
@@ -145,7 +145,7 @@ export class RequestForwarder {
     return this.#leaderlessSince !== undefined && now - this.#leaderlessSince >= limits.leaderlessPatience_ms
   }
 
-  /** Sends what has not been sent, as far as there is room on the way; a single request always has. */
+  /** Sends unsent requests, up to the limit on bytes in flight. A single request of any size is allowed. */
   #sendMore(now: Instant): ReadonlyArray<ManagerOutput> {
     const outputs: Array<ManagerOutput> = []
     if (this.#leader === undefined) return outputs

@@ -14,7 +14,7 @@ import type { ManagerInput, ManagerOutput } from "./io.ts"
 
 /** Where a request came from: this manager's own clients, or another manager that forwarded it. */
 export type RequestOrigin =
-  /** `streams`: it takes a list as a Listing, to be rendered while it is sent. */
+  /** `streams`: the client accepts a list as a Listing, which is rendered while it is sent. */
   | { readonly type: "client"; readonly number: number; readonly streams?: boolean }
   | { readonly type: "manager"; readonly nodeId: string }
 
@@ -24,7 +24,7 @@ export interface PendingRequest {
   readonly id: string
   readonly origin: RequestOrigin
   readonly request: ControlRequest
-  /** When the client is told that it took too long. */
+  /** When the request times out. */
   readonly deadline: number
 }
 
@@ -46,7 +46,7 @@ export const forwardedRequest = (
   { id, request }: { readonly id: string; readonly request: ControlRequest },
 ): PendingRequest => ({ id, origin: { type: "manager", nodeId }, request, deadline: now + limits.requestTimeout_ms })
 
-/** A snapshot covers the entry's index, so nobody can tell whether the entry was committed. */
+/** A snapshot covers the entry's index, so it is unknown whether the entry was committed. */
 export const outcomeUnknown = rpcError(
   "Unknown",
   "leadership was lost while the request was carried out: look before you repeat it",
@@ -60,7 +60,7 @@ export const replyTo = (pending: PendingRequest, answer: Answer<unknown>): Manag
     ? { type: "reply", number: pending.origin.number, answer }
     : forwardedOutcome(pending, pending.origin.nodeId, { type: "answered", answer: withinLink(answer) })
 
-/** A link drops what is too large for it. Without this, the client would hear of nothing but a deadline. */
+/** A link drops oversized messages. Without this check, the client would only see a timeout. */
 const withinLink = (answer: Answer<unknown>): Answer<unknown> =>
   Result.isSuccess(answer) && sizeOf(answer.success) > limits.forwardedAnswerBytes
     ? Result.fail(answerTooLarge)
@@ -78,7 +78,7 @@ export const forwardedOutcome = ({ id }: PendingRequest, manager: string, outcom
   envelope: { kind: "forwarded", id, outcome },
 })
 
-/** Requests that wait, in their order: bounded in number and in bytes. */
+/** A FIFO queue of requests, bounded in number and in bytes. */
 export class RequestQueue {
   readonly #waiting = new Map<string, { readonly pending: PendingRequest; readonly bytes: number }>()
   #bytes = 0
@@ -134,7 +134,7 @@ export function* executeOnce(context: ControlContext, { id, origin, request }: P
   return result
 }
 
-/** Deletes records that no manager can ask for any more. They stand in the order of their creation. */
+/** Deletes the records of requests that can no longer be retried. The table is in order of creation. */
 export function deleteExpiredRecords(tx: Transaction): void {
   for (const record of tx.all("requests")) {
     if (tx.steadyTime - createdAt(record) < limits.requestRecord_ms) return

@@ -22,7 +22,7 @@ interface Candidate {
 /** How long to wait before a step is tried again. */
 const retry_ms: Millis = 500
 
-/** How long a request to join counts. It is repeated twice a second. */
+/** How long a request to join stays valid. The manager repeats it twice a second. */
 const fresh_ms: Millis = 3_000
 
 /**
@@ -65,7 +65,7 @@ export class RoleManager {
     return this.#retryAt
   }
 
-  /** Writes into the nodes what has become of their members. */
+  /** Updates the nodes to match the state of their Raft members. */
   write(tx: Transaction, group: ConsensusGroup): void {
     this.#wantsCycle = false
     const members = new Set([...group.voters, ...group.learners])
@@ -87,7 +87,7 @@ export class RoleManager {
     tx.update("nodes", { ...node, ManagerStatus: { Reachability: "reachable", Addr, RaftID } })
   }
 
-  /** Whether `next` may have something to say. */
+  /** Whether `next` may return a step. */
   isDue(now: Instant): boolean {
     return this.#wantsStep || (this.#retryAt !== undefined && now >= this.#retryAt)
   }
@@ -113,7 +113,7 @@ export class RoleManager {
     const newcomers = joining.filter((member) => !members.includes(member) && !group.removed.includes(member))
     // The cluster's first objects may not be committed yet.
     if (store.count("clusters") === 0 || leaving.length + newcomers.length === 0) return undefined
-    // The step may fail: look again.
+    // The step may fail, so schedule a retry.
     this.#retryAt = now + retry_ms
     if (!group.settled) return undefined
     return removal(leaving, desired, alive(group, down), group) ?? addition(newcomers)

@@ -6,9 +6,10 @@ import { growthOf } from "../../core/store/size.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 
 /**
- * What the requests of a control cycle may add to the store (etcd's --quota-backend-bytes). Whatever makes it smaller is always allowed, and small
- * updates have a reserve, so that a full cluster can still be run: nodes drained, images updated, services scaled. Agents and control loops are not
- * asked: tasks must be replaced, and nodes come back.
+ * Limits how much the requests of a control cycle may add to the store, like etcd's --quota-backend-bytes. Requests
+ * that shrink the store are always allowed. Small updates have a reserve, so that a full cluster can still drain nodes,
+ * update images and scale. Agents and control loops are exempt, because tasks must be replaced and nodes must
+ * reconnect.
  */
 export class StoreQuota {
   readonly #tx: Transaction
@@ -16,14 +17,16 @@ export class StoreQuota {
   /** Bytes of the store with all requests so far. */
   #bytes: number
 
-  /** `bytes`: those of the store that the transaction is on. */
+  /** `bytes`: the size of the store before the transaction. */
   constructor(tx: Transaction, bytes: number, max: number = limits.storeBytes) {
     this.#tx = tx
     this.#bytes = bytes
     this.#max = max
   }
 
-  /** Why a request may not write what it did: the transaction's steps from `from` on. They count from now on, unless it is refused. */
+  /**
+   * Checks the writes of one request: the transaction's steps from `from` on. Counts them unless it returns an error.
+   */
   refusal(from: number): ApiError | undefined {
     const { steps } = this.#tx
     let [growth, newTasks, creates] = [0, 0, false]
@@ -34,7 +37,8 @@ export class StoreQuota {
       newTasks += newTasksOf(step)
       creates ||= step.before === undefined && step.table !== "requests" && step.table !== "revisions"
     }
-    // Tasks are made in later cycles: many together count before they are there, with those of other services.
+    // Tasks are created in later cycles, so reserve their space now. A large request also counts other services'
+    // missing tasks.
     const promised = newTasks > manyTasks ? this.#missingTasks() * task_bytes : newTasks * task_bytes
     const isSmall = !creates && growth + promised <= smallUpdate_bytes
     const max = this.#max + (isSmall ? limits.storeReserveBytes : 0)
@@ -51,7 +55,7 @@ export class StoreQuota {
   }
 }
 
-/** Warnings for people, once the store is filled to four fifths. */
+/** Warnings for users, once the store is 80 % full. */
 export function storeWarnings(bytes: number, max: number = limits.storeBytes): ReadonlyArray<string> {
   if (bytes < 0.8 * max) return []
   const then = bytes < max ? "When it is full, nothing can be created" : "Nothing can be created"
@@ -73,7 +77,7 @@ const smallUpdate_bytes = 128 * 1024
 /** A task with two networks, as sizeOf() counts it. */
 const task_bytes = 700
 
-/** From so many new tasks on, those that other services still lack are counted, too. */
+/** A request with more new tasks than this also counts the missing tasks of other services. */
 const manyTasks = 10_000
 
 const newTasksOf = ({ table, before, after }: Applied): number =>

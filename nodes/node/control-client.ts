@@ -20,8 +20,8 @@ interface ManagerPort {
 }
 
 /**
- * How this host asks the cluster: through the manager that runs here. The manager is a state machine, so its replies come as outputs with a number; the
- * callbacks of those who asked are kept here until then.
+ * Sends requests to the cluster through the local manager. The manager is a state machine whose replies are numbered
+ * outputs, so this class keeps each caller's callback until its reply arrives.
  */
 export class ControlClient {
   #manager: ManagerPort | undefined

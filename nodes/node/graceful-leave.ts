@@ -28,7 +28,7 @@ export class GracefulLeave {
   begin(then: (isOut: boolean) => void): void {
     if (this.#then) return
     this.#then = then
-    // By then the host may be leaving another swarm.
+    // Compare the callback: when the timer fires, the host may already be leaving another swarm.
     this.#callbacks.after(timeout_ms, () => this.#then === then && this.#end(false))
     this.#ask(then)
   }

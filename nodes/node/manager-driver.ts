@@ -9,12 +9,12 @@ import type { Platform } from "./platform.ts"
 
 export type ManagerDriver = StateMachineDriver<ManagerInput, ManagerOutput, Manager>
 
-/** What a node has to know of its manager. `saved`: its Raft member has something on disk. */
+/** The manager's events that concern its node. `saved`: its Raft member has state on disk. */
 export type ManagerEvent =
   | Extract<ManagerOutput, { readonly type: "applied" | "role" | "voter" | "removed" | "removal-claimed" }>
   | { readonly type: "saved" }
 
-/** Starts a node's manager with what its disk gave back, and executes its outputs on the node's platform. */
+/** Starts a node's manager from its stored state, and executes its outputs on the node's platform. */
 export function startManager(
   platform: Platform,
   identity: Identity & { readonly raftId: MemberId },

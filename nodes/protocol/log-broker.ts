@@ -24,7 +24,7 @@ export interface LogPosition {
 
 export interface LogOptions {
   readonly follow: boolean
-  /** Lines a task; undefined for all. Counts only where a task is read from its beginning. */
+  /** Lines per task; undefined for all. It applies only if nothing of the task's log was read yet. */
   readonly tail?: number
   readonly since?: Instant
   readonly stdout: boolean
@@ -47,7 +47,9 @@ export type LogMessage =
       readonly read: Readonly<Record<string, LogPosition>>
     }
   | { readonly type: "unsubscribe"; readonly id: string; readonly nodes: ReadonlyArray<string> }
-  /** The leader's answer to each subscribe: where the tasks are. `gone`: there is nothing any more of what was selected. */
+  /**
+   * The leader's reply to each subscribe: where the tasks are. `gone`: all selected services and tasks were removed.
+   */
   | {
       readonly type: "members"
       readonly id: string
@@ -79,14 +81,14 @@ export interface LogBatch {
 export interface LogPart {
   readonly taskId: string
   readonly from?: LogPosition
-  /** Where the reader is once it has taken this. Lines of a stream that was not asked for count too. */
+  /** The reader's position after this part. It also counts lines of a stream that was not requested. */
   readonly to?: LogPosition
   readonly entries: ReadonlyArray<LogEntry>
-  /** Nothing more will come of it: it has ended, or it is not followed. */
+  /** This is the last part: the task has ended, or `follow` is off. */
   readonly done: boolean
 }
 
-/** `resume`: tasks of which the reader is elsewhere than the agent believed. Absent position: nothing of it was read. */
+/** `resume`: tasks for which the reader's position differs from the agent's. Absent position: nothing was read yet. */
 export interface LogAck {
   readonly batchId: string
   readonly resume: ReadonlyArray<{ readonly taskId: string; readonly position?: LogPosition }>

@@ -27,7 +27,7 @@ export function adoptTasks(tx: Transaction, nodeId: string, running: ReadonlyArr
   }
 }
 
-/** Whether the task was given up for no other reason than the loss of its node. */
+/** Whether the task was stopped only because its node was lost. */
 function isStillWanted(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
   const { State } = task.Status

@@ -62,7 +62,7 @@ function meetsConstraints(tx: Transaction, task: Task, node: Node): boolean {
   return spec === undefined || nodeMatches(constraintsOf(spec), node)
 }
 
-/** Observed, not desired: what follows from it is the restart supervisor's to decide. */
+/** Sets only the observed state. The restart supervisor decides whether to replace the task. */
 function reject(tx: Transaction, task: Task, failure: Incident): void {
   tx.update("tasks", {
     ...task,

@@ -43,10 +43,10 @@ export function* reconcileReplicatedJob(context: ReconcileContext, service: Serv
   }
 }
 
-/** Whether the job must do without the slot: its last task failed and its restart policy allows no other. */
+/** Whether the job gives up on the slot: its last task failed, and its restart policy allows no retry. */
 const isGivenUp = (tx: Transaction, task: Task): boolean => isTerminal(task.Status.State) && !mayRestart(tx, task)
 
-/** A task of an earlier run: what of it may still be alive goes. */
+/** Removes a task of an earlier iteration, unless it has finished. */
 function stopOldIteration(tx: Transaction, { Deploy }: Service, task: Task): void {
   if (!isTerminal(task.Status.State)) stopTask(tx, task.ID, "remove", Deploy?.Revision)
 }
@@ -74,7 +74,7 @@ export function reconcileGlobalJobOnNode(
   }
 }
 
-/** A job runs on the nodes that are there when it is started; one that joins later has no part in it. */
+/** A global job runs only on nodes that had joined when it was started. */
 function takesJobs(tx: Transaction, node: Node, service: Service): boolean {
   const started = service.JobStatus?.LastExecution ?? service.CreatedAt
   const joined = fromRfc3339(node.CreatedAt)

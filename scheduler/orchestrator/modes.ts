@@ -40,14 +40,15 @@ function* addTasks(
   }
 }
 
-/** The slot goes with its history. */
+/** Removes all tasks of the slot, including its history. */
 function removeSlot({ tx }: NewTaskContext, { Deploy }: Service, slot: Task): void {
   for (const task of tx.find("tasks", "slot", slotKey(slot))) stopTask(tx, task.ID, "remove", Deploy?.Revision)
 }
 
 /**
- * Slots as they are kept when there are too many: the first of the service on each node before the second of any, so that the busiest
- * nodes lose tasks; those that run before those that do not; low numbers first. Slots without one certain node go first of all.
+ * Orders slots for scaling down, those to keep first. Each node's first slot comes before any node's second, so that
+ * the busiest nodes lose tasks. Ties prefer running tasks, then low slot numbers. Slots without exactly one node come
+ * last.
  */
 function byPriority(slots: ReadonlyArray<Slot>): ReadonlyArray<Slot> {
   const running = (slot: Slot): boolean => slot.some((task) => task.Status.State === "running")

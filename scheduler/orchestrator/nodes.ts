@@ -11,11 +11,11 @@ import { isEqualSpec } from "../spec-equality.ts"
 export const isLost = (node: Node | undefined): boolean =>
   node === undefined || node.Status.State === "down" || node.Spec.Availability === "drain"
 
-/** Whether the task was given to a node whose engine went away before it began: there is nothing to wait for. */
+/** Whether the node's engine went down before the task started, so that there is no container to wait for. */
 export const isStranded = (task: Task, node: Node | undefined): boolean =>
   node?.Status.State === "disconnected" && stateRank(task.Status.State) < stateRank("starting")
 
-/** Whether a node became one that may be lost to some of its tasks, or to all. */
+/** Whether some or all of the node's tasks may have to be replaced. */
 export const mayLoseTasks = (node: Node | undefined): boolean => isLost(node) || node?.Status.State === "disconnected"
 
 /** Whether the node can get a new task of a global service: it is ready, active and meets the present constraints. */

@@ -17,23 +17,23 @@ import { reconcileGlobal, reconcileOnNode, reconcileReplicated } from "./modes.t
 interface Agenda {
   readonly services: Set<string>
   readonly removed: Set<string>
-  /** Service -> nodes on which it is looked at. */
+  /** The nodes on which to reconcile each global service, by service ID. */
   readonly onNodes: Map<string, Set<string>>
 }
 
 /** Keeps the number of tasks of every service at what its spec says, and removes the tasks of removed services. */
 export class Orchestrator implements ControlLoop {
   readonly name = "orchestrate"
-  /** IDs of the global services and global jobs, which every node's change concerns. */
+  /** IDs of the global services and global jobs, which are reconciled on every change of a node. */
   readonly #global = new Set<string>()
-  /** IDs of the replicated jobs, which may have more tasks as others end. */
+  /** IDs of the replicated jobs, which may need new tasks when others finish. */
   readonly #jobs = new Set<string>()
 
-  /** IDs of the services for whose tasks the last cycle had no more room, and when that was. */
+  /** IDs of the services that exceeded the last cycle's task budget. */
   #unfinished = new Set<string>()
   #retryAt: Instant | undefined
 
-  /** At once, when there was more to do than a cycle has room for. */
+  /** Due at once if the last cycle ran out of task budget. */
   nextWake(): Instant | undefined {
     return this.#retryAt
   }
@@ -92,7 +92,7 @@ export class Orchestrator implements ControlLoop {
     const relevant =
       before === undefined ||
       before.JobStatus?.JobIteration.Index !== after.JobStatus?.JobIteration.Index ||
-      // Another spec may fill slots that the one before left empty.
+      // A new spec may fill slots that the previous one left empty.
       before.SpecVersion.Index !== after.SpecVersion.Index ||
       (this.#global.has(after.ID)
         ? !isEqualSpec(before.Spec.TaskTemplate.Placement, after.Spec.TaskTemplate.Placement)
@@ -132,7 +132,7 @@ function* reconcile(turn: CycleInput & ReconcileContext, service: Service): Work
   if (mode === "replicated") yield* reconcileReplicated(turn, service)
   else if (mode === "replicated-job") yield* reconcileReplicatedJob(turn, service)
   else {
-    // A new leader looks at every service. Unless that has just been changed, what it finds to do is due to a node.
+    // A new leader reconciles every service. Unless the service has just changed, any new work was caused by a node.
     const isChanged = !turn.first || service.UpdatedAt === turn.tx.timestamp
     yield* reconcileGlobal(turn, service, isChanged ? service.Deploy?.Revision : undefined)
   }

@@ -16,7 +16,7 @@ const defaultHistoryLimit = 5
  */
 export class Reaper implements ControlLoop {
   readonly name = "reap"
-  /** Slots that got a task and may have too many: looked at when one of their tasks changes. */
+  /** Slots that got a task and may exceed the history limit. They are checked when one of their tasks changes. */
   readonly #overfullSlots = new Set<string>()
 
   nextWake(): undefined {
@@ -58,7 +58,7 @@ export class Reaper implements ControlLoop {
     if (this.#overfullSlots.has(key)) slots.set(key, task)
   }
 
-  /** Keeps the slot's latest tasks. A slot where more than one is alive is looked at again as they end. */
+  /** Deletes a slot's oldest finished tasks. A slot with several live tasks is checked again as they finish. */
   #trim(tx: Transaction, key: string, { ServiceID }: Task, specs: Set<string>): void {
     const tasks = tx.find("tasks", "slot", key)
     const stopping = tasks.filter((task) => !isDesiredRunning(task) && isAlive(task)).length
@@ -71,10 +71,10 @@ export class Reaper implements ControlLoop {
   }
 }
 
-/** Whether something of it may still have to end. */
+/** Whether the task may still run. */
 const isAlive = (task: Task): boolean => !isTerminal(task.Status.State) && !willNeverRun(task)
 
-/** Dead, or never on its way to a node. */
+/** Whether the task has finished, or was never assigned to a node. */
 const isDead = (task: Task): boolean =>
   isTerminal(task.Status.State) || stateRank(task.Status.State) < stateRank("assigned")
 
@@ -84,8 +84,8 @@ function reap(tx: Transaction, task: Task, specs: Set<string>): void {
 }
 
 /**
- * How many tasks a slot keeps, ended ones included; infinite for services whose history is not trimmed. A limited number of attempts keeps
- * as many as it takes to count them: those beside the latest that are `unfinished` (to stop, or to be replaced by it) take none of these places.
+ * How many tasks a slot keeps, including finished ones; infinite if its history is not trimmed. With MaxAttempts, it
+ * keeps enough to count the attempts. `unfinished`: tasks that are stopping or being replaced, which come on top.
  */
 function historyLimitOf(tx: Transaction, serviceId: string, unfinished: number): number {
   const service = tx.get("services", serviceId)

@@ -35,7 +35,7 @@ function countRestarts(reader: Reader, task: Task, policy: RestartPolicy): numbe
     .slice(1)
   const window = nanosToMillis(policy.Window ?? 0)
   if (window === 0) return restarts.length
-  // The manager's clock, by which the end was written down, is the one that CreatedAt is by.
+  // Use UpdatedAt instead of the agent's timestamp: like CreatedAt, it comes from the leader's clock.
   const end = updatedAt(task)
   return restarts.filter((at) => at > end - window && at < end).length
 }

@@ -49,7 +49,7 @@ export class RestartSupervisor implements ControlLoop {
   *#restore(turn: CycleInput): Work<void> {
     const tasks: Array<Task> = []
     yield* each(turn.tx.all("tasks"), (task) => isDesiredRunning(task) && tasks.push(task))
-    // First what waits: a task that ended while it waited is replaced no sooner for a change of leaders.
+    // Restore the delays first, so that a change of leader does not shorten the wait of a task that has already failed.
     for (const task of tasks) {
       yield
       if (task.DesiredState === "ready") this.#resume(turn, task.ID)
@@ -75,7 +75,8 @@ export class RestartSupervisor implements ControlLoop {
     const node = task.NodeID === undefined ? undefined : turn.tx.get("nodes", task.NodeID)
     const verdict = decide(service, task, node)
     if (verdict === "keep") return
-    // A task that ended while it waited for its start is replaced when its wait is over: what fails at once does not spin.
+    // A task that failed during its restart delay is replaced only after that delay. This prevents a tight restart
+    // loop.
     if (verdict === "restart" && this.#starts.has(task.ID)) return
     const cause = endOf(task, node)
     stopTask(turn.tx, task.ID, "shutdown", cause)
@@ -90,7 +91,7 @@ export class RestartSupervisor implements ControlLoop {
     this.#starts.add(turn.tx, turn.now, replacement, delay)
   }
 
-  /** A leader before this one had the task wait: it waits for the rest of its delay. */
+  /** Resumes a restart delay that an earlier leader began. */
   #resume({ tx, now }: CycleInput, taskId: string): void {
     const task = tx.get("tasks", taskId)
     if (!task || this.#starts.has(taskId) || task.DesiredState !== "ready") return
@@ -99,7 +100,7 @@ export class RestartSupervisor implements ControlLoop {
   }
 }
 
-/** An update has put a task into the slot already that is as the service wants it: another one would be one too many. */
+/** Whether an update has already put an up-to-date task into the slot, so that no replacement is needed. */
 const isTakenByAnother = (reader: Reader, service: Service, task: Task): boolean =>
   reader
     .find("tasks", "slot", slotKey(task))
@@ -111,7 +112,9 @@ const isTakenByAnother = (reader: Reader, service: Service, task: Task): boolean
         !isTaskDirty(reader, service, other),
     )
 
-/** A task that an update made has no delay: no earlier task of its version is in the slot. */
+/**
+ * The rest of a task's restart delay. A task created by an update has none: it is the first of its version in the slot.
+ */
 function remainingDelay(tx: Transaction, task: Task, others: ReadonlyArray<Task>): Millis {
   const isRestart = others.some((other) => other.SpecVersion.Index === task.SpecVersion.Index)
   // The previous leader's clock may have been ahead of this one's.

@@ -30,7 +30,7 @@ export function withRevision(
   after: Service,
   how: Pick<Deploy, "Action" | "By" | "Restores" | "Failed">,
 ): Service {
-  // Deploying a stack updates all its services. Those that stay the same must not lose their older specs to that.
+  // A stack deploy updates all its services. Unchanged ones must not lose older revisions because of that.
   const isSame = after.JobStatus === undefined && isEqualSpec(before.Spec, after.Spec)
   if (isSame || !hasSecondFormat(tx)) return after
   const last = presentDeploy(before)

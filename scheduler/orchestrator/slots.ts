@@ -20,7 +20,7 @@ export function updatableTasksInSlot(reader: Reader, service: Service, tasks: Re
   return service.UpdateStatus?.State === "rollback_started" ? undefined : givenUp(reader, tasks)
 }
 
-/** Of a slot in which nothing should run, the last task, if its restart policy leaves it ended. */
+/** The last task of a slot without running tasks, if its restart policy does not replace it. */
 export function givenUp(reader: Reader, tasks: ReadonlyArray<Task>): Slot | undefined {
   const latest = latestOf(tasks)
   if (!latest || latest.DesiredState === "remove" || mayRestart(reader, latest)) return undefined
@@ -30,7 +30,7 @@ export function givenUp(reader: Reader, tasks: ReadonlyArray<Task>): Slot | unde
 export interface Slots {
   /** By slot key. */
   readonly occupied: ReadonlyMap<string, Slot>
-  /** Tasks left of slots that nobody needs any more. */
+  /** The remaining tasks of free slots. */
   readonly leftovers: ReadonlyArray<Task>
 }
 

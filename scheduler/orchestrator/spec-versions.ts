@@ -16,7 +16,8 @@ export function withNewSpec(service: Service, spec: ServiceSpec): Service {
     !isEqualSpec(service.Spec.TaskTemplate, spec.TaskTemplate) ||
     !isEqualSpec(service.Spec.EndpointSpec, spec.EndpointSpec)
   const highest = Math.max(service.SpecVersion.Index, service.PreviousSpecVersion?.Index ?? 0)
-  // After a rollback the highest version used is the previous one; it is about to be forgotten, so the service moves past it.
+  // After a rollback, PreviousSpecVersion is the highest. It is overwritten here, so move past it to avoid reusing a
+  // version.
   const isRolledBack = highest > service.SpecVersion.Index
   return {
     ...rest,
@@ -65,7 +66,7 @@ export function rolledBackByFailure(service: Service, message: string): Service 
     ...rest,
     Spec: PreviousSpec,
     SpecVersion: PreviousSpecVersion,
-    // Without a spec it only says up to where versions were used.
+    // There is no previous spec. This only records the highest version used.
     PreviousSpecVersion: service.SpecVersion,
     UpdateStatus: { ...UpdateStatus, State: "rollback_started", Message: message },
   }

@@ -9,7 +9,7 @@ import { Timers } from "../../core/timers.ts"
 import { isDesiredRunning, mayBeAlive, setDesiredState } from "../tasks.ts"
 import { isStranded, mayLoseTasks } from "./nodes.ts"
 
-/** How long a new task waits for the end of those it replaces. */
+/** How long a new task waits for the tasks that it replaces to stop. */
 const oldTaskTimeout: Millis = minutes(1)
 
 /** A task that is desired ready and will be desired running (of a job: complete) later. */
@@ -27,12 +27,12 @@ interface Start {
  */
 export class DelayedStarts {
   readonly #starts = new Map<string, Start>()
-  /** Slot -> the tasks that wait in it: an update may have begun there beside a restart. */
+  /** The waiting tasks of each slot. There can be several if an update overlaps with a restart. */
   readonly #bySlot = new Map<string, Set<string>>()
   readonly #timers = new Timers()
   #started: Array<string> = []
 
-  /** Lets the task run when its time has come, which may be now. */
+  /** Starts the task after the delay, once its slot is free. That may be at once. */
   add(tx: Transaction, now: Instant, task: Task, delay: Millis): void {
     const notBefore = now + delay
     const start = {
@@ -52,7 +52,7 @@ export class DelayedStarts {
     return this.#starts.has(taskId)
   }
 
-  /** Looks again at the starts that a change may set free. */
+  /** Rechecks the waiting tasks that a change may unblock. */
   observe(tx: Transaction, now: Instant, change: Applied): void {
     if (change.table === "tasks") {
       if (change.after === undefined) this.#forget(change.id)
@@ -63,7 +63,7 @@ export class DelayedStarts {
     }
   }
 
-  /** Starts what time alone kept waiting. */
+  /** Starts the tasks whose timers are due. */
   *startDue(tx: Transaction, now: Instant): Work<void> {
     yield* each(this.#timers.due(now), (id) => this.#recheck(tx, now, id))
   }
@@ -72,7 +72,7 @@ export class DelayedStarts {
     return this.#timers.next()
   }
 
-  /** The tasks whose wait ended since this was last asked. */
+  /** The tasks that were started since the last call. */
   takeStarted(): ReadonlyArray<string> {
     const started = this.#started
     this.#started = []
@@ -112,7 +112,7 @@ export class DelayedStarts {
   }
 }
 
-/** Whether something that was told to go from the slot may still run, on a node that is there. */
+/** Whether a stopping task of the slot may still run on a node that is not down. */
 function isOccupied(reader: Reader, slot: string): boolean {
   return reader.find("tasks", "slot", slot).some((task) => {
     if (isDesiredRunning(task) || !mayBeAlive(task)) return false

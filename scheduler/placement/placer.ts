@@ -26,7 +26,7 @@ export interface Placed {
 export interface Unplaced {
   readonly taskId: string
   readonly reason: string
-  /** The reason will soon be another: it is not worth replacing one that the task has. */
+  /** The reason is about to change, so it should not replace one that the task already has. */
   readonly isProvisional?: boolean
 }
 
@@ -102,7 +102,7 @@ export class Placer {
     if (task.NodeID !== undefined) this.#changedNodes.add(task.NodeID)
   }
 
-  /** Places the pending tasks. Those that fit nowhere are named only if they were tried. */
+  /** Places the pending tasks. Unplaced tasks are returned only if they were tried in this call. */
   *decide(now: Instant): Work<Decisions> {
     const changedNodes = this.#changedNodes
     const fresh = this.#fresh
@@ -136,7 +136,7 @@ export class Placer {
       : new ClusterRanking(context, this.nodes.order)
   }
 
-  /** Failures of tasks that were placed here are held against the node; those of preassigned tasks are not its choice. */
+  /** Counts a task's failure against its node. Preassigned tasks do not count, because they have no other node. */
   #noteFailure(now: Instant, { before, after }: AppliedTo<"tasks">): void {
     if (after?.NodeID === undefined || after.Slot === undefined || before?.Status.State === after.Status.State) return
     if (after.Status.State !== "failed" && after.Status.State !== "rejected") return
@@ -156,7 +156,7 @@ export class Placer {
     }
   }
 
-  /** Tasks of one kind: one after the other goes to the node that is best at that moment. */
+  /** Places a group of identical tasks, each on the node that ranks best at that moment. */
   *#place(now: Instant, group: Group): Work<void> {
     const pipeline = new Pipeline(group.request)
     if (yield* this.#distribute(group, this.ranking(now, pipeline))) return

@@ -6,8 +6,8 @@ import type { ContainerSpec, Mount } from "../../../core/model/container-spec.ts
 import { expand, type TemplateContext } from "./context.ts"
 
 /**
- * A container's spec with its templates filled in: in its host name, the values of its environment and its mounts. The spec itself, which
- * many tasks share, when there is nothing to fill in. Errors: what is wrong, in Swarm's words (swarmkit template/expand.go).
+ * Expands the templates in a container spec's hostname, environment values and mounts. A spec without templates is
+ * returned as is, because many tasks share it. Errors use Swarm's wording (swarmkit template/expand.go).
  */
 export function expandContainerSpec(
   spec: ContainerSpec,

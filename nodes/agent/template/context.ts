@@ -26,13 +26,13 @@ const swarmFunctions: ReadonlyMap<string, TemplateFunction> = new Map([...typedF
 const struct = (fields: object): GoStruct => Object.assign(new GoStruct(), fields)
 
 export interface ExpansionOptions {
-  /** Go's name of the type of the whole context, for messages. */
+  /** Go's type name of the context, for error messages. */
   readonly type?: string
-  /** Beside the usual ones. */
+  /** Additional template functions. */
   readonly functions?: ReadonlyMap<string, TemplateFunction>
 }
 
-/** The text with its templates filled in, or what is wrong with them in Go's words. */
+/** Expands the templates in a text. Errors use Go's wording. */
 export function expand(
   text: string,
   context: TemplateContext,

@@ -15,9 +15,9 @@ export interface Payloads {
 }
 
 /**
- * Secrets and configs with the templates in them filled in, where they were made with a template driver. Besides the fields they may ask for
- * {{env "X"}}, {{secret "target"}} and {{config "target"}} of the same task (swarmkit template/context.go PayloadContext). A secret's
- * data may not go into a config that anybody could read: but who may deploy a service may read it anyway, and Swarm allows it.
+ * Expands the secrets and configs that have a template driver. Their templates can also use {{env "X"}}, {{secret
+ * "target"}} and {{config "target"}} of the same task (swarmkit template/context.go PayloadContext). This can copy a
+ * secret into a config, as in Swarm: whoever can deploy a service can read its secrets anyway.
  */
 export function expandPayloads(
   given: Payloads,

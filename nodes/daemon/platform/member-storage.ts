@@ -10,13 +10,13 @@ export interface LiveMemberOptions {
   readonly path: string
   /** The node's data key, asked for when the database is opened. */
   readonly dataKey: () => Uint8Array | undefined
-  /** Told why the disk refused a save. */
+  /** Called when a disk write fails. */
   readonly refused: (error: unknown) => void
-  /** Told when the database is a copy of the one that was used last. */
+  /** Called when the database is a copy of the one that was used last. */
   readonly copied: () => void
 }
 
-/** How long nothing is to happen before what was applied is written as rows, though there is nothing to save. */
+/** Delay before applied changes are written to the object tables, if no save has written them. */
 const settle_ms = 1_000
 
 /** The manager's database. Saves requested in the same turn share a flush. */
@@ -44,14 +44,14 @@ export class LiveMemberStorage implements MemberStorage {
     this.close()
     this.#saves = this.#newSaves()
     const key = this.#options.dataKey()
-    // Without one it would all be written in clear.
+    // Without a key, everything would be written unencrypted.
     if (!key) throw new StorageError("sealed", this.#options.path, "the node's identity holds no key for it")
     this.#storage = new ManagerStorage(this.#options.path, { sealing: sealingWith(key) })
     if (this.#storage.isCopy) this.#options.copied()
     return this.#storage.load()
   }
 
-  /** Between the parts of a snapshot, the process does whatever else there is to do. */
+  /** Writes a snapshot ahead of its save, one part per turn of the event loop. */
   prepare(data: Uint8Array, done: () => void): void {
     const storage = this.#storage
     const writePart = (): void => {
@@ -90,7 +90,7 @@ export class LiveMemberStorage implements MemberStorage {
       try {
         if (this.#storage?.writeRows()) this.#writeRows()
       } catch (error) {
-        // The rows are for people to look at; the next save tells the member if the disk is not well.
+        // The rows are only for inspection. If the disk is failing, the next save reports that to Raft.
         this.#options.refused(error)
       }
     })
@@ -101,7 +101,7 @@ export class LiveMemberStorage implements MemberStorage {
     try {
       return storage.prepare(data)
     } catch (error) {
-      // The save itself finds out whether the disk is still not well.
+      // The save itself fails if the disk is still failing.
       this.#options.refused(error)
       return false
     }
@@ -115,7 +115,7 @@ export class LiveMemberStorage implements MemberStorage {
         if (save.snapshot) this.#writeRows()
       },
       (error) => {
-        // Anything but the medium's refusal is a broken invariant: the process ends.
+        // Any error other than a storage failure is a violated invariant, so the process exits.
         if (!(error instanceof StorageError)) throw error
         this.#options.refused(error)
         done(false)

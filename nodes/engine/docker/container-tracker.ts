@@ -2,17 +2,17 @@ import type { ContainerSummary, EngineEvent, Health } from "../engine.ts"
 
 /** What the agent knows of a container. */
 interface TrackedContainer {
-  /** It was told that it runs, and not that it ended. */
+  /** The agent was told that it runs, and not yet that it exited. */
   running: boolean
   starting: boolean
   /** Stop commands under way. */
   stops: number
   health: Health | undefined
-  /** What its health became before its start was answered. */
+  /** A health status that arrived before the reply to its start. */
   early: Health | undefined
   /** The kernel has killed one of its processes, not necessarily the first. */
   outOfMemory: boolean
-  /** How it ended, while that may not be told yet. */
+  /** Its exit, while that cannot be reported yet. */
   ended: { readonly exitCode: number } | undefined
 }
 
@@ -30,16 +30,16 @@ const untracked: Readonly<TrackedContainer> = {
 export type ContainerObservation = Pick<ContainerSummary, "containerId" | "state" | "exitCode" | "health">
 
 /**
- * Puts what the engine says of its containers into the port's order: an end comes after the answer to the start, what a stop ended is told
- * by its answer alone, and nothing is told twice, however often the engine's events and a look at its containers say the same.
+ * Orders the engine's container events as engine.ts requires. An exit follows the reply to the start, and an exit
+ * caused by a stop is reported only in its reply. Nothing is reported twice, even if events and inspections repeat it.
  */
 export class ContainerTracker {
   readonly #containers = new Map<string, TrackedContainer>()
-  /** Ends of containers that nobody has heard of yet, while a list of them is being made. */
+  /** Exit codes of untracked containers, kept while a list is in progress. */
   readonly #unknown = new Map<string, number>()
   #lists = 0
 
-  /** Those that the agent believes to run: what a look at the engine has to answer for. */
+  /** The containers that the agent believes to be running, which an inspection has to check. */
   running(): ReadonlyArray<string> {
     return [...this.#containers].filter(([, container]) => container.running).map(([id]) => id)
   }
@@ -56,7 +56,9 @@ export class ContainerTracker {
     this.#container(containerId).starting = true
   }
 
-  /** Its start has been answered, with this health, if it is checked at all; what may be told now. */
+  /**
+   * The start succeeded. `health` is set if the container has a health check. Returns the events that were held back.
+   */
   started(containerId: string, health?: Health): ReadonlyArray<EngineEvent> {
     const container = this.#container(containerId)
     container.starting = false
@@ -86,7 +88,7 @@ export class ContainerTracker {
     container.ended = undefined
   }
 
-  /** A stop failed: if the container ended all the same, that has yet to be told. */
+  /** A stop failed. If the container exited anyway, that exit is reported now. */
   notStopped(containerId: string): ReadonlyArray<EngineEvent> {
     const container = this.#container(containerId)
     container.stops -= 1

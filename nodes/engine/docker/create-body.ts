@@ -5,24 +5,24 @@ import type { TaskSpec } from "../../../core/model/task-spec.ts"
 import type { ContainerRequest } from "../engine.ts"
 import { type NetworkNames, resolverConfig } from "./resolver-config.ts"
 
-/** A container's place on a network, as the Engine API takes it. */
+/** A container's endpoint on a network, as the Engine API takes it. */
 export interface Attachment {
   /** A network's ID on this engine; "host", "none" or "bridge" for those that every engine has. */
   readonly network: string
   readonly endpoint: object
-  /** Absent: the engine alone knows the network's names. */
+  /** Absent: only the engine resolves names on this network. */
   readonly names?: NetworkNames
 }
 
-/** What the request does not say by itself: made on this host for this container. */
+/** The host-specific parts of a container's configuration. */
 export interface HostContext {
   /** The first is the container's main network. */
   readonly attachments: ReadonlyArray<Attachment>
-  /** Only the main network's place is told: the container is connected to the others once it is created. */
+  /** Configure only the main network. The container is connected to the others after it is created. */
   readonly isMainAlone?: boolean
   /** Secrets and configs as bind mounts of the host's files. */
   readonly files: ReadonlyArray<FileMount>
-  /** More labels, of the host's own use. */
+  /** Additional labels for the host's own use. */
   readonly labels?: Readonly<Record<string, string>>
 }
 
@@ -31,7 +31,7 @@ export interface FileMount {
   readonly target: string
 }
 
-/** The body of POST /containers/create. Source: moby daemon/cluster/executor/container/container.go, which makes the same of a task. */
+/** The body of POST /containers/create. Source: moby daemon/cluster/executor/container/container.go. */
 export function createBody({ spec, labels, hostname, ports = [] }: ContainerRequest, around: HostContext): object {
   const container = spec.ContainerSpec ?? {}
   const places = around.attachments.slice(0, around.isMainAlone ? 1 : undefined)
@@ -47,7 +47,7 @@ export function createBody({ spec, labels, hostname, ports = [] }: ContainerRequ
     Tty: container.TTY,
     OpenStdin: container.OpenStdin,
     StopSignal: container.StopSignal,
-    // For when the engine itself ends, or somebody stops the container by hand.
+    // Used when the engine shuts down, or a user stops the container directly.
     StopTimeout: container.StopGracePeriod && Math.floor(container.StopGracePeriod / 1e9),
     Healthcheck: container.Healthcheck,
     ExposedPorts: ports.length === 0 ? undefined : Object.fromEntries(ports.map((port) => [portKey(port), {}])),
@@ -91,7 +91,7 @@ export function taskHostConfig(
   })
 }
 
-/** Only limits bind the container; reservations were the scheduler's business. */
+/** Only limits apply to the container. Reservations affect only scheduling. */
 function resources({ Resources = {} }: TaskSpec): object {
   const { MemoryBytes = 0, NanoCPUs = 0, Pids = 0 } = Resources.Limits ?? {}
   return {

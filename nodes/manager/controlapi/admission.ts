@@ -16,7 +16,7 @@ export interface Admission {
   readonly nodeId: string
   readonly role: Role
   readonly clusterId: string
-  /** Managers only: the consensus group's member that it is to be. */
+  /** Managers only: the ID of its future Raft member. */
   readonly raftId?: number
   readonly managers: ReadonlyArray<ManagerAddress>
 }
@@ -60,13 +60,13 @@ export function admitNode(
   return Result.succeed(admissionOf(context, cluster, node))
 }
 
-/** Nodes that are down do not count: where hosts come and go, nobody may have removed them. */
+/** Nodes that are down do not count: in clusters with short-lived hosts, they are often never removed. */
 function isFull(tx: ControlContext["tx"]): boolean {
   if (tx.count("nodes") < limits.nodes) return false
   return [...tx.all("nodes")].filter(({ Status }) => Status.State !== "down").length >= limits.nodes
 }
 
-/** The node that an earlier attempt of this host made; none once it has registered. */
+/** The node that an earlier join attempt of this host created, unless it has registered since. */
 function nodeOfAttempt(tx: ControlContext["tx"], joinId: string, role: Role): Node | undefined {
   for (const node of tx.all("nodes")) if (sameSecret(node.JoinID ?? "", joinId) && roleOf(node) === role) return node
   return undefined
@@ -81,7 +81,8 @@ export function renewNode(context: ControlContext, nodeId: string, lostMember?: 
   const cluster = clusterOf(tx)
   const node = tx.get("nodes", nodeId)
   if (cluster === undefined || node === undefined) return refuse(403, `node ${nodeId} is not in this swarm`)
-  // The answer may have been lost; but a member that had a vote since is lost, too, if its node knows nothing of it: an old copy was put back.
+  // A retry finds a new Raft ID already assigned, and keeps it. But if that member has become a voter and the node does
+  // not know it, an old backup was restored, so that member is lost too.
   const isLost = lostMember !== undefined && (node.RaftID === lostMember || node.ManagerStatus?.RaftID === node.RaftID)
   if (!isLost || node.RaftID === undefined) return Result.succeed(admissionOf(context, cluster, node))
   const { ManagerStatus: _, ...rest } = node

@@ -5,9 +5,9 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 
 /** The leader's live view of the managers, which is not in the store. */
 export interface Managers {
-  /** Node ID of the leader: of this manager, while it answers. */
+  /** The leader's node ID. */
   readonly leader: string
-  /** Node IDs of the managers that the leader heard of within an election timeout, itself included. */
+  /** Node IDs of the managers that recently responded to the leader, including itself. */
   readonly reachable: ReadonlySet<string>
 }
 

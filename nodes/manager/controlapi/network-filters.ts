@@ -48,7 +48,10 @@ const isBuiltin = (name: string): boolean => ["bridge", "host", "none"].includes
 const holdsOne = (text: string, patterns: ReadonlyArray<string>): boolean =>
   patterns.length === 0 || patterns.some((pattern) => holds(text, pattern))
 
-/** Docker takes a regular expression; here only its anchors are known, as a client's expression could take any time to match. */
+/**
+ * Docker accepts a regular expression. Only its anchors are supported here, because matching a client's pattern could
+ * take unbounded time.
+ */
 function holds(text: string, pattern: string): boolean {
   const fromStart = pattern.startsWith("^")
   const toEnd = pattern.endsWith("$")

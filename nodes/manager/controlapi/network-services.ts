@@ -13,8 +13,8 @@ const sorted = (entries: ReadonlyArray<readonly [string, object]>): object =>
   Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 
 /**
- * What a node on a network shows of others there: the nodes, and with ?verbose=true the services with their tasks on all
- * nodes (libnetwork agent.go, Services). Containers that are no tasks stand under a service without a name.
+ * The Peers of an inspected network, and with ?verbose=true its services and their tasks on all nodes (libnetwork
+ * agent.go, Services). Standalone containers are listed under a service with an empty name.
  */
 export function networkDetails(view: NetworkView, { ID, Spec }: Network, verbose: boolean): object {
   const shown = ({ taskId, names: [Name = ""], address, nodeId }: Endpoint) => ({
@@ -43,7 +43,7 @@ export function networkDetails(view: NetworkView, { ID, Spec }: Network, verbose
   }
 }
 
-/** A network that a node is on, as that node itself knows it; undefined when it is on none of that name or ID. */
+/** Renders a network from the node's own records. Undefined if the node is not on a network with that name or ID. */
 export function joinedNetwork(view: NetworkView, nodeId: string, name: string, verbose: boolean): object | undefined {
   const networks = view.networks.flatMap((id) => view.network(id) ?? [])
   const network = networks.find(({ ID }) => ID === name) ?? networks.find(({ Spec }) => Spec.Name === name)
@@ -71,7 +71,7 @@ export function endpointsOn(reader: Reader, network: Network, nodeId: string): o
   return endpoints.length === 0 ? null : sorted(endpoints)
 }
 
-/** The endpoint of a node's own, from which it balances connections. */
+/** The node's load balancer endpoint. */
 const nodeEndpoint = ({ Spec: { Name, Ingress } }: Network, nodeId: string, own: NetworkAttachment) =>
   [Ingress ? "ingress-sbox" : `lb-${Name}`, endpoint(`${Name}-endpoint`, nodeId, own)] as const
 

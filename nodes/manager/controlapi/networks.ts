@@ -45,7 +45,7 @@ export function inspectNetwork(
     const Containers = node === undefined ? null : endpointsOn(tx, network, node)
     const Status = usage && renderNetworkStatus(network.Allocation?.IPAM, addressesOn(tx, network.ID))
     const shown = { ...renderNetwork(network), Containers, ...(Status && { Status }) }
-    // A node shows of others only what it sees.
+    // A node shows peers and services only for networks that it is on.
     if (node === undefined ? !verbose : Containers === null) return shown
     const view = new NetworkView()
     view.apply({ leave: [], drop: [], put: networkRecords(tx, network.ID) })
@@ -76,7 +76,7 @@ export function createNetwork(context: ControlContext, asked: NetworkCreate): An
   const network = context.tx.create("networks", {
     ID: newId(context.random),
     Spec: storedSpec(spec),
-    // There is nothing to allocate for a network that each host makes for itself.
+    // Node-local networks need no allocation.
     ...(spec.Driver !== "overlay" && { DriverState: { Name: spec.Driver } }),
   })
   return Result.succeed({ Id: network.ID, Warning: subnetWarning(context.tx, spec) })

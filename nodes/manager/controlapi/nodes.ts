@@ -57,7 +57,7 @@ export function updateNode(context: ControlContext, name: string, version: numbe
   return Result.succeed(null)
 }
 
-/** Why a manager must not become a worker: it is the last one, or the others that answer would be no majority. */
+/** Refuses to demote the last manager, or one without which the reachable managers have no quorum. */
 function demotionError(context: ControlContext, node: Node, spec: NodeSpec): ApiError | undefined {
   if (node.Spec.Role !== "manager" || spec.Role !== "worker") return undefined
   if (context.tx.find("nodes", "role", "manager").length === 1) return lastManager
@@ -71,7 +71,10 @@ export const leaveGroup = ({ tx }: ControlContext, nodeId: string): Answer<null>
 const lastManager = rpcError("FailedPrecondition", "attempting to demote the last manager of the swarm")
 const quorumLoss = "can't remove member from the raft: this would result in a loss of quorum"
 
-/** Members are counted by what runs (ManagerStatus), not by what is wanted: a demoted manager is a member until it has left. */
+/**
+ * Counts actual members (ManagerStatus), not desired roles: a demoted manager is a member until it is removed from the
+ * group.
+ */
 function keepsQuorumWithout(context: ControlContext, id: string): boolean {
   let members = 0
   let reachable = 0
@@ -104,7 +107,7 @@ export function removeNode(context: ControlContext, name: string, force: boolean
   return Result.succeed(null)
 }
 
-/** The host may still run and ask to be let in again; as this node it never will be. */
+/** Blocks the node ID permanently, because the host may still run and try to reconnect. */
 function blockNode(context: ControlContext, nodeId: string): void {
   for (const cluster of context.tx.all("clusters")) {
     context.tx.update("clusters", { ...cluster, RemovedNodes: [...(cluster.RemovedNodes ?? []), nodeId] })

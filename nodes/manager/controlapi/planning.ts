@@ -24,7 +24,7 @@ export function* explain(
     return Result.succeed({ Tasks: [yield* explainTask(tx, now, task.success)] })
   }
   const tasks = tx.find("tasks", "service", service.success.ID).filter(isDesiredRunning)
-  // Tasks of one spec wait for the same reason; one of them speaks for all.
+  // Tasks of one spec are pending for the same reason, so one is enough.
   const waiting = tasks.filter((task) => task.NodeID === undefined || task.Status.State === "pending").slice(0, 1)
   const placed = newestOf(tasks.filter((task) => !waiting.includes(task) && task.NodeID !== undefined))
   const Tasks: Array<Explanation> = []
@@ -71,7 +71,7 @@ export function* rebalance(context: ControlContext, moves: number, dryRun: boole
   return Result.succeed({ Moves })
 }
 
-/** Carries out one request as it would be for real. Given in, since this file is one of those that it is made of. */
+/** Executes one request. It is a parameter because importing handle-request.ts here would be a cycle. */
 type Execute = (context: ControlContext, request: ControlRequest) => Answer<unknown>
 
 /**
@@ -121,6 +121,6 @@ function withIds(request: Planned, ids: ReadonlyMap<string, string>): Planned {
     if (typeof value !== "object" || value === null) return value
     return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, replaced(field)]))
   }
-  // Texts stay texts, and everything else stays what it is.
+  // Only strings are replaced, by strings, so the type stays the same.
   return ids.size === 0 ? request : (replaced(request) as Planned)
 }

@@ -5,7 +5,7 @@ import type { ApiNetwork } from "../../../core/model/responses.ts"
 import { isOverlay, vxlanIds } from "../../../scheduler/allocator/networks.ts"
 import { withShownVersion } from "./context.ts"
 
-/** The driver as it came out of allocation: with the network's VXLAN number. Undefined before that. */
+/** The driver state after allocation, with the network's VXLAN ID. Undefined before allocation. */
 function driverState(network: Network): Driver | undefined {
   if (network.DriverState) return network.DriverState
   if (network.Allocation === undefined) return undefined

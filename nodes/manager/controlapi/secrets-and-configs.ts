@@ -135,7 +135,10 @@ function inUseError(kind: string, name: string, users: ReadonlyArray<Service>): 
   return rpcError("InvalidArgument", `${kind} '${name}' is in use by the following ${services}: ${names}`)
 }
 
-/** Names, name prefixes and ID prefixes are alternatives here, other than elsewhere (swarmkit ListSecrets); labels must all hold. */
+/**
+ * Unlike in other lists, names, name prefixes and ID prefixes are alternatives (swarmkit ListSecrets). All labels must
+ * match.
+ */
 function dataMatches(object: { readonly ID: string; readonly Spec: DataSpec }, filters: Filters): boolean {
   const names = valuesOf(filters, "names")
   const prefixes = valuesOf(filters, "name")

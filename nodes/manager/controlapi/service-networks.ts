@@ -45,7 +45,7 @@ function targetId(reader: Reader, target: string): Answer<string> {
   return Result.succeed(network.success.ID)
 }
 
-/** A missing object that a service refers to is no 404: the engine reports it as its own failure. */
+/** Docker returns 500, not 404, for a missing object that a service refers to. */
 const unresolved = (error: ApiError): ApiError => (error.status === 404 ? apiError(500, error.message) : error)
 
 /** The error for changing the deprecated `Networks` of a service spec. Moving them to the task template is allowed. */

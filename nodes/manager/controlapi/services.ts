@@ -94,7 +94,9 @@ export function createService(
   return Result.succeed({ ID: service.ID, Warnings: null })
 }
 
-/** The spec as it will be kept, or the first thing that is wrong with it whatever else the cluster holds. */
+/**
+ * Resolves networks, then normalizes and validates the spec. Conflicts with other objects are checked in needsError.
+ */
 function checkedSpec(reader: Reader, asked: ServiceSpec, name: string): Answer<ServiceSpec> {
   const resolved = withNetworkIds(reader, asked)
   if (Result.isFailure(resolved)) return Result.fail(resolved.failure)
@@ -184,7 +186,7 @@ export function restoreService(
   return Result.succeed({ Warnings: null })
 }
 
-/** A spec that says nothing of the registry goes on with what was said before. */
+/** Keeps the earlier registry credentials if the new spec has none. */
 function withAuthOf(earlier: ServiceSpec | undefined, spec: ServiceSpec): ServiceSpec {
   const PullOptions = earlier?.TaskTemplate.ContainerSpec?.PullOptions
   const container = spec.TaskTemplate.ContainerSpec

@@ -91,7 +91,7 @@ function unlockKeyAfter(cluster: Cluster, update: SwarmUpdate, secrets: Secrets)
   return cluster.UnlockKey
 }
 
-/** The roots, with the key that the user gives for the one that signs, or without it. */
+/** Adds or removes the key of the signing root certificate, as the user's update asks. */
 function rootsAfter({ RootCA, RootRotation }: Cluster, { own }: Secrets): Pick<Cluster, "RootCA" | "RootRotation"> {
   const keyed = (root: RootCa) => (own?.CACert === root.CACert ? { ...root, CAKey: own.CAKey } : root)
   if (RootRotation) return { RootRotation: { ...RootRotation, Root: keyed(RootRotation.Root) } }

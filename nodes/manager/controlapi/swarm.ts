@@ -59,7 +59,7 @@ function renderCluster(cluster: Cluster): Omit<ApiSwarm, "JoinTokens"> {
   }
 }
 
-/** The root that every node is to trust: while it is being replaced, the one that comes. */
+/** The root certificate that nodes should trust. During a rotation, that is the new one. */
 function tlsInfo({ RootCA, RootRotation }: Cluster): NodeDescription["TLSInfo"] {
   const root = RootRotation?.Root ?? RootCA
   return root && { TrustRoot: root.CACert, CertIssuerSubject: root.Subject, CertIssuerPublicKey: root.PublicKey }

@@ -37,7 +37,7 @@ export function listTasks(context: ControlContext, filters: Filters): Answer<Lis
   )
 }
 
-/** Services and nodes may be named in any way; one that is not there fails the list. */
+/** Resolves services or nodes by ID, name or prefix. An unknown one fails the request. */
 function idsOf(
   reader: Reader,
   table: "services" | "nodes",
@@ -52,7 +52,7 @@ function idsOf(
   return Result.succeed([...new Set(ids)])
 }
 
-/** The tasks that an index finds for the narrowest filter there is. */
+/** Narrows the tasks down with an index, if a filter allows that. */
 function candidates(reader: Reader, services: ReadonlyArray<string>, nodes: ReadonlyArray<string>): Iterable<Task> {
   if (services.length > 0) return services.flatMap((id) => reader.find("tasks", "service", id))
   if (nodes.length > 0) return nodes.flatMap((id) => reader.find("tasks", "node", id))
@@ -70,11 +70,13 @@ function matches(reader: Reader, task: Task, filters: Filters): boolean {
   )
 }
 
-/** Tasks are found by their service's labels. Those of a service that is gone, by the labels it had. */
+/**
+ * Label filters match the labels of a task's service. If the service was removed, those stored with the spec are used.
+ */
 const serviceLabels = (reader: Reader, task: Task): Readonly<Record<string, string>> =>
   reader.get("services", task.ServiceID)?.Spec.Labels ?? specRecordOf(reader, task)?.ServiceLabels ?? {}
 
-/** Whether an update of its service would leave the task alone; what the progress display of clients counts. */
+/** Whether the task matches its service's current spec. Clients count these tasks to show an update's progress. */
 function isUpToDate(reader: Reader, task: Task): boolean {
   const service = reader.get("services", task.ServiceID)
   return service !== undefined && !isTaskDirty(reader, service, task)

@@ -11,7 +11,7 @@ const invalid = (message: string): ApiError => rpcError("InvalidArgument", messa
 /** Drivers that every engine has and that Swarm can use. */
 const drivers: ReadonlyArray<string> = ["overlay", "bridge", "host", "ipvlan", "macvlan"]
 
-/** A network needs a driver that the cluster has: one that nobody could make would be waited for for ever. */
+/** Refuses a driver that no node has, because tasks on such a network would wait forever. */
 function driverError(reader: Reader, { Driver = "", Scope, IPAM }: NetworkCreate): ApiError | undefined {
   if (Driver === "overlay" && Scope === "local")
     return apiError(403, "cannot downgrade network scope for overlay networks")
@@ -32,7 +32,7 @@ export const nameTaken = (name: string): ApiError => apiError(409, `network with
  * validateNetworkSpec).
  */
 export function networkSpecError(reader: Reader, spec: NetworkCreate): ApiError | undefined {
-  // Swarm has two of an engine's networks, too.
+  // In Swarm, bridge and host also exist as swarm networks, so their names are taken.
   if (spec.Name === "bridge" || spec.Name === "host") return nameTaken(spec.Name)
   if ([...predefinedNetworks, "default"].includes(spec.Name)) {
     return apiError(403, `operation is not permitted on predefined ${spec.Name} network `)

@@ -44,7 +44,7 @@ export function assignmentsOf(store: Reader, nodeId: string): ReadonlyArray<Assi
   return store.find("tasks", "node", nodeId).flatMap((task) => assignmentOf(store, task) ?? [])
 }
 
-/** Whether the node of a task has to be told of this change. */
+/** Whether this change must be sent to the task's node. */
 export function isRelevantChange(before: Task | undefined, after: Task): boolean {
   if (!isAssigned(after)) return false
   if (before === undefined || !isAssigned(before)) return true
@@ -52,7 +52,7 @@ export function isRelevantChange(before: Task | undefined, after: Task): boolean
   return before.DesiredState !== after.DesiredState || before.SpecVersion.Index !== after.SpecVersion.Index
 }
 
-/** Final states that only the node itself reports, so it knows. */
+/** Final states that only the agent reports, so it needs no update about them. */
 const endedByAgent: ReadonlySet<TaskState> = new Set(["complete", "shutdown", "failed"])
 
 const isEnding = (task: Task): boolean =>

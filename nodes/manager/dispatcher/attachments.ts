@@ -10,8 +10,8 @@ import { releaseLabel } from "../../transport/releases/dialect.ts"
 import { resolve } from "../controlapi/resolve.ts"
 
 /**
- * Writes what a node says of the containers that were made on it by hand. A node is believed only of itself, and may ask for
- * attachable networks alone (swarmkit manager/resourceapi/allocator.go). Returns what it may not have.
+ * Writes a node's standalone containers. A node can change only its own attachments, and only on attachable networks
+ * (swarmkit manager/resourceapi/allocator.go). Returns the refused ones.
  */
 export function applyAttachments(
   tx: Transaction,
@@ -60,13 +60,13 @@ function putAttachment(tx: Transaction, nodeId: string, request: AttachmentReque
   return undefined
 }
 
-/** A node that registers says anew what still waits for an address: its clients may have given up. */
+/** Deletes attachments without an address when their node registers. It resends those whose clients still wait. */
 export function deleteWaitingAttachments(tx: Transaction, nodeId: string): void {
   for (const { ID, NetworksAttachments } of tx.find("attachments", "node", nodeId))
     if (NetworksAttachments.every(({ Addresses }) => Addresses.length === 0)) tx.delete("attachments", ID)
 }
 
-/** The node is gone, or has been away for so long that its addresses go to others. It asks again when it is back. */
+/** Frees the addresses of a node that was removed or has been down for long. It requests them again if it returns. */
 export function deleteAttachments(tx: Transaction, nodeId: string): void {
   for (const { ID } of tx.find("attachments", "node", nodeId)) tx.delete("attachments", ID)
 }

@@ -13,7 +13,7 @@ export function desiredNodeOf(store: Reader, nodeId: string): DesiredNode {
   return { role: node === undefined ? "worker" : roleOf(node), ...rootOf(store) }
 }
 
-/** Whether nodes need the same certificates before and after a change of the cluster. */
+/** Whether two versions of the cluster require the same root certificate. */
 export function sameRoot(before: Cluster | undefined, after: Cluster | undefined): boolean {
   const a = desiredRoot(before)
   const b = desiredRoot(after)

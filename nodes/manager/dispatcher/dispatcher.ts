@@ -41,7 +41,7 @@ export interface DispatcherOptions {
   readonly nodeId?: string
   /** The nodes whose links have broken and not come back. */
   readonly unlinked?: ReadonlySet<string>
-  /** Is charged for the messages. */
+  /** Counts the work of sending messages. */
   readonly meter?: WorkMeter
 }
 
@@ -49,10 +49,12 @@ export interface DispatcherOptions {
 const resends_max = 20
 
 /**
- * The leader's end of the agents' sessions (swarmkit manager/dispatcher): registers nodes, sends them their tasks, takes their reports, and marks them
- * down when their heartbeats stop. It confirms only what is committed, even a registration, so an outvoted leader can start no session. One for each leader.
+ * The leader's end of the agents' sessions (swarmkit manager/dispatcher). It registers nodes, sends them their tasks,
+ * receives their reports, and marks them down when their heartbeats stop. It confirms only what is committed, even a
+ * registration, so a deposed leader cannot start a session. Each leader has its own.
  *
- * In a control cycle, `begin` (in the first) and `write` take part in the transaction; `committed` follows when its changes are applied.
+ * `begin` (first cycle only) and `write` run in a control cycle's transaction. `committed` runs once its changes are
+ * applied.
  */
 export class Dispatcher {
   readonly #options: DispatcherOptions
@@ -74,7 +76,7 @@ export class Dispatcher {
   readonly #unsent = new Set<string>()
   /** While a cycle's changes are given to the sessions, none of them sends: a task must not arrive before its networks. */
   #isCollecting = false
-  /** The time of the last input. It goes on between the portions of `committed`. */
+  /** The time of the last input. It advances between the portions of `committed`. */
   #now: Instant
 
   constructor(options: DispatcherOptions) {
@@ -84,7 +86,7 @@ export class Dispatcher {
     this.#engines = new EngineWatch(this.#liveness)
   }
 
-  /** The first cycle of a leader: every node has to register again; those that are down stay so. */
+  /** Runs in a leader's first cycle. Every node has to register again; nodes that are down stay down. */
   begin(tx: Transaction, now: Instant): void {
     this.#liveness.period = heartbeatPeriodOf(tx)
     this.#mustAnnounce = true
@@ -125,7 +127,7 @@ export class Dispatcher {
     this.#liveness.shorten(now, nodeId)
   }
 
-  /** This process did not run for a while: the nodes' silence says nothing about them. */
+  /** This process was paused, so missed heartbeats are not the nodes' fault. */
   resumed(now: Instant, paused_ms: Millis): void {
     this.#liveness.resumed(now, paused_ms)
   }
@@ -165,8 +167,8 @@ export class Dispatcher {
   }
 
   /**
-   * Tells the nodes of a cycle's changes, which `store` holds, or that it had none. Call `takeMessages` after each portion.
-   * The next cycle must wait until this is done.
+   * Sends a committed cycle's changes to the nodes. Call it for empty cycles too, and call `takeMessages` after each
+   * portion. The next cycle must wait until this is done.
    */
   *committed(now: Instant, changes: ReadonlyArray<Applied>, store: Reader): Work<void> {
     this.#now = now
@@ -232,7 +234,7 @@ export class Dispatcher {
     )
       return
     if (session?.attempt === attempt) {
-      // The answer was lost.
+      // The agent is retrying because the reply was lost.
       this.#sendSession(session)
       const last = session.resend(now)
       if (last !== undefined) this.#send(peer.id, last)
@@ -282,7 +284,7 @@ export class Dispatcher {
         this.#incoming.batches.set(session.nodeId, { session: session.id, number: message.batch })
         break
       case "attachments":
-        // The node asks again until it is answered.
+        // Ignoring the batch is safe: the node resends it until it is acknowledged.
         if (!storesAttachments(this.#options.store)) return
         this.#incoming.attachments.set(session.nodeId, { ...message, number: message.batch })
     }
@@ -365,7 +367,7 @@ export class Dispatcher {
       this.#sendSession(session)
   }
 
-  /** All nodes are told at once of a new heartbeat period or root certificate. */
+  /** Notifies all nodes at once of a new heartbeat period or root certificate. */
   *#clusterChanged({ before, after }: AppliedTo<"clusters">): Work<void> {
     if (after === undefined) return
     const period = heartbeatPeriodOf(this.#options.store)

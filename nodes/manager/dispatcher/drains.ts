@@ -3,17 +3,19 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import type { Session } from "./session.ts"
 
-/** A task that is to end, and the nodes that may still send it new connections: what each has to apply before, in which session. */
+/**
+ * A stopping task. `behind`: the nodes that may still send it connections, and the message that each has yet to apply.
+ */
 interface Drain {
   readonly nodeId: string
   readonly behind: Map<string, { readonly session: string; readonly sequence: number }>
 }
 
-/** Knows when every node has applied that a task is to end. */
+/** Tracks connection draining: a task is drained once every node on its networks has applied its removal. */
 export class Drains {
   readonly #drains = new Map<string, Drain>()
 
-  /** `members`: the nodes on its networks. Asked again for the same task, it waits for what it waited for. */
+  /** `members`: the sessions of the nodes on the task's networks. A repeated request is ignored. */
   add(taskId: string, nodeId: string, members: Iterable<Session>): void {
     if (this.#drains.has(taskId)) return
     const behind = new Map(
@@ -24,18 +26,18 @@ export class Drains {
     this.#drains.set(taskId, { nodeId, behind })
   }
 
-  /** A node has applied more, or its session is over. */
+  /** A node has applied more messages, or its session ended (`session` is undefined). */
   changed(nodeId: string, session: Session | undefined): void {
     for (const { behind } of this.#drains.values()) {
       const mark = behind.get(nodeId)
       if (mark === undefined) continue
-      // A new session begins with all there is.
+      // The first message of a new session has the complete state, so applying that one is enough.
       const isPast = session === undefined || session.applied >= (session.id === mark.session ? mark.sequence : 1)
       if (isPast) behind.delete(nodeId)
     }
   }
 
-  /** Removes and returns the tasks that nobody sends anything to any more, by their node. */
+  /** Removes and returns the drained tasks, by node ID. */
   take(): ReadonlyMap<string, ReadonlyArray<string>> {
     const done = new Map<string, Array<string>>()
     for (const [taskId, { nodeId, behind }] of this.#drains) {
@@ -48,7 +50,7 @@ export class Drains {
     return done
   }
 
-  /** The node's agent asks again when it has a session. */
+  /** Drops a node's drains. Its agent requests them again in its next session. */
   forget(nodeId: string): void {
     for (const [taskId, drain] of this.#drains) if (drain.nodeId === nodeId) this.#drains.delete(taskId)
   }

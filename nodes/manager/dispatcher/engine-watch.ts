@@ -7,14 +7,14 @@ import { setEngineError, setNodeState } from "./node-records.ts"
 import type { Session } from "./session.ts"
 
 /**
- * Connected nodes whose engines do not answer. They get no tasks from then on, and have as long to come back as a node that falls silent: then they are
- * down.
+ * Tracks connected nodes whose engines are unreachable. They get no new tasks, and are marked down after the same
+ * timeout as nodes that miss their heartbeats.
  */
 export class EngineWatch {
   readonly #liveness: Liveness
   readonly #deadlines = new Timers()
   readonly #expired = new Set<string>()
-  /** Not written yet: why a node's engine does not answer; undefined: it does again. */
+  /** Engine errors that are not written yet, by node ID. Undefined: the engine is back. */
   readonly #news = new Map<string, string | undefined>()
 
   constructor(liveness: Liveness) {
@@ -27,13 +27,13 @@ export class EngineWatch {
     this.#news.set(session.nodeId, error)
   }
 
-  /** A session begins with a node that has been written so. */
+  /** A session begins. The node's status is the one that its registration committed. */
   registered(now: Instant, { ID, Status }: Node, error: string | undefined): void {
     if (Status.State === "down") this.#liveness.down(now, ID)
     else if (error !== undefined) this.#deadlines.set(ID, now + this.#liveness.patience())
   }
 
-  /** The session is over, or another one is to begin, which says how the engine is. */
+  /** The session ended, or a new registration will report the engine's state. */
   forget(nodeId: string): void {
     this.#deadlines.clear(nodeId)
     this.#expired.delete(nodeId)

@@ -6,15 +6,16 @@ import { Timers } from "../../../core/timers.ts"
 /** Heartbeat periods without a heartbeat after which a node is down. */
 const gracePeriods = 3
 /**
- * For nodes that have not registered with this leader yet. One that lost its leader notices within a period and two unanswered heartbeats, if the news of
- * the new one does not reach it before. The host of the leader that was lost is among them, and has been silent for an election already.
+ * Grace periods for nodes that have not registered with this leader yet. A node that misses the new leader's
+ * announcement notices within one period and two heartbeat timeouts. The old leader's host is among these nodes, and
+ * has already been silent for a whole election.
  */
 const gracePeriodsUnknown = 2.5
 
 /** For a daemon that has announced its stop: enough for a backup or an upgrade, 30 s by default. */
 const gracePeriodsStopped = 6
 
-/** How long an agent that has backed off as far as it does may take to dial and register again. */
+/** How long an agent at its maximum backoff may take to reconnect and register. */
 const reconnect_ms = seconds(20)
 
 /** How long a node must be down before its tasks are orphaned (swarmkit defaultNodeDownPeriod). */
@@ -28,7 +29,7 @@ export interface Silence {
   readonly detail: string
 }
 
-/** While a crowd of nodes registers with a new leader, the rest is waited for until none has come for this long. */
+/** While many nodes register with a new leader, deadlines are suspended until none has registered for this long. */
 const crowdPause_ms = seconds(3)
 
 /** The heartbeat deadlines of nodes, and how long they have been down. */
@@ -38,13 +39,13 @@ export class Liveness {
   readonly #orphans = new Timers()
   /** Nodes whose deadline has passed. */
   readonly #silent = new Map<string, Silence>()
-  /** When each node was last heard, or first expected. */
+  /** The time of each node's last heartbeat, or since when it is expected. */
   readonly #heardAt = new Map<string, Instant>()
   /** Nodes whose links broke after that. */
   readonly #unlinked = new Set<string>()
   /** Nodes that have not registered with this leader yet. */
   readonly #unheard = new Set<string>()
-  /** Those of them that a large swarm had when this leader started. */
+  /** The nodes of a large swarm that were expected when this leader started, and have not registered yet. */
   #crowd = new Set<string>()
   /** Nodes whose daemons have announced their stop. */
   readonly #stopped = new Set<string>()
@@ -66,7 +67,7 @@ export class Liveness {
     this.#silence.set(nodeId, now + this.#vary(gracePeriodsUnknown * this.period))
   }
 
-  /** All nodes that are expected now come at the same time. If they are many, the last ones have to queue. */
+  /** All expected nodes will register at once. If they exceed one cycle's limit, some have to queue. */
   expectCrowd(): void {
     if (this.#unheard.size > limits.registrationsPerCycle) this.#crowd = new Set(this.#unheard)
   }
@@ -95,7 +96,7 @@ export class Liveness {
     this.#silence.set(nodeId, now + gracePeriodsStopped * this.period)
   }
 
-  /** How long a node may be out of action before it is down. */
+  /** The heartbeat timeout after which a node is down, with jitter. */
   patience(): Millis {
     return gracePeriods * this.#vary(this.period)
   }
@@ -138,7 +139,7 @@ export class Liveness {
     this.#orphaned.delete(nodeId)
   }
 
-  /** No heartbeat is expected any more. How long the node has been down still counts. */
+  /** Stops expecting heartbeats. The timer that orphans the node's tasks keeps running. */
   forget(nodeId: string): void {
     this.#silence.clear(nodeId)
     this.#heardAt.delete(nodeId)
@@ -155,7 +156,7 @@ export class Liveness {
     this.#orphans.clear(nodeId)
   }
 
-  /** Moves the clock on. */
+  /** Collects the deadlines that have passed. */
   update(now: Instant): void {
     for (const nodeId of this.isHeld(now) ? [] : this.#silence.due(now)) {
       const message = this.#unheard.has(nodeId) ? 'heartbeat failure for node in "unknown" state' : "heartbeat failure"
@@ -194,7 +195,7 @@ export class Liveness {
     return `${this.#unlinked.has(nodeId) ? "lost its connection and " : ""}missed its heartbeats for ${span}`
   }
 
-  /** The span, give or take a tenth. */
+  /** Adds 10 % of jitter. */
   #vary(span: Millis): Millis {
     return Math.round(span * (0.9 + 0.2 * this.#random.next()))
   }

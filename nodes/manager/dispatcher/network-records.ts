@@ -55,7 +55,7 @@ export function* changedRecords(
   return changed
 }
 
-/** The networks that a node is on: that of published ports, like every node, and those on which it has an address. */
+/** The networks that a node is on: the ingress network, and those on which it has an address. */
 export function networksOf(store: Reader, node: Node | undefined): ReadonlyArray<string> {
   const ingress = ingressNetwork(store)
   const own = node?.Attachments?.map(({ NetworkID }) => NetworkID) ?? []
@@ -66,7 +66,7 @@ export function networksOf(store: Reader, node: Node | undefined): ReadonlyArray
 export const isIdleIngress = (store: Reader, networkId: string): boolean =>
   store.get("networks", networkId)?.Spec.Ingress === true && store.find("services", "attached", networkId).length === 0
 
-/** The network itself and a node's own place on it: all that a node needs to know of an idle ingress network. */
+/** The records of the network and of one node's attachment. A node needs no others of an idle ingress network. */
 export function ownRecords(store: Reader, networkId: string, nodeId: string): ReadonlyArray<NetworkRecord> {
   const network = store.get("networks", networkId)
   const node = store.get("nodes", nodeId)
@@ -175,7 +175,7 @@ function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
     names: isActive ? [...new Set([name, ...containerNames(store, task, name)])] : [name],
     isActive,
   }).map(withPorts)
-  // A container on its host's network has no place on another.
+  // A container on the host network has no address on other networks.
   return isOnHost ? endpoints.map(({ address6: _, ...endpoint }) => ({ ...endpoint, address: "" })) : endpoints
 }
 

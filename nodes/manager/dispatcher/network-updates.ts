@@ -7,11 +7,11 @@ import type { NetworkRecord, RecordChanges } from "../../network/record.ts"
 import { changedRecords, collectRecords, isIdleIngress, networksOf, ownRecords } from "./network-records.ts"
 import type { Session } from "./session.ts"
 
-/** What a node that connects is told of its networks. */
+/** The network records for a node's new session. */
 export interface InitialRecords {
   /** All records, by network ID. */
   readonly networks: ReadonlyMap<string, RecordChanges>
-  /** The networks of which it knows everything already. */
+  /** The networks whose records the node already has. */
   readonly unchanged: ReadonlyArray<string>
 }
 
@@ -21,9 +21,9 @@ type Notify = (nodeId: string, networkId: string, changes: RecordChanges) => voi
 const putting = (put: ReadonlyArray<NetworkRecord>): RecordChanges => ({ leave: [], drop: [], put })
 
 /**
- * What nodes are told of the networks that they are on. The records of a network are made once for all its nodes: after
- * a change of leader they all ask at the same time. Every node is on the ingress network, but hears of the others there
- * only while a service publishes a port. The store must not change while one of the computations is under way.
+ * Computes the network records to send to each node. They are cached per network, because all nodes register at once
+ * after an election. Every node is on the ingress network, but learns of its peers there only while a service publishes
+ * a port. The store must not change while one of the generators is running.
  */
 export class NetworkUpdates {
   readonly #records = new Map<string, RecordChanges>()
@@ -48,7 +48,7 @@ export class NetworkUpdates {
     return { networks, unchanged }
   }
 
-  /** Tells each node what has changed for it. `sessions`: those of the connected nodes, by node ID. */
+  /** Notifies each node of the changes to its networks. `sessions`: by node ID. */
   *changes(
     store: Reader,
     changes: ReadonlyArray<Applied>,
@@ -95,7 +95,7 @@ export class NetworkUpdates {
     } else if (!isIdle) {
       for (const nodeId of everybody) notify(nodeId, id, news)
     } else {
-      // On an idle network, a node is told only of the network itself and of its own attachment.
+      // On an idle ingress network, a node gets only the network's record and its own attachment.
       for (const change of changes) {
         const receivers = change.table === "networks" ? everybody : change.table === "nodes" ? [change.id] : []
         const own = receivers.length > 0 ? (yield* changedRecords(store, [change])).get(id) : undefined

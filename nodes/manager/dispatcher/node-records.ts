@@ -61,21 +61,21 @@ export function setNodeState(
   return true
 }
 
-/** A connected node says that its engine does not answer, and why, or that it does again. */
+/** Records that a connected node's engine is unreachable, or is back if `error` is undefined. */
 export function setEngineError(tx: Transaction, nodeId: string, error: string | undefined): void {
   const node = tx.get("nodes", nodeId)
   if (node !== undefined) tx.update("nodes", { ...node, Status: { ...addressOf(node), ...standing(node, error) } })
 }
 
-/** Without its engine a node gets no tasks, but keeps those that it has until it counts as down. */
+/** A node with an unreachable engine gets no new tasks, but keeps its tasks until it is marked down. */
 const standing = ({ Status }: Node, error: string | undefined): Pick<NodeStatus, "State" | "Message"> =>
   error === undefined
     ? { State: "ready" }
     : { State: Status.State === "down" ? "down" : "disconnected", Message: `the engine does not answer: ${error}` }
 
 /**
- * Demotes a manager that leaves or has left, unless it is the last one: then the result is false. It goes in any case, so nobody may count
- * on it from now on. The consensus group removes it as soon as the others keep a quorum.
+ * Demotes a manager that is leaving or has left. Returns false for the last manager. The host leaves in any case, so it
+ * must not count for a quorum. It is removed from the Raft group as soon as the others have a quorum without it.
  */
 export function demoteLeavingManager(tx: Transaction, nodeId: string): boolean {
   const node = tx.get("nodes", nodeId)
@@ -88,7 +88,7 @@ export function demoteLeavingManager(tx: Transaction, nodeId: string): boolean {
 const addressOf = (node: Node): { readonly Addr?: string } =>
   node.Status.Addr === undefined ? {} : { Addr: node.Status.Addr }
 
-/** Marks the tasks of a node orphaned, but for those that had ended. */
+/** Marks a node's unfinished tasks as orphaned. */
 export function orphanTasks(tx: Transaction, nodeId: string): void {
   for (const task of tx.find("tasks", "node", nodeId)) {
     if (!isOnNode(task.Status.State)) continue

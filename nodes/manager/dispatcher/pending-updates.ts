@@ -27,7 +27,7 @@ export class PendingUpdates {
   readonly reports = new Map<string, Report>()
   /** By node: the batch of reports to confirm. */
   readonly batches = new Map<string, Batch>()
-  /** By node: what became of containers that were made by hand. */
+  /** By node: changes to the attachments of standalone containers. */
   readonly attachments = new Map<string, AttachmentBatch>()
   /** Nodes that leave the swarm. */
   readonly leaving = new Set<string>()
@@ -85,7 +85,7 @@ export class PendingUpdates {
     else this.#reportCounts.set(nodeId, count)
   }
 
-  /** Adds what another one has to confirm. Its reports have been written already. */
+  /** Adds the updates that still need an acknowledgement. Reports are skipped, because they are already written. */
   merge({ registrations, batches, attachments, leaving, stopping }: PendingUpdates): void {
     for (const [id, registration] of registrations) this.registrations.set(id, registration)
     for (const [id, batch] of batches) this.batches.set(id, batch)

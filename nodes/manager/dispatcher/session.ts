@@ -27,14 +27,14 @@ const resend_ms = 1_000
 const resendMax_ms = 8_000
 
 /**
- * The assignments of one node, as far as it has been told. One message is in flight until the node confirms it; what changes meanwhile is sent with
- * the next, only the newest of each task.
+ * The leader's session with one node. One assignment message is in flight until the node confirms it. Changes made in
+ * the meantime are coalesced by task, and sent in the next message.
  */
 export class Session {
   readonly id: string
   readonly nodeId: string
   readonly attempt: string
-  /** Why the node's engine does not answer, as heard last; undefined while it does. */
+  /** The engine error that the node last reported; undefined while its engine is reachable. */
   engineError: string | undefined
   /** Changes to send, by task ID; undefined: remove the task. */
   #changes = new Map<string, Assignment | undefined>()
@@ -42,7 +42,7 @@ export class Session {
   readonly #networks = new Map<string, Array<RecordChanges>>()
   #sequence = 0
   #unconfirmed: AssignmentMessage | undefined
-  /** The last message whose changes of networks are in effect on the node's host. */
+  /** The sequence of the last message whose network changes the node's host has applied. */
   applied = 0
   #resendAt: Instant | undefined
   #resendAfter_ms: Millis = resend_ms
@@ -64,7 +64,7 @@ export class Session {
     return this.#resendAt
   }
 
-  /** The first message: everything. */
+  /** Returns the first message, which has the complete state. */
   begin(
     now: Instant,
     assign: ReadonlyArray<Assignment>,

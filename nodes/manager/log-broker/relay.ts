@@ -7,7 +7,7 @@ import type { Dispatcher } from "../dispatcher/dispatcher.ts"
 import { type Dispatch, toAgent } from "../dispatcher/session.ts"
 import type { ManagerOutput } from "../io.ts"
 
-/** The leader's reaction to a reader's manager. The leader itself keeps no state. */
+/** The leader's response to a message from the reader's manager. The leader keeps no state. */
 export interface RelayedOrders {
   readonly orders: ReadonlyArray<Dispatch>
   readonly answer?: LogMessage

@@ -15,9 +15,9 @@ import type { LogChunk, LogLines } from "./chunk.ts"
 const renew_ms: Millis = 2_000
 /** How often a subscription is repeated until the leader answers. */
 const retry_ms: Millis = 500
-/** How long a node may be without a session before the reader is told that its log is missing. */
+/** How long a node may be without a session before the client is warned that its logs are missing. */
 const gap_ms: Millis = 3_000
-/** How long a node may take to send its first lines, where the end is awaited. */
+/** Without `follow`: how long a node may be silent before its logs are reported as missing. */
 const silence_ms: Millis = 10_000
 /** How long to look for a leader that knows where the tasks are. */
 const leaderless_ms: Millis = 10_000
@@ -29,9 +29,9 @@ export class LogSubscription {
   readonly #options: LogOptions
   readonly #read = new Map<string, LogPosition>()
   readonly #done = new Set<string>()
-  /** Tasks whose log is missing, as the client was told. */
+  /** Tasks whose logs were reported to the client as missing. */
   readonly #missing = new Set<string>()
-  /** Since when the leader has no session with a node. */
+  /** When each node was first reported as having no session with the leader. */
   readonly #unreachable = new Map<string, Instant>()
   readonly #heard = new Map<string, Instant>()
   /** Acknowledgements that wait for the client, by ticket. */
@@ -145,7 +145,7 @@ export class LogSubscription {
     if (ack) this.#acknowledge(ack)
   }
 
-  /** The client has gone. */
+  /** The client has disconnected. */
   stop(): void {
     if (!this.#over) this.#unsubscribe()
     this.#over = true
@@ -155,7 +155,7 @@ export class LogSubscription {
     this.#outgoing.push({ type: "ack", id: this.id, nodeId, ack })
   }
 
-  /** Tells the client which logs are missing, once for each task and absence. */
+  /** Warns the client of missing logs, once per task and outage. */
   #reportGaps(now: Instant): void {
     for (const member of this.#members?.values() ?? []) {
       const { nodeId, taskId } = member

@@ -59,7 +59,7 @@ export class LogSubscriptions {
     return this.#flush()
   }
 
-  /** An entry was applied here: new tasks of a service that is read join in at once. */
+  /** An entry was applied. Renews the affected subscriptions, so that new tasks are included at once. */
   applied(now: Instant, changes: ReadonlyArray<Applied>): ReadonlyArray<ManagerOutput> {
     if (this.#byNumber.size === 0) return []
     for (const change of changes) {

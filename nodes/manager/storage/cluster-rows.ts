@@ -17,7 +17,10 @@ interface Statements {
   delete(id: string): void
 }
 
-/** The cluster's objects as tables, for people and their tools; a manager never reads them. Write only within a transaction of the storage. */
+/**
+ * The cluster's objects as SQL tables, for people and tools; a manager never loads its state from them. Write only
+ * within a transaction of the storage.
+ */
 export class ClusterRows {
   readonly #database: Database
   readonly #open: boolean

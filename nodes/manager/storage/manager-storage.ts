@@ -45,7 +45,7 @@ export class ManagerStorage {
   #pending: Array<Batch> = []
   /** The index of the last entry in the rows and `#pending`. */
   #applied: Index
-  /** Another manager's snapshot that replaces the rows: what of it is not written yet. What is applied meanwhile waits. */
+  /** A snapshot from another manager that is still replacing the rows. Changes applied in the meantime wait for it. */
   #renewal: { readonly reader: SnapshotReader; readonly index: Index } | undefined
 
   constructor(path: string, options: ManagerStorageOptions = {}) {
@@ -84,7 +84,7 @@ export class ManagerStorage {
     for (const { table, id, after } of changes) batch.rows.set(`${table} ${id}`, { table, id, after })
   }
 
-  /** Whether more waits to be written than the next save takes along. */
+  /** Whether more is pending than the next save will write. */
   get isBehind(): boolean {
     return this.#pending.length > 1
   }
@@ -136,7 +136,7 @@ export class ManagerStorage {
     return false
   }
 
-  /** Writes a portion of the rows without a save, for which there may be no reason soon. Returns whether to go on. */
+  /** Writes a portion of the rows without waiting for a save. Returns whether more is left. */
   writeRows(): boolean {
     if (this.#renewal) this.renew()
     else if (this.#pending.length > 0) this.save([])

@@ -4,7 +4,7 @@ import { storeFormat } from "../../../core/store/migrations.ts"
 import { type TableName, type Tables, tableNames } from "../../../core/store/tables.ts"
 import type { Database } from "../../../raft/storage/sqlite.ts"
 
-/** The version of the tables below. Tables of another version are created anew from the snapshot and the log. */
+/** The version of the tables below. Tables of another version are rebuilt from the snapshot and the log. */
 const rowsFormat = 5
 
 export type Cell = string | number | null | undefined
@@ -53,11 +53,11 @@ function definitionOf(table: TableName): string {
 const formerTables = ["answers"]
 
 /**
- * Notes which release uses the database, and the format that its log and snapshot have then. Throws NewerDataError for a database of a later
- * release. Returns whether the file is a copy of the one that was used last.
+ * Records the release and store format that use the database. Throws NewerDataError if it has a newer format. Returns
+ * whether the file is a copy of the one that was used last.
  */
 export function claimFor(release: string, database: Database, path: string): boolean {
-  // A copy is another file of the file system.
+  // A copy has another inode number.
   const file = String(statSync(path).ino)
   return database
     .transaction(() => {

@@ -80,7 +80,7 @@ function serviceChange(before: Service | undefined, after: Service | undefined):
   return lines
 }
 
-/** Between assigned and running a task passes five states within a second: only where it goes and how it ends is told. */
+/** A task passes through five states within a second. Only its placement, its start and its end are reported. */
 const isTold = (state: TaskState): boolean =>
   state === "pending" || state === "assigned" || state === "running" || isTerminal(state)
 

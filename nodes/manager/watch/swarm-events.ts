@@ -63,7 +63,7 @@ function serviceUpdates(before: Service, after: Service): ReadonlyArray<Attribut
       ...difference("image", image(before), image(after)),
     })
   }
-  // A new update clears the state of the last one: that is no message.
+  // A new update clears the previous update's state, which is not an event.
   const state = after.UpdateStatus && difference("updatestate", before.UpdateStatus?.State, after.UpdateStatus.State)
   if (state && Object.keys(state).length > 0) updates.push(state)
   return updates

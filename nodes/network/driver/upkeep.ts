@@ -5,11 +5,11 @@ import type * as Scope from "effect/Scope"
 import type { HostKernel } from "../host/kernel.ts"
 import type { HostEvent } from "../host/watch.ts"
 
-/** A host that is kept as it should be. */
+/** A host whose kernel state is reconciled. */
 export interface KeptHost {
-  /** Whether anything of the cluster's networks is on it. */
+  /** Whether the host has any swarm network. */
   readonly isUsed: boolean
-  /** Whether it needs a repair that the kernel does not announce. Asked often, so it starts no program. */
+  /** Whether it needs a repair that the kernel does not announce. This is polled, so it must not start a process. */
   readonly isDue: boolean
   readonly isAffectedBy: (event: HostEvent) => boolean
   readonly repair: Effect.Effect<void>

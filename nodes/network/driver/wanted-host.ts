@@ -16,7 +16,7 @@ import { ingressMark } from "./published-ports.ts"
 import { type LocalOverlay, type Underlay, underlayRouting, underlayTable } from "./underlay.ts"
 import { tableName } from "./virtual-ips.ts"
 
-/** Where the driver keeps things in the kernel. */
+/** The devices, tables and settings that the driver owns in the kernel. */
 export const hostPlaces: KernelOptions = {
   ingress: ingressBridge,
   routingTables: [ingressMark, underlayTable],
@@ -24,11 +24,11 @@ export const hostPlaces: KernelOptions = {
   settings: ingressSettings,
 }
 
-/** What this host has to do with the cluster's networks. */
+/** This host's use of the swarm networks. */
 export interface HostUses {
   readonly view: NetworkView
   readonly nodeId: string
-  /** The node has been on a network that spans hosts. Nodes that share a host have bridges there that are the engine's affair. */
+  /** The node has been on a multi-host network. If nodes share a host instead, the engine manages its bridges. */
   readonly isOwnHost: boolean
   readonly tunnel: FrameTunnel
   /** The engine's bridges of networks that containers here are on, by network ID. */
@@ -36,7 +36,7 @@ export interface HostUses {
   /** Networks that no container here needs any more. */
   readonly unused: ReadonlySet<string>
   readonly ingress: IngressNetwork
-  /** The published ports that the kernel forwards; undefined: nobody has said yet. */
+  /** The published ports that the kernel forwards; undefined until they are known. */
   readonly routes: ReadonlyArray<IngressRoute> | undefined
   readonly underlay: Underlay
   /** The rules of the host's table of UDP flows; "": none. */
@@ -49,7 +49,10 @@ export function ownPeer(view: NetworkView, nodeId: string, networkId: string): P
   return own?.dataPathAddr.startsWith("127.") ? undefined : own
 }
 
-/** What the host of no node is to be like. The bridges of networks are the engine's, and other nodes may share them. */
+/**
+ * The desired state of a host outside any swarm. Bridges are kept: they belong to the engine, and other nodes may share
+ * them.
+ */
 export function emptyHost(ingress: IngressNetwork, have: HostState): WantedHost {
   const overlays = [...leftovers(have, () => false)].filter(([, device]) => device === "gone")
   const ports = ingress.parts([], have)
@@ -83,7 +86,7 @@ export function localOverlays(
   })
 }
 
-/** What this host is to be like. It follows from what the node believes now, not from what it did before. */
+/** The desired kernel state of this host. It depends only on the node's current view, not on earlier changes. */
 export function wantedHost(uses: HostUses, have: HostState): WantedHost {
   const { view, nodeId, tunnel, bridges, unused, routes } = uses
   const used = view.networks.filter((id) => !unused.has(id))
@@ -95,13 +98,14 @@ export function wantedHost(uses: HostUses, have: HostState): WantedHost {
     if (network === undefined) tunnel.leave(id)
     if (network?.Allocation === undefined || own === undefined) continue
     const path = dataPathOf(tunnel, network, own, view.peers(id))
-    // Somebody has removed it. The engine makes it again for the next container, and the other networks do not wait for that.
+    // The bridge was removed. The engine recreates it for the next container, so skip it and continue with the other
+    // networks.
     if (!have.devices.has(bridge)) continue
     const made = overlayDevices({ view, network, own, path, bridge, device: deviceName(id), have })
     for (const [name, device] of made) devices.set(name, device)
   }
   const ingress = routes && uses.ingress.parts(routes, have)
-  // Only now it is known who uses the tunnel.
+  // This must come last: the code above determines which networks use the tunnel.
   const parts = tunnel.parts()
   const wanted = {
     ...(ingress ?? { tables: new Map() }),

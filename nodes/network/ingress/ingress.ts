@@ -14,12 +14,12 @@ export interface IngressOptions {
   readonly nodeId: string
   readonly addressOf: (taskId: string) => string | undefined
   readonly tunnel: Tunnel
-  /** The address to listen on; all of the host's ("::") unless said otherwise. */
+  /** The address to listen on. Default: all ("::"). */
   readonly host?: string
   readonly limits?: Partial<IngressLimits>
   /**
-   * Told of all its ports whenever they change, without targets those that something else on the host has: the kernel may forward them. Succeeds
-   * once it does.
+   * Called with all routes whenever they change, so that the kernel can forward them. Ports that another process holds
+   * have no targets. Resolves once the kernel's rules are in place.
    */
   readonly forward?: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
   readonly warn: (message: string) => void
@@ -27,9 +27,9 @@ export interface IngressOptions {
 
 /** The published ports of a node. */
 export interface Ingress {
-  /** Listens on these ports and no others. Connections to tasks that are gone end by themselves. */
+  /** Listens on exactly these ports. Connections to removed tasks are left to close by themselves. */
   readonly set: (routes: ReadonlyArray<IngressRoute>) => void
-  /** In place of those before. Succeeds once the kernel does as they say. */
+  /** Replaces the port handovers. Resolves once the kernel's rules are in place. */
   readonly handOver: (handovers: ReadonlyArray<PortHandover>) => Promise<void>
   /** For metrics: where it listens, and how many connections each port has. */
   readonly ports: () => ReadonlyArray<PortStanding>
@@ -92,7 +92,7 @@ class Ports implements Ingress {
       else fresh.push(new OpenPort(this.#reach, route, this.#options, this.#forward))
     }
     for (const port of fresh) this.#open.set(port.key, port)
-    // Who came before the kernel forwards a port would not be seen with its own address.
+    // Set the kernel's rules before listening. A client that the daemon accepted first would lose its source address.
     const forwarded = this.#forward()
     for (const port of fresh) if (forwarded === undefined) port.open()
     return forwarded?.then(() => {
@@ -100,7 +100,7 @@ class Ports implements Ingress {
     })
   }
 
-  /** All ports but these. What the kernel forwards it goes on with. */
+  /** Closes all ports except these. The kernel keeps forwarding. */
   close(but: ReadonlyArray<IngressRoute>): void {
     const kept = new Set(but.map(keyOf))
     for (const [key, port] of this.#open) {
@@ -127,7 +127,7 @@ const fullWarning_ms = 600_000
 
 const keyOf = ({ protocol, publishedPort }: IngressRoute): string => `${publishedPort}/${protocol}`
 
-/** A port that is to be open; tried again while something else on the host has it. */
+/** A published port. Listening is retried while another process holds it. */
 class OpenPort {
   readonly #balancer = new Balancer()
   readonly #reach: TaskDialer
@@ -140,7 +140,7 @@ class OpenPort {
   #warned = false
   #isClosed = false
   #fullAt = Number.NEGATIVE_INFINITY
-  /** Runs until the first task is there, or long enough. */
+  /** Runs until the port has its first task, or times out. */
   #opening: NodeJS.Timeout | undefined
 
   constructor(reach: TaskDialer, route: IngressRoute, options: IngressOptions, changed: () => void) {
@@ -165,7 +165,7 @@ class OpenPort {
     if (route.targets.length > 0) this.#opened()
   }
 
-  /** Whoever else has the port keeps it. */
+  /** The route for the kernel. It has no targets while another process holds the port. */
   get forwarded(): IngressRoute {
     if (this.#warned) return { ...this.#route, targets: [] }
     return this.#opening ? { ...this.#route, isOpening: true } : this.#route
@@ -180,7 +180,7 @@ class OpenPort {
     if (!this.#isClosed) this.#listen()
   }
 
-  /** Tries now, if somebody else had the port. */
+  /** Retries at once if another process held the port. */
   retry(): Promise<void> {
     if (!this.#warned || this.#port !== undefined) return Promise.resolve()
     clearTimeout(this.#retry)
@@ -229,7 +229,7 @@ class OpenPort {
       this.#stop()
       this.#retry = setTimeout(() => this.#listen(), this.#reach.limits.retry_ms)
       this.#retry.unref()
-      // Once is enough to be read.
+      // Warn only once, not on every retry.
       if (this.#warned) return
       this.#warned = true
       this.#options.warn(`published port ${keyOf(this.#route)} cannot be opened: ${error.message}`)

@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream"
 import type { IngressTarget } from "./routes.ts"
 
-/** What the opener of a tunnel says to the node at its other end. */
+/** The header that opens a tunnel. */
 export interface TunnelHeader {
   readonly type: "ingress"
   readonly protocol: "tcp" | "udp"
@@ -10,8 +10,9 @@ export interface TunnelHeader {
 }
 
 /**
- * The way to the containers of other nodes: a stream of bytes to a node, with half close and back-pressure. A stream that cannot be had is
- * destroyed with an error. The other end first answers with one byte: `accepted` once it has reached the container, `refused` if it cannot.
+ * Opens a byte stream to a container on another node, with half-close and back pressure. If that fails, the stream is
+ * destroyed with an error. The other end first sends one byte: `accepted` once it has reached the container, else
+ * `refused`.
  */
 export interface Tunnel {
   open(nodeId: string, header: TunnelHeader): Duplex
@@ -27,7 +28,7 @@ export const headerOf = (protocol: TunnelHeader["protocol"], { taskId, port }: I
   port,
 })
 
-/** Whether what a peer says of a stream is a tunnel's header; it may say anything. */
+/** Validates a stream header from a peer, which is untrusted input. */
 export function isTunnelHeader(
   header: Readonly<Record<string, unknown>>,
 ): header is Readonly<Record<string, unknown>> & TunnelHeader {

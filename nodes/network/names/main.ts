@@ -1,5 +1,5 @@
-// The name server: a process of its own, so that containers find names while the daemon is stopped, paused or busy.
-// Its arguments are the socket at which daemons reach it, and their data directory.
+// The DNS server. It is a separate process, so that containers can resolve names while the daemon is stopped, paused or
+// busy. Arguments: the socket at which daemons connect, and their data directory.
 import { existsSync, rmSync, statSync } from "node:fs"
 import { createServer, type Socket } from "node:net"
 import { createInterface } from "node:readline"

@@ -1,13 +1,13 @@
-// A program of its own, which runs in the network namespace of the name server. Sockets belong to the namespace in which they were made, also once
-// another process has them: it makes them, hands them over and ends.
+// A helper process that runs in the DNS server's network namespace. It creates the sockets, passes them to its parent
+// and exits. A socket stays in the namespace where it was created, even in another process.
 import { createSocket } from "node:dgram"
 import { createServer } from "node:net"
 
 const port = 53
-/** Until the other process has taken hold of the namespace, this one must not end. */
+/** This process must not exit until its parent holds a reference to the namespace. */
 const taken = new Promise((resolve) => process.once("message", resolve))
 process.once("disconnect", () => process.exit())
-// It may have ended while this one began, and nobody says so again.
+// The parent may have exited before the listener above was added, and the event is not repeated.
 if (!process.connected) process.exit()
 const fail = (error: Error): void => {
   process.stderr.write(error.message)

@@ -9,7 +9,7 @@ export interface UpdateSettings {
   readonly parallelism: number
   readonly delay: Millis
   readonly monitor: Millis
-  /** How long failures are watched for after the last slot: longer than a task may still be delayed. */
+  /** How long to monitor for failures after the last slot. It is longer than the update's delay. */
   readonly lastMonitor: Millis
   readonly maxFailureRatio: number
   readonly failureAction: "pause" | "continue" | "rollback"

@@ -12,7 +12,7 @@ import { isUnderWay } from "./status.ts"
 /** State of an update that an earlier leader started. */
 export interface InProgressUpdate {
   readonly slots: ReadonlyMap<string, SlotUpdate>
-  /** Tasks that it made, with the time at which they came up, as far as they are still watched. */
+  /** The tasks that it created and that are still monitored, with their start times. */
   readonly made: ReadonlyMap<string, Instant | undefined>
 }
 

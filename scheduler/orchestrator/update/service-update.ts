@@ -34,13 +34,13 @@ export class ServiceUpdate {
   #dirty: number
   #queue: Array<string>
   #active: ReadonlyArray<SlotUpdate> = []
-  /** Tasks it made, with the time they came up. */
+  /** The tasks that this update created, with their start times. */
   readonly #made: Map<string, Instant | undefined>
   readonly #failed = new Set<string>()
   #monitorUntil: Instant | undefined
   #stopped = false
 
-  /** Whether it brings tasks to another spec, and does not only move them. */
+  /** Whether the update changes the tasks' spec, as opposed to only moving them. */
   readonly isOfSpec: boolean
 
   constructor(service: Service, scope: Scope, starts: DelayedStarts) {
@@ -61,7 +61,7 @@ export class ServiceUpdate {
     return this.#stopped
   }
 
-  /** Slots that are to be replaced too, unless they are already. */
+  /** Adds slots to the update, unless it has them already. */
   include(slots: ReadonlyArray<string>): void {
     const known = new Set([
       ...this.#queue,
@@ -74,13 +74,13 @@ export class ServiceUpdate {
     this.#monitorUntil = undefined
   }
 
-  /** No slot is begun any more; those that were go on to their end. */
+  /** Starts no more slots. Those in progress are finished. */
   stop(): void {
     this.#stopped = true
     this.#queue = []
   }
 
-  /** Goes on as far as tasks and time allow. */
+  /** Advances the update as far as task states and delays allow. */
   advance(turn: CycleInput, service: Service): "going-on" | "completed" | "stopped" {
     const context = this.#context(turn, service)
     this.#active = this.#active.map((slot) => advanceSlot(context, slot)).filter(isInProgress)
@@ -97,7 +97,7 @@ export class ServiceUpdate {
     return this.#monitorUntil <= turn.now ? "completed" : "going-on"
   }
 
-  /** Judges a task that changed: one that this update made and that ended too early counts against it. */
+  /** Counts a task of this update that failed within the monitor period. Returns an action if too many have failed. */
   observe(now: Instant, task: Task): FailureAction | undefined {
     const { failureAction, maxFailureRatio, monitor, rollback } = this.#rollout
     if (this.#stopped || failureAction === "continue") return undefined

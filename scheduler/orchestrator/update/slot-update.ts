@@ -12,11 +12,11 @@ import { isTaskDirty } from "./dirty.ts"
 
 /** Progress of one slot's update. */
 export type SlotUpdate =
-  /** Its new task has to come up; `startFirst`: then the others are told to stop. */
+  /** Waiting for the new task to run. With `startFirst`, the old tasks are stopped afterwards. */
   | { readonly phase: "coming-up"; readonly slot: string; readonly taskId: string; readonly startFirst: boolean }
-  /** The slot has an up-to-date task already, which has to be told to run. */
+  /** The slot already has an up-to-date task, whose delayed start is awaited. */
   | { readonly phase: "starting"; readonly slot: string; readonly taskId: string }
-  /** Done; the next slot is not begun before `until`. */
+  /** The slot is updated, and the next one may not start before `until`. */
   | { readonly phase: "delay"; readonly slot: string; readonly until: Instant }
   | { readonly phase: "done" }
 
@@ -26,11 +26,11 @@ export interface SlotContext {
   readonly service: Service
   readonly starts: DelayedStarts
   readonly startFirst: boolean
-  /** When a slot that is finished now lets the next one begin. */
+  /** The end of the delay for a slot that finishes now. */
   readonly until: Instant
-  /** A task was made by this update. */
+  /** This update created a task. */
   onTaskCreated(taskId: string): void
-  /** A task came up, or ended before it did. */
+  /** A task started running, or failed before that. */
   onTaskStarted(taskId: string): void
 }
 
@@ -46,7 +46,10 @@ export function startSlot(context: SlotContext, slot: string): SlotUpdate {
   return existing ? settleOn(context, slot, updatable, existing) : replace(context, slot, updatable)
 }
 
-/** Whether the slot may get a new task still. A node may have been paused, drained or labelled since the update was begun. */
+/**
+ * Whether the slot may still get a new task. Its node may have been paused, drained or relabelled since the update
+ * began.
+ */
 const isOpenTo = ({ turn, service }: SlotContext, [{ NodeID = "" }]: Slot): boolean =>
   modeOf(service.Spec) !== "global" || mayGetTask(service, turn.tx.get("nodes", NodeID))
 
@@ -68,20 +71,20 @@ export function advanceSlot(context: SlotContext, update: SlotUpdate): SlotUpdat
 function settleOn(context: SlotContext, slot: string, updatable: Slot, existing: Task): SlotUpdate {
   const { tx, now } = context.turn
   if (context.startFirst && !runs(existing) && updatable.some((task) => task.ID !== existing.ID && runs(task))) {
-    // The one that runs stays until the right one does. What else was begun goes.
+    // Start-first: the running task stays until the up-to-date one runs.
     if (existing.DesiredState === "ready" && !context.starts.has(existing.ID)) context.starts.add(tx, now, existing, 0)
     return { phase: "coming-up", slot, taskId: existing.ID, startFirst: true }
   }
   stopOthers(context, updatable, existing.ID)
   if (existing.DesiredState === "running") return finish(context, slot)
-  // A task in its restart delay goes on waiting.
+  // A task in its restart delay keeps waiting.
   if (!context.starts.has(existing.ID)) context.starts.add(tx, now, existing, 0)
   return advanceSlot(context, { phase: "starting", slot, taskId: existing.ID })
 }
 
 const runs = (task: Task): boolean => task.Status.State === "running"
 
-/** Starting the new one first keeps one of those that stand for the slot: what an update before this one had begun there goes. */
+/** Creates the slot's new task. Start-first keeps one old task, preferably a running one, and stops any others. */
 function replace(context: SlotContext, slot: string, updatable: Slot): SlotUpdate {
   const { turn, service, startFirst } = context
   const [old] = updatable

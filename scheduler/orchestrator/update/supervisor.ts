@@ -89,9 +89,10 @@ export class UpdateSupervisor implements ControlLoop {
     const { tx } = turn
     const existing = this.#updates.get(service.ID)
     if (existing && !existing.stopped && isEqualSpec(existing.spec, service.Spec)) {
-      // Nodes that have come back meanwhile bring slots along.
+      // Nodes that have returned in the meantime may add outdated slots.
       existing.include(yield* dirtySlotsOf(turn, service, (yield* slotsOf(tx, service)).occupied))
-      // Asked for once more, it goes on as what it was, and the next leader finds it (in Swarm its status is gone from then on).
+      // Repeating the update cleared its status. Restore it, so that the next leader resumes the update. Swarm loses
+      // the status.
       if (existing.status && !isUnderWay(service)) withStatus(tx, service, existing.status)
       yield* this.#advance(turn, service.ID)
       return
@@ -112,7 +113,7 @@ export class UpdateSupervisor implements ControlLoop {
       if (isUnderWay(service)) completed(tx, service)
       return
     }
-    // Slots of nodes that came back, or that are to move, are another update: the ended one's outcome stands no longer.
+    // Updating returned nodes or moving tasks counts as a new update, which replaces the previous one's status.
     const current = isUnderWay(service) ? service : started(tx, service)
     const scope = { dirty, inProgress, isOfSpec: replacedSpecs(tx, inProgress) || isOfSpec(tx, service, dirty) }
     this.#updates.set(service.ID, new ServiceUpdate(current, scope, this.#starts))
@@ -125,7 +126,7 @@ export class UpdateSupervisor implements ControlLoop {
     const outcome = update && service ? update.advance(turn, service) : "stopped"
     if (service && outcome === "completed") completed(turn.tx, service)
     if (outcome !== "going-on") this.#drop(id)
-    // A task that it started may have been replaced before it ran: then the one that it was to replace is there still.
+    // If a new task was replaced before it ran, the old task may still be in its slot. Update such slots again.
     if (service && outcome === "completed" && (yield* hasSurplus(turn.tx, service))) {
       yield* this.#consider(turn, turn.tx.get("services", id) ?? service)
       return
@@ -139,7 +140,7 @@ export class UpdateSupervisor implements ControlLoop {
     update.stop()
     const service = turn.tx.get("services", update.serviceId)
     if (!service) return
-    // Tasks that were only moved say nothing against the spec.
+    // A failure of a task that was only moved is no reason to roll back the spec.
     const back = action === "rollback" && update.isOfSpec ? rolledBackIn(turn.tx, service, message, failed) : undefined
     if (back) yield* this.#consider(turn, back)
     else paused(turn.tx, service, message)
@@ -151,7 +152,7 @@ export class UpdateSupervisor implements ControlLoop {
   }
 }
 
-/** Whether the service is rolled back and has slots that only this sets free: the orchestrator fills them while the rollback lasts. */
+/** Whether a rollback has freed slots. The orchestrator refills them only while the rollback is in progress. */
 function* isRefilled(tx: Transaction, { UpdateStatus, ...service }: Service, occupied: number): Work<boolean> {
   return UpdateStatus?.State === "rollback_started" && (yield* slotsOf(tx, service)).occupied.size > occupied
 }
@@ -161,32 +162,35 @@ function* hasSurplus(tx: Transaction, service: Service): Work<boolean> {
   return [...(yield* slotsOf(tx, service)).occupied.values()].some((slot) => slot.length > 1)
 }
 
-/** Whether the service's tasks may have to change. Progress of an update is written to the service too, and is no new goal. */
+/** Whether the service's tasks may have to change. Writes that only record an update's progress do not count. */
 function isNewGoal(before: Service | undefined, after: Service | undefined): boolean {
   if (!before || !after) return true
   return before.UpdateStatus?.State !== after.UpdateStatus?.State || !isEqualSpec(before.Spec, after.Spec)
 }
 
-/** Whether tasks on the node may be replaced there: a paused node keeps what it has. */
+/** Whether the node's tasks may be replaced on it. A paused node keeps its tasks. */
 const isOpen = (node: Node): boolean => node.Spec.Availability === "active" && node.Status.State === "ready"
 
-/** Whether whatever the node may get now it could get before. */
+/** Whether the node was already eligible for the same tasks before the change. */
 const isUnchanged = (before: Node | undefined, after: Node): boolean =>
   before !== undefined && isOpen(before) && !isOtherNode(before, after)
 
-/** Global services whose tasks on the node were left behind while it was paused or away, or did not meet the constraints. */
+/**
+ * Global services whose tasks on the node missed an update, because it was paused, down or did not meet the
+ * constraints.
+ */
 function outdatedServicesOn({ tx }: CycleInput, nodeId: string): ReadonlySet<string> {
   const services = new Set<string>()
   for (const task of tx.find("tasks", "node", nodeId)) {
     const service = tx.get("services", task.ServiceID)
-    // A task that has ended and is not to be restarted still stands for its slot.
+    // Finished tasks count too: one that is not restarted still occupies its slot.
     if (!service || task.SpecVersion.Index === service.SpecVersion.Index) continue
     if (modeOf(service.Spec) === "global") services.add(service.ID)
   }
   return services
 }
 
-/** Whether some slot's tasks are of another spec, or all are only to be moved. */
+/** Whether any slot has a task of another spec. False if tasks are only being moved. */
 const isOfSpec = (tx: Transaction, service: Service, slots: ReadonlyArray<string>): boolean =>
   slots.some((slot) =>
     tx
@@ -194,7 +198,7 @@ const isOfSpec = (tx: Transaction, service: Service, slots: ReadonlyArray<string
       .some((task) => isDesiredRunning(task) && task.SpecVersion.Index !== service.SpecVersion.Index),
   )
 
-/** Whether what an earlier leader had begun was more than moving tasks: some task was made in the place of one that was not to be moved. */
+/** Whether an earlier leader's update did more than move tasks: it replaced a task that was not marked as moving. */
 const replacedSpecs = (tx: Transaction, { made }: InProgressUpdate): boolean =>
   [...made.keys()].some((id) => {
     const task = tx.get("tasks", id)
@@ -202,7 +206,7 @@ const replacedSpecs = (tx: Transaction, { made }: InProgressUpdate): boolean =>
     return newestOf(others)?.Moving !== true
   })
 
-/** Slots in the order of their numbers. Those of a global service only where it may have a new task. */
+/** The slots to update, by slot number. For a global service, only those on nodes that may get a new task. */
 function* dirtySlotsOf(
   { tx }: CycleInput,
   service: Service,

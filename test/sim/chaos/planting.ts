@@ -39,7 +39,7 @@ export function firstSeed(finds: (seed: number) => boolean): number | undefined 
   return undefined
 }
 
-/** DRYDOCK_TABLE=1 prints the table of docs/reliability.md. */
+/** DRYDOCK_TABLE=1 prints the seed of each bug. */
 export function report(bug: string, seeds: number | undefined): void {
   if (process.env.DRYDOCK_TABLE) console.log(`| ${bug} | ${seeds} |`)
   expect(seeds).toBeTypeOf("number")

@@ -102,7 +102,7 @@ afterEach(() => {
 
 const seeds_max = 1_000
 
-/** Plays seeds until the bug is found; says by which checker. DRYDOCK_TABLE=1 prints the table of docs/reliability.md. */
+/** Plays seeds until the bug is found; says by which checker. DRYDOCK_TABLE=1 prints the seed of each bug. */
 function find(bug: string, planOf: (seed: number) => ClusterPlan = drawPlan): string | undefined {
   planted.bug = bug
   for (let seed = 1; seed <= seeds_max; seed++) {

@@ -82,7 +82,7 @@ const kinds: ReadonlySet<string> = new Set([...membershipOperations, ...hostOper
 
 /**
  * Plays what seeds have of machines that fail and nodes that come and go, until the bug is found; says by which checker. DRYDOCK_TABLE=1 prints
- * the table of docs/reliability.md.
+ * the seed of each bug.
  */
 function find(bug: string): string | undefined {
   plant(bug)
