@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
 import { convertStack, ignoredText, renderErrors, startOrder } from "../../compose/index.ts"
+import { shownLine } from "../../core/shown-text.ts"
 import { bool, commaList, duration, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
@@ -56,6 +57,7 @@ export const command = define({
       envFiles: flags["env-file"],
     })
     cli.err(ignoredText(loaded.ignored))
+    if (flags.compat === "spec") cli.err(dependencyWarning(loaded.config))
     const converted = convertStack(loaded, { namespace, readFile })
     if (Result.isFailure(converted)) throw new CliError(renderErrors(converted.failure, "deploy"))
     const how = {
@@ -79,6 +81,13 @@ export const command = define({
     await removeReplaced(cli, rotation.replaced)
   },
 })
+
+/** With `docker compose`, a service waits for those that it depends on. A stack's services do not. */
+function dependencyWarning({ services }: Parameters<typeof startOrder>[0]): string {
+  const names = [...services].filter(([, { depends_on = [] }]) => depends_on.length > 0).map(([name]) => name)
+  if (names.length === 0) return ""
+  return `depends_on only orders the requests: ${shownLine(names.join(", "))} will not wait for other services to start, be healthy or complete\n`
+}
 
 function checkResolution(word: string): ResolveImage {
   const found = resolutions.find((resolution) => resolution === word)

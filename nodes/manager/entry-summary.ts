@@ -6,16 +6,15 @@ import type { Change } from "../../core/store/change.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 
 /** Changes that a summary names. The rest are only counted. */
-const named_max = 3
+export const named_max = 3
 
 /**
  * What the changes of a log entry do, in one line: "create service web, web.1 assigned to worker2". An entry holds
- * objects as they are afterwards, so this cannot say which field changed.
+ * objects as they are afterwards, so this cannot say which field changed. `named`: the first of `count` changes.
  */
-export function summarizeChanges(changes: ReadonlyArray<Change>, store: ClusterStore): string {
-  const named = changes.slice(0, named_max).map((change) => summarize(change, store))
-  const more = changes.length - named.length
-  return `${named.join(", ")}${more > 0 ? ` and ${more} more` : ""}`
+export function summarizeChanges(named: ReadonlyArray<Change>, count: number, store: ClusterStore): string {
+  const more = count - named.length
+  return `${named.map((change) => summarize(change, store)).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
 }
 
 function summarize(change: Change, store: ClusterStore): string {

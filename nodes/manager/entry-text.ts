@@ -3,7 +3,7 @@ import { type Change, type ChangeSet, decodeChangeSet } from "../../core/store/c
 import type { ClusterStore } from "../../core/store/store.ts"
 import type { TableName } from "../../core/store/tables.ts"
 import type { Entry } from "../../raft/index.ts"
-import { summarizeChanges } from "./entry-summary.ts"
+import { named_max, summarizeChanges } from "./entry-summary.ts"
 
 /** Larger entries are not decoded, because a status request would stall the manager. */
 const decodedBytes_max = 100_000
@@ -33,6 +33,29 @@ function changesIn(data: Uint8Array): ChangeSet | undefined {
   }
 }
 
+/** The changes that describe an entry, and how many of that sort it has. */
+interface Digest {
+  readonly named: ReadonlyArray<Change>
+  readonly count: number
+}
+
+/**
+ * An entry is decoded once. Its texts are not kept: they take names from the store, so a status would depend on when
+ * somebody first asked, and a replay would differ from its recording.
+ */
+const digests = new WeakMap<Uint8Array, Digest>()
+
+function digestOf(data: Uint8Array): Digest | undefined {
+  const known = digests.get(data)
+  if (known) return known
+  const changes = changesIn(data)
+  if (changes === undefined) return undefined
+  const ordered = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
+  const digest = { named: ordered.slice(0, named_max), count: ordered.length }
+  digests.set(data, digest)
+  return digest
+}
+
 /** The two descriptions of an entry in a status. */
 export interface EntryTexts {
   /** A word or two: "network left", "vote.1 running", "tasks". */
@@ -44,11 +67,10 @@ export function describeEntry({ kind, data }: Entry, store: ClusterStore): Entry
   if (kind === "configuration") return { text: "members", summary: "change the set of managers" }
   if (data.length === 0) return { text: "new term", summary: "a new leader starts its term" }
   if (data.length > decodedBytes_max) return { text: "many changes", summary: "change many objects at once" }
-  const changes = changesIn(data)
-  if (changes === undefined) return { text: "newer release", summary: "written by a newer release" }
-  const ordered = kinds.flatMap((one) => changes.filter(({ table }) => table === one))
-  const [first, second] = ordered
+  const digest = digestOf(data)
+  if (digest === undefined) return { text: "newer release", summary: "written by a newer release" }
+  const [first, second] = digest.named
   if (first === undefined) return { text: "settings", summary: "update the cluster's own records" }
   const text = first.table === second?.table ? first.table : describe(first, store)
-  return { text, summary: summarizeChanges(ordered, store) }
+  return { text, summary: summarizeChanges(digest.named, digest.count, store) }
 }

@@ -13,9 +13,6 @@ export type MemberView = Pick<
   "role" | "term" | "vote" | "commit" | "applied" | "lastIndex" | "followers" | "log" | "timer" | "votes" | "sent"
 >
 
-/** The log that each manager last reported, so that each entry is decoded only once. */
-const toldLogs = new WeakMap<Manager, ReadonlyArray<LogEntryView>>()
-
 const entryView = ({ index, term, kind, data }: Entry): LogEntryView => ({
   index,
   term,
@@ -23,15 +20,8 @@ const entryView = ({ index, term, kind, data }: Entry): LogEntryView => ({
   bytes: data.length,
 })
 
-function logWithTexts(manager: Manager): ReadonlyArray<LogEntryView> {
-  const told = toldLogs.get(manager) ?? []
-  const log = manager.tail(shownEntries).map((entry): LogEntryView => {
-    const known = told[entry.index - (told[0]?.index ?? 0)]
-    return known?.term === entry.term ? known : { ...entryView(entry), ...describeEntry(entry, manager.store) }
-  })
-  toldLogs.set(manager, log)
-  return log
-}
+const logWithTexts = (manager: Manager): ReadonlyArray<LogEntryView> =>
+  manager.tail(shownEntries).map((entry) => ({ ...entryView(entry), ...describeEntry(entry, manager.store) }))
 
 /** `now`: on the manager's own clock. `withTexts`: decode the entries and describe them. */
 export function memberView(manager: Manager, now: Instant, withTexts = true): MemberView {

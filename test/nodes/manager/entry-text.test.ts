@@ -2,8 +2,27 @@ import { expect, it } from "vitest"
 import { storeFormat } from "../../../core/store/migrations.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import { describeEntry } from "../../../nodes/manager/entry-text.ts"
+import { memberView } from "../../../nodes/manager/member-status.ts"
+import { Cluster } from "../../../sim/index.ts"
 
 it("an entry of a later release has words too, so that the status still answers", () => {
   const data = new TextEncoder().encode(JSON.stringify({ format: storeFormat + 1, changes: [] }))
   expect(describeEntry({ index: 2, term: 1, kind: "command", data }, new ClusterStore()).text).toBe("newer release")
+})
+
+it("a manager's log is described the same whether or not somebody looked before its entries were applied", () => {
+  const logAfter = (isWatched: boolean) => {
+    const cluster = new Cluster({ seed: 1, managers: 3, workers: 0 })
+    const views = () =>
+      cluster.world.managers.flatMap(({ manager }) => (manager ? [memberView(manager, cluster.now).log] : []))
+    const spec = { Name: "web", TaskTemplate: { ContainerSpec: { Image: "nginx" } } }
+    cluster.apply({ type: "request", host: "manager1", request: { op: "service.create", spec } })
+    for (let ms = 0; ms < 100; ms++) {
+      if (isWatched) views()
+      cluster.run(1)
+    }
+    return views()
+  }
+  expect(JSON.stringify(logAfter(false))).toContain("web.1 assigned")
+  expect(logAfter(true)).toEqual(logAfter(false))
 })
