@@ -1,5 +1,5 @@
 import { shownLine, shownText } from "../../core/shown-text.ts"
-import { projectDocument } from "../../rehearsal/project/document.ts"
+import { projectDocument, unexaminedOnOneHost } from "../../rehearsal/project/document.ts"
 import { type Moment, type ProjectReport, rehearseProject } from "../../rehearsal/project/rehearse.ts"
 import type { Played } from "../../rehearsal/report/document.ts"
 import type { Cli } from "../cli.ts"
@@ -34,5 +34,6 @@ function projectSummary({ start, failure, findings }: ProjectReport, headline: s
       ({ level, title, advice }) =>
         `\n${level === "problem" ? "✗" : "·"} ${shownLine(title)}\n    ${shownLine(advice)}\n`,
     ),
+    `\n${unexaminedOnOneHost}\n`,
   ].join("")
 }

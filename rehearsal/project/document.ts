@@ -2,6 +2,11 @@ import type { Item, Played } from "../report/document.ts"
 import { counted } from "../words.ts"
 import type { ProjectReport } from "./rehearse.ts"
 
+/** Without this, a report with no problems would read as a project that works. */
+export const unexaminedOnOneHost =
+  "Not looked at: whether services reach each other and answer, where their data is kept, and updates. " +
+  "To run the checks for stacks, pass --managers 1"
+
 /** The report of a project in `paths`, for the formats that all rehearsals share. */
 export function projectDocument(report: ProjectReport, paths: ReadonlyArray<string>): Played["document"] {
   const name = paths.join(", ")
@@ -16,5 +21,5 @@ export function projectDocument(report: ProjectReport, paths: ReadonlyArray<stri
   const problems = items.flatMap(({ verdict, text }) => (verdict === "problem" ? text : []))
   const headline = `${name}: ${counted(problems.length, "problem")} in ${counted(report.scenarios, "scenario")} on one host`
   const cases = [{ name: "the project runs on one host", seconds: 0, failure: problems.join("\n") || undefined }]
-  return { name, headline, items, cases, sections: [] }
+  return { name, headline, items, cases, sections: [{ text: unexaminedOnOneHost }] }
 }

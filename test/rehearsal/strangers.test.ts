@@ -96,6 +96,7 @@ it("a docker context that is not there keeps nobody from rehearsing", () => {
   const { stdout, stderr } = spawnSync(process.execPath, [main, "rehearse", file], { env, encoding: "utf8" })
   expect(stderr).toBe("")
   expect(stdout).toContain(": 0 problems in 3 scenarios on one host")
+  expect(stdout).toContain("Not looked at: whether services reach each other")
 })
 
 it.each([["tcp://HOST"], ["HOST"], ["http://HOST"], [`unix://${folder}/docker.sock`]])(
