@@ -82,11 +82,13 @@ const kinds: ReadonlySet<string> = new Set([...membershipOperations, ...hostOper
 
 /**
  * Plays what seeds have of machines that fail and nodes that come and go, until the bug is found; says by which checker. DRYDOCK_TABLE=1 prints
- * the seed of each bug.
+ * the seed of each bug, counted from 1. Otherwise the search begins at `likely`, a seed that has found a rare bug before.
  */
-function find(bug: string): string | undefined {
+function find(bug: string, likely = 1): string | undefined {
   plant(bug)
-  for (let seed = 1; seed <= seeds_max; seed++) {
+  const first = process.env.DRYDOCK_TABLE ? 1 : likely
+  for (let i = 0; i < seeds_max; i++) {
+    const seed = ((first - 1 + i) % seeds_max) + 1
     const plan = drawPlan(seed)
     const steps = plan.steps.filter(({ act }) => kinds.has(act.kind))
     if (!steps.some(({ act }) => comesAndGoes.has(act.kind))) continue
@@ -110,7 +112,7 @@ describe("a bug planted in membership is found", () => {
   })
 
   it("a group that is changed without asking who is there", () => {
-    expect(find("everybody counts as alive")).toMatch(/membership|eventually/)
+    expect(find("everybody counts as alive", 944)).toMatch(/membership|eventually/)
   })
 
   it("managers that are taken off the list while they are members", () => {
