@@ -100,7 +100,8 @@ it("why names an injected fault, or a change of the service, for every task that
   const counts = new Map<string, number>()
   const failures: string[] = []
   for (let seed = 1; seed <= seeds; seed++) {
-    const plan = drawPlan(seed)
+    // A schedule cannot carry the extra tasks that every hundredth plan has.
+    const { load: _, ...plan } = drawPlan(seed)
     const steps = plan.steps.map(({ act, run_ms }) => ({ do: "operation", operation: act, wait_ms: run_ms }) as const)
     const { failure } = runSchedule({ ...plan, target: "cluster", steps }, [causesAreTrue(counts)])
     if (failure) failures.push(`seed ${seed}: ${failure.what}`)
