@@ -14,7 +14,7 @@ export type Target =
  */
 export async function findTarget(engine: Engine, name: string): Promise<Target> {
   const container = await orUndefined(api.inspectContainer(engine, name))
-  // A short name such as "db" may be the beginning of a container's ID by chance.
+  // A short name such as "db" may also be a prefix of a container's ID.
   if (container && (container.Name.replace(/^\//, "") === name || name.length >= 12 || !container.Id.startsWith(name)))
     return { type: "container", id: container.Id }
   try {
@@ -74,7 +74,7 @@ const byPreference = (a: Task, b: Task): number =>
 const noTask = (name: string, { Spec }: Service): CliError =>
   new CliError(`${name} has no running task: see drydock service ps ${Spec.Name}`)
 
-/** A shorter prefix is more likely a misspelled name, and must not select some task by chance. */
+/** A shorter prefix is more likely a misspelled name, and must not select an unrelated task. */
 const idPrefix_min = 6
 
 async function findById(engine: Engine, id: string): Promise<ReadonlyArray<Task> | undefined> {
