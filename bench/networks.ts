@@ -96,7 +96,7 @@ function timed(what: () => void): number {
 function cycle(write: (tx: Transaction) => void): ReadonlyArray<Dispatch> {
   const tx = store.begin(now)
   write(tx)
-  dispatcher.write(tx, now)
+  complete(dispatcher.write(tx, now))
   complete(dispatcher.committed(now, store.apply(tx.changeSet(), store.index + 1), store))
   return dispatcher.takeMessages()
 }

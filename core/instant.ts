@@ -16,12 +16,15 @@ export const millisToNanos = (ms: Millis): Nanos => ms * 1_000_000
 
 /** Formats a time as the Engine API does: RFC 3339 in UTC, without trailing zeros. */
 export function toRfc3339(at: Instant): string {
-  // Cached, as one cycle writes the same time often.
-  if (at !== last.at) last = { at, text: new Date(at).toISOString().replace(/\.?0*Z$/, "Z") }
-  return last.text
+  const whole = Math.trunc(at)
+  const second = Math.floor(whole / 1_000)
+  // Cached, because formatting a date is slow.
+  if (second !== last.second) last = { second, text: new Date(second * 1_000).toISOString().slice(0, -".000Z".length) }
+  const ms = whole - second * 1_000
+  return ms === 0 ? `${last.text}Z` : `${last.text}${String(ms / 1_000).slice(1)}Z`
 }
 
-let last: { readonly at: Instant; readonly text: string } = { at: 0, text: "1970-01-01T00:00:00Z" }
+let last: { readonly second: number; readonly text: string } = { second: 0, text: "1970-01-01T00:00:00" }
 
 /** Parses an RFC 3339 time; NaN if it is invalid. */
 export const fromRfc3339 = (text: string): Instant => Date.parse(text)

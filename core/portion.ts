@@ -9,8 +9,8 @@ export class WorkMeter {
   units = 0
 }
 
-/** What a computation does between two of its yields, beyond what it is charged for reading the store. */
-const yield_units = 2
+/** What a computation does with one item, beyond what it is charged for reading the store. */
+const item_units = 2
 
 /**
  * Runs a long computation in portions, so that heartbeats and messages get their turn in between. After a portion is
@@ -40,7 +40,7 @@ export class Portion {
     while (!this.#isUsedUp) {
       const step = work.next()
       if (step.done) return step
-      this.#meter.units += yield_units
+      this.#meter.units += item_units * (step.value ?? 1)
       this.#isUsedUp = this.#meter.units >= end
     }
     return undefined

@@ -79,11 +79,11 @@ export function statusOf(state: State): RaftStatus {
     lastIndex,
     progress,
     transferee: state.transfer?.to ?? 0,
-    ...timerOf(state),
     timer_ms_max: role === "leader" ? timing.heartbeat_ms : timing.election_ms_max,
     votes: [...state.votes].flatMap(([member, granted]) => (granted ? [member] : [])),
     waitingReads: state.reads.waiting,
     diskRefuses: state.saveRetryAt !== undefined || diskHangs(state),
+    ...timerOf(state),
   }
 }
 

@@ -41,6 +41,10 @@ interface Work {
   readonly isUndecided: boolean
 }
 
+interface Replicas extends Pick<Sample, "desired" | "running"> {
+  readonly service: Service
+}
+
 type Answers = Pick<Sample, "answered" | "cause">
 
 /**
@@ -55,11 +59,12 @@ export class Monitor {
   readonly #answers = new Map<string, Answers>()
   /** The nodes and the tasks that the answers are about. */
   #entries: ReadonlyArray<NetworkView> = []
+  #entryWorks: ReadonlyArray<Work> = []
   #working: ReadonlyMap<string, string> = new Map()
   /** What the managers knew last: services can fail while none of them runs. */
   #store: ClusterStore | undefined
-  #isStarting = false
-  #isUndecided = false
+  #storeIndex = 0
+  #replicas: ReadonlyArray<Replicas> = []
   #containerEvents = 0
   #seen = -1
   #lookedAt = 0
@@ -75,12 +80,12 @@ export class Monitor {
 
   /** Some container has started, and may still answer. */
   get isStarting(): boolean {
-    return this.#isStarting
+    return this.#entryWorks.some(({ isStarting }) => isStarting)
   }
 
   /** Some health check has still to say whether its container is well. */
   get isUndecided(): boolean {
-    return this.#isUndecided
+    return this.#entryWorks.some(({ isUndecided }) => isUndecided)
   }
 
   /** How often it has looked at the services: as long as it stays the same, so do they. */
@@ -98,7 +103,7 @@ export class Monitor {
     const { now, hosts } = this.#cluster.world
     let revision = this.#containerEvents
     for (const host of hosts) revision += host.running ? (host.view?.revision ?? 0) + 1 : 0
-    const isDue = this.#isStarting && now - this.#lookedAt >= startingInterval
+    const isDue = now - this.#lookedAt >= startingInterval && this.isStarting
     if (!force && revision === this.#seen && !isDue) return
     this.#seen = revision
     this.#lookedAt = now
@@ -109,34 +114,20 @@ export class Monitor {
     this.#revision++
     const { world } = this.#cluster
     const entries = entryHosts(this.#cluster)
-    const working = new Map<string, string>()
     if (isAnew) this.#works.clear()
-    this.#isStarting = false
-    this.#isUndecided = false
-    for (const host of entries) {
-      const { tasks, isStarting, isUndecided } = this.#workOf(host)
-      tasks.forEach((service, task) => {
-        working.set(task, service)
-      })
-      this.#isStarting ||= isStarting
-      this.#isUndecided ||= isUndecided
-    }
-    this.#forgetChanged(
-      entries.flatMap(({ view }) => view ?? []),
-      working,
-    )
+    const isOtherWork = this.#noteWork(entries.map((host) => this.#workOf(host)))
+    this.#noteViews(entries.map(({ view }) => view).filter((view) => view !== undefined))
     const store = world.bestStore() ?? this.#store
-    this.#store = store
     if (store === undefined) return
-    const counts = new Map<string, number>()
-    working.forEach((service, task) => {
-      if (store.get("tasks", task) !== undefined) counts.set(service, (counts.get(service) ?? 0) + 1)
-    })
-    for (const service of store.all("services")) {
-      if (isJob(service.Spec)) continue
-      const running = counts.get(service.ID) ?? 0
-      const desired = modeOf(service.Spec) === "replicated" ? replicasOf(service.Spec) : nodesWanting(service, store)
-      const answers = this.#answers.get(service.ID) ?? this.#requests(service, entries)
+    // Most samples follow a node that has heard of a change. That changes only who gets requests.
+    const isKnown = !isOtherWork && store === this.#store && store.index === this.#storeIndex
+    this.#store = store
+    this.#storeIndex = store.index
+    if (!isKnown) this.#replicas = replicasIn(store, this.#working)
+    for (const { service, desired, running } of this.#replicas) {
+      const known = this.#answers.get(service.ID)
+      if (known && isKnown) continue
+      const answers = known ?? this.#requests(service, entries)
       this.#answers.set(service.ID, answers)
       this.#add(service.Spec.Name, { at: world.now, desired, running, ...answers })
     }
@@ -155,17 +146,28 @@ export class Monitor {
       else if (Defect === undefined) isStarting = true
       if (State.Health === "starting" || (State.Health === "healthy" && !works)) isUndecided = true
     }
-    const work = { engine, tasks, isStarting, isUndecided }
+    const isSame = known?.engine === engine && known.tasks.size === tasks.size && isStarting
+    // Without an event from the engine, tasks can only begin to work.
+    const work = isSame && known.isUndecided === isUndecided ? known : { engine, tasks, isStarting, isUndecided }
     this.#works.set(host, work)
     return work
   }
 
-  /** Forgets the answers of services whose tasks began or ceased to work, or of which some node believes something else than before. */
-  #forgetChanged(views: ReadonlyArray<NetworkView>, working: ReadonlyMap<string, string>): void {
-    const isSame = views.length === this.#entries.length && views.every((view, i) => view === this.#entries[i])
-    if (!isSame) this.#answers.clear()
+  /** Forgets the answers of services whose tasks began or ceased to work. Returns whether there may be any. */
+  #noteWork(works: ReadonlyArray<Work>): boolean {
+    if (areSame(works, this.#entryWorks)) return false
+    const working = new Map<string, string>()
+    for (const { tasks } of works) for (const [task, service] of tasks) working.set(task, service)
     for (const [task, service] of working) if (!this.#working.has(task)) this.#answers.delete(service)
     for (const [task, service] of this.#working) if (!working.has(task)) this.#answers.delete(service)
+    this.#entryWorks = works
+    this.#working = working
+    return true
+  }
+
+  /** Forgets the answers of services of which some node believes something else than before. */
+  #noteViews(views: ReadonlyArray<NetworkView>): void {
+    if (!areSame(views, this.#entries)) this.#answers.clear()
     for (const view of views) {
       const before = this.#beliefs.get(view)
       if (before?.revision === view.revision) continue
@@ -176,7 +178,6 @@ export class Monitor {
       this.#beliefs.set(view, { revision: view.revision, endpoints })
     }
     this.#entries = views
-    this.#working = working
   }
 
   /** Over all nodes that send requests to the service: of the tasks that they take for its endpoints, those that answer. */
@@ -224,6 +225,23 @@ export class Monitor {
     else if (last.desired !== sample.desired || last.running !== sample.running || last.answered !== sample.answered)
       samples.push(sample)
   }
+}
+
+const areSame = <A>(a: ReadonlyArray<A>, b: ReadonlyArray<A>): boolean =>
+  a.length === b.length && a.every((item, i) => item === b[i])
+
+/** Of all services but jobs. `working`: the services of the tasks that work, by the tasks' IDs. */
+function replicasIn(store: ClusterStore, working: ReadonlyMap<string, string>): ReadonlyArray<Replicas> {
+  const counts = new Map<string, number>()
+  for (const [task, service] of working)
+    if (store.get("tasks", task) !== undefined) counts.set(service, (counts.get(service) ?? 0) + 1)
+  return [...store.all("services")]
+    .filter(({ Spec }) => !isJob(Spec))
+    .map((service) => ({
+      service,
+      desired: modeOf(service.Spec) === "replicated" ? replicasOf(service.Spec) : nodesWanting(service, store),
+      running: counts.get(service.ID) ?? 0,
+    }))
 }
 
 /** With start-first, a node of a global service has two tasks for a while. */

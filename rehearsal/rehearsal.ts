@@ -181,7 +181,7 @@ export class Rehearsal implements Stage {
       // What a check has just decided is still on its way to the managers.
       const isUndecided = this.now - undecidedAt < shortPatience
       if (state !== seen) changedAt = this.now
-      else if (this.now - changedAt > this.#patienceNow(isUndecided)) break
+      else if (this.now - changedAt > shortPatience && this.now - changedAt > this.#patienceNow(isUndecided)) break
       seen = state
     }
     this.monitor.look(true)

@@ -1,5 +1,5 @@
-/** A long computation, which yields wherever it may be set aside. */
-export type Work<A> = Generator<void, A, void>
+/** A long computation, which yields wherever it may be set aside. A number: it has done so many items instead of one. */
+export type Work<A> = Generator<number | undefined, A, void>
 
 /** Does it all at once. */
 export function complete<A>(work: Work<A>): A {
@@ -17,9 +17,23 @@ export function* each<A>(items: Iterable<A>, act: (item: A) => unknown): Work<vo
   }
 }
 
+const itemsPerYield = 16
+
+/** Like `each`, for actions that cost less than a yield, which passes through every generator up to the outermost. */
+export function* scan<A>(items: Iterable<A>, act: (item: A) => unknown): Work<void> {
+  let count = 0
+  for (const item of items) {
+    act(item)
+    if (++count < itemsPerYield) continue
+    yield count
+    count = 0
+  }
+  if (count > 0) yield count
+}
+
 export function* collect<A>(items: Iterable<A>): Work<Array<A>> {
   const all: Array<A> = []
-  yield* each(items, (item) => all.push(item))
+  yield* scan(items, (item) => all.push(item))
   return all
 }
 

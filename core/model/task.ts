@@ -72,4 +72,10 @@ export interface SpecRecord extends Meta {
 /** Whether the task still runs but is being replaced, because of a rebalance or a drain. */
 export const isLeaving = (task: Task): boolean => task.Moving === true || task.DrainDeadline !== undefined
 
-export const specId = (serviceId: string, version: Version): string => `${serviceId}.${version.Index}`
+export function specId(serviceId: string, { Index }: Version): string {
+  // Tasks of one spec come in a row, and a new string would be hashed again for each lookup.
+  if (serviceId !== last.serviceId || Index !== last.Index) last = { serviceId, Index, id: `${serviceId}.${Index}` }
+  return last.id
+}
+
+let last = { serviceId: "", Index: 0, id: ".0" }

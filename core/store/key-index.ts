@@ -1,32 +1,27 @@
 /**
- * An index from keys to IDs, in the order in which they were added. Most keys have only one ID, which is stored without
- * a set.
+ * An index from keys to values, in the order in which they were added. Most keys have only one value, which is stored
+ * without a set. So a value must not be a set itself.
  */
-export class KeyIndex {
-  readonly #ids = new Map<string, string | Set<string>>()
+export class KeyIndex<A> {
+  readonly #values = new Map<string, A | Set<A>>()
 
-  add(key: string, id: string): void {
-    const there = this.#ids.get(key)
-    if (there === undefined) this.#ids.set(key, id)
-    else if (typeof there !== "string") there.add(id)
-    else if (there !== id) this.#ids.set(key, new Set([there, id]))
+  add(key: string, value: A): void {
+    const there = this.#values.get(key)
+    if (there === undefined) this.#values.set(key, value)
+    else if (there instanceof Set) there.add(value)
+    else if (there !== value) this.#values.set(key, new Set([there, value]))
   }
 
-  delete(key: string, id: string): void {
-    const there = this.#ids.get(key)
-    if (there === undefined) return
-    if (typeof there === "string") {
-      if (there === id) this.#ids.delete(key)
-      return
-    }
-    there.delete(id)
-    if (there.size === 0) this.#ids.delete(key)
+  delete(key: string, value: A): void {
+    const there = this.#values.get(key)
+    if (there instanceof Set) there.delete(value)
+    if (there instanceof Set ? there.size === 0 : there === value) this.#values.delete(key)
   }
 
-  ids(key: string): Iterable<string> {
-    const there = this.#ids.get(key)
-    return there === undefined ? none : typeof there === "string" ? [there] : there
+  get(key: string): Iterable<A> {
+    const there = this.#values.get(key)
+    return there === undefined ? none : there instanceof Set ? there : [there]
   }
 }
 
-const none: ReadonlyArray<string> = []
+const none: ReadonlyArray<never> = []

@@ -56,16 +56,11 @@ export class ClusterStore implements Reader {
   }
 
   all<T extends TableName>(table: T): Iterable<Tables[T]> {
-    return new MeteredIterator(this.table(table).values()[Symbol.iterator](), this.#meter)
+    return this.table(table).values(this.#meter)
   }
 
   find<T extends TableName>(table: T, index: IndexName<T>, key: string): ReadonlyArray<Tables[T]> {
-    const rows = this.table(table)
-    const found: Array<Tables[T]> = []
-    for (const id of rows.ids(index, key)) {
-      const object = rows.get(id)
-      if (object) found.push(object)
-    }
+    const found = this.table(table).find(index, key)
     this.#meter.units += 1 + found.length
     return found
   }
@@ -133,26 +128,6 @@ export class ClusterStore implements Reader {
 
 /** What it costs to decode and store an object, in reads. */
 const write_units = 5
-
-/** Counts objects as they are read: callers may stop early, or pause. */
-class MeteredIterator<A> implements IterableIterator<A> {
-  readonly #objects: Iterator<A>
-  readonly #meter: WorkMeter
-
-  constructor(objects: Iterator<A>, meter: WorkMeter) {
-    this.#objects = objects
-    this.#meter = meter
-  }
-
-  next(): IteratorResult<A> {
-    this.#meter.units++
-    return this.#objects.next()
-  }
-
-  [Symbol.iterator](): this {
-    return this
-  }
-}
 
 /** Makes a store from a snapshot, in portions. */
 export class SnapshotLoader {

@@ -1,23 +1,29 @@
+import { WorkMeter } from "../portion.ts"
 import { KeyIndex } from "./key-index.ts"
 import { indexNames, keysOf, sameKeysOf, type TableName, type Tables } from "./tables.ts"
 
+/** The place of an object. Indexes refer to it instead of the ID, because a lookup in a large map is slow. */
+interface Row<T extends TableName> {
+  object: Tables[T]
+}
+
 interface Index<T extends TableName> {
   readonly name: string
-  readonly ids: KeyIndex
+  readonly rows: KeyIndex<Row<T>>
   readonly sameKeys: ReturnType<typeof sameKeysOf<T>>
 }
 
 /** One table: objects by ID, with secondary indexes. Objects are immutable; put() replaces them. */
 export class Table<T extends TableName> {
   readonly name: T
-  readonly #rows = new Map<string, Tables[T]>()
+  readonly #rows = new Map<string, Row<T>>()
   readonly #indexes: ReadonlyArray<Index<T>>
 
   constructor(name: T) {
     this.name = name
     this.#indexes = indexNames(name).map((index) => ({
       name: index,
-      ids: new KeyIndex(),
+      rows: new KeyIndex(),
       sameKeys: sameKeysOf(name, index),
     }))
   }
@@ -27,59 +33,90 @@ export class Table<T extends TableName> {
   }
 
   get(id: string): Tables[T] | undefined {
-    return this.#rows.get(id)
+    return this.#rows.get(id)?.object
   }
 
   has(id: string): boolean {
     return this.#rows.has(id)
   }
 
-  values(): Iterable<Tables[T]> {
-    return this.#rows.values()
+  /** `meter` counts the objects as they are read: callers may stop early, or pause. */
+  values(meter = new WorkMeter()): Iterable<Tables[T]> {
+    return new RowIterator(this.#rows.values(), meter)
   }
 
-  /** IDs of the objects with this key, in the order in which they got it. */
+  /** The objects with this key, in the order in which they got it. */
+  find(index: string, key: string): Array<Tables[T]> {
+    const found: Array<Tables[T]> = []
+    for (const { name, rows } of this.#indexes)
+      if (name === index) for (const { object } of rows.get(key)) found.push(object)
+    return found
+  }
+
+  /** Their IDs. */
   ids(index: string, key: string): Iterable<string> {
-    for (const { name, ids } of this.#indexes) if (name === index) return ids.ids(key)
-    return []
+    return this.find(index, key).map(({ ID }) => ID)
   }
 
   put(object: Tables[T]): Tables[T] | undefined {
-    const before = this.#rows.get(object.ID)
-    for (const { name, ids, sameKeys } of this.#indexes)
-      if (!before || !sameKeys?.(before, object)) reindex(this.name, name, ids, before, object)
-    this.#rows.set(object.ID, object)
+    const known = this.#rows.get(object.ID)
+    const before = known?.object
+    const row = known ?? { object }
+    for (const { name, rows, sameKeys } of this.#indexes)
+      if (!before || !sameKeys?.(before, object)) reindex(this.name, name, rows, row, before, object)
+    if (known) known.object = object
+    else this.#rows.set(object.ID, row)
     return before
   }
 
   delete(id: string): Tables[T] | undefined {
-    const before = this.#rows.get(id)
-    if (before === undefined) return undefined
-    for (const { name, ids } of this.#indexes) reindex(this.name, name, ids, before, undefined)
+    const row = this.#rows.get(id)
+    if (row === undefined) return undefined
+    for (const { name, rows } of this.#indexes) reindex(this.name, name, rows, row, row.object, undefined)
     this.#rows.delete(id)
-    return before
+    return row.object
   }
 }
 
-/** Updates an index for a changed object. */
-export function reindex<T extends TableName>(
+class RowIterator<T extends TableName> implements IterableIterator<Tables[T]> {
+  readonly #rows: Iterator<Row<T>>
+  readonly #meter: WorkMeter
+
+  constructor(rows: Iterator<Row<T>>, meter: WorkMeter) {
+    this.#rows = rows
+    this.#meter = meter
+  }
+
+  next(): IteratorResult<Tables[T]> {
+    this.#meter.units++
+    const next = this.#rows.next()
+    return next.done ? next : { value: next.value.object, done: false }
+  }
+
+  [Symbol.iterator](): this {
+    return this
+  }
+}
+
+/** Updates an index for a changed object. `entry` stands for the object in the index. */
+export function reindex<T extends TableName, A>(
   table: T,
   name: string,
-  index: KeyIndex,
+  index: KeyIndex<A>,
+  entry: A,
   before: Tables[T] | undefined,
   after: Tables[T] | undefined,
 ): void {
   const oldKeys = before === undefined ? none : keysOf(table, name, before)
   const newKeys = after === undefined ? none : keysOf(table, name, after)
-  const id = (before ?? after)?.ID ?? ""
   if (typeof oldKeys === "string" && typeof newKeys === "string") {
     if (oldKeys === newKeys) return
-    index.delete(oldKeys, id)
-    index.add(newKeys, id)
+    index.delete(oldKeys, entry)
+    index.add(newKeys, entry)
     return
   }
-  for (const key of asList(oldKeys)) if (!asList(newKeys).includes(key)) index.delete(key, id)
-  for (const key of asList(newKeys)) if (!asList(oldKeys).includes(key)) index.add(key, id)
+  for (const key of asList(oldKeys)) if (!asList(newKeys).includes(key)) index.delete(key, entry)
+  for (const key of asList(newKeys)) if (!asList(oldKeys).includes(key)) index.add(key, entry)
 }
 
 const none: ReadonlyArray<string> = []

@@ -1,5 +1,5 @@
 import { InvariantViolation } from "../errors.ts"
-import { complete, type Work } from "../files/work.ts"
+import { complete, scan, type Work } from "../files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../instant.ts"
 import { withFields } from "../with-fields.ts"
 import type { Applied, Change, ChangeSet } from "./change.ts"
@@ -16,7 +16,7 @@ interface Overlay {
   /** Changed objects; undefined: deleted. */
   readonly rows: Map<string, Tables[TableName] | undefined>
   /** Indexes of the changed objects, created on demand. */
-  readonly indexes: Map<string, KeyIndex>
+  readonly indexes: Map<string, KeyIndex<string>>
 }
 
 /** A point to which a transaction can be rolled back. */
@@ -79,7 +79,7 @@ export class Transaction implements Reader {
     const overlay = this.#overlays.get(table)
     if (!overlay) return this.#store.find(table, index, key)
     const found = this.#store.find(table, index, key).filter((object) => !overlay.rows.has(object.ID))
-    for (const id of indexOf(overlay, table, index).ids(key)) {
+    for (const id of indexOf(overlay, table, index).get(key)) {
       const object = overlay.rows.get(id)
       if (object) found.push(object as Tables[T])
     }
@@ -163,13 +163,10 @@ export class Transaction implements Reader {
   *collectChanges(): Work<ChangeSet> {
     const changes: Array<Change> = []
     for (const [table, overlay] of this.#overlays) {
-      for (const [id, object] of overlay.rows) {
-        yield
-        const before = this.#store.get(table, id)
-        if (object === before) continue
-        if (object) changes.push({ op: "put", table, object } as Change)
-        else changes.push({ op: "delete", table, id })
-      }
+      yield* scan(overlay.rows, ([id, object]) => {
+        if (object === this.#store.get(table, id)) return
+        changes.push(object ? ({ op: "put", table, object } as Change) : { op: "delete", table, id })
+      })
     }
     return changes
   }
@@ -189,7 +186,7 @@ export class Transaction implements Reader {
       const touched = overlay.rows.get(id) as Tables[T] | undefined
       for (const [name, index] of overlay.indexes)
         if (!touched || !object || !sameKeysOf(table, name)?.(touched, object))
-          reindex(table, name, index, touched, object)
+          reindex(table, name, index, id, touched, object)
     }
     overlay.rows.set(id, object)
   }
@@ -204,11 +201,11 @@ export class Transaction implements Reader {
 }
 
 /** Returns an index of the changed objects, and creates it if necessary. */
-function indexOf<T extends TableName>(overlay: Overlay, table: T, name: IndexName<T>): KeyIndex {
+function indexOf<T extends TableName>(overlay: Overlay, table: T, name: IndexName<T>): KeyIndex<string> {
   const there = overlay.indexes.get(name)
   if (there) return there
-  const index = new KeyIndex()
-  for (const object of overlay.rows.values()) reindex(table, name, index, undefined, object as Tables[T] | undefined)
+  const index = new KeyIndex<string>()
+  for (const [id, object] of overlay.rows) reindex(table, name, index, id, undefined, object as Tables[T] | undefined)
   overlay.indexes.set(name, index)
   return index
 }

@@ -200,7 +200,8 @@ export class Session {
 
   #hear(from: string): void {
     const phase = this.#phase
-    if (phase.kind === "connected" && phase.manager === from) this.#phase = { ...phase, answerBy: undefined, missed: 0 }
+    if (phase.kind === "connected" && phase.manager === from && phase.answerBy !== undefined)
+      this.#phase = { ...phase, answerBy: undefined, missed: 0 }
   }
 
   #open(now: Instant, from: string, message: Extract<DispatchMessage, { readonly type: "session" }>): boolean {

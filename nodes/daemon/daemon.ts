@@ -1,12 +1,10 @@
 import { readFileSync } from "node:fs"
 import { hostname } from "node:os"
-import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import type { NodeDescription } from "../../core/model/node.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { EventLog } from "../engine/event-log.ts"
@@ -27,12 +25,12 @@ import { copyStreams, copyType } from "./copier/streams.ts"
 import { type DataDirError, holdDataDir, prepareTaskSocket } from "./data-dir.ts"
 import { findMovedAddress } from "./data-path-address.ts"
 import { HostClock } from "./driver/host-clock.ts"
-import { type EngineRunner, type OpenEngine, openEngine } from "./engine-runner.ts"
+import { type OpenEngine, openEngine } from "./engine-runner.ts"
 import { EngineState } from "./engine-state.ts"
 import { EventLogger } from "./event-logger.ts"
 import { logHistory } from "./history-log.ts"
 import { systemAddress } from "./host-address.ts"
-import { withAllowances } from "./host-offer.ts"
+import { keepDescription } from "./kept-description.ts"
 import type { Log } from "./log.ts"
 import { loggedUrl } from "./logged-url.ts"
 import { gauge, Metrics, processSamples } from "./metrics.ts"
@@ -47,7 +45,6 @@ import { LinkedNodes } from "./remote/linked-nodes.ts"
 import { requestType } from "./remote/requests.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
-import { describeSystem } from "./system-description.ts"
 import { knownUnderlay } from "./underlay.ts"
 
 /** The reason why the daemon cannot start. */
@@ -140,9 +137,12 @@ export const startDaemon: (
       const Labels = { ...described.Engine.Labels, [dataPathAddrLabel]: address }
       return { ...described, Engine: { ...described.Engine, Labels } }
     })
-    const known = yield* keepDescription(describe, nodeName, () => guarded(() => live?.node.runtime.describe()))
-    // Also while the engine does not answer: a node that stops allowing something loses the tasks that need it.
-    const description = () => withAllowances(known(), config.allowed ?? [])
+    const description = yield* keepDescription({
+      describe,
+      nodeName,
+      allowed: config.allowed ?? [],
+      changed: () => guarded(() => live?.node.runtime.describe()),
+    })
     const ingress = new NodeIngress(yield* Effect.scope, (nodeId) =>
       makeLiveIngress({
         nodeId,
@@ -287,36 +287,6 @@ export const startDaemon: (
           node.stop(timeout_ms, () => resume(Effect.void))
         }),
     }
-  },
-)
-
-/** How often the engine is asked what host it is on, as long as it does not say, and afterwards: a swarm hears of a change within 20 s. */
-const unknown_ms = 1_000
-const known_ms = 10_000
-
-/** What the engine says of the host; until it does, what the system says. `changed`: it says something else than before. */
-const keepDescription: (
-  describe: EngineRunner["describe"],
-  nodeName: string,
-  changed: () => void,
-) => Effect.Effect<() => NodeDescription, never, Scope.Scope> = Effect.fnUntraced(
-  function* (describe, nodeName, changed) {
-    let known: NodeDescription | undefined
-    const refresh = Effect.match(describe, {
-      onFailure: () => {},
-      onSuccess: (description) => {
-        const before = known
-        known = { ...description, Hostname: nodeName }
-        if (!isDeepStrictEqual(known, before)) changed()
-      },
-    })
-    yield* refresh
-    const again = Effect.andThen(
-      Effect.suspend(() => Effect.sleep(known ? known_ms : unknown_ms)),
-      refresh,
-    )
-    yield* Effect.forkScoped(Effect.forever(again))
-    return () => known ?? describeSystem(nodeName)
   },
 )
 

@@ -253,7 +253,7 @@ export class Leader {
     const context = { tx, now: tx.wallTime, random, managers: membership.reachable(group) }
     yield* this.#executeRequests(context)
     const requested = tx.steps.length
-    this.dispatcher.write(tx, now)
+    yield* this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)
     if (tx.steps.length > 0) {
       finishRootRotation(tx)

@@ -1,4 +1,4 @@
-import { complete, each, sortTexts, type Work } from "../../core/files/work.ts"
+import { complete, scan, sortTexts, type Work } from "../../core/files/work.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import type { NetworkRecord } from "./record.ts"
 
@@ -8,8 +8,8 @@ export const digestOf = (records: Iterable<NetworkRecord>): string => complete(c
 /** The same in portions. */
 export function* computeDigest(records: Iterable<NetworkRecord>): Work<string> {
   const lines: Array<string> = []
-  yield* each(records, (record) => lines.push(JSON.stringify(record)))
+  yield* scan(records, (record) => lines.push(JSON.stringify(record)))
   const hash = createHash("sha256")
-  yield* each(yield* sortTexts(lines), (line) => hash.update(`${line}\n`))
+  yield* scan(yield* sortTexts(lines), (line) => hash.update(`${line}\n`))
   return hash.digest("base64").slice(0, 32)
 }

@@ -118,6 +118,13 @@ export function joined(changes: ReadonlyArray<RecordChanges>): RecordChanges | u
   return { leave: [...leave], drop: [...drop], put: [...put.values()] }
 }
 
+export function isSameRecord(a: NetworkRecord | undefined, b: NetworkRecord | undefined): boolean {
+  if (a === b || a === undefined || b === undefined) return a === b
+  // This is by far the most frequent change, and needs no encoding.
+  if (a.kind === "endpoint" && b.kind === "endpoint" && a.isActive !== b.isActive) return false
+  return JSON.stringify(a) === JSON.stringify(b)
+}
+
 export function keyOf(record: NetworkRecord): string {
   switch (record.kind) {
     case "network":

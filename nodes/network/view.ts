@@ -1,6 +1,6 @@
 import { KeyIndex } from "../../core/store/key-index.ts"
 import type { AttachedNetwork, Endpoint, NetworkRecord, Peer, RecordChanges, ServiceRecord } from "./record.ts"
-import { keyOf } from "./record.ts"
+import { isSameRecord, keyOf } from "./record.ts"
 
 /** A record that became another; undefined: there was none, or is none any more. */
 export interface AppliedRecord {
@@ -32,25 +32,31 @@ export class NetworkView {
   /** How often it has changed. */
   revision = 0
   /** The keys of services and endpoints by name and by address: see `placesOf`. Undefined as long as nobody asks. */
-  #index: KeyIndex | undefined
+  #index: KeyIndex<string> | undefined
 
   /** Takes in changes, or with `complete` everything anew. Returns what is otherwise than before. */
   apply({ leave, drop, put }: RecordChanges, complete = false): ReadonlyArray<AppliedRecord> {
     this.revision++
-    const left = new Set(leave)
-    const isGone = ({ networkId }: NetworkRecord): boolean => complete || left.has(networkId)
-    const dropped = new Set(drop)
-    if (complete || left.size > 0) for (const [key, record] of this.#records) if (isGone(record)) dropped.add(key)
-    const after = new Map(put.map((record) => [keyOf(record), record]))
-    const changes: Array<AppliedRecord> = []
-    for (const key of new Set([...dropped, ...after.keys()])) {
-      const change = { before: this.#records.get(key), after: after.get(key) }
-      const { before, after: next } = change
-      if (before === next || (before && next && JSON.stringify(before) === JSON.stringify(next))) continue
-      if (change.before) this.#drop(key, change.before)
-      changes.push(change)
+    // By key, what takes the place of each record that is concerned.
+    const news = new Map<string, NetworkRecord | undefined>()
+    for (const key of drop) news.set(key, undefined)
+    if (complete || leave.length > 0) {
+      const left = new Set(leave)
+      for (const [key, { networkId }] of this.#records) if (complete || left.has(networkId)) news.set(key, undefined)
     }
-    for (const { after } of changes) if (after) this.#put(keyOf(after), after)
+    for (const record of put) news.set(keyOf(record), record)
+    const changes: Array<AppliedRecord> = []
+    news.forEach((after, key) => {
+      const before = this.#records.get(key)
+      if (isSameRecord(before, after)) news.delete(key)
+      else {
+        if (before) this.#drop(key, before)
+        changes.push({ before, after })
+      }
+    })
+    news.forEach((after, key) => {
+      if (after) this.#put(key, after)
+    })
     return changes
   }
 
@@ -95,7 +101,7 @@ export class NetworkView {
 
   /** The networks that the node is on, by ID. */
   get networks(): ReadonlyArray<string> {
-    return [...this.#networks].filter(([, { network }]) => network !== undefined).map(([id]) => id)
+    return [...this.#networks.keys()].filter((id) => this.network(id) !== undefined)
   }
 
   network(id: string): AttachedNetwork["network"] | undefined {
@@ -204,7 +210,7 @@ export class NetworkView {
 
   #find(id: string, by: "named" | "at", value: string): ReadonlyArray<Member> {
     this.#index ??= indexOf(this.#records)
-    return [...this.#index.ids(`${id} ${by} ${value}`)].flatMap((key) => {
+    return [...this.#index.get(`${id} ${by} ${value}`)].flatMap((key) => {
       const record = this.#records.get(key)
       return record?.kind === "service" || record?.kind === "endpoint" ? [record] : []
     })
@@ -279,8 +285,8 @@ const addressesOf = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<string> 
   ...endpoints.flatMap(({ address6 }) => address6 ?? []),
 ]
 
-function indexOf(records: ReadonlyMap<string, NetworkRecord>): KeyIndex {
-  const index = new KeyIndex()
+function indexOf(records: ReadonlyMap<string, NetworkRecord>): KeyIndex<string> {
+  const index = new KeyIndex<string>()
   for (const [key, record] of records) for (const place of placesOf(record)) index.add(place, key)
   return index
 }

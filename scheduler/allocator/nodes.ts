@@ -1,7 +1,8 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import type { ContainerAttachment, Network } from "../../core/model/network.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
+import type { Applied } from "../../core/store/change.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isEqualSpec } from "../spec-equality.ts"
@@ -28,30 +29,11 @@ export class NodeAllocator implements ControlLoop {
     /** By node: those that were placed there just now. */
     const placed = new Map<string, Array<string>>()
     if (first) {
-      yield* each(tx.all("tasks"), (task) => this.#count(task, 1, changed))
+      yield* scan(tx.all("tasks"), (task) => this.#count(task, 1, changed))
       yield* each(tx.all("attachments"), (attachment) => this.#count(attachment, 1, changed))
       for (const { ID } of tx.all("nodes")) changed.add(ID)
     }
-    for (const change of changes) {
-      yield
-      if (change.table === "networks" && (change.after ?? change.before)?.Spec.Ingress)
-        for (const { ID } of tx.all("nodes")) changed.add(ID)
-      if (change.table === "nodes" && !change.before) changed.add(change.id)
-      if (change.table === "nodes" && !change.after) {
-        this.#allocation.releaseAttachments(change.id)
-        this.#uses.delete(change.id)
-      }
-      if (change.table === "attachments") {
-        this.#count(change.before, -1, changed)
-        this.#count(change.after, 1, changed)
-      }
-      if (change.table !== "tasks") continue
-      const { before, after } = change
-      this.#count(before, -1, changed)
-      this.#count(after, 1, changed)
-      if (after?.NodeID !== undefined && mayBeAlive(after) && !(before && mayBeAlive(before)))
-        placed.set(after.NodeID, [...(placed.get(after.NodeID) ?? []), after.ID])
-    }
+    yield* scan(changes, (change) => this.#note(tx, change, changed, placed))
     yield* each(changed, (id) => this.#allocate(tx, id, placed.get(id) ?? []))
   }
 
@@ -59,9 +41,30 @@ export class NodeAllocator implements ControlLoop {
     return undefined
   }
 
+  #note(tx: Transaction, change: Applied, changed: Set<string>, placed: Map<string, Array<string>>): void {
+    if (change.table === "networks" && (change.after ?? change.before)?.Spec.Ingress)
+      for (const { ID } of tx.all("nodes")) changed.add(ID)
+    if (change.table === "nodes" && !change.before) changed.add(change.id)
+    if (change.table === "nodes" && !change.after) {
+      this.#allocation.releaseAttachments(change.id)
+      this.#uses.delete(change.id)
+    }
+    if (change.table === "attachments") {
+      this.#count(change.before, -1, changed)
+      this.#count(change.after, 1, changed)
+    }
+    if (change.table !== "tasks") return
+    const { before, after } = change
+    this.#count(before, -1, changed)
+    this.#count(after, 1, changed)
+    if (after?.NodeID !== undefined && mayBeAlive(after) && !(before && mayBeAlive(before)))
+      placed.set(after.NodeID, [...(placed.get(after.NodeID) ?? []), after.ID])
+  }
+
   #count(container: Task | ContainerAttachment | undefined, change: 1 | -1, changed: Set<string>): void {
-    if (container?.NodeID === undefined || ("Status" in container && !mayBeAlive(container))) return
-    const { NodeID, NetworksAttachments = [] } = container
+    if (container?.NodeID === undefined || !container.NetworksAttachments) return
+    if ("Status" in container && !mayBeAlive(container)) return
+    const { NodeID, NetworksAttachments } = container
     const uses = this.#uses.get(NodeID) ?? new Map<string, number>()
     this.#uses.set(NodeID, uses)
     for (const { NetworkID, Addresses } of NetworksAttachments) {

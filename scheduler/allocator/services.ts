@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { scan, type Work } from "../../core/files/work.ts"
 import { isTerminal } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -26,9 +26,11 @@ export class ServiceAllocator implements ControlLoop {
   *turn({ tx, first, changes }: CycleInput): Work<void> {
     const fresh = new Set<string>()
     if (first) yield* this.#restore(tx, fresh)
-    yield* each(changes, (change) => this.#note(tx, change, fresh))
-    yield* this.#allocateNetworks(tx, fresh)
-    yield* this.#allocateServices(tx, fresh)
+    yield* scan(changes, (change) => this.#note(tx, change, fresh))
+    if (fresh.size + this.#networks.size + this.#services.size > 0) {
+      yield* this.#allocateNetworks(tx, fresh)
+      yield* this.#allocateServices(tx, fresh)
+    }
     this.#lastGeneration = this.#allocation.generation
   }
 
@@ -47,10 +49,9 @@ export class ServiceAllocator implements ControlLoop {
       this.#allocation.claimService(service)
       fresh.add(service.ID)
     }
-    for (const { ID, Status, NetworksAttachments } of tx.all("tasks")) {
-      yield
-      if (!isTerminal(Status.State)) this.#allocation.claimAttachments(ID, NetworksAttachments)
-    }
+    yield* scan(tx.all("tasks"), ({ ID, Status, NetworksAttachments }) => {
+      if (NetworksAttachments && !isTerminal(Status.State)) this.#allocation.claimAttachments(ID, NetworksAttachments)
+    })
     for (const { ID, NetworksAttachments } of tx.all("attachments")) {
       yield
       this.#allocation.claimAttachments(ID, NetworksAttachments)

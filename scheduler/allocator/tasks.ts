@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { scan, type Work } from "../../core/files/work.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { holdReason } from "../dependencies/holds.ts"
@@ -23,10 +23,10 @@ export class TaskAllocator implements ControlLoop {
   *turn(turn: CycleInput): Work<void> {
     const { tx, first, changes } = turn
     const fresh = new Set<string>()
-    if (first) yield* each(tx.all("tasks"), (task) => isNew(task) && fresh.add(task.ID))
-    yield* each(changes, ({ table, id }) => table === "tasks" && isNew(tx.get("tasks", id)) && fresh.add(id))
-    if (first) yield* each(tx.all("attachments"), ({ ID }) => fresh.add(ID))
-    yield* each(changes, ({ table, id }) => table === "attachments" && fresh.add(id))
+    if (first) yield* scan(tx.all("tasks"), (task) => isNew(task) && fresh.add(task.ID))
+    yield* scan(changes, ({ table, id }) => table === "tasks" && isNew(tx.get("tasks", id)) && fresh.add(id))
+    if (first) yield* scan(tx.all("attachments"), ({ ID }) => fresh.add(ID))
+    yield* scan(changes, ({ table, id }) => table === "attachments" && fresh.add(id))
     const again = this.#allocation.generation !== this.#lastGeneration
     this.#lastGeneration = this.#allocation.generation
     for (const id of new Set([...(again ? this.#waiting : []), ...fresh])) {

@@ -30,7 +30,8 @@ export class DependencyGate implements ControlLoop {
   }
 
   *turn({ tx, first, changes }: CycleInput): Work<void> {
-    if (imitatesSwarm(tx)) return
+    const isIdle = !first && this.#held.size === 0 && !changes.some(({ table }) => table === "services")
+    if (isIdle || imitatesSwarm(tx)) return
     if (first) yield* each(tx.all("services"), ({ ID, Hold }) => Hold && this.#held.add(ID))
     const due = new Set(first ? this.#held : [])
     const releases: Releases = new Map()

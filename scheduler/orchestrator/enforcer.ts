@@ -1,4 +1,4 @@
-import type { Work } from "../../core/files/work.ts"
+import { scan, type Work } from "../../core/files/work.ts"
 import type { Incident } from "../../core/model/history.ts"
 import type { Node } from "../../core/model/node.ts"
 import { isToRun, type Task } from "../../core/model/task.ts"
@@ -27,10 +27,9 @@ export class ConstraintEnforcer implements ControlLoop {
   *turn({ tx, first, changes }: CycleInput): Work<void> {
     const nodes = new Set<string>()
     // An earlier leader enforced its changes in their own entries, so a new one looks only at its own.
-    for (const change of first ? tx.steps : changes) {
-      yield
+    yield* scan(first ? tx.steps : changes, (change) => {
       if (change.table === "nodes" && isOtherNode(change.before, change.after)) nodes.add(change.id)
-    }
+    })
     for (const id of nodes) {
       const node = tx.get("nodes", id)
       if (node) yield* enforceNeeds(tx, node)

@@ -20,9 +20,9 @@ export function* reconcileReplicated(context: ReconcileContext, service: Service
   const { occupied, leftovers } = yield* slotsOf(context.tx, service)
   yield* each(leftovers, (task) => stopTask(context.tx, task.ID, "remove", service.Deploy?.Revision))
   const replicas = replicasOf(service.Spec)
-  if (occupied.size < replicas) yield* addTasks(context, service, [...occupied.values()], replicas - occupied.size)
-  else if (occupied.size > replicas) {
-    yield* each(byPriority([...occupied.values()]).slice(replicas), ([task]) => removeSlot(context, service, task))
+  if (occupied.length < replicas) yield* addTasks(context, service, occupied, replicas - occupied.length)
+  else if (occupied.length > replicas) {
+    yield* each(byPriority(occupied).slice(replicas), ([task]) => removeSlot(context, service, task))
   }
 }
 

@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { modeOf, replicasOf } from "../../core/model/defaults.ts"
@@ -41,9 +41,10 @@ export class Orchestrator implements ControlLoop {
   *turn(turn: CycleInput): Work<void> {
     const agenda: Agenda = { services: this.#unfinished, removed: new Set(), onNodes: new Map() }
     if (turn.first) yield* this.#scanAll(turn, agenda)
-    yield* each(turn.changes, (change) => this.#observe(change, agenda))
+    yield* scan(turn.changes, (change) => this.#observe(change, agenda))
     this.#unfinished = new Set()
-    yield* this.#execute(withFields(turn, { budget: new TaskBudget(limits.tasksMadePerCycle) }), agenda)
+    if (agenda.services.size + agenda.removed.size + agenda.onNodes.size > 0)
+      yield* this.#execute(withFields(turn, { budget: new TaskBudget(limits.tasksMadePerCycle) }), agenda)
     this.#retryAt = this.#unfinished.size > 0 ? turn.now : undefined
   }
 
@@ -53,10 +54,7 @@ export class Orchestrator implements ControlLoop {
       agenda.services.add(service.ID)
       this.#index(service)
     }
-    for (const task of tx.all("tasks")) {
-      yield
-      if (!agenda.services.has(task.ServiceID)) agenda.removed.add(task.ServiceID)
-    }
+    yield* scan(tx.all("tasks"), ({ ServiceID }) => agenda.services.has(ServiceID) || agenda.removed.add(ServiceID))
   }
 
   #observe(change: Applied, agenda: Agenda): void {

@@ -1,4 +1,4 @@
-import { collect, each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import { isTerminal, specId, stateRank, type Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -7,6 +7,7 @@ import { slotKey } from "../../core/store/tables.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { isDesiredRunning, willNeverRun } from "../tasks.ts"
+import { tasksBySlot } from "./slots.ts"
 
 const defaultHistoryLimit = 5
 
@@ -27,16 +28,23 @@ export class Reaper implements ControlLoop {
     const slots = new Map<string, Task>()
     const specs = new Set<string>()
     if (first) yield* this.#scanAll(tx, slots, specs)
-    yield* each(changes, (change) => this.#note(tx, change, slots, specs))
-    yield* each(slots, ([key, task]) => this.#trim(tx, key, task, specs))
-    yield* each(specs, (id) => dropSpec(tx, id))
+    yield* scan(changes, (change) => this.#note(tx, change, slots, specs))
+    yield* scan(slots, ([key, task]) => this.#trim(tx, key, task, specs))
+    yield* scan(specs, (id) => dropSpec(tx, id))
   }
 
   *#scanAll(tx: Transaction, slots: Map<string, Task>, specs: Set<string>): Work<void> {
     // Nearly every slot has one task that is to run, and so nothing to reap.
-    const isAlone = (task: Task) => isDesiredRunning(task) && tx.find("tasks", "slot", slotKey(task)).length === 1
-    const tasks = yield* collect(tx.all("tasks"))
-    yield* each(tasks, (task) => isAlone(task) || this.#noteTask(tx, task, true, slots, specs))
+    const crowded = new Set<Task>()
+    for (const { ID } of tx.all("services")) {
+      yield* scan(yield* tasksBySlot(tx, ID), (tasks) => {
+        if (tasks.length > 1) for (const task of tasks) crowded.add(task)
+      })
+      yield
+    }
+    const tasks: Array<Task> = []
+    yield* scan(tx.all("tasks"), (task) => (crowded.has(task) || !isDesiredRunning(task)) && tasks.push(task))
+    yield* each(tasks, (task) => this.#noteTask(tx, task, true, slots, specs))
     yield* each(tx.all("specs"), (record) => specs.add(record.ID))
   }
 

@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import { earliest, type Instant, type Millis, minutes } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import { modeOf } from "../../core/model/defaults.ts"
@@ -40,7 +40,7 @@ export class RestartSupervisor implements ControlLoop {
     const overdue = this.#handovers.overdue(turn.now)
     yield* each(overdue, (id) => this.#examine(turn, id, "overdue"))
     if (turn.first) yield* this.#restore(turn)
-    yield* each(turn.changes, (change) => this.#note(turn, change))
+    yield* scan(turn.changes, (change) => this.#note(turn, change))
     yield* this.#starts.startDue(turn.tx, turn.now)
     yield* each(this.#starts.takeStarted(), (id) => this.#examine(turn, id))
   }
@@ -50,8 +50,12 @@ export class RestartSupervisor implements ControlLoop {
   }
 
   *#restore(turn: CycleInput): Work<void> {
+    const soundNodes = new Set<string | undefined>()
+    yield* scan(turn.tx.all("nodes"), (node) => mayLoseTasks(node) || soundNodes.add(node.ID))
+    const isWell = ({ DesiredState, Status, DrainDeadline, NodeID }: Task): boolean =>
+      DesiredState === "running" && Status.State === "running" && DrainDeadline === undefined && soundNodes.has(NodeID)
     const tasks: Array<Task> = []
-    yield* each(turn.tx.all("tasks"), (task) => isDesiredRunning(task) && tasks.push(task))
+    yield* scan(turn.tx.all("tasks"), (task) => isDesiredRunning(task) && !isWell(task) && tasks.push(task))
     // Restore the delays first, so that a change of leader does not shorten the wait of a task that has already failed.
     for (const task of tasks) {
       yield

@@ -1,13 +1,14 @@
-import type { Work } from "../../core/files/work.ts"
+import { scan, type Work } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
-import { slotKey } from "../../core/store/tables.ts"
 import { isDesiredRunning, latestOf } from "../tasks.ts"
 import { mayRestart } from "./restart-policy.ts"
 
 /** The current tasks of a slot. Never empty. */
 export type Slot = readonly [Task, ...ReadonlyArray<Task>]
+
+const isSlot = (tasks: ReadonlyArray<Task>): tasks is Slot => tasks.length > 0
 
 /**
  * The current tasks of a slot: those that should run, or the last one if its restart policy leaves it ended. That one
@@ -15,8 +16,8 @@ export type Slot = readonly [Task, ...ReadonlyArray<Task>]
  * slots. Source: swarmkit manager/orchestrator/restart/restart.go UpdatableTasksInSlot.
  */
 export function updatableTasksInSlot(reader: Reader, service: Service, tasks: ReadonlyArray<Task>): Slot | undefined {
-  const [first, ...others] = tasks.filter(isDesiredRunning)
-  if (first) return [first, ...others]
+  const current = tasks.filter(isDesiredRunning)
+  if (isSlot(current)) return current
   return service.UpdateStatus?.State === "rollback_started" ? undefined : givenUp(reader, tasks)
 }
 
@@ -28,28 +29,30 @@ export function givenUp(reader: Reader, tasks: ReadonlyArray<Task>): Slot | unde
 }
 
 export interface Slots {
-  /** By slot key. */
-  readonly occupied: ReadonlyMap<string, Slot>
+  readonly occupied: ReadonlyArray<Slot>
   /** The remaining tasks of free slots. */
   readonly leftovers: ReadonlyArray<Task>
 }
 
 export function* slotsOf(reader: Reader, service: Service): Work<Slots> {
-  const groups = new Map<string, Array<Task>>()
-  for (const task of reader.find("tasks", "service", service.ID)) {
-    yield
-    const key = slotKey(task)
-    const group = groups.get(key)
-    if (group) group.push(task)
-    else groups.set(key, [task])
-  }
-  const occupied = new Map<string, Slot>()
+  const occupied: Array<Slot> = []
   const leftovers: Array<Task> = []
-  for (const [key, tasks] of groups) {
-    yield
+  yield* scan(yield* tasksBySlot(reader, service.ID), (tasks) => {
     const updatable = updatableTasksInSlot(reader, service, tasks)
-    if (updatable) occupied.set(key, updatable)
+    if (updatable) occupied.push(updatable)
     else leftovers.push(...tasks)
-  }
+  })
   return { occupied, leftovers }
+}
+
+/** All tasks of each slot of a service, including those that have ended. */
+export function* tasksBySlot(reader: Reader, serviceId: string): Work<Iterable<ReadonlyArray<Task>>> {
+  const slots = new Map<number | string | undefined, Array<Task>>()
+  yield* scan(reader.find("tasks", "service", serviceId), (task) => {
+    const slot = task.Slot ?? task.NodeID
+    const tasks = slots.get(slot)
+    if (tasks) tasks.push(task)
+    else slots.set(slot, [task])
+  })
+  return slots.values()
 }

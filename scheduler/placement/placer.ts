@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
 import type { GenericResource } from "../../core/model/resources.ts"
@@ -68,7 +68,7 @@ export class Placer {
       this.#changedNodes.add(node.ID)
       if (node.Status.State === "unknown") this.#awaited.add(node.ID)
     }
-    yield* each(reader.all("tasks"), (task) => this.take(reader, task.ID, task))
+    yield* scan(reader.all("tasks"), (task) => this.take(reader, task.ID, task))
   }
 
   note(reader: Reader, now: Instant, change: Applied): void {

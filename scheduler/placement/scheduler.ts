@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import type { Instant } from "../../core/instant.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -21,25 +21,25 @@ export class Scheduler implements ControlLoop {
 
   *turn(turn: CycleInput): Work<void> {
     yield* this.observe(turn)
-    yield* this.#write(turn, yield* this.#placer.decide(turn.now))
+    const decisions = yield* this.#placer.decide(turn.now)
+    if (decisions.placed.length + decisions.unplaced.length > 0) yield* this.#write(turn, decisions)
   }
 
   /** Takes in what changed. */
   *observe({ tx, now, first, changes }: CycleInput): Work<void> {
     if (first) {
       const pending: Array<Task> = []
-      yield* each(tx.all("tasks"), (task) => task.Status.State === "pending" && pending.push(task))
+      yield* scan(tx.all("tasks"), (task) => task.Status.State === "pending" && pending.push(task))
       yield* each(pending, (task) => shutDownUnassigned(tx, task))
       yield* this.#placer.scanAll(tx)
     }
-    for (const change of changes) {
-      yield
+    yield* scan(changes, (change) => {
       if (change.table === "tasks" && change.after?.Status.State === "pending") {
         const task = tx.get("tasks", change.id)
         if (task?.Status.State === "pending") shutDownUnassigned(tx, task)
       }
       this.#placer.note(tx, now, change)
-    }
+    })
   }
 
   /** Decides without writing. */

@@ -59,8 +59,22 @@ export function claimsOfTask(reader: Reader, task: Task): ReadonlyArray<Claim> {
   const version = specRecordOf(reader, task)
   if (version === undefined || task.Slot === undefined || !hasPlainVolume(version.Spec)) return none
   const service = reader.get("services", task.ServiceID)
-  return service ? claimsOf(service, version, task.Slot) : none
+  if (service === undefined) return none
+  let known = claimsByVersion.get(version)
+  if (known?.spec !== service.Spec) {
+    known = { spec: service.Spec, bySlot: new Map() }
+    claimsByVersion.set(version, known)
+  }
+  const claims = known.bySlot.get(task.Slot) ?? claimsOf(service, version, task.Slot)
+  known.bySlot.set(task.Slot, claims)
+  return claims
 }
+
+/** Several loops ask for a task's claims whenever it changes. `spec`: the service's, with which they were computed. */
+const claimsByVersion = new WeakMap<
+  Version,
+  { readonly spec: ServiceSpec; readonly bySlot: Map<number, ReadonlyArray<Claim>> }
+>()
 
 const none: ReadonlyArray<Claim> = []
 

@@ -43,6 +43,7 @@ export class HomeGate implements ControlLoop {
       if (isWaiting(task)) for (const name of noteUser(tx, task)) settleHome(turn, name)
       yield
     }
+    if (this.#pending.size + this.#choosing.size === 0) return
     const isRelevant = changes.some(({ table }) => table !== "tasks" && table !== "history" && table !== "requests")
     const tasks: Array<Task> = []
     for (const id of isRelevant || this.#choosing.size > 0 ? this.#pending.keys() : due) {

@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
@@ -26,6 +26,7 @@ export class HomeRecorder implements ControlLoop {
     if (!hasThirdFormat(tx)) return
     const names = yield* touchedVolumes(turn)
     const tasks = yield* touchedTasks(turn)
+    if (names.size + tasks.length === 0) return
     // Tasks from before the cluster kept records, or whose service has only now come to have one replica.
     const unrecorded: Array<Task> = []
     // The changes of a leader's first cycle are not passed to its loops.
@@ -44,10 +45,9 @@ export class HomeRecorder implements ControlLoop {
     }
     unrecorded.sort((a, b) => Number(mayBeAlive(a)) - Number(mayBeAlive(b)) || updatedAt(a) - updatedAt(b))
     yield* each(unrecorded, (task) => noteStart(tx, task))
-    for (const { table, before, after } of changes) {
+    yield* scan(changes, ({ table, before, after }) => {
       if (table === "tasks" && after && hasStarted(after) && !(before && hasStarted(before))) noteStart(tx, after)
-      yield
-    }
+    })
     yield* each(names, (name) => settleHome(turn, name))
   }
 }
@@ -62,11 +62,10 @@ export class FirstHomes implements ControlLoop {
 
   *turn(turn: CycleInput): Work<void> {
     if (!hasThirdFormat(turn.tx)) return
-    for (const { table, after } of turn.changes) {
+    yield* scan(turn.changes, ({ table, after }) => {
       if (table === "tasks" && after?.Status.State === "assigned")
         for (const { name } of claimsOfTask(turn.tx, after)) settleHome(turn, name)
-      yield
-    }
+    })
   }
 }
 

@@ -6,6 +6,7 @@ import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import type { Applied } from "../../core/store/change.ts"
 import { hasThirdFormat } from "../../core/store/cluster-format.ts"
 import { Timers } from "../../core/timers.ts"
+import { withFields } from "../../core/with-fields.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import type { DelayedStarts } from "../orchestrator/starts.ts"
 import { bindingOf } from "./binding.ts"
@@ -55,8 +56,7 @@ export class VolumeMover implements ControlLoop {
   *turn(input: CycleInput): Work<void> {
     const { tx, now, changes } = input
     if (!hasThirdFormat(tx)) return
-    const turn = { ...input, targets: new Targets(tx) }
-    const names = yield* touchedVolumes(turn)
+    const names = yield* touchedVolumes(input)
     for (const name of this.#timers.due(now)) {
       this.#searching.delete(name)
       names.add(name)
@@ -65,6 +65,8 @@ export class VolumeMover implements ControlLoop {
       for (const name of this.#searching)
         if (this.#timers.at(name) === undefined) this.#timers.set(name, now + searchInterval)
     }
+    if (names.size === 0) return
+    const turn = withFields(input, { targets: new Targets(tx) })
     for (const name of names) {
       const before = tx.steps.length
       yield* this.#advance(turn, name)

@@ -1,4 +1,4 @@
-import { each, type Work } from "../../core/files/work.ts"
+import { each, scan, type Work } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -31,7 +31,7 @@ export function* touchedTasks(turn: CycleInput): Work<ReadonlyArray<Task>> {
     if (table === "tasks" && after && hasPlainVolume(specOf(tx, after))) ids.add(id)
     yield
   }
-  return [...ids].flatMap((id) => tx.get("tasks", id) ?? [])
+  return Array.from(ids, (id) => tx.get("tasks", id)).filter((task) => task !== undefined)
 }
 
 /** Tasks of an earlier spec may have volumes that the present one lacks. */
@@ -44,10 +44,9 @@ function tasksWithVolumes(reader: Reader, { ID }: Service): ReadonlyArray<Task> 
 export function* touchedVolumes(turn: CycleInput): Work<Set<string>> {
   const names = new Set<string>()
   if (concernsAll(turn)) yield* each(turn.tx.all("volumes"), ({ ID }) => names.add(ID))
-  for (const change of turn.changes) {
+  yield* scan(turn.changes, (change) => {
     for (const name of volumesIn(turn.tx, change)) names.add(name)
-    yield
-  }
+  })
   return names
 }
 

@@ -1,4 +1,4 @@
-import type { Work } from "../../../core/files/work.ts"
+import { scan, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
 import type { WorkMeter } from "../../../core/portion.ts"
 import type { Random } from "../../../core/random.ts"
@@ -132,35 +132,37 @@ export class Dispatcher {
     )
   }
 
-  write(tx: Transaction, now: Instant): void {
+  *write(tx: Transaction, now: Instant): Work<void> {
     this.#update(now)
     const updates = this.#incoming.takeForCycle()
-    for (const registration of updates.registrations.values()) {
+    const { registrations } = updates
+    for (const nodeId of updates.leaving) registrations.delete(nodeId)
+    // First, because nodes may repeat their registrations between two portions.
+    this.#distributor.written.merge(updates)
+    for (const registration of registrations.values()) {
       registerNode(tx, registration)
       deleteWaitingAttachments(tx, registration.peer.id)
+      yield
     }
     for (const nodeId of updates.stopping) if (setStopped(tx, nodeId)) this.#liveness.stopped(now, nodeId)
-    for (const nodeId of updates.leaving) {
-      updates.registrations.delete(nodeId)
-      this.#leave(tx, now, nodeId)
-    }
+    for (const nodeId of updates.leaving) this.#leave(tx, now, nodeId)
     for (const [nodeId, { message, detail }] of this.#liveness.takeSilent()) {
       const session = this.#sessions.get(nodeId)
       if (session) this.#expired.set(nodeId, session)
       this.#sessions.end(nodeId)
-      const isBack = updates.registrations.has(nodeId) || this.#incoming.registrations.has(nodeId)
+      const isBack = registrations.has(nodeId) || this.#incoming.registrations.has(nodeId)
       if (!isBack && setNodeState(tx, nodeId, "down", message, detail)) this.#liveness.down(now, nodeId)
+      yield
     }
     this.#engines.write(tx, now)
-    for (const [taskId, { nodeId, status }] of updates.reports) applyReport(tx, nodeId, taskId, status)
+    yield* scan(updates.reports, ([taskId, { nodeId, status }]) => applyReport(tx, nodeId, taskId, status))
     for (const [nodeId, batch] of updates.attachments) batch.refused = applyAttachments(tx, nodeId, batch)
     for (const nodeId of this.#liveness.takeOrphaned()) {
-      if (updates.registrations.has(nodeId)) continue
+      if (registrations.has(nodeId)) continue
       orphanTasks(tx, nodeId)
       deleteAttachments(tx, nodeId)
     }
     this.#volumes.write(tx)
-    this.#distributor.written.merge(updates)
   }
 
   /**

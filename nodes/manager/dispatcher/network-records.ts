@@ -1,11 +1,11 @@
 import * as Result from "effect/Result"
-import { complete, each, type Work } from "../../../core/files/work.ts"
+import { complete, each, scan, type Work } from "../../../core/files/work.ts"
 import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
-import type { Applied } from "../../../core/store/change.ts"
+import type { Applied, AppliedTo } from "../../../core/store/change.ts"
 import { type Reader, specOf, specRecordOf } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
 import { expand, templateContext } from "../../agent/template/context.ts"
@@ -13,6 +13,7 @@ import {
   dataPathAddrLabel,
   dataPathLabel,
   type Endpoint,
+  isSameRecord,
   keyOf,
   type NetworkRecord,
   networksLabel,
@@ -34,24 +35,23 @@ export function* changedRecords(
     changed.set(networkId, known)
     return known
   }
-  for (const change of changes) {
-    yield
+  yield* scan(changes, (change) => {
     if (change.table === "networks" && change.before && !change.after) {
       changed.set(change.id, { leave: [change.id], drop: [], put: [] })
-      continue
+      return
     }
+    if (change.table === "tasks" && keepsEndpoints(change)) return
     const earlier = recordsOf(store, change, "before")
     const later = recordsOf(store, change, "after")
-    if (earlier.length === 0 && later.length === 0) continue
+    if (earlier.length === 0 && later.length === 0) return
     const before = new Map(earlier.map((record) => [keyOf(record), record]))
     for (const record of later) {
       const key = keyOf(record)
-      const former = before.get(key)
+      if (!isSameRecord(before.get(key), record)) of(record).put.push(record)
       before.delete(key)
-      if (former === undefined || JSON.stringify(former) !== JSON.stringify(record)) of(record).put.push(record)
     }
     for (const [key, record] of before) of(record).drop.push(key)
-  }
+  })
   return changed
 }
 
@@ -158,11 +158,24 @@ const ingressPorts = ({ Ports = [] }: Pick<Service["Endpoint"], "Ports">): Reado
       : [{ protocol: Protocol, publishedPort: PublishedPort, targetPort: TargetPort }],
   )
 
+const isServing = ({ Status, DesiredState }: Task): boolean => Status.State === "running" && DesiredState === "running"
+
+/** Most writes to a task only take it from one state to the next, on its way to or from serving requests. */
+const keepsEndpoints = ({ before, after }: AppliedTo<"tasks">): boolean =>
+  before !== undefined &&
+  after !== undefined &&
+  !isServing(before) &&
+  !isServing(after) &&
+  isOnNode(before.Status.State) === isOnNode(after.Status.State) &&
+  before.NodeID === after.NodeID &&
+  before.NetworksAttachments === after.NetworksAttachments &&
+  before.SpecVersion.Index === after.SpecVersion.Index
+
 function ofTask(store: Reader, task: Task): ReadonlyArray<NetworkRecord> {
-  const { ID, ServiceID, NodeID, NetworksAttachments = [], Status, DesiredState } = task
+  const { ID, ServiceID, NodeID, NetworksAttachments = [], Status } = task
   const isPlaced = NodeID !== undefined && isOnNode(Status.State)
   if (!isPlaced || NetworksAttachments.length === 0) return []
-  const isActive = Status.State === "running" && DesiredState === "running"
+  const isActive = isServing(task)
   const name = taskName(store, task)
   const isOnHost = specOf(store, task)?.Networks?.some(({ Target }) => Target === "host") ?? false
   const ports = ingressPorts(specRecordOf(store, task)?.EndpointSpec ?? {})

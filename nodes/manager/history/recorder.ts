@@ -1,4 +1,4 @@
-import type { Work } from "../../../core/files/work.ts"
+import { scan, type Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import {
   type Actor,
@@ -52,16 +52,15 @@ export class HistoryRecorder {
     const events = [...this.#elected(tx), ...this.#requested]
     // What became of an update follows from what happened to its tasks.
     const outcomes: Array<HistoryEvent> = []
-    for (const step of tx.steps) {
-      yield
+    yield* scan(tx.steps, (step) => {
       if (step.table === "nodes") events.push(...nodeEvents(step, this.#actors.get(step)))
-      if (step.table !== "services") continue
+      if (step.table !== "services") return
       for (const event of serviceEvents(tx, step, this.#actors.get(step))) {
         const isOutcome = event.Kind === "deploy" ? event.Deploy.Failed !== undefined : event.Action !== "removed"
         if (isOutcome) outcomes.push(event)
         else events.push(event)
       }
-    }
+    })
     const tasks = yield* taskEvents(tx)
     const isIncident = (event: TaskEvent): boolean => typeof event.Cause !== "number"
     return [...events, ...tasks.filter(isIncident), ...outcomes, ...tasks.filter((event) => !isIncident(event))]

@@ -1,4 +1,4 @@
-import type { Work } from "../../../core/files/work.ts"
+import { scan, type Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import type { Cause, TaskEvent, TaskReference } from "../../../core/model/history.ts"
 import { nodeName } from "../../../core/model/node.ts"
@@ -38,17 +38,16 @@ export function* taskEvents(tx: Transaction): Work<ReadonlyArray<TaskEvent>> {
     return count < limits.historyEventsPerService && news.length < limits.historyEventsPerCycle
   }
   const created: Array<Task> = []
-  for (const step of tx.steps) {
-    yield
+  yield* scan(tx.steps, (step) => {
     if (step.table === "services" && step.before && !step.after) removed.set(step.id, step.before.Spec.Name)
-    if (step.table !== "tasks") continue
+    if (step.table !== "tasks") return
     if (step.before === undefined && step.after) created.push(step.after)
     const cause = stopCause(step)
-    if (cause === undefined || step.before === undefined || !hasRoom(step.before)) continue
+    if (cause === undefined || step.before === undefined || !hasRoom(step.before)) return
     const stop = { task: step.before, cause, isStopped: true }
     news.push(stop)
     stops.set(slotKey(step.before), stop)
-  }
+  })
   for (const task of created) {
     yield
     const stop = stops.size === 0 ? undefined : stops.get(slotKey(task))

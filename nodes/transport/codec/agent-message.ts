@@ -4,7 +4,7 @@ import { limits } from "../../../core/limits.ts"
 import { type AgentMessage, engineError_max } from "../../protocol/dispatcher.ts"
 import { logEntry_bytes } from "../../protocol/log-entry.ts"
 import { Address } from "./redirect.ts"
-import { Count, Line, list, Moment, ReportedNode, ReportedStatus, type Shape } from "./reported.ts"
+import { Count, Line, Lines, list, Moment, ReportedNode, ReportedStatus, type Shape } from "./reported.ts"
 import { ReportedVolume } from "./volume-report.ts"
 
 /**
@@ -12,7 +12,8 @@ import { ReportedVolume } from "./volume-report.ts"
  */
 type Shapes = { readonly [Type in AgentMessage["type"]]: Shape<Extract<AgentMessage, { readonly type: Type }>> }
 
-const Id = Line(128)
+const id_max = 128
+const Id = Line(id_max)
 const EngineError = Line(engineError_max)
 const LogPosition = Schema.Struct({ at: Moment, skip: Count })
 
@@ -45,7 +46,7 @@ const shapes: Shapes = {
     ),
     tasks: Schema.optionalKey(Line(64)),
     engineError: Schema.optionalKey(EngineError),
-    running: Schema.optionalKey(list(Id, limits.statusesPerBatch)),
+    running: Schema.optionalKey(Lines(id_max, limits.statusesPerBatch)),
     features: Schema.optionalKey(list(Id, 100)),
   }),
   volumes: Schema.Struct({

@@ -16,8 +16,18 @@ export const Text = (length_max: number) =>
   Schema.String.check(Schema.isMaxLength(length_max), Schema.isPattern(/^[^\ud800-\udfff]*$/u))
 
 /** A single line: a name, an ID or a version. */
-export const Line = (length_max: number) =>
-  Schema.String.check(Schema.isMaxLength(length_max), Schema.isPattern(/^[^\p{Cc}\ud800-\udfff]*$/u))
+export const Line = (length_max: number) => Schema.String.check(Schema.isMaxLength(length_max), Schema.isPattern(line))
+
+const line = /^[^\p{Cc}\ud800-\udfff]*$/u
+
+/** Like `list(Line(…))`, but several times faster. After an election, every node sends the IDs of all its tasks. */
+export const Lines = (length_max: number, count_max: number) =>
+  Schema.declare(
+    (input: unknown): input is ReadonlyArray<string> =>
+      Array.isArray(input) &&
+      input.length <= count_max &&
+      input.every((one) => typeof one === "string" && one.length <= length_max && line.test(one)),
+  )
 
 /** A time as toRfc3339() writes it. */
 export const Time = Schema.String.check(Schema.makeFilter((text: string) => isTime(text)))

@@ -3,6 +3,7 @@ import { fromRfc3339, type Instant } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isLeaving, stateRank, type Task } from "../../../core/model/task.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
+import { slotKey } from "../../../core/store/tables.ts"
 import type { CycleInput } from "../../loop.ts"
 import { isDesiredRunning } from "../../tasks.ts"
 import type { Slot } from "../slots.ts"
@@ -25,19 +26,20 @@ export const noneInProgress: InProgressUpdate = { slots: new Map(), made: new Ma
  */
 export function* slotsInProgress(
   service: Service,
-  slots: ReadonlyMap<string, Slot>,
+  slots: ReadonlyArray<Slot>,
   { tx, now }: CycleInput,
 ): Work<InProgressUpdate> {
   const { delay, lastMonitor } = updateSettingsOf(service)
   const since = isUnderWay(service) ? fromRfc3339(service.UpdateStatus?.StartedAt ?? "") : Number.NaN
   const found = new Map<string, SlotUpdate>()
   const made = new Map<string, Instant | undefined>()
-  for (const [key, slot] of slots) {
+  for (const slot of slots) {
     yield
     const task = slot.find(
       (one) => isMade(service, one) && (fromRfc3339(one.CreatedAt) >= since || slot.some((two) => two.Moving)),
     )
     if (!task) continue
+    const key = slotKey(task)
     if (stateRank(task.Status.State) < stateRank("running")) {
       made.set(task.ID, undefined)
       found.set(key, { phase: "coming-up", slot: key, taskId: task.ID, startFirst: slot.length > 1 })

@@ -47,8 +47,9 @@ export class UpdateSupervisor implements ControlLoop {
     }
     const due = new Set<string>(this.#timers.due(turn.now))
     for (const change of turn.changes) {
-      yield
-      yield* this.#note(turn, change, services, due)
+      const failure = this.#note(turn, change, services, due)
+      if (failure) yield* failure
+      else yield
     }
     for (const id of services) {
       yield
@@ -66,7 +67,8 @@ export class UpdateSupervisor implements ControlLoop {
     return this.#timers.next()
   }
 
-  *#note(turn: CycleInput, change: Applied, services: Set<string>, due: Set<string>): Work<void> {
+  /** Returns the work to do at once if the change makes an update fail. */
+  #note(turn: CycleInput, change: Applied, services: Set<string>, due: Set<string>): Work<void> | undefined {
     if (change.table === "services") {
       if (isNewGoal(change.before, change.after)) services.add(change.id)
     } else if (change.table === "nodes") {
@@ -79,11 +81,12 @@ export class UpdateSupervisor implements ControlLoop {
       if (change.after?.Moving && !change.before?.Moving) services.add(change.after.ServiceID)
       const task = change.after ?? change.before
       const update = task && this.#updates.get(task.ServiceID)
-      if (!task || !update) return
+      if (!task || !update) return undefined
       due.add(task.ServiceID)
       const verdict = update.observe(turn.now, task)
-      if (verdict) yield* this.#execute(turn, update, verdict, task)
+      if (verdict) return this.#execute(turn, update, verdict, task)
     }
+    return undefined
   }
 
   /** Starts an update of the service if it needs one and has none towards the same spec. */
@@ -110,7 +113,7 @@ export class UpdateSupervisor implements ControlLoop {
       dirty.length === 0 &&
       inProgress.slots.size === 0 &&
       !isWatched &&
-      !(yield* isRefilled(tx, service, occupied.size))
+      !(yield* isRefilled(tx, service, occupied.length))
     ) {
       if (isUnderWay(service)) completed(tx, service)
       return
@@ -156,12 +159,12 @@ export class UpdateSupervisor implements ControlLoop {
 
 /** Whether a rollback has freed slots. The orchestrator refills them only while the rollback is in progress. */
 function* isRefilled(tx: Transaction, { UpdateStatus, ...service }: Service, occupied: number): Work<boolean> {
-  return UpdateStatus?.State === "rollback_started" && (yield* slotsOf(tx, service)).occupied.size > occupied
+  return UpdateStatus?.State === "rollback_started" && (yield* slotsOf(tx, service)).occupied.length > occupied
 }
 
 /** Whether some slot has more than one task that is to run. */
 function* hasSurplus(tx: Transaction, service: Service): Work<boolean> {
-  return [...(yield* slotsOf(tx, service)).occupied.values()].some((slot) => slot.length > 1)
+  return (yield* slotsOf(tx, service)).occupied.some((slot) => slot.length > 1)
 }
 
 /** Whether the service's tasks may have to change. Writes that only record an update's progress do not count. */
@@ -184,7 +187,7 @@ const isUnchanged = (before: Node | undefined, after: Node): boolean =>
 function outdatedServicesOn({ tx }: CycleInput, nodeId: string): ReadonlySet<string> {
   const services = new Set<string>()
   for (const task of tx.find("tasks", "node", nodeId)) {
-    const service = tx.get("services", task.ServiceID)
+    const service = task.Slot === undefined ? tx.get("services", task.ServiceID) : undefined
     // Finished tasks count too: one that is not restarted still occupies its slot.
     if (!service || task.SpecVersion.Index === service.SpecVersion.Index) continue
     if (modeOf(service.Spec) === "global") services.add(service.ID)
@@ -213,15 +216,15 @@ const replacedSpecs = (tx: Transaction, { made }: InProgressUpdate): boolean =>
 function* dirtySlotsOf(
   { tx }: CycleInput,
   service: Service,
-  occupied: ReadonlyMap<string, Slot>,
+  occupied: ReadonlyArray<Slot>,
 ): Work<ReadonlyArray<string>> {
   const global = modeOf(service.Spec) === "global"
-  const dirty: Array<readonly [key: string, slot: Slot]> = []
-  for (const [key, slot] of occupied) {
+  const dirty: Array<Slot> = []
+  for (const slot of occupied) {
     yield
     if (!isSlotDirty(tx, service, slot)) continue
-    if (!global || mayGetTask(service, tx.get("nodes", slot[0].NodeID ?? ""))) dirty.push([key, slot])
+    if (!global || mayGetTask(service, tx.get("nodes", slot[0].NodeID ?? ""))) dirty.push(slot)
   }
   // Slots in the middle of an update come first, whichever leader began it.
-  return dirty.sort(([, a], [, b]) => b.length - a.length || (a[0].Slot ?? 0) - (b[0].Slot ?? 0)).map(([key]) => key)
+  return dirty.sort((a, b) => b.length - a.length || (a[0].Slot ?? 0) - (b[0].Slot ?? 0)).map(([task]) => slotKey(task))
 }

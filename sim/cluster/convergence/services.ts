@@ -76,7 +76,7 @@ function updateProblem({ UpdateStatus }: Service): Problem | undefined {
 
 function replicaProblem(world: World, store: ClusterStore, service: Service): Problem | undefined {
   const isGlobal = modeOf(service.Spec) === "global"
-  const slots = [...complete(slotsOf(store, service)).occupied.values()].filter(
+  const slots = complete(slotsOf(store, service)).occupied.filter(
     // A global service keeps the history of nodes on which it should no longer run.
     ([task]) => !isGlobal || isToRun(task.DesiredState) || hasEndedByItself(store, task),
   )

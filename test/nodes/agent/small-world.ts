@@ -351,7 +351,7 @@ export class SmallWorld {
     for (const mutation of mutations) mutation(tx)
     if (!this.#begun) complete(dispatcher.begin(tx, now))
     this.#begun = true
-    dispatcher.write(tx, now)
+    complete(dispatcher.write(tx, now))
     const changes = tx.changeSet()
     if (changes.length === 0) {
       this.#send(leader, distribute(dispatcher, now, [], this.store))

@@ -61,7 +61,7 @@ export class Bench {
   propose(mutation: (tx: Transaction) => void = () => {}): () => ReadonlyArray<Dispatch> {
     const tx = this.store.begin(this.now)
     mutation(tx)
-    this.dispatcher.write(tx, this.now)
+    complete(this.dispatcher.write(tx, this.now))
     const changes = tx.changeSet()
     if (changes.length === 0) return () => distribute(this.dispatcher, this.now, [], this.store)
     return () => distribute(this.dispatcher, this.now, this.store.apply(changes, this.store.index + 1), this.store)
