@@ -120,6 +120,8 @@ export interface VolumeRecord extends Meta {
   readonly Surveyed?: true | undefined
   /** The home does not have it. The query stays open until it does. */
   readonly Missing?: true | undefined
+  /** The home is from a backup, and the data may have moved since. No task starts until the home is confirmed. */
+  readonly Unconfirmed?: true | undefined
   /** It has a driver or options, which the specs of external volumes do not show. Tasks are not bound to it. */
   readonly NotLocal?: true | undefined
   /** Why it cannot leave its home although it should. */

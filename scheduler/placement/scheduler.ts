@@ -5,6 +5,7 @@ import type { Transaction } from "../../core/store/transaction.ts"
 import { withFields } from "../../core/with-fields.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
+import { withHome } from "../volumes/waiting.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
 
 /**
@@ -60,7 +61,7 @@ export class Scheduler implements ControlLoop {
     for (const { taskId, reason, isProvisional } of unplaced) {
       yield
       const task = tx.get("tasks", taskId)
-      if (task && !(isProvisional && task.Status.Err)) explain(tx, task, reason)
+      if (task && !(isProvisional && task.Status.Err)) explain(tx, task, withHome(tx, task, reason))
     }
   }
 }

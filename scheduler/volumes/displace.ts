@@ -1,6 +1,6 @@
 import type { Cause, Incident } from "../../core/model/history.ts"
 import type { Service } from "../../core/model/service.ts"
-import type { Task } from "../../core/model/task.ts"
+import { stateRank, type Task } from "../../core/model/task.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { onNode } from "../causes.ts"
@@ -29,6 +29,8 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
   // A label restarts no task: one that has never been at the home goes there when it is next replaced.
   if (task.NodeID !== Home) return user.user.AtHome ? moved : undefined
   if (Move !== undefined && !isBeforeStop(Move)) return moved
+  // It was about to start when the backup was made.
+  if (record.Unconfirmed && stateRank(task.Status.State) < stateRank("starting")) return moved
   // A start-first update or drain had begun before the volume was bound. Two tasks must not write to it.
   const successor = user.tasks.find((other) => other.Slot === task.Slot && !other.NodeID && isDesiredRunning(other))
   if (successor) return successor.Cause ?? moved

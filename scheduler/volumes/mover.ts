@@ -105,7 +105,7 @@ export class VolumeMover implements ControlLoop {
       return
     }
     if (group.volumes.some(({ ID }) => this.#searching.has(ID)) || home.Status.State === "down") return
-    if (group.volumes.some(({ Move, Missing, NewBy }) => Move ?? Missing ?? NewBy)) return
+    if (group.volumes.some(({ Move, Missing, NewBy, Unconfirmed }) => Move ?? Missing ?? NewBy ?? Unconfirmed)) return
     const intent = { From: home.ID, Reason, StartedAt: tx.timestamp, Failures: 0 }
     const target = record.Stuck === undefined ? undefined : yield* turn.targets.choose(group, intent)
     if (target && Result.isFailure(target)) {

@@ -37,6 +37,7 @@ const ofHome = {
   Surveyed: undefined,
   Missing: undefined,
   Stuck: undefined,
+  Unconfirmed: undefined,
 } as const
 
 /** The fields that make a node the home. `former`: what the present home's data becomes. */

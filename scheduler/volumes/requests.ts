@@ -37,7 +37,9 @@ export function* requestMove(
   const home = tx.get("nodes", Home)
   if (home?.Status.State !== "ready") return refuse(409, `volume ${ID} cannot be read: its home is ${closed(home)}`)
   const group = groupOf(tx, record)
-  for (const { ID: name, Move, Missing, NewBy } of group.volumes) {
+  for (const { ID: name, Move, Missing, NewBy, Unconfirmed } of group.volumes) {
+    if (Unconfirmed)
+      return refuse(409, `the home of volume ${name} is from a backup: confirm it with 'drydock volume use'`)
     // A move that only waits can be given another target.
     if (Move && Move.State !== "waiting") return refuse(409, `volume ${name} is being moved to ${hostOf(tx, Move.To)}`)
     if (Missing ?? NewBy) return refuse(409, `volume ${name} does not exist on ${nodeName(home)}`)
@@ -71,7 +73,8 @@ export function useCopy(tx: Transaction, record: VolumeRecord, node: Node, isEmp
   const { policy, bound } = bindingOf(tx, record)
   if (policy === "per-node") return unbound(record)
   const isHome = Home === node.ID
-  if (isHome && Fixed && !(isEmpty && Missing)) return refuse(409, `${name} is the home of volume ${ID} already`)
+  if (isHome && Fixed && !record.Unconfirmed && !(isEmpty && Missing))
+    return refuse(409, `${name} is the home of volume ${ID} already`)
   if (isEmpty && (copyOn(record, node.ID) || (isHome && !Missing)))
     return refuse(409, `${name} has a copy of volume ${ID}: omit --empty, or first remove the copy there`)
   endMove(tx, record, { Result: "cancelled", Error: `${name} was made its home` })

@@ -12,6 +12,7 @@ import type { Reader } from "../../core/store/reader.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { hostOf } from "./records.ts"
 import { hasUnknownNodes } from "./targets.ts"
+import { unconfirmedHome } from "./waiting.ts"
 
 /** A volume as clients see it. Nodes are given by their host names. */
 export interface ShownVolume {
@@ -131,6 +132,7 @@ function describeRest(reader: Reader, record: VolumeRecord): string {
   const state = reader.get("nodes", Home ?? "")?.Status.State
   if (NotLocal) return "it has a driver or options, so tasks are not bound to it"
   if (!Fixed && policy !== "per-node" && Copies.length > 0) return "no home: choose a copy with 'drydock volume use'"
+  if (record.Unconfirmed) return unconfirmedHome(reader, record)
   if (Home !== undefined && state !== "ready" && state !== "unknown") return `its home is ${state ?? "removed"}`
   if (Missing) return "missing at its home"
   if (Stuck) return `cannot move: ${Stuck}`

@@ -3,7 +3,7 @@ import type { Task } from "../../core/model/task.ts"
 import type { VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
-import { mayReturnHome } from "./binding.ts"
+import { boundVolumes, mayReturnHome } from "./binding.ts"
 import { hostOf, isBeforeStop } from "./records.ts"
 
 /* Why a bound task cannot start, in the words of `docker service ps`. */
@@ -16,6 +16,7 @@ export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeR
     const state = reader.get("nodes", Home ?? "")?.Status.State
     if (state === undefined)
       return `waiting for volume ${ID} on a removed node${copies(reader, record)}; ${useHint(ID)}`
+    if (record.Unconfirmed) return `waiting for a home of volume ${ID}: ${unconfirmedHome(reader, record)}`
     if (state !== "ready")
       return `waiting for volume ${ID} on ${hostOf(reader, Home)} (${state})${copies(reader, record)}`
     if (Move === undefined || isBeforeStop(Move)) continue
@@ -61,6 +62,15 @@ function closedHome(reader: Reader, task: Task, { ID, Home = "", Stuck, Move }: 
   if (Availability !== "active" && !mayReturnHome(reader, { ...task, NodeID: Home }))
     return waiting(Availability === "drain" ? "drained" : "paused")
   return nodeMatches(constraintsOf(specOf(reader, task) ?? {}), node) ? undefined : waiting("excluded by constraints")
+}
+
+export const unconfirmedHome = (reader: Reader, { ID, Home }: VolumeRecord): string =>
+  `it was on ${hostOf(reader, Home)} at the time of the backup, and may have moved since; ${useHint(ID)}`
+
+/** The scheduler's reason for a task that does not fit on its home, with the volume that keeps it there. */
+export function withHome(reader: Reader, task: Task, reason: string): string {
+  const record = task.NodeID === undefined ? undefined : boundVolumes(reader, task).find(({ Fixed }) => Fixed)
+  return record ? `waiting for volume ${record.ID} on ${hostOf(reader, record.Home)} (${reason})` : reason
 }
 
 const useHint = (name: string): string => `choose a copy with 'drydock volume use ${name} NODE'`

@@ -107,7 +107,7 @@ describe("drydock swarm restore", () => {
     const { code, text } = await drydock(1, "swarm restore --passphrase-file passphrase swarm.backup")
     expect([code, text]).toEqual([0, expect.stringContaining("will not find this one at")])
     expect((await drydock(1, "secret ls --format {{.Name}}")).text).toBe("password\n")
-    expect(text).toContain("Warning: volumes have the homes that they had at the backup")
+    expect(text).toContain("Warning: volumes may have moved since the backup")
     expect((await drydock(1, "node rm --force machine0")).code).toBe(0)
     expect((await drydock(1, "volume default per-node")).code).toBe(0)
     await eventually("web runs there", async () => {

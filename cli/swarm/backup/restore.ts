@@ -68,6 +68,6 @@ async function report(cli: Cli, restored: Restored): Promise<void> {
   if (volumes.some(({ Policy }) => Policy !== "per-node")) cli.err(outdatedHomes)
 }
 
-const outdatedHomes = `Warning: volumes have the homes that they had at the backup. If one has moved since, its tasks start on the old copy.
-Check \`drydock volume ls --cluster\`, and correct a home with \`drydock volume use VOLUME NODE\`.
+const outdatedHomes = `Warning: volumes may have moved since the backup. Unless its task still runs, a volume's service waits until you
+say where the data is: check \`drydock volume ls --cluster\`, then run \`drydock volume use VOLUME NODE\`.
 `

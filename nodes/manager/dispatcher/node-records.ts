@@ -2,6 +2,7 @@ import { hostName, type Node, type NodeDescription, type NodeState, type NodeSta
 import { isOnNode } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { adoptTasks } from "../../../scheduler/orchestrator/adoption.ts"
+import { confirmHomes } from "../../../scheduler/volumes/restored.ts"
 import type { Peer } from "../../protocol/peer.ts"
 
 /** A node's request for a session. */
@@ -23,7 +24,7 @@ export interface Registration {
  * leads. Nodes that were removed from the swarm are ignored.
  */
 export function registerNode(tx: Transaction, registration: Registration): void {
-  const { peer, description, addr, managerAddr, engineError, features } = registration
+  const { peer, description, addr, managerAddr, engineError, features, running = [] } = registration
   const node = tx.get("nodes", peer.id)
   if (node === undefined) return
   const { JoinID: _, Features: __, ...kept } = node
@@ -35,7 +36,8 @@ export function registerNode(tx: Transaction, registration: Registration): void 
     Status: { ...standing(node, engineError), Addr: addr },
     ...(moved && { ManagerStatus: moved }),
   })
-  if (node.Status.State === "down") adoptTasks(tx, peer.id, registration.running ?? [])
+  if (node.Status.State === "down") adoptTasks(tx, peer.id, running)
+  confirmHomes(tx, peer.id, running)
 }
 
 const stoppedMessage = "the daemon was shut down; its containers keep running"

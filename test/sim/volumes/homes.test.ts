@@ -103,6 +103,21 @@ describe("the home of a volume", () => {
     expect(shell("ls /data")).toBe("")
   })
 
+  it("is named by a task that does not fit on it", () => {
+    const { cluster, waiting } = database("stay")
+    const spec = withVolume("huge", "stay")
+    const Resources = { Reservations: { MemoryBytes: 2 ** 50 } }
+    cluster.createService({ ...spec, TaskTemplate: { ...spec.TaskTemplate, Resources } })
+    expect(waiting("huge")).toBe("waiting for volume data on worker1 (insufficient resources on 1 node)")
+  })
+
+  it("means nothing to Docker's swarm, where the task leaves its data", () => {
+    const { cluster, runsOn, shell } = database("follow", { orchestrator: "swarm" })
+    cluster.drain("worker1")
+    runsOn("worker2")
+    expect(shell("ls /data")).toBe("")
+  })
+
   it("keeps a task waiting if it does not have the volume", () => {
     const { cluster, waiting } = database("stay")
     cluster.request({ op: "volume.use", name: "data", node: "worker2", empty: false })
