@@ -1,13 +1,13 @@
 import type { Millis } from "../core/instant.ts"
 
-/** How a new release of an image turns out: it works, exits when it starts, runs and answers nobody, or no registry has it. */
+/** How a new release of an image behaves: it works, exits at its start, does not respond, or does not exist. */
 export type Release = "good" | "exits" | "hangs" | "missing"
 
 /** What an update changes: the image, by its reference or by how it turns out. */
 export interface ServiceChange {
   readonly image?: string
   readonly release?: Release
-  /** Only so many replicas get it. */
+  /** The number of replicas to update. */
   readonly canary?: number
 }
 

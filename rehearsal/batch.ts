@@ -7,7 +7,7 @@ import type { Scenario } from "./scenario.ts"
 import type { RehearsedNode } from "./shape.ts"
 import { programCalls } from "./stack/calls.ts"
 
-/** Scenarios that are played on one cluster at the same time, as if they were one. */
+/** Scenarios that run on one cluster at the same time. */
 export interface Batch {
   readonly scenario: Scenario
   readonly parts: ReadonlyArray<Scenario>
@@ -78,7 +78,7 @@ function together(parts: ReadonlyArray<Scenario>): Scenario["steps"] {
   })
 }
 
-/** The outcome of one scenario as if it had been played alone. */
+/** The outcome of one scenario as if it had run alone. */
 export function partOf(
   outcome: ScenarioOutcome,
   { parts }: Batch,
@@ -98,13 +98,13 @@ export function partOf(
   return { ...outcome, scenario, services }
 }
 
-/** What may keep one scenario from leaving another as it is. */
+/** The ways in which scenarios could affect each other. */
 export interface Surroundings {
-  /** Which services' containers run programs that ask others. */
+  /** By service, the services that its simulated program calls. */
   readonly asks: ReadonlyMap<string, ReadonlyArray<string>>
   /** By node, the services with a fixed number of tasks that run there. */
   readonly placed: ReadonlyMap<string, ReadonlySet<string>>
-  /** So many nodes are lost at once at most, and of these only one manager: the others need a quorum. */
+  /** The most nodes that are lost at once. Only one of them may be a manager, to keep a quorum. */
   readonly nodes_max: number
   readonly managers: ReadonlySet<string>
   /** There is room for everything twice. */

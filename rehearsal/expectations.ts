@@ -25,7 +25,7 @@ export class Expectations {
   readonly #rehearsal: Rehearsal
   readonly #settings: Pick<Traffic, "loads" | "calls">
   readonly #started: Instant
-  /** Those that have held, with the time that counted, and the services that answered nobody at its end. */
+  /** The expectations that held, each with its period, and the services that did not respond at its end. */
   readonly #met = new Map<
     Expected,
     { readonly from: Instant; readonly to: Instant; readonly down: ReadonlyArray<string> }

@@ -7,7 +7,7 @@ import { boundData } from "./stack/storage.ts"
 
 /** Where a service of the stack is. */
 interface Place {
-  /** What it is to be. */
+  /** The desired state. */
   readonly spec: string
   /** By node, how many of its tasks run there. */
   readonly tasks: ReadonlyMap<string, number>
@@ -78,7 +78,7 @@ export function isUntouched(
     JSON.stringify([spec, [...tasks].sort(), [...(counted ?? [])].sort(), data])
   const names = [...first.places.keys()].filter((name) => !guests.includes(name))
   const isAllSame = (): boolean => first.leader === now.leader && names.every((name) => isSame(name, whole))
-  // An update counts restarts anew.
+  // An update resets the count of restarts.
   const needsPlace = ({ data, counted }: Place): boolean =>
     (data !== undefined && !isBadRelease(scenario)) || (Boolean(counted?.size) && scenario.release === undefined)
   return scenario.steps.every((step) => {

@@ -3,7 +3,7 @@ import { modeOf, replicasOf, type ServiceSpec } from "../core/model/index.ts"
 import { nodesOf, type RehearsedNode } from "./shape.ts"
 
 const managers = 3
-/** What needs more than the last of these is more likely a slip of the pen than a cluster. */
+/** A stack that needs more than the last of these probably has a typo. */
 const workerCounts = [3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
 const sizes = [1, 2, 4, 8, 16].map((factor) => ({ NanoCPUs: factor * 4e9, MemoryBytes: factor * 8 * 2 ** 30 }))
 const resources = ["NanoCPUs", "MemoryBytes"] as const

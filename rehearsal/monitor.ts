@@ -11,11 +11,11 @@ import { isJob } from "./stack/profile.ts"
 /** A service from an instant on, until its next sample. */
 export interface Sample {
   readonly at: Instant
-  /** Tasks that the service asks for. */
+  /** The desired number of tasks. */
   readonly desired: number
   /** Containers that run and do their work, wherever the managers believe them to be. */
   readonly running: number
-  /** The share of new requests that somebody answers, 0 to 1, for clients that come in at every node that is up. */
+  /** The share of new requests that succeed, 0 to 1, if clients connect to every node that is up. */
   readonly answered: number
   /** Who does not answer the others, e.g. "vote.1 on worker1: the node is down". */
   readonly cause?: string
@@ -24,20 +24,20 @@ export interface Sample {
 /** How long a container that has just started may take before it is looked at again. */
 const startingInterval: Millis = 100
 
-/** What a node takes for the endpoints of each service, by the service's ID, as long as its view stays as it is. */
+/** A node's view of each service's endpoints, by service ID. Valid until the view's revision changes. */
 interface Belief {
   readonly revision: number
   readonly endpoints: ReadonlyMap<string, ReadonlyArray<Endpoint>>
 }
 
-/** What runs on a host and does its work, as long as its engine tells of no change. */
+/** The working tasks of a host. Valid until its engine reports a change. */
 interface Work {
   readonly engine: Host["engine"]
   /** The services of the tasks, by the tasks' IDs. */
   readonly tasks: ReadonlyMap<string, string>
   /** Some container has started, and may still answer. */
   readonly isStarting: boolean
-  /** Some health check has still to say whether its container is well. */
+  /** Some health check has no result yet. */
   readonly isUndecided: boolean
 }
 
@@ -61,7 +61,7 @@ export class Monitor {
   #entries: ReadonlyArray<NetworkView> = []
   #entryWorks: ReadonlyArray<Work> = []
   #working: ReadonlyMap<string, string> = new Map()
-  /** What the managers knew last: services can fail while none of them runs. */
+  /** The managers' last state: services can fail while no manager runs. */
   #store: ClusterStore | undefined
   #storeIndex = 0
   #replicas: ReadonlyArray<Replicas> = []
@@ -83,7 +83,7 @@ export class Monitor {
     return this.#entryWorks.some(({ isStarting }) => isStarting)
   }
 
-  /** Some health check has still to say whether its container is well. */
+  /** Some health check has no result yet. */
   get isUndecided(): boolean {
     return this.#entryWorks.some(({ isUndecided }) => isUndecided)
   }

@@ -53,7 +53,7 @@ export interface OpenedRehearsal
   readonly why: string
   /** The file that has the tests. */
   readonly testFile: string
-  /** What no file says, in words. */
+  /** The assumptions that stand in for what the files leave out. */
   readonly assumed: ReadonlyArray<string>
   /** Images in whose names the environment has a part, with the variables. */
   readonly named: ReadonlyMap<string, ReadonlyArray<string>>
@@ -225,7 +225,7 @@ const withFullNames = (test: RehearsalTest, names: ReadonlyMap<string, string>):
   ),
 })
 
-/** What the stack expects to be there, and nobody has described. */
+/** External objects that the stack needs, and that the user has not described. */
 function externalsAssumed(
   specs: StackSpecs,
   { volumes }: StackConfig,

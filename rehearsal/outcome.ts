@@ -3,16 +3,16 @@ import type { Sample } from "./monitor.ts"
 import type { Scenario } from "./scenario.ts"
 import type { Links } from "./wiring.ts"
 
-/** What became of a service from the first step of a scenario on. */
+/** What happened to a service from the first step of a scenario on. */
 export interface ServiceOutcome {
   /** As the stack file names it. */
   readonly service: string
   readonly desired: number
   /** Fewest replicas that worked at the same time. */
   readonly fewest: number
-  /** How long nobody answered. */
+  /** How long all requests failed. */
   readonly outage_ms: Millis
-  /** How long fewer replicas worked than the service asks for. */
+  /** How long fewer replicas worked than desired. */
   readonly short_ms: Millis
   /** How long all requests would have had to fail for as many failures: half of them for 10 s are 5 s. */
   readonly failed_ms: Millis
@@ -70,7 +70,7 @@ export const noQuorum = "the managers have lost their quorum"
 export const outcomeOf = (outcome: ScenarioOutcome, service: string): ServiceOutcome | undefined =>
   outcome.services.find((one) => one.service === service)
 
-/** All replicas that it asks for work in the end. */
+/** All desired replicas work in the end. */
 export const isWhole = ({ running, desired }: Pick<ServiceOutcome, "running" | "desired">): boolean =>
   running >= desired
 
@@ -86,7 +86,7 @@ export const unharmed = ({ service, desired }: Pick<ServiceOutcome, "service" | 
   failed_ms: 0,
 })
 
-/** A service that was gone for so long, whatever it did meanwhile. */
+/** The outcome for a service that was down for this long. */
 export const goneFor = (time: Millis) => ({ fewest: 0, outage_ms: time, short_ms: time, failed_ms: time })
 
 /** Sums up samples from `from` to `to`. */

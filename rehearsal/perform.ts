@@ -153,7 +153,7 @@ const withContainer = (spec: ServiceSpec, change: (container: ContainerSpec) => 
 
 const week_ns = 7 * 86_400e9
 
-/** A canary is made as on a real swarm: the update has a delay that nobody waits for. The next one has the file's settings again. */
+/** A canary is an update with a very long delay, as on a real swarm. The next update has the file's settings again. */
 function update({ cluster, specs }: Stage, name: string, { image, release = "good", canary }: ServiceChange): void {
   const usual = specs.get(name)?.UpdateConfig
   const UpdateConfig = canary === undefined ? usual : { ...usual, Parallelism: canary, Delay: week_ns }

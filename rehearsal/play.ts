@@ -19,7 +19,7 @@ export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "recor
   readonly previous?: DescribedStack | undefined
   /** The stack's name on the user's swarm, if `--like` shows it. */
   readonly stackName?: string | undefined
-  /** Nobody has said which cluster it is for. */
+  /** The user has not described the cluster. */
   readonly isClusterGuessed?: boolean
   /** By service, the nodes of the user's swarm on which it runs now. */
   readonly runsOn?: ReadonlyMap<string, ReadonlyArray<string>>

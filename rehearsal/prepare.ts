@@ -22,7 +22,7 @@ export interface PrepareFlags {
   readonly offline: boolean
 }
 
-/** A stack with all that the swarm and the registries tell of it. Nothing else in a rehearsal uses the network. */
+/** Loads a stack, and queries the swarm and the registries. Nothing else in a rehearsal uses the network. */
 export async function prepare(
   caller: Pick<Caller, "env" | "err" | "now"> & ReadObserver,
   flags: PrepareFlags,
@@ -62,7 +62,7 @@ export async function prepare(
   }
 }
 
-/** Why registries do not hear of images in whose names the environment has a part: a stranger's file would send it wherever it likes. */
+/** Images whose names contain variables are not looked up: a stranger's file could send the values to any registry. */
 function withheldFrom(named: OpenedRehearsal["named"], allowed: ReadonlyArray<string>): ReadonlyMap<string, string> {
   return new Map(
     [...named].flatMap(([image, variables]) => {

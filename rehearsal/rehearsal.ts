@@ -18,13 +18,13 @@ import { isJob } from "./stack/profile.ts"
 import { behavioursOf, withStandIns } from "./stack/stand-ins.ts"
 
 /** Docker's managers expect a node that a new leader has not heard of for 30 s, and a tie costs another election. */
-const swarmPatience: Millis = seconds(75)
+const swarmTimeout: Millis = seconds(75)
 
 export interface RehearsalOptions {
   readonly seed: string | number
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly stack: StackSpecs
-  /** What runs there besides. */
+  /** Other services on the cluster. */
   readonly others?: StackSpecs | undefined
   readonly images?: ReadonlyArray<ImageBehaviour>
   /** What is deployed first, instead of the stack. */
@@ -36,12 +36,12 @@ export interface RehearsalOptions {
 }
 
 /** Longer than a dead node stays unnoticed, and than an update watches a new task. */
-const patience: Millis = seconds(45)
+const drydockTimeout: Millis = seconds(45)
 /** When every update has ended, and the managers know which nodes are up, only restarts are still to come. A new task shows within this time. */
-const shortPatience: Millis = seconds(3)
-/** So often is looked at most: a look costs more the more nodes there are. */
+const restartTimeout: Millis = seconds(3)
+/** Minimum sampling interval. A sample's cost grows with the number of nodes. */
 const resolutionFor = (nodes: number): Millis => Math.max(10, nodes)
-/** What goes on for so long does not come to rest. */
+/** A cluster that still changes after this long will not settle. */
 const settling_max: Millis = seconds(300)
 
 /** A stack on a simulated cluster of its own, to which things happen, and what users of its services get meanwhile. */
@@ -52,15 +52,15 @@ export class Rehearsal implements Stage {
   readonly nodes: ReadonlyArray<RehearsedNode>
   readonly images: ReadonlyArray<ImageBehaviour>
   readonly specs: ReadonlyMap<string, ServiceSpec>
-  /** What was done to it, and when: some of it changes what requests meet with. */
+  /** The actions so far, with their times. Some of them affect requests. */
   readonly changes: Array<TrafficChange> = []
   readonly #stack: StackSpecs
-  /** What records it, if anything does. */
+  /** Undefined unless the rehearsal is recorded. */
   readonly #session: LiveSession | undefined
   readonly #recorded: Array<string> = []
-  /** So long after the last change nothing more is expected. */
-  readonly #patience: Millis
-  /** So long health checks may leave open whether a container is well. */
+  /** After this long without a change, none is expected. */
+  readonly #quietTimeout: Millis
+  /** The longest time that a health check may take to decide. */
   readonly #undecided: Millis
   readonly #restartDelay: Millis
 
@@ -80,7 +80,7 @@ export class Rehearsal implements Stage {
     const lasting = stack.services.filter((spec) => !isJob(spec))
     const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
-    this.#patience = (as === "swarm" ? swarmPatience : patience) + this.#undecided + this.#restartDelay
+    this.#quietTimeout = (as === "swarm" ? swarmTimeout : drydockTimeout) + this.#undecided + this.#restartDelay
     const world = {
       seed: String(seed),
       start: defaultStart,
@@ -129,7 +129,7 @@ export class Rehearsal implements Stage {
     return this.#session && this.#recorded.join("")
   }
 
-  /** Of the stack: the prefix of its names in the cluster. */
+  /** The prefix of the stack's names in the cluster. */
   get namespace(): string {
     return this.#stack.namespace
   }
@@ -161,7 +161,7 @@ export class Rehearsal implements Stage {
     }
   }
 
-  /** Lets time pass until every service runs as it should, or nothing more becomes of it. Says whether all is well. */
+  /** Runs until every service is healthy, or nothing changes any more. Returns whether all are healthy. */
   settle(isObserved = true): boolean {
     const end = this.now + settling_max + this.#restartDelay
     let changedAt = this.now
@@ -179,16 +179,16 @@ export class Rehearsal implements Stage {
       const state = isNew ? this.#progress(best) : seen
       if (this.monitor.isUndecided) undecidedAt = this.now
       // What a check has just decided is still on its way to the managers.
-      const isUndecided = this.now - undecidedAt < shortPatience
+      const isUndecided = this.now - undecidedAt < restartTimeout
       if (state !== seen) changedAt = this.now
-      else if (this.now - changedAt > shortPatience && this.now - changedAt > this.#patienceNow(isUndecided)) break
+      else if (this.now - changedAt > restartTimeout && this.now - changedAt > this.#quietTimeoutNow(isUndecided)) break
       seen = state
     }
     this.monitor.look(true)
     return false
   }
 
-  /** Takes the steps that undo others. Says whether every node is up, and every service runs as it should. */
+  /** Undoes earlier steps. Returns whether every node is up, and every service is healthy. */
   restore(undo: ReadonlyArray<Action>): boolean {
     for (const step of undo) this.do(step)
     return this.#recovers(false) && this.#isKnown() && this.cluster.world.hosts.every(({ running }) => running)
@@ -201,7 +201,7 @@ export class Rehearsal implements Stage {
   }
 
   #recovers(isObserved: boolean): boolean {
-    const end = this.now + this.#patience
+    const end = this.now + this.#quietTimeout
     while (!this.#isKnown() && this.now < end) this.run(250, isObserved)
     return this.settle(isObserved)
   }
@@ -214,11 +214,11 @@ export class Rehearsal implements Stage {
     )
   }
 
-  /** What may still come when nothing has changed for a while depends on what the managers do not know yet. */
-  #patienceNow(isUndecided: boolean): Millis {
+  /** The timeout is short if the managers know the state of all nodes, and nothing is starting or updating. */
+  #quietTimeoutNow(isUndecided: boolean): Millis {
     const { world } = this.cluster
     const store = world.leader()?.manager?.store
-    if (store === undefined) return this.#patience
+    if (store === undefined) return this.#quietTimeout
     const isUnderWay = this.services().some(
       ({ ID, UpdateStatus }) =>
         UpdateStatus?.State === "updating" ||
@@ -226,8 +226,8 @@ export class Rehearsal implements Stage {
         store.find("tasks", "service", ID).some(({ Status }) => Status.State === "preparing"),
     )
     return this.#isKnown() && !isUnderWay && !this.monitor.isStarting
-      ? this.#restartDelay + shortPatience + (isUndecided ? this.#undecided : 0)
-      : this.#patience
+      ? this.#restartDelay + restartTimeout + (isUndecided ? this.#undecided : 0)
+      : this.#quietTimeout
   }
 
   /** The services of the stack, as the managers have them. */
@@ -255,7 +255,7 @@ export class Rehearsal implements Stage {
     })
   }
 
-  /** What changes as long as things go on. Containers that end and are started again are no progress. */
+  /** A summary that changes while there is progress. Containers that exit and restart are no progress. */
   #progress(best: Map<string, number>): string {
     const store = this.cluster.world.bestStore()
     const lines = this.services().map(({ ID, Spec, SpecVersion, UpdateStatus }) => {

@@ -1,12 +1,13 @@
 import { type Surroundings, surroundingsOf } from "./batch.ts"
 import { examine, type Finding, worstFirst } from "./finding.ts"
 import { withAcceptances, withBaseline } from "./gate.ts"
-import { type Mended, mend } from "./mend.ts"
+
 import type { ScenarioOutcome } from "./outcome.ts"
 import { playAll, playProject, type RehearseOptions, runOptions, subjectsOf } from "./play.ts"
 import { allScenarios, deployment, powerCut, type Scenario, start, tightUpdates } from "./scenario.ts"
 import { locatorOf } from "./stack/locate.ts"
 import { profilesOf, type ServiceProfile } from "./stack/profile.ts"
+import { type Mended, testProposals } from "./test-proposals.ts"
 import { hostsOf } from "./wiring.ts"
 import { listed } from "./words.ts"
 
@@ -22,7 +23,7 @@ export interface Report {
 /** Runs a stack or project through its scenarios, and looks for changes to its files that help. */
 export async function rehearse(options: RehearseOptions): Promise<Report> {
   const { findings: found, outcomes, surroundings, profiles } = await diagnose(options)
-  const { findings, mended } = await mend(options, surroundings, found)
+  const { findings, mended } = await testProposals(options, surroundings, found)
   const judged = [...withBaseline(findings, options.baseline ?? [], options.baselineServices)].sort(worstFirst)
   return { findings: judged, outcomes, mended, unexamined: unexamined(profiles, options, outcomes[0]) }
 }
@@ -38,7 +39,7 @@ export async function diagnose(options: RehearseOptions) {
   const locate = locatorOf(stack.files)
   const found = subjectsOf(options, outcomes)
     .flatMap(examine)
-    // Nobody is blamed for a setting that was made up.
+    // Placeholder values are not the user's fault.
     .filter(({ path }) => !((path[2] === "deploy" || path[2] === "networks") && stack.madeUp?.has(path.join("."))))
     .map((finding) => ({ ...finding, ...locate(finding.path) }))
   return {

@@ -3,7 +3,7 @@ import type { Action } from "./action.ts"
 import type { ServiceLoad } from "./file/settings.ts"
 import type { Sample } from "./monitor.ts"
 
-/** What requests to a service met with over a time. */
+/** Errors and response times of a service's requests over a period. */
 export interface RequestFigures {
   /** The share that failed, 0 to 1. */
   readonly errors: number
@@ -22,7 +22,7 @@ export interface TrafficChange {
 
 /** What is known of a stack's traffic. */
 export interface Traffic {
-  /** What has none, such as a database outside the stack, answers unless it is made to fail. */
+  /** A service without samples, such as an external database, responds unless a step makes it fail. */
   readonly samples: ReadonlyMap<string, ReadonlyArray<Sample>>
   readonly loads: ReadonlyMap<string, ServiceLoad>
   /** A request that needs another service fails with it. */
@@ -46,7 +46,7 @@ interface Span extends State {
   readonly weight: number
 }
 
-/** Between two changes of the services involved everything is constant: rates are computed, no request is played. */
+/** Everything is constant between two changes, so rates are computed instead of simulating each request. */
 export function spansOf(service: string, traffic: Traffic, from: Instant, to: Instant): ReadonlyArray<Span> {
   const involved = [...calledBy(service, traffic.calls)]
   const changes = [

@@ -110,7 +110,7 @@ function turnOf(scenario: Scenario): number {
   return node !== undefined ? 3 : service !== undefined ? 2 : 1
 }
 
-/** Which services take no room that another needs, and neither ask nor are asked by a program. */
+/** Which services are independent: they compete for no resources, and no simulated program calls them or is theirs. */
 function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) => boolean {
   const { asks, isRoomy } = surroundingsOf(stack, nodes, {})
   const related = new Set([...asks].flatMap(([name, asked]) => (asked.length > 0 ? [name, ...asked] : [])))
@@ -120,7 +120,7 @@ function aloofIn({ stack, nodes, others }: RehearsalOptions): (service: string) 
   return (service) => isRoomy && !hasHostPorts && others === undefined && !related.has(service)
 }
 
-/** A start period that is longer than any server needs only delays the end of a release that hangs, and costs that much time to play. */
+/** A start period longer than any server needs only delays the failure of a release that hangs, and is slow to simulate. */
 function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackSpecs {
   const period_max = 1e6 * Math.max(30_000, ...images.map(({ startup_ms = 0 }) => startup_ms))
   const services = stack.services.map((spec) => {
@@ -132,7 +132,7 @@ function withShortStartPeriods({ stack, images = [] }: RehearsalOptions): StackS
   return { ...stack, services }
 }
 
-/** Plays a scenario and undoes it if it left damage, or if others are to follow. */
+/** Runs a scenario, and undoes it if it left damage or if others follow. */
 function play(
   rehearsal: Rehearsal,
   scenario: Scenario,

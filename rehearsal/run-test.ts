@@ -40,7 +40,7 @@ export interface TestOutcome {
 
 const shownEvents = 12
 
-/** Plays a test on a new cluster, up to its end or the first expectation that is not met. */
+/** Runs a test on a new cluster, up to its end or the first failed expectation. */
 export function runTest(run: TestRun): TestOutcome {
   const rehearsal = new Rehearsal(run)
   rehearsal.settle(false)

@@ -23,14 +23,14 @@ export interface Scenario {
   /** E.g. "worker1 is lost". */
   readonly title: string
   readonly steps: ReadonlyArray<Action>
-  /** What undoes it, played when the stack does not recover without. */
+  /** Steps that undo it, for when the stack does not recover by itself. */
   readonly undo?: ReadonlyArray<Action>
   /** The one service that it is about; undefined: it concerns all. */
   readonly service?: string
   /** The one node that it is about. */
   readonly node?: string
   readonly release?: Release
-  /** Where it is played, if not on the rehearsal's own cluster. */
+  /** The cluster to run it on, if that is not the rehearsal's own. */
   readonly cluster?: { readonly name: string; readonly nodes: ReadonlyArray<RehearsedNode> }
   /** A service that is gone for as long as the scenario says: others notice, it is not made to fail itself. */
   readonly gone?: { readonly service: string; readonly for_ms: Millis }

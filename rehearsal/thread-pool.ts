@@ -11,7 +11,7 @@ interface Queued {
   readonly failed: (error: unknown) => void
 }
 
-/** Plays on as many threads as are worth their start, at most one for each core. Call `close` at the end. */
+/** Runs jobs on as many threads as are worth starting, at most one for each core. Call `close` at the end. */
 export class ThreadPool implements Player {
   readonly #queue: Array<Queued> = []
   readonly #idle: Array<Thread> = []
@@ -22,7 +22,7 @@ export class ThreadPool implements Player {
   #done = 0
   #all = 0
 
-  /** `progress`: hears how many jobs there are so far, and how many are done. */
+  /** `progress` is called with the number of finished jobs, and of all jobs so far. */
   constructor(progress: (done: number, all: number) => void = () => {}, threads = threads_max()) {
     this.#progress = progress
     this.#threads_max = threads

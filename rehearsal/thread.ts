@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os"
 import { setFlagsFromString } from "node:v8"
 import { Worker } from "node:worker_threads"
 
-/** A thread that plays one job after the other. */
+/** A thread that runs one job after the other. */
 export interface Thread {
   readonly post: (job: unknown) => void
   readonly end: () => Promise<unknown>

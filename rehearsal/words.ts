@@ -8,7 +8,7 @@ export function duration(ms: Millis): string {
   return whole % 60 === 0 ? `${whole / 60} min` : `${Math.floor(whole / 60)} min ${whole % 60} s`
 }
 
-/** More than these, nobody reads. */
+/** Longer lists are cut short. */
 const listed_max = 8
 
 /** "a", "a or b", "a, b or c"; of many the first: "a, b, c, d, e, f, g and 23 more". */

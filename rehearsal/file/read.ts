@@ -139,7 +139,7 @@ export function readSettings(
   return settingsOf(json, (path) => locations.of([...root, ...path]))
 }
 
-/** One error for each value that is wrong: of a value that may have several forms, the first says most. */
+/** One error for each wrong value. If a value may have several forms, the first error is the most specific. */
 function distinct(errors: ReadonlyArray<ErrorObject>): ReadonlyArray<ErrorObject> {
   const seen = new Set<string>()
   return errors.filter(({ instancePath, keyword, params }) => {

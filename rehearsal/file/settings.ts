@@ -4,7 +4,7 @@ import type { Action } from "../action.ts"
 import type { RehearsedNode } from "../shape.ts"
 import type { Target } from "../stack/target.ts"
 
-/** What is asked of a service: a count of its tasks, or a figure of its requests. */
+/** An expectation about a service: a count of its tasks, or a figure of its requests. */
 export type Figure = "replicas" | "updated" | "completed" | "errors" | "outage" | "p50" | "p95" | "p99"
 
 export interface Expectation {
@@ -26,7 +26,7 @@ export type TestStep =
       readonly expectations: ReadonlyArray<Expectation>
       /** All of it must come true within this time. */
       readonly within?: Millis
-      /** It must hold for the next so long, of which alone the figures are taken. */
+      /** It must hold for this long, and only that period is measured. */
       readonly during?: Millis
       readonly position: Position
     }
@@ -52,7 +52,7 @@ export interface ServiceLoad {
   readonly capacity?: number
   /** From these hours of the day on, other rates; in their order. */
   readonly hours?: ReadonlyArray<readonly [hour: number, rate: number]>
-  /** Clients give up after so long. Default: 10 s. */
+  /** The clients' timeout. Default: 10 s. */
   readonly timeout_ms?: Millis
 }
 

@@ -70,7 +70,7 @@ export const conditionsOfRollingBack = ({ stack }: Subject, edits: ReadonlyArray
 /** Those of well-known databases and queues, whatever the image is called. */
 const storePorts: ReadonlyArray<number> = [1433, 1521, 3306, 4222, 5432, 5672, 5984, 6379, 9042, 9092, 9200, 27017]
 
-/** What goes with its container, also on the same node. What an image writes there is unknown, not absent. */
+/** Data that is lost with its container, also on the same node. What an image writes there is unknown. */
 export function conditionsOfRenewing(service: ServiceProfile): ReadonlyArray<string> {
   const { name, spec, container, known, state, data } = service
   if (state === "stateless") return []

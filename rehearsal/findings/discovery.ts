@@ -73,6 +73,14 @@ export const waitsForName = faultRule(
           !link.isOwnName && (key === "healthcheck" || (isMember && target?.container.Image === one.container.Image)),
       )
     }
+    const advertised = followed(subject).find(
+      ({ where, link, target }) => target === service && !link.isOwnName && /ADVERTISE|BIND|LISTEN/i.test(where),
+    )
+    if (advertised && service.hasHealthcheck) {
+      const text = `${them} cannot resolve its own name in ${advertised.where} until it is healthy`
+      const condition = "which keeps it from starting if the program looks that name up"
+      yield fault(advertised.key, text, `set hostname: ${advertised.host}`, { condition })
+    }
     const own = needs(service)
     // A set is iterated with what is added meanwhile.
     const awaited = new Set(own.flatMap(({ target }) => target ?? []))

@@ -1,5 +1,6 @@
 import { commandOf, runsServer } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
+import { writableMounts } from "../stack/storage.ts"
 import { type Draft, edit, namesOf, type Rule, replacement, seenIn, verb } from "./rule.ts"
 
 export const hasNoVolume: Rule<string> = {
@@ -24,6 +25,9 @@ export const hasNoVolume: Rule<string> = {
     const found = { key: service.data.length > 0 ? "volumes" : "image", outcomes: outcomes ?? [] }
     if (unmountedData !== undefined)
       return { ...found, level: "problem", facts: unmountedData, proposal: mountAt(service, unmountedData) }
+    // On one host, a recreated container gets the anonymous volumes of the last.
+    const isAnonymous = as !== "compose" && writableMounts(container, "").some(({ isLost }) => isLost)
+    if (isAnonymous && service.state !== "stateless") return { ...found, key: "volumes", level: "note", facts: "" }
     return keepsNothing(service) ? { ...found, level: "note", facts: "" } : undefined
   },
   // Where the folder is known, changes-data reports the loss.
@@ -35,7 +39,7 @@ export const hasNoVolume: Rule<string> = {
   words: ({ facts, outcomes }, group) => {
     const when = outcomes?.length ? "with every update" : "at docker compose down"
     return facts === ""
-      ? { text: `${namesOf(group)} ${verb(group, "has", "have")} no volume, so any data there is lost ${when}` }
+      ? { text: `${namesOf(group)} ${verb(group, "has", "have")} no named volume, so any data there is lost ${when}` }
       : {
           text: `${namesOf(group)} ${verb(group, "loses its", "lose their")} data ${when}`,
           detail: `no volume is mounted where the image keeps it: ${[...new Set(group.map((one) => one.facts))].join(", ")}`,

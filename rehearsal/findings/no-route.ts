@@ -1,7 +1,16 @@
 import { descope } from "../../compose/index.ts"
 import { networksOf } from "../stack/calls.ts"
 import { isPrivate, type ServiceProfile } from "../stack/profile.ts"
-import { hasRouter, hasSettingsFile, isTraefik, labelsOf, optionsOf, providersOf, routedBy } from "../stack/traefik.ts"
+import {
+  hasRouter,
+  hasSettingsFile,
+  isTraefik,
+  labelsOf,
+  optionsOf,
+  providersOf,
+  routedBy,
+  routeLabel,
+} from "../stack/traefik.ts"
 import { listed } from "../words.ts"
 import { linksOf } from "./links.ts"
 import { edit, namesOf, type Rule, type Subject, type Symptom } from "./rule.ts"
@@ -30,7 +39,7 @@ export const noRoute: Rule<string> = {
       }
     // Labels in the wrong place have their own finding.
     const placed = Object.keys(as === "compose" ? (service.container.Labels ?? {}) : Labels)
-    if (!hasRouter(service) || !placed.some((name) => /^traefik\..*\.routers\./i.test(name))) return undefined
+    if (!hasRouter(service) || !placed.some((name) => routeLabel.test(name))) return undefined
     const proxies = stack.filter(({ container }) => isTraefik(container))
     const key = as === "compose" ? "labels" : "deploy.labels"
     const why = labelError(subject, proxies)
@@ -54,8 +63,11 @@ function labelError({ service, stack, as }: Subject, proxies: ReadonlyArray<Serv
     all((_, { container }) => providersOf(container).containers && !providersOf(container).services)
   )
     return "it reads the labels of containers, and no option enables its swarm provider"
-  const hasPort = [...labels.keys()].some((name) => /^traefik\..*\.server\.(port|url)$/.test(name))
-  if (as !== "compose" && !hasPort && !service.spec.EndpointSpec?.Ports?.length)
+  const has = (label: RegExp): boolean => [...labels.keys()].some((name) => label.test(name))
+  const isVersion1 = !has(/\.routers\./)
+  if (as !== "compose" && isVersion1 && !has(/^traefik\.([^.]+\.)?port$/))
+    return "no label names the port (traefik.port)"
+  if (as !== "compose" && !isVersion1 && !has(/\.server\.(port|url)$/) && !service.spec.EndpointSpec?.Ports?.length)
     return "no label names the port (loadbalancer.server.port)"
   if (!labels.has("traefik.enable") && all((options) => options.some((one) => one.endsWith(".exposedbydefault=false"))))
     return "exposedByDefault is off, and the label traefik.enable=true is missing"
@@ -66,13 +78,13 @@ function labelError({ service, stack, as }: Subject, proxies: ReadonlyArray<Serv
       return `two services define the router ${router} differently, so it drops both`
     if (setting === undefined || setting === "rule" || /^(traefik|unset-.*|)$/.test(value)) continue
     const section = setting === "entrypoints" ? "entrypoints." : "certificatesresolvers."
-    const has = (options: ReadonlyArray<string>, prefix: string): boolean =>
+    const defines = (options: ReadonlyArray<string>, prefix: string): boolean =>
       options.some((one) => one.startsWith(prefix.replaceAll("_", ".")))
     const wanted = value
       .toLowerCase()
       .split(",")
       .map((one) => `${section}${one.trim()}.`)
-    if (all((options) => has(options, "entrypoints.") && !wanted.some((prefix) => has(options, prefix))))
+    if (all((options) => defines(options, "entrypoints.") && !wanted.some((prefix) => defines(options, prefix))))
       return `it has no ${setting === "entrypoints" ? "entry point" : "certificate resolver"} named ${value}`
   }
   return undefined
@@ -96,7 +108,7 @@ function networkError(subject: Subject, proxies: ReadonlyArray<ServiceProfile>, 
   }
   if (own.length === reachable.length) return undefined
   const option = proxies.flatMap(({ container }) =>
-    optionsOf(container).flatMap((one) => /^providers\.\w+\.network=(.*)/.exec(one)?.[1] ?? []),
+    optionsOf(container).flatMap((one) => /^(?:providers\.\w+|docker)\.network=(.*)/.exec(one)?.[1] ?? []),
   )
   const named =
     labelsOf(service).get("traefik.swarm.network") ?? labelsOf(service).get("traefik.docker.network") ?? option[0]

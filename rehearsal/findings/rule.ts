@@ -39,7 +39,7 @@ export interface Rule<Facts = unknown> {
   readonly noise_ms?: Millis
   /** While a service has it, a new task may start without its data: no change that replaces tasks is safe. */
   readonly endangersData?: true
-  /** What its remedy sees to, so that later changes need not ask: the service stays on its node, or keeps its data in a volume. */
+  /** What its fix guarantees for later changes: the service stays on its node, or keeps its data in a volume. */
   readonly settles?: "moving" | "renewing"
   /** While a service has it, no update goes well: a change that replaces tasks waits for its remedy, or comes with it. */
   readonly spoilsUpdates?: true
@@ -177,7 +177,7 @@ export const faultRule = (
 
 /** What never comes back counts as an outage of this length; so does lost data. */
 export const forGood: Millis = minutes(30)
-/** Less than this, nobody notices. */
+/** Shorter outages are not reported. */
 export const noticed: Millis = 500
 
 /** The harm of replicas that are missing in the end. */

@@ -15,7 +15,7 @@ function mayDouble({ state, spec, replicas, hasHostPort, hasHostNetwork }: Servi
 export const mayOverlap = (service: ServiceProfile): boolean =>
   mayDouble(service) && service.spec.UpdateConfig?.Order !== "stop-first"
 
-/** What the file does not tell of one task more. */
+/** Conditions for running one more task, which the file cannot confirm. */
 export function conditionsOfDoubling(subject: Subject): ReadonlyArray<string> {
   const { name, container, state, replicas, mode, hasReservations } = subject.service
   const isAlone = mode !== "replicated" || replicas < 2

@@ -31,7 +31,7 @@ const up_ms_max = minutes(30)
 
 export const serviceOf = ({ Request }: SimulatedContainer): string => Request.labels[labels.service] ?? ""
 
-/** One host with an engine. Its clock moves only while somebody waits. */
+/** One host with an engine. Its clock advances only while a caller waits. */
 export class SimulatedHost {
   /** What has happened to its containers. */
   readonly events: Array<EngineMessage> = []

@@ -44,7 +44,7 @@ export class RegistryConnection {
     }
   }
 
-  /** Whether others cannot read what the registry is told. */
+  /** Whether others cannot read the requests. */
   get isEncrypted(): boolean {
     return this.#origin?.startsWith("https:") ?? true
   }
@@ -142,7 +142,7 @@ export class RegistryConnection {
   }
 }
 
-/** What OpenSSL says of certificates that it cannot follow to somebody trusted, or that are for another name or time. */
+/** OpenSSL's errors for certificates that are untrusted, for another name, or expired. */
 const isUntrusted = (error: unknown): boolean =>
   /^(ERR_TLS_CERT_ALTNAME_INVALID|.*(CERT|CERTIFICATE|SIGNATURE|CRL)(_.*)?)$/.test(
     String((error as NodeJS.ErrnoException).code),

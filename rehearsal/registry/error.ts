@@ -1,4 +1,4 @@
-/** Why an image's registry does not tell of it, in words for its owner. */
+/** Why an image could not be looked up, in words for the user. */
 export class RegistryError extends Error {
   override readonly name = "RegistryError"
 }

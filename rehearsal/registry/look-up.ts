@@ -10,20 +10,20 @@ import { listed } from "../words.ts"
 import { RegistryError } from "./error.ts"
 import { type ImageConfig, Registry } from "./registry.ts"
 
-/** All look-ups together may take so long. */
-const patience_ms = 4_000
+/** The timeout for all lookups together. */
+const defaultTimeout_ms = 4_000
 
 export interface LookUpOptions {
-  /** That may have the images. */
+  /** An engine that may have the images. */
   readonly engine?: Engine | undefined
   /** For an image's registry. */
   readonly credentials?: (image: string) => AuthConfig | undefined
-  /** Why no registry may hear of an image. */
+  /** By image, why it must not be looked up. */
   readonly withheld?: ReadonlyMap<string, string>
-  readonly patience_ms?: number
+  readonly timeout_ms?: number
 }
 
-/** What nobody tells of an image, and why. */
+/** An image that could not be looked up, and why. */
 class Unknown {
   readonly reason: string
 
@@ -32,7 +32,7 @@ class Unknown {
   }
 }
 
-/** Nobody was there, or nobody who makes sense. */
+/** The registry was unreachable, or its response was invalid. */
 const unreachable = new Unknown("no registry could be reached")
 
 /**
@@ -41,15 +41,10 @@ const unreachable = new Unknown("no registry could be reached")
  */
 export async function lookUpImages(
   images: ReadonlyArray<string>,
-  {
-    engine,
-    credentials = () => undefined,
-    withheld = new Map(),
-    patience_ms: patience = patience_ms,
-  }: LookUpOptions = {},
+  { engine, credentials = () => undefined, withheld = new Map(), timeout_ms = defaultTimeout_ms }: LookUpOptions = {},
 ): Promise<{ readonly images: ReadonlyArray<ImageBehaviour>; readonly assumed: ReadonlyArray<string> }> {
   const ended = new AbortController()
-  const late = setTimeout(() => ended.abort(), patience)
+  const late = setTimeout(() => ended.abort(), timeout_ms)
   setMaxListeners(0, ended.signal)
   const found = await Promise.all(
     [...new Set(images)].map(async (image) => {

@@ -5,7 +5,7 @@ import { type Challenge, challengesIn } from "./challenge.ts"
 import { type RegistryAnswer, RegistryConnection } from "./connection.ts"
 import { RegistryError } from "./error.ts"
 
-/** What an image says of itself, as far as a rehearsal cares. */
+/** The parts of an image's configuration that a rehearsal needs. */
 export interface ImageConfig {
   readonly Healthcheck?: Healthcheck | null
   readonly StopSignal?: string | null
@@ -32,7 +32,7 @@ interface Manifest {
 /** Indexes may name indexes. */
 const depth_max = 3
 
-/** Asks one registry for images. Nothing lasts longer than the signal. */
+/** Looks up images in one registry. The signal aborts all requests. */
 export class Registry {
   readonly #host: string
   readonly #connection: RegistryConnection
@@ -46,13 +46,13 @@ export class Registry {
     this.#credentials = credentials
   }
 
-  /** What the image says of itself; "missing": the registry does not have it. Throws RegistryError when it does not tell. */
+  /** The image's configuration; "missing" if the registry does not have it. Throws RegistryError for other failures. */
   async config({ name = "", tag, digest }: ImageReference): Promise<ImageConfig | "missing"> {
     const repository = name.slice(name.indexOf("/") + 1)
     const manifestAt = (reference: string) => this.#get(`/v2/${repository}/manifests/${reference}`, repository)
     let answer = await manifestAt(digest ?? tag ?? "latest")
     if (answer.status === 404) return "missing"
-    // Docker Hub has no other answer for what does not exist, and nobody's own images there are private.
+    // Docker Hub answers the same for a missing image, and official images are never private.
     if (answer.status === 401 && name.startsWith("docker.io/library/")) return "missing"
     for (let depth = 0; depth < depth_max; depth++) {
       const { manifests, config } = this.#json<Manifest>(answer)
@@ -69,7 +69,7 @@ export class Registry {
     return this.#json<{ readonly config?: ImageConfig }>(answer).config ?? {}
   }
 
-  /** Shows who asks once the registry wants to know, in each of the ways that it takes. */
+  /** Authenticates when the registry requires it, with each scheme that it offers. */
   async #get(path: string, repository: string): Promise<RegistryAnswer> {
     const ask = (): Promise<RegistryAnswer> =>
       this.#connection.ask(path, {

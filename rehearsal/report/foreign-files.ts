@@ -70,7 +70,7 @@ export function withoutOutsideFiles(
   }
 }
 
-/** What the system says of a file, and not what stands in it. */
+/** Errors of the operating system, which quote nothing from the file. */
 const aboutFile = /^(no such|permission|is a|not a|too many|file name|nobody|nothing|larger|E[A-Z]+)/
 
 const hint = "invalid content (not shown, because the file may hold secrets)"

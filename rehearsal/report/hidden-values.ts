@@ -5,7 +5,7 @@ import { type OwnFiles, unquoted } from "./foreign-files.ts"
 import { escaped } from "./junit.ts"
 import { plain } from "./markdown.ts"
 
-/** Shorter values say little, and stand in every report by chance. */
+/** Shorter values reveal little, and would match words in every report. */
 const length_min = 8
 const confidential = /pass|pwd|secret|token|key|cred|auth/i
 /** Where the shell stands and stood: a report names files there. */

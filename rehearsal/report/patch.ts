@@ -33,7 +33,7 @@ function hunksOf(before: string, after: string) {
 export const patchLines = (before: string, after: string): ReadonlyArray<string> =>
   hunksOf(before, after).flatMap(({ place, lines }) => [`@@ ${place} @@`, ...lines])
 
-/** So many lines leave room on a screen for what was found. */
+/** A longer patch would push the findings off the screen. */
 const lines_max = 40
 
 /** The same for a screen: a change that is made in several places is shown once, and of many changes the first. */

@@ -13,7 +13,7 @@ import { deploymentSections, timelineSections } from "./deployment.ts"
 import type { Case, Cell, Item, ReportDocument, Section } from "./document.ts"
 import { labelCommand, patchLines, shortPatch } from "./patch.ts"
 
-/** What a report does not know of itself. */
+/** Options for rendering a report. */
 export interface Rehearsed
   extends Pick<
     OpenedRehearsal,

@@ -4,7 +4,7 @@ import type { ServiceSpec } from "../../core/model/service.ts"
 import { listed } from "../words.ts"
 import type { Snapshot, SwarmLists } from "./snapshot.ts"
 
-/** What a snapshot lacks of a swarm, in words for whoever is to send it to others. */
+/** Describes what a snapshot leaves out, for the user who shares it. */
 export function leftOut({ services, nodes, networks }: SwarmLists, snapshot: Snapshot): ReadonlyArray<string> {
   const places = {
     "commands of": ({ TaskTemplate: { ContainerSpec: { Command, Args } = {} } }: ServiceSpec) => [Command, Args],

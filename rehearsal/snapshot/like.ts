@@ -9,7 +9,7 @@ import { httpEngine } from "../../client/http.ts"
 import { existsSync, readFileSync, statSync } from "../../core/platform/files.ts"
 import { readSnapshot, type Snapshot, type SwarmLists, snapshotOf } from "./snapshot.ts"
 
-/** Asks a swarm for all that a copy of it needs. Nothing is changed. */
+/** Reads from a swarm all that a copy of it needs. Nothing is changed. */
 export async function listSwarm(engine: Engine): Promise<SwarmLists> {
   const [nodes, networks, secrets, configs, services, tasks] = await Promise.all([
     api.listNodes(engine),

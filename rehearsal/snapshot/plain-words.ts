@@ -3,7 +3,7 @@ import { applets } from "../../machine/files/image-files.ts"
 /** Stands where something was left out. */
 export const removed = "REMOVED"
 
-/** Words of commands that tell how a container behaves, and nothing of its owner. */
+/** Words of commands that affect a container's behaviour, and reveal nothing private. */
 const known = new Set([
   ...applets,
   ..."if then else elif fi for in do done while until case esac exit return true false set export exec trap local break continue eval".split(

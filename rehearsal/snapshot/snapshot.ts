@@ -45,7 +45,7 @@ type Named = { readonly Spec: { readonly Name: string; readonly Data?: string } 
 /** As GET /networks lists them. */
 type ListedNetwork = Partial<NetworkSummary> & Pick<NetworkSummary, "Id" | "Name">
 
-/** What the API's lists say of a swarm. */
+/** The API's lists of a swarm's objects. */
 export interface SwarmLists {
   readonly nodes: ReadonlyArray<Node>
   readonly networks: ReadonlyArray<ListedNetwork>
@@ -130,7 +130,7 @@ function otherRelease(json: unknown): string {
   return ` (drydock ${writer} wrote it, and this is ${drydockVersion}: write it again with 'drydock snapshot')`
 }
 
-/** Nobody knows what is in it. */
+/** A placeholder: the contents are unknown. */
 const placeholder = (Name: string) => ({ Name, Data: Buffer.from(Name).toString("base64") })
 
 /**

@@ -32,6 +32,8 @@ export interface KnownImage {
   readonly protectedBy?: RegExp
   /** The prefix of the _USER and _PASSWORD variables that it applies to an empty data folder. */
   readonly login?: string
+  /** The user that exists without a _USER variable. */
+  readonly superuser?: string
   /** It exits at its first start unless a variable matches. */
   readonly needs?: { readonly name: string; readonly pattern: RegExp }
   /** It does not respond until it has reached the cluster members that it is told about. */
@@ -122,15 +124,15 @@ export const imageTable: ReadonlyArray<Row> = [
   { images: named("nginx(-unprivileged)?|openresty"), resolvesOnce: true },
 
   // Databases and queues.
-  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES" },
+  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", superuser: "postgres" },
   { images: postgres, since: [13], needs: { name: "POSTGRES_PASSWORD", pattern: /^POSTGRES_(PASSWORD|HOST_AUTH_METHOD)/m }, protectedBy: /^POSTGRES_PASSWORD/m },
   { images: postgres, tag: /(^|pg)\d+\b/, needsExactMount: true },
   { images: postgres, tag: /(^|pg)(1[89]|[2-9]\d)\b/, data: "/var/lib/postgresql" },
   { images: "postgres", since: [18], data: "/var/lib/postgresql" },
   { images: "postgres", since: [9, 3], check: "pg_isready HOST LOGIN" },
   { images: "postgis/postgis timescale/timescaledb", check: "pg_isready HOST LOGIN" },
-  { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL" },
-  { images: "mysql mariadb", needs: { name: "MYSQL_ROOT_PASSWORD", pattern: mysqlPassword } },
+  { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL", superuser: "root" },
+  { images: "mysql mariadb", needs: { name: "MYSQL_ROOT_PASSWORD", pattern: mysqlPassword }, protectedBy: /\n(MYSQL|MARIADB)_ROOT_PASSWORD\w*=.|^(?![\s\S]*ALLOW_EMPTY)/ },
   { images: "mysql", memory_min: 300, startup_ms: seconds(8), check: "mysqladmin HOST ping" },
   { images: "mysql", before: [8], memory_min: 128 },
   { images: "mysql", since: [8, 4], removed: [removal("mysql 8.4", "command", "--default-authentication-plugin", "--authentication-policy", /--default[-_]authentication[-_]plugin\b/)] },

@@ -75,7 +75,7 @@ export interface ServiceProfile {
   readonly mayEnd: boolean
   /** The same, and it is written as jobs are, with `on-failure`. */
   readonly mayBeJob: boolean
-  /** Somebody sends requests to it: it publishes ports, a proxy finds it by its labels, or another service calls it. */
+  /** It gets requests: it publishes ports, a proxy finds it by its labels, or another service calls it. */
   readonly isCalled: boolean
   /** Users are known to wait for its answers: it has a route or a web server's port, or is called and named like a part of an application. */
   readonly servesUsers: boolean
@@ -87,13 +87,13 @@ export interface ServiceProfile {
   readonly localVolumes: ReadonlyArray<string>
   /** Whether two of it may run at once. "unknown": nothing in the file is against it. */
   readonly state: "stateful" | "stateless" | "unknown"
-  /** Its owner says so. */
+  /** The user has declared that. */
   readonly isSaidStateless: boolean
   /** The folder in which its image keeps data, when nothing is mounted there. */
   readonly unmountedData: string | undefined
   /** Or its file says that there shall be none. */
   readonly hasHealthcheck: boolean
-  /** Its file has none, and nobody tells whether its image has. */
+  /** Its file has none, and it is unknown whether its image has. */
   readonly mayHaveHealthcheck: boolean
   /** It takes a port of its host: two of its tasks cannot run on one node. */
   readonly hasHostPort: boolean

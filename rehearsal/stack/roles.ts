@@ -59,7 +59,7 @@ export const preparesLast = (container: ContainerSpec): boolean =>
 export const staysUp = (container: ContainerSpec): boolean =>
   /\b(sleep (inf\w*|\d{3,}|\d+[mhd]|\$)|tail|while (true|:|sleep|\[ 1)|cron\w*)/.test(commandOf(container))
 
-/** Its names say that it waits for work. */
+/** Whether its names suggest a background worker. */
 export const isDaemon = (name: string, container: ContainerSpec): boolean =>
   daemon.test(namesOf(name, container)) ||
   background.test(`${namesOf(name, container)} ${commandOf(container)}`) ||
@@ -73,7 +73,7 @@ export const isStore = (name: string, container: ContainerSpec): boolean =>
 export const isApplication = (name: string, container: ContainerSpec): boolean =>
   application.test(namesOf(name, container))
 
-/** Whether its names say that a gap of some seconds troubles nobody. */
+/** Whether its names suggest that a few seconds of downtime are harmless. */
 export const mayPause = (name: string, container: ContainerSpec): boolean =>
   trial.test(name) || [collector, background].some((words) => words.test(namesOf(name, container)))
 
@@ -81,10 +81,10 @@ export const mayPause = (name: string, container: ContainerSpec): boolean =>
 export const isAgent = (name: string, container: ContainerSpec): boolean =>
   /exporter|cadvisor|visualizer|worker|consumer/.test(namesOf(name, container))
 
-/** Nobody misses it for some seconds, and a second one would not know who is logged in. */
+/** A few seconds of downtime are harmless, and a second replica would not share its sessions. */
 export const isConsole = (name: string, container: ContainerSpec): boolean => consoles.test(namesOf(name, container))
 
-/** What comes last counts: many servers migrate first. */
+/** The last command counts: many servers migrate first. */
 export const isOneShotCommand = (command: string): boolean => oneShot.test(command.split(/&&|;/).at(-1) ?? "")
 
 /** It fetches its work itself, or ends: who starts after it sends it no requests. */

@@ -17,6 +17,8 @@ export interface ServiceSource {
   readonly ignored: ReadonlyArray<string>
   /** Its values that have a `$`, before interpolation. */
   readonly templates: ReadonlyArray<Template>
+  /** Variables that a list in `environment` writes as NAME:value, which sets nothing. */
+  readonly withoutValue: ReadonlyArray<string>
   /** Names that only docker compose gives it: `container_name`, and aliases in other services' `links`. */
   readonly composeNames: ReadonlyArray<string>
   /** The conditions of its `depends_on`, by service. Empty if the target ignores them. */
@@ -43,6 +45,7 @@ export const noSource: ServiceSource = {
   files: [],
   ignored: [],
   templates: [],
+  withoutValue: [],
   composeNames: [],
   waitsFor: new Map(),
   privatePorts: [],
@@ -110,6 +113,10 @@ export function sourcesOf(loaded: Loaded, read: ReadFile): ReadonlyMap<string, S
           ]),
         ],
         templates: nodesAt("services", name).flatMap((node) => templatesIn(node, "")),
+        withoutValue: nodes
+          .flatMap((node) => nodeAt(node, ["environment"]) ?? [])
+          .flatMap(itemsOf)
+          .flatMap((item) => (item.kind === "scalar" && /^([\w.-]+):[^=]*$/.exec(String(item.value))?.[1]) || []),
         composeNames: composeNames(name),
         waitsFor: new Map([...(own?.depends_on ?? [])].map(([other, { condition = "" }]) => [other, condition])),
         networkMode: runner === "compose" ? own?.network_mode : undefined,

@@ -10,7 +10,7 @@ import type { Release } from "../action.ts"
 import { commandOf, knownOf } from "./known-images.ts"
 import { isJob } from "./profile.ts"
 
-/** Until a server answers after its start, and until a job is done, where nobody says more. */
+/** Defaults for a server's startup and a job's duration. */
 const startup: Millis = seconds(1)
 const jobTime: Millis = seconds(5)
 
@@ -22,7 +22,7 @@ const saidStartup = (image: string, said: ReadonlyArray<ImageBehaviour>): Millis
   said.findLast(({ repository, startup_ms }) => repository === repositoryOf(image) && startup_ms !== undefined)
     ?.startup_ms
 
-/** The behaviour of every image in a stack, and of its next releases. `said`: what somebody says of some. */
+/** The behaviour of every image in a stack, and of its next releases. `said`: from the user and from registries. */
 export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour> = []): ReadonlyArray<ImageBehaviour> {
   const tags = stack.services.map(({ TaskTemplate }) => familiarName(TaskTemplate.ContainerSpec?.Image ?? ""))
   return [...new Set(tags.map(repositoryOf))].flatMap((repository) => {
@@ -48,7 +48,7 @@ export function releasesOf(stack: StackSpecs, said: ReadonlyArray<ImageBehaviour
 
 /** Commands whose outcome depends on nothing but themselves. */
 const closed = /^(|true|false|:|done|fi|exit( \d+)?|sleep ([\d.]+[smhd]?|infinity)|echo\b.*)$/
-/** Commands that ask a host, which is the first group. */
+/** Commands that connect to a host, which is the first group. */
 const asking = /^(?:nc|wget|curl)(?: -[\w-]+(?: [\d-]+| \/dev\/null)?)* (?:http:\/\/)?([\w-]+)(?:[: ]\d+)?\/?$/
 
 /** Whether a command needs nothing but a shell and these services. */

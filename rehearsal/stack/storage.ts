@@ -30,7 +30,7 @@ export interface WritableMount {
 const system = /\.sock(et)?$|^\/(proc|sys|dev|(var\/)?run)(\/|$)|^\/etc\/(localtime|timezone|hostname|machine-id)$/
 const settings =
   /\.(conf|cnf|cfg|ini|ya?ml|toml|xml|properties|template)$|^(\/usr\/local)?\/etc\/|\/(conf(\.d)?|certs?|ssl|tls|provisioning)\/?$/
-/** What is made anew when it is gone. */
+/** Paths whose contents are recreated when they are lost. */
 const scratch = /(^|[/_.-])(logs?|cache|te?mp|node[_-]modules)([/_.-]|$)|\/(vendor|\.next)\/?$|^(\/var)?\/run(\/|$)/
 /** What comes from a checkout or an image, or is fetched again. */
 const supplied = /\.(sh|sql|pem|crt|key|html|js|py|php|env)$|initdb|\/(staticfiles|certbot|clamav|sock(et)?s?)\/?$/

@@ -31,8 +31,11 @@ export const asksElsewhere = (container: ContainerSpec): boolean =>
 export const labelsOf = ({ spec, container }: ServiceProfile): ReadonlyMap<string, string> =>
   new Map(Object.entries({ ...container.Labels, ...spec.Labels }).map(([name, value]) => [name.toLowerCase(), value]))
 
+/** A label that defines a route. Version 1 calls routers frontends. */
+export const routeLabel = /^traefik\.((http|tcp)\.routers|([^.]+\.)?frontend)\./i
+
 export const hasRouter = (service: ServiceProfile): boolean =>
-  [...labelsOf(service).keys()].some((name) => /^traefik\.(http|tcp)\.routers\./.test(name)) &&
+  [...labelsOf(service).keys()].some((name) => routeLabel.test(name)) &&
   labelsOf(service).get("traefik.enable") !== "false"
 
 /** The services that a proxy finds by their labels. */

@@ -106,7 +106,7 @@ it("registries are asked through the proxy, except those that NO_PROXY names", a
 it("a registry that never answers, or answers nonsense, is not waited for", async () => {
   const silent = await registry(() => {})
   const confused = await registry((_, response) => response.end("<html>"))
-  const { images, assumed } = await lookUpImages([`${silent}/a:1`, `${confused}/b:1`], { patience_ms: 50 })
+  const { images, assumed } = await lookUpImages([`${silent}/a:1`, `${confused}/b:1`], { timeout_ms: 50 })
   expect({ images, assumed }).toEqual({ images: [], assumed: ["all images exist (no registry could be reached)"] })
 })
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { examine } from "../../rehearsal/finding.ts"
 import type { OpenOptions } from "../../rehearsal/open.ts"
 import { playProject, runOptions, subjectsOf } from "../../rehearsal/play.ts"
-import { rehearse } from "../../rehearsal/rehearse.ts"
+import { diagnose, rehearse } from "../../rehearsal/rehearse.ts"
 import { runScenarios } from "../../rehearsal/run-scenario.ts"
 import { start } from "../../rehearsal/scenario.ts"
 import { profilesOf } from "../../rehearsal/stack/profile.ts"
@@ -43,6 +43,8 @@ describe.each<[string, OpenOptions]>([
   broker: { image: a/k, environment: { KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://localhost:9092" } }
   producer: { image: a/b, environment: { KAFKA_BROKERS: "broker:9092" } }
   password: { image: a/b, environment: { DB_HOST: db, DB_USER: shop, DB_PASSWORD: wrong } }
+  user: { image: a/b, environment: { DB_HOST: db, DB_USER: blog, DB_PASSWORD: right } }
+  colon: { image: a/b, environment: ["LOG_LEVEL:debug", "URL=http://example.com", HOME] }
 networks: { front: {} }`
     expect(await faultsOf(text, options)).toEqual({
       apart: "no-common-network",
@@ -52,6 +54,8 @@ networks: { front: {} }`
       unknown: "unknown-host?",
       producer: "calls-localhost",
       password: "wrong-value",
+      user: "wrong-value?",
+      colon: "wrong-value",
     })
   })
 
@@ -73,6 +77,20 @@ networks: { front: {} }`
 networks: { edge: { external: true }, back: {} }`
     expect(await faultsOf(text, options)).toEqual({ guessed: "no-route", apart: "no-route", entry: "no-route" })
   })
+
+  it("a route is also followed from Traefik 1", async () => {
+    const route = (...more: ReadonlyArray<string>): string => {
+      const labels = `labels: [${["traefik.frontend.rule=x", ...more]}]`
+      return options.as ? labels : `deploy: { ${labels} }`
+    }
+    const text = `services:
+  proxy: { image: "traefik:1.7", command: "--docker ${options.as ? "" : "--docker.swarmmode"}", networks: [edge] }
+  right: { image: a/b, networks: [edge], ${route("traefik.port=80")} }
+  guessed: { image: a/b, networks: [edge, back], ${route("traefik.port=80")} }
+  portless: { image: a/b, networks: [edge], ${route()} }
+networks: { edge: { external: true }, back: {} }`
+    expect(await faultsOf(text, options)).toEqual({ guessed: "no-route", ...(!options.as && { portless: "no-route" }) })
+  })
 })
 
 it.each([[[]], [["NONE"]]])("a service responds if its registry says that its image's health check is %j", (Test) => {
@@ -92,12 +110,14 @@ it("a swarm has no container names, and no name for a task until it is healthy",
   prefixed: { image: a/b, environment: { DB_HOST: shop_db } }
   self: { image: a/b, healthcheck: { test: "probe http://self:8000/" } }
   hosted: { image: a/b, hostname: hosted, healthcheck: { test: "probe http://hosted:8000/" } }
+  advertised: { image: a/b, environment: { ADVERTISED_HOST: advertised }, healthcheck: { test: probe } }
   a: { ${member} }
   b: { ${member} }`
   expect(await faultsOf(text)).toEqual({
     named: "unknown-host",
     prefixed: "unknown-host?",
     self: "waits-for-name",
+    advertised: "waits-for-name?",
     a: "waits-for-name",
     b: "waits-for-name",
   })
@@ -134,6 +154,16 @@ it.each([
     .flatMap(examine)
     .find(({ severity }) => severity === "cannot-work")
   expect(found && `${found.id}${found.level === "note" ? "?" : ""}`).toBe(id)
+})
+
+it.each([
+  ['image: a/b, volumes: ["/data"]', "has-no-volume", true],
+  ['image: a/b, volumes: ["/app/node_modules"]', "has-no-volume", false],
+  ['image: "mysql:8", ports: ["3306:3306"], environment: [MYSQL_ALLOW_EMPTY_PASSWORD=1]', "exposed-port", true],
+  ['image: "mysql:8", ports: ["3306:3306"], environment: [MYSQL_ROOT_PASSWORD=x]', "exposed-port", false],
+])("the data of a service with { %s } is at risk from %s: %s", async (keys, id, isAtRisk) => {
+  const { findings } = await diagnose(optionsOf(`services: { app: { ${keys} } }`, one))
+  expect(findings.some((finding) => finding.id === id && finding.severity === "loses-data")).toBe(isAtRisk)
 })
 
 it("the fix for a wrong mount path, port or host is that one word", async () => {

@@ -16,9 +16,9 @@ import { profilesOf, type RehearsedStack } from "./stack/profile.ts"
 /** The stack with every change that helps and is safe. */
 export interface Mended {
   readonly files: ReadonlyArray<SourceFile>
-  /** Of the first file. */
+  /** The text of the first file. */
   readonly text: string
-  /** That nodes of the user's swarm need for the changes that are left to them, as far as `--like` tells which. */
+  /** Labels that nodes need for the changes that are left to the user, as far as `--like` identifies the nodes. */
   readonly labels: ReadonlyArray<{ readonly node: string; readonly label: string }>
 }
 
@@ -32,7 +32,7 @@ const byHand = ({ files }: RehearsedStack): string =>
  * Tests the proposals: first the safe ones, which have to hold on their own, then on top of them those that the user has to decide. Findings keep only
  * proposals that help and do no harm.
  */
-export async function mend(
+export async function testProposals(
   options: RehearseOptions,
   surroundings: Surroundings,
   found: ReadonlyArray<Finding>,
@@ -133,7 +133,7 @@ async function trial(
   )
 }
 
-/** Each once, by what it says. */
+/** The distinct edits, by their JSON text. */
 const editsOf = (findings: ReadonlyArray<Finding>): ReadonlyMap<string, StackEdit> =>
   new Map(findings.flatMap(({ proposal }) => proposal?.edits ?? []).map((edit) => [JSON.stringify(edit), edit]))
 
