@@ -29,7 +29,9 @@ export const doesNotStart: Rule<{
     text:
       running > 0
         ? `only ${running} of ${desired} replicas of ${namesOf(group)} start`
-        : `${namesOf(group)} ${verb(group, "does", "do")} not start`,
+        : reason?.endsWith("has no healthcheck configured")
+          ? `services that wait for ${namesOf(group)} to be healthy do not start`
+          : `${namesOf(group)} ${verb(group, "does", "do")} not start`,
     detail: reason,
   }),
 }

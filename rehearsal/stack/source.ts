@@ -6,6 +6,8 @@ import type { AnyKey, Runner } from "../../compose/keys/key.ts"
 import { service as serviceKey } from "../../compose/keys/service.ts"
 import { itemsOf } from "../../compose/spec/nodes.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { readdirSync } from "../../core/platform/files.ts"
+import { join } from "../../core/platform/path.ts"
 import { type Address, addressesOf, type ContainerFile } from "./addresses.ts"
 import { hostNamesOf } from "./calls.ts"
 import { type Template, templatesIn } from "./variables.ts"
@@ -156,6 +158,7 @@ function ignoredKeys(key: AnyKey, node: Node, runner: Runner, path: ReadonlyArra
 }
 
 const configFile = /(\.(conf|cfg|ya?ml|toml|template)|Caddyfile)$/
+const filesInFolder_max = 100
 const fileBytes_max = 256 * 1024
 
 /** Its configs, and the config files that it mounts from the checkout. */
@@ -168,12 +171,29 @@ function filesOf(
     const { Data = "" } = specs.configs.find(({ Name }) => Name === ConfigName) ?? {}
     return File ? [{ path: File.Name, key: "configs", text: Buffer.from(Data, "base64").toString() }] : []
   })
-  const mounted = (container.Mounts ?? []).flatMap(
-    ({ Type, Source = "", Target = "" }): ReadonlyArray<ContainerFile> => {
-      const isOwn = Type === "bind" && Source.startsWith(`${workingDir}/`) && configFile.test(Target)
-      const bytes = isOwn ? Result.getOrUndefined(read(Source)) : undefined
-      return bytes ? [{ path: Target, key: "volumes", text: Buffer.from(bytes).toString() }] : []
-    },
-  )
+  const mounted = (container.Mounts ?? [])
+    .filter(({ Type, Source = "" }) => Type === "bind" && Source.startsWith(`${workingDir}/`))
+    .flatMap(({ Source = "", Target = "" }) =>
+      configPaths(Source, Target).flatMap((below): ReadonlyArray<ContainerFile> => {
+        const bytes = Result.getOrUndefined(read(Source + below))
+        return bytes ? [{ path: join(Target, below), key: "volumes", text: Buffer.from(bytes).toString() }] : []
+      }),
+    )
   return [...configs, ...mounted].filter(({ text }) => text.length > 2 && text.length <= fileBytes_max)
+}
+
+/** The config files of a mount, relative to it: the mount itself, or the files of a folder such as /etc/nginx/conf.d. */
+function configPaths(source: string, target: string): ReadonlyArray<string> {
+  if (configFile.test(target)) return [""]
+  if (!/^(\/usr\/local)?\/etc\//.test(target)) return []
+  try {
+    const names = readdirSync(source).filter((name) => configFile.test(name))
+    return names
+      .sort()
+      .slice(0, filesInFolder_max)
+      .map((name) => `/${name}`)
+  } catch {
+    // It is missing from the checkout, or is no folder.
+    return []
+  }
 }

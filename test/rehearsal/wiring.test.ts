@@ -1,6 +1,10 @@
-import { describe, expect, it } from "vitest"
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { examine } from "../../rehearsal/finding.ts"
-import type { OpenOptions } from "../../rehearsal/open.ts"
+import { player } from "../../rehearsal/job.ts"
+import { type OpenOptions, openRehearsal } from "../../rehearsal/open.ts"
 import { playProject, runOptions, subjectsOf } from "../../rehearsal/play.ts"
 import { diagnose, rehearse } from "../../rehearsal/rehearse.ts"
 import { runScenarios } from "../../rehearsal/run-scenario.ts"
@@ -164,6 +168,22 @@ it.each([
 ])("the data of a service with { %s } is at risk from %s: %s", async (keys, id, isAtRisk) => {
   const { findings } = await diagnose(optionsOf(`services: { app: { ${keys} } }`, one))
   expect(findings.some((finding) => finding.id === id && finding.severity === "loses-data")).toBe(isAtRisk)
+})
+
+it("addresses are also read from a mounted folder of config files", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "drydock-wiring-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  mkdirSync(join(folder, "conf.d"))
+  writeFileSync(join(folder, "conf.d/app.conf"), "server { location / { proxy_pass http://app:3000; } }")
+  writeFileSync(join(folder, "conf.d/old.conf.off"), "server { location / { proxy_pass http://gone:3000; } }")
+  const text = `services:
+  proxy: { image: "nginx:1.27", restart: always, volumes: ["./conf.d:/etc/nginx/conf.d:ro", "./none:/etc/other"] }
+  app: { image: a/b, restart: always, networks: [back] }
+networks: { back: {} }`
+  writeFileSync(join(folder, "compose.yaml"), text)
+  const { findings } = await diagnose({ ...openRehearsal(join(folder, "compose.yaml"), {}), seed: 1, player })
+  const faults = findings.filter(({ severity }) => severity === "cannot-work")
+  expect(faults).toMatchObject([{ service: "proxy", id: "no-common-network" }])
 })
 
 it("the fix for a wrong mount path, port or host is that one word", async () => {

@@ -71,6 +71,12 @@ export const statSync = (path: string) => statsOf(existing(path, "stat"))
 export const fstatSync = (descriptor: number) => statsOf(open.get(descriptor)?.entry)
 export const closeSync = (descriptor: number): void => void open.delete(descriptor)
 
+export function readdirSync(path: string): Array<string> {
+  const entry = existing(path, "scandir")
+  if (entry.type === "folder") return [...entry.entries.keys()].map(textOf)
+  throw Object.assign(new Error(`ENOTDIR: not a directory, scandir '${path}'`), { code: "ENOTDIR" })
+}
+
 export function readFileSync(path: string, encoding?: "utf8"): Uint8Array | string {
   const content = contentOf(existing(path, "open"))
   return encoding ? content.toString(encoding) : content
