@@ -2,6 +2,7 @@ import { request as ask, type IncomingMessage, type OutgoingHttpHeaders, type Se
 import { connection, type UnixAddress } from "../../../engine/client/client.ts"
 import { engineUnreachable } from "../../engine-client.ts"
 import { endToEnd } from "./headers.ts"
+import { upload } from "./upload.ts"
 import { writeError } from "./write-error.ts"
 
 export interface ForwardOptions {
@@ -65,13 +66,13 @@ export function forward(
     return
   }
   if (wanted) {
-    request.pipe(upstream)
+    upload(request, upstream)
     return
   }
   upstream.on("continue", () => {
     wanted = true
     response.writeContinue()
-    request.pipe(upstream)
+    upload(request, upstream)
   })
   upstream.flushHeaders()
 }
