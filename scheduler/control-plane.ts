@@ -23,6 +23,8 @@ import { VolumeMover } from "./volumes/mover.ts"
 interface Stage {
   readonly loop: ControlLoop
   first: boolean
+  /** How many writes of the present cycle there were when its turn ended. */
+  seen: number
   /** The writes after the loop's last turn, in the cycle of that turn. */
   missed: ReadonlyArray<Applied>
 }
@@ -63,27 +65,31 @@ export class ControlPlane {
       new ConstraintEnforcer(),
       new Reaper(),
     ]
-    this.#stages = loops.map((loop) => ({ loop, first: true, missed: [] }))
+    this.#stages = loops.map((loop) => ({ loop, first: true, seen: 0, missed: [] }))
   }
 
   /** Runs the loops that have something to look at: writes they have not seen, a timer that is due, or the cluster for the first time. */
   *turn(now: Instant, tx: Transaction): Work<void> {
-    const ends: Array<number> = []
     for (const stage of this.#stages) {
-      const { loop, first } = stage
-      const changes = stage.missed.concat(tx.steps)
-      const wake = loop.nextWake()
-      if (first || changes.length > 0 || (wake !== undefined && wake <= now)) {
-        yield* loop.turn({ now, tx, first, changes: first ? [] : changes, random: this.#random })
+      const { loop, first, missed } = stage
+      const isDue = first || missed.length + tx.steps.length > 0 || (loop.nextWake() ?? Number.POSITIVE_INFINITY) <= now
+      if (isDue) {
+        yield* loop.turn({ now, tx, first, changes: first ? [] : [...missed, ...tx.steps], random: this.#random })
         stage.first = false
       }
-      ends.push(tx.steps.length)
+      stage.seen = tx.steps.length
     }
-    this.#stages.forEach((stage, i) => {
-      stage.missed = tx.steps.slice(ends[i])
-    })
-    this.#isPending = this.#stages.some((stage) => stage.missed.length > 0)
-    this.#nextWake = this.#stages.map(({ loop }) => loop.nextWake()).reduce(earliest, undefined)
+    this.#endTurn(tx.steps)
+  }
+
+  #endTurn(steps: ReadonlyArray<Applied>): void {
+    this.#isPending = false
+    this.#nextWake = undefined
+    for (const stage of this.#stages) {
+      stage.missed = steps.slice(stage.seen)
+      this.#isPending ||= stage.missed.length > 0
+      this.#nextWake = earliest(this.#nextWake, stage.loop.nextWake())
+    }
   }
 
   /** Whether a loop has not seen all that was written: another cycle is wanted once this one is committed. */

@@ -17,9 +17,12 @@ export function* each<A>(items: Iterable<A>, act: (item: A) => unknown): Work<vo
   }
 }
 
-const itemsPerYield = 16
+export const itemsPerYield = 16
 
-/** Like `each`, for actions that cost less than a yield, which passes through every generator up to the outermost. */
+/**
+ * Like `each`, for actions that cost less than a yield, which passes through every generator up to the outermost. It does
+ * not yield for a few items, so a loop around it must.
+ */
 export function* scan<A>(items: Iterable<A>, act: (item: A) => unknown): Work<void> {
   let count = 0
   for (const item of items) {
@@ -28,7 +31,6 @@ export function* scan<A>(items: Iterable<A>, act: (item: A) => unknown): Work<vo
     yield count
     count = 0
   }
-  if (count > 0) yield count
 }
 
 export function* collect<A>(items: Iterable<A>): Work<Array<A>> {

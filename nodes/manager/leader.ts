@@ -250,8 +250,8 @@ export class Leader {
       this.#isFirstCycle = false
     }
     const group = groupOf(raft.status())
-    const context = { tx, now: tx.wallTime, random, managers: membership.reachable(group) }
-    yield* this.#executeRequests(context)
+    if (this.#queue.length > 0)
+      yield* this.#executeRequests({ tx, now: tx.wallTime, random, managers: membership.reachable(group) })
     const requested = tx.steps.length
     yield* this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)

@@ -34,11 +34,10 @@ export class HomeRecorder implements ControlLoop {
     const isUpgrade = changes.some(
       ({ table, before, after }) => table === "clusters" && before?.StoreFormat !== after?.StoreFormat,
     )
-    for (const task of tasks) {
+    yield* scan(tasks, (task) => {
       // At other times, the volume of a task that has ended may have been removed since.
       if (hasStarted(task) && (isUpgrade || mayBeAlive(task)) && isUnrecorded(tx, task)) unrecorded.push(task)
-      yield
-    }
+    })
     for (const task of [...tasks.filter(({ Status }) => !isTerminal(Status.State)), ...unrecorded]) {
       for (const name of noteUser(tx, task)) names.add(name)
       yield

@@ -1,4 +1,4 @@
-import { each, scan, type Work } from "../../core/files/work.ts"
+import { each, itemsPerYield, scan, type Work } from "../../core/files/work.ts"
 import type { Service } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { Applied } from "../../core/store/change.ts"
@@ -26,10 +26,10 @@ export function* touchedTasks(turn: CycleInput): Work<ReadonlyArray<Task>> {
       yield
     }
   }
-  for (const { table, id, before, after } of changes) {
+  for (const [i, { table, id, before, after }] of changes.entries()) {
     if (table === "services" && after && before?.Spec !== after.Spec) yield* addAll(after)
     if (table === "tasks" && after && hasPlainVolume(specOf(tx, after))) ids.add(id)
-    yield
+    if ((i + 1) % itemsPerYield === 0) yield itemsPerYield
   }
   return Array.from(ids, (id) => tx.get("tasks", id)).filter((task) => task !== undefined)
 }

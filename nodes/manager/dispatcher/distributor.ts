@@ -1,4 +1,4 @@
-import { each, type Work } from "../../../core/files/work.ts"
+import { each, itemsPerYield, type Work } from "../../../core/files/work.ts"
 import { newId } from "../../../core/id.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { type Node, roleOf } from "../../../core/model/node.ts"
@@ -52,11 +52,11 @@ export class Distributor {
     const { sessions, now } = this.#options
     sessions.isCollecting = true
     yield* this.#announce(store)
-    for (const change of changes) {
+    for (const [i, change] of changes.entries()) {
       if (change.table === "tasks") this.#taskChanged(store, change)
       else if (change.table === "nodes") yield* this.#nodeChanged(change)
       else if (change.table === "clusters") yield* this.#clusterChanged(store, change)
-      yield
+      if ((i + 1) % itemsPerYield === 0) yield itemsPerYield
     }
     yield* this.#networks.changes(store, changes, sessions.all, (nodeId, networkId, news) => {
       sessions.get(nodeId)?.putNetwork(networkId, news)

@@ -1,4 +1,4 @@
-import { complete, each, type Work } from "../../../core/files/work.ts"
+import { complete, each, scan, type Work } from "../../../core/files/work.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { ingressNetwork } from "../../../scheduler/allocator/allocation.ts"
@@ -64,6 +64,7 @@ export class NetworkUpdates {
     notify: Notify,
   ): Work<void> {
     const changed = yield* changedRecords(store, changes)
+    if (changed.size === 0 && !changes.some(({ table }) => table === "nodes")) return
     const ofEverybody = new Set([ingressNetwork(store)?.ID, ...changes.flatMap(changedIngress)])
     const moves = yield* movesIn(store, changes)
     for (const [id, news] of changed) {
@@ -74,11 +75,11 @@ export class NetworkUpdates {
         yield* this.#ingressChanged(store, { id, news, wasIdle, changes }, [...sessions.keys()], notify)
         continue
       }
-      for (const { ID } of store.find("nodes", "network", id)) {
+      yield* scan(store.find("nodes", "network", id), ({ ID }) => {
         // A node that has just joined the network gets all its records below, and they include the news.
         if (!moves.get(ID)?.joined.includes(id)) notify(ID, id, news)
-        yield
-      }
+      })
+      yield
     }
     for (const [nodeId, { joined, left }] of moves) {
       for (const id of left) notify(nodeId, id, { leave: [id], drop: [], put: [] })

@@ -149,7 +149,7 @@ export class Session {
     now: Instant,
     content: Omit<AssignmentMessage, "type" | "session" | "sequence" | "networks">,
   ): AssignmentMessage {
-    const ofEach = [...this.#networks.values()].flatMap((changes) => joinShared(changes) ?? [])
+    const ofEach = Array.from(this.#networks.values(), joinShared).filter((changes) => changes !== undefined)
     const networks = combineNetworks(ofEach) ?? (content.complete ? noChanges : undefined)
     this.#networks.clear()
     const message: AssignmentMessage = {

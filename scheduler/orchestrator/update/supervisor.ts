@@ -1,4 +1,4 @@
-import type { Work } from "../../../core/files/work.ts"
+import { itemsPerYield, type Work } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { Node } from "../../../core/model/node.ts"
@@ -46,10 +46,10 @@ export class UpdateSupervisor implements ControlLoop {
       }
     }
     const due = new Set<string>(this.#timers.due(turn.now))
-    for (const change of turn.changes) {
+    for (const [i, change] of turn.changes.entries()) {
       const failure = this.#note(turn, change, services, due)
       if (failure) yield* failure
-      else yield
+      if ((i + 1) % itemsPerYield === 0) yield itemsPerYield
     }
     for (const id of services) {
       yield
