@@ -2,6 +2,7 @@ import type { ErrorObject } from "ajv"
 import { closestMatch } from "../core/edit-distance.ts"
 import { type Document, Float, locationAt, type Node, type Path, positionOf, Timestamp } from "./document.ts"
 import type { ComposeError, Position } from "./errors.ts"
+import { service } from "./keys/service.ts"
 import { violations } from "./schema/assertions.ts"
 import { descend } from "./schema/navigate.ts"
 import type { Schema } from "./schema/shapes.ts"
@@ -95,6 +96,11 @@ const findingOf = (document: Document, problem: Problem, format: Format): Findin
   const pointed: Path =
     typeof extra === "string" ? [...path, extra] : typeof repeat === "number" ? [...path, repeat] : path
   const suggestion = typeof extra === "string" ? nearest(extra, knownKeys(problem.schema)) : undefined
+  const isSpecKey =
+    path.length === 2 && path[0] === "services" && Object.hasOwn(service.attributes.inner ?? {}, `${extra}`)
+  const hint = isSpecKey
+    ? `${extra} is a key of the Compose Specification: use --compat spec`
+    : `did you mean ${suggestion}?`
   const field = path.length === 0 ? "(root)" : path.join(".")
   return {
     error: {
@@ -102,7 +108,7 @@ const findingOf = (document: Document, problem: Problem, format: Format): Findin
       message: format === "spec" ? specText(problem) : swarmText(problem),
       path: pointed,
       location: locationAt(document, positionOf(document.root, pointed)),
-      ...(suggestion === undefined ? {} : { hint: `did you mean ${suggestion}?` }),
+      ...(suggestion === undefined ? {} : { hint }),
     },
     parts: field.split(".").length,
     isType: problem.keyword === "type",

@@ -11,7 +11,7 @@ export const ambiguousHost = faultRule(
     id: "ambiguous-host",
     severity: "cannot-work",
     page: {
-      title: "A host name can lead to several services",
+      title: "A host name can resolve to several services",
       scenario:
         "A service has its short name on all its networks. If two stacks put a `db` on one shared network, connections go to either.",
       remedy: "Keep the service off the shared network, and call it by a unique name or alias.",

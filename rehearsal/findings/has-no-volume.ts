@@ -9,7 +9,7 @@ export const hasNoVolume: Rule<string> = {
   page: {
     title: "Data is kept in the container",
     scenario:
-      "No named volume is mounted where the image keeps its data. In a swarm every new task starts empty; on one host, `compose down` discards the data. For a store whose folder is unknown, this is a note.",
+      "No named volume is mounted where the image keeps its data. In a swarm every new task starts empty; on one host, `compose down` discards the data. For an anonymous volume, or a store whose folder is unknown, this is a note.",
     remedy:
       "Copy the data out of the container, then mount a volume at that path. For disposable data, list the service under `stateless`.",
     example: "services: { app: { image: mongo:7 } }",

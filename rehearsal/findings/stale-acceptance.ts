@@ -4,7 +4,7 @@ export const staleAcceptance: Rule<{ readonly finding: string; readonly until?: 
   id: "stale-acceptance",
   severity: "hardening",
   page: {
-    title: "An accepted finding has expired or is gone",
+    title: "An accepted finding has expired or no longer occurs",
     scenario:
       "An entry under `accept` is past its `until`, or names a finding that the service no longer has. It would hide that finding if it came back.",
     remedy: "Remove the entry, or give it a new date.",

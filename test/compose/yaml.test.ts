@@ -57,6 +57,7 @@ describe("a mistake is explained:", () => {
     ["services:\n  web:\n    deploy: {replica: 3}\n", "did you mean replicas?"],
     ["services:\n  web:\n    enviroment: [A=1]\n", "did you mean environment?"],
     ["services:\n  web:\n    container-name: x\n", "did you mean container_name?"],
+    ["services:\n  web:\n    pre_start: []\n", "pre_start is a key of the Compose Specification: use --compat spec"],
     ["services:\n  web:\n    privileged: no\n", "no is a string, as in YAML 1.2: write true or false"],
     ["services:\n  web:\n    environment:\n      A: true\n", 'quote it: "true"'],
     ["services:\n\tweb: {}\n", "indent YAML with spaces only"],

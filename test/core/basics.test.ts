@@ -63,6 +63,11 @@ describe("instants", () => {
     expect(toRfc3339(Date.parse("2026-01-02T03:04:00.000Z"))).toBe("2026-01-02T03:04:00Z")
   })
 
+  it("are written like JavaScript's dates, also before 1970 and with fractions of a millisecond", () => {
+    const expected = (at: number) => new Date(at).toISOString().replace(/\.?0*Z$/, "Z")
+    fc.assert(fc.property(fc.double({ min: -4e12, max: 4e12, noNaN: true }), (at) => toRfc3339(at) === expected(at)))
+  })
+
   it("come back from their text", () => {
     fc.assert(fc.property(fc.integer({ min: 0, max: 4e12 }), (at) => fromRfc3339(toRfc3339(at)) === at))
   })

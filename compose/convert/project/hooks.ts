@@ -79,7 +79,9 @@ export function withInitJobs(
   if (all.slice(0, once.length).some(({ per_replica }) => per_replica))
     keys.note("runs its pre_start steps with per_replica after the others, not in the order of the file")
   const hasOwnFiles = spec.TaskTemplate.ContainerSpec?.Mounts?.some(({ Source, ReadOnly }) => Source && !ReadOnly)
-  if (hasOwnFiles && keys.candidates.all.length > 1)
+  // The job and the service both run at the home of their volumes.
+  const hasHome = /^(follow|stay)$/.test(spec.Labels?.["drydock.volume"] ?? "")
+  if (hasOwnFiles && !hasHome && keys.candidates.all.length > 1)
     keys.note("runs pre_start on one node, and each node has its own volumes. To prepare them, set per_replica: true")
   const after = (index: number) =>
     index < 0 ? [] : [{ Service: nameOf(index), Condition: "service_completed_successfully" } as const]

@@ -100,7 +100,10 @@ export function stateOf(reader: Reader, task: Task): Statement {
     return { ...end, ...(cause === undefined ? { Level: "info" } : causePart(reader, task, cause)) }
   }
   if (node && node.Status.State !== "ready") {
-    const Because = node.Status.Message ?? `the node is ${node.Status.State}`
+    const { State: state, Message } = node.Status
+    // Docker's message for this case does not fit into a sentence.
+    const isAwaited = Message?.includes("leadership change")
+    const Because = isAwaited ? "the node has not connected to the new leader yet" : (Message ?? `the node is ${state}`)
     return { What: `the state of ${name}${on} is unknown`, Because, Level: "warning" }
   }
   if (Err) return { What: `${name} is ${State}: ${Err}`, Level: "warning" }

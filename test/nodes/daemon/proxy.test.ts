@@ -1,8 +1,10 @@
+import { createHash, randomBytes } from "node:crypto"
 import { once } from "node:events"
 import { request as ask } from "node:http"
 import { connect, type NetConnectOpts } from "node:net"
 import { text } from "node:stream/consumers"
 import { pipeline } from "node:stream/promises"
+import { setImmediate } from "node:timers/promises"
 import { afterEach, describe, expect, it } from "vitest"
 import { randomRuns } from "../../support/runs.ts"
 import { type EngineScript, type Proxied, proxied, Wire } from "./proxied.ts"
@@ -64,6 +66,19 @@ describe("what is passed on to the engine", () => {
     asked.end("two")
     await once(answer, "end")
     expect(pieces.join("")).toBe("<one><two>.")
+  })
+
+  it("delivers every byte of a large upload to an engine that reads slowly", async () => {
+    const { socketPath } = await start({
+      request: async (request, response) => {
+        const hash = createHash("sha256")
+        for await (const chunk of request) await setImmediate(hash.update(chunk))
+        response.end(hash.digest("hex"))
+      },
+    })
+    const body = randomBytes(16 * 1024 * 1024)
+    const [answer] = await once(ask({ socketPath, method: "PUT", path: "/containers/c/archive" }).end(body), "response")
+    expect(await text(answer)).toBe(createHash("sha256").update(body).digest("hex"))
   })
 
   it("shows status and headers as soon as the engine has sent them, long before the body", async () => {

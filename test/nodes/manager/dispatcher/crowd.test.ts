@@ -1,7 +1,10 @@
 import { expect, it } from "vitest"
+import { complete } from "../../../../core/files/work.ts"
 import { seconds } from "../../../../core/instant.ts"
 import { Random } from "../../../../core/random.ts"
 import { Liveness } from "../../../../nodes/manager/dispatcher/liveness.ts"
+import { Bench, register, worker } from "./bench.ts"
+import { distribute } from "./distribute.ts"
 
 /** A new leader's nodes register one after the other, all but the last. Returns when each was declared down. */
 function registerSlowly(count: number, interval_ms: number): ReadonlyMap<string, number> {
@@ -28,4 +31,19 @@ it("nodes that queue at a new leader are not down, and a missing one is soon aft
 
 it("in a small swarm nobody queues, so a missing node is down in time", () => {
   expect(registerSlowly(30, 1_000).get("n29")).toBeLessThanOrEqual(seconds(14))
+})
+
+it("registrations are written one by one, and one that is repeated in between starts a single session", () => {
+  const bench = new Bench()
+  const peers = [worker, { id: "m1", role: "manager" } as const]
+  for (const peer of peers) bench.say(register("a1"), peer)
+  const tx = bench.store.begin(bench.now)
+  const writing = bench.dispatcher.write(tx, bench.now)
+  writing.next()
+  expect(tx.steps.map(({ id }) => id)).toEqual(["w1"])
+  for (const peer of peers) bench.say(register("a1"), peer)
+  complete(writing)
+  const first = distribute(bench.dispatcher, bench.now, bench.store.apply(tx.changeSet(), 9), bench.store)
+  const sessions = [...first, ...bench.cycle()].filter(({ message }) => message.type === "session")
+  expect(sessions.map(({ to }) => to)).toEqual(["w1", "m1"])
 })
