@@ -1,4 +1,5 @@
 import { file, folder } from "../../../core/files/entry.ts"
+import type { Node } from "../../../core/model/node.ts"
 import type { VolumeRecord } from "../../../core/model/volume.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import type { Host } from "../../cluster/host.ts"
@@ -74,6 +75,7 @@ export class Ledger {
 
   #followHomes({ changes, after: store }: CommittedEntry): string | undefined {
     for (const { table, id: name, before, after } of changes) {
+      if (table === "nodes" && before?.Description.Hostname === "" && after) this.#nameHome(store, after)
       if (table !== "volumes") continue
       if ((after?.Move?.Failures ?? 0) > (before?.Move?.Failures ?? 0)) this.failedAttempts++
       if (before?.Home === after?.Home) continue
@@ -94,6 +96,16 @@ export class Ledger {
       for (const task of account.tasks) account.stale.add(task)
     }
     return undefined
+  }
+
+  /** A user may make a node the home before it has registered, and so before its host is known. */
+  #nameHome(store: ClusterStore, { ID, Description: { Hostname } }: Node): void {
+    for (const { ID: name, Home } of store.find("volumes", "node", ID)) {
+      const account = this.#account(name)
+      if (Home !== ID || account.home !== "") continue
+      account.home = Hostname
+      account.last = this.#held(name, Hostname).content
+    }
   }
 
   #checkAssignments({ changes, after: store }: CommittedEntry): string | undefined {
