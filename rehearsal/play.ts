@@ -8,10 +8,11 @@ import { isWhole, type ScenarioOutcome } from "./outcome.ts"
 import type { RehearsalOptions } from "./rehearsal.ts"
 import type { Scenario } from "./scenario.ts"
 import { type DescribedStack, profilesOf, type RehearsedStack } from "./stack/profile.ts"
+import { openPortsOf } from "./stack/stand-ins.ts"
 import type { Target } from "./stack/target.ts"
 import { hostsOf } from "./wiring.ts"
 
-export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "record" | "running" | "as"> {
+export interface RehearseOptions extends Omit<RehearsalOptions, "stack" | "record" | "running" | "as" | "ports"> {
   readonly stack: RehearsedStack
   /** What will run it, if the user or the file says so. */
   readonly as?: Target | undefined
@@ -44,6 +45,7 @@ export const runOptions = (
   stack: stack.specs,
   others,
   images,
+  ports: openPortsOf(profilesOf(stack, images)),
   as: as === "compose" ? undefined : as,
   previous: previous?.specs,
 })

@@ -15,7 +15,7 @@ import { perform, type Stage } from "./perform.ts"
 import type { TrafficChange } from "./requests.ts"
 import { prepareNodes, type RehearsedNode, worldOf } from "./shape.ts"
 import { isJob } from "./stack/profile.ts"
-import { behavioursOf, withStandIns } from "./stack/stand-ins.ts"
+import { behavioursOf, type OpenPorts, withStandIns } from "./stack/stand-ins.ts"
 
 /** Docker's managers expect a node that a new leader has not heard of for 30 s, and a tie costs another election. */
 const swarmTimeout: Millis = seconds(75)
@@ -27,6 +27,7 @@ export interface RehearsalOptions {
   /** Other services on the cluster. */
   readonly others?: StackSpecs | undefined
   readonly images?: ReadonlyArray<ImageBehaviour>
+  readonly ports?: OpenPorts | undefined
   /** What is deployed first, instead of the stack. */
   readonly running?: StackSpecs | undefined
   /** Whose behaviour the cluster has. Default: Drydock's. */
@@ -55,6 +56,7 @@ export class Rehearsal implements Stage {
   /** The actions so far, with their times. Some of them affect requests. */
   readonly changes: Array<TrafficChange> = []
   readonly #stack: StackSpecs
+  readonly #ports: OpenPorts | undefined
   /** Undefined unless the rehearsal is recorded. */
   readonly #session: LiveSession | undefined
   readonly #recorded: Array<string> = []
@@ -64,9 +66,10 @@ export class Rehearsal implements Stage {
   readonly #undecided: Millis
   readonly #restartDelay: Millis
 
-  constructor({ seed, nodes, stack, running = stack, others, images = [], as, record }: RehearsalOptions) {
+  constructor({ seed, nodes, stack, running = stack, others, images = [], ports, as, record }: RehearsalOptions) {
     this.as = as
     this.#stack = stack
+    this.#ports = ports
     this.nodes = nodes
     this.images = images
     this.specs = new Map(stack.services.map((spec) => [spec.Name, spec]))
@@ -111,7 +114,8 @@ export class Rehearsal implements Stage {
   deploy(part: StackSpecs): void {
     const names = [...this.specs.keys()].map((name) => this.shortName(name))
     const services = this.as === "swarm" ? part.services.map(asOnSwarm) : part.services
-    deploySpecs(withStandIns({ ...part, services }, this.images, [], names), this.cluster.request.bind(this.cluster))
+    const simulated = withStandIns({ ...part, services }, this.images, { names, ports: this.#ports })
+    deploySpecs(simulated, this.cluster.request.bind(this.cluster))
   }
 
   get now(): Instant {

@@ -7,6 +7,7 @@ import { playAll, playProject, type RehearseOptions, runOptions, subjectsOf } fr
 import { allScenarios, deployment, powerCut, type Scenario, start, tightUpdates } from "./scenario.ts"
 import { locatorOf } from "./stack/locate.ts"
 import { profilesOf, type ServiceProfile } from "./stack/profile.ts"
+import { usedPortsOf } from "./stack/used-ports.ts"
 import { type Mended, testProposals } from "./test-proposals.ts"
 import { hostsOf } from "./wiring.ts"
 import { listed } from "./words.ts"
@@ -97,6 +98,9 @@ function unexamined(
     const names = profiles.filter(is).map(({ name }) => name)
     return names.length === 0 ? [] : [words(listed(names, "and"))]
   }
+  const addressed = new Set(
+    Object.values(started?.links ?? {}).flatMap(({ addresses }) => addresses.flatMap(({ services }) => services)),
+  )
   return [
     "the contents of images and hosts, and of config files except for addresses",
     ...some(
@@ -104,8 +108,14 @@ function unexamined(
       (names) => `jobs (${names})`,
     ),
     ...some(
-      ({ name, source }) => source.addresses.some(({ isSure }) => isSure) && !Object.hasOwn(started?.links ?? {}, name),
+      (one) =>
+        (usedPortsOf(one).length > 0 || one.source.addresses.some(({ isSure }) => isSure)) &&
+        !Object.hasOwn(started?.links ?? {}, one.name),
       (names) => `the connections of ${names} (no container was running)`,
+    ),
+    ...some(
+      (one) => one.listener.ports === undefined && (usedPortsOf(one).length > 0 || addressed.has(one.name)),
+      (names) => `the ports of ${names} (unknown image or settings)`,
     ),
     ...some(
       ({ mode, isCalled }) => mode !== "job" && !isCalled,

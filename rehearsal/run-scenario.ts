@@ -1,19 +1,19 @@
 import { descope, type StackSpecs } from "../compose/index.ts"
 import type { Instant } from "../core/instant.ts"
 import { isToRun, type Service } from "../core/model/index.ts"
-import { serviceIdLabel } from "../nodes/agent/container-request.ts"
 import { boundClaims } from "../scheduler/volumes/claims.ts"
 import { surroundingsOf } from "./batch.ts"
 import { footprintOf, guestsOf, isUntouched } from "./footprint.ts"
 import type { ScenarioOutcome } from "./outcome.ts"
 import { goneFor, isWhole, measure, noQuorum, type ServiceOutcome, unharmed } from "./outcome.ts"
+import { probeLinks } from "./probe-links.ts"
 import { Rehearsal, type RehearsalOptions } from "./rehearsal.ts"
 import { deployInParts } from "./run-deployment.ts"
 import { isBadRelease, type Scenario } from "./scenario.ts"
 import { satisfyConstraints } from "./shape.ts"
 import { isJob } from "./stack/profile.ts"
 import { boundData, writableMounts } from "./stack/storage.ts"
-import { followLinks, type Hosts, type Links } from "./wiring.ts"
+import type { Hosts } from "./wiring.ts"
 
 /** All that scenarios need: plain data, which another thread can be given. */
 export interface ScenarioRun extends RehearsalOptions {
@@ -43,7 +43,6 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
     const isStart = next?.steps.length === 0
     if (isStart) rehearsal.mark()
     rehearsal.settle(isStart)
-    const links = isStart && hosts && linksOf(rehearsal, hosts)
     const first = footprintOf(rehearsal)
     const isAloof = aloofIn({ ...options, nodes })
     const placed = servicesByNode(rehearsal)
@@ -61,7 +60,7 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
         ...outcome,
         services,
         placed,
-        ...(next.kind === "start" && { leader: first.leader, ...(links && { links }) }),
+        ...(next.kind === "start" && { leader: first.leader, ...(hosts && { links: probeLinks(rehearsal, hosts) }) }),
       })
       const now = isRestored ? footprintOf(rehearsal) : undefined
       next =
@@ -73,16 +72,11 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
   return scenarios.flatMap((scenario) => outcomes.get(scenario) ?? [])
 }
 
-function linksOf(rehearsal: Rehearsal, hosts: Hosts): Links {
-  const { world } = rehearsal.cluster
-  const nameOf = (id = ""): string => world.bestStore()?.get("services", id)?.Spec.Name ?? ""
-  return followLinks(world, hosts, ({ Request }) => rehearsal.shortName(nameOf(Request.labels[serviceIdLabel])))
-}
-
 function runDeployment(options: RehearsalOptions, previous: StackSpecs, scenario: Scenario): ScenarioOutcome {
   // A cluster that is not a copy must also have the labels that the old version asks for.
   const { nodes } = options.others ? options : satisfyConstraints(options.nodes, previous)
-  const rehearsal = new Rehearsal({ ...options, nodes, running: previous })
+  // The ports are those of the new version. Its start has checked them.
+  const rehearsal = new Rehearsal({ ...options, nodes, running: previous, ports: undefined })
   const { cluster, monitor } = rehearsal
   rehearsal.settle(false)
   rehearsal.mark()

@@ -1,31 +1,46 @@
-// Resolves host names from inside the simulated containers, and connects to the addresses.
+// Resolves host names from inside the simulated containers, and connects to their ports.
 
 import { hostnameOf, type SimulatedContainer } from "../machine/engine/container.ts"
 import type { World } from "../sim/cluster/world.ts"
 import type { ServiceProfile } from "./stack/profile.ts"
 import { routedBy } from "./stack/traefik.ts"
+import { usedPortsOf } from "./stack/used-ports.ts"
 
-/** What a host name leads to, for one service. It does not repeat the name, which may come from a secret file. */
+interface Destination {
+  /** Left out: the container itself. */
+  readonly host?: string
+  readonly port?: number | undefined
+}
+
+/** What a destination leads to, for one service. It does not repeat the name, which may come from a secret file. */
 export interface Link {
   readonly resolves: boolean
   /** It is the container's own hostname, which needs no DNS. */
   readonly isOwnName: boolean
-  /** The services that accepted a connection at its addresses. */
+  /** The services at its addresses. */
   readonly services: ReadonlyArray<string>
+  /** They are ready, and refuse a connection to the port. */
+  readonly isRefused: boolean
 }
 
-/** By service, the host names to try. */
-export type Hosts = ReadonlyMap<string, ReadonlyArray<string>>
+/** A service's addresses, its own ports that others use, and the services that it has routes to. */
+type Wires<A> = Readonly<Record<"addresses" | "ports" | "routes", ReadonlyArray<A>>>
 
-/** By service, a link for each of its host names. A service without a running container has none. */
-export type Links = Readonly<Record<string, ReadonlyArray<Link>>>
+/** By service, the connections to try. */
+export type Hosts = ReadonlyMap<string, Wires<Destination>>
 
-/** The host names that each service uses: those of its addresses, then those of the services that it has routes to. */
+/** By service, a link for each destination. A service without a running container has none. */
+export type Links = Readonly<Record<string, Wires<Link>>>
+
 export const hostsOf = (profiles: ReadonlyArray<ServiceProfile>): Hosts =>
   new Map(
     profiles.map((one) => [
       one.name,
-      [...one.source.addresses.map(({ host }) => host), ...routedBy(one, profiles).map(({ name }) => name)],
+      {
+        addresses: one.source.addresses.map(({ host, port }) => ({ host, port })),
+        ports: usedPortsOf(one).map(({ port }) => ({ port })),
+        routes: routedBy(one, profiles).map(({ name }) => ({ host: name })),
+      },
     ]),
   )
 
@@ -35,25 +50,34 @@ export function followLinks(world: World, hosts: Hosts, serviceOf: (container: S
   )
   const owners = new Map(running.map(({ container }) => [container.Name, serviceOf(container)]))
   const callers = new Map(running.map((one) => [serviceOf(one.container), one]))
-  const links = [...hosts].flatMap(([service, names]) => {
+  const starting = running.flatMap(({ engine, container }) =>
+    engine.works(world.now, container.Id) ? [] : serviceOf(container),
+  )
+  const links = [...hosts].flatMap(([service, { addresses, ports, routes }]) => {
     const { engine, container } = callers.get(service) ?? {}
-    const network = container && names.length > 0 ? engine?.servers.sandbox(container) : undefined
+    const network = container && engine?.servers.sandbox(container)
     if (container === undefined || network === undefined) return []
-    const follow = (host: string): Link => {
-      const found = network.resolve(host)
+    const follow = ({ host, port }: Destination): Link => {
+      const found = host === undefined ? ["127.0.0.1"] : network.resolve(host)
       // Any of the container's networks may answer first, so ask each of them too.
-      const others = (container.Request.networks ?? []).flatMap(({ name }) => network.resolve(`${host}.${name}`) ?? [])
-      const services = [...new Set([...(found ?? []), ...others])].flatMap((address) => {
+      const networks = host === undefined ? [] : (container.Request.networks ?? [])
+      const others = networks.flatMap(({ name }) => network.resolve(`${host}.${name}`) ?? [])
+      const reached = [...new Set([...(found ?? []), ...others])].flatMap((address) => {
         const connection = network.connect(address)
-        return (connection.state === "open" && owners.get(connection.server?.name ?? "")) || []
+        const owner = connection.state === "open" ? owners.get(connection.server?.name ?? "") : undefined
+        return owner === undefined ? [] : { address, owner }
       })
+      const refuses = ({ address, owner }: (typeof reached)[number]): boolean =>
+        !starting.includes(owner) && network.connect(address, port).state === "refused"
       return {
         resolves: found !== undefined,
         isOwnName: host === hostnameOf(container),
-        services: [...new Set(services)],
+        services: [...new Set(reached.map(({ owner }) => owner))],
+        isRefused: reached.length > 0 && reached.every(refuses),
       }
     }
-    return [[service, names.map(follow)] as const]
+    const own = { addresses: addresses.map(follow), ports: ports.map(follow), routes: routes.map(follow) }
+    return [[service, own] as const]
   })
   return Object.fromEntries(links)
 }

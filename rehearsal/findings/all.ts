@@ -11,6 +11,7 @@ import { failsInUpdates } from "./fails-in-updates.ts"
 import { floatingVersion } from "./floating-version.ts"
 import { hasNoVolume } from "./has-no-volume.ts"
 import { jobRepeats } from "./job-repeats.ts"
+import { listensOnLoopback } from "./listens-on-loopback.ts"
 import { losesVolume } from "./loses-volume.ts"
 import { misplacedLabels } from "./misplaced-labels.ts"
 import { callsLocalhost, noCommonNetwork, unknownHost } from "./names.ts"
@@ -30,7 +31,7 @@ import { staleAcceptance } from "./stale-acceptance.ts"
 import { drydockOnly, exposedPort, ignoredDocument, ignoredKey, noQuorumRule, unboundedLogs } from "./target.ts"
 import { tooLittleMemory } from "./too-little-memory.ts"
 import { updateHangs } from "./update-hangs.ts"
-import { listensOnLoopback, wrongPort } from "./wrong-port.ts"
+import { wrongPort } from "./wrong-port.ts"
 
 /** By severity. Within one, reports have them in this order. */
 export const rules: ReadonlyArray<Rule> = [

@@ -3,7 +3,7 @@ import { type Address, withoutTasks } from "../stack/addresses.ts"
 import { hostNamesOf } from "../stack/calls.ts"
 import { variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
-import type { Link } from "../wiring.ts"
+import type { Link, Links } from "../wiring.ts"
 import { type Draft, replacement, type Subject } from "./rule.ts"
 
 export interface Followed extends Address {
@@ -14,9 +14,9 @@ export interface Followed extends Address {
   readonly sharedWith: ReadonlyArray<ServiceProfile>
 }
 
-/** In the order of `hostsOf`. Empty if the service had no running container. */
-export const linksOf = ({ outcomes: [started] }: Subject, { name }: ServiceProfile): ReadonlyArray<Link> =>
-  (started?.links && Object.hasOwn(started.links, name) && started.links[name]) || []
+/** In the order of `hostsOf`. Undefined if the service had no running container. */
+export const linksOf = ({ outcomes: [started] }: Subject, { name }: ServiceProfile): Links[string] | undefined =>
+  started?.links && Object.hasOwn(started.links, name) ? started.links[name] : undefined
 
 export function followed(subject: Subject): ReadonlyArray<Followed> {
   const { service, stack, file, as } = subject
@@ -27,7 +27,7 @@ export function followed(subject: Subject): ReadonlyArray<Followed> {
   ]
   const extraHosts = (service.container.Hosts ?? []).flatMap((line) => line.split(/\s+/))
   return service.source.addresses.flatMap((address, i) => {
-    const link = links[i]
+    const link = links?.addresses[i]
     if (link === undefined || extraHosts.includes(address.host)) return []
     const target =
       stack.find(({ name }) => link.services.includes(name)) ??

@@ -97,7 +97,7 @@ function networkError(subject: Subject, proxies: ReadonlyArray<ServiceProfile>, 
   const own = networksOf(service.spec)
   const isScoped = (network: string): boolean => descope(file.specs.namespace, network) !== network
   const links = proxies.flatMap(
-    (proxy) => linksOf(subject, proxy)[proxy.source.addresses.length + routedBy(proxy, stack).indexOf(service)] ?? [],
+    (proxy) => linksOf(subject, proxy)?.routes[routedBy(proxy, stack).indexOf(service)] ?? [],
   )
   const reachable = own.filter((network) =>
     proxies.length > 0 ? proxies.some(({ spec }) => networksOf(spec).includes(network)) : !isScoped(network),

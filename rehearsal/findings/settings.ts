@@ -2,8 +2,7 @@
 import { variablesOf } from "../../compose/index.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { checkOf, commandOf, programsIn, settingsOf, tagOf, variableOf } from "../stack/known-images.ts"
-import type { ServiceProfile } from "../stack/profile.ts"
-import { usedBy } from "./links.ts"
+import { loginFaults } from "./login.ts"
 import { fault, faultRule, replacement, them } from "./rule.ts"
 
 const operator = /^(&&|\|\||\||;|>>?)$/
@@ -228,48 +227,9 @@ export const wrongValue = faultRule(
           },
         )
     }
-    for (const { login, target, key, where } of usedBy(subject)) {
-      const setting = (end: string): string | undefined =>
-        target && variableOf(target.container, `${target.known.login}_${end}`)
-      const password =
-        login?.user === setting("USER")
-          ? setting("PASSWORD")
-          : login?.user === "root"
-            ? setting("ROOT_PASSWORD")
-            : undefined
-      if (
-        login &&
-        password &&
-        password !== login.password &&
-        !/unset-|^\/run\/|["'$]/m.test(`${password}\n${login.password}`)
-      )
-        yield fault(
-          key,
-          `${them} cannot log in to ${target?.name}: the two are given different passwords for one user`,
-          `compare the password for ${where} with that of ${target?.name}`,
-        )
-      if (login && target && !mayCreateUser(target, login.user))
-        yield fault(
-          key,
-          `${them} cannot log in to ${target.name}, which does not create the user for ${where}`,
-          undefined,
-          {
-            condition: "unless you have created that user yourself",
-          },
-        )
-    }
+    yield* loginFaults(subject)
   },
 )
-
-/** False only if the image's rules for its first start are known, and it has no scripts or unknown variables. */
-function mayCreateUser({ container, known, source }: ServiceProfile, user: string): boolean {
-  const { Mounts = [], Configs = [], Secrets = [] } = container
-  const own = variableOf(container, `${known.login}_USER`)
-  const isScripted = Configs.length + Secrets.length > 0 || Mounts.some(({ Target }) => Target?.includes("initdb"))
-  if (!known.login || isScripted || source.hasUnknownEnv || /_USER_FILE=|MARIADB_USER=/.test(settingsOf(container)))
-    return true
-  return [own, known.superuser].includes(user) || own === "" || /unset-|^\/run\/|["'$]/m.test(`${own}\n${user}`)
-}
 
 export const unwritableFolder = faultRule(
   {

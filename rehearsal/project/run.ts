@@ -7,7 +7,7 @@ import type { ImageBehaviour } from "../../machine/engine/image-behaviour.ts"
 import { isWhole, type Moment, measure, type ScenarioOutcome, unharmed } from "../outcome.ts"
 import { deployment, hostCrash, hostReboot, type Scenario, start } from "../scenario.ts"
 import { type DescribedStack, profilesOf, type ServiceProfile } from "../stack/profile.ts"
-import { behavioursOf, withStandIns } from "../stack/stand-ins.ts"
+import { behavioursOf, openPortsOf, withStandIns } from "../stack/stand-ins.ts"
 import { followLinks, hostsOf } from "../wiring.ts"
 import { SimulatedHost, serviceOf } from "./simulated-host.ts"
 import { simulatedProject } from "./stand-ins.ts"
@@ -90,7 +90,7 @@ export async function runProject(options: ProjectRun, project: Project): Promise
 function simulate(project: Project, stack: DescribedStack, images: ReadonlyArray<ImageBehaviour>): Project {
   const profiles = profilesOf(stack, images)
   const jobs = profiles.flatMap(({ spec, mode }) => (mode === "job" ? spec.Name : []))
-  const { services, namespace } = withStandIns(stack.specs, images, jobs)
+  const { services, namespace } = withStandIns(stack.specs, images, { jobs, ports: openPortsOf(profiles) })
   const containers = services.map(
     ({ Name, TaskTemplate }) => [descope(namespace, Name), TaskTemplate.ContainerSpec ?? {}] as const,
   )

@@ -3,6 +3,7 @@ import { mapServices } from "../../compose/engine/project.ts"
 import type { Project } from "../../compose/index.ts"
 import type { Service } from "../../compose/spec/types.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { standInPortsLabel } from "../../machine/engine/container-servers.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 
 /** The keys that decide when a container runs and whom it reaches. The others need the user's host or images. */
@@ -27,7 +28,7 @@ export function simulatedProject(
   standIns: ReadonlyMap<string, ContainerSpec>,
 ): Project {
   const { services } = mapServices(project, (service, key): Service => {
-    const { Image = "", Command, Args, Healthcheck } = standIns.get(key) ?? {}
+    const { Image = "", Command, Args, Healthcheck, Labels = {} } = standIns.get(key) ?? {}
     const { deploy: { replicas, restart_policy } = {}, healthcheck, network_mode: mode, networks } = service
     const isAwaited = profiles.some(({ source }) => source.waitsFor.get(key) === "service_healthy")
     const mayHaveCheck = profiles.some(({ name, mayHaveHealthcheck }) => name === key && mayHaveHealthcheck)
@@ -37,7 +38,10 @@ export function simulatedProject(
       image: Image,
       environment: passwords,
       // So that `up` recreates the container if any key has changed.
-      labels: new Map([["drydock.rehearsal", hashOf(service)]]),
+      labels: new Map([
+        ["drydock.rehearsal", hashOf(service)],
+        [standInPortsLabel, Labels[standInPortsLabel] ?? "*"],
+      ]),
       deploy: { ...(replicas !== undefined && { replicas }), ...(restart_policy && { restart_policy }) },
       ...(Command && { entrypoint: Command }),
       ...(Args && { command: Args }),

@@ -16,6 +16,8 @@ export interface Address {
   readonly isStore?: boolean
   /** The variable that has the port, if that is another one. */
   readonly portKey?: string
+  /** The database that it opens. */
+  readonly database?: string | undefined
   /** Never shown. */
   readonly login?: { readonly user: string; readonly password: string }
 }
@@ -28,6 +30,17 @@ export interface ContainerFile {
 }
 
 const storeScheme = /^(jdbc:|postgres|mysql|mariadb|mongodb|rediss?$|amqps?$|nats$|mssql|sqlserver|memcached)/i
+/** The port that clients use if a URL has none. */
+const defaultPorts: ReadonlyArray<readonly [scheme: RegExp, port: number]> = [
+  [/^http$/, 80],
+  [/^(jdbc:)?postgres/, 5432],
+  [/^(jdbc:)?(mysql|mariadb)/, 3306],
+  [/^mongodb$/, 27017],
+  [/^redis$/, 6379],
+  [/^amqp$/, 5672],
+]
+const defaultPort = (scheme = ""): number | undefined => defaultPorts.find(([name]) => name.test(scheme))?.[1]
+
 const webScheme = /^(https?|wss?|tcp|grpcs?|smtps?|ldaps?)$/i
 const storeVariable =
   /(^|[_.])(DB|DATABASE|DATASOURCE|PG|POSTGRES(QL|DB)?|MYSQL|MARIADB|MONGO(DB)?|REDIS|AMQP|RABBIT(MQ)?|BROKER|KAFKA|ELASTIC(SEARCH)?|MEMCACHED?)\w*?(HOST(NAME|S)?|UR[LI]|DSN|ADDR(ESS)?|SERVERS?|BROKERS)$|^ConnectionStrings__/i
@@ -104,7 +117,8 @@ function addressesInVariable(pair: string, spec: ContainerSpec, names: ReadonlyS
   return addressesIn(value, names, isHost).map((found) => {
     const isBare = found.port === undefined && found.scheme === undefined
     const other = isBare ? (/\bport=(\d+)/i.exec(value)?.[1] ?? sibling("PORT", "PORT_NUMBER")) : undefined
-    const usual = found.scheme === "http" && sibling("PORT") === undefined ? 80 : undefined
+    const isMoved = sibling("PORT") ?? variableOf(spec, "PGPORT") ?? /[?&;]port=/i.exec(value)
+    const usual = isMoved ? undefined : defaultPort(found.scheme)
     return {
       ...found,
       port: found.port ?? (Number(other) || usual),
@@ -113,6 +127,9 @@ function addressesInVariable(pair: string, spec: ContainerSpec, names: ReadonlyS
       isSure: found.isSure && !ownVariable.test(name) && !browserVariable.test(name),
       isStore: isStore || storeScheme.test(found.scheme ?? ""),
       ...(other && !value.includes("=") && { portKey: `environment.${prefix}PORT` }),
+      database: isBare
+        ? sibling("NAME", "DATABASE", "DB")
+        : /^[\w+:]+:\/\/\S*?[^/]\/([\w-]+)(\?[^@]*)?$/.exec(value)?.[1],
       ...(user && password && { login: { user, password } }),
     }
   })
@@ -127,7 +144,7 @@ function addressesInFile({ path, key, text }: ContainerFile, names: ReadonlySet<
         ({ host, port, isSure }) =>
           isSure && (port || !groups.includes(host)) && (isProxied || (port && names.has(host))),
       )
-      .map((found) => ({ ...found, port: found.port ?? (found.scheme === "http" ? 80 : undefined), key, where: path }))
+      .map((found) => ({ ...found, port: found.port ?? defaultPort(found.scheme), key, where: path }))
   })
 }
 

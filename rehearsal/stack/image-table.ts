@@ -28,10 +28,14 @@ export interface KnownImage {
   readonly portVariable?: RegExp
   /** The port that clients of a database or queue connect to. */
   readonly clientPort?: number
+  /** The port of its web page for operators, which clients cannot use. */
+  readonly consolePort?: number
   /** It accepts any client, unless its command or environment matches. */
   readonly protectedBy?: RegExp
   /** The prefix of the _USER and _PASSWORD variables that it applies to an empty data folder. */
   readonly login?: string
+  /** The variable that names the database which it creates in an empty data folder. */
+  readonly database?: string
   /** The user that exists without a _USER variable. */
   readonly superuser?: string
   /** It exits at its first start unless a variable matches. */
@@ -124,14 +128,14 @@ export const imageTable: ReadonlyArray<Row> = [
   { images: named("nginx(-unprivileged)?|openresty"), resolvesOnce: true },
 
   // Databases and queues.
-  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", superuser: "postgres" },
+  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", database: "POSTGRES_DB", superuser: "postgres" },
   { images: postgres, since: [13], needs: { name: "POSTGRES_PASSWORD", pattern: /^POSTGRES_(PASSWORD|HOST_AUTH_METHOD)/m }, protectedBy: /^POSTGRES_PASSWORD/m },
   { images: postgres, tag: /(^|pg)\d+\b/, needsExactMount: true },
   { images: postgres, tag: /(^|pg)(1[89]|[2-9]\d)\b/, data: "/var/lib/postgresql" },
   { images: "postgres", since: [18], data: "/var/lib/postgresql" },
   { images: "postgres", since: [9, 3], check: "pg_isready HOST LOGIN" },
   { images: "postgis/postgis timescale/timescaledb", check: "pg_isready HOST LOGIN" },
-  { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL", superuser: "root" },
+  { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL", database: "MYSQL_DATABASE", superuser: "root" },
   { images: "mysql mariadb", needs: { name: "MYSQL_ROOT_PASSWORD", pattern: mysqlPassword }, protectedBy: /\n(MYSQL|MARIADB)_ROOT_PASSWORD\w*=.|^(?![\s\S]*ALLOW_EMPTY)/ },
   { images: "mysql", memory_min: 300, startup_ms: seconds(8), check: "mysqladmin HOST ping" },
   { images: "mysql", before: [8], memory_min: 128 },
@@ -146,7 +150,7 @@ export const imageTable: ReadonlyArray<Row> = [
   { images: "redis", check: "redis-cli ping" },
   { images: "valkey/valkey", check: "valkey-cli ping" },
   { images: "memcached", state: "own", ports: [11211], clientPort: 11211, protectedBy: /(^|\s)(-S|-Y|--auth-file|--enable-sasl)\b/ },
-  { images: "rabbitmq", memory_min: 100, startup_ms: seconds(8), usesHostname: /^RABBITMQ_(NODENAME|MNESIA_DIR)=/ },
+  { images: "rabbitmq", consolePort: 15672, memory_min: 100, startup_ms: seconds(8), usesHostname: /^RABBITMQ_(NODENAME|MNESIA_DIR)=/ },
   { images: "rabbitmq", since: [3, 8], check: "rabbitmq-diagnostics -q ping" },
   { images: "rabbitmq", since: [3, 9], removed: [removal("rabbitmq 3.9", "environment", "RABBITMQ_DEFAULT_PASS_FILE", "a secret in /etc/rabbitmq/conf.d", /^RABBITMQ_DEFAULT_PASS_FILE=./m)] },
   { images: "influxdb", data: "/var/lib/influxdb", formatParts: 1 },

@@ -9,6 +9,7 @@ import { isOnManagers } from "../shape.ts"
 import { type Calls, guessCalls, networksOf } from "./calls.ts"
 import type { KnownImage } from "./image-table.ts"
 import { commandOf, knownOf, runsClient, runsServer } from "./known-images.ts"
+import { type Listener, listenerOf } from "./listener.ts"
 import {
   isApplication,
   isClusterMember,
@@ -100,8 +101,7 @@ export interface ServiceProfile {
   readonly hasHostNetwork: boolean
   readonly hasReservations: boolean
   readonly isOnManagers: boolean
-  /** Where its image listens by default, if that is known. */
-  readonly imagePorts: ReadonlyArray<number> | undefined
+  readonly listener: Listener
 }
 
 /**
@@ -205,8 +205,7 @@ export function profilesOf(
       hasHostNetwork: source.networkMode === "host" || Networks.some(({ Target }) => Target === "host"),
       hasReservations: Object.values(Resources?.Reservations ?? {}).some(Boolean),
       isOnManagers: isOnManagers(spec),
-      imagePorts:
-        told.find((image) => image.ports)?.ports ?? (/fpm/.test(container.Image ?? "") ? undefined : known.ports),
+      listener: listenerOf(container, source, told.find((image) => image.ports)?.ports),
     }
   })
 }

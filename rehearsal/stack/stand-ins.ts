@@ -5,10 +5,11 @@ import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import { type Millis, seconds } from "../../core/instant.ts"
 import { hooksLabel } from "../../core/model/carried/hooks.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { standInPortsLabel } from "../../machine/engine/container-servers.ts"
 import { type ImageBehaviour, wellKnownImages } from "../../machine/engine/image-behaviour.ts"
 import type { Release } from "../action.ts"
 import { commandOf, knownOf } from "./known-images.ts"
-import { isJob } from "./profile.ts"
+import { isJob, type ServiceProfile } from "./profile.ts"
 
 /** Defaults for a server's startup and a job's duration. */
 const startup: Millis = seconds(1)
@@ -75,12 +76,29 @@ export const asJob = (container: ContainerSpec, said: ReadonlyArray<ImageBehavio
     ? { ...container, Command: ["sleep", String((saidStartup(container.Image ?? "", said) ?? jobTime) / 1_000)] }
     : container
 
-/** The stack with a plain server for every command, and a passing check for every health check, whose outcome cannot be known. `jobs`: more services that exit. */
+/** By the full names of services, the ports that may be open. A service that is missing accepts connections on all. */
+export type OpenPorts = ReadonlyMap<string, ReadonlyArray<number>>
+
+export const openPortsOf = (profiles: ReadonlyArray<ServiceProfile>): OpenPorts =>
+  new Map(
+    profiles.flatMap(({ spec, listener: { ports, possible } }) =>
+      ports ? [[spec.Name, [...ports, ...possible]]] : [],
+    ),
+  )
+
+interface StandInOptions {
+  readonly ports?: OpenPorts | undefined
+  /** More services that exit. */
+  readonly jobs?: ReadonlyArray<string>
+  /** The services that commands can connect to. Default: those of `stack`. */
+  readonly names?: ReadonlyArray<string>
+}
+
+/** The stack with a plain server for every command, and a passing check for every health check, whose outcome cannot be known. */
 export function withStandIns(
   stack: StackSpecs,
   said: ReadonlyArray<ImageBehaviour>,
-  jobs: ReadonlyArray<string> = [],
-  names = stack.services.map(({ Name }) => descope(stack.namespace, Name)),
+  { ports, jobs = [], names = stack.services.map(({ Name }) => descope(stack.namespace, Name)) }: StandInOptions = {},
 ): StackSpecs {
   const services = stack.services.map((spec) => {
     const others = new Set(names.filter((name) => name !== descope(stack.namespace, spec.Name)))
@@ -92,8 +110,12 @@ export function withStandIns(
     const isKept = isKnowable(commandOf(ContainerSpec), others)
     const container = {
       ...rest,
-      // A change to what is left out must still replace the tasks.
-      Labels: { ...labels, "drydock.rehearsal": JSON.stringify([Command, Args, check, User, Groups, Dir, hooks]) },
+      Labels: {
+        ...labels,
+        // A change to what is left out must still replace the tasks.
+        "drydock.rehearsal": JSON.stringify([Command, Args, check, User, Groups, Dir, hooks]),
+        [standInPortsLabel]: ports?.get(spec.Name)?.join() ?? "*",
+      },
       ...(isKept && { ...(Command && { Command }), ...(Args && { Args }) }),
       ...(Healthcheck && { Healthcheck: isChecked ? Healthcheck : { ...Healthcheck, Test: passing } }),
     }

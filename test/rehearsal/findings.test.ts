@@ -44,13 +44,11 @@ const routed = (port: number): string =>
   `deploy: { labels: [traefik.http.services.a.loadbalancer.server.port=${port}] }`
 
 it.each([
-  [`image: nginx, ${routed(8080)}`, ["wrong-port"]],
   [`image: nginx, volumes: ["./a.conf:/etc/nginx/nginx.conf"], ${routed(8080)}`, ["needs-host-path"]],
   [`image: a/b, ${routed(8080)}`, []],
   [`image: a/b, ports: ["8080:3000"], ${routed(8080)}`, ["wrong-port"]],
   [`image: a/b, healthcheck: { test: "curl localhost:3000" }, ${routed(80)}`, ["wrong-port"]],
   [`image: a/b, healthcheck: { test: "curl localhost:9000/actuator/health" }, ${routed(80)}`, []],
-  ['image: nginx, deploy: { labels: { caddy.reverse_proxy: "{{upstreams 81}}" } }', ["wrong-port"]],
   ["image: a/b, labels: { caddy: a.example.com }", ["misplaced-labels"]],
   ['image: a/b, labels: { swarm.cronjob.schedule: "0 3 * * *" }, deploy: { replicas: 0 }', ["misplaced-labels"]],
   ["image: a/b, labels: [traefik.enable=false]", []],

@@ -7,8 +7,8 @@ import { app, opened, optionsOf } from "./opened.ts"
 describe("a gate", () => {
   const options = optionsOf(
     app(
-      'image: nginx, ports: ["80:81"]',
-      "x-rehearsal: { accept: [{ finding: wrong-port, service: [app], reason: soon, until: 2027-01-31 }] }",
+      "image: a/b, command: serve --host 127.0.0.1, ports: [80]",
+      "x-rehearsal: { accept: [{ finding: listens-on-loopback, service: [app], reason: soon, until: 2027-01-31 }] }",
     ),
   )
   const found = subjectsOf(options, [])
@@ -19,8 +19,8 @@ describe("a gate", () => {
   it("lets an accepted finding pass until its date, and as long as it is there", () => {
     const judged = (findings: typeof found, today: string) =>
       withAcceptances(findings, options.accept ?? [], today).map((one) => `${one.id} ${verdictOf(one)}`)
-    expect(judged(found, "2027-01-31")).toEqual(["wrong-port accepted"])
-    expect(judged(found, "2027-02-01")).toEqual(["wrong-port problem", "stale-acceptance problem"])
+    expect(judged(found, "2027-01-31")).toEqual(["listens-on-loopback accepted"])
+    expect(judged(found, "2027-02-01")).toEqual(["listens-on-loopback problem", "stale-acceptance problem"])
     expect(judged([], "2027-01-01")).toEqual(["stale-acceptance problem"])
   })
 

@@ -63,6 +63,40 @@ networks: { front: {} }`
     })
   })
 
+  it("a connection succeeds only on the ports that its server listens on", async () => {
+    const labels = (text: string): string => (options.as ? `labels: [${text}]` : `deploy: { labels: [${text}] }`)
+    const text = `services:
+  db: { ${db}, command: "-p 5433" }
+  cache: { image: "redis:7" }
+  queue: { image: "rabbitmq:4" }
+  api: { image: a/b, ports: ["80:80"] }
+  plain: { image: alpine, command: "httpd -f -p 8000" }
+  moved: { image: a/b, healthcheck: { test: "nc -z db 5433" }, environment: { URL: "postgres://db:5433/shop" } }
+  unpublished: { image: a/b, healthcheck: { test: "nc -z api 9000 && nc -z plain 8000" } }
+  by-variable: { image: a/b, environment: { URL: "postgres://db/shop", PGPORT: "5433" } }
+  by-default: { image: a/b, environment: { URL: "postgres://db/shop" } }
+  mixed-up: { image: a/b, environment: { URL: "postgres://cache/shop" } }
+  console: { image: a/b, environment: { URL: "amqp://queue:15672" } }
+  admin: { image: a/b, environment: { RABBITMQ_URL: "http://queue:15672" } }
+  bound: { image: a/b, command: "serve --host 0.0.0.0 --port 3000", ports: [8000] }
+  traefik-port: { image: nginx, ${labels("traefik.http.services.a.loadbalancer.server.port=8080")} }
+  caddy-port: { image: nginx, ${labels('"caddy.reverse_proxy={{upstreams 81}}"')} }`
+    const wrong = ["by-default", "mixed-up", "console", "bound", "traefik-port", "caddy-port"]
+    expect(await faultsOf(text, options)).toEqual(Object.fromEntries(wrong.map((name) => [name, "wrong-port"])))
+  })
+
+  it("a client's database is compared with the one that its server creates", async () => {
+    const text = `services:
+  db: { ${db} }
+  sql: { image: "mysql:8", environment: { MYSQL_ROOT_PASSWORD: x, MYSQL_DATABASE: blog } }
+  scripted: { ${db}, volumes: ["/mnt/nfs/init:/docker-entrypoint-initdb.d"] }
+  right: { image: a/b, environment: { A_URL: "postgres://db/shop?ssl=off", B_URL: "postgres://db/postgres", C_URL: "mysql://root:x@sql/blog" } }
+  unknown: { image: a/b, environment: { URL: "postgres://scripted/other" } }
+  in-url: { image: a/b, environment: { URL: "postgres://shop:right@db:5432/other" } }
+  in-variable: { image: a/b, environment: { DB_HOST: sql, DB_NAME: other } }`
+    expect(await faultsOf(text, options)).toEqual({ "in-url": "wrong-value?", "in-variable": "wrong-value?" })
+  })
+
   it("a route is followed from its proxy", async () => {
     const route = (name: string, ...more: ReadonlyArray<string>): string => {
       const labels = [
@@ -97,6 +131,23 @@ networks: { edge: { external: true }, back: {} }`
   })
 })
 
+it("a container also accepts connections for those that share its network", async () => {
+  const text = `services:
+  web: { image: "nginx:1.27", ports: ["3000:3000"] }
+  side: { image: a/b, network_mode: "service:web" }
+  client: { image: a/b, environment: { API_URL: "http://web:3000" } }`
+  expect(await faultsOf(text, { as: "compose" })).toEqual({})
+})
+
+it("the report says whose ports are unknown", async () => {
+  const text = `services:
+  web: { image: "nginx:1.27", ports: ["80:80"], environment: { API_URL: "http://api:3000" } }
+  api: { image: a/b }
+  worker: { image: a/b }`
+  const { unexamined } = await rehearse(optionsOf(text, { as: "compose" }))
+  expect(unexamined).toContain("the ports of api (unknown image or settings)")
+})
+
 it.each([[[]], [["NONE"]]])("a service responds if its registry says that its image's health check is %j", (Test) => {
   const options = {
     ...optionsOf("services: { web: { image: a/b } }", one),
@@ -127,6 +178,17 @@ it("a swarm has no container names, and no name for a task until it is healthy",
   })
 })
 
+it("addresses are also followed for services that have no running container", async () => {
+  const client = "image: a/b, environment: { DB_HOST: db }"
+  const text = `services:
+  db: { image: "mysql:8", environment: { MYSQL_ROOT_PASSWORD: x }, networks: [back] }
+  finished: { ${client}, deploy: { mode: replicated-job } }
+  scheduled: { ${client}, deploy: { replicas: 0 } }
+  connected: { ${client}, deploy: { replicas: 0 }, networks: [back] }
+networks: { back: {} }`
+  expect(await faultsOf(text)).toEqual({ finished: "no-common-network", scheduled: "no-common-network" })
+})
+
 it("a name that another stack has on a shared network is ambiguous", async () => {
   const networks = "networks: { shared: { external: true } }"
   const other = opened(`services: { db: { image: mysql, networks: [shared] } }\n${networks}`, one).stack.specs.services
@@ -147,7 +209,6 @@ it.each([
   ['command: sh -c "npm run migrate && npm start"', undefined],
   ['healthcheck: { test: [CMD, "probe --quick"] }', "broken-command"],
   ['command: "serve --host 127.0.0.1", ports: [8000]', "listens-on-loopback"],
-  ['command: "serve --host 0.0.0.0 --port 3000", ports: [8000]', "wrong-port"],
   ["environment: { KEY_FILE: /run/secrets/key }", "missing-setting"],
   ["environment: [AUTH=ann:$apr1$x$y]", "wrong-value"],
   ["environment: [AUTH=ann:$$apr1$$x$$y]", undefined],

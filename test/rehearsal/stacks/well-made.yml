@@ -11,9 +11,9 @@ services:
     deploy: { replicas: 3, update_config: *update }
   db:
     image: postgres:16
-    environment: { POSTGRES_PASSWORD: example }
+    environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: example }
     volumes: ["data:/var/lib/postgresql/data"]
-    healthcheck: { test: pg_isready -U postgres, interval: 5s }
+    healthcheck: { test: pg_isready -U shop, interval: 5s }
     deploy:
       placement: { constraints: [node.Labels.db == true] }
       update_config: { failure_action: rollback }

@@ -1,0 +1,40 @@
+import { commandOf, settingsOf } from "../stack/known-images.ts"
+import { fault, faultRule, replacement, them } from "./rule.ts"
+
+export const listensOnLoopback = faultRule(
+  {
+    id: "listens-on-loopback",
+    severity: "cannot-work",
+    page: {
+      title: "A server listens only on localhost",
+      scenario:
+        "Published ports and other services connect to the container's network address, where nothing listens. Many development servers default to 127.0.0.1.",
+      remedy: "Listen on 0.0.0.0.",
+      example: "services: { app: { image: shop/api, command: 'serve --host 127.0.0.1', ports: ['80:8000'] } }",
+    },
+  },
+  function* ({ service }) {
+    const { container, isCalled, hasHostNetwork, mode } = service
+    if (!isCalled || hasHostNetwork || mode === "job" || /0\.0\.0\.0|\[::\]|[ =]:\d/.test(settingsOf(container))) return
+    const text = `nobody can reach ${them}: it listens only on localhost`
+    const detail = "listen on 0.0.0.0 instead"
+    // What comes before the last command only prepares for it.
+    const command = commandOf(container).split(/&&|;/).at(-1) ?? ""
+    const [, host] =
+      /(?:--(?:host|bind|bind_ip|listen|address)|\s-[bS]|runserver)[= ](127\.0\.0\.1|localhost)\b/.exec(command) ?? []
+    const variable =
+      /^(HOST|\w*(?:BIND|LISTEN)(?:_ADDR(?:ESS)?|_HOST)?|ASPNETCORE_URLS|SERVER_ADDRESS)=(?:http:\/\/)?(?:127\.0\.0\.1|localhost)\b/m.exec(
+        settingsOf(container),
+      )?.[1]
+    const server =
+      /\b(uvicorn|gunicorn|flask run|runserver|artisan serve|ng serve|vite)\b(?!.*(--host|--bind|-b |-c |--config|build))/.exec(
+        command,
+      )?.[1]
+    if (host)
+      yield fault("command", text, detail, { proposal: { edits: [replacement(service, "command", host, "0.0.0.0")] } })
+    if (variable)
+      yield fault(`environment.${variable}`, text, detail, { condition: `if ${variable} is the address that it binds` })
+    if (server)
+      yield fault("command", text, detail, { condition: `unless a config file changes the default of ${server}` })
+  },
+)

@@ -1,0 +1,54 @@
+// Compares what a client sends to a database with what the database's image sets up at its first start.
+import { settingsOf, variableOf } from "../stack/known-images.ts"
+import type { ServiceProfile } from "../stack/profile.ts"
+import { usedBy } from "./links.ts"
+import { fault, type Subject, type Symptom, them, type Words } from "./rule.ts"
+
+/** False if a value is a placeholder, a path to a secret, or text that a program may interpret. */
+const areLiteral = (...values: ReadonlyArray<string | undefined>): boolean =>
+  !values.some((value) => value === "" || /unset-|^\/run\/|["'$]/.test(value ?? ""))
+
+/** Whether its variables alone decide which users and databases it creates. */
+function isSetUpByVariables({ container, source }: ServiceProfile): boolean {
+  const { Mounts = [], Configs = [], Secrets = [] } = container
+  const isScripted = Configs.length + Secrets.length > 0 || Mounts.some(({ Target }) => Target?.includes("initdb"))
+  return (
+    !isScripted &&
+    !source.hasUnknownEnv &&
+    !/_(USER|DB|DATABASE)_FILE=|MARIADB_(USER|DATABASE)=/.test(settingsOf(container))
+  )
+}
+
+export function* loginFaults(subject: Subject): Iterable<Symptom<Words>> {
+  for (const { login, database, target, key, where } of usedBy(subject)) {
+    if (target?.known.login === undefined) continue
+    const { name, known, container } = target
+    const setting = (end: string): string | undefined => variableOf(container, `${known.login}_${end}`)
+    const user = setting("USER") ?? known.superuser
+    const password = setting(login?.user === "root" ? "ROOT_PASSWORD" : "PASSWORD")
+    const isKnownUser = login?.user === user || login?.user === known.superuser
+    const isCompared = login?.user === user || login?.user === "root"
+    if (login && isCompared && password && password !== login.password && areLiteral(password, login.password))
+      yield fault(
+        key,
+        `${them} cannot log in to ${name}: the two are given different passwords for one user`,
+        `compare the password for ${where} with that of ${name}`,
+      )
+    if (!isSetUpByVariables(target)) continue
+    if (login && !isKnownUser && areLiteral(user, login.user))
+      yield fault(key, `${them} cannot log in to ${name}, which does not create the user for ${where}`, undefined, {
+        condition: "unless you have created that user yourself",
+      })
+    // PostgreSQL names its database after its user by default.
+    const created = variableOf(container, known.database ?? "") ?? (known.login === "POSTGRES" ? user : undefined)
+    if (database && ![created, known.login?.toLowerCase()].includes(database) && areLiteral(created, database))
+      yield fault(
+        key,
+        `${name} does not create the database for ${where} of ${them}`,
+        `compare it with ${known.database}`,
+        {
+          condition: "unless the application or you create it",
+        },
+      )
+  }
+}

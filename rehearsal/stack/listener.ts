@@ -1,0 +1,43 @@
+// The TCP ports on which a service's server listens.
+import type { ContainerSpec } from "../../core/model/container-spec.ts"
+import { commandOf, knownOf } from "./known-images.ts"
+import type { ServiceSource } from "./source.ts"
+import { hasOwnSettings } from "./storage.ts"
+
+export interface Listener {
+  /** All its ports, if its image or its command shows them. Its simulated container then refuses the others. */
+  readonly ports: ReadonlyArray<number> | undefined
+  /** Those that may be open too: the numbers in its settings, and its image's defaults if the settings may change them. */
+  readonly possible: ReadonlyArray<number>
+  /** Weaker evidence: the ports that its image exposes. */
+  readonly exposed: ReadonlyArray<number> | undefined
+}
+
+/** `exposed`: the ports that the image's registry lists. Those of an unknown image are often left over from its base image. */
+export function listenerOf(
+  container: ContainerSpec,
+  { files, hasUnknownEnv }: ServiceSource,
+  exposed: ReadonlyArray<number> | undefined,
+): Listener {
+  const { ports: usual, portVariable, clientPort } = knownOf(container)
+  const variables = (container.Env ?? []).filter((pair) => portVariable?.test(pair) ?? true)
+  const settings = [commandOf(container), ...variables, ...files.map(({ text }) => text)].join(" ")
+  const defaults = exposed ?? (/fpm/.test(container.Image ?? "") ? undefined : usual)
+  const isDefault = !hasOwnSettings(container) && !/\bsh\b|\.sh\b|PORT=(\s|$)/.test(settings) && !hasUnknownEnv
+  const moved = clientPort && usual && Number(/(?:--port[= ]|-p |port=|PORT=)(\d+)/.exec(settings)?.[1])
+  const one = (port: number | undefined) => (port ? [port] : undefined)
+  const mentioned = (settings.match(/\b\d{2,5}\b/g) ?? []).map(Number)
+  return {
+    ports: one(moved) ?? (usual && isDefault ? defaults : undefined) ?? one(boundPort(container)),
+    possible: [...new Set([...mentioned, ...(moved || isDefault ? [] : (defaults ?? []))])],
+    exposed: isDefault ? defaults : undefined,
+  }
+}
+
+/** The port in a command such as `serve --host 0.0.0.0 --port 8000`. */
+function boundPort(container: ContainerSpec): number | undefined {
+  const command = commandOf(container)
+  const [first, second] = command.matchAll(/\s(?:(?:--bind|-[bS]|runserver)[= ]0\.0\.0\.0:|--port[= ])(\d+)/g)
+  const mayHaveMore = second !== undefined || /debug|inspect|metrics|& /.test(command.replaceAll("&&", ";"))
+  return first && command.includes("0.0.0.0") && !mayHaveMore ? Number(first[1]) : undefined
+}
