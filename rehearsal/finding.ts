@@ -131,7 +131,7 @@ function withCaveat(draft: Draft, subject: Subject, { dangers, hurdles }: Obstac
   const conditions = [...new Set([...risks, ...onlyIf, ...conditionsOfRollingBack(subject, proposal.edits)])]
   const parts = [...first, ...(conditions.length > 0 ? [`only if ${conditions.join(", and ")}`] : [])]
   const isReplacing = proposal.edits.some((edit) => replacesTasks(edit) && edit.path[3] !== "replicas")
-  const why = isReplacing && first.length + risks.length > 0 ? "this replaces its tasks: " : ""
+  const why = isReplacing && first.length + risks.length > 0 ? "this replaces its containers: " : ""
   const caveat = why + [...parts, ...(rest === undefined ? [] : [rest])].join("; ")
   return caveat === "" ? proposal : { ...proposal, caveat }
 }

@@ -39,6 +39,7 @@ export function runScenarios({ scenarios, hosts, previous, ...options }: Scenari
     let [next] = left
     const { name, nodes = options.nodes } = next?.cluster ?? {}
     const rehearsal = new Rehearsal({ ...options, nodes, stack: withShortStartPeriods(options) })
+    if (options.record === undefined) rehearsal.cluster.journal.close()
     const deployed = rehearsal.now
     const isStart = next?.steps.length === 0
     if (isStart) rehearsal.mark()

@@ -1,5 +1,6 @@
 // Findings about the step from the deployed version to this one.
 import { repositoryOf } from "../../core/image-name.ts"
+import { constraintsOf } from "../../scheduler/placement/constraint.ts"
 import { outcomeOf } from "../outcome.ts"
 import { tagOf, variableOf, versionOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
@@ -172,10 +173,22 @@ export const changesData = faultRule(
         "deploy.placement",
         `the new constraints move ${them} away from ${mountName(own.data.volume)}`,
         undefined,
-        { outcomes, condition: subject.stackName ? undefined : "unless the node that has it meets them" },
+        {
+          outcomes,
+          condition:
+            subject.stackName || areExclusive(before, service) ? undefined : "unless the node that has it meets them",
+        },
       )
   },
 )
+
+/** Whether no node can meet the constraints of both versions. */
+const areExclusive = (a: ServiceProfile, b: ServiceProfile): boolean =>
+  constraintsOf(a.spec.TaskTemplate).some((old) =>
+    constraintsOf(b.spec.TaskTemplate).some(
+      ({ key, equal, value }) => key === old.key && (value === old.value ? equal !== old.equal : equal && old.equal),
+    ),
+  )
 
 function* versionChanges(before: ServiceProfile, { known, container }: ServiceProfile) {
   const [from = "", to = ""] = [before.container.Image, container.Image]

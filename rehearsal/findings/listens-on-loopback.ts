@@ -1,4 +1,5 @@
 import { commandOf, settingsOf } from "../stack/known-images.ts"
+import { sharesNetwork } from "../stack/profile.ts"
 import { fault, faultRule, replacement, them } from "./rule.ts"
 
 export const listensOnLoopback = faultRule(
@@ -13,9 +14,10 @@ export const listensOnLoopback = faultRule(
       example: "services: { app: { image: shop/api, command: 'serve --host 127.0.0.1', ports: ['80:8000'] } }",
     },
   },
-  function* ({ service }) {
-    const { container, isCalled, hasHostNetwork, mode } = service
-    if (!isCalled || hasHostNetwork || mode === "job" || /0\.0\.0\.0|\[::\]|[ =]:\d/.test(settingsOf(container))) return
+  function* ({ service, stack }) {
+    const { container, isCalled, mode } = service
+    if (!isCalled || mode === "job" || /0\.0\.0\.0|\[::\]|[ =]:\d/.test(settingsOf(container))) return
+    if (sharesNetwork(service, stack)) return
     const text = `nobody can reach ${them}: it listens only on localhost`
     const detail = "listen on 0.0.0.0 instead"
     // What comes before the last command only prepares for it.
@@ -31,7 +33,12 @@ export const listensOnLoopback = faultRule(
         command,
       )?.[1]
     if (host)
-      yield fault("command", text, detail, { proposal: { edits: [replacement(service, "command", host, "0.0.0.0")] } })
+      yield fault("command", text, detail, {
+        proposal: {
+          edits: [replacement(service, "command", host, "0.0.0.0")],
+          onlyIf: ["everything on its networks may connect to it"],
+        },
+      })
     if (variable)
       yield fault(`environment.${variable}`, text, detail, { condition: `if ${variable} is the address that it binds` })
     if (server)

@@ -1,5 +1,5 @@
 // Compares what a client sends to a database with what the database's image sets up at its first start.
-import { settingsOf, variableOf } from "../stack/known-images.ts"
+import { commandOf, settingsOf, variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { usedBy } from "./links.ts"
 import { fault, type Subject, type Symptom, them, type Words } from "./rule.ts"
@@ -12,18 +12,20 @@ const areLiteral = (...values: ReadonlyArray<string | undefined>): boolean =>
 function isSetUpByVariables({ container, source }: ServiceProfile): boolean {
   const { Mounts = [], Configs = [], Secrets = [] } = container
   const isScripted = Configs.length + Secrets.length > 0 || Mounts.some(({ Target }) => Target?.includes("initdb"))
-  return (
-    !isScripted &&
-    !source.hasUnknownEnv &&
-    !/_(USER|DB|DATABASE)_FILE=|MARIADB_(USER|DATABASE)=/.test(settingsOf(container))
-  )
+  return !isScripted && !source.hasUnknownEnv && !/_(USER|DB|DATABASE)_FILE=/.test(settingsOf(container))
 }
 
+const createsAccounts = ({ container }: ServiceProfile): boolean =>
+  /\bcreate ?(user|role|database|db)\b/i.test(commandOf(container))
+
 export function* loginFaults(subject: Subject): Iterable<Symptom<Words>> {
-  for (const { login, database, target, key, where } of usedBy(subject)) {
+  for (const { login, database, target, key, where, beside } of usedBy(subject)) {
     if (target?.known.login === undefined) continue
     const { name, known, container } = target
-    const setting = (end: string): string | undefined => variableOf(container, `${known.login}_${end}`)
+    // MariaDB prefers variables of its own name to those of MySQL.
+    const variable = (end = ""): string =>
+      variableOf(container, `MARIADB_${end}`) === undefined ? `${known.login}_${end}` : `MARIADB_${end}`
+    const setting = (end = ""): string | undefined => variableOf(container, variable(end))
     const user = setting("USER") ?? known.superuser
     const password = setting(login?.user === "root" ? "ROOT_PASSWORD" : "PASSWORD")
     const isKnownUser = login?.user === user || login?.user === known.superuser
@@ -34,18 +36,23 @@ export function* loginFaults(subject: Subject): Iterable<Symptom<Words>> {
         `${them} cannot log in to ${name}: the two are given different passwords for one user`,
         `compare the password for ${where} with that of ${name}`,
       )
-    if (!isSetUpByVariables(target)) continue
+    if (!isSetUpByVariables(target) || subject.stack.some(createsAccounts)) continue
     if (login && !isKnownUser && areLiteral(user, login.user))
-      yield fault(key, `${them} cannot log in to ${name}, which does not create the user for ${where}`, undefined, {
-        condition: "unless you have created that user yourself",
-      })
+      yield fault(
+        key,
+        `${them} cannot log in to ${name}, which does not create the user in ${beside?.user ?? where}`,
+        `compare it with ${variable("USER")}`,
+        {
+          condition: "unless you have created that user yourself",
+        },
+      )
     // PostgreSQL names its database after its user by default.
-    const created = variableOf(container, known.database ?? "") ?? (known.login === "POSTGRES" ? user : undefined)
+    const created = setting(known.database) ?? (known.login === "POSTGRES" ? user : undefined)
     if (database && ![created, known.login?.toLowerCase()].includes(database) && areLiteral(created, database))
       yield fault(
         key,
-        `${name} does not create the database for ${where} of ${them}`,
-        `compare it with ${known.database}`,
+        `${name} does not create the database in ${beside?.database ?? where} of ${them}`,
+        `compare it with ${variable(known.database)}`,
         {
           condition: "unless the application or you create it",
         },

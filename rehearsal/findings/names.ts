@@ -5,7 +5,7 @@ import { repositoryOf } from "../../core/image-name.ts"
 import { outcomeOf } from "../outcome.ts"
 import { browserVariable, isLoopback, withoutTasks } from "../stack/addresses.ts"
 import { networksOf, shareNetwork } from "../stack/calls.ts"
-import { isPrivate, type ServiceProfile } from "../stack/profile.ts"
+import { isPrivate, type ServiceProfile, sharesNetwork } from "../stack/profile.ts"
 import { listed } from "../words.ts"
 import { type Followed, followed, isWritten, pointTo, usedBy } from "./links.ts"
 import { edit, fault, faultRule, type Subject, them } from "./rule.ts"
@@ -172,8 +172,7 @@ export const callsLocalhost = faultRule(
   },
   function* (subject) {
     const { service, stack } = subject
-    const isJoined = stack.some(({ source }) => source.networkMode === `service:${service.name}`)
-    if (service.hasHostNetwork || service.source.networkMode || isJoined) return
+    if (sharesNetwork(service, stack)) return
     // A broker tells its clients where to connect next.
     for (const { target, port, key } of usedBy(subject)) {
       const advertised =

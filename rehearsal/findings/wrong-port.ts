@@ -1,11 +1,11 @@
 // The simulation has connected to each port from inside its caller: see ../wiring.ts.
-import { variableOf } from "../stack/known-images.ts"
+import { checkOf, settingsOf, variableOf } from "../stack/known-images.ts"
 import type { ServiceProfile } from "../stack/profile.ts"
 import { type UsedPort, usedPortsOf } from "../stack/used-ports.ts"
 import { madeUpPorts } from "../stack/variables.ts"
 import { listed } from "../words.ts"
 import { linksOf, usedBy } from "./links.ts"
-import { namesOf, type Rule, replacement, type Subject, type Symptom } from "./rule.ts"
+import { namesOf, pathOf, type Rule, replacement, type Subject, type Symptom } from "./rule.ts"
 
 /** Why a port is wrong, and the ports to choose from instead. */
 interface Closed {
@@ -18,6 +18,8 @@ interface Facts {
   readonly port: number
   readonly why: string
   readonly target?: string
+  /** More wrong ports of the same service. */
+  readonly others?: ReadonlyArray<Facts>
 }
 
 export const wrongPort: Rule<Facts> = {
@@ -31,18 +33,31 @@ export const wrongPort: Rule<Facts> = {
     remedy: "Use the container's own port, not the published one.",
     example: "services: { app: { image: nginx:1.27, ports: ['8080:8080'] } }",
   },
-  find: (subject) => [...inOwnPorts(subject), ...inAddresses(subject)][0],
-  words: ({ facts: { who, port, why, target } }, group) => ({
-    text: target
-      ? `${namesOf(group)} cannot reach ${target} on port ${port}, which ${who} uses`
-      : `nothing in ${namesOf(group)} listens on port ${port}, which ${who} ${who.includes("port") ? "maps to" : "uses"}`,
-    detail: why,
+  find(subject) {
+    const all = [...inOwnPorts(subject), ...inAddresses(subject)]
+    const [first = all[0], ...rest] = all.filter(({ condition }) => condition === undefined)
+    if (first === undefined) return undefined
+    const others = rest.filter(({ facts }) => facts.port !== first.facts.port).map(({ facts }) => facts)
+    const edits = [first, ...rest].flatMap(({ proposal }) => proposal?.edits ?? [])
+    return { ...first, facts: { ...first.facts, ...(others.length > 0 && { others }) }, proposal: { edits } }
+  },
+  words: ({ facts }, group) => ({
+    text: sentence(facts, namesOf(group)),
+    detail: [facts.why, ...(facts.others ?? []).map((one) => `also, ${sentence(one, "it")}: ${one.why}`)].join("; "),
   }),
 }
 
+const sentence = ({ who, port, target }: Facts, names: string): string =>
+  target
+    ? `${names} cannot reach ${target} on port ${port}, which ${who} uses`
+    : `nothing in ${names} listens on port ${port}, which ${who} ${who.includes("port") ? "maps to" : "uses"}`
+
 function symptom(service: ServiceProfile, key: string, facts: Omit<Facts, "why">, closed: Closed): Symptom<Facts> {
   const [instead, second] = closed.instead
-  const isInFile = key !== "configs" && key !== "volumes" && facts.port !== 80
+  // A default port is not in the file, so there is nothing to replace.
+  const text = key === "healthcheck" ? checkOf(service.container) : variableOf(service.container, pathOf(key)[1] ?? "")
+  const isInFile =
+    key !== "configs" && key !== "volumes" && facts.port !== 80 && text?.includes(`${facts.port}`) !== false
   const edits = instead && !second && isInFile ? [replacement(service, key, `${facts.port}`, `${instead}`)] : []
   return { level: "problem", key, facts: { ...facts, why: closed.why }, proposal: { edits } }
 }
@@ -76,17 +91,26 @@ function* inOwnPorts(subject: Subject): Iterable<Symptom<Facts>> {
 }
 
 function* inAddresses(subject: Subject): Iterable<Symptom<Facts>> {
-  for (const { port, target, link, key, portKey = key, where, isStore, scheme } of usedBy(subject)) {
-    if (port === undefined || target === undefined || !link.resolves) continue
-    const facts = { who: where, port, target: target.name }
-    const closed = whyClosed(target, port, link.isRefused)
-    if (closed) yield symptom(subject.service, portKey, facts, closed)
+  const { service } = subject
+  for (const { port, target, link, where, beside, isStore, scheme, ...address } of usedBy(subject)) {
+    if (target === undefined || !link.resolves) continue
     const { consolePort, clientPort = 0 } = target.known
-    if (port === consolePort && isStore && !scheme?.startsWith("http")) {
+    const key = beside?.port ? `environment.${beside.port}` : address.key
+    const facts = { who: beside?.port ?? where, port: port ?? clientPort, target: target.name }
+    const closed = port !== undefined && whyClosed(target, port, link.isRefused)
+    if (closed) yield symptom(service, key, facts, closed)
+    if (!isStore || scheme?.startsWith("http")) continue
+    if (port !== undefined && port === consolePort) {
       const why = `${port} is its web console, and clients use ${clientPort}`
       const condition = scheme ? undefined : "unless it calls the management API"
-      yield { ...symptom(subject.service, portKey, facts, { why, instead: [clientPort] }), condition }
+      yield { ...symptom(service, key, facts, { why, instead: [clientPort] }), condition }
     }
+    const [moved = clientPort] = target.listener.ports ?? []
+    if (port === undefined && clientPort && moved !== clientPort && !settingsOf(service.container).includes(`${moved}`))
+      yield {
+        ...symptom(service, key, facts, { why: `it listens on ${moved}`, instead: [] }),
+        condition: "unless the program sets another port",
+      }
   }
 }
 

@@ -1,4 +1,5 @@
 import { descope } from "../../compose/index.ts"
+import { verdictOf } from "../finding.ts"
 import { losesVolume } from "../findings/loses-volume.ts"
 import { noticed } from "../findings/rule.ts"
 import type { OpenedRehearsal } from "../open.ts"
@@ -38,18 +39,23 @@ export function deploymentSections(
       ...(failed_ms >= noticed && (rate || outage_ms === 0) ? [failures] : []),
       ...(failed_ms >= noticed && callers.length > 0 ? [`which affects ${listed(callers, "and")}`] : []),
       ...(update && update !== "completed" ? [`the update's state is ${update}`] : []),
-      ...(data && !isMoveReported ? [`may move to another node, without ${mountName(data.volume)}`] : []),
+      ...(data && !isMoveReported ? [`and it may move to another node, without ${mountName(data.volume)}`] : []),
     ]
   }
   const lines = profilesOf(stack).flatMap(({ name, replicas }) => {
     const own = outcomeOf(outcome, name)
     const old = before.find((one) => one.name === name)
     const refusal = outcome.refusals?.find(({ services }) => services.includes(name))
-    if (refusal) return `${name}: refused (${refusal.what})`
+    if (refusal) return `${name}: refused (${refusal.what.startsWith("service ") ? refusal.reason : refusal.what})`
     if (old === undefined) return `${name}: is created`
     const harms = findings.flatMap(({ id, service, inDeployment }) =>
       service === name && inDeployment ? `  ${inDeployment} [${id}]` : [],
     )
+    // The simulated server starts, whatever the real one would do.
+    const fatal = findings.find(
+      (one) => one.service === name && one.severity === "cannot-work" && verdictOf(one) === "problem",
+    )
+    if (own?.isReplaced && isWhole(own) && fatal) return `${name}: restarts, and then cannot work [${fatal.id}]`
     if (own?.isReplaced || own?.waiting) {
       const what = own.isReplaced ? "restarts" : "waits for a node"
       return [`${name}: ${what}, and ${effectsOf(own).join(", ")}`, ...harms]

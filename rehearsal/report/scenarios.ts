@@ -122,7 +122,7 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
 /** What the safe changes achieve. `partly`: the problems that they fix for some services and not for others. */
 function fixedShare(whole: number, partly: number, all: number): string {
   const total = counted(all, "problem")
-  if (whole === 0) return partly === 0 ? "only notes" : `${partly} of ${total}, but only for some services`
+  if (whole === 0) return partly === 0 ? "only notes" : `${partly} of ${total} in part`
   return `${whole} of ${total}${partly > 0 ? `, and ${partly} more for some services` : ""}`
 }
 

@@ -14,8 +14,8 @@ export interface Address {
   readonly isSure: boolean
   /** Its scheme or its variable says that it is a database or a queue. */
   readonly isStore?: boolean
-  /** The variable that has the port, if that is another one. */
-  readonly portKey?: string
+  /** The variables that have its port, user and database, where those are other ones. */
+  readonly beside?: Readonly<Partial<Record<"port" | "user" | "database", string | undefined>>>
   /** The database that it opens. */
   readonly database?: string | undefined
   /** Never shown. */
@@ -76,6 +76,13 @@ const wordsIn = (text: string): ReadonlyArray<string> =>
       return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => word.replace(range, `${Number(from) + i}`))
     })
 
+/** Writes as URLs what commands wait for: `nc -z db 5432`, `wait-for-it db:5432` and `pg_isready -h db -p 5432`. */
+const withUrls = (command: string): string =>
+  command
+    .replace(/\bnc(?: +-[^\Wul]+(?: +\d+)?)* +([a-z][\w.-]*) +(\d{2,5})\b/gi, "tcp://$1:$2")
+    .replace(/\bwait-?for[\w.-]* +([a-z][\w.-]*:\d{2,5})\b/gi, " tcp://$1")
+    .replace(/ (?:-h|--host)[ =]([a-z][\w.-]*) +(?:-p|-P|--port)[ =](\d{2,5})\b/g, " tcp://$1:$2")
+
 type Found = Pick<Address, "host" | "port" | "scheme" | "isSure">
 
 /** `names`: those of the services. `isHost`: whether the place says that a word is a host, although no service has that name. */
@@ -111,25 +118,29 @@ function addressesInVariable(pair: string, spec: ContainerSpec, names: ReadonlyS
   // DB_HOST goes with DB_PORT, DB_USER and DB_PASSWORD.
   const prefix = name.replace(hostVariable, "")
   const sibling = (...ends: ReadonlyArray<string>): string | undefined =>
-    prefix === name ? undefined : ends.map((end) => variableOf(spec, prefix + end)).find(Boolean)
-  const [, user = sibling("USER", "USERNAME"), password = sibling("PASSWORD", "PASS")] =
-    /:\/\/([^\s:@/]+):([^\s%]+)@/.exec(value) ?? []
+    prefix === name ? undefined : ends.map((end) => prefix + end).find((other) => variableOf(spec, other))
+  const valueIn = (other: string | undefined): string | undefined => other && variableOf(spec, other)
+  const [, urlUser, password = valueIn(sibling("PASSWORD", "PASS"))] = /:\/\/([^\s:@/]+):([^\s%]+)@/.exec(value) ?? []
+  const inline = /\bport=(\d+)/i.exec(value)?.[1]
   return addressesIn(value, names, isHost).map((found) => {
-    const isBare = found.port === undefined && found.scheme === undefined
-    const other = isBare ? (/\bport=(\d+)/i.exec(value)?.[1] ?? sibling("PORT", "PORT_NUMBER")) : undefined
-    const isMoved = sibling("PORT") ?? variableOf(spec, "PGPORT") ?? /[?&;]port=/i.exec(value)
-    const usual = isMoved ? undefined : defaultPort(found.scheme)
+    const isUrl = found.scheme !== undefined
+    const beside = {
+      port: isUrl || found.port || inline ? undefined : sibling("PORT", "PORT_NUMBER"),
+      user: urlUser ? undefined : sibling("USER", "USERNAME"),
+      database: isUrl ? undefined : sibling("NAME", "DATABASE", "DB"),
+    }
+    const user = urlUser ?? valueIn(beside.user)
+    const isMoved = sibling("PORT") ?? variableOf(spec, "PGPORT") ?? inline
+    const port = isUrl ? !isMoved && defaultPort(found.scheme) : Number(inline ?? valueIn(beside.port))
     return {
       ...found,
-      port: found.port ?? (Number(other) || usual),
+      port: found.port ?? (port || undefined),
       key: `environment.${name}`,
       where: name,
       isSure: found.isSure && !ownVariable.test(name) && !browserVariable.test(name),
       isStore: isStore || storeScheme.test(found.scheme ?? ""),
-      ...(other && !value.includes("=") && { portKey: `environment.${prefix}PORT` }),
-      database: isBare
-        ? sibling("NAME", "DATABASE", "DB")
-        : /^[\w+:]+:\/\/\S*?[^/]\/([\w-]+)(\?[^@]*)?$/.exec(value)?.[1],
+      beside,
+      database: isUrl ? /^[\w+:]+:\/\/\S*?[^/]\/([\w-]+)(\?[^@]*)?$/.exec(value)?.[1] : valueIn(beside.database),
       ...(user && password && { login: { user, password } }),
     }
   })
@@ -155,7 +166,7 @@ export function addressesOf(
   files: ReadonlyArray<ContainerFile> = [],
 ): ReadonlyArray<Address> {
   const inCommand = (text: string, key: string, where: string): ReadonlyArray<Address> =>
-    addressesIn(text, names)
+    addressesIn(withUrls(text), names)
       .filter(({ isSure }) => isSure)
       .map((found) => ({ ...found, key, where, isStore: storeScheme.test(found.scheme ?? "") }))
   // A comment may contain the characters that separate directives.

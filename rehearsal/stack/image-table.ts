@@ -34,7 +34,7 @@ export interface KnownImage {
   readonly protectedBy?: RegExp
   /** The prefix of the _USER and _PASSWORD variables that it applies to an empty data folder. */
   readonly login?: string
-  /** The variable that names the database which it creates in an empty data folder. */
+  /** With that prefix, the variable that names the database which it creates. */
   readonly database?: string
   /** The user that exists without a _USER variable. */
   readonly superuser?: string
@@ -128,14 +128,14 @@ export const imageTable: ReadonlyArray<Row> = [
   { images: named("nginx(-unprivileged)?|openresty"), resolvesOnce: true },
 
   // Databases and queues.
-  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", database: "POSTGRES_DB", superuser: "postgres" },
+  { images: postgres, data: "/var/lib/postgresql/data", ports: [5432], portVariable: /^PGPORT=/, memory_min: 32, startup_ms: seconds(2), login: "POSTGRES", database: "DB", superuser: "postgres" },
   { images: postgres, since: [13], needs: { name: "POSTGRES_PASSWORD", pattern: /^POSTGRES_(PASSWORD|HOST_AUTH_METHOD)/m }, protectedBy: /^POSTGRES_PASSWORD/m },
   { images: postgres, tag: /(^|pg)\d+\b/, needsExactMount: true },
   { images: postgres, tag: /(^|pg)(1[89]|[2-9]\d)\b/, data: "/var/lib/postgresql" },
   { images: "postgres", since: [18], data: "/var/lib/postgresql" },
   { images: "postgres", since: [9, 3], check: "pg_isready HOST LOGIN" },
   { images: "postgis/postgis timescale/timescaledb", check: "pg_isready HOST LOGIN" },
-  { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL", database: "MYSQL_DATABASE", superuser: "root" },
+  { images: "mysql mariadb", data: "/var/lib/mysql", needsExactMount: true, ports: [3306], portVariable: /^MYSQL_TCP_PORT=/, login: "MYSQL", database: "DATABASE", superuser: "root" },
   { images: "mysql mariadb", needs: { name: "MYSQL_ROOT_PASSWORD", pattern: mysqlPassword }, protectedBy: /\n(MYSQL|MARIADB)_ROOT_PASSWORD\w*=.|^(?![\s\S]*ALLOW_EMPTY)/ },
   { images: "mysql", memory_min: 300, startup_ms: seconds(8), check: "mysqladmin HOST ping" },
   { images: "mysql", before: [8], memory_min: 128 },
@@ -145,6 +145,8 @@ export const imageTable: ReadonlyArray<Row> = [
   { images: "mariadb", since: [10, 4, 6], check: "mariadb-admin HOST ping" },
   { images: "mariadb", since: [11], removed: [removal("mariadb 11", "healthcheck", "mysqladmin", "mariadb-admin", /^mysql(admin)?$/)] },
   { images: "mongo", data: "/data/db", needsExactMount: true, ports: [27017], portVariable: /^$/, memory_min: 100, protectedBy: /^MONGO_INITDB_ROOT|--auth|--keyFile/m },
+  { images: "mongo", command: /--shardsvr/, ports: [27018], clientPort: 27018 },
+  { images: "mongo", command: /--configsvr/, ports: [27019], clientPort: 27019 },
   { images: "mongo", since: [6], check: "mongosh --quiet --eval 'db.runCommand({ping: 1})'", removed: [removal("mongo 6", "healthcheck", "mongo", "mongosh", /^mongo$/)] },
   { images: "redis valkey/valkey", ports: [6379], portVariable: /^$/, startup_ms: 200, protectedBy: /requirepass|aclfile|--user|\.conf/ },
   { images: "redis", check: "redis-cli ping" },
@@ -171,7 +173,7 @@ export const imageTable: ReadonlyArray<Row> = [
   { images: "logstash", memory_min: 400 },
   { images: "wordpress nextcloud", data: "/var/www/html", ports: [80], httpPorts: [80] },
   { images: "ghost", state: "own", data: "/var/lib/ghost/content", ports: [2368], memory_min: 100 },
-  { images: "grafana/grafana", state: "own", data: "/var/lib/grafana", ports: [3000], uid: 472 },
+  { images: "grafana/grafana", state: "own", data: "/var/lib/grafana", ports: [3000], portVariable: /^GF_SERVER_HTTP_PORT=/, uid: 472 },
   { images: "grafana/grafana", since: [10], httpPorts: [3000] },
   { images: "gitea/gitea", since: [1, 17], httpPorts: [3000] },
   { images: "prom/prometheus", data: "/prometheus", hasFixedData: true, ports: [9090], uid: 65534 },

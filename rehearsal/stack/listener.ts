@@ -19,12 +19,16 @@ export function listenerOf(
   { files, hasUnknownEnv }: ServiceSource,
   exposed: ReadonlyArray<number> | undefined,
 ): Listener {
-  const { ports: usual, portVariable, clientPort } = knownOf(container)
+  const { ports: usual, portVariable } = knownOf(container)
+  const command = commandOf(container)
   const variables = (container.Env ?? []).filter((pair) => portVariable?.test(pair) ?? true)
-  const settings = [commandOf(container), ...variables, ...files.map(({ text }) => text)].join(" ")
+  const settings = [command, ...variables, ...files.map(({ text }) => text)].join(" ")
   const defaults = exposed ?? (/fpm/.test(container.Image ?? "") ? undefined : usual)
-  const isDefault = !hasOwnSettings(container) && !/\bsh\b|\.sh\b|PORT=(\s|$)/.test(settings) && !hasUnknownEnv
-  const moved = clientPort && usual && Number(/(?:--port[= ]|-p |port=|PORT=)(\d+)/.exec(settings)?.[1])
+  const mayMove =
+    /\bsh\b|\bport\b|listen/i.test(command) || /\.sh\b|PORT=(\s|$)|\s(\w*(HTTP|SERVER|LISTEN)_+)?PORT=/i.test(settings)
+  const isDefault = !hasOwnSettings(container) && !mayMove && !hasUnknownEnv
+  const option = /(?:^|\s)(?:--?port[= ]|-p ?|-c ?port=)(\d+)/.exec(command)?.[1]
+  const moved = usual?.length === 1 ? Number(option ?? (portVariable && variables[0]?.replace(/.*=/, ""))) : undefined
   const one = (port: number | undefined) => (port ? [port] : undefined)
   const mentioned = (settings.match(/\b\d{2,5}\b/g) ?? []).map(Number)
   return {

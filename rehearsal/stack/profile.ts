@@ -148,7 +148,7 @@ export function profilesOf(
       (isExposed || addressed.has(name) || isChecked || (known.state !== undefined && runsServer(container)))
     const ends =
       prepares ||
-      isOneShot(name, container) ||
+      (isOneShot(name, container) && !staysUp(container)) ||
       (isNeverRestarted && replicasOf(spec) <= 1) ||
       (restarts !== "any" && isOneShotCommand(commandOf(container)))
     const mayEnd =
@@ -228,3 +228,9 @@ export const startsFirst = ({ spec }: ServiceProfile): boolean => spec.UpdateCon
 /** Whether all its networks are internal. */
 export const isPrivate = ({ spec, source }: ServiceProfile): boolean =>
   source.networkMode === undefined && networksOf(spec).every((network) => source.internalNetworks.includes(network))
+
+/** Whether it has its localhost in common with another container or the host. */
+export const sharesNetwork = (service: ServiceProfile, stack: ReadonlyArray<ServiceProfile>): boolean =>
+  service.hasHostNetwork ||
+  /^(service|container):/.test(service.source.networkMode ?? "") ||
+  stack.some(({ source }) => source.networkMode === `service:${service.name}`)

@@ -24,10 +24,12 @@ export class Journal {
   readonly #listeners = new Set<(event: StatusEvent) => void>()
   #index = 0
   #leading = ""
+  /** Stops recording what the managers do, which saves time if nobody will read it. */
+  readonly close: () => void
 
   constructor(world: World) {
     this.#world = world
-    world.observe((host, output) => this.#see(host, output))
+    this.close = world.observe((host, output) => this.#see(host, output))
   }
 
   /** Newest last; the oldest are forgotten. */

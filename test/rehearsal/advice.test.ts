@@ -54,7 +54,7 @@ describe("advice", () => {
     const keys = `image: a/b, ports: [80], volumes: [${volumes}], deploy: { restart_policy: { condition: on-failure } }`
     const { findings } = await diagnose(optionsOf(app(keys)))
     const caveats = findings.filter(({ id }) => id === "ends-with-reboot").map(({ proposal }) => proposal?.caveat)
-    expect(caveats).toEqual([lacks && `this replaces its tasks: only if ${lacks}`])
+    expect(caveats).toEqual([lacks && `this replaces its containers: only if ${lacks}`])
   })
 
   it.each(['ports: ["5433:5432"]', "ports: [80], environment: [DB=sqlite:///a.db]"])(

@@ -41,13 +41,13 @@ describe.each<[string, OpenOptions]>([
     expect((await deployed(shop, after, options)).split("\n")).toEqual([
       "the major version of db changes from 16 to 17",
       "api: restarts, and is down for N s",
-      "db: restarts, and is down for N s, which affects api",
+      "db: restarts, and then cannot work [changes-data]",
     ])
   })
 })
 
 it.each([
-  ["postgres:16", "postgres:16.4", /^db: restarts/],
+  ["postgres:16", "postgres:16.4", /^db: restarts, and is down for N s, which affects api$/],
   ['["data:', '["other:', /^db will start without the data in volume data/],
   ["/var/lib/postgresql/data", "/var/lib/postgresql", /^the data path of db changes/],
   ["PASSWORD: a", "PASSWORD: a, PGDATA: /var/lib/postgresql/data/pg", /changes with PGDATA/],
@@ -56,6 +56,15 @@ it.each([
   ["  web:", "  site:", /^site: is created\nweb: is no longer in the file/],
 ])("a deployment that replaces %s with %s says %s", async (old, next, said) => {
   expect(await deployed(shop, shop.replace(old, next))).toMatch(said)
+})
+
+it.each([
+  ["node.hostname == worker2", /away from volume data$/m],
+  ["node.hostname != worker1", /away from volume data$/m],
+  ["node.role == manager", /away from volume data, unless/],
+])("a database on worker1 that gets the constraint %s moves: %s", async (constraint, said) => {
+  const on = (text: string): string => shop.replace("db: {", `db: { deploy: { placement: { constraints: [${text}] } },`)
+  expect(await deployed(on("node.hostname == worker1"), on(constraint), { managers: 1, workers: 2 })).toMatch(said)
 })
 
 it("the managers refuse a changed config and a changed mode, and both are reported", async () => {

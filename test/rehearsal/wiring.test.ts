@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { examine } from "../../rehearsal/finding.ts"
+import { examine, statementsOf } from "../../rehearsal/finding.ts"
 import { player } from "../../rehearsal/job.ts"
 import { type OpenOptions, openRehearsal } from "../../rehearsal/open.ts"
 import { playProject, runOptions, subjectsOf } from "../../rehearsal/play.ts"
@@ -78,22 +78,39 @@ networks: { front: {} }`
   mixed-up: { image: a/b, environment: { URL: "postgres://cache/shop" } }
   console: { image: a/b, environment: { URL: "amqp://queue:15672" } }
   admin: { image: a/b, environment: { RABBITMQ_URL: "http://queue:15672" } }
+  waiting: { image: a/b, command: 'sh -c "until nc -z -w 2 db 5432; do sleep 1; done; exec ./api"' }
+  checked: { image: "redis:7", command: "--port 6380", healthcheck: { test: redis-cli ping } }
+  checked-right: { image: "redis:7", command: "--port 6380", healthcheck: { test: redis-cli -p 6380 ping } }
+  shard: { image: "mongo:7", command: "mongod --shardsvr --replSet a" }
+  sql: { image: "mysql:8", command: "--mysqlx-port=33061", environment: { MYSQL_ROOT_PASSWORD: x } }
+  clients: { image: a/b, environment: { A_URL: "mongodb://shard:27018", B_URL: "mysql://sql:3306" } }
+  by-own-variable: { image: grafana/grafana, environment: { GF_SERVER_HTTP_PORT: 3001 }, ports: [3000] }
   bound: { image: a/b, command: "serve --host 0.0.0.0 --port 3000", ports: [8000] }
   traefik-port: { image: nginx, ${labels("traefik.http.services.a.loadbalancer.server.port=8080")} }
   caddy-port: { image: nginx, ${labels('"caddy.reverse_proxy={{upstreams 81}}"')} }`
-    const wrong = ["by-default", "mixed-up", "console", "bound", "traefik-port", "caddy-port"]
+    const wrong = [
+      "by-default",
+      "mixed-up",
+      "console",
+      "waiting",
+      "checked",
+      "by-own-variable",
+      "bound",
+      "traefik-port",
+      "caddy-port",
+    ]
     expect(await faultsOf(text, options)).toEqual(Object.fromEntries(wrong.map((name) => [name, "wrong-port"])))
   })
 
   it("a client's database is compared with the one that its server creates", async () => {
     const text = `services:
   db: { ${db} }
-  sql: { image: "mysql:8", environment: { MYSQL_ROOT_PASSWORD: x, MYSQL_DATABASE: blog } }
+  sql: { image: "mariadb:11", environment: { MYSQL_ROOT_PASSWORD: x, MARIADB_DATABASE: blog } }
   scripted: { ${db}, volumes: ["/mnt/nfs/init:/docker-entrypoint-initdb.d"] }
   right: { image: a/b, environment: { A_URL: "postgres://db/shop?ssl=off", B_URL: "postgres://db/postgres", C_URL: "mysql://root:x@sql/blog" } }
   unknown: { image: a/b, environment: { URL: "postgres://scripted/other" } }
   in-url: { image: a/b, environment: { URL: "postgres://shop:right@db:5432/other" } }
-  in-variable: { image: a/b, environment: { DB_HOST: sql, DB_NAME: other } }`
+  in-variable: { image: a/b, environment: { DB_HOST: "sql:3306", DB_NAME: other } }`
     expect(await faultsOf(text, options)).toEqual({ "in-url": "wrong-value?", "in-variable": "wrong-value?" })
   })
 
@@ -135,8 +152,25 @@ it("a container also accepts connections for those that share its network", asyn
   const text = `services:
   web: { image: "nginx:1.27", ports: ["3000:3000"] }
   side: { image: a/b, network_mode: "service:web" }
-  client: { image: a/b, environment: { API_URL: "http://web:3000" } }`
+  client: { image: a/b, environment: { API_URL: "http://web:3000" } }
+  private: { image: a/b, command: "serve --host 127.0.0.1", ports: ["80:4180"] }
+  login: { image: a/b, network_mode: "service:private" }`
   expect(await faultsOf(text, { as: "compose" })).toEqual({})
+})
+
+it("one finding has all wrong ports of a service, and their fixes", async () => {
+  const text = `services:
+  db: { ${db}, command: "-p 5433", restart: always }
+  cache: { image: "redis:7", command: "--port 6380", restart: always }
+  api: { image: a/b, environment: { DB_HOST: db, DB_PORT: "5432", CACHE_URL: "redis://cache:6379" }, restart: always }`
+  const { findings, mended } = await rehearse(optionsOf(text, {}))
+  expect(statementsOf(findings.filter(({ id }) => id === "wrong-port"))).toMatchObject([
+    {
+      text: expect.stringContaining("port 6379, which CACHE_URL"),
+      detail: expect.stringContaining("port 5432, which DB_PORT"),
+    },
+  ])
+  expect(mended.text).toBe(text.replace("5432", "5433").replace("6379", "6380"))
 })
 
 it("the report says whose ports are unknown", async () => {
