@@ -1,5 +1,5 @@
+import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { configuredTiming } from "../../nodes/manager/election-timing.ts"
-import { volumeLabel } from "../../scheduler/volumes/labels.ts"
 import type { Service } from "../types.ts"
 import { describeHomes } from "./homes.ts"
 import { hostnameOf, type Inventory, subnetsOf } from "./inventory.ts"

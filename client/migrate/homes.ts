@@ -1,6 +1,6 @@
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { claimsOfSpec } from "../../scheduler/volumes/claims.ts"
-import { volumeLabel } from "../../scheduler/volumes/labels.ts"
 import type { Service } from "../types.ts"
 import type { Inventory } from "./inventory.ts"
 import { currentTasks, localSources, slotHosts } from "./slots.ts"

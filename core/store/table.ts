@@ -53,11 +53,6 @@ export class Table<T extends TableName> {
     return found
   }
 
-  /** Their IDs. */
-  ids(index: string, key: string): Iterable<string> {
-    return this.find(index, key).map(({ ID }) => ID)
-  }
-
   put(object: Tables[T]): Tables[T] | undefined {
     const known = this.#rows.get(object.ID)
     const before = known?.object

@@ -1,5 +1,6 @@
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { type Node, type NodeSpec, nodeName } from "../../core/model/node.ts"
+import { asksForHomes } from "../../core/model/volume-labels.ts"
 import {
   hasSecondFormat,
   hasThirdFormat,
@@ -11,7 +12,6 @@ import {
 import { imitatesSwarm } from "../../core/store/imitation.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { asksForHomes } from "../../scheduler/volumes/labels.ts"
 import { releaseLabel } from "../transport/releases/dialect.ts"
 import type { ControlRequest } from "./controlapi/request.ts"
 

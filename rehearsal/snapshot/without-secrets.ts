@@ -4,7 +4,7 @@ import { hooksLabel } from "../../core/model/carried/hooks.ts"
 import type { Driver, Labels } from "../../core/model/common.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import { volumeLabel } from "../../scheduler/volumes/labels.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { plainWords } from "./plain-words.ts"
 
 /** A service with only what is known to be no secret. `networks`: their names by their IDs. `hosts`: names of services. */

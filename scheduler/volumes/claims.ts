@@ -6,9 +6,9 @@ import type { Service, ServiceSpec } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { VolumePolicy } from "../../core/model/volume.ts"
+import { labelledPolicy } from "../../core/model/volume-labels.ts"
 import { type Reader, specRecordOf } from "../../core/store/reader.ts"
 import { expand } from "../../core/task-template.ts"
-import { labelledPolicy } from "./labels.ts"
 
 /** A volume that can have a home: it is named, plain and local, and at most one task of its service uses it. */
 export interface Claim {

@@ -32,6 +32,28 @@ function convert(keys: string, offer: Partial<Offer> = {}, image = "image: x,") 
   return { said: ignoredText(stack.ignored) + droppedText(dropped), web, keys: containerKeysOf(web?.TaskTemplate) }
 }
 
+it.each([
+  ["[]", true],
+  ["[drydock.volume=follow]", false],
+  ["[drydock.volume./data=stay]", false],
+  ["[drydock.volume=follow, drydock.volume./data=per-node]", true],
+])("with the labels %s, pre_start on a cluster gets a note about its volume: %s", (labels, hasNote) => {
+  const text = `services: { web: { image: x, pre_start: [{ command: ls }], volumes: ["data:/data"], deploy: { labels: ${labels} } } }
+volumes: { data: {} }`
+  const input = {
+    files: [{ path: "c.yaml", text }],
+    paths: ["/shop/c.yaml"],
+    directory: "/shop",
+    env: {},
+    profiles: [],
+  }
+  const stack = stackOf(Result.getOrThrow(loadProject({ ...input, readFile })))
+  const one = hostTarget({ nodeName: "one", description: { Engine: { Labels: labelsFor({ features, allowed: [] }) } } })
+  const target = { ...one, nodesFor: () => [...one.managers, ...one.managers] }
+  const { notes = [] } = Result.getOrThrow(convertStack(stack, { namespace: "shop", readFile, target }))
+  expect(notes.some((note) => note.includes("each node has its own volumes"))).toBe(hasNote)
+})
+
 describe("a project's keys in labels", () => {
   it.each([
     ["privileged: true", ["privileged"]],

@@ -6,6 +6,7 @@ import { initStepSpec } from "../../../core/model/carried/init-step.ts"
 import { needsOfHooks } from "../../../core/model/carried/needs.ts"
 import { modeOf, replicasOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { labelledPolicy } from "../../../core/model/volume-labels.ts"
 import { defined } from "../../decoder.ts"
 import type { Hook } from "../../spec/types.ts"
 import { imageLabel, namespaceLabel } from "../context.ts"
@@ -78,10 +79,12 @@ export function withInitJobs(
   if (steps === undefined) return [spec]
   if (all.slice(0, once.length).some(({ per_replica }) => per_replica))
     keys.note("runs its pre_start steps with per_replica after the others, not in the order of the file")
-  const hasOwnFiles = spec.TaskTemplate.ContainerSpec?.Mounts?.some(({ Source, ReadOnly }) => Source && !ReadOnly)
-  // The job and the service both run at the home of their volumes.
-  const hasHome = /^(follow|stay)$/.test(spec.Labels?.["drydock.volume"] ?? "")
-  if (hasOwnFiles && !hasHome && keys.candidates.all.length > 1)
+  // The job and the service both run at the home of a volume that has one.
+  const hasOwnFiles = spec.TaskTemplate.ContainerSpec?.Mounts?.some(
+    ({ Type, Source, ReadOnly, Target = "" }) =>
+      Source && !ReadOnly && (Type !== "volume" || (labelledPolicy(spec.Labels, Target) ?? "per-node") === "per-node"),
+  )
+  if (hasOwnFiles && keys.candidates.all.length > 1)
     keys.note("runs pre_start on one node, and each node has its own volumes. To prepare them, set per_replica: true")
   const after = (index: number) =>
     index < 0 ? [] : [{ Service: nameOf(index), Condition: "service_completed_successfully" } as const]

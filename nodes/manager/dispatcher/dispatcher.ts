@@ -14,7 +14,15 @@ import { defaultPeriod, heartbeatPeriodOf } from "./desired-node.ts"
 import { Distributor } from "./distributor.ts"
 import { EngineWatch } from "./engine-watch.ts"
 import { Liveness } from "./liveness.ts"
-import { demoteLeavingManager, isStopped, orphanTasks, registerNode, setNodeState, setStopped } from "./node-records.ts"
+import {
+  demoteLeavingManager,
+  isStopped,
+  newLeaderMessage,
+  orphanTasks,
+  registerNode,
+  setNodeState,
+  setStopped,
+} from "./node-records.ts"
 import { PendingUpdates } from "./pending-updates.ts"
 import type { Dispatch, Session } from "./session.ts"
 import { Sessions } from "./sessions.ts"
@@ -90,7 +98,7 @@ export class Dispatcher {
         this.#liveness.stopped(now, ID)
         continue
       }
-      setNodeState(tx, ID, "unknown", 'Node moved to "unknown" state due to leadership change in cluster')
+      setNodeState(tx, ID, "unknown", newLeaderMessage)
       this.#liveness.expect(now, ID)
       if (this.#options.unlinked?.has(ID)) this.linkDown(now, ID)
     }

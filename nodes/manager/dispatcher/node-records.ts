@@ -49,6 +49,9 @@ export const setStopped = (tx: Transaction, nodeId: string): boolean =>
 /** Whether the node's daemon has announced that it stops, and is neither back nor down yet. */
 export const isStopped = ({ State, Message }: NodeStatus): boolean => State === "unknown" && Message === stoppedMessage
 
+/** Docker's message for a node that a new leader has not heard of yet. */
+export const newLeaderMessage = 'Node moved to "unknown" state due to leadership change in cluster'
+
 /** Sets a node's state. Returns whether that changed anything. */
 export function setNodeState(
   tx: Transaction,

@@ -7,6 +7,7 @@ import { endOf, slotName } from "../../../scheduler/causes.ts"
 import { mayRestart } from "../../../scheduler/orchestrator/restart-policy.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
 import type { Statement, WhyStatement } from "../../protocol/history.ts"
+import { newLeaderMessage } from "../dispatcher/node-records.ts"
 import { deployFinder, foldRepeats, joinedNodeOf, recordsOfService, showRecord } from "./records.ts"
 import { hostnameOf } from "./task-events.ts"
 import { because, describeDeploy, describeReplacement } from "./words.ts"
@@ -102,7 +103,7 @@ export function stateOf(reader: Reader, task: Task): Statement {
   if (node && node.Status.State !== "ready") {
     const { State: state, Message } = node.Status
     // Docker's message for this case does not fit into a sentence.
-    const isAwaited = Message?.includes("leadership change")
+    const isAwaited = Message === newLeaderMessage
     const Because = isAwaited ? "the node has not connected to the new leader yet" : (Message ?? `the node is ${state}`)
     return { What: `the state of ${name}${on} is unknown`, Because, Level: "warning" }
   }

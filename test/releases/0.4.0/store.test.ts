@@ -37,3 +37,11 @@ it("a snapshot of format 3 opens whole, with a home, a kept copy and a move unde
     },
   ])
 })
+
+it("a restored snapshot of format 3 keeps its home unconfirmed", () => {
+  const stored = readFileSync("test/releases/0.4.0/snapshot-3-restored.txt")
+  const store = ClusterStore.decode(Buffer.concat([Buffer.alloc(8), stored]))
+  expect([...store.all("volumes")].map((record) => showVolume(store, record))).toMatchObject([
+    { Name: "data", Home: "worker2", Copies: [{ Kind: "diverged" }], Status: expect.stringContaining("volume use") },
+  ])
+})

@@ -44,6 +44,15 @@ describe("why a task was replaced", () => {
       expect(lines).toContainEqual(expect.stringMatching(pattern))
   })
 
+  it("says that a task's state is unknown while its node has not found the new leader", () => {
+    const cluster = deployed(web)
+    const host = hostOf(cluster)
+    cluster.crash(cluster.leader() ?? "")
+    cluster.freeze(host)
+    cluster.runUntil(() => cluster.leader() !== undefined && cluster.node(host).Status.State === "unknown")
+    expect(why(cluster, "s_web.1").join("\n")).toMatch(/is unknown.* the node has not connected to the new leader yet$/)
+  })
+
   it("quotes a failed health check without the task's secrets, and counts a crash loop", () => {
     const check = `{ test: 'echo "no login with $$DB_PASSWORD at pg://me:other1@db"; exit 1', interval: 1s, retries: 1 }`
     const cluster = deployed(`web: { image: nginx, environment: { DB_PASSWORD: hunter22 }, healthcheck: ${check} }`, {
