@@ -10,7 +10,7 @@ export interface Thread {
 
 // Most rehearsals end before it pays to optimize all that V8 does by default: a quarter of their CPU time went into that.
 // V8 complains of flags that it does not know on standard error: this one went with version 12 (Node 22).
-if (Number.parseInt(process.versions.v8, 10) < 12) setFlagsFromString("--interrupt-budget=500000")
+if (Number.parseInt(process.versions.v8, 10) < 12) setFlagsFromString("--interrupt-budget=250000")
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=200")
 
 export const threads_max = (): number => availableParallelism()

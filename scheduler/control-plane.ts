@@ -74,7 +74,8 @@ export class ControlPlane {
       const { loop, first, missed } = stage
       const isDue = first || missed.length + tx.steps.length > 0 || (loop.nextWake() ?? Number.POSITIVE_INFINITY) <= now
       if (isDue) {
-        yield* loop.turn({ now, tx, first, changes: first ? [] : [...missed, ...tx.steps], random: this.#random })
+        const changes = first ? [] : missed.concat(tx.steps)
+        yield* loop.turn({ now, tx, first, changes, random: this.#random })
         stage.first = false
       }
       stage.seen = tx.steps.length

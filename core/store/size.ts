@@ -17,9 +17,12 @@ export function sizeOf(value: unknown): number {
   return bytes
 }
 
+/** About how many bytes an object takes in a change set. */
+export const storedSizeOf = (object: object | undefined): number => (object ? sizeOf(object) + change_bytes : 0)
+
 /** By how many bytes a snapshot of the store grows when an object replaces another; undefined: there is none. */
 export const growthOf = (before: object | undefined, after: object | undefined): number =>
-  (after === undefined ? 0 : sizeOf(after) + change_bytes) - (before === undefined ? 0 : sizeOf(before) + change_bytes)
+  storedSizeOf(after) - storedSizeOf(before)
 
 /** The overhead of an object in a change set. */
 const change_bytes = 40

@@ -3,7 +3,6 @@ import { WorkMeter } from "../portion.ts"
 import { withFields } from "../with-fields.ts"
 import type { Applied, Change, ChangeSet } from "./change.ts"
 import type { Reader } from "./reader.ts"
-import { growthOf } from "./size.ts"
 import { SnapshotReader, SnapshotWriter } from "./snapshot.ts"
 import { Table } from "./table.ts"
 import type { IndexName, TableName, Tables } from "./tables.ts"
@@ -32,7 +31,6 @@ export class ClusterStore implements Reader {
     volumes: new Table("volumes"),
   }
   #index = 0
-  #bytes = 0
   #meter = new WorkMeter()
 
   /** From now on, reads and writes are counted there. */
@@ -47,7 +45,7 @@ export class ClusterStore implements Reader {
 
   /** About how many bytes a snapshot of it has, as sizeOf() counts them. */
   get bytes(): number {
-    return this.#bytes
+    return Object.values(this.#tables).reduce((sum, { bytes }) => sum + bytes, 0)
   }
 
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined {
@@ -89,7 +87,6 @@ export class ClusterStore implements Reader {
   #applyOne(change: Change, version: Version): Applied {
     if (change.op === "delete") {
       const before = this.table(change.table).delete(change.id)
-      this.#bytes += growthOf(before, undefined)
       return { table: change.table, id: change.id, before, after: undefined } as Applied
     }
     // The compiler does not know that table and object of a change belong together.
@@ -97,7 +94,6 @@ export class ClusterStore implements Reader {
     const isVersioned = change.object.Version?.Index === version.Index
     const after = isVersioned ? change.object : withFields(change.object, { Version: version })
     const before = table.put(after)
-    this.#bytes += growthOf(before, after)
     return { table: change.table, id: after.ID, before, after } as Applied
   }
 
@@ -108,7 +104,7 @@ export class ClusterStore implements Reader {
 
   /** A snapshot that is written in portions. */
   snapshot(): SnapshotWriter {
-    return new SnapshotWriter(this, this.#index, this.#bytes)
+    return new SnapshotWriter(this, this.#index, this.bytes)
   }
 
   static decode(bytes: Uint8Array): ClusterStore {
@@ -117,11 +113,8 @@ export class ClusterStore implements Reader {
 
   /** Adds objects of a snapshot, with the versions that they have. `index`: the snapshot's. */
   load(changes: ChangeSet, index: number): void {
-    for (const change of changes) {
-      if (change.op !== "put") continue
-      const before = (this.table(change.table) as Table<TableName>).put(change.object)
-      this.#bytes += growthOf(before, change.object)
-    }
+    for (const change of changes)
+      if (change.op === "put") (this.table(change.table) as Table<TableName>).put(change.object)
     this.#index = index
   }
 }

@@ -1,10 +1,12 @@
 import { WorkMeter } from "../portion.ts"
 import { KeyIndex } from "./key-index.ts"
+import { storedSizeOf } from "./size.ts"
 import { indexNames, keysOf, sameKeysOf, type TableName, type Tables } from "./tables.ts"
 
 /** The place of an object. Indexes refer to it instead of the ID, because a lookup in a large map is slow. */
 interface Row<T extends TableName> {
   object: Tables[T]
+  bytes: number
 }
 
 interface Index<T extends TableName> {
@@ -18,6 +20,7 @@ export class Table<T extends TableName> {
   readonly name: T
   readonly #rows = new Map<string, Row<T>>()
   readonly #indexes: ReadonlyArray<Index<T>>
+  #bytes = 0
 
   constructor(name: T) {
     this.name = name
@@ -30,6 +33,11 @@ export class Table<T extends TableName> {
 
   get size(): number {
     return this.#rows.size
+  }
+
+  /** About how many bytes its objects take in a snapshot. */
+  get bytes(): number {
+    return this.#bytes
   }
 
   get(id: string): Tables[T] | undefined {
@@ -56,11 +64,14 @@ export class Table<T extends TableName> {
   put(object: Tables[T]): Tables[T] | undefined {
     const known = this.#rows.get(object.ID)
     const before = known?.object
-    const row = known ?? { object }
+    const row = known ?? { object, bytes: 0 }
     for (const { name, rows, sameKeys } of this.#indexes)
       if (!before || !sameKeys?.(before, object)) reindex(this.name, name, rows, row, before, object)
-    if (known) known.object = object
-    else this.#rows.set(object.ID, row)
+    const bytes = storedSizeOf(object)
+    this.#bytes += bytes - row.bytes
+    row.object = object
+    row.bytes = bytes
+    if (!known) this.#rows.set(object.ID, row)
     return before
   }
 
@@ -69,6 +80,7 @@ export class Table<T extends TableName> {
     if (row === undefined) return undefined
     for (const { name, rows } of this.#indexes) reindex(this.name, name, rows, row, row.object, undefined)
     this.#rows.delete(id)
+    this.#bytes -= row.bytes
     return row.object
   }
 }

@@ -11,7 +11,7 @@ import { sizeOf } from "../../core/store/size.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
 import { bootstrap } from "./bootstrap.ts"
 import { raiseFormat } from "./cluster-format.ts"
-import { groupOf } from "./consensus-group.ts"
+import { type ConsensusGroup, groupOf } from "./consensus-group.ts"
 import type { ControlContext } from "./controlapi/context.ts"
 import { Dispatcher } from "./dispatcher/dispatcher.ts"
 import { toAgent } from "./dispatcher/session.ts"
@@ -249,12 +249,12 @@ export class Leader {
       yield* this.dispatcher.begin(tx, now)
       this.#isFirstCycle = false
     }
-    const group = groupOf(raft.status())
+    const group = (): ConsensusGroup => groupOf(raft.status())
     if (this.#queue.length > 0)
-      yield* this.#executeRequests({ tx, now: tx.wallTime, random, managers: membership.reachable(group) })
+      yield* this.#executeRequests({ tx, now: tx.wallTime, random, managers: membership.reachable(group()) })
     const requested = tx.steps.length
     yield* this.dispatcher.write(tx, now)
-    if (this.roles.wantsCycle() || tx.steps.length > 0) this.roles.write(tx, group)
+    if (this.roles.wantsCycle() || tx.steps.some(({ table }) => table === "nodes")) this.roles.write(tx, group())
     if (tx.steps.length > 0) {
       finishRootRotation(tx)
       raiseFormat(tx)

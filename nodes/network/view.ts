@@ -237,7 +237,7 @@ export class NetworkView {
     if (record.kind === "service") members.services.set(record.serviceId, record)
     if (record.kind !== "endpoint") return
     const { serviceId, taskId } = record
-    members.active.delete(serviceId)
+    if (record.isActive) members.active.delete(serviceId)
     const endpoints = members.endpoints.get(serviceId)
     if (endpoints) endpoints.set(taskId, record)
     else members.endpoints.set(serviceId, new Map([[taskId, record]]))
@@ -252,7 +252,7 @@ export class NetworkView {
     if (record.kind === "service") members.services.delete(record.serviceId)
     if (record.kind === "endpoint") {
       const { serviceId, taskId } = record
-      members.active.delete(serviceId)
+      if (record.isActive) members.active.delete(serviceId)
       const endpoints = members.endpoints.get(serviceId)
       endpoints?.delete(taskId)
       if (endpoints?.size === 0) members.endpoints.delete(serviceId)
