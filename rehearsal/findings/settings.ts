@@ -164,7 +164,7 @@ export const wrongValue = faultRule(
     page: {
       title: "A variable does not get the value that was meant",
       scenario:
-        'Docker does not replace a secret\'s path by its contents, or remove quotes from `NAME="value"`. It does replace `$NAME` in the file, from your shell and not from the container.',
+        "Docker does not replace a secret's path by its contents, or remove quotes from `NAME=\"value\"`. It does replace `$NAME` in the file, from your shell and not from the container. A client's user, password and database must match those of its server.",
       remedy: "Use the `_FILE` variable, remove the quotes, or write `$$`.",
       example:
         "services: { app: { image: shop/api, environment: { DB_PASSWORD: /run/secrets/db }, secrets: [db] } }, secrets: { db: { external: true } }",
