@@ -101,6 +101,13 @@ function unexamined(
   const addressed = new Set(
     Object.values(started?.links ?? {}).flatMap(({ addresses }) => addresses.flatMap(({ services }) => services)),
   )
+  const hasUnknownPorts = (one: ServiceProfile): boolean => {
+    const { ports, possible } = one.listener
+    const used = usedPortsOf(one).map(({ port }) => port)
+    return ports
+      ? used.some((port) => possible.includes(port) && !ports.includes(port))
+      : used.length > 0 || addressed.has(one.name)
+  }
   return [
     "the contents of images and hosts, and of config files except for addresses",
     ...some(
@@ -113,10 +120,7 @@ function unexamined(
         !Object.hasOwn(started?.links ?? {}, one.name),
       (names) => `the connections of ${names} (no container was running)`,
     ),
-    ...some(
-      (one) => one.listener.ports === undefined && (usedPortsOf(one).length > 0 || addressed.has(one.name)),
-      (names) => `the ports of ${names} (unknown image or settings)`,
-    ),
+    ...some(hasUnknownPorts, (names) => `the ports of ${names} (unknown image or settings)`),
     ...some(
       ({ mode, isCalled }) => mode !== "job" && !isCalled,
       (names) => `requests to ${names} (no known port or route, and no caller that can connect)`,

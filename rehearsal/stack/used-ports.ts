@@ -12,7 +12,7 @@ function checkedPort({ container, known }: ServiceProfile): number | undefined {
   if (url !== undefined) return /actuator|metrics|ready|live/.test(url) ? undefined : Number(port)
   // A database's own client uses the default port, also for its Unix socket. Its options or variables may say otherwise.
   const isClient = /^(pg_isready|redis-cli|valkey-cli|mongosh)$/.test(programsIn(check)[0] ?? "")
-  const isRedirected = / (-[hsu]|--host)[ =]?(?!localhost|127| )|:\/\/|:\d|port=|(-p|--port)[ =]?\D{2}/.test(check)
+  const isRedirected = / (-[hsu]|--host)[ =]?(?!localhost|127| )|:\/\/|:\d|\sport=| (-p|--port)[ =]?\D{2}/.test(check)
   if (!isClient || isRedirected) return undefined
   const given = / (?:-p|--port)[ =]?(\d+)/.exec(check)?.[1] ?? variableOf(container, "PGPORT")
   return given === undefined ? known.clientPort : Number(given)

@@ -80,6 +80,7 @@ networks: { front: {} }`
   admin: { image: a/b, environment: { RABBITMQ_URL: "http://queue:15672" } }
   waiting: { image: a/b, command: 'sh -c "until nc -z -w 2 db 5432; do sleep 1; done; exec ./api"' }
   checked: { image: "redis:7", command: "--port 6380", healthcheck: { test: redis-cli ping } }
+  checked-wrong: { image: "mongo:7", healthcheck: { test: "mongosh --port=27018 --eval 1" } }
   checked-right: { image: "redis:7", command: "--port 6380", healthcheck: { test: redis-cli -p 6380 ping } }
   shard: { image: "mongo:7", command: "mongod --shardsvr --replSet a" }
   sql: { image: "mysql:8", command: "--mysqlx-port=33061", environment: { MYSQL_ROOT_PASSWORD: x } }
@@ -94,6 +95,7 @@ networks: { front: {} }`
       "console",
       "waiting",
       "checked",
+      "checked-wrong",
       "by-own-variable",
       "bound",
       "traefik-port",
@@ -177,9 +179,10 @@ it("the report says whose ports are unknown", async () => {
   const text = `services:
   web: { image: "nginx:1.27", ports: ["80:80"], environment: { API_URL: "http://api:3000" } }
   api: { image: a/b }
+  templated: { image: "nginx:1.27", ports: ["81:8080"], environment: { UPSTREAM: "8080" } }
   worker: { image: a/b }`
   const { unexamined } = await rehearse(optionsOf(text, { as: "compose" }))
-  expect(unexamined).toContain("the ports of api (unknown image or settings)")
+  expect(unexamined).toContain("the ports of api and templated (unknown image or settings)")
 })
 
 it.each([[[]], [["NONE"]]])("a service responds if its registry says that its image's health check is %j", (Test) => {
