@@ -13,6 +13,9 @@ export interface Thread {
 if (Number.parseInt(process.versions.v8, 10) < 12) setFlagsFromString("--interrupt-budget=250000")
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=200")
 
+/** Whether the calling thread may compute for some seconds. A page must not. */
+export const mayBlock: boolean = true
+
 export const threads_max = (): number => availableParallelism()
 
 export function startThread(done: (outcome: unknown) => void, failed: (error: unknown) => void): Thread {

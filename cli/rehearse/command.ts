@@ -33,6 +33,7 @@ import { rewrite, write, writeNew } from "../../rehearsal/report/write.ts"
 import type { TestOutcome } from "../../rehearsal/run-test.ts"
 import { start } from "../../rehearsal/scenario.ts"
 import { readSources, type Sources } from "../../rehearsal/sources.ts"
+import { mayBlock } from "../../rehearsal/thread.ts"
 import { ThreadPool } from "../../rehearsal/thread-pool.ts"
 import { duration, listed } from "../../rehearsal/words.ts"
 import { bool, type FlagValues, list, text, uint } from "../args/flag.ts"
@@ -119,6 +120,9 @@ interface Invocation {
   readonly own: OwnFiles
 }
 
+/** With at most this many nodes and services, scenarios take a few seconds, and a thread would only add its startup. */
+const small_max = 12
+
 /** Undefined: there is a recording, and no report. */
 async function play(invocation: Invocation, sources: Sources): Promise<Played | undefined> {
   const { cli, flags } = invocation
@@ -126,7 +130,6 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   if (opened.stack.project && (flags.record !== "" || (opened.tests.length > 0 && !flags["no-tests"])))
     throw new CliError("tests and --record need a cluster: pass --as swarm or --as drydock")
   if (flags.record !== "") {
-    // Everything else runs in threads, so only this loads the simulation here.
     const { recordingOf } = await import("../../rehearsal/record.ts")
     writeNew(flags.record, recordingOf(opened, flags.only, flags.seed || 1))
     cli.err(`Warning: ${flags.record} contains the whole stack, including its secrets, passwords and files\n`)
@@ -136,6 +139,8 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   const hasTests = opened.tests.length > 0 && !flags["no-tests"]
   if (flags.only !== "" && !hasTests) throw new CliError("--only needs --record, or a file that has tests")
   if (flags.fix && hasTests) cli.err("Warning: --fix writes nothing when tests are run: add --no-tests\n")
+  if (mayBlock && !hasTests && Math.max(opened.nodes.length, opened.stack.specs.services.length) <= small_max)
+    return playScenarios(invocation, opened, (await import("../../rehearsal/job.ts")).player)
   const pool = new ThreadPool(progressOn(cli))
   try {
     return await (hasTests ? playTests : playScenarios)(invocation, opened, pool)

@@ -45,6 +45,15 @@ describe("drydock rehearse", () => {
     expect(drydock("rehearse", "shop.yml")).toMatchObject({ status: 0, stderr: progress })
   })
 
+  it("finds the same on a cluster that is large enough to run in threads", () => {
+    writeFileSync(join(folder, "threads.yml"), stack)
+    const idsOn = (workers: string): ReadonlyArray<string> =>
+      JSON.parse(drydock("rehearse", "--offline", "--json", "--workers", workers, "threads.yml").stdout).findings.map(
+        ({ id }: { readonly id: string }) => id,
+      )
+    expect(idsOn("10")).toEqual(idsOn("3"))
+  })
+
   it.each([
     ["UTF-16 and CRLF", (text: string) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],
     ["UTF-16, big-endian", (text: string) => Buffer.from(`\ufeff${text}`, "utf16le").swap16()],

@@ -113,7 +113,8 @@ it.runIf(process.version.startsWith("v20."))(
     const project = newProject()
     // As on a platform that it carries none for.
     await project.run(`npm install ${released(".tgz")}; rm -r node_modules/drydock/dist/raft/storage/sqlite/prebuilt`)
-    expect((await project.try("drydock rehearse --managers 1 --workers 1 stack.yml")).stdout).toMatch(report)
+    // With this many nodes, it needs the script of its threads.
+    expect((await project.try("drydock rehearse --managers 1 --workers 12 stack.yml")).stdout).toMatch(report)
     expect(await project.withDaemon("drydock swarm init")).toMatchObject({
       status: 1,
       stderr: expect.stringContaining("SQLite"),

@@ -2,10 +2,12 @@ import { readdirSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { player } from "../../rehearsal/job.ts"
 import { openRehearsal } from "../../rehearsal/open.ts"
+import { runOptions } from "../../rehearsal/play.ts"
 import { rehearse } from "../../rehearsal/rehearse.ts"
 import { asText } from "../../rehearsal/report/document.ts"
 import { scenariosDocument } from "../../rehearsal/report/scenarios.ts"
 import { runScenarios } from "../../rehearsal/run-scenario.ts"
+import { powerCut } from "../../rehearsal/scenario.ts"
 
 const folder = "test/rehearsal/stacks"
 
@@ -40,3 +42,9 @@ it.each(["jobs", "queue"])(
     expect(await ends(player)).toEqual(await ends(alone))
   },
 )
+
+it("a scenario ends the same whether the managers share their objects or decode the log, as in a recording", () => {
+  const run = { ...runOptions(openRehearsal(`${folder}/queue.yml`), 1), scenarios: [powerCut] }
+  const [recorded] = runScenarios({ ...run, record: "test" })
+  expect(runScenarios(run)).toEqual([{ ...recorded, recording: undefined }])
+})

@@ -1,5 +1,7 @@
 import type { Thread } from "../../rehearsal/thread.ts"
 
+export const mayBlock: boolean = false
+
 export const threads_max = (): number => navigator.hardwareConcurrency || 2
 
 /** The name by which a worker knows that it plays rehearsals. It runs the same script as the one that starts it, which the browser has already. */
