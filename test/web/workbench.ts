@@ -16,6 +16,7 @@ const withoutBrowser: Plugin = {
   load: (id) =>
     ({
       "thread.ts": `import { execute } from "../../rehearsal/job.ts"
+        export const mayBlock = false
         export const threads_max = () => 1
         export const startThread = (done) => ({ post: (job) => setTimeout(() => done(execute(job))), end: async () => {} })`,
       "asset-files.ts": `export const readAssetFile = (name) => process.getBuiltinModule("fs").readFileSync("dist/runtimes/" + name)`,
