@@ -98,15 +98,13 @@ function unexamined(
     const names = profiles.filter(is).map(({ name }) => name)
     return names.length === 0 ? [] : [words(listed(names, "and"))]
   }
-  const addressed = new Set(
-    Object.values(started?.links ?? {}).flatMap(({ addresses }) => addresses.flatMap(({ services }) => services)),
+  const connections = profiles.flatMap(({ name, source }) =>
+    (started?.links?.[name]?.addresses ?? []).map(({ services }, i) => ({ services, port: source.addresses[i]?.port })),
   )
   const hasUnknownPorts = (one: ServiceProfile): boolean => {
     const { ports, possible } = one.listener
-    const used = usedPortsOf(one).map(({ port }) => port)
-    return ports
-      ? used.some((port) => possible.includes(port) && !ports.includes(port))
-      : used.length > 0 || addressed.has(one.name)
+    const used = [...usedPortsOf(one), ...connections.filter(({ services }) => services.includes(one.name))]
+    return used.some(({ port = 0 }) => ports === undefined || (possible.includes(port) && !ports.includes(port)))
   }
   return [
     "the contents of images and hosts, and of config files except for addresses",

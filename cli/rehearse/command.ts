@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
 import { fileReader } from "../../client/files/read.ts"
 import { type ReadFile, textLengthMax } from "../../compose/index.ts"
+import { replicasOf } from "../../core/model/defaults.ts"
 import { shellWord } from "../../core/shell-word.ts"
 import {
   type Baseline,
@@ -120,8 +121,10 @@ interface Invocation {
   readonly own: OwnFiles
 }
 
-/** With at most this many nodes and services, scenarios take a few seconds, and a thread would only add its startup. */
-const small_max = 12
+/** Its scenarios take a few seconds, so a thread would only add its startup. */
+const isSmall = ({ nodes, stack: { specs }, others }: OpenedRehearsal): boolean =>
+  Math.max(nodes.length, specs.services.length) <= 12 &&
+  [...specs.services, ...(others?.services ?? [])].reduce((sum, spec) => sum + replicasOf(spec), 0) <= 100
 
 /** Undefined: there is a recording, and no report. */
 async function play(invocation: Invocation, sources: Sources): Promise<Played | undefined> {
@@ -139,7 +142,7 @@ async function play(invocation: Invocation, sources: Sources): Promise<Played | 
   const hasTests = opened.tests.length > 0 && !flags["no-tests"]
   if (flags.only !== "" && !hasTests) throw new CliError("--only needs --record, or a file that has tests")
   if (flags.fix && hasTests) cli.err("Warning: --fix writes nothing when tests are run: add --no-tests\n")
-  if (mayBlock && !hasTests && Math.max(opened.nodes.length, opened.stack.specs.services.length) <= small_max)
+  if (mayBlock && !hasTests && isSmall(opened))
     return playScenarios(invocation, opened, (await import("../../rehearsal/job.ts")).player)
   const pool = new ThreadPool(progressOn(cli))
   try {
@@ -199,14 +202,11 @@ async function playTests(invocation: Invocation, opened: OpenedRehearsal, player
   if (only !== "" && !titles.includes(only))
     throw new CliError(`there is no test '${only}'. The tests are:\n${titles.map((title) => `  ${title}`).join("\n")}`)
   const allSeeds = Array.from({ length: seeds }, (_, i) => (i === 0 ? seed : `${seed}/${i}`))
-  const run = (one: OpenedRehearsal): Promise<ReadonlyArray<TestOutcome>> =>
-    player.tests(
-      one.tests
-        .filter(({ title }) => only === "" || title === only)
-        .flatMap((test) =>
-          allSeeds.map((own) => ({ ...runOptions(one, own), loads: one.loads, calls: one.stack.calls, test })),
-        ),
-    )
+  const run = (one: OpenedRehearsal): Promise<ReadonlyArray<TestOutcome>> => {
+    const common = { ...runOptions(one, seed), loads: one.loads, calls: one.stack.calls }
+    const chosen = one.tests.filter(({ title }) => only === "" || title === only)
+    return player.tests(chosen.flatMap((test) => allSeeds.map((own) => ({ ...common, seed: own, test }))))
+  }
   const before =
     (await earlier<typeof EarlierTests.Type>(invocation, opened, { schema: EarlierTests, play: run }))?.report ?? []
   const known = new Set(before.flatMap(({ title, failure }) => (failure ? title : [])))

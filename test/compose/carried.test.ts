@@ -11,9 +11,7 @@ const readFile = (path: string) =>
     ? Result.succeed(Buffer.from('{\n "a": 1\n}'))
     : Result.fail(`open ${path}: no such file`)
 
-/** A service web with these keys, and a service db, for one node that allows everything. */
-function convert(keys: string, offer: Partial<Offer> = {}, image = "image: x,") {
-  const text = `services: { web: { ${image} ${keys} }, db: { image: y } }`
+function stackIn(text: string) {
   const input = {
     files: [{ path: "c.yaml", text }],
     paths: ["/shop/c.yaml"],
@@ -21,7 +19,13 @@ function convert(keys: string, offer: Partial<Offer> = {}, image = "image: x,") 
     env: {},
     profiles: [],
   }
-  const stack = stackOf(Result.getOrThrow(loadProject({ ...input, readFile })))
+  return stackOf(Result.getOrThrow(loadProject({ ...input, readFile })))
+}
+
+/** A service web with these keys, and a service db, for one node that allows everything. */
+function convert(keys: string, offer: Partial<Offer> = {}, image = "image: x,") {
+  const text = `services: { web: { ${image} ${keys} }, db: { image: y } }`
+  const stack = stackIn(text)
   const Labels = labelsFor({ features, allowed: allowances, ...offer })
   const target = hostTarget({ nodeName: "one", description: { Engine: { Labels }, Resources: { NanoCPUs: 2e9 } } })
   const converted = convertStack(stack, { namespace: "shop", readFile, target })
@@ -40,14 +44,7 @@ it.each([
 ])("with the labels %s, pre_start on a cluster gets a note about its volume: %s", (labels, hasNote) => {
   const text = `services: { web: { image: x, pre_start: [{ command: ls }], volumes: ["data:/data"], deploy: { labels: ${labels} } } }
 volumes: { data: {} }`
-  const input = {
-    files: [{ path: "c.yaml", text }],
-    paths: ["/shop/c.yaml"],
-    directory: "/shop",
-    env: {},
-    profiles: [],
-  }
-  const stack = stackOf(Result.getOrThrow(loadProject({ ...input, readFile })))
+  const stack = stackIn(text)
   const one = hostTarget({ nodeName: "one", description: { Engine: { Labels: labelsFor({ features, allowed: [] }) } } })
   const target = { ...one, nodesFor: () => [...one.managers, ...one.managers] }
   const { notes = [] } = Result.getOrThrow(convertStack(stack, { namespace: "shop", readFile, target }))

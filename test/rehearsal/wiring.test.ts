@@ -180,9 +180,10 @@ it("the report says whose ports are unknown", async () => {
   web: { image: "nginx:1.27", ports: ["80:80"], environment: { API_URL: "http://api:3000" } }
   api: { image: a/b }
   templated: { image: "nginx:1.27", ports: ["81:8080"], environment: { UPSTREAM: "8080" } }
-  worker: { image: a/b }`
+  upstream: { image: "nginx:1.27", environment: { BACKEND: "9000" } }
+  worker: { image: a/b, environment: { SITE_HOST: "upstream:9000" } }`
   const { unexamined } = await rehearse(optionsOf(text, { as: "compose" }))
-  expect(unexamined).toContain("the ports of api and templated (unknown image or settings)")
+  expect(unexamined).toContain("the ports of api, templated and upstream (unknown image or settings)")
 })
 
 it.each([[[]], [["NONE"]]])("a service responds if its registry says that its image's health check is %j", (Test) => {
