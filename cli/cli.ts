@@ -41,6 +41,8 @@ export interface Cli {
   readonly others?: ReadonlyArray<string>
   /** What --host said, if anything. */
   readonly hostOption?: string
+  /** The command's name in messages. Default: drydock. */
+  readonly program?: string
   readonly tls?: TlsOptions | undefined
   /** Bytes are written as they are: what a container prints need be no text. */
   out(text: string | Uint8Array): void

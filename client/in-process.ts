@@ -3,7 +3,7 @@ import { CliError, ResponseError } from "./errors.ts"
 import { type Handler, requestOf } from "./request.ts"
 
 /** A client of an API in the same process, for the commands. */
-export function engineOf(handler: Handler): Engine {
+export function engineOf(handler: Handler, hijack: Engine["hijack"] = refuseHijack): Engine {
   let apiVersion: string | undefined
   const send = async (method: string, path: string, options: RequestOptions & { signal?: AbortSignal } = {}) => {
     const { query = {}, filters = [], body, headers, signal } = options
@@ -35,9 +35,7 @@ export function engineOf(handler: Handler): Engine {
     put: (path, options) => call("PUT", path, options),
     delete: (path, options) => call("DELETE", path, options),
     head: async (path, options) => Object.fromEntries((await send("HEAD", path, options)).headers),
-    hijack: async () => {
-      throw new CliError("interactive input needs an engine in another process")
-    },
+    hijack,
     async *stream(path: string, { method = "GET", ...options }: StreamOptions) {
       const { body } = await send(method, path, options)
       options.onOpen?.()
@@ -52,6 +50,10 @@ export function engineOf(handler: Handler): Engine {
       }
     },
   }
+}
+
+async function refuseHijack(): Promise<never> {
+  throw new CliError("interactive input needs an engine in another process")
 }
 
 function jsonOr(text: string): unknown {

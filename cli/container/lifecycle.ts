@@ -1,3 +1,4 @@
+import { attachTo } from "./attach.ts"
 import * as api from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
@@ -50,9 +51,13 @@ function stopQuery(cli: Cli, { signal, timeout, time }: StopOptions): Query {
 export const start = define({
   usage: "[OPTIONS] CONTAINER [CONTAINER...]",
   arity: atLeast(1),
-  flags: {},
+  flags: {
+    attach: bool("Attach STDOUT/STDERR and forward signals", { short: "a" }),
+    interactive: bool("Attach container's STDIN", { short: "i" }),
+  },
   examples: [["drydock start CONTAINER", "Start a stopped container"]],
-  async run(cli, { args }) {
+  async run(cli, { flags, args }) {
+    if (flags.attach || flags.interactive) return startAttached(cli, args, flags.interactive)
     const failed: string[] = []
     for (const name of args) {
       try {
@@ -67,6 +72,12 @@ export const start = define({
     if (failed.length > 0) throw new CliError(`Error: failed to start containers: ${failed.join(", ")}`)
   },
 })
+
+async function startAttached(cli: Cli, [name = "", ...others]: ReadonlyArray<string>, hasInput: boolean): Promise<void> {
+  if (others.length > 0) throw new CliError("you cannot start and attach multiple containers at once")
+  const { Id, Config } = await api.inspectContainer(cli.engine, name)
+  await attachTo(cli, Id, { isTerminal: Config.Tty, isInteractive: hasInput && Config.OpenStdin, starts: true })
+}
 
 export const stop = define({
   usage: "[OPTIONS] CONTAINER [CONTAINER...]",

@@ -29,45 +29,30 @@ export const command = define({
   async run(cli, input) {
     const { flags } = input
     checkTerminal(cli, flags)
-    await runContainer(cli, input, "drydock", (id) =>
-      attachTo(cli, id, {
+    try {
+      const id = await createContainer(cli, input)
+      if (flags.detach) {
+        // Before the start, as docker does: the container exists even if that fails.
+        cli.out(`${id}\n`)
+        return await cli.engine.post(at("containers", id, "/start"))
+      }
+      await attachTo(cli, id, {
         isTerminal: flags.tty,
         isInteractive: flags.interactive,
         keepsSignals: !flags["sig-proxy"],
         detachKeys: flags["detach-keys"],
         starts: true,
         autoRemove: flags.rm,
-      }),
-    )
+      })
+    } catch (error) {
+      // An error without a message is the container's own exit code.
+      if (!(error instanceof CliError) || error.message === "") throw error
+      const { program = "drydock" } = cli
+      const hint = `Run '${program} run --help' for more information`
+      throw new CliError(`${program}: ${error.message}\n\n${hint}`, exitCodeFor(error.message))
+    }
   },
 })
-
-/**
- * Creates and starts a container, with docker's exit codes. Without --detach, `attach` starts it and waits for its end.
- * `program`: the command's name in messages.
- */
-export async function runContainer(
-  cli: Cli,
-  input: RunInput,
-  program: string,
-  attach: (id: string) => Promise<void>,
-): Promise<void> {
-  try {
-    const id = await createContainer(cli, input)
-    if (!input.flags.detach) return await attach(id)
-    // Before the start, as docker does: the container exists even if that fails.
-    cli.out(`${id}\n`)
-    await cli.engine.post(at("containers", id, "/start"))
-  } catch (error) {
-    // An error without a message is the container's own exit code.
-    if (!(error instanceof CliError) || error.message === "") throw error
-    const { message } = error
-    throw new CliError(
-      `${program}: ${message}\n\nRun '${program} run --help' for more information`,
-      exitCodeFor(message),
-    )
-  }
-}
 
 function exitCodeFor(message: string): number {
   if (!message.startsWith("Error response from daemon")) return 125

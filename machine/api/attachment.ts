@@ -1,3 +1,5 @@
+import type { Duplex } from "node:stream"
+import { DetachKeys } from "./detach-keys.ts"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
@@ -91,6 +93,29 @@ export const relay = (
 
 /** Output that a client has not taken yet; one that takes too little is cut off. */
 export const unsent_max = 16 * 2 ** 20
+
+/** Connects a client's stream to a process until that exits. Output is held back for the first `held_ms`. */
+export const converse = Effect.fnUntraced(function* (engine: LocalEngine, attachment: Attachment, socket: Duplex, held_ms = 0) {
+  const { id, stdin, begin } = attachment
+  const runFork = Effect.runForkWith(yield* Effect.context<never>())
+  const keys = new DetachKeys(attachment.detachKeys)
+  const input = (data: string, ends = false): void => {
+    if (stdin !== "none") runFork(engine.request({ op: "input", id, data, ends }))
+  }
+  const onData = (data: Buffer): void => {
+    const text = keys.filter(data.toString("latin1"))
+    if (text === undefined) socket.end()
+    else if (text !== "") input(text)
+  }
+  const onEnd = (): void => input("", stdin === "once")
+  const read = Effect.sync(() => void socket.on("data", onData).on("end", onEnd).resume())
+  const write = (bytes: Uint8Array) => (socket.writableLength > unsent_max ? socket.destroy() : socket.write(bytes))
+  socket.on("error", () => socket.destroy()).cork()
+  const uncork = Effect.sync(() => socket.uncork())
+  const relayed = relay(engine, { ...attachment, begin: Effect.andThen(begin, read) }, write)
+  yield* Effect.all([relayed, Effect.delay(uncork, held_ms)], { concurrency: 2 })
+  socket.end()
+})
 
 function output(engine: LocalEngine, attachment: Attachment) {
   let unsent = 0

@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import { type ApiError, apiError, refuse } from "../../core/errors.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
-import { acceptTaskExec, endSession, errorFrame, readStart } from "../../nodes/api/task-exec.ts"
+import { acceptTaskExec, endSession, errorFrame, readStart, type TaskPlace } from "../../nodes/api/task-exec.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../nodes/protocol/exec-session.ts"
 import { type Attachment, execAttachment, relay, unsent_max } from "./attachment.ts"
 import { DetachKeys } from "./detach-keys.ts"
@@ -21,17 +21,18 @@ export const serveTaskExec: (
   socket: Duplex,
   head: Buffer,
 ) => Effect.Effect<void> = Effect.fnUntraced(function* (gateway, request, socket, head) {
-  const target = yield* acceptTaskExec(gateway, { request, socket, head }, ({ nodeId, containerId }) =>
-    Effect.map(fromAnswer(gateway.linkTo?.(nodeId) ?? refuse(503, "this engine is not in a swarm")), (link) => ({
-      link,
-      containerId,
-    })),
-  )
-  if (target === undefined) return
-  const last = yield* runSession(target.link, target.containerId, socket).pipe(
-    Effect.catch((error) => Effect.succeed(errorFrame(error))),
-  )
-  endSession(socket, last)
+  const serve = yield* acceptTaskExec(gateway, { request, socket, head }, (place) => connectToTask(gateway, place))
+  if (serve) yield* serve(socket)
+})
+
+/** Finds the link to a task's node. Returns a function that serves one exec session over it. */
+export const connectToTask = Effect.fnUntraced(function* (gateway: SimulatedGateway, place: TaskPlace) {
+  const link = yield* fromAnswer(gateway.linkTo?.(place.nodeId) ?? refuse(503, "this engine is not in a swarm"))
+  return (socket: Duplex): Effect.Effect<void> =>
+    runSession(link, place.containerId, socket).pipe(
+      Effect.catch((error) => Effect.succeed(errorFrame(error))),
+      Effect.map((last) => endSession(socket, last)),
+    )
 })
 
 /** Returns the last frame. */

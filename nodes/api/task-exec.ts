@@ -75,7 +75,7 @@ export const acceptTaskExec = <A>(
     ),
   )
 
-const locateTask = Effect.fnUntraced(function* (gateway: Gateway, name: string) {
+export const locateTask = Effect.fnUntraced(function* (gateway: Gateway, name: string) {
   const task = objectAt(yield* ask(gateway, { op: "task.inspect", name }))
   const { State, ContainerStatus } = objectAt(task.Status)
   const { ContainerID } = objectAt(ContainerStatus)

@@ -1,3 +1,4 @@
+import { type Keyboard, makeConsole } from "./console.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { CliError } from "../../client/errors.ts"
 import { textOf } from "../../core/files/bytes.ts"
@@ -5,14 +6,9 @@ import type { Program, Run } from "../../machine/kernel/process.ts"
 import { signals } from "../../machine/kernel/signals.ts"
 import { Terminal } from "../../machine/kernel/terminal.ts"
 
-/** Hears every key, ctrl-C too, until the returned function is called. */
-export type Keyboard = (hear: (keys: string) => void) => () => void
-
 /** What a command has of its process. */
 export interface Streams
-  extends Pick<Cli, "out" | "err" | "isTerminal" | "columns" | "env" | "cwd" | "stdin" | "onInterrupt"> {
-  /** Where standard input is the terminal. */
-  readonly keyboard?: Keyboard
+  extends Pick<Cli, "out" | "err" | "isTerminal" | "columns" | "env" | "cwd" | "stdin" | "console" | "onInterrupt"> {
   /** A signal has ended the process: nobody waits for the command any more. */
   readonly hasEnded: () => boolean
 }
@@ -37,7 +33,21 @@ export const asyncProgram = (command: AsyncCommand, schedule: () => void, keyboa
       process.wake()
       schedule()
     }
-    function* read(resolve: (data: Buffer) => void): Run<void> {
+    const stdin = process.descriptors.get(0)
+    const columns = process.terminal?.columns ?? 80
+    // Not among the calls: output must flow while the command waits for input.
+    const readers: Array<(data: Buffer) => void> = []
+    const read = () =>
+      new Promise<Buffer>((resolve) => {
+        readers.push(resolve)
+        queue()
+      })
+    function* serveReader(): Run<void> {
+      const data = stdin ? stdin.take(65_536) : ""
+      if (data === undefined) yield* process.poll([process.descriptor(0)])
+      else readers.shift()?.(Buffer.from(data, "latin1"))
+    }
+    function* readAll(resolve: (data: Buffer) => void): Run<void> {
       resolve(Buffer.from(yield* process.readAll(), "latin1"))
     }
     const writer = (fd: number) => (data: string | Uint8Array) =>
@@ -51,11 +61,11 @@ export const asyncProgram = (command: AsyncCommand, schedule: () => void, keyboa
       out: writer(1),
       err: writer(2),
       isTerminal: process.descriptors.get(1) instanceof Terminal,
-      columns: process.terminal?.columns ?? 80,
+      columns,
       env: Object.fromEntries(Array.from(process.env, (pair) => pair.map(textOf))),
       cwd: textOf(process.directory),
-      stdin: () => new Promise((resolve) => queue(read(resolve))),
-      ...(process.descriptors.get(0) instanceof Terminal && { keyboard }),
+      stdin: (limit) => (limit === 0 ? read() : new Promise((resolve) => queue(readAll(resolve)))),
+      console: makeConsole(read, stdin instanceof Terminal ? keyboard : undefined, columns),
       hasEnded,
       onInterrupt(act) {
         interrupts.add(act)
@@ -83,7 +93,8 @@ export const asyncProgram = (command: AsyncCommand, schedule: () => void, keyboa
       }
       const call = calls.shift()
       if (call) yield* call
-      else if (exitCode === undefined) yield undefined
-      else return exitCode
+      else if (exitCode !== undefined) return exitCode
+      else if (readers.length > 0) yield* serveReader()
+      else yield undefined
     }
   }

@@ -2,9 +2,6 @@ import type { Command } from "../../cli/command.ts"
 import { root } from "../../cli/commands.ts"
 import { build } from "../../cli/engine-commands.ts"
 import { type CommandEntry, type Group, isGroup, named } from "../../cli/table.ts"
-import type { Attendant } from "./containers.ts"
-
-const nobody: Attendant = { engineOf: () => undefined, streams: { out: () => {}, err: () => {} } }
 
 const containers = () => import("./container-tools.ts")
 const contexts = () => import("./contexts.ts")
@@ -20,20 +17,16 @@ const entry = <N extends string>(
 ): CommandEntry => ({ summary, load: () => module().then(named(name)) })
 
 /** Drydock's commands, and those that it leaves to Docker's CLI elsewhere: a page has none. */
-export function commandsOf(attendant = nobody): Group {
-  const attached = async () => (await import("./containers.ts")).attachedCommands(attendant)
+export function commandsOf(): Group {
   const container = {
-    attach: entry(attached, "attach", "Attach the terminal to a running container"),
+    attach: entry(containers, "attach", "Attach the terminal to a running container"),
     commit: entry(containers, "commit", "Create an image from a container's changes"),
-    create: entry(attached, "create", "Create a container"),
+    create: entry(containers, "create", "Create a container"),
     diff: entry(containers, "diff", "List the files that a container has changed"),
-    exec: entry(attached, "exec", "Run a command in a running container"),
     export: entry(images, "exportFiles", "Write a container's files to an archive"),
     pause: entry(containers, "pause", "Freeze the processes of containers"),
     port: entry(containers, "port", "List a container's published ports"),
     rename: entry(containers, "rename", "Rename a container"),
-    run: entry(attached, "run", "Create and run a container from an image"),
-    start: entry(attached, "start", "Start stopped containers"),
     stats: entry(() => import("../../cli/container/stats.ts"), "engineStats", "Show the resources that containers use"),
     top: entry(containers, "top", "List a container's processes"),
     unpause: entry(containers, "unpause", "Unpause containers"),
@@ -63,15 +56,14 @@ export function commandsOf(attendant = nobody): Group {
     show: entry(contexts, "show", "Print the name of the current context"),
   }
   const system = { df: entry(() => import("./disk-usage.ts"), "df", "Show disk usage") }
-  const logins = async () => (await registries()).loginCommands(attendant)
   const prune = entry(images, "pruneCache", "Remove build cache")
   const builder = { summary: "Build images", commands: { build, prune } }
   const others = {
     builder,
     buildx: builder,
     context: { summary: "Show which host commands go to", commands: context },
-    login: entry(logins, "login", "Log in to a registry"),
-    logout: entry(logins, "logout", "Log out of a registry"),
+    login: entry(registries, "login", "Log in to a registry"),
+    logout: entry(registries, "logout", "Log out of a registry"),
     plugin: { summary: "Manage plugins", commands: plugin },
     search: entry(registries, "search", "Search for images"),
   }

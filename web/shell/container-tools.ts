@@ -1,3 +1,6 @@
+import { attachTo } from "../../cli/container/attach.ts"
+import { createContainer } from "../../cli/container/run.ts"
+import { runFlags } from "../../cli/container/run-flags.ts"
 import { list, text } from "../../cli/args/flag.ts"
 import { atLeast, type Command, command, exactly } from "../../cli/command.ts"
 import { restartPolicyOf } from "../../cli/container/create-body.ts"
@@ -110,5 +113,24 @@ export const commit = command({
     const changes = change.join("\n") || undefined
     const query = { container, repo: repo || undefined, tag, author, comment: message, changes }
     cli.out(`${(await api.commitContainer(cli.engine, { query, body: {} })).Id}\n`)
+  },
+})
+
+export const create = command({
+  usage: "[OPTIONS] IMAGE [COMMAND] [ARG...]",
+  arity: atLeast(1),
+  interspersed: false,
+  flags: runFlags,
+  run: async (cli, input) => cli.out(`${await createContainer(cli, input)}\n`),
+})
+
+export const attach = command({
+  usage: "CONTAINER",
+  arity: exactly(1),
+  flags: {},
+  async run(cli, { args: [name = ""] }) {
+    const { Id, Config, State } = await api.inspectContainer(cli.engine, name)
+    if (!State.Running) throw new CliError("cannot attach to a stopped container, start it first")
+    await attachTo(cli, Id, { isTerminal: Config.Tty, isInteractive: Config.OpenStdin })
   },
 })

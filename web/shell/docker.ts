@@ -1,3 +1,4 @@
+import type { Handler } from "../../client/request.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { dispatch } from "../../cli/dispatch.ts"
 import { CliError, messageOf } from "../../client/errors.ts"
@@ -9,7 +10,7 @@ import type { Streams } from "./async-program.ts"
 import { commandsOf } from "./commands.ts"
 
 /** What commands need of a cluster, simulated or not. */
-export type CommandedCluster = Pick<PageCluster, "now" | "leader" | "engine" | "scene" | "handler" | "visit">
+export type CommandedCluster = Pick<PageCluster, "now" | "leader" | "engine" | "scene" | "handler" | "hijack" | "visit">
 
 /** For a command that nobody types at. */
 export function unattended(write: (text: string) => void): Streams {
@@ -38,28 +39,29 @@ export async function docker(
     /^(?:tcp:\/\/)?([^:/]*)/.exec(flag || (streams.env.DOCKER_HOST ?? ""))?.[1] ?? ""
   const connect = (flag: string): Cli => {
     const name = hostOf(flag)
-    const engine = engineOf(async (request) => {
+    const send: Handler = async (request) => {
       if (streams.hasEnded()) throw new CliError("")
       const handler = await cluster.handler(name)
       if (handler === undefined) throw new CliError(`there is no host ${name}`)
       return handler(request).catch(({ message }: Error) => {
         throw new CliError(`cannot connect: ${message}`)
       })
-    })
+    }
+    const engine = engineOf(send, (path, options) => cluster.hijack(name, path, options))
     const sleep = (span_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, span_ms))
     return {
       ...streams,
       engine,
       host: `tcp://${name || "manager1"}:2375`,
       hostOption: flag,
+      program,
       now: () => cluster.now,
       sleep,
     }
   }
   chdir(streams.cwd)
-  const commands = commandsOf({ engineOf: ({ hostOption = "" }) => cluster.engine(hostOf(hostOption)), streams })
   try {
-    return await dispatch(commands, args, { out: streams.out, err: streams.err, connect, program })
+    return await dispatch(commandsOf(), args, { out: streams.out, err: streams.err, connect, program })
   } catch (error) {
     streams.err(shownText(`${messageOf(error)}\n`))
     return 1

@@ -11,12 +11,14 @@ import type { Attendant } from "./containers.ts"
 // Commands about registries that Drydock leaves to Docker's CLI, which a page does not have.
 
 /** A line that is typed after a question. */
-function ask(cli: Cli, keyboard: Keyboard | undefined, question: string, isSecret = false): Promise<string> {
-  if (keyboard === undefined) throw new CliError("error: cannot perform an interactive login from a non-TTY device")
+function ask(cli: Cli, question: string, isSecret = false): Promise<string> {
+  const { console } = cli
+  if (!console?.isTerminal) throw new CliError("error: cannot perform an interactive login from a non-TTY device")
   cli.out(question)
   return new Promise((resolve, reject) => {
-    const release = keyboard((keys) => {
-      release()
+    console.open(true).once("data", (data: Buffer) => {
+      console.close()
+      const keys = String(data)
       const [line = ""] = keys.split("\n")
       const isEnded = !keys.includes("\n")
       cli.out(isSecret || isEnded ? "\n" : `${line}\n`)
@@ -26,8 +28,7 @@ function ask(cli: Cli, keyboard: Keyboard | undefined, question: string, isSecre
   })
 }
 
-export const loginCommands = ({ streams: { keyboard } }: Attendant): Readonly<Record<"login" | "logout", Command>> => ({
-  login: command({
+export const login = command({
     usage: "[OPTIONS] [SERVER]",
     arity: { min: 0, max: 1 },
     flags: {
@@ -38,20 +39,21 @@ export const loginCommands = ({ streams: { keyboard } }: Attendant): Readonly<Re
     async run(cli, { flags, args: [server = ""] }) {
       if (flags["password-stdin"] && flags.username === "")
         throw new CliError("must provide --username with --password-stdin")
-      if (flags.password === "" && !flags["password-stdin"] && keyboard)
+      if (flags.password === "" && !flags["password-stdin"] && cli.console?.isTerminal)
         cli.out("Registries are simulated here. Do not type a real password.\n")
-      const username = flags.username || (await ask(cli, keyboard, "Username: "))
+      const username = flags.username || (await ask(cli, "Username: "))
       const password = flags["password-stdin"]
         ? String(await cli.stdin()).replace(/\r?\n$/, "")
-        : flags.password || (await ask(cli, keyboard, "Password: ", true))
+        : flags.password || (await ask(cli, "Password: ", true))
       const login = { username, password, serveraddress: registryKey(server) }
       const { Status } = await api.logIn(cli.engine, { body: login })
       keepLogins({ ...logins(), [login.serveraddress]: login })
       cli.err(`WARNING! Your password is kept unencrypted in ${configFile}.\n`)
       cli.out(`${Status}\n`)
     },
-  }),
-  logout: command({
+})
+
+export const logout = command({
     usage: "[SERVER]",
     arity: { min: 0, max: 1 },
     flags: {},
@@ -60,7 +62,6 @@ export const loginCommands = ({ streams: { keyboard } }: Attendant): Readonly<Re
       if (login) keepLogins(others)
       cli.out(`Removing login credentials for ${registryKey(server)}\n`)
     },
-  }),
 })
 
 export const search = command({

@@ -1,3 +1,6 @@
+import type { Duplex } from "node:stream"
+import type { RequestOptions } from "../../client/engine-client.ts"
+import { CliError } from "../../client/errors.ts"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import { messageOf } from "../../client/errors.ts"
@@ -119,6 +122,12 @@ export class PageCluster {
   engine(name: string): LocalEngine | undefined {
     const host = this.#host(name)
     return host && this.#apis.gateway(host).engine
+  }
+
+  async hijack(name: string, path: string, options?: RequestOptions): Promise<Duplex> {
+    const host = this.#host(name)
+    if (!host?.running) throw new CliError(`cannot connect: ${host?.name ?? name} is down`)
+    return (await import("./hijack.ts")).hijack(this.#apis.gateway(host), path, options)
   }
 
   /** Asks what is behind a published port of a host, by its name or address; "localhost" has those of all. Undefined: nothing answers. */

@@ -1,3 +1,4 @@
+import { CliError } from "../../client/errors.ts"
 import type { Handler } from "../../client/request.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { leaderOf } from "../cluster/narration.ts"
@@ -66,6 +67,11 @@ export class RemoteCluster {
   }
 
   engine(): undefined {}
+
+  /** A browser cannot hijack an HTTP connection. */
+  async hijack(): Promise<never> {
+    throw new CliError("this terminal cannot attach to containers: use --detach, or docker on your machine")
+  }
 
   /** The ports of a cluster elsewhere are not reached from here. */
   async visit(): Promise<undefined> {}
