@@ -28,7 +28,7 @@ export interface Attachment {
   readonly before: ReadonlyArray<Print>
   /** Nothing is written before the client has started the container. */
   readonly awaitsStart?: boolean
-  /** Run once the output is heard. */
+  /** Runs after the output is subscribed to, so that none is lost. */
   readonly begin: Effect.Effect<void, ApiError>
   /** Comes when there will be no more output. */
   readonly ended: Effect.Effect<unknown, ApiError>

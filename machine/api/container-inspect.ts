@@ -131,7 +131,7 @@ function hostConfig({ Request, Settings }: SimulatedContainer): object {
   }
 }
 
-/** What an engine fills in where a client says nothing. */
+/** The engine's defaults for fields that the client leaves out. */
 const ownDefaults = (host: Readonly<Record<string, unknown>>): object => ({
   ShmSize: host.ShmSize || 64 * 2 ** 20,
   IpcMode: host.IpcMode || "private",

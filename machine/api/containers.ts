@@ -34,7 +34,7 @@ import type { LocalEngine } from "./local-engine.ts"
 import { providePackages } from "./mounted-packages.ts"
 import { isOwnPlatform } from "./platform.ts"
 
-/** /containers of a simulated host: those of its tasks, and those that somebody makes by hand. */
+/** /containers of a simulated host, for tasks and standalone containers. */
 export const containerRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/containers/json", (call) => list(gateway, engine, call)),
   route("GET", "/containers/:name/json", (call) =>

@@ -27,7 +27,7 @@ const ownNetwork: ReadonlyArray<readonly [key: string, why: string]> = [
   ["ExposedPorts", "port exposing and the container type network mode"],
 ]
 
-/** Each says what is wrong with one setting, in the engine's words. Most of them have no effect here, and mistakes in them are told all the same. */
+/** Each validates one setting, with Docker's message. Most settings have no effect here, but are still validated. */
 const checks: ReadonlyArray<(host: Json, machine: Machine, config: Json) => string | false | undefined> = [
   (host, _, config) => {
     const mode = text(host, "NetworkMode")
@@ -73,7 +73,7 @@ const checks: ReadonlyArray<(host: Json, machine: Machine, config: Json) => stri
     return wrong && `invalid mode: ${wrong}`
   },
   (host, { find }) => {
-    // On a network that somebody has made, a link is a name that is looked up when it is used.
+    // On a user-defined network, a link is only a DNS alias, so its target need not exist yet.
     if (!/^(|default|bridge|none)$/.test(text(host, "NetworkMode"))) return undefined
     const missing = linksOf(host.Links)
       .map(({ name }) => name)
@@ -161,7 +161,7 @@ const withoutEffect: Readonly<Record<string, string>> = {
   Sysctls: "--sysctl",
 }
 
-/** What a simulation does not heed, for whoever asks for it. */
+/** Warnings for requested settings that the simulation ignores. */
 export const hostConfigWarnings = (host: Json): ReadonlyArray<string> => [
   ...(host.NetworkMode === "host" && isGiven(host.PortBindings)
     ? ["Published ports are discarded when using host network mode"]

@@ -22,9 +22,9 @@ const bytes_max = 8 * 2 ** 20
 const entries_max = 2_000
 
 /**
- * A folder or file of this machine as an archive (base64) that has it by its name, for a simulated container that mounts it. Undefined: there is
- * none, or it may not be read; "" for a socket. What is in it and may not be read is left out, as is what is neither file, folder nor link.
- * `leftOut` hears of what there is no room for. If that is the file itself, it is there, and empty.
+ * Packs a local file or folder into a base64 archive, for a bind mount. Returns undefined if it is missing or
+ * unreadable, and "" for a socket. Unreadable and special files inside it are skipped. `leftOut` is called for files
+ * over the limit; if that is the mounted file itself, it is packed empty.
  */
 export function readHostFolder(path: string, leftOut: (path: string) => void = () => {}): string | undefined {
   const entries: Array<ArchiveEntry> = []
@@ -66,7 +66,7 @@ export function hostFilePieces(path: string): Iterable<string> | undefined {
   return (function* () {
     const chunk = Buffer.allocUnsafe(piece_bytes)
     for (let at = 0; at < size; at += piece_bytes) {
-      // Whoever takes the pieces may stop at any of them.
+      // The consumer may stop after any chunk.
       const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
       let data: string
       try {
@@ -79,7 +79,7 @@ export function hostFilePieces(path: string): Iterable<string> | undefined {
   })()
 }
 
-/** A file's content, if it is no longer than that, whatever its size says: it may grow, or be made while it is read. Never waits. */
+/** Reads a file without blocking, unless it is too long. Its reported size is not trusted: it may grow or be generated. */
 function readUpTo(path: string, length_max: number): Buffer | undefined {
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW)
   try {

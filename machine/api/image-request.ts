@@ -42,7 +42,7 @@ export const sendArchive = Effect.fnUntraced(function* (engine: LocalEngine, arc
 
 export const sendLayer = (engine: LocalEngine, layer: Layer) => sendArchive(engine, archivePieces(layer))
 
-/** What a container has changed, for "make-image". Large changes are hashed ahead, unless they go on. */
+/** A container's changes, for "make-image". Large ones are hashed in advance, unless they are still changing. */
 export const changesOf = Effect.fnUntraced(function* (engine: LocalEngine, containerId: string) {
   const resting = () => engine.containers().find(({ Id, State }) => Id === containerId && State.Status !== "running")
   const before = resting()
@@ -56,7 +56,7 @@ export const changesOf = Effect.fnUntraced(function* (engine: LocalEngine, conta
   return { containerId, ...(after && engine.files(after).get("/") === root && { digest }) }
 })
 
-/** The name that somebody gives to an image. Errors: 400 in the engine's words. */
+/** Parses a new tag. Fails with status 400 and Docker's message. */
 export const newReference = Effect.fnUntraced(function* (repository: string, tag: string | undefined) {
   const given = tag ? `${repository}:${tag}` : repository
   const invalid =

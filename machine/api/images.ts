@@ -86,7 +86,7 @@ const tag = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   return nothing(201)
 })
 
-/** POST /images/{name}/push: what goes wrong is told in the stream. */
+/** POST /images/{name}/push. Errors are reported in the stream. */
 const push = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const name = call.param("*").replace(/\/push$/, "")
   const tag = call.query("tag")

@@ -59,7 +59,7 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly networks: () => ReadonlyArray<LocalNetwork>
   /** Why an image cannot be pulled, in the engine's words. `auth`: X-Registry-Auth. */
   readonly pullError: (image: string, auth?: string) => string | undefined
-  /** Whether the simulation was told what an image does. */
+  /** Whether the simulation's options describe this image. */
   readonly isDescribed: (image: string) => boolean
   readonly plugins: () => ReadonlyArray<InstalledPlugin>
   readonly loginError: (server: string, auth: string) => string | undefined
@@ -70,10 +70,10 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly files: (container: SimulatedContainer) => FileSystem
   /** What a container has changed in the files of its image. */
   readonly changes: (container: SimulatedContainer) => Layer
-  /** The processes of a container that runs; undefined as long as nobody has looked into it. */
+  /** A running container's kernel. Undefined until something needs it. */
   readonly kernel: (containerId: string) => Kernel | undefined
   readonly healthLog: (containerId: string) => ReadonlyArray<object>
-  /** Hears what a container, or a command in one, writes. Returns how to stop. */
+  /** Subscribes to the output of a container or an exec. Returns a function that unsubscribes. */
   readonly listen: (id: string, listener: (print: Print) => void) => () => void
   /** What a container has written so far. */
   readonly output: (containerId: string) => ReadonlyArray<Print>

@@ -12,7 +12,7 @@ import { type InstalledPlugin, pluginNamed } from "../engine/plugin.ts"
 import type { LocalEngine } from "./local-engine.ts"
 import { clientPullError } from "./registry.ts"
 
-/** `docker plugin`. Names have slashes, so the last part of a path says what is asked. */
+/** `docker plugin`. Names contain slashes, so the action is the last segment of the path. */
 export const pluginRoutes = (engine: LocalEngine): ReadonlyArray<Route> => [
   route("GET", "/plugins", () => Effect.succeed(json(engine.plugins().map(render)))),
   route("GET", "/plugins/privileges", (call) => Effect.as(remoteOf(engine, call), json(privileges))),

@@ -13,7 +13,7 @@ import { layersSize } from "./image-render.ts"
 import { askImages } from "./image-request.ts"
 import type { LocalEngine } from "./local-engine.ts"
 
-/** What clears a simulated host of what nobody uses (moby daemon/prune.go, daemon/images/image_prune.go, volume/service). */
+/** The prune routes (moby daemon/prune.go, daemon/images/image_prune.go, volume/service). */
 export const pruneRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArray<Route> => [
   route("POST", "/containers/prune", (call) => pruneContainers(gateway, engine, call)),
   route("POST", "/images/prune", (call) => pruneImages(gateway, engine, call)),
@@ -61,7 +61,7 @@ const pruneImages = Effect.fnUntraced(function* (gateway: Gateway, engine: Local
   return json({ ImagesDeleted: orNull(removed), SpaceReclaimed: before - layersSize(engine.images()) })
 })
 
-/** Volumes that no container has: from 1.42 on only those that nobody named, unless `all` is set. */
+/** Removes unused volumes. From API 1.42 on, only anonymous ones unless `all` is set. */
 const pruneVolumes = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
   const filters = yield* fromAnswer(call.filters())
   const named = atLeast(yield* ApiLevel, "1.42")

@@ -90,7 +90,7 @@ export function simulatedLocalEngine(
   return local
 }
 
-/** Goes on after the step of the engine that makes the condition true, not within it: inputs come between two events. */
+/** Resumes after the engine's step that makes the condition true, because inputs must arrive between two events. */
 const waitFor = ({ engineClients }: EngineOwner, defer: Defer, condition: () => boolean): Effect.Effect<void> =>
   Effect.callback((resume) => {
     if (condition()) return resume(Effect.void)

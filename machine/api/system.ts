@@ -18,7 +18,7 @@ export const systemRoutes = (gateway: Gateway, engine: LocalEngine): ReadonlyArr
   ),
 ]
 
-/** Registries outside the simulation take whoever has a name and a password. */
+/** Registries outside the simulation accept any name and password. */
 const login = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   const body = yield* engineBody(call)
   const { username, password, identitytoken, serveraddress } = body

@@ -4,7 +4,7 @@ import type { Work } from "../../core/files/work.ts"
 /** Longest time for work before other requests get their turn. */
 const turn_ms = 3
 
-/** Does work in turns of the event loop, so that the API goes on answering. */
+/** Spreads work over turns of the event loop, so that the API stays responsive. */
 export const inTurns = Effect.fnUntraced(function* <A>(work: Work<A>) {
   for (let end = performance.now() + turn_ms; ; ) {
     const step = work.next()

@@ -22,7 +22,7 @@ export interface SimulatedApiOptions {
   readonly hostFolders: HostFolders
   readonly hostname: string
   readonly now: () => number
-  /** Where it listens: a path that nobody else uses. */
+  /** The path to listen on. It must not be in use. */
   readonly socketPath: string
 }
 
@@ -51,7 +51,7 @@ export const serveSimulatedApi: (options: SimulatedApiOptions) => Effect.Effect<
     const app = yield* makeApp({ gateway, simulation: undefined, hosts: [] })
     const handler = yield* NodeHttpServer.makeHandler(app, { scope: yield* Effect.scope })
     const server = createServer(skipLengthCheck).on("request", handler)
-    // Only the daemon comes here, which has asked who its client is.
+    // Only the daemon connects here, and it has already checked its client.
     serveUpgrades(server, gateway, () => undefined)
     yield* Effect.acquireRelease(
       Effect.callback<void>((resume) => {

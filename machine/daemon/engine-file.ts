@@ -36,7 +36,7 @@ export class EngineFile {
   /** The IDs of the loaded containers whose secrets could not be read again. */
   withLostSecrets: ReadonlySet<string> = new Set()
 
-  /** `refused`: the disk did not take what is saved. The engine goes on, and the next save has all of it. */
+  /** `refused` is called when a save fails. The engine keeps running, and the next save writes everything. */
   constructor(path: string, refused: (error: unknown) => void) {
     this.#path = path
     this.#layers = new LayerFiles(join(dirname(path), "layers"))

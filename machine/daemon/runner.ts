@@ -19,9 +19,9 @@ import type { EngineFile } from "./engine-file.ts"
 export interface SimulatedRunnerOptions {
   readonly now: () => Instant
   readonly random: Random
-  /** Called in a turn of its own: who gave a command is done with that. */
+  /** Called in a later turn, so that it never re-enters the sender of a command. */
   readonly event: (event: EngineEvent) => void
-  /** What the engine tells everybody, for GET /events. */
+  /** Receives the engine's messages for GET /events. */
   readonly message: (message: EngineMessage) => void
   /** Where it is kept what the engine holds. */
   readonly file: EngineFile
@@ -46,7 +46,7 @@ export class SimulatedRunner {
     this.#driver = new StateMachineDriver<EngineInput, EngineOutput>(this.engine, {
       now,
       setAlarm: alarm.set,
-      // Before anybody is told of it.
+      // Runs before any listener is notified.
       observe: () => {
         file.save(this.engine)
         this.engineClients.changed()

@@ -48,7 +48,10 @@ export const html = (body: string, status = 200, headers: Readonly<Record<string
   headers: { "Content-Type": "text/html; charset=utf-8", ...headers },
 })
 
-/** Asks another server by its name; without a port, a container that serves nobody else. Undefined: it cannot be reached. */
+/**
+ * Sends a request to another server by name. Without a port, the target is a container that is no server. Undefined if
+ * it is unreachable.
+ */
 export function ask(
   { network }: AppHost,
   name: string,

@@ -46,7 +46,7 @@ export class ImageCatalogue {
     return this.#known.get(repositoryOf(image))?.exists === true
   }
 
-  /** Whether somebody meant an official image, and typed another name: "ngnix". */
+  /** Whether the name is a typo of an official image, such as "ngnix". */
   isMisspelt(repository: string): boolean {
     if (this.#known.has(repository) || repository === "mono") return false
     if (!this.#misspelt.has(repository)) {
@@ -66,7 +66,7 @@ export class ImageCatalogue {
     return image
   }
 
-  /** How containers of an image behave: as the image that it is built on, but for what it says itself. */
+  /** The behaviour of the base image, overridden by this image's own settings. */
   behaviourOf(image: SimulatedImage): ImageBehaviour {
     const found = this.#behaviours.get(image)
     if (found) return found

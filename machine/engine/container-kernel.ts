@@ -62,7 +62,7 @@ export function bootKernel(
   const kernel: Kernel = new Kernel({
     now,
     wallOffset,
-    // A sequence of its own: whoever looks into a container changes nothing else.
+    // A separate random sequence, so that looking into a container does not change the rest of the run.
     random: new Random(`${container.Id} ${now}`),
     files: containerFiles(container, disks, () => kernel.wallClock, [
       ...systemMounts(
@@ -82,7 +82,7 @@ export function bootKernel(
       (name === "hello" && container.Base !== undefined && !baseOf(container).startsWith("hello-world"))
         ? other
         : (userland().knownProgram(name) ?? other),
-    // In an image that nobody knows, whatever is called is there.
+    // An unknown image is assumed to have every program.
     missing: (name) =>
       name === standInCheck || contentsOf(baseOf(container)).mayHave(name, kernel.files, isLoose(container))
         ? (userland().knownProgram(programName(name)) ?? other)
@@ -198,7 +198,7 @@ function mounted(mount: Mount, container: SimulatedContainer, volumes: Array<str
   }
 }
 
-/** On networks that somebody made the engine itself answers, and asks the given servers. */
+/** On user-defined networks, the engine's embedded DNS server answers, and forwards to the configured servers. */
 function resolverOf({ DNSConfig = {} }: ContainerSpec, isDefault: boolean): string {
   const { Nameservers = [], Search = [], Options = ["ndots:0"] } = DNSConfig
   const servers = isDefault && Nameservers.length > 0 ? Nameservers : ["127.0.0.11"]

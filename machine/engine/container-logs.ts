@@ -66,7 +66,7 @@ export class ContainerLogs {
     return this.#bytes.size
   }
 
-  /** Each log of more than so many bytes loses its oldest quarter. */
+  /** Drops the oldest quarter of each log that is larger than `bytes_max`. */
   cut(bytes_max: number): void {
     for (const [id, bytes] of this.#bytes) if (bytes > bytes_max) this.#rotate(id, bytes - 1)
   }
@@ -88,7 +88,7 @@ export class ContainerLogs {
     return added
   }
 
-  /** The container has ended: what it began to write is told as it is. */
+  /** Flushes the unfinished lines of a container that has exited. */
   end(containerId: string, at: Instant): ReadonlyArray<LogEntry> {
     return (["stdout", "stderr"] as const).flatMap((stream) => {
       const begun = this.#begun.get(`${containerId} ${stream}`)
@@ -140,7 +140,7 @@ export class ContainerLogs {
     return (this.#dropped.get(containerId) ?? 0) + (this.#entries.get(containerId)?.length ?? 0)
   }
 
-  /** Those that came after so many. */
+  /** The entries after the first `count`. */
   after(containerId: string, count: number): ReadonlyArray<LogEntry> {
     return (this.#entries.get(containerId) ?? []).slice(Math.max(0, count - (this.#dropped.get(containerId) ?? 0)))
   }

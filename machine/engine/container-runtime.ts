@@ -40,7 +40,7 @@ export class ContainerRuntime {
   readonly #runs = new Map<string, ContainerRun>()
   /** Health checks outlive a run, as in `docker inspect`. The request is the part of a container that never changes. */
   readonly #healthLogs = new WeakMap<SimulatedContainer["Request"], HealthProbe["log"]>()
-  /** Who reads the output of a container as it comes. */
+  /** Subscribers to each container's live output. */
   readonly #listeners = new Map<string, Set<(print: Print) => void>>()
   #runNumber = 0
   #pid = 1_000
@@ -80,7 +80,7 @@ export class ContainerRuntime {
     return this.#pid
   }
 
-  /** A container goes on that has been running all the time: it is played again up to now, and only its output counts. */
+  /** Live restore: replays a container up to now, and keeps only its output. */
   resume(now: Instant, container: SimulatedContainer): void {
     const { Id, State } = container
     this.#pid = Math.max(this.#pid, State.Pid)
@@ -98,7 +98,7 @@ export class ContainerRuntime {
     this.#begin(now, Id, run, State.Health !== "starting")
   }
 
-  /** The engine is back after a crash: what ran starts again if its restart policy says so, and waits for nobody. */
+  /** After an engine crash, restarts a container if its restart policy requires it, regardless of dependencies. */
   recover(now: Instant, container: SimulatedContainer): void {
     const { containers, timers } = this.#options
     if (container.Settings === undefined || !shouldRestart(container, container.State.ExitCode)) return
@@ -138,13 +138,13 @@ export class ContainerRuntime {
     const check = run.probe?.log.at(-1)
     if (run.stops.length === 0 && check !== undefined && check.ExitCode !== 0) run.failedCheck = check.Output
     run.stops.push(command)
-    // What is paused hears no signal.
+    // A paused process cannot handle the signal.
     if (run.paused) this.unpause(now, id)
     this.#sendSignal(now, id, run, grace_ms, signal)
     return true
   }
 
-  /** Somebody at the host stops a container, or sends it a signal and no more: then there is no grace period. */
+  /** Stops a container, or only signals it if there is no grace period. */
   signal(now: Instant, id: string, signal: string | undefined, grace_ms?: Millis): void {
     const run = this.#runs.get(id)
     if (run === undefined) {
@@ -251,7 +251,7 @@ export class ContainerRuntime {
     return this.#runs.get(id)?.probe?.log ?? (container && this.#healthLogs.get(container.Request)) ?? []
   }
 
-  /** Hears what a container writes as it comes. Returns how to stop. */
+  /** Subscribes to a container's output. Returns a function that unsubscribes. */
   listen(id: string, listener: (print: Print) => void): () => void {
     const listeners = this.#listeners.get(id) ?? new Set()
     this.#listeners.set(id, listeners.add(listener))
@@ -266,7 +266,7 @@ export class ContainerRuntime {
     for (const listener of this.#listeners.get(id) ?? []) listener(print)
   }
 
-  /** The console that somebody may type at. */
+  /** The console that receives a client's input. */
   console(id: string): Console | undefined {
     return this.#runs.get(id)?.console
   }
@@ -276,7 +276,7 @@ export class ContainerRuntime {
     return this.#runs.get(id)?.kernel
   }
 
-  /** Does something in a container that runs, and lets its processes go on. One that was plain gets a kernel. */
+  /** Runs `act` in a running container, then resumes its processes. Boots a kernel if it has none yet. */
   operate<A>(now: Instant, id: string, act: (kernel: Kernel, container: SimulatedContainer) => A): A | undefined {
     const container = this.#options.containers.get(id)
     const run = this.#runs.get(id)
@@ -301,7 +301,7 @@ export class ContainerRuntime {
     const { plain, since, probe, kernel } = run
     if (run.outcome) this.#schedule(now, id, run, { kind: "exit", ...run.outcome })
     else if (kernel) {
-      // Even a process with nothing to do lives for a moment: its start is told before its end.
+      // Every process lives for at least a millisecond, so that its start event precedes its exit.
       run.alarm = since === now ? now + 1 : Math.max(kernel.next() ?? Number.POSITIVE_INFINITY, now)
       if (Number.isFinite(run.alarm)) this.#schedule(run.alarm, id, run, { kind: "kernel" })
     }
@@ -411,5 +411,5 @@ export class ContainerRuntime {
 
 /** From a write to a socket until its reader in another container runs. */
 const packet_ms = 1
-/** Times that a container's kernel is looked at when it is played again. */
+/** Limit of kernel steps when a container is replayed. */
 const replayed_max = 100_000

@@ -19,7 +19,7 @@ export interface SimulatedContainer {
   readonly ImageID: string
   /** The image of a registry that its image is built on, if that is another one. */
   readonly Base?: string
-  /** How its image says that it runs. */
+  /** Its image's defaults. */
   readonly Defaults?: ImageSettings
   readonly Argv: ReadonlyArray<string>
   readonly Request: ContainerRequest
@@ -33,7 +33,7 @@ export interface SimulatedContainer {
   /** Of the image, as ImageBehaviour has them. */
   readonly StartupMillis?: Millis
   readonly Defect?: NonNullable<ImageBehaviour["defect"]>
-  /** Of a container that somebody made by hand. */
+  /** Only for standalone containers. */
   readonly Settings?: ContainerSettings
   readonly State: ContainerState
 }
@@ -78,7 +78,7 @@ const createdState = (healthcheck: Healthcheck | undefined): ContainerState => (
   ...(healthcheck === undefined ? {} : { Health: "starting" }),
 })
 
-/** The words that a container runs: the spec's, or the image's own where it says nothing. Empty: an unknown server. */
+/** A container's command line, from its spec or else its image. Empty for an unknown server. */
 export function argvOf(spec: ContainerSpec, image: ImageBehaviour): ReadonlyArray<string> {
   const args = spec.Args ?? []
   if (spec.Command !== undefined && spec.Command.length > 0) return [...spec.Command, ...args]
@@ -154,7 +154,7 @@ export function shouldRestart({ Settings, State }: SimulatedContainer, exitCode:
 export const restartDelay = ({ State }: SimulatedContainer): Millis =>
   Math.min(60_000, 100 * 2 ** (State.RestartCount ?? 0))
 
-/** The image of a registry that says what its programs do; "": none does. */
+/** The registry image that determines its programs' behaviour, or "". */
 export const baseOf = ({ Base, Image }: Pick<SimulatedContainer, "Base" | "Image">): string => Base ?? Image
 
 /** The words that it runs, as clients see them: also of a server that is known by its image alone. */

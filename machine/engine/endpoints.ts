@@ -9,10 +9,10 @@ export interface Endpoints {
   readonly Ports: ReadonlyArray<PortConfig>
 }
 
-/** The first port that an engine gives to those who name none. */
+/** The start of the ephemeral port range. */
 const firstPort = 32_768
 
-/** Connects a container that was made by hand to its networks, and publishes its ports; or says why not, in the engine's words. */
+/** Connects a standalone container to its networks, and publishes its ports. Returns Docker's error if it cannot. */
 export function connect(
   container: SimulatedContainer,
   others: ReadonlyArray<SimulatedContainer>,

@@ -58,7 +58,7 @@ export type EngineRequest =
   | { readonly op: "fault"; readonly fault: EngineFault }
   /** An external client sends a request to an application in a container. */
   | { readonly op: "visit"; readonly containerId: string; readonly request: AppRequest }
-  /** A client from outside opens a TCP connection to a container. `engine.listen` of `id` hears what it receives, and "" at the end. */
+  /** Opens a TCP connection from outside to a container. `engine.listen(id)` gets the received data, and "" at the end. */
   | { readonly op: "connect"; readonly id: string; readonly containerId: string; readonly port: number }
   /** It writes (bytes as latin1); "" is its half-close. */
   | { readonly op: "send"; readonly id: string; readonly data: string }

@@ -81,7 +81,7 @@ export class Execs {
   }
 }
 
-/** What a command says, and how it ends. Bytes as latin1. */
+/** A command's output, as latin1, and its exit code. */
 export interface CommandOutput {
   readonly stdout: string
   readonly stderr: string

@@ -41,7 +41,7 @@ export class HealthProbe {
 
   constructor({ Healthcheck = {}, Defect }: SimulatedContainer) {
     const { Test: [kind, ...words] = [], Interval, StartInterval, Timeout, Retries, StartPeriod } = Healthcheck
-    // None passes on a release that answers nobody.
+    // Every health check fails on a release that hangs.
     this.argv = Defect === "hangs" ? ["false"] : kind === "CMD-SHELL" ? ["/bin/sh", "-c", words.join(" ")] : words
     this.#interval_ms = orDefault(Interval, defaultInterval_ms)
     this.#startInterval_ms = orDefault(StartInterval, defaultStartInterval_ms)
@@ -106,7 +106,7 @@ export class HealthProbe {
   }
 }
 
-/** Undefined: nobody asks. */
+/** Undefined without a health check. */
 export const probeOf = (container: SimulatedContainer): HealthProbe | undefined =>
   container.Healthcheck && new HealthProbe(container)
 

@@ -11,7 +11,7 @@ export interface ImageBehaviour {
   /** Undefined: a server of which one knows only that it runs until it is stopped. */
   readonly entrypoint?: ReadonlyArray<string>
   readonly cmd?: ReadonlyArray<string>
-  /** What its description says beside what follows from the rest. */
+  /** Image settings that the other fields do not imply. */
   readonly settings?: ImageSettings
   /** What its entrypoint puts before options that are given without a program: `--appendonly yes` runs redis-server. */
   readonly server?: string
@@ -22,10 +22,10 @@ export interface ImageBehaviour {
   readonly size?: number
   /** What its server writes when it starts. */
   readonly banner?: string
-  /** On which ports its server listens. Undefined: nobody knows; none: it is no server. */
+  /** Its server's ports. Undefined if they are unknown, and empty if it is no server. */
   readonly ports?: ReadonlyArray<number>
   /** From its start until it accepts connections. Default: at once. */
   readonly startup_ms?: Millis
-  /** A release that is broken, whatever its command: it exits with code 1 at its start, or runs and answers nobody. */
+  /** A broken release. Whatever its command, it exits with 1 at once, or runs without responding. */
   readonly defect?: "exits" | "hangs"
 }

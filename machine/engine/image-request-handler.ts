@@ -80,7 +80,7 @@ export class ImageRequestHandler {
     return !this.#engine.images.find(image) && this.#engine.registries.pullError(image) === undefined
   }
 
-  /** Pulls it, or says why it cannot be. */
+  /** Returns the error if the pull fails. */
   pull(now: Instant, image: string, auth?: string): string | undefined {
     const error = this.#engine.registries.pullError(image, auth) ?? this.#fetch(image, auth)
     if (error === undefined) this.#engine.outbox.emitImageMessage(now, "pull", familiarName(image))

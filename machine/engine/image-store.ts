@@ -131,7 +131,7 @@ export class ImageStore {
     this.#images.set(image.Id, { ...image, References, Digests })
   }
 
-  /** Takes a name from an image, or all that it has; the last one takes the image with it. Returns what is gone, as Docker tells it. */
+  /** Removes one tag or all, and the image with its last tag. Returns Docker's list of what was untagged and deleted. */
   remove(now: Instant, imageId: string, name?: string): NonNullable<ImageOutcome["removed"]> {
     const { containers, outbox } = this.#engine
     const names = name === undefined ? (this.#images.get(imageId)?.References ?? []) : [name]

@@ -44,7 +44,7 @@ const ImageFile = Schema.Struct({
   config: Schema.optionalKey(ImageSettings),
   rootfs: Schema.Struct({ type: Schema.String, diff_ids: Schema.Array(Schema.String) }),
   history: Schema.optionalKey(Schema.Array(HistoryEntry)),
-  /** The image of a registry that it is built on: it says what its programs do. */
+  /** The base image, which determines its programs' behaviour. */
   "drydock.base": text,
   /** It is a step of a build, kept for the next one. */
   "drydock.cache": Schema.optionalKey(Schema.Boolean),

@@ -68,7 +68,7 @@ export class LayerStore {
       const above = this.#merged.get(files) ?? new WeakMap<Folder, Folder>()
       this.#merged.set(files, above)
       const merged: Folder = above.get(tree) ?? (yield* merging([files], tree))
-      // Somebody else may have been faster.
+      // A concurrent merge may have finished first.
       if (!above.has(tree)) above.set(tree, merged)
       tree = above.get(tree) ?? merged
     }

@@ -27,8 +27,8 @@ export const outside = "192.0.2.1"
 const isPrivate = (address: string): boolean => /^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(address)
 
 /**
- * Network of a container that was made by hand. It reaches the other containers on its engine's networks: by address, and on networks that somebody
- * created also by name.
+ * The network of a standalone container. It reaches others on its engine's networks by address, and on user-defined
+ * networks also by name.
  */
 export function localSandbox(
   container: SimulatedContainer,
@@ -104,7 +104,7 @@ export function publisherOf(containers: ReadonlyArray<SimulatedContainer>, port:
   return undefined
 }
 
-/** Who listens at a port of a container's network: that container, or one that shares it. */
+/** The container that listens on a port: this one, or one that shares its network namespace. */
 export function listenerAt(
   { containers, servers }: Pick<LocalContainers, "containers" | "servers">,
   owner: SimulatedContainer,

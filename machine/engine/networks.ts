@@ -14,7 +14,7 @@ export interface LocalNetwork {
   readonly Scope: "local"
   readonly Driver: string
   readonly IPAM: Ipam
-  /** Somebody chose its addresses, and not the engine. */
+  /** The user chose its subnet. */
   readonly HasOwnSubnet?: boolean
   readonly EnableIPv6?: boolean
   readonly Internal?: boolean
@@ -161,7 +161,7 @@ export interface EndpointAddress {
   readonly MacAddress: string
 }
 
-/** An address in a network: the first that nobody has, after the gateway's. Undefined: there is none left, or there are none. */
+/** The first free address after the gateway. Undefined if the subnet is full or there is none. */
 export function newAddress(
   network: LocalNetwork,
   taken: ReadonlySet<string>,

@@ -11,7 +11,7 @@ export interface Print {
   readonly data: string
 }
 
-/** What a container does that only serves or sleeps: it needs no kernel until somebody looks into it. */
+/** A program that only serves or sleeps. It needs no kernel until a client looks into its container. */
 export interface PlainProgram {
   /** Undefined: it runs until it is stopped. */
   readonly ends?: { readonly after_ms: Millis; readonly exitCode: number }
@@ -85,7 +85,7 @@ interface Refusal {
   readonly text: string
 }
 
-/** Whether a well-known server that somebody starts by hand gives up for what it was not told. */
+/** The error with which a well-known server exits if a standalone container lacks a required setting. */
 function misconfiguration(container: SimulatedContainer): Refusal | undefined {
   const env = [...(container.Defaults?.Env ?? []), ...(container.Request.spec.ContainerSpec?.Env ?? [])]
   const repository = repositoryOf(baseOf(container))

@@ -27,13 +27,13 @@ export class RegistryClient {
   readonly #machineAt: (name: string, port: number) => Machine | undefined
   isOnline = true
 
-  /** `machineAt`: who answers at a port; undefined: no such host is simulated. */
+  /** `machineAt` finds the server at a host's port, or undefined if that host is not simulated. */
   constructor(catalogue: ImageCatalogue, machineAt: (name: string, port: number) => Machine | undefined) {
     this.#catalogue = catalogue
     this.#machineAt = machineAt
   }
 
-  /** Why a registry does not let somebody in, in the engine's words. */
+  /** Docker's error if the registry refuses the login. */
   loginError(server: string, auth: string): string | undefined {
     const found = this.#find(`${server}/any`, auth)
     if (found === undefined || typeof found === "string") return found
@@ -41,7 +41,7 @@ export class RegistryClient {
     return status === 401 ? `login attempt to http://${server}/v2/ failed with status: 401 Unauthorized` : undefined
   }
 
-  /** Why an image cannot be pulled, in the engine's words. `auth`: who asks, as clients put it into X-Registry-Auth. */
+  /** Docker's error if the pull would fail. `auth` is the X-Registry-Auth header. */
   pullError(image: string, auth?: string): string | undefined {
     const { repository, exists } = this.#catalogue.behaviour(image)
     if (!this.isOnline)
@@ -93,7 +93,7 @@ export class RegistryClient {
     }
   }
 
-  /** Sends what the registry lacks; the digest and length of the manifest that it has there. A text that is none says why it cannot be. */
+  /** Uploads what the registry lacks. Returns the manifest's digest and length, or the error. */
   push(
     reference: string,
     image: SimulatedImage,
@@ -147,7 +147,7 @@ export const accessDenied = (repository: string): string =>
 const noCredentials = "no basic auth credentials"
 const unauthorized = "unauthorized: authentication required"
 
-/** What a registry hears of X-Registry-Auth. Undefined: nothing. */
+/** Converts X-Registry-Auth to the Authorization header for the registry. */
 function authorizationOf(auth: string): string | undefined {
   try {
     const { username, password } = JSON.parse(Buffer.from(auth, "base64url").toString("utf8"))

@@ -208,7 +208,7 @@ export class RequestHandler {
     )
   }
 
-  /** Somebody types at a container or a command in it, or has another window. */
+  /** Handles input or a resize for a container or an exec. */
   #atConsole(now: Instant, request: AtConsole): void {
     const { id } = request
     const console = this.#engine.execs.console(id) ?? this.#engine.runtime.console(id)

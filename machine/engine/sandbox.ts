@@ -3,10 +3,7 @@ import type { AppRequest, AppResponse } from "../http/request.ts"
 import { handshakeTime, type Route } from "../kernel/route.ts"
 import type { Socket } from "../kernel/socket.ts"
 
-/**
- * The network as a container sees it. All answers reflect the network's present state. Implemented by whoever simulates
- * the network.
- */
+/** The present state of the network as a container sees it. The network's simulation implements this. */
 export interface NetworkSandbox {
   /** What it has in each of its networks: "172.17.0.2/16", and the way out, if there is one. */
   interfaces(): ReadonlyArray<{ readonly address: string; readonly gateway?: string; readonly mac?: string }>
@@ -16,19 +13,19 @@ export interface NetworkSandbox {
   connect(address: string, port?: number): Connection
 }
 
-/** Who answers at a port. */
+/** The server behind a port. */
 export interface Server {
   readonly hostname: string
   readonly name: string
-  /** The image whose server is not simulated, where somebody may expect its real answer. */
+  /** The image for whose real server this is only a placeholder. */
   readonly standsFor?: string
-  /** What an application says to a request. */
+  /** The application's request handler. */
   readonly answer?: (request: AppRequest) => AppResponse
   /** The client's socket, where a process listens or an application has a protocol of its own. */
   readonly open?: () => Socket
 }
 
-/** Result of a connection attempt, and who answered. */
+/** The result of a connection attempt, and the server that it reached. */
 export type Connection = ConnectionState & {
   /** Present between the containers of tasks. */
   readonly route?: Route
@@ -36,9 +33,9 @@ export type Connection = ConnectionState & {
 
 type ConnectionState =
   | { readonly state: "open"; readonly server?: Server }
-  /** The host is there, and nobody listens; or a virtual IP has no endpoint. */
+  /** The port is closed, or a virtual IP has no endpoint. */
   | { readonly state: "refused" }
-  /** Nobody in the network has the address. */
+  /** The address is not in use on the network. */
   | { readonly state: "unreachable" }
   /** No answer, and no word that there will be none. */
   | { readonly state: "silent" }

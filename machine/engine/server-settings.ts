@@ -1,6 +1,6 @@
 import type { Process } from "../kernel/process.ts"
 
-/** How servers are told their port: by an option, else by the last such line of the file that an argument names, else by a variable. */
+/** Where servers take their port from: an option, else the last matching line of their config file, else a variable. */
 const table: ReadonlyArray<{
   readonly names: RegExp
   readonly option: RegExp
@@ -35,7 +35,7 @@ export function ignoredSettings(process: Process, args: ReadonlyArray<string>): 
   return [...new Set(names)].filter((name) => !/^-*(port|[pP]\d*|requirepass|daemonize|config(_file)?)$/.test(name))
 }
 
-/** The port that a server is told to listen at, instead of its image's. */
+/** The configured port, if it overrides the image's default. */
 export function chosenPort(process: Process, args: ReadonlyArray<string>): number | undefined {
   const { option, line, variable = "" } = table.find(({ names }) => names.test(process.name)) ?? {}
   const given = option?.exec(` ${args.join(" ")}`) ?? line?.exec(settingsOf(process, args))

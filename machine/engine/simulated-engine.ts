@@ -85,9 +85,9 @@ export interface SimulatedEngineOptions {
   readonly budget?: EngineBudget
   /** What a crash left: its containers that ran are found exited with 137. */
   readonly restored?: DurableEngine
-  /** The network of a container. Without it no network is simulated: what uses it succeeds, and says nothing. */
+  /** A container's network. Without one, network programs succeed silently. */
   readonly sandbox?: (container: SimulatedContainer) => NetworkSandbox
-  /** Who answers at a port of a host, also of this one, "localhost". Undefined: there is no such host. Default: there is this one alone. */
+  /** Finds the server at a host's port. Undefined if there is no such host. By default only "localhost" exists. */
   readonly machine?: (name: string, port: number) => { readonly answer?: Server["answer"] } | undefined
   /** For sockets to other hosts, which are written between its steps: the time, and how to ask for a step. */
   readonly driver?: { readonly now: () => Instant; readonly wakeAfter: (delay_ms: Millis) => void }
@@ -95,7 +95,7 @@ export interface SimulatedEngineOptions {
   readonly wallOffset?: () => Millis
   /** When to repeat a health check that has passed. Default: when it is due. */
   readonly postponeCheck?: (due: Instant) => Instant
-  /** The restored engine was not looked at for a while, but there: what ran has gone on running. */
+  /** Restored containers have kept running in the meantime. */
   readonly liveRestore?: boolean
 }
 
@@ -296,12 +296,12 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#images.layers.archive(image, diffId)
   }
 
-  /** Why a pull would fail, of one who has these passwords (X-Registry-Auth). */
+  /** The error of a pull with this X-Registry-Auth header, if it would fail. */
   pullError(image: string, auth?: string): string | undefined {
     return this.#registries.pullError(image, auth)
   }
 
-  /** Why a registry does not let somebody in. */
+  /** The error if the registry refuses the login. */
   loginError(server: string, auth: string): string | undefined {
     return this.#registries.loginError(server, auth)
   }
@@ -311,7 +311,7 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#registries.digest(image)
   }
 
-  /** What a container has written: since then, the last of it, or what came after so many lines. */
+  /** A container's log: since a time, its tail, or after a number of lines. */
   logs(
     containerId: string,
     options: { readonly since?: Instant | undefined; readonly tail?: number | undefined; readonly after?: number },
@@ -329,12 +329,15 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     return this.#execs.get(execId)
   }
 
-  /** Hears what a container, or a command in one, writes as it comes; that changes nothing. Returns how to stop. */
+  /**
+   * Subscribes to the output of a container or an exec, without affecting the run. Returns a function that
+   * unsubscribes.
+   */
   listen(id: string, listener: (print: Print) => void): () => void {
     return this.#runtime.listen(id, listener)
   }
 
-  /** The processes of a container that runs; undefined as long as nobody has looked into it. */
+  /** A running container's kernel. Undefined until something needs it. */
   kernel(containerId: string): Kernel | undefined {
     return this.#runtime.kernel(containerId)
   }

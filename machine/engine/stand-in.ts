@@ -7,7 +7,7 @@ function* untilStopped(process: Process): Run<number> {
   return process.kernel.stopExitCode(process.pending[0] ?? 15)
 }
 
-/** Whether Redis is told to go into the background, which ends a container that has nothing else to do. */
+/** Whether Redis is configured to daemonize, which stops a container that runs nothing else. */
 function isDaemon(process: Process, args: ReadonlyArray<string>): boolean {
   if (process.kernel.isTask || !/^(redis|valkey)-server$/.test(process.name)) return false
   const given = /--daemonize (\w+)/.exec(args.join(" ")) ?? /^daemonize +(\w+)/m.exec(settingsOf(process, args))

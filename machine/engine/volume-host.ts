@@ -84,7 +84,7 @@ export class SimulatedVolumes {
     })
   }
 
-  /** Somebody has removed a volume of the engine. */
+  /** Called when a volume was removed from the engine. */
   removed(name: string): void {
     const watcher = this.#watcher
     if (watcher) this.#options.after(0, () => watcher({ type: "removed", name }))

@@ -10,7 +10,7 @@ export interface StoredFiles {
   readonly host: Folder
 }
 
-/** The writable files of an engine. A container or volume has a tree from the moment on that somebody looks at it. */
+/** An engine's writable files. The tree of a container or volume is created on first access. */
 export class Disks {
   readonly imageFiles: (id: string) => Folder
   readonly #containers = new Map<string, FileTree>()
@@ -36,7 +36,7 @@ export class Disks {
     return this.#made(this.#volumes, name, () => folder())
   }
 
-  /** Puts back what was there, as far as somebody still has it open. */
+  /** Restores the stored files that are still in use. */
   restore({ containers, volumes, host }: StoredFiles): void {
     for (const [id, root] of containers) this.#containers.get(id)?.set("", root)
     for (const [name, root] of volumes) this.#volumes.get(name)?.set("", root)

@@ -5,8 +5,8 @@ import { SystemError } from "./error.ts"
 import type { FileSystem } from "./file-system.ts"
 
 /**
- * Unpacks an archive in base64 into a folder, as far as its files can be written, and never to anywhere else. `appends`: its files go on from
- * those that are there. Returns the first name that there was no room for.
+ * Unpacks a base64 archive into a folder, never outside it, and skips files that cannot be written. With `appends`, it
+ * appends to existing files. Returns the first name that did not fit.
  */
 export function extract(files: FileSystem, path: string, archive: string, appends = false): string | undefined {
   let lost: string | undefined

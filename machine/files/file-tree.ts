@@ -17,7 +17,7 @@ const entry_bytes = 256
 
 export const defaultLimits: TreeLimits = { bytes: 64 * 2 ** 20, entries: 50_000 }
 
-/** A folder that nobody else has: it may be changed in place. */
+/** A folder that is not shared, so it may be changed in place. */
 interface OwnFolder extends Folder {
   time: Instant
   readonly entries: Map<string, Entry>

@@ -3,7 +3,7 @@ import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import { FileTree } from "./file-tree.ts"
 import { type Layer, layerBetween, merge } from "./layer.ts"
 
-/** What the file of every program begins with. Which program it is, its name tells. */
+/** The content of every program's file. Its name determines which program runs. */
 export const programHeader = "\x7fELF"
 
 export const program = file(programHeader, { mode: 0o755 })
@@ -41,7 +41,7 @@ const distributions = {
     programs: `${coreutils} apt-get`,
   },
   ubuntu: { id: "ubuntu", name: "Ubuntu", version: "24.04", shell: "/bin/bash", programs: `${coreutils} apt-get` },
-  /** Of an image that nobody knows, all that a script may look for is there. */
+  /** An unknown image has everything that a script may look for. */
   unknown: {
     id: "debian",
     name: "Debian GNU/Linux",
@@ -93,7 +93,7 @@ const additions: Readonly<
 const isOpen = (repository: string): boolean =>
   /^(node|python)$/.test(repository) || additions[repository] === undefined
 
-/** The files of an image of which nobody has said more than its name, in two layers: its distribution's, and its own. */
+/** The files of an image that is known only by name, in two layers: its distribution's and its own. */
 interface KnownFiles {
   readonly distribution: string
   readonly layers: ReadonlyArray<Layer>

@@ -38,7 +38,7 @@ function empty(tree: FileTree, path: string): void {
   if (before?.type === "folder") tree.set(path, { ...before, entries: new Map() })
 }
 
-/** The layer that makes one tree of another. What both share is not looked at. */
+/** The difference between two trees, as a layer. Shared subtrees are skipped. */
 export function layerBetween(before: Folder, after: Folder): Layer {
   const changes = new Map<string, Entry | undefined>()
   compare("", before, after, changes)

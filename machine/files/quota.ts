@@ -23,7 +23,7 @@ export class Quota {
     return Math.min(this.limit - this.#used, this.#share?.of.left ?? Number.POSITIVE_INFINITY)
   }
 
-  /** A holder has so many bytes from now on. False: they are more than is left, and it keeps what it had. */
+  /** Sets a holder's usage. Returns false, and changes nothing, if that would exceed the quota. */
   hold(holder: object, bytes: number): boolean {
     const more = bytes - (this.#held?.get(holder) ?? 0)
     if (more > 0 && more > this.left) return false

@@ -28,7 +28,7 @@ function parseHead(data: string): Message | undefined {
   return { startLine: first.split(" "), headers: Object.fromEntries(headers), body }
 }
 
-/** Undefined: not whole yet. `unframed`: the body of a message that says nothing of its length. */
+/** Undefined while the body is incomplete. `unframed` is the body of a message without a length. */
 function bodyOf({ headers, body }: Message, unframed: string | undefined): string | undefined {
   if (/chunked/i.test(headerOf(headers, "transfer-encoding") ?? "")) return unchunk(body)
   const length = headerOf(headers, "content-length")

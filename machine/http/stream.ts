@@ -18,7 +18,7 @@ export function respond(server: Server | undefined, request: AppRequest): AppRes
   }
 }
 
-/** The client's socket of an open connection, to any server. Whoever opens it closes it: see `Process.adopt`. */
+/** The client's socket of an open connection. The caller must close it: see `Process.adopt`. */
 export function openStream(connection: Connection): Socket {
   const server = serverOf(connection)
   if (server?.open) return server.open()

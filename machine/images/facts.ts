@@ -42,7 +42,7 @@ export interface KnownImage {
   readonly superuser?: string
   /** It exits at its first start unless a variable matches. `message`: what it logs then, if that is simulated. */
   readonly needs?: { readonly name: string; readonly pattern: RegExp; readonly message?: string }
-  /** It does not respond until it has reached the cluster members that it is told about. */
+  /** It does not respond until it has reached its configured peers. */
   readonly needsPeers?: true
   /** It resolves the host names in its config file once, at startup. */
   readonly resolvesOnce?: true
@@ -121,7 +121,7 @@ const both = ["curl", "wget"]
 
 // biome-ignore format: one row for each line
 export const factRows: ReadonlyArray<Row> = [
-  // Programs, whoever built the image.
+  // These apply to any publisher's image.
   { images: anyMaker("neo4j|influxdb|dragonfly|mosquitto|activemq|openldap|opentsdb|nats-streaming|prometheus|loki|registry|jenkins|gitea|portainer"), state: "own" },
   { images: anyMaker("couchdb|cassandra|scylla|clickhouse(-server)?|solr|nats|redpanda|zookeeper|consul|vault|alertmanager|galera|patroni|cluster"), state: "replicated" },
   { images: anyMaker("minio|etcd|cockroach"), state: "replicated", needsPeers: true },

@@ -29,7 +29,7 @@ export interface ImageRow {
   readonly command?: ReadonlyArray<string>
   /** What stands before a container's command, where its settings have no entrypoint. */
   readonly entrypoint?: string
-  /** Who runs its programs, where its settings name nobody. */
+  /** The user that runs its programs, unless its settings name one. */
   readonly user?: string
   /** The repository that it is built on, whose server it has. */
   readonly origin?: string

@@ -26,7 +26,7 @@ class Inlet extends OpenFile {
 
 export interface ConsoleOptions {
   readonly tty: boolean
-  /** Somebody may type. */
+  /** Standard input is open. */
   readonly stdin: boolean
   readonly write: (stream: "stdout" | "stderr", data: string) => void
   /** Keys that are signals. */
@@ -49,7 +49,7 @@ export class Console {
     ])
   }
 
-  /** Who gets the signals of its keys at first. */
+  /** The process group that gets signals from the keyboard. */
   set foreground(group: number) {
     if (this.#terminal) this.#terminal.foreground = group
   }
@@ -59,7 +59,7 @@ export class Console {
     else this.#inlet?.write(data)
   }
 
-  /** Nobody will type any more. A terminal stays open. */
+  /** Closes the input. A terminal stays open. */
   end(): void {
     this.#inlet?.end()
   }

@@ -2,9 +2,9 @@ import type { Instant, Millis } from "../../core/instant.ts"
 
 /** Commands that a process gets done in a millisecond. */
 const commandsPerMs = 500
-/** The part of its time so far that a busy process runs on before it is looked at again: what never ends costs ever less. */
+/** A busy process skips ahead by this share of its runtime, so an endless loop gets ever cheaper to simulate. */
 const patience = 0.0125
-/** The same for an interpreter, once it has computed so long without waiting. */
+/** The same for an interpreter that has computed for a long time without blocking. */
 const computingPatience = 0.01
 const fullSpeed_ms = 3_000
 
@@ -14,7 +14,7 @@ export class CpuTime {
   #usedAtRest_ms = 0
   #commands = 0
   #busySince: Instant
-  /** It computes, and is not looked at until then. */
+  /** The period that it skips while it counts as computing. */
   #busy: { readonly from: Instant; readonly end: Instant; readonly used: Millis } | undefined
 
   constructor(now: Instant) {

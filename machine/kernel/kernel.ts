@@ -27,7 +27,7 @@ export interface KernelOptions {
   /** How many CPUs they may use. */
   readonly cpus: number
   readonly pids: number
-  /** What `ulimit` shows, as far as somebody said it. */
+  /** The configured limits, for `ulimit`. */
   readonly ulimits?: ReadonlyArray<Ulimit>
   /** By its name, also one that is not simulated. */
   readonly program: (name: string) => Program
@@ -61,8 +61,8 @@ const bytesPerMs = 2 ** 20
 const interpreters_max = 4
 
 /**
- * The part of an operating system that one container sees: its processes, their signals, memory and CPU time. It has no clock of its own: `run`
- * is called with the time, and `next` says when again. All that it does follows from its inputs and its random numbers.
+ * One container's processes, signals, memory and CPU time. It is deterministic and has no clock: call `run` with the
+ * time, and again at `next()`.
  */
 export class Kernel implements System<Process> {
   readonly #options: KernelOptions
@@ -77,7 +77,7 @@ export class Kernel implements System<Process> {
   /** Since when. */
   readonly #listening = new Map<number | true, Instant>()
   now: Instant
-  /** The time at which somebody looks from outside. */
+  /** The engine's present time. */
   clock: Instant
   #endedCpu_ms = 0
   cpus: number
@@ -194,7 +194,7 @@ export class Kernel implements System<Process> {
     this.#isRunning = false
   }
 
-  /** When a process wants to go on. */
+  /** When the next process is ready to run. */
   next(): Instant | undefined {
     return this.#processes.size > 0 ? this.#timers.next() : undefined
   }

@@ -3,7 +3,7 @@ import type { Millis } from "../../core/instant.ts"
 import { SystemError } from "../files/error.ts"
 import type { FileSystem } from "../files/file-system.ts"
 
-/** Whoever waits for a file, a child or a signal is woken, and looks again. */
+/** A process that waits for a file, a child or a signal. When woken, it checks its condition again. */
 export interface Sleeper {
   /** `isRemote`: by a socket, so that its own kernel may not be the one that is running. */
   wake(isRemote?: boolean): void
@@ -29,17 +29,17 @@ export abstract class OpenFile {
   readonly queue = new WaitQueue()
   #holders = 0
   #unread = ""
-  /** `isReadable` has seen the end, which a terminal tells only once. */
+  /** `isReadable` has consumed the EOF, which a terminal reports only once. */
   #isAtEnd = false
 
-  /** At most so much of what there is; "" at its end; undefined: nothing yet. */
+  /** Up to `max` bytes, "" at EOF, or undefined if it would block. */
   protected abstract read(max: number): string | undefined
   /** How much of it was taken. Errors: EPIPE, ENOSPC, EBADF. */
   abstract write(data: string): number
-  /** Nobody has it open any more. */
+  /** Called when its last descriptor is closed. */
   protected closed(): void {}
 
-  /** After how long a sleeper has to look again although nobody woke it. */
+  /** The polling interval, for a file that cannot wake its sleepers. */
   get retry_ms(): Millis | undefined {
     return undefined
   }

@@ -27,14 +27,14 @@ export class Process implements Sleeper {
   readonly children = new Set<Process>()
   /** Signals that it does something about, or nothing. What it has no entry for has its default effect. */
   readonly handlers = new Map<number, "catch" | "ignore">()
-  /** Signals that it has caught and not looked at yet. */
+  /** Caught signals that it has not handled yet. */
   readonly pending: Array<number> = []
   readonly #childEnded = new WaitQueue()
   /** Files that it holds without a descriptor, so that no child inherits them. */
   readonly #adopted = new Set<OpenFile>()
   argv: ReadonlyArray<string>
   directory: string
-  /** Who gets a terminal's signals together. */
+  /** Its process group. */
   group: number
   umask = 0o022
   /** Of its UTS namespace. */
@@ -45,7 +45,7 @@ export class Process implements Sleeper {
   /** A signal ended it. */
   killed = false
   stopped = false
-  /** Told of its end. */
+  /** Called when it exits. */
   onEnd: ((exitCode: number) => void) | undefined
   /** Bytes that it holds. */
   memory = 0
@@ -176,7 +176,7 @@ export class Process implements Sleeper {
     yield* this.#wait(Number.isFinite(end) ? end : undefined)
   }
 
-  /** At most so many bytes; "" at the end. */
+  /** Reads up to `max` bytes, or "" at EOF. */
   *read(fd = 0, max = 65_536): Run<string> {
     for (;;) {
       const data = yield* this.readInterruptible(fd, max)
@@ -302,7 +302,7 @@ export class Process implements Sleeper {
     return this.#cpu.used_ms(this.kernel.clock)
   }
 
-  /** Says how many bytes it holds by now. More than the container may have ends a process of it. */
+  /** Sets its memory use. Over the container's limit, a process is killed. */
   *hold(bytes: number): Run<void> {
     this.memory = bytes
     const left_ms = this.kernel.timeToOverflow(this)
@@ -318,7 +318,7 @@ export class Process implements Sleeper {
     return this.#child((child) => found.program(child, found.argv.slice(1)), found.argv, env, false)
   }
 
-  /** A child that goes on in the same program, with the same files. */
+  /** Starts a child with the same program and descriptors. */
   fork(run: (child: Process) => Run<number>): Process {
     return this.#child(run, this.argv, this.env, true)
   }

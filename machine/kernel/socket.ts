@@ -75,7 +75,7 @@ export class Socket extends OpenFile {
     return taken.length
   }
 
-  /** Writes all at once, for whoever is no process and cannot wait. */
+  /** A write that never blocks, for callers outside the kernel. */
   send(data: string): void {
     const peer = this.#peer
     if (data === "" || this.#isShutDown || this.#isReset) return
@@ -116,7 +116,7 @@ export class Socket extends OpenFile {
     this.#peer.queue.wake(true)
   }
 
-  /** Reads all as it comes, for whoever is no process; "" is the end. */
+  /** Passes on all data as it arrives, and "" at EOF. For callers outside the kernel. */
   receive(take: (data: string) => void): void {
     const reader = {
       wake: (): void => {
@@ -186,7 +186,7 @@ export class Listener extends OpenFile {
     return this.#backlog.length > 0
   }
 
-  /** Undefined: nobody waits. */
+  /** Undefined if no connection is waiting. */
   accept(): Socket | undefined {
     return this.#backlog.shift()
   }
@@ -224,7 +224,7 @@ export class PortTable {
     return listener
   }
 
-  /** Who takes a connection from an address: what is bound to the loopback is not there for others. */
+  /** The listener for a connection from this address. One that is bound to loopback accepts only local ones. */
   find(port: number, from: string): Listener | undefined {
     const listener = this.#listeners.get(port)
     return listener && (isLoopback(from) || !isLoopback(listener.address)) ? listener : undefined

@@ -52,7 +52,7 @@ export function systemMounts(kernel: () => Kernel, shm_bytes: number = 64 * 2 **
     {
       path: "/proc",
       readOnly: true,
-      // Made when somebody looks, and again when there are other processes or the clock has ticked.
+      // Built on demand, and again when the processes or the time have changed.
       get tree() {
         const processes = kernel()
           .processes.map(({ pid, argv }) => `${pid} ${argv.join(" ")}`)

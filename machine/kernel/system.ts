@@ -8,8 +8,8 @@ import type { OpenFile } from "./open-file.ts"
 import type { PortTable } from "./socket.ts"
 
 /**
- * What a process does, as a coroutine: it yields whenever it has to wait, the time at which it wants to go on or undefined for "when it is woken".
- * It may be woken early, and then looks again.
+ * A process as a coroutine. To block, it yields its wake-up time, or undefined to wait until it is woken. It may be
+ * woken early, so it must check its condition again.
  */
 export type Run<A> = Generator<Instant | undefined, A, void>
 
@@ -20,7 +20,7 @@ export interface ProcessOptions {
   readonly directory: string
   readonly user: User
   readonly descriptors: ReadonlyMap<number, OpenFile>
-  /** It goes on in its parent's program. */
+  /** It runs its parent's program. */
   readonly isFork?: boolean
 }
 
@@ -30,7 +30,7 @@ export interface System<P> {
   readonly now: Instant
   /** For dates and timestamps. It jumps when the host's clock is set. */
   readonly wallClock: Instant
-  /** The time at which somebody looks from outside. */
+  /** The engine's present time. */
   readonly clock: Instant
   readonly random: Random
   readonly files: FileSystem
@@ -43,13 +43,13 @@ export interface System<P> {
   /** What the interpreters of all containers of its host may hold together. */
   readonly heap: Quota | undefined
   readonly processes: ReadonlyArray<P>
-  /** False: the real container may have files that this one lacks, so that a missing script is nobody's mistake. */
+  /** False if the real container may have files that this one lacks. A missing script is then no error. */
   readonly hasAllFiles: boolean
-  /** Where each of its servers was told to listen, by its process. Undefined: at the ports that its image is known for. */
+  /** Each server's configured port, by process. Undefined means the image's default ports. */
   readonly serverPorts: Map<number, number | undefined>
   /** What stands for a program that is not simulated. */
   readonly unsimulated: LoadedProgram<P>["program"]
-  /** The program for which a server stands that only tells its names. */
+  /** The program for which a placeholder server runs. */
   standsFor: string | undefined
   readonly ports: PortTable
   /** Those of its processes, and those at which a server listens that has no socket. */

@@ -1,7 +1,7 @@
 import { OpenFile } from "./open-file.ts"
 import { signals } from "./signals.ts"
 
-/** Characters of a line, and lines that nobody has read yet. */
+/** Limits of a line's length, and of unread lines. */
 const line_max = 4_096
 const unread_max = 1_000
 
@@ -39,7 +39,7 @@ export class Terminal extends OpenFile {
     return data.length
   }
 
-  /** What somebody types. */
+  /** Handles keyboard input. */
   input(data: string): void {
     for (const key of data) this.#key(key)
     this.queue.wake()

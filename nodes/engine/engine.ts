@@ -141,10 +141,9 @@ export type EngineEvent =
    */
   | { readonly type: "vanished"; readonly containerId: string }
 
-/** How the engine says that it does not have an image. */
 export const isNoSuchImage = (error: string): boolean => error.startsWith("No such image")
 
-/** How the engine says that a container is not there (any more), and that its name is taken. */
+/** Recognize the engine's errors for a missing container and for a name conflict. */
 export const isNoSuchContainer = (error: string): boolean => error.startsWith("No such container")
 /** How it refuses to start a container that is removed or being removed, or whose network is. */
 export const isPruned = (error: string): boolean =>

@@ -6,11 +6,11 @@ import type { EngineMessage } from "./event-message.ts"
 
 export type MessageListener = (message: EngineMessage) => void
 
-/** What happened on one host and in its cluster, for GET /events: the latest messages, and whoever waits for more. */
+/** The recent events of a host and its cluster, and the subscribers of GET /events. */
 export class EventLog {
   #messages: Array<EngineMessage> = []
   readonly #listeners = new Set<MessageListener>()
-  /** A manager that starts anew applies entries again that it has told of already. */
+  /** The last reported log index. A restarted manager applies earlier entries again. */
   #index = 0
 
   /** Oldest first. */
@@ -31,7 +31,7 @@ export class EventLog {
     for (const message of swarmMessagesOf(at, changes)) this.add(message)
   }
 
-  /** The host went down: it remembers nothing of what it told. */
+  /** Clears the log when the host goes down. */
   forget(): void {
     this.#messages = []
   }

@@ -25,7 +25,7 @@ const pools = [...Array.from({ length: 31 }, (_, i) => `10.${248 - 4 * i}.0.0/14
 export function freeAddressing(hosts: ReadonlyArray<AddressUsage>): Addressing {
   const tcp = new Set(hosts.flatMap(({ tcpPorts }) => tcpPorts))
   const udp = new Set(hosts.flatMap(({ udpPorts }) => udpPorts))
-  // A VPN's halves of the default route say nothing of who is there.
+  // Ignore the halves of the default route that VPNs install: they do not mark a subnet as used.
   const taken = hosts
     .flatMap(({ subnets }) => subnets.flatMap((one) => parseCidr(one) ?? []))
     .filter(({ prefix }) => prefix >= 8)

@@ -1,8 +1,8 @@
 import type { Network } from "../../core/model/network.ts"
 
 /**
- * What a node is told of the networks that it is on: flat records with a key each, so that a change costs what has changed. The same
- * records drive a real node's devices and rules and the simulated network.
+ * A node's information about its networks, as flat keyed records so that updates are incremental. Real and simulated
+ * networks use the same records.
  */
 export type NetworkRecord = AttachedNetwork | Peer | ServiceRecord | Endpoint
 
@@ -65,7 +65,7 @@ export interface PublishedPort {
   readonly targetPort: number
 }
 
-/** The place on the network of a task, or of a container that somebody made by hand: that has no service. */
+/** The attachment of a task, or of a standalone container, which has no service. */
 export interface Endpoint {
   readonly kind: "endpoint"
   readonly networkId: string
@@ -78,7 +78,7 @@ export interface Endpoint {
   readonly address6?: string
   /** The container's name, then its aliases. */
   readonly names: ReadonlyArray<string>
-  /** New connections may go to it: it runs, is healthy if it has a health check, and is meant to go on. */
+  /** It may get new connections: it is running, healthy and not about to stop. */
   readonly isActive: boolean
   /** Its host is shutting down: it gets new connections only if no other endpoint can take them. */
   readonly isWithdrawn?: true

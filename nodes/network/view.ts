@@ -22,8 +22,8 @@ interface Members {
 }
 
 /**
- * What a node believes of the networks that it is on: who is there, under which names, and who takes a connection to a virtual IP. It may be
- * late, as a real node is: until it hears of a task's end it goes on sending to it.
+ * A node's view of its networks: endpoints, DNS names and virtual IPs. It can be stale, so a node keeps sending to a
+ * task until it learns of its exit.
  */
 export class NetworkView {
   readonly #networks = new Map<string, Members>()
@@ -31,10 +31,10 @@ export class NetworkView {
   #unreachable: ReadonlySet<string> = new Set()
   /** How often it has changed. */
   revision = 0
-  /** The keys of services and endpoints by name and by address: see `placesOf`. Undefined as long as nobody asks. */
+  /** Record keys by name and address (see `placesOf`). Built on first use. */
   #index: KeyIndex<string> | undefined
 
-  /** Takes in changes, or with `complete` everything anew. Returns what is otherwise than before. */
+  /** Applies changes, or with `complete` replaces all records. Returns what has changed. */
   apply({ leave, drop, put }: RecordChanges, complete = false): ReadonlyArray<AppliedRecord> {
     this.revision++
     // By key, what takes the place of each record that is concerned.
@@ -83,12 +83,12 @@ export class NetworkView {
     return this.#unreachable
   }
 
-  /** All that it was told and that still holds, by key. */
+  /** All current records, by key. */
   get records(): ReadonlyMap<string, NetworkRecord> {
     return this.#records
   }
 
-  /** All that it was told of each network, by ID. */
+  /** All current records, by network ID. */
   byNetwork(): ReadonlyMap<string, ReadonlyArray<NetworkRecord>> {
     const found = new Map<string, Array<NetworkRecord>>()
     for (const record of this.#records.values()) {
@@ -189,8 +189,8 @@ export class NetworkView {
   }
 
   /**
-   * The endpoints that take connections to an address, for a container on these networks: those behind a virtual IP, or the one that has the
-   * address. Undefined: nobody has it.
+   * The endpoints behind a virtual IP, or the one with this address, for a container on these networks. Undefined if it
+   * is unused.
    */
   endpointsAt(networkIds: ReadonlyArray<string>, address: string): ReadonlyArray<Endpoint> | undefined {
     for (const id of networkIds) {

@@ -20,7 +20,7 @@ const predefined = /^(https?|ftp|no|all)_proxy$/i
 
 const defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-/** Builds an image as a Dockerfile says, one image for each step. */
+/** The classic builder: it builds one image for each step of a Dockerfile. */
 export class Builder {
   readonly #build: Build
   readonly #stages: Array<StageState> = []
@@ -138,7 +138,7 @@ export class Builder {
     const created_by = `${defaultShell.join(" ")} ${step}`
     const cached = this.#cached(state, created_by)
     if (cached === undefined) {
-      // Docker makes a container for each step, and only tells of it where nothing runs.
+      // Docker reports an intermediate container even for steps that run nothing.
       const containerId = randomBytes(32).toString("hex")
       if (hasContainer) tell({ type: "running", containerId })
       const { id = "" } = yield* askImages(engine, {

@@ -85,7 +85,7 @@ export function parseInstructions(text: string, file = "Dockerfile"): ReadonlyAr
   return read
 }
 
-/** The instruction that somebody may have meant: one that is less than three letters away. */
+/** Suggests an instruction within an edit distance of two. */
 function meant(word: string): string {
   const distances = [...names].map((name) => ({ name, distance: editDistance(word, name, 2) }))
   const nearest = distances.reduce((a, b) => (b.distance < a.distance ? b : a))
@@ -114,7 +114,7 @@ function flagError({ name, source }: Instruction, hasOwnSyntax: boolean): string
   return undefined
 }
 
-/** What an instruction lacks that has so many arguments. */
+/** Checks the number of an instruction's arguments. */
 function argumentsOf(name: string, count: number): string | undefined {
   if (/^(ADD|COPY)$/.test(name) && count < 2)
     return count === 0
@@ -155,7 +155,7 @@ function readInstruction(parsed: Parsed): Instruction {
   }
 }
 
-/** Lines that go on are one; comments between them are none. */
+/** Joins continuation lines, and drops comments between them. */
 const joined = (raw: string): string => raw.replace(/\\[ \t]*\n(?:[ \t]*(?:#[^\n]*)?\n)*/g, "").trim()
 
 function withDocuments(raw: string) {

@@ -10,7 +10,7 @@ export interface Instruction {
   readonly name: string
   /** Counted from 1. */
   readonly line: number
-  /** The last line, with what it goes on with and its here-documents. */
+  /** Its last line, including continuations and here-documents. */
   readonly end: number
   /** As it was written, on one line and without here-documents. */
   readonly source: string
@@ -22,6 +22,6 @@ export interface Instruction {
   readonly documents: ReadonlyArray<HereDocument>
 }
 
-/** As `docker build` tells it. */
+/** The instruction as `docker build` prints it. */
 export const sourceOf = ({ name, flags, text }: Instruction): string =>
   [name, ...[...flags].map(([flag, value]) => `--${flag}=${value}`), text].join(" ").trimEnd()

@@ -2,7 +2,7 @@ import type { Build } from "./build.ts"
 
 const short = (id: string): string => id.replace(/^sha256:/, "").slice(0, 12)
 
-/** What the classic builder says of a build: JSON objects with the text that clients print. */
+/** The classic builder's progress stream: JSON objects with the text that clients print. */
 export function progressOf(say: (line: object) => void): Build["tell"] {
   const stream = (text: string): void => say({ stream: text })
   return (event) => {

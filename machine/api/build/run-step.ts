@@ -67,7 +67,7 @@ const needsBuildKit =
   "the --mount option requires BuildKit. Refer to https://docs.docker.com/go/buildkit/ to learn how to build images with BuildKit enabled"
 
 export interface Command {
-  /** As for a container that somebody creates. */
+  /** As in a request to create a container. */
   readonly config: {
     readonly Image: string
     readonly Cmd: ReadonlyArray<string>
@@ -80,7 +80,7 @@ export interface Command {
   readonly heard: (print: Print) => void
 }
 
-/** What an engine says before the reason. */
+/** The prefix of the engine's error. */
 const cannotStart =
   "failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: "
 

@@ -4,7 +4,7 @@ import { signalNumber } from "../../kernel/signals.ts"
 import type { Instruction } from "./instruction.ts"
 import { expand, splitWords, type Variables } from "./words.ts"
 
-/** An image's settings after an instruction that changes no files, and how its history tells the step. */
+/** An image's settings and history entry after an instruction that changes no files. */
 export interface Changed {
   readonly settings: ImageSettings
   readonly step: string

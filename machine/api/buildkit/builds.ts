@@ -24,7 +24,7 @@ const session_ms = 5_000
 export interface Build {
   readonly progress: Progress
   readonly request: Deferred.Deferred<MessageOf<typeof SolveRequest>>
-  /** What the client says that has come of it: one of the results, or an error. */
+  /** The outcome that the client returns: one of the results, or an error. */
   readonly returned: Deferred.Deferred<string, GrpcFailure>
   readonly results: Map<string, BuiltStage>
   /** What the Dockerfile frontend was asked. */
@@ -34,7 +34,7 @@ export interface Build {
 
 const known = new WeakMap<LocalEngine, Builds>()
 
-/** The builds of an engine, whoever asks for them. */
+/** An engine's builds, shared by all its clients. */
 export function buildsOf(engine: LocalEngine): Builds {
   const builds = known.get(engine) ?? new Builds(engine)
   known.set(engine, builds)
@@ -129,7 +129,7 @@ export class Builds {
     )
   }
 
-  /** Makes of a result what the request wants. Returns what clients are told of it. */
+  /** Runs the request's exporters on a result, and returns their response. */
   export(ref: string, result: string): Effect.Effect<ReadonlyMap<string, string>, GrpcFailure> {
     return Effect.gen({ self: this }, function* () {
       const { progress, results, request } = this.get(ref)

@@ -13,7 +13,7 @@ import { BytesMessage } from "./messages.ts"
 import { decode } from "./protobuf.ts"
 import { receiveFiles, type Wanted } from "./receive-files.ts"
 
-/** Reads a folder of the client's and tells of it. `title`: "[internal] load .dockerignore". */
+/** Reads a folder from the client, and reports progress under a title such as "[internal] load .dockerignore". */
 export const receive = (
   { progress, client }: Solve,
   title: string,
@@ -51,7 +51,7 @@ export const patternsOf = (text: string): ReadonlyArray<string> =>
     .filter((line) => line !== "" && !line.startsWith("#"))
     .map((line) => line.replace(/^(!?)\/+/, "$1").replace(/\/+$/, ""))
 
-/** Where the client offers an archive that somebody pipes into `docker build -`. */
+/** The URL of an archive that is piped into `docker build -`. */
 const upload = /^http:\/\/buildkit-session(\/\w+)$/
 
 /** The build context that came as an archive; undefined: it is a folder. */

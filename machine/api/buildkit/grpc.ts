@@ -125,7 +125,7 @@ function end(stream: ServerHttp2Stream, failure?: GrpcFailure): void {
   stream.end()
 }
 
-/** A call that goes on in both directions. */
+/** A bidirectional streaming call. */
 export interface OpenCall {
   readonly send: (message: Uint8Array) => void
   /** Sends them after all before, each when the other side has room. */
@@ -177,7 +177,7 @@ export class GrpcClient {
     this.#session.on("close", listener)
   }
 
-  /** Opens a call. `take` is given each message and how to go on, `begin` says the first thing; the effect ends with the call. */
+  /** Opens a call. `begin` sends the first message, and `take` handles each reply. The effect ends with the call. */
   stream(
     path: string,
     headers: OutgoingHttpHeaders,

@@ -114,7 +114,7 @@ export const PongResponse = {
 
 export const BuildHistoryRequest = { isActive: [1, "bool"], ref: [2, "string"] } as const satisfies Fields
 
-/** `type`: 0 for a build that goes on, 1 for one that is over. */
+/** `type` is 0 for a running build, and 1 for a finished one. */
 export const BuildHistoryEvent = {
   type: [1, "int"],
   record: [

@@ -16,7 +16,7 @@ export interface BuildStep {
   readonly settings: ImageSettings
   /** Variables of the image and of the build. */
   readonly variables: Variables
-  /** Where the history tells of it. */
+  /** Its index in the image's history. */
   readonly entry: number
   /** What it needs of the build context. */
   readonly contextPaths: ReadonlyArray<string>
@@ -105,7 +105,7 @@ export interface PlanOptions {
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** Says what a stage has to do. A failure: what is wrong with an instruction. */
+/** Plans the steps of a stage. Fails on an invalid instruction. */
 export function planStage(options: PlanOptions): PlannedStage | BuildFailure {
   const { dockerfile, stage, at, base, image, given } = options
   const global = new Map(platforms)
@@ -241,7 +241,7 @@ function copyShown({ name, text, json, flags }: Instruction, variables: Variable
   return [name, ...options, ...(json ?? splitWords(text)).map((word) => expand(word, variables))].join(" ")
 }
 
-/** How the history tells of an instruction that changes settings alone. `step`: how the classic builder does. */
+/** The history entry of an instruction that only changes settings. `step` is the classic builder's entry. */
 function shownSetting(name: string, { ExposedPorts, Healthcheck }: ImageSettings, step: string): string {
   if (name === "EXPOSE")
     return `EXPOSE [${Object.keys(ExposedPorts ?? {})

@@ -3,13 +3,13 @@ import type { Print } from "../../engine/program.ts"
 import { StatusResponse } from "./messages.ts"
 import { type Draft, encode } from "./protobuf.ts"
 
-/** What is told of a build, to be read by those who come later, too. */
+/** Limit of the progress that is kept for clients that subscribe late. */
 const told_max = 16 * 2 ** 20
 
 /** Milliseconds since 1970 as messages have them. */
 export const instant = (ms: number) => ({ seconds: Math.floor(ms / 1_000), nanos: Math.round((ms % 1_000) * 1e6) })
 
-/** What clients are told of a build: its steps, how far they are, and what they print. */
+/** A build's progress stream: steps, their states and their output. */
 export class Progress {
   readonly #now: () => number
   readonly #listeners = new Set<() => void>()
@@ -56,7 +56,7 @@ export class Progress {
     for (const listener of this.#listeners) listener()
   }
 
-  /** Says what a step has found that is rarely meant. */
+  /** Reports a lint warning for a step. */
   warn(step: string, text: string, detail: string, url: string): void {
     const vertex = this.#digests.get(step) ?? ""
     this.#say({ warnings: [{ vertex, level: 1, short: Buffer.from(text), detail: [Buffer.from(detail)], url }] })

@@ -18,7 +18,7 @@ export interface Fields {
 type ValueOf<T> = T extends keyof Scalars ? Scalars[T] : T extends Fields ? MessageOf<T> : never
 type DraftOf<T> = T extends keyof Scalars ? Scalars[T] : T extends Fields ? Draft<T> : never
 
-/** What a message says. A number, text or list that is not in it is 0, "" or empty; a message that is not in it is undefined. */
+/** A decoded message. Absent fields are 0, "" or empty, and absent messages are undefined. */
 export type MessageOf<F extends Fields> = {
   readonly [Name in keyof F]: F[Name] extends readonly [number, infer T, "many"]
     ? ReadonlyArray<ValueOf<T>>

@@ -38,7 +38,7 @@ const isLink = ({ mode }: Stat): boolean => (mode & (2 ** 27)) !== 0
 /** Neither a device nor a pipe nor a socket. */
 const isFile = ({ mode }: Stat): boolean => (mode & 0x8f28_0000) === 0
 
-/** Gets a folder of the client's host, as fsutil sends it. `told` hears how many bytes have come. */
+/** Receives a folder from the client in fsutil's protocol. `told` gets the number of bytes so far. */
 export const receiveFiles = (
   client: GrpcClient,
   { name, paths = [], excluded = [] }: Wanted,

@@ -17,7 +17,7 @@ import { type BuildStep, commandOf, failureAt } from "./plan.ts"
 import type { Vertex } from "./progress.ts"
 import { decode, encode } from "./protobuf.ts"
 
-/** What is there while a RUN goes on, and not afterwards. */
+/** Mounts that exist only during a RUN. */
 export interface Mounted {
   readonly mounts: ReadonlyArray<Mount>
   readonly files: Layer

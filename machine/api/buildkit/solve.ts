@@ -19,7 +19,7 @@ const valuesOf = (attributes: ReadonlyMap<string, string>, prefix: string): Read
     [...attributes].flatMap(([key, value]) => (key.startsWith(prefix) ? [[key.slice(prefix.length), value]] : [])),
   )
 
-/** Builds what a Dockerfile of the client's says. Returns its last stage. */
+/** Builds the client's Dockerfile, and returns its last stage. */
 export const solve = (build: Solve): Effect.Effect<BuiltStage, SolveFailure> =>
   Effect.gen(function* () {
     const { attributes } = build
@@ -91,7 +91,7 @@ const planStages = (
     return planned
   })
 
-/** `docker build --check`: says what is rarely meant, and builds nothing. */
+/** `docker build --check`: reports lint warnings without building. */
 export const check = (build: Solve): Effect.Effect<string, BuildFailure> =>
   Effect.gen(function* () {
     const name = build.attributes.get("filename") || "Dockerfile"

@@ -82,7 +82,7 @@ const bytes_max = 64 * 1024 * 1024
 export const send = async (address: Address, request: ApiRequest): Promise<ApiResponse> =>
   read(await open(address, request))
 
-/** The same for a body without an end, such as events and logs: it is a stream, to be destroyed by whoever leaves it early. */
+/** The same for an endless body, such as events or logs. The caller must destroy the stream if it stops early. */
 export async function open(address: Address, request: ApiRequest): Promise<IncomingMessage> {
   const outgoing = await begin(address, request)
   return accepted(

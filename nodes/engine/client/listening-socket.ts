@@ -6,9 +6,9 @@ type Written = (error?: Error | null) => void
 const deaf: ReadonlySet<string> = new Set(["EPIPE", "ECONNRESET"])
 
 /**
- * A connection that goes on listening when the other side reads no more. Whoever refuses a large body answers, closes, and has the rest of
- * the body fail to be written, while the answer still waits in this side's receive buffer; a socket of Node's own is destroyed by the failed
- * write and takes the answer along. Here what cannot be written any more is let go, and reading decides: an answer, or the end.
+ * A socket that keeps reading after a write has failed. A server that refuses a large body responds and closes, so the
+ * rest of the upload fails while the response is still in the receive buffer. Node's own socket would be destroyed, and
+ * lose it.
  */
 export class ListeningSocket extends Socket {
   #deaf = false

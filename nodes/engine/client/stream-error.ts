@@ -1,4 +1,4 @@
-/** How a pull, push, build or load says in its stream that it failed. `error` is the older form, which Docker 29 leaves out. */
+/** The error in the stream of a pull, push, build or load. `error` is the older form, which Docker 29 leaves out. */
 export interface StreamFailure {
   readonly error?: string
   readonly errorDetail?: { readonly message?: string; readonly code?: number }

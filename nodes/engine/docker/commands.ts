@@ -17,7 +17,7 @@ import { ProjectFiles } from "./project-files.ts"
 import { Pulls } from "./pulls.ts"
 import { addressOf, healthOf, hostPorts, summaryOf } from "./summary.ts"
 
-/** How many containers are looked at at the same time. */
+/** Limit of concurrent inspections. */
 const inspections_max = 16
 
 export interface CommandsOptions {
@@ -28,7 +28,7 @@ export interface CommandsOptions {
   readonly files: TaskFiles
   readonly sockets?: ApiSockets
   readonly emit: (event: EngineEvent) => void
-  /** What tells the containers of this daemon from those of others. */
+  /** Labels that mark this daemon's containers. */
   readonly labels?: Readonly<Record<string, string>>
   /** Done once containers may be made: nothing is in their way any more. */
   readonly cleared?: Effect.Effect<void>
@@ -61,7 +61,7 @@ export class Commands {
     this.#projectFiles = new ProjectFiles(options.docker, options.nodeId)
   }
 
-  /** Emits the answer, and what may be told only after it. */
+  /** Emits the command's result, then the events that had to wait for it. */
   execute(number: number, command: EngineCommand): Effect.Effect<void> {
     const { emit } = this.#options
     const answer = (reply: EngineReply): void => emit({ type: "done", command: number, reply })
@@ -82,7 +82,7 @@ export class Commands {
     for (const [taskId, place] of this.#places) if (place.containerId === containerId) this.#places.delete(taskId)
   }
 
-  /** For as long as the engine cannot tell: tells which containers have ended. */
+  /** Reports exited containers from the host's process table, while the engine is down. */
   lookAtProcesses(): void {
     for (const containerId of this.#processes.takeGone()) {
       this.ended(containerId)
@@ -90,7 +90,7 @@ export class Commands {
     }
   }
 
-  /** What the engine holds of the containers that were believed to run, for those who missed its events. */
+  /** Inspects the containers that should be running, after events may have been missed. */
   get catchUp(): Effect.Effect<void, EngineError> {
     const { tracker, emit } = this.#options
     return Effect.suspend(() => {
@@ -175,7 +175,7 @@ export class Commands {
       ),
       Effect.tap((id) => this.#link(id, links)),
       Effect.mapError((failed) => files.explained(failed)),
-      // Whoever has the name has the files too.
+      // On a name conflict, the files belong to the existing container.
       Effect.tapError((failed) => (failed.status === 409 ? Effect.void : files.remove(request.name))),
     )
     return Effect.acquireUseRelease(
@@ -372,7 +372,7 @@ export class Commands {
     if (address !== undefined) this.#places.set(taskId, { containerId: container.Id, address })
   }
 
-  /** Whether the engine says that it has no such container; then nothing more is heard of it. */
+  /** Stops tracking a container if the error is "no such container", and returns whether it was. */
   #forgetMissing(containerId: string, error: EngineError): boolean {
     if (error.status !== 404) return false
     this.#options.tracker.forget(containerId)
@@ -385,7 +385,7 @@ export class Commands {
   }
 }
 
-/** The name under which a container was made, whatever somebody calls it since. */
+/** A container's original name, even if it was renamed. */
 const givenName = (labels: Readonly<Record<string, string>>, name = ""): string =>
   labels["com.docker.swarm.task.name"] ?? name.replace(/^\//, "")
 

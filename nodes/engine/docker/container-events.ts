@@ -5,7 +5,7 @@ import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 import { healthOf } from "./summary.ts"
 
-/** What the engine says of a container by itself. */
+/** A container event from the engine. */
 export type ContainerEvent =
   | { readonly type: "died"; readonly containerId: string; readonly exitCode: number }
   | { readonly type: "oom"; readonly containerId: string }
@@ -33,7 +33,7 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
     const events = docker
       .lines({ path: "/events", query: { filters } }, happened, () => Deferred.doneUnsafe(begun, Effect.void))
       .pipe(
-        // A stream that breaks says less than the next try to open one.
+        // The error of the next reconnect is more useful than that of the broken stream.
         Effect.tapError(({ message }) =>
           Effect.sync(() => {
             if (!Deferred.isDoneUnsafe(begun)) watcher.flowing(message)

@@ -2,7 +2,7 @@ import type { ContainerSummary, EngineEvent, Health } from "../engine.ts"
 
 /** What the agent knows of a container. */
 interface TrackedContainer {
-  /** The agent was told that it runs, and not yet that it exited. */
+  /** Its start was reported to the agent, but no exit yet. */
   running: boolean
   starting: boolean
   /** Stop commands under way. */
@@ -123,7 +123,7 @@ export class ContainerTracker {
     return [{ type: "health", containerId, health }]
   }
 
-  /** What a look at the engine tells of those that were believed to run when it began; absent ones are gone. */
+  /** Records an inspection of the containers `asked`. Those that were not found have been removed. */
   seen(asked: ReadonlyArray<string>, found: ReadonlyArray<ContainerObservation>): ReadonlyArray<EngineEvent> {
     const byId = new Map(found.map((observation) => [observation.containerId, observation]))
     return asked.flatMap((id): ReadonlyArray<EngineEvent> => {
@@ -139,7 +139,7 @@ export class ContainerTracker {
     this.#lists += 1
   }
 
-  /** The list as it may be told: containers that ended while it was made are shown so. */
+  /** Corrects a list for containers that exited while it was being made. */
   listed(containers: ReadonlyArray<ContainerSummary>): ReadonlyArray<ContainerSummary> {
     const told = containers.map((container): ContainerSummary => {
       const { containerId, state, health } = container

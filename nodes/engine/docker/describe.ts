@@ -5,7 +5,7 @@ import { GenericResource } from "../../../core/model/resources.ts"
 
 const names = Schema.NullOr(Schema.Array(Schema.String))
 
-/** The part of GET /info that a node tells of itself. */
+/** The part of GET /info that goes into a node's description. */
 const Info = Schema.Struct({
   Name: Schema.String,
   Architecture: Schema.String,

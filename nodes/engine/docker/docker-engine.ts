@@ -37,13 +37,13 @@ export interface DockerEngineOptions {
   readonly warn: (message: string) => void
   /** Joins this host's networks to those of other hosts. */
   readonly networks?: NetworkDriver
-  /** Hears of all containers that are no tasks and belong on the cluster's networks, whenever they change. */
+  /** Called with all standalone containers on cluster networks, whenever they change. */
   readonly attachments?: (requests: ReadonlyArray<AttachmentRequest>) => void
 }
 
 /** A real engine behind the Engine port. */
 export interface DockerEngine {
-  /** Returns at once; the answer comes as an event with this number. Nothing is told after the scope has closed. */
+  /** Returns at once. The result is an event with this number, unless the scope has closed by then. */
   readonly command: (number: number, command: EngineCommand) => void
   /** The host as its engine describes it. */
   readonly describe: Effect.Effect<NodeDescription, EngineError>

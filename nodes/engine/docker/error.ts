@@ -1,7 +1,7 @@
 import * as Data from "effect/Data"
 import { StatusError } from "../client/client.ts"
 
-/** What went wrong with a call to the engine: its own words and status, or that nobody answered. */
+/** A failed call to the engine: its message and status, or a connection error. */
 export class EngineError extends Data.TaggedError("EngineError")<{
   readonly message: string
   /** HTTP status; absent when there was no answer. */

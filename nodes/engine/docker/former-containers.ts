@@ -5,8 +5,8 @@ import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
 
 /**
- * Says which daemon made a container: its host's name and its data folder, which only one daemon at a time uses. Several may share an engine, and each touches
- * its own containers only.
+ * Identifies the daemon that created a container, by hostname and data folder. Daemons may share an engine, and each
+ * touches only its own containers.
  */
 export const daemonLabel = "drydock.daemon"
 
@@ -24,8 +24,8 @@ export interface FormerContainersOptions {
 }
 
 /**
- * Ends and removes the containers that this daemon made as another node: its host lost its data and joined again. The cluster has long replaced them, and
- * nobody else would end them. Done once none is left.
+ * Removes the containers that this daemon created under an earlier node ID, before it lost its data and joined again.
+ * The cluster has replaced them, and nothing else would stop them.
  */
 export const removeFormerContainers = ({
   docker,

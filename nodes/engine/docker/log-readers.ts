@@ -17,7 +17,7 @@ export class LogReaders {
     this.#docker = docker
   }
 
-  /** Tells the entries as they come; ends with the log, or when it is stopped. */
+  /** Emits entries until the log ends or the reader is stopped. */
   read(
     number: number,
     command: LogsCommand,

@@ -4,7 +4,7 @@ import * as Semaphore from "effect/Semaphore"
 import { macOf, withoutPrefix } from "../../../core/ip.ts"
 import type { NetworkCreate } from "../../../core/model/network.ts"
 import { mtuOption } from "../../../core/model/network-mtu.ts"
-import { type ContainerPlace, correctPlaces } from "../../network/driver/container-places.ts"
+import { type ContainerPlace, correctInterfaces } from "../../network/driver/container-places.ts"
 import type { Bridge, NetworkDriver } from "../../network/driver/driver.ts"
 import { bridgeName } from "../../network/driver/overlay.ts"
 import type { ContainerNetwork } from "../engine.ts"
@@ -99,7 +99,7 @@ export class Networks {
       }
       return Effect.andThen(
         Effect.forEach(networkIds, (id) => this.#connect(id)),
-        correctPlaces(State.Pid, places).pipe(Effect.ignore, Effect.andThen(driver.started(container))),
+        correctInterfaces(State.Pid, places).pipe(Effect.ignore, Effect.andThen(driver.started(container))),
       )
     })
   }

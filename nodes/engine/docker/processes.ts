@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 
-/** The processes of containers, as the host's kernel knows them: it can be asked while the engine is away. */
+/** Watches containers' processes through the host's kernel, which works while the engine is down. */
 export class Processes {
   /** By container. */
   readonly #pids = new Map<string, number>()
@@ -14,7 +14,7 @@ export class Processes {
     this.#pids.delete(containerId)
   }
 
-  /** The containers whose processes have ended, each told once. */
+  /** The containers whose processes have exited since the last call. */
   takeGone(): ReadonlyArray<string> {
     const gone = [...this.#pids].flatMap(([containerId, pid]) => (isOf(containerId, pid) ? [] : [containerId]))
     for (const containerId of gone) this.#pids.delete(containerId)

@@ -23,7 +23,7 @@ export function pullImage(
   )
 }
 
-/** The progress comes as JSON objects, a line each; one of them says that the pull failed. */
+/** A pull streams JSON lines, and reports a failure in one of them. */
 const fetchImage = (docker: DockerClient, image: string, auth: string | undefined): Effect.Effect<void, EngineError> =>
   docker.lines(
     {

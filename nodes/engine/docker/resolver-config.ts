@@ -18,8 +18,8 @@ const servers_max = 3
 const usual = "attempts:2"
 
 /**
- * What a container is to be made with, for what somebody asked for. The engine passes a name without a dot on to nobody where there is an option "ndots",
- * whatever it says, so a service could not be found: there must be none.
+ * A container's DNS settings. With any "ndots" option, the engine does not forward names without a dot, so services
+ * would not resolve. That option is dropped.
  */
 export function resolverConfig(networks: ReadonlyArray<NetworkNames>, asked: ResolverConfig): ResolverConfig {
   const [first] = networks

@@ -2,7 +2,7 @@ import type { PortConfig } from "../../../core/model/endpoint.ts"
 import type { ContainerSummary, Health } from "../engine.ts"
 import type { ContainerInspect } from "./api-types.ts"
 
-/** What the port tells of a container, from what the engine knows of it. */
+/** Converts Docker's inspection to the engine interface's summary. */
 export function summaryOf(container: ContainerInspect): ContainerSummary {
   const { State, Config } = container
   const state = stateOf(State.Status)

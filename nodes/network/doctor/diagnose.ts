@@ -16,7 +16,7 @@ export interface NetworkReport {
   readonly conflicts: ReadonlyArray<string>
   /** The addresses of nodes that are in the network's subnet; absent before 0.4.0. */
   readonly nodeAddresses?: ReadonlyArray<string>
-  /** The network's addresses that its host and the containers there have; absent: an earlier release does not tell. */
+  /** The addresses of its host and containers on the network. Earlier releases do not report them. */
   readonly addresses?: ReadonlyArray<string>
 }
 

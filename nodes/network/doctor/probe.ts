@@ -3,7 +3,7 @@
  * kernel learns their source address, and with it how large a packet arrived from whom.
  */
 export interface Probe {
-  /** Tells the probes of one examination from earlier ones: kernels remember them for minutes. 0 to 255. */
+  /** Distinguishes this run's probes from earlier ones, which kernels remember for minutes. 0 to 255. */
   readonly round: number
   /** Of the packet within, the unit of an MTU. */
   readonly size: number
@@ -13,7 +13,7 @@ export interface Probe {
 
 export const smallestProbe = 100
 
-/** What shorter probes than a full one tell: the MTU that would do. */
+/** Smaller probes find an MTU that works. */
 const sizes = [1_400, 1_350, 1_300, 1_200, smallestProbe]
 
 export const probeSizes = (mtu: number): ReadonlyArray<number> => [mtu, ...sizes.filter((size) => size < mtu)]
@@ -34,7 +34,7 @@ export function encodeProbe(vni: number, { round, size, address }: Probe): Buffe
   return datagram
 }
 
-/** The largest probe of a round that came from this address, as a bridge's forwarding entries tell; 0: none. */
+/** The largest probe that arrived from this address in a round, by the bridge's forwarding entries; 0 if none did. */
 export function largestProbe(macs: ReadonlyArray<string>, round: number, address: string): number {
   const [c, d] = hostPart(address)
   const found = macs.map((mac) => mac.split(":").map((byte) => Number.parseInt(byte, 16)))

@@ -14,7 +14,7 @@ export interface ContainerNamesOptions {
   readonly warn: (message: string) => void
 }
 
-/** Where containers on a network ask for names: the address of its gateway, which is nobody's. */
+/** A network's DNS server has its gateway address, which is otherwise unused. */
 export const nameServerOf = ({ Allocation }: Network): string | undefined => Allocation?.IPAM.Config?.[0]?.Gateway
 
 /** Redirects the DNS queries of those containers whose engine would not pass them to the cluster's name server. */

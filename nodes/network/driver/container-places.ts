@@ -19,11 +19,11 @@ interface Shown {
 }
 
 /**
- * Makes right what an engine does otherwise than it is told: before version 1.54 of its API it chooses the MAC address of whom it connects to a
- * network later. And the way out of containers leads to the address that the node had when the network's bridge was made, which may be another
- * machine's by now.
+ * Corrects containers' MAC addresses and default routes. Before API 1.54, the engine ignores the requested MAC address
+ * when it connects a network later. And the default route points to the address that this node had when the bridge was
+ * created, which may now be another node's.
  */
-export const correctPlaces: (
+export const correctInterfaces: (
   pid: number,
   places: ReadonlyArray<ContainerPlace>,
 ) => Effect.Effect<void, HostNetworkError> = Effect.fnUntraced(function* (pid, places) {

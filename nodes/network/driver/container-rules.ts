@@ -21,7 +21,10 @@ export class ContainerRules {
     this.#options = options
   }
 
-  /** To a container that runs now. One that was there before this process has rules, which hold until the managers have told what there is. */
+  /**
+   * Installs a running container's rules. One that predates this daemon keeps its old rules until the managers' records
+   * arrive.
+   */
   give(container: AttachedContainer): Effect.Effect<void> {
     if (this.#options.view.revision === 0) return Effect.void
     // The rules are written when it is its turn: the view may change meanwhile.
@@ -54,7 +57,7 @@ export class ContainerRules {
         const pids = group.map(({ pid }) => pid)
         const failed = yield* applyRulesIn(rules, pids)
         for (const container of group) if (!failed.has(container.pid)) this.#ruled.add(container)
-        // They have ended, or somebody else's hand was at their rules.
+        // These containers have exited, or another program changed their rules.
         const rest = group.filter(({ pid }) => failed.has(pid))
         yield* Effect.forEach(rest, (container) => this.#give(container), { concurrency: 4 })
       })

@@ -31,7 +31,7 @@ export const directPeers = (
 export function dataPathOf(tunnel: FrameTunnel, network: Network, own: Peer, peers: ReadonlyArray<Peer>): DataPath {
   const { dataPathPort = vxlanPort } = own
   const vni = network.Allocation?.VNI ?? 0
-  // What another host says is its loopback address is this host's: frames would come back.
+  // Frames for a peer that advertises a loopback address would return to this host.
   const others = peers.filter(
     ({ dataPathAddr }) => dataPathAddr !== own.dataPathAddr && !dataPathAddr.startsWith("127."),
   )

@@ -28,7 +28,7 @@ export interface NetworkDriverOptions {
   readonly warn: (message: string) => void
   /** Where the networks are made; this host's own unless said otherwise. */
   readonly kernel?: HostKernel
-  /** Told every second which nodes do not answer on the networks. `silent`: see FailureDetector.silent. */
+  /** Called every second with the nodes that fail their probes. For `silent`, see FailureDetector.silent. */
   readonly unreachable?: (nodes: ReadonlyArray<string>, silent: ReadonlyArray<string>) => void
 }
 
@@ -53,11 +53,11 @@ export interface NetworkDriver {
   readonly view: NetworkView
   /** What this host's bridge of a network is to be; undefined while the node is not on it, or cannot reach others. */
   readonly bridge: (networkId: string) => Bridge | undefined
-  /** What the managers told; `complete`: in place of all before. */
+  /** Applies the managers' records. With `complete`, they replace all earlier ones. */
   readonly apply: (changes: RecordChanges, complete?: boolean) => void
-  /** Succeeds once this host does what it was told before. */
+  /** Completes once all earlier changes are in effect. */
   readonly applied: Effect.Effect<void>
-  /** The published ports that the kernel is to forward; those without targets are somebody else's. */
+  /** Sets the published ports that the kernel forwards. It leaves those without targets alone. */
   readonly forward: (routes: ReadonlyArray<IngressRoute>) => Promise<void>
   /** Joins the bridge of a network on this host to those of the other hosts. */
   readonly connect: (networkId: string, bridge: string) => Effect.Effect<void, HostNetworkError>

@@ -32,8 +32,8 @@ export interface PublishedContainer {
 }
 
 /**
- * The ingress network of this host: a bridge that the engine knows nothing of, joined to those of other hosts. The kernel forwards published ports
- * to it, so that containers see who asks.
+ * This host's ingress network: a bridge outside the engine, connected to those of other hosts. The kernel forwards
+ * published ports to it, so containers see the client's address.
  */
 export interface IngressNetwork {
   /** What this host is to be like to forward these ports and no others; without published ports there is no such network. */
@@ -71,11 +71,11 @@ export const ingressSettings: ReadonlyArray<string> = [reversePath, forwarding]
 export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: IngressNetworkOptions): IngressNetwork {
   /** The host's ends of containers' interfaces; undefined while there is no network. */
   let ports: Set<string> | undefined
-  /** Whether packets were forwarded when this was looked at first. */
+  /** Whether IP forwarding was on at the first check. */
   let forwards = false
   /** The network's ID in the cluster. */
   let joined: string | undefined
-  /** What each container was told. */
+  /** The configuration that each container last got. */
   const attached = new WeakMap<PublishedContainer, string>()
 
   const place = () => {
@@ -114,7 +114,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     joined = network.ID
     const path = dataPathOf(tunnel, network, node, here.peers)
     const vxlan = vxlanDevice({ view, network, own: node, path, bridge, device: ingressDevice, have })
-    // Also those that get no new connections any more: the open ones go on.
+    // Includes inactive endpoints, whose open connections must continue.
     const known = view.byNetwork().get(network.ID) ?? []
     const endpoints = known.flatMap((one) => (one.kind === "endpoint" && one.address !== "" ? [one.address] : []))
     const sourcePorts = dividesSourcePorts() ? sourcePortRange(nodes.indexOf(address)) : undefined

@@ -4,9 +4,9 @@ import type { Peer } from "../record.ts"
 import type { NetworkView } from "../view.ts"
 
 /**
- * What a host has learnt of a network and is not so any more: a container's last frames may come after the news of its end, e.g. from a host that
- * was cut off, and addresses move from one machine to another. Whoever has the address would not be reached until it speaks. `hosts`: where frames for
- * each node go; `learnt`: where they go for each MAC address.
+ * Finds stale forwarding entries. A container's last frames can arrive after its removal, and its address can move to
+ * another host, which is then unreachable until it sends something. `hosts` has the VXLAN destination of each node, and
+ * `learnt` that of each MAC address.
  */
 export function outdatedMacs(
   view: NetworkView,

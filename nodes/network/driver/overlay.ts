@@ -40,8 +40,8 @@ export function vxlanDevice({ view, network, own, path, bridge, device, have }: 
 }
 
 /**
- * The devices of a network whose bridge is the engine's. Its addresses are the node's there, and no others: one that it had before may be somebody
- * else's by now. Its MAC address follows from them, as every container's does, so that whoever gets an address is found at once.
+ * The devices of an overlay on the engine's bridge. The bridge keeps only the node's current addresses, because former
+ * ones may be reassigned. MAC addresses derive from IP addresses, so ARP caches stay valid when an address moves.
  */
 export const overlayDevices = (overlay: Overlay): WantedHost["devices"] => {
   const { own, bridge, device } = overlay

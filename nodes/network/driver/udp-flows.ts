@@ -44,7 +44,7 @@ export function isStaleForVirtualIp(view: NetworkView, networkIds: ReadonlyArray
 interface PortState {
   /** Whether the kernel forwards the port, and not the daemon. */
   readonly isForwarded: boolean
-  /** The tasks to which flows may go on, by address: those that are or were targets, as long as they last. */
+  /** The tasks that may keep their flows, by address: present and former targets that still exist. */
   readonly tasks: ReadonlyMap<string, string>
 }
 

@@ -80,7 +80,7 @@ export function underlayRouting(
       rules.add(`${preference} to ${subnet} lookup ${underlayTable}`)
       for (const member of members()) if (!reserved.has(member)) routes.set(`${member}/32`, `dev ${bridge}`)
     }
-    // A host that wants to join has an address that nobody knows yet.
+    // A joining host's address is not known yet.
     if (joinPort !== undefined) rules.add(`${preference} iif lo ipproto 6 sport ${joinPort} lookup ${underlayTable}`)
     for (const [destination, nextHop] of without) routes.set(destination, nextHop)
   }

@@ -12,7 +12,7 @@ export interface HostChange {
 /** VXLAN's address for whom it does not know. */
 export const unknownMac = "00:00:00:00:00:00"
 
-/** An address of nobody (RFC 7600): the kernel takes no packets from an interface without one. */
+/** The dummy address of RFC 7600. The kernel accepts no packets from an interface without an address. */
 export const unnumbered = "192.0.0.8/32"
 
 /**
@@ -76,10 +76,7 @@ type Texts = ReadonlySet<string>
 const without = (object: string, have: Texts, want: Texts | undefined): ReadonlyArray<string> =>
   want === undefined ? [] : [...have].filter((one) => !want.has(one)).map((one) => `${object} del ${one}`)
 
-/**
- * `protocol kernel` says that it is not for others to remove: systemd-networkd, which takes all routes and rules for its own, keeps away from
- * those alone.
- */
+/** systemd-networkd removes all foreign routes and rules, except those marked `protocol kernel`. */
 const having = (command: string, have: Texts, want: Texts | undefined, how: string): ReadonlyArray<string> =>
   [...(want ?? [])].filter((one) => !have.has(one)).map((one) => `${command} ${one} ${how}`)
 

@@ -1,7 +1,6 @@
 /**
- * The engine forwards only what it knows, so its firewall has to let pass what goes to these bridges and comes from them. Its chain for rules of the
- * host's owner has the place for that, after what is there. Where packets do not come to that chain, because there is none or somebody
- * removed all rules, the way there begins with ours.
+ * Lets traffic of these bridges through the engine's firewall, which forwards only for its own. The rules go at the end
+ * of DOCKER-USER, after the operator's. If packets do not reach that chain, as after a flush, they go into FORWARD.
  */
 export function passageChanges(shown: ReadonlyArray<string>, passable: ReadonlySet<string>): ReadonlyArray<string> {
   const isUsed = shown.includes("-A FORWARD -j DOCKER-USER")

@@ -6,13 +6,11 @@ import type { HostState, WantedDevice, WantedHost } from "./state.ts"
 
 export interface KeeperOptions {
   readonly kernel: HostKernel
-  /** Told of what somebody else removed or changed, once it is as it was. */
+  /** Called after changes by other programs have been repaired. */
   readonly restored: (changes: ReadonlyArray<string>) => void
 }
 
-/**
- * Keeps a host as it should be: whatever was there before, and whoever has changed it since. Not for use by several at once.
- */
+/** Reconciles a host's network state with the desired one. Not safe for concurrent use. */
 export class HostKeeper {
   readonly #options: KeeperOptions
   /** The rules that each table was given, and how the host shows them. */
@@ -43,7 +41,7 @@ export class HostKeeper {
       const kept = this.#kept
       const lost = kept === undefined ? [] : changesTo(have, kept, hasRules(kept))
       const changes = changesTo(have, want, hasRules(want))
-      // If this fails, nobody knows what is there.
+      // After a failure the kernel's state is unknown, and must be read again.
       this.#kept = undefined
       for (const change of changes) yield* change.mayFail ? Effect.ignore(kernel.change(change)) : kernel.change(change)
       const tables = changes.some(({ program }) => program === "nft") ? yield* kernel.tables : have.tables

@@ -89,7 +89,7 @@ const setting = (line: string): string => {
   return `echo ${value} > /proc/sys/${path}`
 }
 
-/** What of the answers of `ip` and `bridge` is looked at. */
+/** The fields that are read from `ip` and `bridge`. */
 interface Shown {
   readonly ifname?: string
   readonly flags?: ReadonlyArray<string>

@@ -49,7 +49,10 @@ export interface WantedHost extends Partial<Pick<HostState, "rules" | "routes" |
   readonly devices: ReadonlyMap<string, WantedDevice | "gone">
   /** The bridges between which and the world the engine's firewall is to let packets pass. */
   readonly passable?: ReadonlySet<string>
-  /** nftables rules by the name of their table; "": it is to be removed. They come last: nobody is sent anywhere before the way there is made. */
+  /**
+   * nftables rules by table; "" removes a table. They are applied last, so that no traffic is redirected before its
+   * route exists.
+   */
   readonly tables: ReadonlyMap<string, string>
   /** The same, of tables that guard devices: they come first. */
   readonly guards?: ReadonlyMap<string, string>

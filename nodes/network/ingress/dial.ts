@@ -33,7 +33,7 @@ class DatagramStream extends Duplex {
     super()
     this.#socket = createSocket(address.includes(":") ? "udp6" : "udp4")
     this.#socket.on("message", (message) => {
-      // Whoever cannot keep up loses datagrams.
+      // Drop datagrams if the reader is too slow.
       if (this.readableLength < this.readableHighWaterMark) this.push(frame(message))
     })
     this.#socket.on("error", (error) => this.destroy(error))

@@ -4,11 +4,11 @@ export interface IngressLimits {
   readonly connections: number
   /** How long reaching one task may take before the next one is tried. */
   readonly dial_ms: number
-  /** After so long without a word the other end of a connection is asked whether it is still there. */
+  /** Idle time before TCP keep-alive probes start. */
   readonly silence_ms: number
-  /** A port without a task that has just been published gives no answer for so long: then the first client, too, gets one from a task. */
+  /** How long clients of a newly published port wait for its first task. */
   readonly opening_ms: number
-  /** A UDP client that sends nothing for so long is forgotten; its next datagram may go to another task. */
+  /** Idle timeout of a UDP flow. The client's next datagram may go to another task. */
   readonly flow_ms: number
   /** How many bytes of datagrams may wait for one slow flow; more are dropped, as a network would. */
   readonly datagrams_bytes: number

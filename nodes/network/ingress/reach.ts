@@ -15,7 +15,7 @@ export interface TaskDialer {
   readonly full?: () => void
 }
 
-/** A connection to the first of the targets that can be reached; undefined when none can. `wanted` says whether anybody still waits for it. */
+/** Connects to the first reachable target, if any. `wanted` returns false once the client has left. */
 export async function reachFirst(
   reach: TaskDialer,
   protocol: "tcp" | "udp",
@@ -39,7 +39,7 @@ function reachOne(reach: TaskDialer, protocol: "tcp" | "udp", target: IngressTar
       stream?.off("close", failed)
       if (reached) resolve(stream)
       else {
-        // Its end is nobody's news any more.
+        // Errors of an abandoned stream do not matter.
         stream?.on("error", () => undefined)
         stream?.destroy()
         resolve(undefined)

@@ -6,7 +6,7 @@ export interface IngressRoute {
   readonly protocol: "tcp" | "udp"
   readonly publishedPort: number
   readonly targets: ReadonlyArray<IngressTarget>
-  /** It has just been published, and its first task is still to come: nobody is to be refused yet. */
+  /** The port is new and has no task yet, so clients wait instead of being refused. */
   readonly isOpening?: boolean
 }
 

@@ -69,7 +69,7 @@ export class TunnelServer {
   }
 }
 
-/** Says so, and is done with it; a peer that does not read it gets no more than a second. */
+/** Sends the refusal, and gives the peer one second to read it. */
 function refuse(stream: Duplex): void {
   const late = setTimeout(() => stream.destroy(), 1_000)
   stream.once("close", () => clearTimeout(late))

@@ -14,7 +14,7 @@ export class TcpPort implements PublishedPort {
   constructor(reach: TaskDialer, balancer: Balancer) {
     this.#reach = reach
     this.#balancer = balancer
-    // Who is not read yet waits with what it sends; who ends its side may still want the answer.
+    // Connections start paused until a target is found. A client that half-closes may still want the response.
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: reach.limits.silence_ms }
     this.#server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true, ...keepAlive })
     this.#server.maxConnections = reach.limits.connections

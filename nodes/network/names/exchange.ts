@@ -6,7 +6,7 @@ import { responseCode } from "./message.ts"
 /** A question for name servers outside of the cluster, as it came. */
 export interface OutsideQuestion {
   readonly message: Buffer
-  /** Who asks came by TCP: they want what has no room in a datagram. */
+  /** The query came over TCP, so the answer may not fit in a datagram. */
   readonly isStream: boolean
 }
 
@@ -22,7 +22,7 @@ export type Reply = Buffer | "failed" | "silent"
 export const exchange = (server: OutsideServer, question: OutsideQuestion, wait_ms: number): Promise<Reply> =>
   new Promise((resolve) => {
     const { message, isStream } = question
-    // Nobody else knows its number, nor the port that the answer is to come to.
+    // A random ID and source port guard against forged answers.
     const own = Buffer.from(message)
     own.writeUInt16BE(randomInt(65_536), 0)
     let close = (): void => undefined
@@ -46,7 +46,7 @@ type Ask = (server: OutsideServer, message: Buffer, hear: (reply: Buffer) => voi
 const askDatagram: Ask = ({ host, port }, message, hear, failed) => {
   const socket = createSocket(isIPv6(host) ? "udp6" : "udp4")
   let isClosed = false
-  // Where nobody listens, a connected socket is told.
+  // A connected UDP socket gets an error if the port is closed.
   socket.on("error", failed)
   socket.on("message", hear)
   socket.on("connect", () => socket.send(message, (error) => error && failed()))
@@ -82,7 +82,7 @@ const askStream: Ask = ({ host, port }, message, hear, failed) => {
 
 const status_ms = 2_000
 
-/** Whether a name server answers at this address, whatever it thinks of who asks. */
+/** Whether a DNS server responds at this address, even with a refusal. */
 export const isNameServer = async (host: string, port = 53): Promise<boolean> => {
   // A request for its status (RFC 1035, 4.1.1), which has no question. Servers say that they do not know such.
   const message = Buffer.alloc(12)

@@ -21,7 +21,7 @@ export interface HostResolverOptions {
 /** The only name server where systemd-resolved answers. */
 const resolvedStub = "127.0.0.53"
 
-/** Reads how the host resolves names, and again whenever a file that says so has changed. */
+/** Reads the host's resolver settings, and again whenever one of their files changes. */
 export function hostResolver({
   nameServers = [],
   resolvConf = "/etc/resolv.conf",

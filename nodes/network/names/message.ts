@@ -5,17 +5,16 @@ import { parseAddress } from "../../../core/ip.ts"
 export const responseCode = { ok: 0, formatError: 1, serverFailure: 2, notImplemented: 4, refused: 5 } as const
 export type ResponseCode = (typeof responseCode)[keyof typeof responseCode]
 
-/** What somebody asks. */
 export interface Query {
   readonly id: number
   /** Without a dot at its end. */
   readonly name: string
   /** "A", "AAAA", "PTR" and so on. */
   readonly type: string
-  /** The question as it was written: who asks compares it, letter by letter. */
+  /** The question's original bytes. Clients compare them, including their case. */
   readonly question: Buffer
   readonly isRecursionDesired: boolean
-  /** The largest datagram that who asks takes, where they say it (RFC 6891). */
+  /** The client's largest datagram, if it sent one (RFC 6891). */
   readonly datagram_bytes_max?: number
 }
 
@@ -45,10 +44,10 @@ const datagram_bytes_max = 4096
 /** The length of a message over TCP has two bytes (RFC 1035, 4.2.2). */
 export const message_bytes_max = 65_535
 
-/** Seconds that an answer may be kept, as the engine's own name server says. */
+/** The same TTL as Docker's embedded DNS server. */
 const ttl_s = 600
 
-/** Reads a query. What cannot be read or answered has the response code that says so; undefined: no answer is expected. */
+/** Parses a query. Returns a response code if it is malformed or unsupported, and undefined if it needs no response. */
 export function readQuery(message: Buffer): Query | ResponseCode | undefined {
   if (message.length < header_bytes) return undefined
   const flags = message.readUInt16BE(2)
@@ -88,7 +87,7 @@ export const answerLength_max = (query: Query, isStream: boolean): number =>
     ? message_bytes_max
     : Math.min(datagram_bytes_max, Math.max(datagram_bytes_min, query.datagram_bytes_max ?? 0))
 
-/** An answer of at most this length. If it has not room for all records, it says so, and who asks comes by TCP for the rest. */
+/** Encodes an answer. If the records do not fit, it is marked as truncated, and the client retries over TCP. */
 export function writeAnswer(query: Query, { code, records }: Answer, bytes_max: number): Buffer {
   const edns = query.datagram_bytes_max === undefined ? Buffer.alloc(0) : ednsRecord
   const written: Array<Buffer> = []
@@ -135,5 +134,5 @@ function writeName(name: string): Buffer {
   return Buffer.concat([...labels.flatMap((label) => [Buffer.of(label.length), label]), Buffer.of(0)])
 }
 
-/** Says that this server knows EDNS, and how large a datagram it takes. */
+/** The EDNS record, with this server's largest datagram. */
 const ednsRecord = Buffer.from([0, 0, 41, datagram_bytes_max >> 8, datagram_bytes_max & 255, 0, 0, 0, 0, 0, 0])

@@ -23,7 +23,7 @@ export interface Asked {
   readonly query: Query
   /** The query as it came. */
   readonly message: Buffer
-  /** The address of who asks. */
+  /** The client's address. */
   readonly from: string
   readonly isStream: boolean
 }
@@ -37,7 +37,7 @@ const connections = { client_max: 64, total_max: 1_024, share: 4 }
 /** Many may ask at once; the host's net.core.rmem_max may say less. */
 const received_bytes_max = 4 * 1024 ** 2
 const idle_ms = 10_000
-/** Who does not read what they asked for is left alone with it. */
+/** Limit of answers that a TCP client has not read. */
 const unread_bytes_max = 1024 ** 2
 
 /** A DNS server on these sockets, for as long as they are open. */
@@ -88,7 +88,7 @@ function serveStreams(
     socket.setTimeout(idle_ms, () => socket.destroy())
     let rest: Buffer = Buffer.alloc(0)
     let unanswered = 0
-    // Who asks may say at once that it was all, and wait for the answers.
+    // A client may half-close at once, and still wait for its answers.
     const endIfOver = (): void => {
       if (socket.readableEnded && unanswered === 0) socket.end()
     }

@@ -48,10 +48,7 @@ export class NameService {
     if (socket && socket.writableLength > unread_bytes_max) socket.destroy()
   }
 
-  /**
-   * Answers on these networks from now on. `mayStay`: whether it goes on answering on another one, whose containers a
-   * daemon that has just started may not have found yet.
-   */
+  /** Sets the networks to serve. `mayStay` keeps others, whose containers a starting daemon may not have found yet. */
   serve(networks: ReadonlyArray<NamedNetwork>, mayStay: (network: NamedNetwork) => boolean): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       this.#wanted = networks
@@ -67,7 +64,7 @@ export class NameService {
     })
   }
 
-  /** Connects the server again where somebody has removed its device. */
+  /** Reconnects the server to networks where its device was removed. */
   get repair(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       if (this.#wanted.length === 0) return
@@ -93,7 +90,7 @@ export class NameService {
     })
   }
 
-  /** The daemon stops. The server goes on answering with what it knows. */
+  /** Called when the daemon stops. The server keeps answering from its last records. */
   close(): void {
     this.#isClosed = true
     this.#server?.socket.end().unref()

@@ -44,13 +44,13 @@ const rules_ms = 3_500
 const nothing = (code: Answer["code"]): Answer => ({ code, records: [] })
 
 /**
- * How this host answers its containers: with names and addresses of the networks that they are on, and for all other names with what the outside says.
- * Containers of another host ask while that one does not answer.
+ * Answers a container from the records of its networks, and forwards other names upstream. It also serves containers of
+ * a host whose own server is down.
  */
 export function answerNames(host: NamesHost): Answerer {
   const { view, containerAt } = host
 
-  /** The network through which this address asks. Nodes are on no network: who asks from their addresses comes from elsewhere. */
+  /** The network of a client's address. A node's address has none, because such queries come from outside. */
   const networkOf = (from: string): string | undefined => {
     const address = parseAddress(from)
     const id = [...host.networkIds()].find((one) => {
@@ -61,8 +61,8 @@ export function answerNames(host: NamesHost): Answerer {
   }
 
   /**
-   * A container may ask before the engine has said that it runs, or runs again. What it is told works only once it has its rules. Whether it has them
-   * in time.
+   * A container may query before its start event arrives, but virtual IPs work only once it has its rules. Waits for
+   * them, and returns false on a timeout.
    */
   const whenStarted = async (networkId: string, address: string, end: number): Promise<boolean> => {
     if (view.endpointAt(networkId, address)?.nodeId !== host.nodeId) return true
@@ -90,7 +90,7 @@ export function answerNames(host: NamesHost): Answerer {
     const networkIds = [asked, ...(container?.networkIds ?? []).filter((id) => id !== asked)]
     const addresses = type === "PTR" ? undefined : view.resolve(networkIds, name)
     const hasVirtualIp = addresses?.some((address) => networkIds.some((id) => view.serviceAt(id, address)))
-    // Who asks again soon is better off than who goes to an address that is nobody's yet.
+    // A retry is better than an answer with a virtual IP that does not work yet.
     if (hasVirtualIp && !(isStarted && (await whenRuled(addresses ?? [], end))))
       return nothing(responseCode.serverFailure)
     const known = type === "PTR" ? nameBehind(view, networkIds, name) : recordsOf(type, addresses)

@@ -31,7 +31,8 @@ export const joinNetwork: (namespace: string, network: NamedNetwork) => Effect.E
     ]
     yield* hostCommand("ip", ["-batch", "-"], { input: inside.join("\n"), namespace })
     yield* hostCommand("ip", ["link", "set", device, "addrgenmode", "none", "master", bridge, "up"])
-    // Whatever another node says from this address, it is here. Kernels that do not know this ask another node at times.
+    // Pin the MAC address to the local server, although other nodes use it too. On kernels without this feature, some
+    // queries go to another node.
     const entry = `fdb replace ${mac} dev ${device} master static`.split(" ")
     yield* Effect.catch(hostCommand("bridge", [...entry, "sticky"]), () => hostCommand("bridge", entry))
   })

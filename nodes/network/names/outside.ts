@@ -14,8 +14,8 @@ const servers_max = 3
 const retry_ms = 5_000
 
 /**
- * Asks outside name servers in their order, and the next one when one fails, refuses or is silent. Whoever answers first counts. A server that was
- * silent comes last from then on, until it is heard again.
+ * Queries upstream servers in order, and moves on after a failure, a refusal or a timeout. The first answer wins. A
+ * silent server is tried last until it responds again.
  */
 export class OutsideServers {
   readonly #port: number

@@ -10,7 +10,7 @@ import type { AttachedContainer } from "./names.ts"
 export interface NamedNetwork {
   readonly id: string
   readonly bridge: string
-  /** The gateway's address of the network, which nobody has, in CIDR form. */
+  /** The network's gateway address, in CIDR form. */
   readonly address: string
   readonly mtu: number
 }

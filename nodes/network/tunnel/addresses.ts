@@ -1,7 +1,6 @@
 /**
- * Addresses that exist on this host alone, of a range that is nobody's (RFC 1112): the kernel sends the frames for the
- * n-th peer to 240.221.x.y, and the daemon has a socket for them on 127.221.x.y. Without the daemon's rules they lead
- * nowhere, never out of the host.
+ * Host-local addresses from a reserved range (RFC 1112). The kernel sends a peer's frames to 240.221.x.y, which rules
+ * redirect to the daemon's socket on 127.221.x.y. Without those rules, frames are dropped and never leave the host.
  */
 export const tunnelSubnet = "240.221.0.0/16"
 export const socketSubnet = "127.221.0.0/16"

@@ -34,7 +34,7 @@ function tunnelRules(dataPath: number, { encrypted, daemon }: TunnelPorts): stri
     `${toPeers} notrack ${toSocket}`,
     `${fromSocket} notrack ip saddr set ip saddr & 0.255.255.255 | 240.0.0.0`,
     "}",
-    // Frames of encrypted networks come from the daemon and nobody else.
+    // Only the daemon may inject frames into encrypted networks.
     "chain input {",
     "type filter hook input priority -300;",
     `udp dport ${encrypted} iifname != lo drop`,

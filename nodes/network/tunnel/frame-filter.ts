@@ -15,13 +15,13 @@ export interface TunnelledNetwork {
 }
 
 /**
- * VXLAN (RFC 7348): flags, of which one says that there is a network; then, from byte 4, the network. A frame has at
- * least two addresses.
+ * VXLAN (RFC 7348) has a flag for a valid VNI, and the VNI from byte 4. The frame after it has at least two MAC
+ * addresses.
  */
 const hasVni = 0x08
 const datagram_bytes_min = 8 + 14
 
-/** Who may send frames into which network: a node only into those that it is on. */
+/** Accepts a node's frames only for the networks that it is on. */
 export class FrameFilter {
   readonly #networks = new Map<string, TunnelledNetwork>()
   readonly #byVni = new Map<number, { readonly port: number; readonly nodeIds: ReadonlySet<string> }>()

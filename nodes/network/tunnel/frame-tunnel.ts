@@ -9,7 +9,7 @@ import { tunnelParts, tunnelPorts } from "./device.ts"
 import { FrameFilter, type TunnelledNetwork, type TunnelledNode } from "./frame-filter.ts"
 import { PeerTunnel } from "./peer-tunnel.ts"
 
-/** What the opener of a stream of frames says to the node at its other end. */
+/** The header that opens a stream of frames. */
 export const framesHeader = { type: "frames" } as const
 
 export interface FrameTunnelOptions {
@@ -87,7 +87,7 @@ class Tunnel implements FrameTunnel {
     })
   }
 
-  /** The device stays for the next process: containers go on without their daemon. */
+  /** Keeps the device for the next daemon, because containers keep running. */
   close(): void {
     for (const { tunnel } of this.#peers.values()) tunnel.close()
     for (const stream of this.#incoming.values()) stream.destroy()

@@ -2,7 +2,7 @@ import { createSocket, type Socket, type SocketOptions } from "node:dgram"
 import type { Duplex } from "node:stream"
 import { tunnelAddress } from "./addresses.ts"
 
-/** Bytes that may wait for one peer; what comes then is lost, as on any full line, and whoever sent it slows down. */
+/** Queue limit for each peer. Further frames are dropped, which makes TCP senders slow down. */
 const queue_bytes = 2 * 1024 * 1024
 /** What the kernel may keep while the event loop is busy; it gives no more than net.core.rmem_max. */
 const received_bytes = 4 * 1024 * 1024
@@ -100,7 +100,7 @@ export class PeerTunnel {
     const stream = this.#options.open()
     this.#stream = stream
     stream.on("error", () => undefined)
-    // Nothing comes this way; but its end is only seen by who reads.
+    // No data arrives here, but only a stream that is read reports its end.
     stream.resume()
     stream.once("close", () => {
       this.#stream = undefined

@@ -17,7 +17,7 @@ const done = <A>(ask: (reply: (answer: Answer<A>) => void) => void): Promise<A> 
     ask((answer) => (Result.isSuccess(answer) ? resolve(answer.success) : reject(new Error(answer.failure.message)))),
   )
 
-it("The certificate that a demoted manager kept takes no swarm apart, and gives no orders", async () => {
+it("a demoted manager cannot remove members or command agents with its old certificate", async () => {
   const world = new LiveWorld(4)
   await world.start()
   const [first, second, third, worker] = world.machines.map(({ daemon }) => daemon.node)
