@@ -36,7 +36,7 @@ export const limits = {
   /** How long the response to a forwarded request is kept, in case it is repeated. */
   requestRecord_ms: 60_000,
   /** How long requests wait for a leader before they fail. */
-  leaderlessPatience_ms: 10_000,
+  leaderlessTimeout_ms: 10_000,
   /**
    * The cluster's store, as sizeOf() counts it; then requests that add to it are refused. A manager has up to five times as much in memory: objects, log,
    * snapshot, and the next snapshot. Managers of 0.2.0 read a snapshot as one string, which has at most 512 MiB, and must be able to follow

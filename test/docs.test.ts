@@ -6,7 +6,13 @@ import { Cluster } from "../sim/index.ts"
 
 const inFolder = readdirSync("docs").filter((name) => name.endsWith(".md"))
 const besideCode = ["raft/README.md", "test/README.md", "nodes/transport/README.md"]
-const pages = [...besideCode, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", ...inFolder.map((name) => join("docs", name))]
+const pages = [
+  ...besideCode,
+  "README.md",
+  "CHANGELOG.md",
+  "CONTRIBUTING.md",
+  ...inFolder.map((name) => join("docs", name)),
+]
 
 /** The anchors of a page, as GitHub makes them from its headings. */
 const anchors = (page: string): ReadonlyArray<string> =>

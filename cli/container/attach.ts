@@ -19,7 +19,7 @@ export interface AttachOptions {
 }
 
 /** An engine may close the streams of a container shortly before it says that it has ended. */
-const patience_ms = 2000
+const timeout_ms = 2000
 const pause_ms = 50
 
 /** Joins a container's process with this command's console and signals. Throws CliError with its exit code, unless that is 0. */
@@ -59,7 +59,7 @@ export async function attachTo(cli: Cli, id: string, options: AttachOptions): Pr
 }
 
 async function goesOn(cli: Cli, id: string): Promise<boolean> {
-  for (let waited = 0; waited < patience_ms; waited += pause_ms) {
+  for (let waited = 0; waited < timeout_ms; waited += pause_ms) {
     if ((await unless([404], inspectContainer(cli, id)))?.State.Status !== "running") return false
     await cli.sleep(pause_ms)
   }

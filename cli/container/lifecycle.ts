@@ -1,10 +1,10 @@
-import { attachTo } from "./attach.ts"
 import * as api from "../../client/api/index.ts"
 import { at, type Query } from "../../client/engine-client.ts"
 import { CliError, forEach, isNotFound, messageOf } from "../../client/errors.ts"
 import { bool, int, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
+import { attachTo } from "./attach.ts"
 
 /**
  * Runs an action for all names in parallel, and prints the successful names in order. Errors are reported together at
@@ -73,7 +73,11 @@ export const start = define({
   },
 })
 
-async function startAttached(cli: Cli, [name = "", ...others]: ReadonlyArray<string>, hasInput: boolean): Promise<void> {
+async function startAttached(
+  cli: Cli,
+  [name = "", ...others]: ReadonlyArray<string>,
+  hasInput: boolean,
+): Promise<void> {
   if (others.length > 0) throw new CliError("you cannot start and attach multiple containers at once")
   const { Id, Config } = await api.inspectContainer(cli.engine, name)
   await attachTo(cli, Id, { isTerminal: Config.Tty, isInteractive: hasInput && Config.OpenStdin, starts: true })

@@ -13,7 +13,6 @@ import { isTaskExec } from "../../nodes/api/task-exec.ts"
 import { containerAttachment, converse, execAttachment } from "./attachment.ts"
 import { named } from "./body.ts"
 import { buildKitOf, buildKitTarget } from "./buildkit/serve.ts"
-import { DetachKeys } from "./detach-keys.ts"
 import type { LocalEngine, SimulatedGateway } from "./local-engine.ts"
 import { serveTaskExec } from "./task-exec.ts"
 
@@ -75,7 +74,9 @@ const open = (engine: LocalEngine, request: IncomingMessage, socket: Duplex, hea
       : containerAttachment(engine, decodeURIComponent(name), (key) => query.get(key) ?? undefined)
     if (action === "attach/ws") {
       const stream = yield* Effect.callback<Duplex>((resume) =>
-        webSockets.handleUpgrade(request, socket, Buffer.of(), (one) => resume(Effect.succeed(createWebSocketStream(one)))),
+        webSockets.handleUpgrade(request, socket, Buffer.of(), (one) =>
+          resume(Effect.succeed(createWebSocketStream(one))),
+        ),
       )
       socket.resume()
       return yield* converse(engine, { ...attachment, isRaw: true }, stream)

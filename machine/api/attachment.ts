@@ -1,5 +1,4 @@
 import type { Duplex } from "node:stream"
-import { DetachKeys } from "./detach-keys.ts"
 import * as Effect from "effect/Effect"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
@@ -10,6 +9,7 @@ import { nothing, streamed } from "../../nodes/api/reply.ts"
 import { type Route, route } from "../../nodes/api/route.ts"
 import type { Print } from "../engine/program.ts"
 import { engineBody } from "./body.ts"
+import { DetachKeys } from "./detach-keys.ts"
 import { beginExec, findExec } from "./exec.ts"
 import { findContainer } from "./find.ts"
 import type { LocalEngine } from "./local-engine.ts"
@@ -95,7 +95,12 @@ export const relay = (
 export const unsent_max = 16 * 2 ** 20
 
 /** Connects a client's stream to a process until that exits. Output is held back for the first `held_ms`. */
-export const converse = Effect.fnUntraced(function* (engine: LocalEngine, attachment: Attachment, socket: Duplex, held_ms = 0) {
+export const converse = Effect.fnUntraced(function* (
+  engine: LocalEngine,
+  attachment: Attachment,
+  socket: Duplex,
+  held_ms = 0,
+) {
   const { id, stdin, begin } = attachment
   const runFork = Effect.runForkWith(yield* Effect.context<never>())
   const keys = new DetachKeys(attachment.detachKeys)

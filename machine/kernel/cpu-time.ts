@@ -3,9 +3,9 @@ import type { Instant, Millis } from "../../core/instant.ts"
 /** Commands that a process gets done in a millisecond. */
 const commandsPerMs = 500
 /** A busy process skips ahead by this share of its runtime, so an endless loop gets ever cheaper to simulate. */
-const patience = 0.0125
+const skipShare = 0.0125
 /** The same for an interpreter that has computed for a long time without blocking. */
-const computingPatience = 0.01
+const computingSkipShare = 0.01
 const fullSpeed_ms = 3_000
 
 /** The CPU time of a process: what it has used, and what it is charged for its next work. */
@@ -35,14 +35,14 @@ export class CpuTime {
   ofCommands(now: Instant, commands: number): Millis | undefined {
     this.#commands += commands
     if (this.#commands < commandsPerMs) return undefined
-    const used = Math.max(this.#commands / commandsPerMs, Math.ceil((now - this.#busySince) * patience))
+    const used = Math.max(this.#commands / commandsPerMs, Math.ceil((now - this.#busySince) * skipShare))
     this.#commands = 0
     return used
   }
 
   /** The charge for a slice of an interpreter. */
   ofComputation(used_ms: Millis): Millis {
-    return Math.max(used_ms, Math.ceil((this.#used_ms - this.#usedAtRest_ms - fullSpeed_ms) * computingPatience))
+    return Math.max(used_ms, Math.ceil((this.#used_ms - this.#usedAtRest_ms - fullSpeed_ms) * computingSkipShare))
   }
 
   /** The process has waited, so it is in no endless loop. */

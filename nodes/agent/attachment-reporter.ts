@@ -8,7 +8,7 @@ interface Batch {
   readonly put: ReadonlyArray<AttachmentRequest>
   readonly drop: ReadonlyArray<string>
   resendAt: Instant
-  patience: Millis
+  timeout: Millis
 }
 
 /**
@@ -56,8 +56,8 @@ export class AttachmentReporter {
     this.#batch ??= this.#newBatch(now)
     const batch = this.#batch
     if (batch === undefined || (!isNew && now < batch.resendAt)) return undefined
-    if (!isNew) batch.patience = Math.min(batch.patience * 2, this.#timing.resendMax)
-    batch.resendAt = now + batch.patience
+    if (!isNew) batch.timeout = Math.min(batch.timeout * 2, this.#timing.resendMax)
+    batch.resendAt = now + batch.timeout
     return { type: "attachments", session, batch: batch.number, put: batch.put, drop: batch.drop }
   }
 
@@ -73,7 +73,7 @@ export class AttachmentReporter {
     const drop = [...this.#told.keys()].filter((id) => !wanted.has(id)).slice(0, limits.attachmentsPerNode)
     this.#isDirty = put.length < changed.length
     if (put.length + drop.length === 0) return undefined
-    return { number: ++this.#number, put, drop, resendAt: now, patience: this.#timing.resend }
+    return { number: ++this.#number, put, drop, resendAt: now, timeout: this.#timing.resend }
   }
 }
 

@@ -3,12 +3,12 @@ import type { DispatchMessage, ManagerAddress } from "../protocol/dispatcher.ts"
 
 /** The retry interval and the timeout of the notice. After the timeout, the managers notice the missing heartbeats. */
 const repeat_ms = 500
-const patience_ms = 3_000
+const timeout_ms = 3_000
 
 /** Notifies the leader that this node leaves, following redirects if the leader has changed. */
 export class LeaveNotice {
   readonly #managers: ReadonlyArray<ManagerAddress>
-  readonly #patientUntil: Instant
+  readonly #deadline: Instant
   /** The last known leader. */
   #leader: string | undefined
   #nextAt: Instant | undefined
@@ -21,13 +21,13 @@ export class LeaveNotice {
     this.#managers = managers
     this.#leader = leader
     this.#nextAt = managers.length > 0 ? now : undefined
-    this.#patientUntil = now + patience_ms
+    this.#deadline = now + timeout_ms
   }
 
   /** Returns the manager to notify now, if any. */
   wake(now: Instant): string | undefined {
     if (this.#nextAt === undefined || now < this.#nextAt) return undefined
-    this.#nextAt = now >= this.#patientUntil ? undefined : now + repeat_ms
+    this.#nextAt = now >= this.#deadline ? undefined : now + repeat_ms
     if (this.#nextAt === undefined) return undefined
     const leader = this.#leader
     this.#leader = undefined

@@ -68,7 +68,7 @@ export class Session {
   /** When the current registration attempt began. */
   #askedAt: Instant = 0
   /** The timeout for the reply to a heartbeat. */
-  #patience: Millis
+  #timeout: Millis
   /** Why the node's engine is unreachable; undefined while it is reachable. */
   #engineError: string | undefined
   /** The engine error that was last sent to the leader. */
@@ -87,7 +87,7 @@ export class Session {
     this.address = options
     this.#managers = options.managers
     this.#description = options.description
-    this.#patience = options.timing.heartbeatPatience
+    this.#timeout = options.timing.heartbeatTimeout
     this.#phase = { kind: "idle", until: now }
   }
 
@@ -235,8 +235,8 @@ export class Session {
     this.#unanswered.clear()
     this.#failures = 0
     // Scale the timeout with the registration's round trip, so that a slow link does not look like a failed manager.
-    const { heartbeatPatience } = this.#options.timing
-    this.#patience = Math.max(heartbeatPatience, Math.min(2 * (now - this.#askedAt), period))
+    const { heartbeatTimeout } = this.#options.timing
+    this.#timeout = Math.max(heartbeatTimeout, Math.min(2 * (now - this.#askedAt), period))
     const beatAt = this.#nextBeat(now, period)
     this.#phase = { kind: "connected", manager: from, session, period, beatAt, answerBy: undefined, missed: 0 }
     this.#tellEngineError(now)
@@ -269,7 +269,7 @@ export class Session {
     this.#phase = {
       ...phase,
       beatAt: this.#nextBeat(now, phase.period),
-      answerBy: now + this.#patience,
+      answerBy: now + this.#timeout,
       missed: silent ? phase.missed + 1 : 0,
     }
   }
@@ -277,7 +277,7 @@ export class Session {
   #register(now: Instant, manager: string | undefined, fresh = newId(this.#options.random)): void {
     const { timing } = this.#options
     const { addr, managerAddr } = this.address
-    const patience = Math.min(timing.registerPatience * 2 ** Math.min(this.#failures, 10), timing.registerPatienceMax)
+    const timeout = Math.min(timing.registerTimeout * 2 ** Math.min(this.#failures, 10), timing.registerTimeoutMax)
     if (manager === undefined) {
       this.#pause(now)
       return
@@ -285,7 +285,7 @@ export class Session {
     const attempt = this.#unanswered.get(manager) ?? fresh
     this.#unanswered.set(manager, attempt)
     if (this.#phase.kind !== "registering" || this.#phase.attempt !== attempt) this.#askedAt = now
-    this.#phase = { kind: "registering", manager, attempt, until: now + this.#vary(patience) }
+    this.#phase = { kind: "registering", manager, attempt, until: now + this.#vary(timeout) }
     const description = this.#description
     const manages = managerAddr === undefined ? {} : { managerAddr }
     this.#send(manager, { type: "register", attempt, description, addr, ...manages, ...this.#engineState() })
@@ -296,7 +296,7 @@ export class Session {
     if (phase.kind !== "connected" || this.#toldEngineError === this.#engineError) return
     this.#sendHeartbeat(phase)
     // Expect a reply, so that a lost heartbeat is soon sent again.
-    this.#phase = { ...phase, answerBy: phase.answerBy ?? now + this.#patience }
+    this.#phase = { ...phase, answerBy: phase.answerBy ?? now + this.#timeout }
   }
 
   #sendHeartbeat({ manager, session }: Extract<Phase, { readonly kind: "connected" }>): void {

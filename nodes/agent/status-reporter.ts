@@ -9,7 +9,7 @@ interface Batch {
   readonly number: number
   readonly reports: ReadonlyArray<TaskReport>
   resendAt: Instant
-  patience: Millis
+  timeout: Millis
 }
 
 /**
@@ -60,9 +60,9 @@ export class StatusReporter {
     if (batch === undefined) return undefined
     if (batch === this.#batch) {
       if (now < batch.resendAt) return undefined
-      batch.patience = Math.min(batch.patience * 2, this.#timing.resendMax)
+      batch.timeout = Math.min(batch.timeout * 2, this.#timing.resendMax)
     }
-    batch.resendAt = now + batch.patience
+    batch.resendAt = now + batch.timeout
     this.#batch = batch
     return { type: "statuses", session, batch: batch.number, statuses: batch.reports }
   }
@@ -82,7 +82,7 @@ export class StatusReporter {
       room -= (status.Err?.length ?? 0) + (status.Message?.length ?? 0) + (status.Failure?.Detail?.length ?? 0)
       reports.push({ taskId, status })
     }
-    return { number: ++this.#number, reports, resendAt: now, patience: this.#timing.resend }
+    return { number: ++this.#number, reports, resendAt: now, timeout: this.#timing.resend }
   }
 }
 

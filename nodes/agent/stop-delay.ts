@@ -12,7 +12,7 @@ export class StopDelay {
   begin(now: Instant, timing: AgentTiming, isOnOverlay: boolean, asksForDrain: boolean): void {
     if (this.#stopAt !== undefined) return
     this.#stopAt = now + (isOnOverlay ? timing.gossipDelay : 0)
-    if (isOnOverlay && asksForDrain) this.#drainedBy = this.#stopAt + timing.drainPatience
+    if (isOnOverlay && asksForDrain) this.#drainedBy = this.#stopAt + timing.drainTimeout
   }
 
   get isDraining(): boolean {

@@ -8,12 +8,12 @@ export interface AgentTiming {
    */
   readonly gossipDelay: Millis
   /** How much longer a task waits for the leader to confirm that its connections are drained. */
-  readonly drainPatience: Millis
+  readonly drainTimeout: Millis
   /** Minimum timeout for a heartbeat's reply. After two timeouts in a row, the agent tries another manager. */
-  readonly heartbeatPatience: Millis
+  readonly heartbeatTimeout: Millis
   /** Timeout of a registration. It doubles with each attempt, up to the maximum. */
-  readonly registerPatience: Millis
-  readonly registerPatienceMax: Millis
+  readonly registerTimeout: Millis
+  readonly registerTimeoutMax: Millis
   /** Backoff while no leader is known. It doubles with each attempt, up to the maximum, with 25 % of jitter. */
   readonly retry: Millis
   readonly retryMax: Millis
@@ -32,10 +32,10 @@ export interface AgentTiming {
  */
 export const defaultAgentTiming: AgentTiming = {
   gossipDelay: 2_000,
-  drainPatience: 20_000,
-  heartbeatPatience: 1_000,
-  registerPatience: 1_000,
-  registerPatienceMax: 8_000,
+  drainTimeout: 20_000,
+  heartbeatTimeout: 1_000,
+  registerTimeout: 1_000,
+  registerTimeoutMax: 8_000,
   retry: 200,
   retryMax: 2_000,
   gather: 100,

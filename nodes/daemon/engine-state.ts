@@ -21,7 +21,7 @@ export interface EngineInfo {
 /** How long the engine may take to say how it is. */
 const timeout_ms = 1_000
 /** How long it may take with what it is asked, as long as nothing speaks against it. */
-const patience_ms = 10_000
+const upTimeout_ms = 10_000
 
 /** The engine behind the daemon, with its last known version and networks. */
 export class EngineState {
@@ -42,7 +42,7 @@ export class EngineState {
   ): Effect.Effect<A, ApiError> {
     return callEngine(this.address, request).pipe(
       Effect.timeoutOrElse({
-        duration: this.error === undefined ? patience_ms : timeout_ms,
+        duration: this.error === undefined ? upTimeout_ms : timeout_ms,
         orElse: () => Effect.fail(engineUnreachable(this.address, new Error("no response"))),
       }),
       Effect.matchEffect({

@@ -4,7 +4,7 @@ import { earliest, type Instant } from "../../core/instant.ts"
 import type { ManagerOutput } from "./io.ts"
 
 /** How long requests wait for another leader while this manager cannot write to its disk. */
-const diskPatience_ms = 3_000
+const diskTimeout_ms = 3_000
 
 export const diskRefuses = rpcError(
   "ResourceExhausted",
@@ -35,7 +35,7 @@ export class RequestDeadlines {
   /** Adds error replies for expired requests to a step's outputs, and removes duplicate replies. */
   settle(now: Instant, hasLeader: boolean, outputs: ReadonlyArray<ManagerOutput>): ReadonlyArray<ManagerOutput> {
     const isStalled = this.isStalled(now)
-    this.#stalledAt = this.#canSave || hasLeader ? undefined : (this.#stalledAt ?? now + diskPatience_ms)
+    this.#stalledAt = this.#canSave || hasLeader ? undefined : (this.#stalledAt ?? now + diskTimeout_ms)
     if (this.#deadlines.size === 0 && !outputs.some(({ type }) => type === "reply")) return outputs
     const failures: Array<ManagerOutput> = []
     for (const [number, deadline] of this.#deadlines) {

@@ -138,11 +138,11 @@ export class RequestForwarder {
     if (first === undefined) return undefined
     const next = earliest(first.pending.deadline, this.#resends.next())
     if (this.#leaderlessSince === undefined) return next
-    return earliest(next, this.#leaderlessSince + limits.leaderlessPatience_ms)
+    return earliest(next, this.#leaderlessSince + limits.leaderlessTimeout_ms)
   }
 
   #hasNoLeader(now: Instant): boolean {
-    return this.#leaderlessSince !== undefined && now - this.#leaderlessSince >= limits.leaderlessPatience_ms
+    return this.#leaderlessSince !== undefined && now - this.#leaderlessSince >= limits.leaderlessTimeout_ms
   }
 
   /** Sends unsent requests, up to the limit on bytes in flight. A single request of any size is allowed. */

@@ -27,7 +27,7 @@ export class OutgoingSnapshot {
   /** Time of the last answer with news, or of the last repetition. */
   #newsAt = 0
   /** How long to wait for news. */
-  #patience_ms = 0
+  #timeout_ms = 0
 
   constructor(snapshot: Snapshot) {
     this.snapshot = snapshot
@@ -57,17 +57,17 @@ export class OutgoingSnapshot {
     this.#isWanted = true
     this.#newsAt = now
     const arrived = this.#inFlight.findLast(({ end }) => end <= offset)
-    if (arrived !== undefined) this.#patience_ms = 2 * (now - arrived.sentAt)
+    if (arrived !== undefined) this.#timeout_ms = 2 * (now - arrived.sentAt)
     this.#inFlight = this.#inFlight.filter(({ end }) => end > offset)
     return true
   }
 
   /** Without news for too long, goes back to what the follower said last, to send that again. Returns whether it did. */
   goBack(now: number, { heartbeat_ms, election_ms_max }: Pick<Timing, "heartbeat_ms" | "election_ms_max">): boolean {
-    const patience_ms = Math.max(this.#patience_ms, heartbeat_ms)
-    if (now - this.#newsAt < patience_ms) return false
+    const timeout_ms = Math.max(this.#timeout_ms, heartbeat_ms)
+    if (now - this.#newsAt < timeout_ms) return false
     // The link may be slower than was thought, or the follower busy with what it has.
-    this.#patience_ms = Math.max(patience_ms, Math.min(2 * patience_ms, election_ms_max))
+    this.#timeout_ms = Math.max(timeout_ms, Math.min(2 * timeout_ms, election_ms_max))
     this.offset = this.#answered
     this.#next = this.#answered
     this.#inFlight = []

@@ -14,7 +14,7 @@ import type { EventQueue } from "../time/event-queue.ts"
 import { WakeTimer } from "../time/wake-timer.ts"
 
 /** How long a command waits for an engine that does not answer, as with a real one (nodes/engine/docker/client.ts). */
-const patience_ms = seconds(30)
+const timeout_ms = seconds(30)
 
 export interface EngineProcessOptions {
   readonly queue: EventQueue
@@ -103,7 +103,7 @@ export class EngineProcess {
   /** A stream breaks at once, and so do pulls; everything else is tried again for a while. */
   #expire(number: number, command: EngineCommand): void {
     const isStream = command.op === "pull" || command.op === "logs"
-    this.#options.queue.after(isStream ? 0 : patience_ms, () => {
+    this.#options.queue.after(isStream ? 0 : timeout_ms, () => {
       if (this.#away === undefined || !this.#asked.has(number)) return
       this.#tell({ type: "failed", command: number, error: "connect ECONNREFUSED /var/run/docker.sock" })
     })

@@ -203,13 +203,13 @@ export class Host {
     node.start()
   }
 
-  /** Stops in good order: a manager that leads hands over first, for as long as `patience` allows. */
-  stop(patience: Millis): void {
+  /** Stops in good order: a manager that leads hands over first, for as long as `timeout` allows. */
+  stop(timeout: Millis): void {
     // A daemon must run in order to shut down.
     this.conditions.thaw(this.#world.queue.now)
     const stopping = this.#running
     this.#stopping = stopping
-    stopping?.node.stop(patience, () =>
+    stopping?.node.stop(timeout, () =>
       this.#world.queue.after(0, () => {
         if (this.#running === stopping) this.crash()
       }),

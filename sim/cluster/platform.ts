@@ -56,7 +56,7 @@ export interface SimulatedPlatformOptions {
 }
 
 /** How long a host waits for the answer of a manager that it asks for a certificate. */
-const patience_ms = 3_000
+const timeout_ms = 3_000
 
 /**
  * What a SwarmNode stands on in a simulation: the virtual clock, the simulated network, disks whose crash loses what
@@ -210,7 +210,7 @@ export class SimulatedPlatform implements Platform {
     const number = ++this.#asks
     const endpoint = this.#options.endpointAt(ipOf(remote))
     this.#asked.set(number, done)
-    this.#options.queue.after(patience_ms, () => {
+    this.#options.queue.after(timeout_ms, () => {
       if (this.#asked.delete(number)) this.#options.conditions.deliver(() => done(undefined))
     })
     if (endpoint === undefined) return

@@ -34,7 +34,7 @@ const listens = [
 ]
 
 /** How long a client waits for an answer: it asks again and again to be connected. */
-const patience_s = 120
+const timeout_s = 120
 
 describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where rules are tidied at any moment", () => {
   let fleet: Fleet
@@ -54,7 +54,7 @@ describe.skipIf(missingDockerd() !== undefined)("published ports on hosts where 
       const client = require("node:net").connect(${port}, "${address}")
       client.on("connect", () => client.write("?")).on("error", (error) => console.log(error.code))
       client.on("data", (answer) => { console.log(String(answer).trim()); client.destroy() })
-      client.on("close", () => process.exit()).setTimeout(${patience_s * 1000}, () => process.exit())`
+      client.on("close", () => process.exit()).setTimeout(${timeout_s * 1000}, () => process.exit())`
     const [file, args] = within(fleet.outside.namespace, process.execPath, ["-e", script])
     return (await promisify(execFile)(file, args)).stdout.trim()
   }

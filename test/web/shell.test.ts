@@ -32,3 +32,49 @@ it("runs containers as docker does, and leaves a command in one on ctrl-C", asyn
   expect(await enter(`docker exec web sh -c "echo ready; sleep 1000"`)).toBe(130)
   await (await cluster.handler(""))?.(requestOf("POST", "/drydock/time", { Paused: true }))
 })
+
+async function withShell(
+  act: (enter: (line: string, typed?: string) => Promise<{ code: number; text: string }>) => Promise<void>,
+) {
+  const cluster = new PageCluster({ options: { ...options, workers: 1 }, entries: [] })
+  let keys = ""
+  const shell = new Shell(cluster, {
+    onReading(isOn) {
+      const typed = keys
+      if (!isOn || typed === "") return
+      keys = ""
+      queueMicrotask(() => shell.type(typed))
+    },
+  })
+  try {
+    await act(async (line, typed = "") => {
+      let text = ""
+      keys = typed
+      const code = await shell.enter(line, 80, (more) => {
+        text += more
+      })
+      return { code, text }
+    })
+  } finally {
+    await (await cluster.handler(""))?.(requestOf("POST", "/drydock/time", { Paused: true }))
+  }
+}
+
+it("passes input to a task on another node, and returns its exit code", () =>
+  withShell(async (enter) => {
+    await enter("docker service create -d --name far --constraint node.role==worker busybox sleep 1d")
+    await enter("until docker service ls | grep 1/1; do sleep 0.1; done")
+    expect(await enter("echo hi | drydock exec -i far sh -c 'cat; exit 3'")).toEqual({ code: 3, text: "hi\r\n" })
+  }))
+
+it("passes typed lines to a container, with and without a terminal", () =>
+  withShell(async (enter) => {
+    for (const line of ["docker run -qit busybox", "docker run --name again -i busybox", "docker start -i again"])
+      expect(await enter(line, "echo $((6*7)); exit 4\n")).toEqual({ code: 4, text: expect.stringContaining("42") })
+  }))
+
+it("takes the answer to a question at the end of its line", () =>
+  withShell(async (enter) => {
+    await enter("docker volume create unused")
+    expect((await enter("docker volume prune -a", "y\n")).text).toContain("unused")
+  }))

@@ -1,10 +1,10 @@
-import { type Keyboard, makeConsole } from "./console.ts"
 import type { Cli } from "../../cli/cli.ts"
 import { CliError } from "../../client/errors.ts"
 import { textOf } from "../../core/files/bytes.ts"
 import type { Program, Run } from "../../machine/kernel/process.ts"
 import { signals } from "../../machine/kernel/signals.ts"
 import { Terminal } from "../../machine/kernel/terminal.ts"
+import { type Keyboard, makeConsole } from "./console.ts"
 
 /** What a command has of its process. */
 export interface Streams

@@ -1,12 +1,10 @@
 import { bool, format, int, text } from "../../cli/args/flag.ts"
 import type { Cli } from "../../cli/cli.ts"
-import { type Command, command, exactly } from "../../cli/command.ts"
+import { command, exactly } from "../../cli/command.ts"
 import { renderList } from "../../cli/format/listing.ts"
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
 import { configFile, keepLogins, logins, registryKey } from "../platform/registry-auth.ts"
-import type { Keyboard } from "./async-program.ts"
-import type { Attendant } from "./containers.ts"
 
 // Commands about registries that Drydock leaves to Docker's CLI, which a page does not have.
 
@@ -29,39 +27,39 @@ function ask(cli: Cli, question: string, isSecret = false): Promise<string> {
 }
 
 export const login = command({
-    usage: "[OPTIONS] [SERVER]",
-    arity: { min: 0, max: 1 },
-    flags: {
-      password: text("Password. Do not type a real one: registries are simulated", { short: "p" }),
-      "password-stdin": bool("Take the password from STDIN"),
-      username: text("Username", { short: "u" }),
-    },
-    async run(cli, { flags, args: [server = ""] }) {
-      if (flags["password-stdin"] && flags.username === "")
-        throw new CliError("must provide --username with --password-stdin")
-      if (flags.password === "" && !flags["password-stdin"] && cli.console?.isTerminal)
-        cli.out("Registries are simulated here. Do not type a real password.\n")
-      const username = flags.username || (await ask(cli, "Username: "))
-      const password = flags["password-stdin"]
-        ? String(await cli.stdin()).replace(/\r?\n$/, "")
-        : flags.password || (await ask(cli, "Password: ", true))
-      const login = { username, password, serveraddress: registryKey(server) }
-      const { Status } = await api.logIn(cli.engine, { body: login })
-      keepLogins({ ...logins(), [login.serveraddress]: login })
-      cli.err(`WARNING! Your password is kept unencrypted in ${configFile}.\n`)
-      cli.out(`${Status}\n`)
-    },
+  usage: "[OPTIONS] [SERVER]",
+  arity: { min: 0, max: 1 },
+  flags: {
+    password: text("Password. Do not type a real one: registries are simulated", { short: "p" }),
+    "password-stdin": bool("Take the password from STDIN"),
+    username: text("Username", { short: "u" }),
+  },
+  async run(cli, { flags, args: [server = ""] }) {
+    if (flags["password-stdin"] && flags.username === "")
+      throw new CliError("must provide --username with --password-stdin")
+    if (flags.password === "" && !flags["password-stdin"] && cli.console?.isTerminal)
+      cli.out("Registries are simulated here. Do not type a real password.\n")
+    const username = flags.username || (await ask(cli, "Username: "))
+    const password = flags["password-stdin"]
+      ? String(await cli.stdin()).replace(/\r?\n$/, "")
+      : flags.password || (await ask(cli, "Password: ", true))
+    const login = { username, password, serveraddress: registryKey(server) }
+    const { Status } = await api.logIn(cli.engine, { body: login })
+    keepLogins({ ...logins(), [login.serveraddress]: login })
+    cli.err(`WARNING! Your password is kept unencrypted in ${configFile}.\n`)
+    cli.out(`${Status}\n`)
+  },
 })
 
 export const logout = command({
-    usage: "[SERVER]",
-    arity: { min: 0, max: 1 },
-    flags: {},
-    async run(cli, { args: [server = ""] }) {
-      const { [registryKey(server)]: login, ...others } = logins()
-      if (login) keepLogins(others)
-      cli.out(`Removing login credentials for ${registryKey(server)}\n`)
-    },
+  usage: "[SERVER]",
+  arity: { min: 0, max: 1 },
+  flags: {},
+  async run(cli, { args: [server = ""] }) {
+    const { [registryKey(server)]: login, ...others } = logins()
+    if (login) keepLogins(others)
+    cli.out(`Removing login credentials for ${registryKey(server)}\n`)
+  },
 })
 
 export const search = command({

@@ -5,10 +5,10 @@ import { type ApiRequest, open, send, type UnixAddress } from "../client/client.
 import { type EngineError, engineError } from "./error.ts"
 
 /** How long a command waits for an engine that does not answer, before it fails. */
-const patience = "30 seconds"
+const timeout = "30 seconds"
 const pauses = Schedule.exponential("50 millis", 1.5).pipe(
   Schedule.modifyDelay(({ duration }) => Effect.succeed(Duration.min(duration, Duration.seconds(1)))),
-  Schedule.upTo({ duration: patience }),
+  Schedule.upTo({ duration: timeout }),
 )
 
 /** The Engine API as effects. The type of a response is the caller's word. */

@@ -3,7 +3,7 @@ import { exchange, type OutsideQuestion } from "./exchange.ts"
 export interface OutsideOptions {
   readonly port?: number
   /** How long a server has before the next one is asked, too. */
-  readonly patience_ms?: number
+  readonly timeout_ms?: number
   /** When an answer comes too late: engines wait for 4 s, and clients for 5. */
   readonly deadline_ms?: number
 }
@@ -19,14 +19,14 @@ const retry_ms = 5_000
  */
 export class OutsideServers {
   readonly #port: number
-  readonly #patience_ms: number
+  readonly #timeout_ms: number
   readonly #deadline_ms: number
   /** Servers that are silent, and when to ask them again. */
   readonly #silent = new Map<string, number>()
 
-  constructor({ port = 53, patience_ms = 1_000, deadline_ms = 3_500 }: OutsideOptions = {}) {
+  constructor({ port = 53, timeout_ms = 1_000, deadline_ms = 3_500 }: OutsideOptions = {}) {
     this.#port = port
-    this.#patience_ms = patience_ms
+    this.#timeout_ms = timeout_ms
     this.#deadline_ms = deadline_ms
   }
 
@@ -62,7 +62,7 @@ export class OutsideServers {
         turn = setTimeout(() => {
           this.#silent.set(server, performance.now() + retry_ms)
           next()
-        }, this.#patience_ms)
+        }, this.#timeout_ms)
         void start(server)
       }
       const start = async (server: string): Promise<void> => {

@@ -24,7 +24,7 @@ export interface HttpResponse {
 }
 
 /** Longer than a manager's own timeouts. */
-const patience_ms = wireLimits.admission_ms + wireLimits.request_ms
+const timeout_ms = wireLimits.admission_ms + wireLimits.request_ms
 /** A response has certificates, roots and a list of managers. */
 const answer_bytes = 256 * 1024
 
@@ -51,7 +51,7 @@ export const exchange = ({
         ...(trust ? { ca: trust.roots, servername: trust.name } : {}),
         ...(own ? { cert: own.certificate, key: own.key } : {}),
         headers: body === undefined ? {} : { "content-type": "application/json" },
-        signal: AbortSignal.any([signal, AbortSignal.timeout(patience_ms)]),
+        signal: AbortSignal.any([signal, AbortSignal.timeout(timeout_ms)]),
       },
       (response) => {
         const chunks: Buffer[] = []

@@ -115,7 +115,7 @@ describe("an agent's connection", () => {
     expect(made.take().map(({ message }) => message.type)).toEqual(["heartbeat", "heartbeat"])
     const end = made.nextWake()
     made.wake(end)
-    expect(end - beat).toBe(2 * defaultAgentTiming.heartbeatPatience)
+    expect(end - beat).toBe(2 * defaultAgentTiming.heartbeatTimeout)
     expect(made.session).toBeUndefined()
     expect(asked(made).to).not.toBe(manager)
   })

@@ -18,7 +18,7 @@ test.each([1, 2, 3])("an agent gets a session from a leader that needs longer th
       const since = firstHeard.get(attempt) ?? now
       firstHeard.set(attempt, since)
       if (to !== "leader") agent.receive(now, to, { type: "redirect", leader: "leader", managers })
-      else if (now - since > 3 * defaultAgentTiming.registerPatienceMax) {
+      else if (now - since > 3 * defaultAgentTiming.registerTimeoutMax) {
         const session = { attempt, session: "s", heartbeatPeriod: 5_000, managers }
         agent.receive(now, to, { type: "session", ...session, wanted: { role: "worker" } })
       }

@@ -258,7 +258,7 @@ describe("somebody at the machine touches a task's container", () => {
   test.each([
     ["stop", [stop], { State: "complete" }],
     ["restart", [stop, { op: "start" }], { State: "complete" }],
-    ["restart without patience", [kill, { op: "start" }], failed],
+    ["restart without a grace period", [kill, { op: "start" }], failed],
     ["kill", [kill], failed],
     ["kill with a signal that it ignores", [{ op: "kill", signal: "SIGHUP" }], { State: "running" }],
     ["rm", [stop, { op: "remove" }], { State: "complete" }],

@@ -4,7 +4,7 @@ import { limits } from "../../../core/limits.ts"
 import { LoneManager } from "./lone-manager.ts"
 
 /** Longer than requests wait for a leader. */
-const busy_ms = 1.5 * limits.leaderlessPatience_ms
+const busy_ms = 1.5 * limits.leaderlessTimeout_ms
 
 const spec = { Name: "settings", Labels: {}, Data: "YQ==" }
 

@@ -70,7 +70,7 @@ const ofNetwork = ({ Allocation }: Network): ReadonlyArray<string> =>
   (Allocation?.IPAM.Config ?? []).flatMap(({ Subnet }) => (Subnet ? [`subnet ${Subnet}`] : []))
 
 /** A node that cannot hear the managers goes on with what it knows, until they believe that it is lost. */
-const patience_ms = seconds(30)
+const timeout_ms = seconds(30)
 
 /** No node that the managers believe to be there goes on sending to an address that somebody else has been given since. */
 export class AddressesFollowed extends AllocatedOnce {
@@ -88,7 +88,7 @@ export class AddressesFollowed extends AllocatedOnce {
         stale.add(what)
         const since = this.#since.get(what) ?? at
         this.#since.set(what, since)
-        if (at - since > patience_ms) return `${what} since ${at - since} ms`
+        if (at - since > timeout_ms) return `${what} since ${at - since} ms`
       }
     }
     for (const what of this.#since.keys()) if (!stale.has(what)) this.#since.delete(what)

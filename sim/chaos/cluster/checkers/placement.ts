@@ -83,7 +83,7 @@ function meets(node: Node, constraint: string): boolean {
 }
 
 /** Every heartbeat says it anew, over networks that lose and delay them. */
-const patience_ms = seconds(15)
+const timeout_ms = seconds(15)
 
 /**
  * A node whose engine does not answer is not taken for one that can run tasks, as long as its agent is in touch with the managers. That nothing is assigned
@@ -100,7 +100,7 @@ export class EngineKnownAway implements Checker {
     for (const [key, nodeId] of present) {
       const since = this.#since.get(key) ?? at
       this.#since.set(key, since)
-      if (at - since > patience_ms && store.get("nodes", nodeId)?.Status.State === "ready")
+      if (at - since > timeout_ms && store.get("nodes", nodeId)?.Status.State === "ready")
         return `node ${nodeId} is ready, though its engine has not answered for ${at - since} ms`
     }
     return undefined

@@ -74,7 +74,7 @@ const startsFirst = ({ Spec, PreviousSpec }: Service): boolean =>
   )
 
 /** A stop takes its grace period on a slow engine, and an agent that was cut off has to come back first. */
-const patience_ms = seconds(120)
+const timeout_ms = seconds(120)
 
 /**
  * Two containers of one slot really run for long only while the managers believe that the node of one is lost: once
@@ -106,7 +106,7 @@ export class ContainersPerSlot implements Checker {
       }
       const since = this.#since.get(key) ?? at
       this.#since.set(key, since)
-      if (at - since > patience_ms)
+      if (at - since > timeout_ms)
         return `slot ${key} has run ${tasks.length} containers for ${at - since} ms, of tasks ${tasks.map(({ ID }) => ID).join(", ")}`
     }
     return undefined

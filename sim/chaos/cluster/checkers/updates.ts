@@ -124,7 +124,7 @@ function configOf({
 }
 
 /** How long a new task waits for the end of the one it replaces (swarmkit restart.go defaultOldTaskTimeout). */
-const patience_ms = minutes(1)
+const timeout_ms = minutes(1)
 
 /**
  * A task that waits in its slot is let run only when the one before it has ended, or its node is lost, or a minute has
@@ -155,7 +155,7 @@ export class StopFirst implements Checker {
         const told = this.#toldAt.get(other.ID) ?? now
         const waited = timeBetween(told, now)
         // What is told to stop in the very entry ran beside it on purpose, as when an update starts the new one first.
-        if (!node || isLostTo(node, other) || waited >= patience_ms || now.decided === told.decided) continue
+        if (!node || isLostTo(node, other) || waited >= timeout_ms || now.decided === told.decided) continue
         return `task ${change.id} may run, though ${other.ID} of its slot is still ${other.Status.State} and was told to stop ${waited} ms ago${describeSlot(after, change.after)}`
       }
     }

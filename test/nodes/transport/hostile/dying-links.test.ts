@@ -10,7 +10,7 @@ import { besieged, instanceId, report } from "./besieged.ts"
 const siege = besieged()
 const { open } = siege
 
-/** One more manager, with its own patience. */
+/** One more manager, with its own timeout. */
 const manager = async (timing: Required<LiveNodeOptions>["timing"]) =>
   liveNode({ id: "m2", role: "manager", credentials: await credentials(siege.root, "m2"), timing })
 
