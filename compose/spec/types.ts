@@ -1,5 +1,5 @@
 import type { Extensions } from "../decoder.ts"
-import type { dependency, mount, port, reference, serviceNetwork } from "../keys/attachments.ts"
+import type { dependency, mount, port, reference } from "../keys/attachments.ts"
 import type { build, hook } from "../keys/build.ts"
 import type { deploy, device, limits, reservations, ulimits } from "../keys/deploy.ts"
 import type { fileObject, model, network, volume } from "../keys/file.ts"
@@ -18,7 +18,6 @@ export interface Dependency extends InProject<typeof dependency> {}
 export interface Mount extends InProject<typeof mount> {}
 export interface Port extends InProject<typeof port> {}
 export interface Reference extends InProject<typeof reference> {}
-export interface ServiceNetwork extends InProject<typeof serviceNetwork> {}
 export interface Deploy extends InProject<typeof deploy> {}
 export interface Device extends InProject<typeof device> {}
 export interface Resource extends InProject<typeof limits>, InProject<typeof reservations> {}

@@ -84,7 +84,7 @@ export interface Cluster extends Meta {
   readonly ClockStepSum?: number
   /** The format that managers may write. Absent: 1 (not shown by the Engine API). */
   readonly StoreFormat?: number
-  /** Only in simulations. See core/store/imitation.ts. */
+  /** Only in simulations. See core/store/policy.ts. */
   readonly Imitates?: "swarm"
   /** For volumes whose services have no label. Absent: "per-node" (not shown by the Engine API). */
   readonly VolumePolicy?: VolumePolicy

@@ -90,6 +90,9 @@ function itemOf({ level, text, detail, findings }: Statement): Item {
 
 const isFolded = ({ level, findings }: Statement): boolean => level !== "accepted" && isAdvice(findings[0])
 
+/** While there is such a problem, general advice is kept short. The JSON report always has all of it. */
+const isSerious = ({ level, findings }: Statement): boolean => level === "problem" && !isAdvice(findings[0])
+
 const phraseOf = ({ findings: [{ id, facts }] }: Statement): string => ruleOf(id).advice?.(facts) ?? ""
 
 /** Advice that reads the same is shown once, so it also counts once. */
@@ -115,7 +118,9 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
     const advice = statements.filter((one) => one.level === level && isFolded(one))
     if (statement !== advice[0]) return []
     const count = level !== "note" && advice.length > 1 ? ` (${counted(advice.length, "problem")})` : ""
-    const text = `hardening: ${advice.map(partOf).join("; ")}${count}`
+    const ids = new Set(advice.map(({ findings }) => `[${findings[0].id}]`))
+    const isBrief = level === "note" && statements.some(isSerious)
+    const text = `hardening: ${isBrief ? `for later ${[...ids].join(" ")}` : advice.map(partOf).join("; ")}${count}`
     return [{ verdict: level, subject: wholeStack, text, details: level === "known" ? [inBaseline] : [] }]
   })
 }
@@ -154,7 +159,7 @@ function remedies(
       ? ` Deploy those of ${listed(needed, "and")} first: a caller that crashes meanwhile would be rolled back.`
       : ""
   const restart: Section = {
-    text: `Deploying them replaces the containers of ${listed([...replaced], "and")}. As in any update, files outside volumes are lost.${stack.project ? "" : order}`,
+    text: `Deploying them replaces the containers of ${listed([...replaced], "and")}. Files outside volumes are lost.${stack.project ? "" : order}`,
   }
   const safe: Section = {
     text: `These changes fix ${share}; ${isFixed ? "they have been written" : "--fix writes them"}:`,
@@ -164,12 +169,13 @@ function remedies(
     findings.filter(isSafe).flatMap(({ proposal }) => proposal?.edits.map((edit) => JSON.stringify(edit)) ?? []),
   )
   // General advice that must wait for another fix gets its proposal in the report after that fix.
-  const due = findings.filter((one) => !(isAdvice(one) && one.proposal?.after))
+  const hasWorse = statements.some(isSerious)
+  const due = findings.filter((one) => !(isAdvice(one) && (hasWorse || one.proposal?.after)))
   const decisions = grouped(due, ({ proposal, id, service }) => proposal?.nodeLabel?.label ?? `${id} ${service}`)
   const lines = decisions.flatMap((group) => decisionOf(group, written))
   const left = problems.flatMap(({ findings: own }) => {
     const names = own.flatMap(({ service, proposal }) => (proposal ? [] : service))
-    return names.length === 0 ? [] : `${own[0].id} (${listed(names, "and")})`
+    return names.length === 0 || (hasWorse && isAdvice(own[0])) ? [] : `${own[0].id} (${listed(names, "and")})`
   })
   return [
     ...(findings.some(isSafe) ? [safe] : []),

@@ -11,8 +11,8 @@ import { type LiveIngress, makeLiveIngress } from "../../../nodes/daemon/platfor
 import type { IngressRoute } from "../../../nodes/network/ingress/routes.ts"
 import type { LinkTable } from "../../../nodes/transport/links/link-table.ts"
 import type { StreamHeader } from "../../../nodes/transport/links/links.ts"
-import { MemoryNetwork } from "../../../nodes/transport/links/memory-network.ts"
 import { until } from "../../support/eventually.ts"
+import { MemoryNetwork } from "../transport/memory-network.ts"
 
 interface Node {
   readonly id: string

@@ -11,11 +11,11 @@ import { decodeFrame, encodeFrame, type Frame, lanes } from "../../../nodes/tran
 import { IncomingEnvelope, OutgoingEnvelope } from "../../../nodes/transport/codec/parts.ts"
 import { wireLimits } from "../../../nodes/transport/limits.ts"
 import { Backoff } from "../../../nodes/transport/links/dialer.ts"
-import { MemoryNetwork } from "../../../nodes/transport/links/memory-network.ts"
 import { keepsNewLink, simultaneous_ms } from "../../../nodes/transport/links/peer-link.ts"
 import { message } from "../../raft/codec/arbitraries.ts"
 import { eventually } from "../../support/eventually.ts"
 import { clusterId } from "./authority.ts"
+import { MemoryNetwork } from "./memory-network.ts"
 import { Recorder } from "./recorder.ts"
 
 const limit = wireLimits.managerEnvelope_bytes

@@ -1,7 +1,7 @@
 import type { LinkTable } from "../../../nodes/transport/links/link-table.ts"
-import { MemoryNetwork } from "../../../nodes/transport/links/memory-network.ts"
 import { clusterId } from "./authority.ts"
 import { linksContract } from "./links-contract.ts"
+import { MemoryNetwork } from "./memory-network.ts"
 import { Recorder } from "./recorder.ts"
 
 linksContract("in memory", async () => {

@@ -9,9 +9,9 @@ import { Intake } from "../../../nodes/transport/link/intake.ts"
 import { Link } from "../../../nodes/transport/link/link.ts"
 import { TokenBucket } from "../../../nodes/transport/link/rate-limiter.ts"
 import { LinkTable } from "../../../nodes/transport/links/link-table.ts"
-import { MemoryNetwork } from "../../../nodes/transport/links/memory-network.ts"
 import { eventually } from "../../support/eventually.ts"
 import { clusterId } from "./authority.ts"
+import { MemoryNetwork } from "./memory-network.ts"
 import { Recorder } from "./recorder.ts"
 
 const tables: Array<LinkTable> = []

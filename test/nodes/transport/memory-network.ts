@@ -1,9 +1,9 @@
 import { drydockVersion } from "../../../core/version.ts"
-import type { Identity } from "../credentials.ts"
-import type { FrameSocket, FrameSocketEvents } from "../link/frame-socket.ts"
-import type { LinkTiming } from "../link/link.ts"
-import { LinkTable } from "./link-table.ts"
-import type { LinksHandlers, RemovedPeer } from "./links.ts"
+import type { Identity } from "../../../nodes/transport/credentials.ts"
+import type { FrameSocket, FrameSocketEvents } from "../../../nodes/transport/link/frame-socket.ts"
+import type { LinkTiming } from "../../../nodes/transport/link/link.ts"
+import { LinkTable } from "../../../nodes/transport/links/link-table.ts"
+import type { LinksHandlers, RemovedPeer } from "../../../nodes/transport/links/links.ts"
 
 export interface MemoryNode {
   readonly identity: Identity
