@@ -72,7 +72,7 @@ describe.skipIf(cannot !== undefined)("five machines, each with a real engine an
     })
   })
 
-  it("go on when the leader is killed", async () => {
+  it("keep running when the leader is killed", async () => {
     const lost = await leader()
     await lost.end("SIGKILL")
     const rest = fleet.cluster.nodes.filter((node) => node !== lost)

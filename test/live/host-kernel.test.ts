@@ -60,7 +60,7 @@ describe.skipIf(missingDockerd() !== undefined)("a host", () => {
     return { host: new TestedHost(kernel, addBridge), sh }
   }
 
-  it("is as one that was told only the last thing, whatever it was told and whoever has changed it before", async () => {
+  it("reaches the last desired state, whatever came before and whatever other programs changed", async () => {
     const { host, sh } = await start()
     const round = fc.record({
       before: fc.array(fc.oneof(told, fc.constantFrom(...hands)), { minLength: 4 }),

@@ -66,7 +66,7 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
     await eventually("it finds the service", () => first.docker("exec", "former", "nslookup", "web", node))
   })
 
-  it("names are found while the daemon is away, and after its next start", async () => {
+  it("DNS names resolve while the daemon is down, and after its restart", async () => {
     const [manager = expect.unreachable("there is no manager")] = fleet.cluster.managers
     const found = () => eventually("the name is found", async () => expect(await addressesOf("web")).toBe(1))
     await manager.end("SIGKILL")
@@ -80,7 +80,7 @@ describe.skipIf(cannot !== undefined).each(places)("names on hosts with $setups"
     await found()
   })
 
-  it("names are found after the engine has begun anew", async () => {
+  it("DNS names resolve after the engine restarts", async () => {
     await fleet.engines[0]?.kill()
     await fleet.engines[0]?.start()
     await eventually("a new client finds the service", async () => expect(await addressesOf("web")).toBe(1))

@@ -97,7 +97,7 @@ describe.skipIf(cannot !== undefined)("networks between three hosts, each with a
     await swarm("service", "rm", "early")
   })
 
-  it("who is on no network of a service neither finds nor reaches it", async () => {
+  it("a container outside a service's networks can neither resolve nor reach it", async () => {
     await expect(inside("client", "nslookup", "db")).rejects.toThrow()
     const [{ Addr }] = JSON.parse(await swarm("service", "inspect", "db", "--format", "{{json .Endpoint.VirtualIPs}}"))
     await expect(inside("client", "timeout", "2", "wget", "-qO-", `http://${Addr.split("/")[0]}`)).rejects.toThrow()

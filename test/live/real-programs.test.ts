@@ -60,7 +60,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("real p
     await eventually("the new task answers too", async () => expect(await servers()).toEqual(all), slowly)
   })
 
-  it("Postgres and the pool's connection to it survive a daemon that is away until its node is down", async () => {
+  it("Postgres and the pool's connection survive a daemon that is stopped until its node is down", async () => {
     const before = await eventually("the pool reaches the database", connection, slowly)
     await worker().end("SIGKILL")
     const state = () => swarm("node", "inspect", "--format", "{{.Status.State}}", "worker1")

@@ -37,7 +37,7 @@ describe.skipIf(missingDockerd() !== undefined)("a test host", () => {
     await host.end()
   })
 
-  it("is not to be had with a set-up that nobody knows", () => {
+  it("refuses an unknown setup", () => {
     expect(() => setupsNamed("tidied-rules,tidy")).toThrow("no set-up is called tidy; there are tidied-rules")
   })
 })

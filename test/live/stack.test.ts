@@ -123,7 +123,7 @@ describe.skipIf(cannot !== undefined)("a stack on five daemons that share a real
     await answersEverywhere()
   })
 
-  it("survives kill -9 of a worker's daemon: its containers go on, and are its own again afterwards", async () => {
+  it("survives kill -9 of a worker's daemon, which adopts its running containers afterwards", async () => {
     await worker2().end("SIGKILL")
     await answersEverywhere(cluster.nodes.slice(0, 4))
     worker2().start()

@@ -102,7 +102,7 @@ describe("a tree of files", () => {
     )
   })
 
-  test("takes no more than its limits, and goes on when something was removed", () => {
+  test("enforces its limits, and accepts writes again after a removal", () => {
     const tree = new FileTree(folder(), { bytes: 10, entries: 2 })
     tree.set("/a", file("12345678"))
     expect(() => tree.set("/b", file("123"))).toThrow("No space left on device")

@@ -71,7 +71,7 @@ test.each<[image: string, Env: ReadonlyArray<string>, state: readonly [status: s
   expect([Status, ExitCode]).toEqual(state)
 })
 
-test("an official image whose name is misspelt is not there, what nobody knows is", () => {
+test("a misspelt official image does not exist, but an unknown image does", () => {
   const { engine } = new Bench()
   const names = ["ngnix", "alpin:3", "postgresql", "shop", "mono", "me/ngnix", "nginx"]
   expect(names.filter((name) => engine.pullError(name) !== undefined)).toEqual(["ngnix", "alpin:3", "postgresql"])
@@ -200,7 +200,7 @@ describe("the simulated engine", () => {
     }
   })
 
-  test("busybox's web server listens at the port that it is told", () => {
+  test("busybox's web server listens on the configured port", () => {
     const bench = new Bench()
     const containerId = bench.run(["httpd", "-f", "-p", "8080"])
     bench.until(() => undefined, 100)
@@ -276,7 +276,7 @@ describe("the simulated engine", () => {
     expect(after.engine.nextWake()).toBeUndefined()
   })
 
-  test("what ran goes on where only nobody looked: what should have ended has, what stays is known and can be stopped", () => {
+  test("after a live restore, finished containers have exited and the others can be stopped", () => {
     const before = new Bench()
     const stays = before.run(["sleep", "1d"])
     const soon = before.run(["sh", "-c", "sleep 5; exit 3"])

@@ -92,7 +92,7 @@ test("ADD of a URL gives a file that says what it stands for", async () => {
   expect((await get("/containers/added/json")).body).toMatchObject({ Config: { Labels: { a: "b" } } })
 })
 
-test("who waits for a container that removes itself gets its exit code", async () => {
+test("waiting for an auto-removed container returns its exit code", async () => {
   await start("gone", { Cmd: ["sleep", "1000d"], HostConfig: { AutoRemove: true } })
   const waiting = await fetch(`${url}/containers/gone/wait`, { method: "POST" })
   await post("/containers/gone/kill")

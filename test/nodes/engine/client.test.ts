@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net"
 import { expect, it } from "vitest"
 import { open } from "../../../nodes/engine/client/client.ts"
 
-it("a request that is aborted just as its response ends raises no error that nobody hears", async () => {
+it("a request that is aborted just as its response ends raises no unhandled error", async () => {
   const server = createServer((_, response) => response.end('{"StatusCode":0}\n')).listen(0, "127.0.0.1")
   await once(server, "listening")
   try {

@@ -105,7 +105,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(await listed(containerId)).toBeUndefined()
     })
 
-    test("a container that ends by itself is told with its exit code", async () => {
+    test("a container's exit is reported with its exit code", async () => {
       const from = engine.now()
       const containerId = await start(["sh", "-c", "sleep 1; exit 3"])
       expect(await engine.event(containerId)).toEqual({ type: "exited", containerId, exitCode: 3 })
@@ -113,7 +113,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(await listed(containerId)).toMatchObject({ state: "exited", exitCode: 3 })
     })
 
-    test("a process that ignores its stop signal is killed after the grace period, and told by the answer alone", async () => {
+    test("a process that ignores its stop signal is killed after the grace period, without an extra exit event", async () => {
       const containerId = await start(["sleep", "1d"])
       const from = engine.now()
       const answer = await engine.ask({ op: "stop", containerId, grace_ms: 1_000 })
@@ -128,7 +128,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(await engine.ask({ op: "stop", containerId, grace_ms: 1_000 })).toMatchObject({ reply: { exitCode: 5 } })
     })
 
-    test("an image that nobody has can neither be pulled nor run", async () => {
+    test("a missing image can neither be pulled nor run", async () => {
       expect(await failure({ op: "pull", image: "nosuch/image:1" })).not.toBe("")
       const container = request([], { Image: "nosuch/image:1" })
       expect(await failure({ op: "create", container })).toBe("No such image: nosuch/image:1")
@@ -291,7 +291,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       },
     )
 
-    test("a container that somebody paused is stopped, too", async () => {
+    test("a paused container can be stopped", async () => {
       const containerId = await start(["sleep", "1d"])
       await engine.request("pause", containerId)
       const answer = await engine.ask({ op: "stop", containerId, grace_ms: 0 })
@@ -310,7 +310,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(await failure({ op: "stop", containerId, grace_ms: 0 })).toBe(`No such container: ${containerId}`)
     })
 
-    test("the outcome of a health check is told", async () => {
+    test("the result of a health check is reported", async () => {
       for (const [command, health] of [
         ["true", "healthy"],
         ["false", "unhealthy"],
@@ -340,7 +340,7 @@ export function engineContract(name: string, options: ContractOptions): void {
       })
     })
 
-    test("what a container wrote is told line by line, with its time and the stream it was written to", async () => {
+    test("a container's output is reported line by line, with its time and stream", async () => {
       const from = engine.now()
       const containerId = await start(["sh", "-c", "echo one; echo two; echo three"])
       await engine.event(containerId)
@@ -359,21 +359,21 @@ export function engineContract(name: string, options: ContractOptions): void {
       expect(later.entries).toEqual(all.entries.filter(({ at }) => at >= since))
     })
 
-    test("a followed log goes on until the container ends", async () => {
+    test("a followed log continues until the container exits", async () => {
       const containerId = await start(["sh", "-c", "echo early; sleep 1; echo late"])
       const { entries, answer } = await engine.read({ op: "logs", containerId, follow: true })
       expect(entries.map(({ data }) => data)).toEqual(["early\n", "late\n"])
       expect(answer).toMatchObject({ type: "done", reply: { op: "logs" } })
     })
 
-    test("a followed log that is stopped is done at once, and tells nothing after that", async () => {
+    test("a followed log ends at once when it is stopped, and emits nothing afterwards", async () => {
       const containerId = await start(["sh", "-c", "while true; do echo again; sleep 0.1; done"])
       const { entries, late } = await engine.readSome({ op: "logs", containerId, follow: true }, 3)
       expect(entries.length).toBeGreaterThanOrEqual(3)
       expect(late).toBe(0)
     })
 
-    test("nobody has the log of a container that is not there", async () => {
+    test("a missing container has no log", async () => {
       const containerId = "0".repeat(64)
       expect(await failure({ op: "logs", containerId, follow: false })).toBe(`No such container: ${containerId}`)
     })

@@ -113,7 +113,7 @@ test("published ports lead to the active tasks of their service", () => {
   expect(ingressRoutes(view)[0]?.targets.map(({ address }) => address)).toEqual(["10.0.1.1", undefined])
 })
 
-test("names, addresses and virtual IPs that a record gives up lead to whoever has them next", () => {
+test("names, addresses and virtual IPs resolve to their next owner after they are released", () => {
   const view = shop()
   const { virtualIp: _, ...dnsrr } = service("front", "web", "10.0.1.100")
   const moved = endpoint("front", "web", 1, { address: "10.0.1.9", names: ["other"] })

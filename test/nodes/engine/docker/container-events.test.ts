@@ -9,7 +9,7 @@ import { DockerClient } from "../../../../nodes/engine/docker/client.ts"
 import { watchEvents } from "../../../../nodes/engine/docker/container-events.ts"
 import { until } from "../../../support/eventually.ts"
 
-test("an engine counts as back when all that was missed is caught up with, and each time anew", async () => {
+test("after each outage, an engine counts as up only once missed events are recovered", async () => {
   const folder = mkdtempSync(join(tmpdir(), "drydock-events-"))
   const socketPath = join(folder, "engine.sock")
   const heard: Array<string> = []

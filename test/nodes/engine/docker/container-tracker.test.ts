@@ -13,7 +13,7 @@ function running(health?: "starting"): ContainerTracker {
   return tracker
 }
 
-test("an end or a verdict that is read before the start is answered is told after it", () => {
+test("an exit or health event that precedes the start's response is reported after it", () => {
   const tracker = new ContainerTracker()
   tracker.created("c")
   tracker.starting("c")
@@ -25,7 +25,7 @@ test("an end or a verdict that is read before the start is answered is told afte
   ])
 })
 
-test("a verdict that a look at the started container shows is told after the answer, and once", () => {
+test("a health status from inspecting the started container is reported once, after the response", () => {
   const tracker = new ContainerTracker()
   tracker.created("c")
   tracker.starting("c")
@@ -33,14 +33,14 @@ test("a verdict that a look at the started container shows is told after the ans
   expect(tracker.becomes("c", "healthy")).toEqual([])
 })
 
-test("an end is told once, by whomever", () => {
+test("an exit is reported once, whatever its source", () => {
   const tracker = running()
   expect(tracker.died("c", 3)).toEqual(exited(3))
   expect(tracker.died("c", 3)).toEqual([])
   expect(tracker.seen(["c"], [])).toEqual([])
 })
 
-test("what a stop ended is not told, whether its event comes before the answer or after it", () => {
+test("an exit that a stop caused is not reported, whether its event precedes the response or not", () => {
   for (const early of [true, false]) {
     const tracker = running()
     tracker.stopping("c")
@@ -50,14 +50,14 @@ test("what a stop ended is not told, whether its event comes before the answer o
   }
 })
 
-test("a container that ended although its stop failed is told", () => {
+test("an exit is reported if the stop failed", () => {
   const tracker = running()
   tracker.stopping("c")
   expect(tracker.died("c", 1)).toEqual([])
   expect(tracker.notStopped("c")).toEqual(exited(1))
 })
 
-test("a look tells what was missed: ends, disappearances and verdicts", () => {
+test("an inspection reports missed exits, removals and health changes", () => {
   expect(running().seen(["c"], [{ containerId: "c", state: "exited", exitCode: 5 }])).toEqual(exited(5))
   expect(running().seen(["c"], [])).toEqual(exited(137))
   const checked = running("starting")
@@ -66,7 +66,7 @@ test("a look tells what was missed: ends, disappearances and verdicts", () => {
   expect(checked.seen(["c"], [healthy])).toEqual([])
 })
 
-test("a container that ends while the list is made is listed as ended, and not told again", () => {
+test("a container that exits during a listing is listed as exited, and not reported again", () => {
   const tracker = new ContainerTracker()
   tracker.listing()
   expect(tracker.died("c", 4)).toEqual([])
@@ -74,7 +74,7 @@ test("a container that ends while the list is made is listed as ended, and not t
   expect(tracker.died("c", 4)).toEqual([])
 })
 
-test("a container that was listed as running is told when it ends", () => {
+test("the exit of a container that was listed as running is reported", () => {
   const tracker = new ContainerTracker()
   tracker.listing()
   tracker.listed([listed("running")])

@@ -163,7 +163,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(await docker("ps", "-aq")).toBe("")
   })
 
-  test("a container that somebody renamed, paused and disconnected keeps its files, and is stopped and removed", async () => {
+  test("a renamed, paused and disconnected container keeps its files, and can be stopped and removed", async () => {
     const File = { Name: "key", UID: "0", GID: "0", Mode: 0o444 }
     const Secrets = [{ SecretID: "s1", SecretName: "key", File }]
     const container = request({ Secrets }, { secrets: [{ id: "s1", spec: { Name: "key", Data: base64("hush") } }] })
@@ -179,7 +179,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(await docker("ps", "-aq")).toBe("")
   })
 
-  test("an engine that is looked at anew shows what ran on, what ended meanwhile and what was only made", async () => {
+  test("a restarted client finds running, exited and created containers", async () => {
     const running = await real.bench.run(request({}))
     const checked = await real.bench.run(request({ Healthcheck: { Test: ["CMD", "true"], Interval: 2e8 } }))
     expect(await real.bench.event(checked)).toMatchObject({ type: "health", health: "healthy" })
@@ -201,7 +201,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(await real.bench.ask({ op: "start", containerId: made })).toMatchObject({ type: "done" })
   })
 
-  test("what containers of no node need any more is cleaned up at the first look", async () => {
+  test("what no node's containers need is cleaned up at the first listing", async () => {
     const container = request({}, { networks: [network("net5", "old", ["web"])] })
     const file = { Name: "k", UID: "0", GID: "0", Mode: 0o444 }
     const withSecret = { ...container, secrets: [{ id: "s", spec: { Name: "k", Data: base64("x") } }] }
@@ -311,7 +311,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(entries[0]?.time).toMatch(/^\d{4}-.*\.\d{9}Z$/)
   })
 
-  test("an engine that crashes and comes back tells what became of its containers, and carries out what it was asked meanwhile", async () => {
+  test("an engine that restarts after a crash reports its containers' states, and runs the commands that waited", async () => {
     const containerId = await real.bench.run(request({}))
     await real.dockerd.kill()
     const listing = real.bench.give({ op: "list" })
@@ -326,7 +326,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(told.filter((type) => type === "away" || type === "back")).toEqual(["away", "back"])
   })
 
-  test("while the engine is away, containers that end are known to have ended", async () => {
+  test("exits are detected while the engine is down", async () => {
     const [first, second] = [await real.bench.run(request({})), await real.bench.run(request({}))]
     const { Pid } = (await inspect(first)).State
     await real.dockerd.kill()
@@ -337,7 +337,7 @@ describe.skipIf(missingDockerd() !== undefined)("a real engine behind the port",
     expect(real.bench.events).not.toContainEqual({ type: "vanished", containerId: second })
   })
 
-  test("an engine that hangs is away until it answers again", async () => {
+  test("an engine that hangs counts as down until it responds again", async () => {
     const { pid } = real.dockerd
     if (pid === undefined) throw new Error("the engine does not run")
     process.kill(pid, "SIGSTOP")

@@ -87,7 +87,7 @@ describe.skipIf(missingDockerd() !== undefined)("networks and ports of a real en
     expect(real.bench.engine.addressOf(onHost.labels["com.docker.swarm.task.id"] ?? "")).toBe("127.0.0.1")
   })
 
-  test("ports in host mode are published and told; one that is taken fails the start in the engine's words", async () => {
+  test("host-mode ports are published and reported, and a taken one fails the start with the engine's error", async () => {
     const port = { Protocol: "tcp", TargetPort: 80, PublishedPort: 8_099, PublishMode: "host" } as const
     const containerId = await real.bench.create(request({}, { ports: [port] }))
     const answer = await real.bench.ask({ op: "start", containerId })

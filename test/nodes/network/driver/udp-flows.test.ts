@@ -75,7 +75,7 @@ test.each([
   expect(isStaleForVirtualIp(view, ["net"], one)).toBe(isStale)
 })
 
-test("flows are looked at when a task has ended or its node is lost, and not when it only stops getting new ones", () => {
+test("flows are checked when a task exits or its node is lost, but not when it only becomes inactive", () => {
   const view = viewWith(task(1), task(2))
   const isLookedAt = (changes: ReturnType<NetworkView["apply"]>): boolean => {
     const pending = new PendingChanges()

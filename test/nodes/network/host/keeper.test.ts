@@ -33,7 +33,7 @@ const hands: Readonly<Record<string, (kernel: ModelKernel) => void>> = {
   "bridge fdb append": ({ devices }) => void devices.get("dv-front0000000")?.peers.add("198.51.100.9"),
 }
 
-it("a host is as one that was told only the last thing, whatever it was told and whoever has changed it before", async () => {
+it("a host reaches the last desired state, whatever came before and whatever other programs changed", async () => {
   const step = fc.oneof(told, fc.constantFrom(...Object.keys(hands)))
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 8 }), told, async (steps, last) => {
@@ -93,7 +93,7 @@ it("what others remove is there again, and it is said", async () => {
   }
 })
 
-it("where somebody has removed a network's bridge, the others are looked after all the same", async () => {
+it("other networks are still maintained after one network's bridge is removed", async () => {
   const { kernel, host } = modelled()
   const vault = { nodes: [{ nodeId: "own", host: 5 }], tasks: [] }
   await host.become({ ...busy, vault })

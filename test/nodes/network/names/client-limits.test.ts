@@ -2,7 +2,7 @@ import fc from "fast-check"
 import { expect, test } from "vitest"
 import { ClientLimits } from "../../../../nodes/network/names/client-limits.ts"
 
-test("a client gets its share whatever the others have open, and nobody more than the limits", () => {
+test("each client gets its share whatever the others have open, and none exceeds the limits", () => {
   const limits = { client_max: 8, total_max: 12, share: 2 }
   const step = fc.record({ client: fc.constantFrom("a", "b", "c", "d"), opens: fc.boolean() })
   fc.assert(

@@ -37,7 +37,7 @@ test("name servers are those of now, also when the file was not there before", (
   expect(read().nameServers).toEqual(["192.0.2.1", "192.0.2.2"])
 })
 
-test("where systemd-resolved answers, whom it asks is asked", () => {
+test("with systemd-resolved, its upstream servers are used", () => {
   writeFileSync(file("resolv.conf"), "nameserver 127.0.0.53\noptions edns0 trust-ad\n")
   const read = hostResolver(files())
   expect(read().nameServers).toEqual(["127.0.0.53"])

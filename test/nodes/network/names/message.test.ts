@@ -79,14 +79,14 @@ test("an answer has the question and as many records as it has room for, and say
   )
 })
 
-test("who comes by TCP gets everything, however many tasks a service has", () => {
+test("a TCP client gets all records, however many tasks a service has", () => {
   const query = read(question(`tasks.${"long-name-".repeat(5)}`, "A", 1232))
   const all = { code: responseCode.ok, records: addresses(4_000) }
   const { answers, flag_tc } = dns.decode(writeAnswer(query, all, answerLength_max(query, true)))
   expect({ count: answers?.length, flag_tc }).toEqual({ count: 4_000, flag_tc: false })
 })
 
-test("a datagram is as long as who asks takes: 512 bytes when they do not say, and never more than 4096", () => {
+test("a datagram respects the client's limit: 512 bytes by default, and 4096 at most", () => {
   const length = (size?: number) => answerLength_max(read(question("web", "A", size)), false)
   expect([undefined, 1, 512, 1232, 4096, 65_535].map(length)).toEqual([512, 512, 512, 1232, 4096, 4096])
 })
@@ -110,7 +110,7 @@ test("whatever arrives, reading it never fails", () => {
   )
 })
 
-test("what is no query gets no answer, and what is none that can be answered hears why", () => {
+test("a message that is no query is ignored, and an unsupported query gets an error code", () => {
   const asked = question("web", "A")
   const changed = (change: (copy: Buffer) => void): Buffer => {
     const copy = Buffer.from(asked)

@@ -36,7 +36,7 @@ test("several questions of one connection are answered, also when it is half clo
   expect(found.map(({ id }) => id).sort()).toEqual([1, 2, 3])
 })
 
-test("what fails is a failure of the server, and what cannot be read an error of who asks", async () => {
+test("a failure gets SERVFAIL, and a malformed query FORMERR", async () => {
   await using sockets = await openSockets()
   serveNames(sockets, answers())
   const codes = async (message: Buffer) => (await askByUdp(sockets.port, message))[0]
@@ -44,7 +44,7 @@ test("what fails is a failure of the server, and what cannot be read an error of
   expect(await codes(question("web").subarray(0, 14))).toMatchObject({ rcode: "FORMERR" })
 })
 
-test("a thousand slow questions of one client are all that it may have open, and silence nobody else", async () => {
+test("a client may have a thousand open queries, which block no other client", async () => {
   await using sockets = await openSockets()
   const [allOpen, answered] = [new EventEmitter(), new EventEmitter()]
   let open = 0

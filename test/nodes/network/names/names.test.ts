@@ -107,11 +107,11 @@ test("the names behind addresses are those of one's own networks, too", async ()
   expect(await ask("10.0.1.10", "10.2.0.10.in-addr.arpa", "PTR")).toBe("asked 192.0.2.53")
 })
 
-test("who comes from no network, or with a node's address, hears nothing", async () => {
+test("a client outside all networks, or with a node's address, gets no records", async () => {
   for (const from of ["192.0.2.7", "10.0.1.2", "nonsense"]) expect(await ask(from, "web")).toBe("refused")
 })
 
-test("a name that is known has no records of other types, and nobody else is asked for them", async () => {
+test("a known name has no records of other types, and such queries are not forwarded", async () => {
   for (const type of ["AAAA", "MX", "UNKNOWN_65"]) expect(await ask("10.0.1.10", "web", type)).toEqual([])
 })
 
@@ -121,7 +121,7 @@ test("outside names come from a container's own servers, from its engine's, or f
   expect(await ask("10.0.1.13", "example.com")).toBe("asked 10.0.1.13,192.0.2.53")
 })
 
-test("who is on internal networks alone gets no answer from outside", async () => {
+test("a container with only internal networks cannot resolve external names", async () => {
   expect(await ask("10.0.2.10", "example.com")).toBe("serverFailure")
   expect(await ask("10.0.2.11", "example.com")).toBe("asked 192.0.2.53")
 })

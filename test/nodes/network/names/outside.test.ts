@@ -67,7 +67,7 @@ test("servers are asked in their order, the next one when one fails, refuses or 
     expect(await ask(false, [nobody, "127.0.0.3"])).toBe("127.0.0.3")
 })
 
-test("that there is no such name is an answer, and what nobody answers has none", async () => {
+test("NXDOMAIN counts as an answer, and silence does not", async () => {
   const { ask, asked, habits } = await world("noSuchName", "answers")
   expect(await ask()).toBe("NXDOMAIN")
   expect(asked).toEqual(["127.0.0.1"])
@@ -121,7 +121,7 @@ test("a question that was lost is asked again", async () => {
   expect(await answered).toBe("127.0.0.1")
 })
 
-test("who comes by TCP gets an answer that came by TCP", async () => {
+test("a TCP query is forwarded over TCP", async () => {
   const { ask, asked } = await world("serverFailure", "answers")
   expect(await ask(true)).toBe("127.0.0.2")
   expect(asked).toEqual(["127.0.0.1 by TCP", "127.0.0.2 by TCP"])

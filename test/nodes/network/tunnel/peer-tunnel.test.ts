@@ -84,7 +84,7 @@ it("a stream that ended is opened again", async () => {
   })
 })
 
-it("a port that somebody else still has is taken when it is free", async () => {
+it("a port that is in use is bound once it is free", async () => {
   const other = createSocket("udp4")
   await new Promise<void>((resolve) => other.bind(port, address, resolve))
   const line = new Line()
