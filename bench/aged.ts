@@ -1,4 +1,4 @@
-// npm run bench -- aged [--stacks 1000 --rest 60]
+// npm run bench -- aged [--stacks 1000 --rest 130]
 // A real manager's memory and database after many stacks have come and gone, beside a fresh manager at the same moment.
 // Each stack has a network, a secret and three services. Their tasks run on a worker with a simulated engine.
 import { statSync } from "node:fs"
@@ -7,11 +7,12 @@ import { answering, LiveCluster } from "../testbed/cluster.ts"
 import { eventually } from "../testbed/eventually.ts"
 import type { NodeProcess } from "../testbed/node-process.ts"
 import { tasksOf } from "../testbed/views.ts"
-import { concurrently, cpu_ms, pss_mb, row, send } from "./daemons/measure.ts"
+import { concurrently, cpu_ms, hostMemory_mb, readMemory, row, send } from "./daemons/measure.ts"
 import { interrupted } from "./live/interrupted.ts"
 import { readOptions } from "./live/options.ts"
 
-const { stacks, rest } = readOptions(process.argv.slice(2), { stacks: 1_000, rest: 60 })
+// V8 may wait 100 s before it shrinks the heap of a process that has become idle.
+const { stacks, rest } = readOptions(process.argv.slice(2), { stacks: 1_000, rest: 130 })
 
 async function deployAndRemove(manager: NodeProcess, stack: string): Promise<void> {
   const Labels = { "com.docker.stack.namespace": stack }
@@ -47,12 +48,16 @@ async function measure(aged: NodeProcess, fresh: NodeProcess): Promise<void> {
   const file_mb = (suffix: string): number => statSync(aged.databasePath + suffix).size / 2 ** 20
   const report = async (when: string): Promise<void> => {
     await pause(rest * 1_000)
-    const memory = pss_mb(aged.pid)
-    const reference = pss_mb(fresh.pid)
-    row(when, memory, reference, memory / reference, file_mb(""), file_mb("-wal"), cpu_ms(aged.pid) / 1_000)
+    const memory = readMemory(aged.pid)
+    const reference = readMemory(fresh.pid)
+    const beside = (mb: number, fresh_mb: number): string =>
+      `${mb.toFixed(0)} / ${fresh_mb.toFixed(0)} = ${(mb / fresh_mb).toFixed(2)}`
+    const resident = beside(hostMemory_mb([memory]), hostMemory_mb([reference]))
+    const data = beside(memory.data_mb, reference.data_mb)
+    row(when, resident, data, file_mb(""), file_mb("-wal"), cpu_ms(aged.pid) / 1_000)
   }
   await concurrently(25, stacks, (number) => deployAndRemove(aged, `stack${number}`))
-  row("", "PSS, MB", "a fresh manager's", "ratio", "database, MB", "WAL, MB", "CPU time, s")
+  row("", "resident MB, aged / fresh", "without code", "database, MB", "WAL, MB", "CPU time, s")
   await report(`after ${stacks} stacks`)
   await aged.end("SIGTERM")
   aged.start()

@@ -14,6 +14,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   cluster: { file: "bench/cluster.js", about: "a large simulated cluster", node: [gc, "--max-old-space-size=3500"] },
   compose: { file: "bench/compose.js", about: "loading compose files" },
   "compose-up": { file: "bench/live/compose.js", about: "compose up and down, beside docker compose" },
+  "crash-loop": { file: "bench/crash-loop.js", about: "what a manager writes to disk while a task keeps failing" },
   daemons: { file: "bench/daemons.js", about: "real managers under load, beside Docker's swarm" },
   project: { file: "bench/live/project.js", about: "deploying one changed line, beside a registry and Docker's swarm" },
   deploy: { file: "bench/live/deploy.js", about: "submitting a stack, beside Docker's swarm" },

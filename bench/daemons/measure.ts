@@ -22,9 +22,36 @@ export function cpu_ms(pid: number | undefined): number {
   }
 }
 
-/** A process's proportional set size in MB: a page that several processes share counts in part for each. */
-export const pss_mb = (pid: number | string | undefined): number =>
-  Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))?.[1]) / 1024
+export interface Memory {
+  /** Heaps and stacks. */
+  readonly data_mb: number
+  /** The resident part of each mapping of a file, which is mostly code. Processes that map the same file share it. */
+  readonly files_mb: ReadonlyMap<string, number>
+}
+
+export function readMemory(pid: number | string | undefined): Memory {
+  const files_mb = new Map<string, number>()
+  let data_mb = 0
+  for (const mapping of readFileSync(`/proc/${pid}/smaps`, "utf8").split(/^(?=[\da-f]+-)/m)) {
+    const field_mb = (name: string): number =>
+      Number(new RegExp(`^${name}: +(\\d+)`, "m").exec(mapping)?.[1] ?? 0) / 1024
+    const [, mode, offset, device, inode] = mapping.split(/\s+/, 5)
+    data_mb += field_mb("Anonymous")
+    files_mb.set(`${device} ${inode} ${offset} ${mode}`, field_mb("Rss") - field_mb("Anonymous"))
+  }
+  return { data_mb, files_mb }
+}
+
+/**
+ * The PSS that these processes would have on a host of their own: a mapping counts once, with its largest resident size.
+ * The kernel's PSS divides code among all processes of this machine, so it depends on what else runs.
+ */
+export function hostMemory_mb(processes: ReadonlyArray<Memory>): number {
+  const shared = new Map<string, number>()
+  for (const { files_mb } of processes)
+    for (const [mapping, mb] of files_mb) shared.set(mapping, Math.max(mb, shared.get(mapping) ?? 0))
+  return sum([...processes.map(({ data_mb }) => data_mb), ...shared.values()])
+}
 
 /** The CPU time that these processes use while `act` runs. */
 export async function cpuDuring(pids: ReadonlyArray<number | undefined>, act: () => Promise<unknown>): Promise<number> {

@@ -1,4 +1,4 @@
-// npm run bench -- idle [--containers 20] [--seconds 60] [--workers 0]
+// npm run bench -- idle [--containers 20] [--seconds 120] [--workers 0]
 // The CPU time and memory of hosts on which nothing happens, in Drydock and in Docker's swarm at the same time. Each host runs
 // the same containers on an overlay network, with a published port. Every process of a host counts, except the
 // containers: dockerd, containerd, its shims, and for Drydock the daemon, the name server and all that they start.
@@ -10,14 +10,18 @@ import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually, hang_ms } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { tasksOf } from "../../testbed/views.ts"
-import { pss_mb } from "../daemons/measure.ts"
+import { hostMemory_mb, type Memory, readMemory, sum } from "../daemons/measure.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
 
-const { containers, seconds, workers } = readOptions(process.argv.slice(2), { containers: 20, seconds: 60, workers: 0 })
+const { containers, seconds, workers } = readOptions(process.argv.slice(2), {
+  containers: 20,
+  seconds: 120,
+  workers: 0,
+})
 
-/** Until both have finished what follows the start of containers. */
-const settle_ms = 20_000
+/** Until both have finished what follows the start of containers. V8 and Go collect its garbage within two minutes. */
+const settle_ms = 130_000
 const tick_ms = 10
 
 async function deploy({ cluster }: Fleet): Promise<void> {
@@ -45,7 +49,7 @@ interface Usage {
   readonly name: string
   /** Its own threads', and that of the children that it has waited for. */
   readonly cpu_ms: number
-  readonly memory_mb: number
+  readonly memory: Memory
 }
 
 function usage(pid: string): Usage | undefined {
@@ -63,7 +67,7 @@ function usage(pid: string): Usage | undefined {
         ? "daemon"
         : undefined
     const name = ours ?? stat.slice(stat.indexOf("(") + 1, stat.lastIndexOf(")"))
-    return { name, memory_mb: pss_mb(pid), cpu_ms: children_ms + threads_ns.reduce((sum, one) => sum + one, 0) / 1e6 }
+    return { name, memory: readMemory(pid), cpu_ms: children_ms + sum(threads_ns) / 1e6 }
   } catch {
     // It has just exited.
     return undefined
@@ -84,11 +88,12 @@ function since(before: ReturnType<typeof sample>, namespace: string): ReadonlyMa
   return used
 }
 
-/** PSS in MB, by program. */
+/** The data of each program in MB, and the code of all. */
 function memory(namespace: string): ByProgram {
   const used = new Map<string, number>()
-  for (const one of sample(namespace).values()) if (one) used.set(one.name, (used.get(one.name) ?? 0) + one.memory_mb)
-  return used
+  const processes = [...sample(namespace).values()].filter((one) => one !== undefined)
+  for (const one of processes) used.set(one.name, (used.get(one.name) ?? 0) + one.memory.data_mb)
+  return used.set("code", hostMemory_mb(processes.map((one) => one.memory)) - sum([...used.values()]))
 }
 
 async function measure(fleets: ReadonlyArray<Fleet>): Promise<void> {
@@ -102,7 +107,7 @@ async function measure(fleets: ReadonlyArray<Fleet>): Promise<void> {
     names,
     before.map((hosts) => hosts.map(({ namespace, first }) => since(first, namespace))),
   )
-  console.log("MB of memory (PSS) at the end")
+  console.log("MB of memory at the end (PSS, as on a host of its own)")
   compare(
     names,
     before.map((hosts) => hosts.map(({ namespace }) => memory(namespace))),
@@ -113,7 +118,7 @@ function compare(
   hosts: ReadonlyArray<string>,
   [swarm = [], drydock = []]: ReadonlyArray<ReadonlyArray<ByProgram>>,
 ): void {
-  const total = (used: ReadonlyMap<string, number> = new Map()) => [...used.values()].reduce((sum, one) => sum + one, 0)
+  const total = (used: ReadonlyMap<string, number> = new Map()) => sum([...used.values()])
   const show = (used: ReadonlyMap<string, number> = new Map()) => {
     const parts = [...used].filter(([, ms]) => ms >= 0.005).map(([name, ms]) => `${name} ${ms.toFixed(2)}`)
     return `${total(used).toFixed(2)} (${parts.join(", ")})`
