@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from "node:http"
+import { PassThrough, pipeline } from "node:stream"
 import {
   type Address,
   type ApiRequest,
@@ -67,7 +68,8 @@ export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): E
       try {
         const body = await heard(run(open, { ...options, path }))
         options.onOpen?.()
-        yield* body
+        // A byte stream's iterator copies all waiting chunks into one. This one passes them on, and throws the body's error.
+        yield* pipeline(body, new PassThrough({ objectMode: true }), () => {})
       } catch (error) {
         if (!options.signal.aborted) throw error instanceof CliError ? error : connectionLost(host, error)
       }

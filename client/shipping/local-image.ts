@@ -19,6 +19,13 @@ export interface LocalImage {
 const incomplete = (): CliError =>
   new CliError("the engine saved the image without all its layers: remove it, and build it again with --pull")
 
+/** An image that the cluster has described already. It is read only if chunks are missing. */
+export const knownImage = (source: ImageSource, image: ShippedImage, platform: ImagePlatform): LocalImage => ({
+  image,
+  platform,
+  read: (hashes, onChunk) => readChunks(source, new Map(), new Set(hashes), onChunk),
+})
+
 /** Hashes an image, except for the layers that the cluster knows. */
 export async function readImage(
   source: ImageSource,

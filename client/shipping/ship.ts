@@ -5,7 +5,7 @@ import * as api from "../api/index.ts"
 import { findShippedImages } from "../api/shipping.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
-import { readImage } from "./local-image.ts"
+import { knownImage, readImage } from "./local-image.ts"
 import { filesImage, type ImagePlatform, type ImageSource, savedImage } from "./source.ts"
 import { retrying, Upload, type UploadOptions } from "./upload.ts"
 
@@ -35,8 +35,8 @@ export async function checkShipping(manager: Engine): Promise<void> {
 /** Uploads what the cluster lacks of an engine's image, and returns once a majority of the managers holds all of it. */
 export async function shipImage(source: Engine, reference: string, options: ShipOptions): Promise<Shipped> {
   // By its ID, because another build may move the tag between two readings.
-  const { Id, RootFS } = await api.inspectImage(source, reference)
-  return ship(() => savedImage(source, Id, options.signal), RootFS?.Layers ?? [], options)
+  const inspected = await api.inspectImage(source, reference)
+  return ship(() => savedImage(source, inspected.Id, options.signal), options, inspected)
 }
 
 /** The same for an image whose only layer is this tar archive. */
@@ -45,15 +45,20 @@ export function shipFiles(
   options: ShipOptions & { readonly platform?: ImagePlatform },
 ): Promise<Shipped> {
   const parts = filesImage(tar, options.platform ?? { OS: "linux", Architecture: "amd64" })
-  return ship(() => parts, [], options)
+  return ship(() => parts, options)
 }
 
-async function ship(source: ImageSource, diffIds: ReadonlyArray<string>, options: ShipOptions): Promise<Shipped> {
+async function ship(source: ImageSource, options: ShipOptions, inspected?: api.InspectedImage): Promise<Shipped> {
   const repository = `${shippedPrefix}${pathComponent(options.stack)}/${pathComponent(options.name)}`
-  const known = await findKnown(options, repository, diffIds)
+  const known = await findKnown(options, repository, inspected?.RootFS?.Layers ?? [])
   const onRead = (bytes: number): void => options.onProgress?.({ phase: "save", bytes, total: 0 })
   onRead(0)
-  const local = await readImage(source, repository, known.Layers, onRead)
+  // In the classic image store, an image's ID is the digest of its config, which covers all layers.
+  const same = known.Images.find(({ Config }) => Config.Digest === inspected?.Id)
+  const local =
+    inspected && same
+      ? knownImage(source, same, imagePlatform(inspected))
+      : await readImage(source, repository, known.Layers, onRead)
   const { image, platform } = local
   const upload = new Upload(local, options)
   for (const kept of known.Images) {
@@ -63,6 +68,12 @@ async function ship(source: ImageSource, diffIds: ReadonlyArray<string>, options
   await upload.complete(image)
   return { image: image.Name, platform, bytesSent: upload.bytesSent, isUnchanged: false }
 }
+
+const imagePlatform = ({ Os, Architecture, Variant }: api.InspectedImage): ImagePlatform => ({
+  OS: Os,
+  Architecture,
+  ...(Variant && { Variant }),
+})
 
 const findKnown = (
   { manager, signal }: UploadOptions,

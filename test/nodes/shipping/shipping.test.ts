@@ -1,8 +1,9 @@
 import { gzipSync } from "node:zlib"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import { httpEngine } from "../../../client/http.ts"
 import { failoverEngine } from "../../../client/managers/failover.ts"
 import { Managers } from "../../../client/managers/managers.ts"
+import { shipImage } from "../../../client/shipping/ship.ts"
 import { filler, Shop, webSpec } from "./shop.ts"
 
 const managers = ["manager1", "manager2", "manager3"]
@@ -29,6 +30,18 @@ describe("an upload", () => {
     const files = await shop.shipFiles("a")
     expect(await shop.shipFiles("a", {}, 9_000)).toMatchObject({ image: files.image, bytesSent: 0 })
     expect((await shop.shipFiles("b")).image).not.toBe(files.image)
+  })
+
+  it("does not export an image again that the cluster holds", async () => {
+    const shop = new Shop()
+    const laptop = shop.client("laptop")
+    const stream = vi.spyOn(laptop, "stream")
+    const options = { manager: shop.client("manager1"), stack: "shop", name: "web" }
+    const ship = () => shop.cluster.call(() => shipImage(laptop, "web", options))
+    await shop.build("one")
+    const first = await ship()
+    expect(await ship()).toEqual({ ...first, bytesSent: 0, isUnchanged: true })
+    expect(stream).toHaveBeenCalledTimes(1)
   })
 
   it("stores nothing in a dry run, whose image passes a preview but no release", async () => {
