@@ -56,7 +56,12 @@ function openLocking(
   }
 }
 
+/** SQLite's default, which is 1,000 pages of 4 KiB. */
+const checkpoint_bytes = 4_096_000
+
 function configure(database: Database, path: string): void {
+  // Each save rewrites several whole pages, however small its entries are. An existing database keeps its page size.
+  database.pragma("page_size = 2048")
   const mode = database.pragma("journal_mode = WAL", { simple: true })
   // Without WAL, every commit would take several flushes, and readers would stop the member.
   if (mode !== "wal") throw new StorageError("read-only", path, `sqlite keeps its journal as "${mode}", not as WAL`)
@@ -64,6 +69,8 @@ function configure(database: Database, path: string): void {
   database.pragma("synchronous = FULL")
   // On macOS, a plain fsync leaves the data in the drive's cache. Elsewhere this changes nothing.
   database.pragma("fullfsync = ON")
+  const page_bytes = Number(database.pragma("page_size", { simple: true }))
+  database.pragma(`wal_autocheckpoint = ${Math.floor(checkpoint_bytes / page_bytes)}`)
   // Otherwise the WAL keeps the size of the largest transaction. This is just above its size at a usual checkpoint.
   database.pragma(`journal_size_limit = ${4 * 1024 * 1024}`)
 }

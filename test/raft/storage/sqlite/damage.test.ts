@@ -83,7 +83,14 @@ describe("damage to what was acknowledged", () => {
     { what: "the mark is missing", damage: (p: string) => rmSync(`${p}-mark`) },
     { what: "the mark is empty", damage: (p: string) => truncateSync(`${p}-mark`) },
     { what: "the mark has a wrong digit", damage: (p: string) => flip(`${p}-mark`, 15, 1) },
-    { what: "the database is no database", damage: (p: string) => flip(p, 3) },
+    {
+      what: "the database is no database",
+      damage: (p: string) => {
+        // Otherwise the WAL has a newer copy of the first page, and the damaged one is never read.
+        opened(p).close()
+        flip(p, 3)
+      },
+    },
     {
       what: "the database is gone",
       damage: (p: string) => {
