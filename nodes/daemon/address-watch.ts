@@ -59,6 +59,8 @@ export class AddressWatch {
     const { log, changed } = this.#options
     const identity = this.#options.identity()
     if (identity === undefined) return
+    // Looking up a route takes a socket, and is needed only if something has changed.
+    if (!this.#isLost && currentAddresses(identity, networkInterfaces(), undefined) === identity) return
     const preferred = yield* addressTowardsManagers(identity)
     if (identity !== this.#options.identity()) return
     // Without a route to the other managers, the host is probably still being configured.

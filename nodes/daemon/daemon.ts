@@ -244,8 +244,10 @@ export const startDaemon: (
       if (event.type === "step") guarded(() => node.runtime.clockStepped())
     })
     yield* Effect.addFinalizer(() => Effect.sync(stopWatching))
-    const report = Effect.sync(() => guarded(() => node.runtime.setProblems(nodeProblems(ingress.ports(), peers))))
-    yield* Effect.forkScoped(Effect.forever(Effect.andThen(Effect.sleep("1 second"), report)))
+    const report = (): void => guarded(() => node.runtime.setProblems(nodeProblems(ingress.ports(), peers)))
+    // Started together with the clock's timer, so that an idle process wakes once for both.
+    const reporting = setInterval(report, 1_000)
+    yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reporting)))
     const metrics = new Metrics()
     metrics.read(processSamples)
     const started = live

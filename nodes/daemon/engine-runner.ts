@@ -109,6 +109,9 @@ export const openEngine: OpenEngine = (options) => {
   return choice.type === "simulated" ? options.openSimulated(options) : dockerRunner(options, choice)
 }
 
+/** GET /info makes the engine start several programs. With this, every other description asks it: every 20 s, as in Swarm. */
+const engineFacts_ms = 15_000
+
 /** An engine may lack this route, or an authorization plugin may forbid it. */
 const managedPlugins = (address: UnixAddress): Effect.Effect<unknown, ApiError> =>
   Effect.catch(callEngine(address, { path: "/plugins" }), (error) =>
@@ -122,6 +125,13 @@ const dockerRunner: (
 ) => Effect.Effect<EngineRunner, never, Scope.Scope> = Effect.fnUntraced(function* (options, address) {
   const { makeDockerEngine } = yield* Effect.promise(() => import("../engine/docker/docker-engine.ts"))
   const { describeEngine } = yield* Effect.promise(() => import("../engine/docker/describe.ts"))
+  const engineFacts = yield* Effect.cachedWithTTL(
+    Effect.zipWith(callEngine(address, { path: "/info" }), managedPlugins(address), (info, plugins) => ({
+      info,
+      description: describeEngine(info, plugins),
+    })),
+    (exit) => (Exit.isSuccess(exit) ? engineFacts_ms : 0),
+  )
   const filesFolder = taskFilesFolder(options.dataDir)
   yield* Effect.promise(() =>
     moveFilesOutOfDataDir(options.dataDir).catch((error: unknown) =>
@@ -204,8 +214,7 @@ const dockerRunner: (
         if (asked === current) one.command(number, command)
       })
     },
-    describe: Effect.zipWith(callEngine(address, { path: "/info" }), managedPlugins(address), (info, plugins) => {
-      const description = describeEngine(info, plugins)
+    describe: Effect.map(engineFacts, ({ info, description }) => {
       const routes = missing ? "" : reportedSubnets(readRoutes()).join(" ")
       const own = {
         ...volumeLabels(info),

@@ -7,7 +7,7 @@ import type { EngineRunner } from "./engine-runner.ts"
 import { withAllowances } from "./host-offer.ts"
 import { describeSystem } from "./system-description.ts"
 
-/** How often the engine is asked about its host, until it answers and afterwards. A swarm learns of a change within 20 s. */
+/** How often the host is described, until its engine answers and afterwards. A swarm learns of a change within 20 s. */
 const unknown_ms = 1_000
 const known_ms = 10_000
 

@@ -29,7 +29,8 @@ import { findCollision, routingToManagers, type Underlay } from "./underlay.ts"
 import { type KeptHost, keepUp } from "./upkeep.ts"
 import { emptyHost, hostPlaces, ownPeer, wantedHost } from "./wanted-host.ts"
 
-const limitsCheck_ms = 5_000
+/** A check reads a file for each container. The kernel tracks a closed connection for two minutes. */
+const limitsCheck_ms = 20_000
 const hostItself = "this host"
 
 export const makeNetworkDriver: (options: NetworkDriverOptions) => Effect.Effect<NetworkDriver, never, Scope.Scope> =
