@@ -1,4 +1,5 @@
 import { inspect } from "node:util"
+import { setFlagsFromString } from "node:v8"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -36,6 +37,8 @@ const shutdown_ms = 10_000
 export async function runDaemon(config: DaemonConfig): Promise<void> {
   // Files are private unless they are created with another mode.
   process.umask(0o077)
+  // By default, V8 lets a busy heap grow to four times its live size, and cannot always give that back.
+  setFlagsFromString("--heap-growing-percent=100")
   const log = makeLog({
     level: config.logLevel,
     format: config.logFormat,
