@@ -68,8 +68,9 @@ export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): E
       try {
         const body = await heard(run(open, { ...options, path }))
         options.onOpen?.()
-        // A byte stream's iterator copies all waiting chunks into one. This one passes them on, and throws the body's error.
-        yield* pipeline(body, new PassThrough({ objectMode: true }), () => {})
+        // A byte stream's iterator copies all waiting chunks into one, which is costly for large archives.
+        const isArchive = body.headers["content-type"] === "application/x-tar"
+        yield* isArchive ? pipeline(body, new PassThrough({ objectMode: true }), () => {}) : body
       } catch (error) {
         if (!options.signal.aborted) throw error instanceof CliError ? error : connectionLost(host, error)
       }
