@@ -3,7 +3,6 @@ import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
-import { allocatorSettings } from "../nodes/daemon/allocator.ts"
 import { type Answer, call } from "./api.ts"
 import { FakeClock } from "./fake-clock.ts"
 import { type Machine, within } from "./lan.ts"
@@ -85,7 +84,7 @@ export class NodeProcess {
     const [command, all] = machine
       ? within(machine.namespace, process.execPath, args)
       : ([process.execPath, args] as const)
-    const env = { ...allocatorSettings, ...process.env, ...this.#options.env, ...this.clock?.environment }
+    const env = { ...process.env, ...this.#options.env, ...this.clock?.environment }
     const started = spawn(command, all, { env, stdio: ["ignore", log, log] })
     const orphan = () => started.kill("SIGKILL")
     process.once("exit", orphan)

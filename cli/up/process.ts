@@ -1,7 +1,6 @@
 import { type SpawnOptions, spawn } from "node:child_process"
 import { closeSync, openSync, readFileSync } from "node:fs"
 import { fileURLToPath } from "node:url"
-import { allocatorSettings } from "../../nodes/daemon/allocator.ts"
 
 /** The drydock command itself. */
 const main = fileURLToPath(new URL("../main.js", import.meta.url))
@@ -11,11 +10,7 @@ export function startDaemon(args: ReadonlyArray<string>, logFile: string): numbe
   const log = openSync(logFile, "a", 0o600)
   try {
     const { npm_lifecycle_event: _, ...env } = process.env
-    const options = {
-      detached: true,
-      stdio: ["ignore", log, log],
-      env: { ...allocatorSettings, ...env },
-    } satisfies SpawnOptions
+    const options = { detached: true, stdio: ["ignore", log, log], env } satisfies SpawnOptions
     const child = spawn(process.execPath, [main, "daemon", ...args], options)
     child.unref()
     if (child.pid === undefined) throw new Error(`cannot start ${process.execPath}`)
