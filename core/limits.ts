@@ -35,6 +35,8 @@ export const limits = {
   requestTimeout_ms: 20_000,
   /** How long the response to a forwarded request is kept, in case it is repeated. */
   requestRecord_ms: 60_000,
+  /** Removed nodes whose join requests are still recognized, so that a late copy adds no node. */
+  removedJoins: 100,
   /** How long requests wait for a leader before they fail. */
   leaderlessTimeout_ms: 10_000,
   /**

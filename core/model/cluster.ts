@@ -72,6 +72,8 @@ export interface Cluster extends Meta {
   readonly RootRotationInProgress: boolean
   /** IDs of removed nodes, which may not return under them (not shown by the Engine API). */
   readonly RemovedNodes?: ReadonlyArray<string>
+  /** The join IDs of the nodes that were removed last (not shown by the Engine API). */
+  readonly RemovedJoins?: ReadonlyArray<string>
   /** The root CA. Absent only in tests. Its key is never shown. */
   readonly RootCA?: RootCa
   readonly RootRotation?: RootRotation

@@ -41,6 +41,8 @@ export function admitNode(
   if (cluster === undefined || role === undefined) {
     return refuseRpc("InvalidArgument", "A valid join token is necessary to join this cluster")
   }
+  if (joinId !== undefined && cluster.RemovedJoins?.includes(joinId))
+    return refuseRpc("FailedPrecondition", "this node was removed from the swarm while it was joining: join again")
   const before = joinId === undefined ? undefined : nodeOfAttempt(tx, joinId)
   if (before !== undefined) {
     // A node that has registered has its certificate. A late copy of its request must not get a second one.

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import { type Answer, type ApiError, outOfSequence, refuseRpc, rpcError } from "../../../core/errors.ts"
 import { toRfc3339 } from "../../../core/instant.ts"
+import { limits } from "../../../core/limits.ts"
 import type { ManagerStatus, Node, NodeSpec } from "../../../core/model/node.ts"
 import { isTerminal } from "../../../core/model/task.ts"
 import { onNode } from "../../../scheduler/causes.ts"
@@ -105,14 +106,18 @@ export function removeNode(context: ControlContext, name: string, force: boolean
   orphanTasks(context, node)
   deleteAttachments(context.tx, node.ID)
   context.tx.delete("nodes", node.ID)
-  blockNode(context, node.ID)
+  blockNode(context, node)
   return Result.succeed(null)
 }
 
 /** Blocks the node ID permanently, because the host may still run and try to reconnect. */
-function blockNode(context: ControlContext, nodeId: string): void {
+function blockNode(context: ControlContext, { ID, JoinID }: Node): void {
   for (const cluster of context.tx.all("clusters")) {
-    context.tx.update("clusters", { ...cluster, RemovedNodes: [...(cluster.RemovedNodes ?? []), nodeId] })
+    context.tx.update("clusters", {
+      ...cluster,
+      RemovedNodes: [...(cluster.RemovedNodes ?? []), ID],
+      ...(JoinID && { RemovedJoins: [...(cluster.RemovedJoins ?? []), JoinID].slice(-limits.removedJoins) }),
+    })
   }
 }
 

@@ -88,6 +88,15 @@ describe("a request that arrives again after it was answered", () => {
     expect(cluster.nodes()).toHaveLength(4)
   })
 
+  it("adds no node after the first was removed", () => {
+    const cluster = repeating()
+    cluster.addHost("new")
+    cluster.join("new", "worker")
+    cluster.request({ op: "node.remove", name: "new", force: true })
+    cluster.run("1m")
+    expect(cluster.nodes()).toHaveLength(3)
+  })
+
   it("does not bring back what was removed since, whether it had succeeded or was refused", () => {
     const cluster = repeating()
     const at = cluster.leader() === "manager1" ? "manager2" : "manager1"

@@ -50,7 +50,7 @@ export class MembershipKept implements Checker {
     if (this.#gone.has(id)) return "was removed, and is there again"
     if (before === undefined && after.JoinID !== undefined) {
       const first = this.#joins.get(after.JoinID)
-      if (first !== undefined && !this.#gone.has(first)) return `was added by the same join as node ${first}`
+      if (first !== undefined) return `was added by the same join as node ${first}`
       this.#joins.set(after.JoinID, id)
     }
     const [was, is] = [before?.RaftID, after.RaftID]
