@@ -7,6 +7,7 @@ import type { Endpoint } from "../../network/record.ts"
 import type { AttachmentRequest, RefusedAttachment } from "../../protocol/dispatcher.ts"
 import type { ContainerEndpoint, ContainerInspect, ContainerListItem } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
+import { replaceEndpoint } from "./endpoints.ts"
 import { EngineError } from "./error.ts"
 import { hasExited, type NetworkLease, type Networks, taskLabel } from "./networks.ts"
 
@@ -152,30 +153,20 @@ export class Attachments {
       )
   }
 
-  /** Replaces a container's endpoint: the engine cannot change the address of an existing one. */
+  /** Gets an address from the managers, and connects the container with it. */
   #reconnect(
     container: ContainerInspect,
     bridge: string,
     endpoint: ContainerEndpoint,
     network: string,
   ): Effect.Effect<() => void, EngineError> {
-    const { Aliases, Links, GwPriority, DriverOpts, IPAMConfig } = endpoint
+    const { DriverOpts, IPAMConfig } = endpoint
     const address = DriverOpts?.[addressOption] === "fixed" ? IPAMConfig?.IPv4Address : undefined
-    const post = (name: string, verb: string, body: object) => {
-      const path = `/networks/${encodeURIComponent(name)}/${verb}`
-      return this.#options.docker.call({ method: "POST", path, body: { Container: container.Id, ...body } })
-    }
     const attached = this.attach({ network, names: dnsNames(container, endpoint), ...(address && { address }) })
     return Effect.flatMap(attached, (lease) => {
       if (!lease) return Effect.fail(new EngineError({ message: `network ${bridge} not found`, status: 404 }))
-      const EndpointConfig = { Aliases, Links, GwPriority, DriverOpts, ...lease.endpoint }
-      // Otherwise the next start would succeed without this network.
-      const restore = Effect.ignore(
-        post(bridge, "connect", { EndpointConfig: { Aliases, Links, GwPriority, DriverOpts, IPAMConfig } }),
-      )
-      return post(bridge, "disconnect", { Force: true }).pipe(
-        Effect.andThen(Effect.tapError(post(lease.name, "connect", { EndpointConfig }), () => restore)),
-        Effect.uninterruptible,
+      const change = { containerId: container.Id, from: { name: bridge, endpoint }, to: lease }
+      return replaceEndpoint(this.#options.docker, change).pipe(
         Effect.as(lease.release),
         Effect.onError(() => Effect.sync(lease.release)),
       )

@@ -73,7 +73,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     const docker = new DockerClient({ socketPath })
     const files = new TaskFiles(filesFolder, warn)
     const tracker = new ContainerTracker()
-    const networks = new Networks(docker, driver)
+    const networks = new Networks(docker, driver, warn)
     const former = yield* Effect.forkScoped(removeFormerContainers({ docker, daemon, nodeId, warn }))
     const commands = new Commands({
       docker,

@@ -12,6 +12,7 @@ import type { ContainerInspect, ContainerListItem, Ipam, NetworkInspect } from "
 import type { DockerClient } from "./client.ts"
 import type { Attachment } from "./create-body.ts"
 import { isInSwarmMode } from "./describe.ts"
+import { moveToRecreatedBridge } from "./endpoints.ts"
 import { EngineError } from "./error.ts"
 import type { NetworkNames } from "./resolver-config.ts"
 
@@ -45,8 +46,10 @@ export class Networks {
 
   /** Joins the bridges of several hosts; absent: each engine's networks stand alone. */
   readonly #driver: NetworkDriver | undefined
+  readonly #warn: (message: string) => void
 
-  constructor(docker: DockerClient, driver?: NetworkDriver) {
+  constructor(docker: DockerClient, driver?: NetworkDriver, warn: (message: string) => void = () => {}) {
+    this.#warn = warn
     this.#docker = docker
     this.#driver = driver
   }
@@ -309,22 +312,17 @@ export class Networks {
     )
   }
 
-  /** Exited containers have the ID of a bridge that was recreated. Reconnected by its name, they can still start. */
+  /** Moves exited containers to a recreated bridge. A failure is logged, and does not fail the container that needs the bridge. */
   #moveExited({ Id, Name }: NetworkInspect): Effect.Effect<void> {
     const docker = this.#docker
-    const path = `/networks/${encodeURIComponent(Name)}`
-    const move = Effect.fnUntraced(function* (Container: string) {
-      const { NetworkSettings } = yield* docker.call<ContainerInspect>({ path: `/containers/${Container}/json` })
-      const { IPAMConfig, Aliases, Links, GwPriority, DriverOpts } = NetworkSettings.Networks[Name] ?? {}
-      const EndpointConfig = { IPAMConfig, Aliases, Links, GwPriority, DriverOpts }
-      yield* docker.call({ method: "POST", path: `${path}/disconnect`, body: { Container, Force: true } })
-      yield* docker.call({ method: "POST", path: `${path}/connect`, body: { Container, EndpointConfig } })
-    })
+    const warn = ({ message }: EngineError) =>
+      Effect.sync(() => this.#warn(`error while reconnecting a stopped container to network ${Name}: ${message}`))
+    const move = (container: ContainerListItem) => Effect.catch(moveToRecreatedBridge(docker, container.Id, Name), warn)
     const isStranded = ({ Labels, NetworkSettings }: ContainerListItem): boolean =>
       !(taskLabel in Labels) && NetworkSettings.Networks[Name]?.NetworkID === Id
     return docker.call<ReadonlyArray<ContainerListItem>>({ path: "/containers/json", query: { all: true } }).pipe(
-      Effect.flatMap((all) => Effect.forEach(all.filter(isStranded), (one) => Effect.ignore(move(one.Id)))),
-      Effect.ignore,
+      Effect.flatMap((all) => Effect.forEach(all.filter(isStranded), move, { discard: true })),
+      Effect.catch(warn),
     )
   }
 
