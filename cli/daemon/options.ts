@@ -2,6 +2,7 @@ import { isIP } from "node:net"
 import { homedir, networkInterfaces } from "node:os"
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
+import { daemonSocket } from "../../client/local-daemon.ts"
 import { allowances } from "../../core/model/carried/offer.ts"
 import { isLoopback, parseApiHost } from "../../nodes/daemon/api/listen.ts"
 import {
@@ -133,4 +134,4 @@ const defaultDataDir = (root: boolean, env: Env): string =>
   root ? "/var/lib/drydock" : `${env.XDG_DATA_HOME ?? `${homedir()}/.local/share`}/drydock`
 
 const defaultHost = (root: boolean, env: Env): string =>
-  root || env.XDG_RUNTIME_DIR === undefined ? "unix:///run/drydock.sock" : `unix://${env.XDG_RUNTIME_DIR}/drydock.sock`
+  root || env.XDG_RUNTIME_DIR === undefined ? `unix://${daemonSocket}` : `unix://${env.XDG_RUNTIME_DIR}/drydock.sock`

@@ -13,6 +13,7 @@ import type { OpenEngine } from "../../nodes/daemon/engine-runner.ts"
 import { effectLogger, type Log, makeLog } from "../../nodes/daemon/log.ts"
 import { PrivateFileError } from "../../nodes/daemon/private-file.ts"
 import { storageReason } from "../../nodes/daemon/storage-reason.ts"
+import { withdraw_ms } from "../../nodes/node/graceful-stop.ts"
 import { SqliteMissing } from "../../raft/storage/sqlite/driver.ts"
 import { StorageError } from "../../raft/storage/sqlite.ts"
 import { writeError } from "../process.ts"
@@ -21,16 +22,13 @@ import { isHostShuttingDown, logsToJournal, notifySystemd } from "./systemd.ts"
 /** The exit code after a broken invariant (EX_SOFTWARE): a supervisor should restart the daemon. */
 const brokenExitCode = 70
 
-/** How long another manager may take to lead before this one goes. */
+/** Timeout of the leadership transfer. */
 const transfer_ms = 500
 
 /** How long the leader may take to acknowledge that this daemon stops. */
 const announce_ms = 1_000
 
-/** How long a host that shuts down waits for the other nodes to stop using its tasks. */
-const withdraw_ms = 15_000
-
-/** How long ending in good order may take. All that was acknowledged is on disk before. */
+/** Timeout of a clean shutdown. Acknowledged writes are already on disk. */
 const shutdown_ms = 10_000
 
 /** Runs the daemon until it is stopped by a signal or fails. */
@@ -96,7 +94,7 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
   throw new CliError(`drydock daemon: ${error instanceof Error ? error.message : String(error)}`)
 }
 
-/** The first signal ends in good order, a second one at once. */
+/** The first signal starts a clean shutdown, and a second one exits at once. */
 const terminationSignal: Effect.Effect<string> = Effect.callback((resume) => {
   let isStopping = false
   for (const signal of ["SIGTERM", "SIGINT"] as const) {

@@ -3,6 +3,7 @@ import { showHostPort } from "../../nodes/daemon/config.ts"
 import * as api from "../api/index.ts"
 import { at, type Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
+import { daemonSocket } from "../local-daemon.ts"
 import { copiedSettings, objectKey, recordCopies } from "./compare.ts"
 import type { Connect, SwarmContext } from "./context.ts"
 import { membershipOf, readInventory } from "./inventory.ts"
@@ -13,7 +14,7 @@ import { originLabel, paused, retired, unpaused } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** Where a daemon with default options listens. */
-export const localDaemon = "unix:///run/drydock.sock"
+export const localDaemon = `unix://${daemonSocket}`
 
 export const isInSwarm = async (engine: Engine): Promise<boolean> =>
   (await membershipOf(engine)).LocalNodeState !== "inactive"

@@ -1,39 +1,29 @@
 import { newId } from "../../core/id.ts"
-import { earliest, type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
-import { limits } from "../../core/limits.ts"
+import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import type { Network } from "../../core/model/network.ts"
 import { releasesFeature } from "../../core/model/stack.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import { prefetchFeature } from "../../core/model/task.ts"
-import { isTerminal, stateRank } from "../../core/model/task-state.ts"
+import { isTerminal } from "../../core/model/task-state.ts"
 import { volumesFeature } from "../../core/model/volume.ts"
 import { marksFeature } from "../../core/model/volume-mark.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
-import { TimerQueue } from "../../core/timer-queue.ts"
 import type { EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
 import { NetworkView } from "../network/view.ts"
-import type {
-  AgentMessage,
-  Assignment,
-  AssignmentMessage,
-  DispatchMessage,
-  ManagerRedirect,
-} from "../protocol/dispatcher.ts"
+import type { AgentMessage, AssignmentMessage, DispatchMessage, ManagerRedirect } from "../protocol/dispatcher.ts"
 import type { Peer } from "../protocol/peer.ts"
 import { tasksDigest } from "../protocol/task-digest.ts"
 import { AttachmentReporter } from "./attachment-reporter.ts"
 import { ChangeDetector } from "./change-detector.ts"
-import { FoundContainers } from "./container.ts"
-import { DrainRequests } from "./drain-requests.ts"
 import { EngineAvailability } from "./engine-availability.ts"
 import type { AgentInput, AgentOptions, AgentOutput } from "./io.ts"
 import { LeaveNotice } from "./leave-notice.ts"
 import { LogPublisher } from "./log-publisher.ts"
 import { networkChangesIn, UnappliedChanges, withDigests } from "./network-changes.ts"
-import { Prefetches } from "./prefetches.ts"
 import { Session } from "./session.ts"
 import { StatusReporter } from "./status-reporter.ts"
-import { type ControllerOptions, TaskController } from "./task-controller.ts"
+import type { TaskController } from "./task-controller.ts"
+import { Tasks } from "./tasks.ts"
 import { type AgentTiming, defaultAgentTiming } from "./timing.ts"
 import { VolumeController } from "./volumes/controller.ts"
 
@@ -52,37 +42,20 @@ interface Asked {
 export class Agent implements StateMachine<AgentInput, AgentOutput> {
   readonly nodeId: string
   readonly #timing: AgentTiming
-  readonly #controllerOptions: ControllerOptions
+  readonly #confirmsNetworks: boolean
   readonly #offersTasks: boolean
   readonly #connection: Session
   readonly #reports: StatusReporter
   readonly #logs: LogPublisher
   readonly #attachments: AttachmentReporter
   readonly #volumes: VolumeController | undefined
-  readonly #controllers = new Map<string, TaskController>()
-  /** The status that was last reported for each task. */
-  readonly #noted = new Map<string, TaskStatus>()
-  readonly #byContainer = new Map<string, TaskController>()
+  readonly #tasks: Tasks
   readonly #asked = new Map<number, Asked>()
-  readonly #timers = new TimerQueue<TaskController>()
-  /** Undefined until the engine has listed its containers. */
-  #found: FoundContainers | undefined
   readonly #engine = new EngineAvailability()
   #listAt: Instant | undefined
   #commands = 0
   #taken = 0
-  readonly #prefetches = new Prefetches({
-    command: (command) => this.#command(command, undefined),
-    answer: (taskId, answer) => {
-      const controller = this.#controllers.get(taskId)
-      controller?.prefetched(answer)
-      if (controller) this.#note(controller)
-    },
-  })
   readonly #unapplied = new UnappliedChanges()
-  readonly #drains: DrainRequests
-  readonly #withdrawals: DrainRequests
-  #isShuttingDown = false
   #leaving: LeaveNotice | undefined
   /** This node's view of its networks. */
   readonly view = new NetworkView()
@@ -96,8 +69,6 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#now = options.now
     this.#timing = options.timing ? { ...defaultAgentTiming, ...options.timing } : defaultAgentTiming
     this.#offersTasks = options.offersTasks ?? true
-    this.#drains = new DrainRequests(this.#timing)
-    this.#withdrawals = new DrainRequests(this.#timing, { withdraw: true })
     this.#connection = new Session({ ...options, timing: this.#timing }, options.now)
     this.#news = new ChangeDetector(options.managers)
     this.#reports = new StatusReporter(this.#timing)
@@ -105,30 +76,37 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#logs = new LogPublisher({
       newLife: () => newId(options.random),
       command: (command) => this.#command(command, undefined),
-      containerOf: (taskId) => this.#containerOf(taskId),
+      containerOf: (taskId) => this.#tasks.controllers.get(taskId)?.containerForLogs,
     })
     if (options.handlesVolumes) {
       this.#volumes = new VolumeController({
         command: (command) => this.#outputs.push({ type: "volume", command }),
         engine: (command) => this.#command(command, undefined),
-        isActive: (taskId) => !isTerminal(this.#controllers.get(taskId)?.status.State ?? "remove"),
-        resume: (taskId) => this.#resume(taskId),
+        isActive: (taskId) => !isTerminal(this.#tasks.controllers.get(taskId)?.status.State ?? "remove"),
+        resume: (taskId) => this.#tasks.resume(taskId),
       })
     }
-    this.#controllerOptions = {
-      node: { id: options.nodeId, description: options.description },
-      timing: this.#timing,
-      asksForDrain: options.confirmsNetworks ?? false,
-      controllers: this.#controllers,
-      volumes: this.#volumes,
-    }
+    this.#confirmsNetworks = options.confirmsNetworks ?? false
+    this.#tasks = new Tasks({
+      controller: {
+        node: { id: options.nodeId, description: options.description },
+        timing: this.#timing,
+        asksForDrain: this.#confirmsNetworks,
+        volumes: this.#volumes,
+      },
+      reports: this.#reports,
+      now: () => this.#now,
+      wallOffset: () => this.#wallOffset,
+      command: (command, controller) => this.#command(command, controller),
+      output: (output) => this.#outputs.push(output),
+    })
     this.#listAt = options.now
   }
 
   step(now: Instant, input: AgentInput | Wake): ReadonlyArray<AgentOutput> {
     this.#now = now
     const before = this.#connection.session
-    if (input.type === "engine") this.#engineSaid(input.event)
+    if (input.type === "engine") this.#engineEvent(input.event)
     else if (input.type === "volume") this.#volumes?.handle(now, input.event)
     else if (input.type === "message") this.#receive(input.from, input.message)
     else if (input.type === "redirect") this.#follow(input.from, input.redirect)
@@ -139,7 +117,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "problems") this.#connection.problems = input.problems
     else if (input.type === "applied") this.#applied()
     else if (input.type === "leave") this.#leave()
-    else if (input.type === "withdraw") this.#withdraw()
+    else if (input.type === "withdraw") this.#tasks.withdraw()
     else if (input.type === "address") this.#connection.address = input
     else if (input.type === "clock") {
       this.#wallOffset = input.wallOffset
@@ -147,7 +125,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     }
     this.#wakeUp()
     if (this.#leaving === undefined) this.#flush(before)
-    else this.#part(this.#leaving)
+    else this.#continueLeaving(this.#leaving)
     const outputs = this.#outputs
     this.#outputs = []
     return outputs
@@ -156,13 +134,13 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   nextWake(): Instant | undefined {
     if (!this.#mayConnect) return this.#listAt
     const volumes = this.#volumes?.nextWake(this.#connection.session !== undefined && this.#leaving === undefined)
-    const own = earliest(earliest(this.#listAt, volumes), this.#timers.next())
+    const own = earliest(earliest(this.#listAt, volumes), this.#tasks.nextWake())
     if (this.#leaving !== undefined) return earliest(this.#leaving.nextWake(), own)
     const next = earliest(this.#connection.nextWake(), own)
     if (this.#connection.session === undefined) return next
     // Attachments wait for the first assignments (see #flush). Waking for them earlier would be a busy loop.
     const attachments = this.#taken > 0 ? this.#attachments.nextWake() : undefined
-    const drains = earliest(this.#drains.nextWake(), this.#withdrawals.nextWake())
+    const drains = earliest(this.#tasks.drains.nextWake(), this.#tasks.withdrawals.nextWake())
     const reports = earliest(this.#reports.nextWake(), earliest(attachments, drains))
     return earliest(next, earliest(reports, this.#logs.nextWake()))
   }
@@ -172,7 +150,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
    * connects anyway to report that, and ignores assignments, which the leader resends.
    */
   get #mayConnect(): boolean {
-    return (this.#found ?? this.#engine.error) !== undefined
+    return this.#tasks.isListed || this.#engine.error !== undefined
   }
 
   get session(): Session["session"] {
@@ -186,12 +164,12 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
 
   /** The local status of each task, for observers. */
   statuses(): ReadonlyMap<string, TaskStatus> {
-    return new Map([...this.#controllers].map(([taskId, controller]) => [taskId, controller.status]))
+    return new Map([...this.#tasks.controllers].map(([taskId, controller]) => [taskId, controller.status]))
   }
 
   /** Whether it has seen the task unhealthy, for observers. */
   isUnhealthy(taskId: string): boolean {
-    return this.#controllers.get(taskId)?.isUnhealthy === true
+    return this.#tasks.controllers.get(taskId)?.isUnhealthy === true
   }
 
   /** The swarm networks that this node is on: the ingress network, and those of its tasks. */
@@ -205,9 +183,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       this.#command({ op: "list" }, undefined)
     }
     if (!this.#mayConnect) return
-    for (let due = this.#timers.take(this.#now); due !== undefined; due = this.#timers.take(this.#now)) {
-      this.#drive(due.item)
-    }
+    this.#tasks.wake()
     this.#volumes?.wake(this.#now)
     if (this.#leaving === undefined) this.#connection.wake(this.#now)
   }
@@ -216,14 +192,14 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#leaving !== undefined) return
     this.#leaving = new LeaveNotice(this.#now, this.#connection.managers, this.#connection.session?.manager)
     this.#volumes?.assign(this.#now, [])
-    if (this.#found !== undefined) this.#replaceAll([])
+    if (this.#tasks.isListed) this.#tasks.replaceAll([])
   }
 
   /** Continues leaving the swarm. Outputs `left` once all tasks are removed and the managers are notified. */
-  #part(leaving: LeaveNotice): void {
+  #continueLeaving(leaving: LeaveNotice): void {
     const to = leaving.wake(this.#now)
     if (to !== undefined) this.#send(to, { type: "leave" })
-    if (this.#found === undefined || this.#controllers.size > 0) return
+    if (!this.#tasks.isListed || this.#tasks.controllers.size > 0) return
     if (leaving.end()) this.#outputs.push({ type: "left" })
   }
 
@@ -242,14 +218,14 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     for (const message of this.#logs.take(this.#now)) this.#send(manager, message)
     // The first assignments list the attachments that the managers know. Without them, removals cannot be reported.
     if (this.#taken > 0) this.#send(manager, this.#attachments.take(this.#now, id))
-    this.#send(manager, this.#drains.take(this.#now, id))
-    this.#send(manager, this.#withdrawals.take(this.#now, id))
+    this.#send(manager, this.#tasks.drains.take(this.#now, id))
+    this.#send(manager, this.#tasks.withdrawals.take(this.#now, id))
     this.#send(manager, this.#volumes?.take(this.#now, id))
   }
 
   /** Adds what this node has already, so that the leader need not send it again. */
   #registration(message: Extract<AgentMessage, { readonly type: "register" }>): AgentMessage {
-    const tasks = [...this.#controllers.values()].flatMap(({ task, status }) =>
+    const tasks = [...this.#tasks.controllers.values()].flatMap(({ task, status }) =>
       task ? { task, state: status.State } : [],
     )
     // A leader that was restored from a backup may lack the answer to a prefetch, which a digest does not show.
@@ -257,21 +233,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return {
       ...withDigests(message, this.view),
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
-      ...this.#offer(),
+      ...(this.#offersTasks && this.#tasks.offer()),
       ...(this.#volumes && { features: [volumesFeature, marksFeature, releasesFeature, prefetchFeature] }),
     }
-  }
-
-  /** The running tasks, which the leader may adopt if it gave them up while this node was unreachable. */
-  #offer(): { readonly running?: ReadonlyArray<string> } {
-    // An offer would also end the withdrawal of these tasks.
-    if (!this.#offersTasks || this.#isShuttingDown) return {}
-    const running = [...(this.#found?.runningTaskIds ?? [])]
-    for (const { taskId, status, ending, isRemoving } of this.#controllers.values()) {
-      const isUp = status.State === "starting" || status.State === "running"
-      if (isUp && ending === undefined && !isRemoving) running.push(taskId)
-    }
-    return running.length === 0 ? {} : { running: running.slice(0, limits.statusesPerBatch) }
   }
 
   #send(to: string, message: AgentMessage | undefined): void {
@@ -291,7 +255,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       this.#reports.restart()
     }
     const session = this.#connection.session
-    if (message.type === "assignments" && message.session === session?.id && this.#found !== undefined)
+    if (message.type === "assignments" && message.session === session?.id && this.#tasks.isListed)
       this.#take(session.manager, message)
     if (message.type === "statuses-ack" && message.session === session?.id) this.#reports.confirmed(message.batch)
     if (message.type === "attachments-ack" && message.session === session?.id) {
@@ -299,7 +263,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       const { refused } = message
       if (refused.length > 0) this.#outputs.push({ type: "attachments-refused", refused })
     }
-    if (message.type === "drained" && message.session === session?.id) this.#drained(message.tasks)
+    if (message.type === "drained" && message.session === session?.id) this.#tasks.drained(message.tasks)
     if (message.type === "logs-end" || message.type === "log-ack") this.#logs.receive(this.#now, message)
     // Before the first assignments, a removed task cannot be distinguished from one that is not known yet.
     if (message.type === "logs" && this.#taken > 0) this.#logs.receive(this.#now, message)
@@ -315,19 +279,19 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     const isNext = message.complete ? message.sequence > this.#taken : message.sequence === this.#taken + 1
     if (isNext) {
       this.#taken = message.sequence
-      if (message.complete && !message.keepsTasks) this.#replaceAll(message.assign)
-      for (const taskId of message.remove) this.#remove(taskId)
+      if (message.complete && !message.keepsTasks) this.#tasks.replaceAll(message.assign)
+      for (const taskId of message.remove) this.#tasks.remove(taskId)
       const { complete } = message
       const changes = networkChangesIn(message, this.view)
       if (changes) {
         this.view.apply(changes, complete)
         if (complete) this.#attachments.restart(this.view.attachedOn(this.nodeId))
         this.#outputs.push({ type: "networks", changes, complete })
-        if (this.#controllerOptions.asksForDrain) this.#unapplied.add(message)
+        if (this.#confirmsNetworks) this.#unapplied.add(message)
       }
       // Orders come first, because they may keep these tasks from starting.
       if (complete || message.volumes) this.#volumes?.assign(this.#now, message.volumes ?? [])
-      for (const assignment of message.assign) this.#assign(assignment, complete)
+      for (const assignment of message.assign) this.#tasks.assign(assignment, complete)
     }
     this.#confirm(manager, message.session)
   }
@@ -349,103 +313,6 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (session !== undefined && done === session.id) this.#confirm(session.manager, session.id)
   }
 
-  #withdraw(): void {
-    this.#isShuttingDown = true
-    for (const { taskId, task, status } of this.#controllers.values())
-      if (status.State === "running" && task?.NetworksAttachments?.length)
-        this.#withdrawals.note(this.#now, taskId, true)
-    if (this.#withdrawals.isEmpty) this.#outputs.push({ type: "withdrawn" })
-  }
-
-  #drained(tasks: ReadonlyArray<string>): void {
-    if (!this.#withdrawals.isEmpty) {
-      for (const taskId of tasks) this.#withdrawals.note(this.#now, taskId, false)
-      if (this.#withdrawals.isEmpty) this.#outputs.push({ type: "withdrawn" })
-    }
-    for (const controller of tasks.flatMap((taskId) => this.#controllers.get(taskId) ?? [])) {
-      controller.drained()
-      this.#drive(controller)
-    }
-  }
-
-  #replaceAll(assignments: ReadonlyArray<Assignment>): void {
-    const wanted = new Set(assignments.map((assignment) => assignment.task.ID))
-    for (const taskId of this.#controllers.keys()) if (!wanted.has(taskId)) this.#remove(taskId)
-    for (const taskId of this.#found?.taskIds ?? []) {
-      const container = wanted.has(taskId) || this.#controllers.has(taskId) ? undefined : this.#found?.take(taskId)
-      if (container === undefined) continue
-      this.#enter(TaskController.leftover(this.#controllerOptions, this.#now, taskId, container))
-    }
-  }
-
-  #assign(assignment: Assignment, isComplete: boolean): void {
-    const { ID, Status } = assignment.task
-    this.#prefetches.assign(assignment)
-    const known = this.#controllers.get(ID)
-    if (known !== undefined) {
-      // A leader that was restored from a backup has forgotten statuses that were confirmed, so they are sent again.
-      const isLeaderBehind = isComplete && stateRank(Status.State) < stateRank(known.status.State)
-      if (isLeaderBehind && !this.#reports.has(ID)) this.#noted.delete(ID)
-      known.assign(assignment)
-      this.#drive(known)
-      return
-    }
-    const found = this.#found?.take(ID)
-    this.#noted.set(ID, Status)
-    this.#enter(TaskController.assigned(this.#controllerOptions, this.#now, assignment, found))
-  }
-
-  #remove(taskId: string): void {
-    const controller = this.#controllers.get(taskId)
-    if (controller === undefined) return
-    controller.remove()
-    this.#drive(controller)
-  }
-
-  #resume(taskId: string): void {
-    const controller = this.#controllers.get(taskId)
-    if (controller === undefined) return
-    controller.resume()
-    this.#drive(controller)
-  }
-
-  #enter(controller: TaskController): void {
-    this.#controllers.set(controller.taskId, controller)
-    this.#drive(controller)
-  }
-
-  /** Advances a task's controller until it has to wait for the engine or a timer. */
-  #drive(controller: TaskController): void {
-    if (this.#controllers.get(controller.taskId) !== controller) return
-    // A task that became "running" now would get traffic just before its host stops it.
-    if (this.#isShuttingDown && stateRank(controller.status.State) < stateRank("running")) return
-    const command = controller.next(this.#now)
-    this.#note(controller)
-    this.#drains.note(this.#now, controller.taskId, controller.isDraining)
-    for (const id of controller.containerIds) this.#byContainer.set(id, controller)
-    if (command !== undefined) this.#command(command, controller)
-    else if (controller.isGone) this.#forget(controller)
-    const due = controller.nextWake()
-    if (due !== undefined && due > this.#now) this.#timers.add(due, controller)
-  }
-
-  #note(controller: TaskController): void {
-    const { taskId, status } = controller
-    if (controller.isRemoving || this.#noted.get(taskId) === status) return
-    this.#noted.set(taskId, status)
-    // Controllers know only monotonic time.
-    const reported = this.#wallOffset === 0 ? status : { ...status, Timestamp: toRfc3339(this.#now + this.#wallOffset) }
-    this.#reports.put(taskId, reported)
-    this.#outputs.push({ type: "task", taskId, status: reported })
-  }
-
-  #forget({ taskId }: TaskController): void {
-    for (const known of [this.#controllers, this.#noted]) known.delete(taskId)
-    this.#reports.forget(taskId)
-    // The leader confirms nothing for a task that it has deleted.
-    this.#drained([taskId])
-  }
-
   #command(command: EngineCommand, controller: TaskController | undefined): number {
     const number = ++this.#commands
     this.#asked.set(number, { op: command.op, controller })
@@ -453,18 +320,14 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return number
   }
 
-  #containerOf(taskId: string): string | undefined {
-    return this.#controllers.get(taskId)?.containerForLogs
-  }
-
-  #engineSaid(event: EngineEvent): void {
+  #engineEvent(event: EngineEvent): void {
     switch (event.type) {
       case "done":
       case "failed": {
         const asked = this.#asked.get(event.command)
         this.#asked.delete(event.command)
         if (this.#logs.done(event.command) || this.#volumes?.engineReplied(event)) break
-        if (asked !== undefined && !this.#prefetches.engineReplied(event)) this.#answered(asked, event)
+        if (asked !== undefined && !this.#tasks.prefetches.engineReplied(event)) this.#answered(asked, event)
         break
       }
       case "log":
@@ -479,7 +342,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       case "exited":
       case "vanished":
       case "health":
-        this.#containerChanged(event)
+        this.#tasks.containerChanged(event, this.#engine.error !== undefined)
     }
   }
 
@@ -488,27 +351,11 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (controller === undefined) {
       if (op !== "list") return
       if (event.type === "done" && event.reply.op === "list") {
-        this.#found = new FoundContainers(event.reply.containers)
-        if (this.#leaving !== undefined) this.#replaceAll([])
+        this.#tasks.listed(event.reply.containers)
+        if (this.#leaving !== undefined) this.#tasks.replaceAll([])
       } else this.#listAt = this.#now + this.#timing.engineRetry
       return
     }
-    // Those that are still there are entered again.
-    for (const id of controller.containerIds) this.#byContainer.delete(id)
-    if (event.type === "done") controller.done(this.#now, event.reply)
-    else controller.failed(this.#now, op, event.error)
-    this.#drive(controller)
-  }
-
-  #containerChanged(event: Extract<EngineEvent, { readonly type: "exited" | "vanished" | "health" }>): void {
-    const controller = this.#byContainer.get(event.containerId)
-    if (controller === undefined) {
-      if (event.type !== "vanished") this.#found?.changed(event)
-      return
-    }
-    if (event.type === "vanished") controller.vanished(this.#now)
-    else if (event.type === "exited") controller.exited(event, this.#engine.error !== undefined)
-    else controller.health(event)
-    this.#drive(controller)
+    this.#tasks.replied(controller, op, event)
   }
 }

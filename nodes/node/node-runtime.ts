@@ -4,7 +4,6 @@ import type { Cluster } from "../../core/model/cluster.ts"
 import type { NodeProblem } from "../../core/model/node.ts"
 import { type MemberId, type PersistentState, recoverAlone, type Save } from "../../raft/index.ts"
 import type { Agent } from "../agent/agent.ts"
-import { defaultAgentTiming } from "../agent/timing.ts"
 import type { EngineEvent } from "../engine/engine.ts"
 import { clusterOf } from "../manager/controlapi/swarm.ts"
 import type { Manager } from "../manager/manager.ts"
@@ -16,6 +15,7 @@ import { CertificateRenewer } from "./certificate-renewer.ts"
 import { type CertificateProblem, certificateProblem, wallTime } from "./certificate-validity.ts"
 import type { ControlClient } from "./control-client.ts"
 import { GracefulLeave } from "./graceful-leave.ts"
+import { GracefulStop } from "./graceful-stop.ts"
 import type { Identity, OwnAddresses } from "./identity.ts"
 import { type ManagerDriver, type ManagerEvent, startManager } from "./manager-driver.ts"
 import type { Platform } from "./platform.ts"
@@ -23,11 +23,11 @@ import { NodeShipping } from "./shipping.ts"
 import { signingAuthority } from "./signing-authority.ts"
 
 export interface NodeRuntimeCallbacks {
-  /** The node is what its identity says: it has a session and, as a manager, a vote. */
+  /** The node has a session and, as a manager, a vote. */
   readonly ready: () => void
   /** Nothing of the swarm runs or is stored here any more. */
   readonly left: () => void
-  /** The manager's storage is empty though it was not: the other managers have to admit it again. */
+  /** The manager's storage was lost: the other managers have to admit it again. */
   readonly storageLost: () => void
 }
 
@@ -42,6 +42,7 @@ export class NodeRuntime {
   readonly #callbacks: NodeRuntimeCallbacks
   readonly #renewer: CertificateRenewer
   readonly #gracefulLeave: GracefulLeave
+  readonly #gracefulStop: GracefulStop
   readonly #commands: EngineCommands
   #identity: Identity | undefined
   #manager: ManagerDriver | undefined
@@ -49,14 +50,8 @@ export class NodeRuntime {
   /** The key that the stored identity is sealed with. */
   #unlockKey: string | undefined
   #hasSession = false
-  /** Each ends a wait for another manager to lead. */
-  readonly #handOverWaits = new Set<() => void>()
-  /** Ends the wait for the leader to acknowledge that this daemon stops. */
-  #stopAcknowledged: (() => void) | undefined
-  /** Ends the wait for this node's tasks to be withdrawn from traffic. */
-  #withdrawn: (() => void) | undefined
   #halted = false
-  /** Counts how often the manager and the agent were stopped. What waited for a save before that must not start them. */
+  /** Counts how often the manager and the agent were stopped. A save from before a stop must not start them again. */
   #stops = 0
 
   constructor(platform: Platform, client: ControlClient, callbacks: NodeRuntimeCallbacks) {
@@ -70,8 +65,13 @@ export class NodeRuntime {
       authority: () => signingAuthority(this.cluster),
       problem: () => this.certificateProblem,
       renewed: (identity) => this.#renewed(identity),
-      // What its manager stored is wiped only once a new certificate says what it is.
+      // The manager's storage is kept until a new certificate gives the node's role.
       rejected: () => this.#stopManager(),
+    })
+    this.#gracefulStop = new GracefulStop(platform, {
+      agent: () => this.#agent,
+      leader: () => (this.isLeader ? this.#manager : undefined),
+      after: (span, then) => this.#after(span, then),
     })
     this.#gracefulLeave = new GracefulLeave({
       ask: (answered) => {
@@ -152,56 +152,26 @@ export class NodeRuntime {
     this.#renewer.start()
   }
 
-  /** The process ends at once; no other node is told. */
+  /** Stops at once, without notifying other nodes. */
   halt(): void {
     this.#halted = true
     this.#stopMachines()
     this.#renewer.stop()
   }
 
-  /**
-   * Stops the agent, and tells the leader that the containers keep running, so that it waits longer for this node.
-   * `done` is called when the leader has acknowledged that, or after `timeout`.
-   */
+  /** See `GracefulStop.announceStop`. */
   announceStop(timeout: Millis, done: () => void): void {
-    const session = this.agent?.session
-    // A running agent would register with the next leader, and be ready again.
-    this.#agent?.stop()
-    if (session === undefined) {
-      done()
-      return
-    }
-    const end = () => {
-      if (this.#stopAcknowledged !== end) return
-      this.#stopAcknowledged = undefined
-      done()
-    }
-    this.#stopAcknowledged = end
-    this.#after(timeout, end)
-    const message = { type: "heartbeat", session: session.id, stopping: true } as const
-    this.#platform.links.send(session.manager, { kind: "agent", message })
+    this.#gracefulStop.announceStop(timeout, done)
   }
 
-  /**
-   * The host shuts down: has its tasks withdrawn from traffic, and stops the agent. `done` is called when their last
-   * requests have had time to finish, or with false after `timeout`.
-   */
+  /** See `GracefulStop.withdraw`. */
   withdraw(timeout: Millis, done: (isConfirmed: boolean) => void): void {
-    if (this.#agent === undefined) {
-      done(true)
-      return
-    }
-    const end = (isConfirmed: boolean) => {
-      this.#agent?.stop()
-      done(isConfirmed)
-    }
-    const setDeadline = this.#platform.alarm(() => end(false))
-    setDeadline(this.#platform.now() + timeout)
-    this.#withdrawn = () => {
-      setDeadline(undefined)
-      this.#after(defaultAgentTiming.gossipDelay, () => end(true))
-    }
-    this.#agent.input({ type: "withdraw" })
+    this.#gracefulStop.withdraw(timeout, done)
+  }
+
+  /** See `GracefulStop.handOver`. */
+  handOver(timeout: Millis, done: () => void): void {
+    this.#gracefulStop.handOver(timeout, done)
   }
 
   /** Stores the host's addresses. If they have changed, the node reconnects and reports them to the leader. */
@@ -217,20 +187,8 @@ export class NodeRuntime {
     this.describe()
   }
 
-  /** Transfers leadership if this manager leads. `done` is called when another one does, or after `patience`. */
-  handOver(patience: Millis, done: () => void): void {
-    const end = () => {
-      if (this.#handOverWaits.delete(end)) done()
-    }
-    this.#handOverWaits.add(end)
-    if (this.isLeader) {
-      this.#after(patience, end)
-      this.#manager?.input({ type: "hand-over" })
-    } else end()
-  }
-
   receive(from: Peer, envelope: Envelope): void {
-    if (isForAgent(envelope) && envelope.message.type === "heartbeat-ack") this.#stopAcknowledged?.()
+    if (isForAgent(envelope) && envelope.message.type === "heartbeat-ack") this.#gracefulStop.heartbeatAcknowledged()
     if (isForAgent(envelope)) this.#agent?.input({ type: "message", from, message: envelope.message })
     else if (envelope.kind === "fetch" || envelope.kind === "fetched") this.shipping.receive(from, envelope)
     else if (envelope.kind === "redirect")
@@ -242,7 +200,7 @@ export class NodeRuntime {
   }
 
   /**
-   * An agent registers here that takes this node for a manager, which it no longer is. All managers may have been replaced while that agent was cut
+   * Redirects an agent that does not know that this node was demoted. All managers may have been replaced while that agent was cut
    * off, so this may be the only node it can ask.
    */
   #redirect(from: Peer): void {
@@ -284,7 +242,7 @@ export class NodeRuntime {
     this.#agent?.input({ type: "attachments", attachments })
   }
 
-  /** Which nodes do not answer this one; all others do. */
+  /** Replaces the list of nodes that do not respond to this node's probes. */
   setUnreachable(nodes: ReadonlyArray<string>): void {
     this.#agent?.input({ type: "unreachable", nodes })
   }
@@ -382,7 +340,7 @@ export class NodeRuntime {
         if (event.changes.length === 0 || event.changes.some(({ table }) => table === "clusters")) this.#sealIdentity()
         break
       case "role":
-        if (event.role !== "leader") for (const end of this.#handOverWaits) end()
+        if (event.role !== "leader") this.#gracefulStop.leadershipEnded()
         break
       case "voter":
         this.#checkReady()
@@ -417,7 +375,7 @@ export class NodeRuntime {
         this.#addPeers(this.#identity)
         break
       case "withdrawn":
-        this.#withdrawn?.()
+        this.#gracefulStop.withdrawn()
         break
       case "left":
         this.#left()

@@ -150,9 +150,9 @@ export class SwarmNode {
     this.runtime.halt()
   }
 
-  /** Graceful shutdown: a leader transfers leadership first, within `patience`. */
-  stop(patience: Millis, done: () => void): void {
-    this.runtime.handOver(patience, () => {
+  /** Graceful shutdown: a leader transfers leadership first, within `timeout`. */
+  stop(timeout: Millis, done: () => void): void {
+    this.runtime.handOver(timeout, () => {
       this.halt()
       done()
     })

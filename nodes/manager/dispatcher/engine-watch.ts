@@ -32,7 +32,7 @@ export class EngineWatch {
     // Without its engine the node stays down, and the time until its tasks are orphaned keeps running.
     if (Status.State === "down") return
     this.#liveness.up(ID)
-    if (error !== undefined) this.#deadlines.set(ID, now + this.#liveness.patience())
+    if (error !== undefined) this.#deadlines.set(ID, now + this.#liveness.heartbeatTimeout())
   }
 
   /** The session ended, or a new registration will report the engine's state. */
@@ -55,7 +55,7 @@ export class EngineWatch {
     for (const [nodeId, error] of this.#news) {
       setEngineError(tx, nodeId, error)
       if (error === undefined) this.#back(nodeId)
-      else this.#deadlines.set(nodeId, now + this.#liveness.patience())
+      else this.#deadlines.set(nodeId, now + this.#liveness.heartbeatTimeout())
     }
     this.#news.clear()
     for (const nodeId of this.#expired) {

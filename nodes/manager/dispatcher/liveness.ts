@@ -86,7 +86,7 @@ export class Liveness {
     this.#heardAt.set(nodeId, now)
     this.#unlinked.delete(nodeId)
     this.#silent.delete(nodeId)
-    this.#silence.set(nodeId, now + this.patience())
+    this.#silence.set(nodeId, now + this.heartbeatTimeout())
   }
 
   /** A node's daemon stops, and is expected back. */
@@ -98,7 +98,7 @@ export class Liveness {
   }
 
   /** The heartbeat timeout after which a node is down, with jitter. */
-  patience(): Millis {
+  heartbeatTimeout(): Millis {
     return gracePeriods * this.#vary(this.period)
   }
 

@@ -1,0 +1,215 @@
+import { type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
+import type { TaskStatus } from "../../core/model/task.ts"
+import { stateRank } from "../../core/model/task-state.ts"
+import { TimerQueue } from "../../core/timer-queue.ts"
+import type { ContainerSummary, EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
+import type { Assignment } from "../protocol/dispatcher.ts"
+import { FoundContainers } from "./container.ts"
+import { DrainRequests } from "./drain-requests.ts"
+import type { AgentOutput } from "./io.ts"
+import { Prefetches } from "./prefetches.ts"
+import type { StatusReporter } from "./status-reporter.ts"
+import { type ControllerOptions, TaskController } from "./task-controller.ts"
+
+export interface TasksOptions {
+  readonly controller: Omit<ControllerOptions, "controllers">
+  readonly reports: StatusReporter
+  readonly now: () => Instant
+  readonly wallOffset: () => Millis
+  /** Sends a command to the engine, and returns its number. */
+  readonly command: (command: EngineCommand, controller: TaskController | undefined) => number
+  readonly output: (output: AgentOutput) => void
+}
+
+/** An agent's tasks: matches assignments with containers, drives a controller for each, and collects their statuses. */
+export class Tasks {
+  readonly controllers = new Map<string, TaskController>()
+  readonly drains: DrainRequests
+  readonly withdrawals: DrainRequests
+  readonly prefetches = new Prefetches({
+    command: (command) => this.#options.command(command, undefined),
+    answer: (taskId, answer) => {
+      const controller = this.controllers.get(taskId)
+      controller?.prefetched(answer)
+      if (controller) this.#note(controller)
+    },
+  })
+  readonly #options: TasksOptions
+  readonly #controllerOptions: ControllerOptions
+  /** The status that was last reported for each task. */
+  readonly #noted = new Map<string, TaskStatus>()
+  readonly #byContainer = new Map<string, TaskController>()
+  readonly #timers = new TimerQueue<TaskController>()
+  /** Undefined until the engine has listed its containers. */
+  #found: FoundContainers | undefined
+  #isShuttingDown = false
+
+  constructor(options: TasksOptions) {
+    this.#options = options
+    this.#controllerOptions = { ...options.controller, controllers: this.controllers }
+    this.drains = new DrainRequests(options.controller.timing)
+    this.withdrawals = new DrainRequests(options.controller.timing, { withdraw: true })
+  }
+
+  get #now(): Instant {
+    return this.#options.now()
+  }
+
+  /** Whether the engine has listed its containers. */
+  get isListed(): boolean {
+    return this.#found !== undefined
+  }
+
+  listed(containers: ReadonlyArray<ContainerSummary>): void {
+    this.#found = new FoundContainers(containers)
+  }
+
+  nextWake(): Instant | undefined {
+    return this.#timers.next()
+  }
+
+  wake(): void {
+    for (let due = this.#timers.take(this.#now); due !== undefined; due = this.#timers.take(this.#now)) {
+      this.#drive(due.item)
+    }
+  }
+
+  /** The running tasks, which the leader may adopt if it gave them up while this node was unreachable. */
+  offer(): { readonly running?: ReadonlyArray<string> } {
+    // An offer would also end the withdrawal of these tasks.
+    if (this.#isShuttingDown) return {}
+    const running = [...(this.#found?.runningTaskIds ?? [])]
+    for (const { taskId, status, ending, isRemoving } of this.controllers.values()) {
+      const isUp = status.State === "starting" || status.State === "running"
+      if (isUp && ending === undefined && !isRemoving) running.push(taskId)
+    }
+    return running.length === 0 ? {} : { running: running.slice(0, limits.statusesPerBatch) }
+  }
+
+  withdraw(): void {
+    this.#isShuttingDown = true
+    for (const { taskId, task, status } of this.controllers.values())
+      if (status.State === "running" && task?.NetworksAttachments?.length)
+        this.withdrawals.note(this.#now, taskId, true)
+    if (this.withdrawals.isEmpty) this.#options.output({ type: "withdrawn" })
+  }
+
+  drained(tasks: ReadonlyArray<string>): void {
+    if (!this.withdrawals.isEmpty) {
+      for (const taskId of tasks) this.withdrawals.note(this.#now, taskId, false)
+      if (this.withdrawals.isEmpty) this.#options.output({ type: "withdrawn" })
+    }
+    for (const controller of tasks.flatMap((taskId) => this.controllers.get(taskId) ?? [])) {
+      controller.drained()
+      this.#drive(controller)
+    }
+  }
+
+  replaceAll(assignments: ReadonlyArray<Assignment>): void {
+    const wanted = new Set(assignments.map((assignment) => assignment.task.ID))
+    for (const taskId of this.controllers.keys()) if (!wanted.has(taskId)) this.remove(taskId)
+    for (const taskId of this.#found?.taskIds ?? []) {
+      const container = wanted.has(taskId) || this.controllers.has(taskId) ? undefined : this.#found?.take(taskId)
+      if (container === undefined) continue
+      this.#enter(TaskController.leftover(this.#controllerOptions, this.#now, taskId, container))
+    }
+  }
+
+  assign(assignment: Assignment, isComplete: boolean): void {
+    const { ID, Status } = assignment.task
+    this.prefetches.assign(assignment)
+    const known = this.controllers.get(ID)
+    if (known !== undefined) {
+      // A leader that was restored from a backup has forgotten statuses that were confirmed, so they are sent again.
+      const isLeaderBehind = isComplete && stateRank(Status.State) < stateRank(known.status.State)
+      if (isLeaderBehind && !this.#options.reports.has(ID)) this.#noted.delete(ID)
+      known.assign(assignment)
+      this.#drive(known)
+      return
+    }
+    const found = this.#found?.take(ID)
+    this.#noted.set(ID, Status)
+    this.#enter(TaskController.assigned(this.#controllerOptions, this.#now, assignment, found))
+  }
+
+  remove(taskId: string): void {
+    const controller = this.controllers.get(taskId)
+    if (controller === undefined) return
+    controller.remove()
+    this.#drive(controller)
+  }
+
+  resume(taskId: string): void {
+    const controller = this.controllers.get(taskId)
+    if (controller === undefined) return
+    controller.resume()
+    this.#drive(controller)
+  }
+
+  #enter(controller: TaskController): void {
+    this.controllers.set(controller.taskId, controller)
+    this.#drive(controller)
+  }
+
+  /** Advances a task's controller until it has to wait for the engine or a timer. */
+  #drive(controller: TaskController): void {
+    if (this.controllers.get(controller.taskId) !== controller) return
+    // A task that became "running" now would get traffic just before its host stops it.
+    if (this.#isShuttingDown && stateRank(controller.status.State) < stateRank("running")) return
+    const command = controller.next(this.#now)
+    this.#note(controller)
+    this.drains.note(this.#now, controller.taskId, controller.isDraining)
+    for (const id of controller.containerIds) this.#byContainer.set(id, controller)
+    if (command !== undefined) this.#options.command(command, controller)
+    else if (controller.isGone) this.#forget(controller)
+    const due = controller.nextWake()
+    if (due !== undefined && due > this.#now) this.#timers.add(due, controller)
+  }
+
+  #note(controller: TaskController): void {
+    const { taskId, status } = controller
+    if (controller.isRemoving || this.#noted.get(taskId) === status) return
+    this.#noted.set(taskId, status)
+    // Controllers know only monotonic time.
+    const offset = this.#options.wallOffset()
+    const reported = offset === 0 ? status : { ...status, Timestamp: toRfc3339(this.#now + offset) }
+    this.#options.reports.put(taskId, reported)
+    this.#options.output({ type: "task", taskId, status: reported })
+  }
+
+  #forget({ taskId }: TaskController): void {
+    for (const known of [this.controllers, this.#noted]) known.delete(taskId)
+    this.#options.reports.forget(taskId)
+    // The leader confirms nothing for a task that it has deleted.
+    this.drained([taskId])
+  }
+
+  /** The engine has replied to a controller's command. */
+  replied(
+    controller: TaskController,
+    op: EngineOp,
+    event: Extract<EngineEvent, { readonly type: "done" | "failed" }>,
+  ): void {
+    // #drive adds the remaining containers again.
+    for (const id of controller.containerIds) this.#byContainer.delete(id)
+    if (event.type === "done") controller.done(this.#now, event.reply)
+    else controller.failed(this.#now, op, event.error)
+    this.#drive(controller)
+  }
+
+  containerChanged(
+    event: Extract<EngineEvent, { readonly type: "exited" | "vanished" | "health" }>,
+    isEngineDown: boolean,
+  ): void {
+    const controller = this.#byContainer.get(event.containerId)
+    if (controller === undefined) {
+      if (event.type !== "vanished") this.#found?.changed(event)
+      return
+    }
+    if (event.type === "vanished") controller.vanished(this.#now)
+    else if (event.type === "exited") controller.exited(event, isEngineDown)
+    else controller.health(event)
+    this.#drive(controller)
+  }
+}
