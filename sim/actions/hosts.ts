@@ -12,6 +12,7 @@ export interface HostActions {
   crash: OnHost
   start: OnHost
   stop: OnHost
+  "shut-down": OnHost
   freeze: OnHost
   thaw: OnHost
   clock: OnHost & { readonly step_ms: Millis }
@@ -60,6 +61,13 @@ export const hostRows: ClusterRows<HostActions> = {
     kind: "crash",
     apply: ({ host }) => [{ type: "stop", host }],
     draws: { stop: draw("machines", 1, ({ host }) => ({ do: "stop", host })) },
+    ending: ({ host }) => ({ do: "start", host }),
+  },
+  "shut-down": {
+    fields: { host },
+    apply: ({ host }) => [{ type: "shut-down", host }],
+    // Plans add it by a rule of their own: see `withShutdowns`.
+    draws: { "shut down": draw("machines", 0, ({ host }) => ({ do: "shut-down", host })) },
     ending: ({ host }) => ({ do: "start", host }),
   },
   freeze: {

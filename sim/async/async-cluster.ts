@@ -286,7 +286,7 @@ export class AsyncCluster extends Cluster {
   #apply(input: Input, callbacks?: InputCallbacks): boolean {
     return outside(() => {
       const isDone = super.apply(input, callbacks)
-      if (input.type === "stop") this.#network.closeAtExit(this.host(input.host))
+      if (input.type === "stop" || input.type === "shut-down") this.#network.closeAtExit(this.host(input.host))
       return isDone
     })
   }

@@ -20,6 +20,8 @@ export function describeDisturbance(input: Disturbance): string {
       return `${input.host} crashed`
     case "stop":
       return `${input.host} stopped`
+    case "shut-down":
+      return `${input.host} shut down`
     case "start":
       return `${input.host} started`
     case "isolate":
@@ -65,6 +67,8 @@ export function describeDisturbance(input: Disturbance): string {
 
 export function factsOfDisturbance(input: Disturbance): EventFacts {
   switch (input.type) {
+    case "shut-down":
+      return factsOfDisturbance({ type: "stop", host: input.host })
     case "crash":
     case "stop":
     case "remove":

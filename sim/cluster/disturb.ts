@@ -24,6 +24,9 @@ export function disturb(world: World, input: Disturbance, hostNamed: (name: stri
     case "stop":
       hostNamed(input.host).stop(seconds(1))
       break
+    case "shut-down":
+      hostNamed(input.host).shutDown(seconds(1))
+      break
     case "start":
       hostNamed(input.host).start()
       break

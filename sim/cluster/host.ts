@@ -20,6 +20,7 @@ import type { Manager } from "../../nodes/manager/manager.ts"
 import type { RaftObserver } from "../../nodes/manager/raft-store.ts"
 import type { NetworkView } from "../../nodes/network/view.ts"
 import * as words from "../../nodes/node/errors.ts"
+import { withdraw_ms } from "../../nodes/node/graceful-stop.ts"
 import type { Identity } from "../../nodes/node/identity.ts"
 import type { MemberStorage } from "../../nodes/node/platform.ts"
 import { SwarmNode } from "../../nodes/node/swarm-node.ts"
@@ -212,6 +213,19 @@ export class Host {
     stopping?.node.stop(timeout, () =>
       this.#world.queue.after(0, () => {
         if (this.#running === stopping) this.crash()
+      }),
+    )
+  }
+
+  /** Withdraws its tasks from traffic, as under systemd, and then stops. */
+  shutDown(timeout: Millis): void {
+    if (this.isStopping) return
+    this.conditions.thaw(this.#world.queue.now)
+    const stopping = this.#running
+    this.#stopping = stopping
+    stopping?.node.runtime.withdraw(withdraw_ms, () =>
+      this.#world.queue.after(0, () => {
+        if (this.#running === stopping) this.stop(timeout)
       }),
     )
   }

@@ -53,6 +53,8 @@ export type Input =
 /** What happens to hosts and to the network between them. */
 export type Disturbance =
   | { readonly type: "crash" | "stop" | "start" | "isolate" | "remove" | "transfer-leadership"; readonly host: string }
+  /** Like "stop", but the host first withdraws its tasks from traffic. */
+  | { readonly type: "shut-down"; readonly host: string }
   | { readonly type: "create"; readonly host: string; readonly size: HostSize }
   /** `oneWay`: only messages from a to b are lost. */
   | { readonly type: "cut"; readonly a: string; readonly b: string; readonly oneWay?: boolean }
@@ -111,6 +113,7 @@ const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = 
   engine: { ...onHost, request: "object" },
   crash: onHost,
   stop: onHost,
+  "shut-down": onHost,
   start: onHost,
   isolate: onHost,
   remove: onHost,

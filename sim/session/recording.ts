@@ -16,7 +16,7 @@ import type { Entry, Moment, SessionOptions } from "./session.ts"
  * The header has the session's options. Inputs follow, and between them the moments of responses, and checkpoints with
  * a digest. `crc` is the CRC-32 of all text before it, which finds damaged, missing and misplaced lines.
  *
- * Version 2 adds the option `raftTiming`, the inputs `messages`, `rejoin` and `skip`, and the requests of stacks. It changes
+ * Version 2 adds the option `raftTiming`, the inputs `messages`, `rejoin`, `shut-down` and `skip`, and the requests of stacks. It changes
  * nothing of version 1, which is read as it is.
  */
 const recordingVersion = 2

@@ -84,4 +84,12 @@ export function withRepeatedRequests(plan: ClusterPlan): ClusterPlan {
   return { ...plan, steps: [repeat, ...steps] }
 }
 
+/** In a third of all plans, hosts withdraw their tasks from traffic before they stop. */
+export function withShutdowns(plan: ClusterPlan): ClusterPlan {
+  if (!new Random(`shutdowns ${plan.seed}`).chance(1 / 3)) return plan
+  const replace = (step: TimedOperation): TimedOperation =>
+    step.act.kind === "stop" ? { ...step, act: { ...step.act, kind: "shut down" } } : step
+  return { ...plan, steps: plan.steps.map(replace) }
+}
+
 const bag = (group: DrawGroup): ReadonlyArray<string> => weightedKinds(operationsIn(group))

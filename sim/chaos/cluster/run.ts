@@ -7,7 +7,7 @@ import { applyLoad, describeLongStep } from "./load.ts"
 import { Monitor } from "./monitor.ts"
 import type { Checker } from "./observation.ts"
 import { describeOperation, type Operations, operationsIn } from "./operation.ts"
-import { type ClusterPlan, drawPlan, withConditions, withRepeatedRequests } from "./plan.ts"
+import { type ClusterPlan, drawPlan, withConditions, withRepeatedRequests, withShutdowns } from "./plan.ts"
 import { checkEventually } from "./settle.ts"
 
 export interface Figures {
@@ -22,7 +22,7 @@ export interface Figures {
 
 export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
   script: "chaos:cluster",
-  draw: (seed) => withRepeatedRequests(withConditions(drawPlan(seed))),
+  draw: (seed) => withShutdowns(withRepeatedRequests(withConditions(drawPlan(seed)))),
   play: runPlan,
   describe: ({ managers, workers, spares, load, steps }) => [
     `  ${managers} managers, ${workers} workers, ${spares} spares${load ? ", under load" : ""}`,

@@ -187,6 +187,7 @@ export const inputs: Decisions<Input, "type"> = {
   engine: { ...onHost, request: engineRequests },
   crash: onHost,
   stop: onHost,
+  "shut-down": onHost,
   start: onHost,
   isolate: onHost,
   remove: onHost,

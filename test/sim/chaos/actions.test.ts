@@ -39,6 +39,7 @@ const host = "worker1"
 it.each<Action>([
   { do: "crash", host },
   { do: "stop", host },
+  { do: "shut-down", host },
   { do: "freeze", host },
   { do: "isolate", host },
   { do: "cut", host, other: "leader", oneWay: true },
@@ -228,4 +229,9 @@ it("seeds draw freezes, clock steps and disk faults", () => {
   const plans = Array.from({ length: 20 }, (_, seed) => clusterSuite.draw(seed))
   const kinds = plans.flatMap(({ steps }) => steps.map(({ act }) => act.kind))
   expect(kinds).toEqual(expect.arrayContaining(["freeze", "clock", "disk", ...Object.keys(operationsIn("conditions"))]))
+})
+
+it("seeds draw shutdowns", () => {
+  const plans = Array.from({ length: 40 }, (_, seed) => clusterSuite.draw(seed))
+  expect(plans.flatMap(({ steps }) => steps.map(({ act }) => act.kind))).toContain("shut down")
 })
