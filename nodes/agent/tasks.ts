@@ -63,6 +63,7 @@ export class Tasks {
 
   listed(containers: ReadonlyArray<ContainerSummary>): void {
     this.#found = new FoundContainers(containers)
+    if (this.#isShuttingDown) this.withdraw()
   }
 
   nextWake(): Instant | undefined {
@@ -89,6 +90,9 @@ export class Tasks {
 
   withdraw(): void {
     this.#isShuttingDown = true
+    if (this.#found === undefined) return
+    // After a restart of the daemon, containers serve before their assignments have arrived.
+    for (const taskId of this.#found.runningTaskIds) this.withdrawals.note(this.#now, taskId, true)
     for (const { taskId, task, status } of this.controllers.values())
       if (status.State === "running" && task?.NetworksAttachments?.length)
         this.withdrawals.note(this.#now, taskId, true)

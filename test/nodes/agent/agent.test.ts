@@ -262,3 +262,21 @@ test("a node knows the networks that it is told of, until it is told that it lef
   played.assignments(4, [], { complete: true })
   expect(names()).toEqual([])
 })
+
+test("a host that shuts down before its restarted daemon has assignments still withdraws its tasks", () => {
+  const played = new Played()
+  played.join([container("t1")])
+  played.outputs = played.agent.step(0, { type: "withdraw" })
+  expect(played.outputs).not.toContainEqual({ type: "withdrawn" })
+  expect(played.sent).toContainEqual({ type: "draining", session: "s1", tasks: ["t1"], withdraw: true })
+  played.say({ type: "drained", session: "s1", tasks: ["t1"] })
+  expect(played.outputs).toContainEqual({ type: "withdrawn" })
+})
+
+test("a host that shuts down waits for the engine's list of containers", () => {
+  const played = new Played()
+  played.outputs = played.agent.step(0, { type: "withdraw" })
+  expect(played.outputs).not.toContainEqual({ type: "withdrawn" })
+  played.reply({ op: "list", containers: [] })
+  expect(played.outputs).toContainEqual({ type: "withdrawn" })
+})
