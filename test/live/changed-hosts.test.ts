@@ -19,6 +19,7 @@ describe.skipIf(missingDockerd() !== undefined)("hosts that change while they ru
     // On a busy machine, no node must go down for another reason.
     await swarm("swarm", "update", "--dispatcher-heartbeat", "20s")
     await swarm("network", "create", "--driver", "overlay", "front")
+    await swarm("network", "create", "--driver", "overlay", "--subnet", "10.77.0.128/25", "lan")
   })
   afterAll(() => fleet?.end())
 
@@ -29,14 +30,15 @@ describe.skipIf(missingDockerd() !== undefined)("hosts that change while they ru
     )
   const documented = "ct state established,related accept; tcp dport { 80, 2377, 8080 } accept; udp dport 4789 accept"
   const viaPort = () => at(0).inNamespace("curl", "--silent", "--fail", "--max-time", "5", "http://10.77.0.11:8080")
-  const viaName = async () => {
-    const container = await at(0).docker("ps", "--quiet", "--filter", "name=inner")
-    return await at(0).docker("exec", container, "timeout", "5", "wget", "-qO-", "http://inner")
+  const viaName = (name: string) => async () => {
+    const container = await at(0).docker("ps", "--quiet", "--filter", `name=${name}`)
+    return await at(0).docker("exec", container, "timeout", "5", "wget", "-qO-", `http://${name}`)
   }
 
   it.each([
     ["edge", ["--publish", "8080:80"], viaPort],
-    ["inner", ["--network", "front"], viaName],
+    ["colliding", ["--network", "lan"], viaName("colliding")],
+    ["inner", ["--network", "front"], viaName("inner")],
   ])(
     "a new firewall takes no task of %s out of service, unless it blocks the traffic",
     async (name, options, request) => {
@@ -61,8 +63,8 @@ describe.skipIf(missingDockerd() !== undefined)("hosts that change while they ru
       await probes()
       await serving(2)
       await at(0).inNamespace("nft", "delete table inet wall")
-      // Otherwise probes on the ingress network would vouch for the node in the next test.
-      if (name === "edge") await swarm("service", "rm", name)
+      // Otherwise probes on this network would vouch for the node in the next test.
+      if (name !== "inner") await swarm("service", "rm", name)
     },
     300_000,
   )

@@ -25,7 +25,7 @@ import { isMislearnt } from "./learnt-macs.ts"
 import { bridgeName, strayBridges } from "./overlay.ts"
 import { PendingChanges } from "./pending-changes.ts"
 import { type ProbedPeers, probedPeers } from "./probed-peers.ts"
-import { findCollision, routingToManagers, type Underlay } from "./underlay.ts"
+import { routingToManagers, type Underlay } from "./underlay.ts"
 import { type KeptHost, keepUp } from "./upkeep.ts"
 import { emptyHost, hostPlaces, ownPeer, wantedHost } from "./wanted-host.ts"
 
@@ -76,9 +76,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
   #kept = 0
   #isOwnHost = false
   #hasLeft = false
-  /** The devices, routes and underlay (as JSON) at the last reconciliation. */
+  /** The devices and underlay (as JSON) at the last reconciliation. */
   #present: HostState["devices"] = new Map()
-  #hostRoutes: HostState["hostRoutes"] = []
   #keptUnderlay = ""
   /** Cached until the view or the devices change. */
   #peers: ProbedPeers | undefined
@@ -102,10 +101,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly bridge = (networkId: string): Bridge | undefined => describeBridge(this.view, networkId, this.#options)
 
   get #probed(): ProbedPeers {
-    if (this.#peers !== undefined) return this.#peers
-    const { nodeAddresses } = this.underlay()
-    const collides = (subnet: string): boolean => findCollision(subnet, this.#hostRoutes, nodeAddresses) !== undefined
-    this.#peers = probedPeers(this.view, this.#options.nodeId, this.#present, collides)
+    this.#peers ??= probedPeers(this.view, this.#options.nodeId, this.#present)
     return this.#peers
   }
 
@@ -314,7 +310,6 @@ class HostNetworks implements NetworkDriver, KeptHost {
       underlay: this.underlay(),
       flowRules: this.#flows.hostRules,
     }
-    this.#hostRoutes = have.hostRoutes
     this.#warnings.reportCollisions(uses, have)
     return wantedHost(uses, have)
   }

@@ -20,14 +20,8 @@ export interface ProbedPeers {
 /**
  * Where the failure detector probes other nodes: on the networks on which they have an active endpoint, and this host
  * has a bridge. A bridge without running containers may be pruned at any time, and says nothing about its host.
- * `collides`: whether this host routes a subnet to the underlay, where other machines have the tasks' addresses.
  */
-export function probedPeers(
-  view: NetworkView,
-  nodeId: string,
-  devices: HostState["devices"],
-  collides: (subnet: string) => boolean,
-): ProbedPeers {
+export function probedPeers(view: NetworkView, nodeId: string, devices: HostState["devices"]): ProbedPeers {
   const serving = taskAddresses(view)
   const addresses = new Map<string, ReadonlyArray<string>>()
   const probers = new Map<string, Prober>()
@@ -36,7 +30,6 @@ export function probedPeers(
     const own = ownPeer(view, nodeId, id)
     const isIngress = network?.Spec.Ingress === true
     if (own === undefined || !devices.has(isIngress ? ingressBridge : bridgeName(id))) continue
-    const reachesTasks = isIngress || !collides(network?.Allocation?.IPAM.Config?.[0]?.Subnet ?? "")
     // The ingress bridge has no address that a task could reply to.
     const source = isIngress ? { localAddress: own.dataPathAddr } : {}
     for (const peer of directPeers(network, own, view.peers(id))) {
@@ -44,7 +37,7 @@ export function probedPeers(
       if (tasks === undefined) continue
       const address = withoutPrefix(peer.address)
       const probed = isIngress ? `${linkLocal(address)}%${ingressBridge}` : address
-      const targets = reachesTasks ? tasks.map((host) => ({ host, port: taskProbePort, ...source })) : []
+      const targets = tasks.map((host) => ({ host, port: taskProbePort, ...source }))
       addresses.set(peer.nodeId, [...(addresses.get(peer.nodeId) ?? []), probed])
       probers.set(probed, new Prober([{ host: probed, port: nodeProbePort }, ...targets]))
     }

@@ -1,5 +1,5 @@
 import { createSocket } from "node:dgram"
-import { connect } from "node:net"
+import { connect, isIPv4 } from "node:net"
 
 /** On a node's own address. A refusal counts as a response, so the kernel answers even while the daemon is down. */
 export const nodeProbePort = 53
@@ -23,9 +23,12 @@ export interface ProbeTarget {
 export class Prober {
   /** The target that responded last comes first. */
   #targets: ReadonlyArray<ProbeTarget>
+  /** Where to test this host's own firewall. The node comes first: on a colliding subnet, only TCP is routed to tasks. */
+  readonly #firewallTarget: string | undefined
 
   constructor(targets: ReadonlyArray<ProbeTarget>) {
     this.#targets = targets
+    this.#firewallTarget = targets.find(({ host }) => isIPv4(host))?.host
   }
 
   /** False if probes were sent and got no response. */
@@ -37,8 +40,8 @@ export class Prober {
       return true
     }
     // A firewall that denies this host's own packets still forwards those of containers and published ports.
-    const task = targets.find(({ port }) => port === taskProbePort)
-    return task !== undefined && (await isDeniedLocally(task))
+    const host = this.#firewallTarget
+    return host !== undefined && (await isDeniedLocally({ host, port: taskProbePort }))
   }
 }
 

@@ -3,6 +3,7 @@ import { formatSubnet, overlap, parseSubnet, type Subnet } from "../../../schedu
 import type { HostRoute } from "../host/routes.ts"
 import type { HostState } from "../host/state.ts"
 import { isEngineBridge } from "./overlay.ts"
+import { taskProbePort } from "./prober.ts"
 
 /*
  * A bridge gives its host a route to the whole subnet of its overlay, which hides whatever else has addresses there.
@@ -10,9 +11,12 @@ import { isEngineBridge } from "./overlay.ts"
  */
 
 export const underlayTable = 0xdd02
+/** Routes probes of tasks to the bridge of a colliding subnet. */
+export const probeTable = 0xdd03
 
 /** After the rules of VPNs and of the ingress network, and before the main table. */
 const preference = "pref 32000"
+const probePreference = "pref 31999"
 
 /** How the nodes of the cluster reach each other. */
 export interface Underlay {
@@ -70,6 +74,7 @@ export function underlayRouting(
 ): Routing {
   const rules = new Set<string>()
   const routes = new Map<string, string>()
+  const probeRoutes: Array<string> = []
   const reserved = new Set([...nodeAddresses, ...hostRoutes.flatMap(({ gateway }) => gateway ?? [])])
   for (const { subnet, bridge, members } of overlays) {
     const isColliding = findCollision(subnet, hostRoutes, nodeAddresses) !== undefined
@@ -79,12 +84,14 @@ export function underlayRouting(
       // The host keeps the whole subnet, except for the addresses that it needs in the overlay.
       rules.add(`${preference} to ${subnet} lookup ${underlayTable}`)
       for (const member of members()) if (!reserved.has(member)) routes.set(`${member}/32`, `dev ${bridge}`)
+      rules.add(`${probePreference} iif lo ipproto 6 dport ${taskProbePort} lookup ${probeTable}`)
+      probeRoutes.push(`${subnet} dev ${bridge} table ${probeTable}`)
     }
     // A joining host's address is not known yet.
     if (joinPort !== undefined) rules.add(`${preference} iif lo ipproto 6 sport ${joinPort} lookup ${underlayTable}`)
     for (const [destination, nextHop] of without) routes.set(destination, nextHop)
   }
-  return { rules, routes: new Set([...routes].map(routeText)) }
+  return { rules, routes: new Set([...routes].map(routeText).concat(probeRoutes)) }
 }
 
 /**

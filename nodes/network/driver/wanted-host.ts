@@ -13,13 +13,13 @@ import { type IngressNetwork, ingressBridge, ingressDevice, ingressSettings } fr
 import { isolationRules, isolationTable } from "./isolation.ts"
 import { bridgeName, deviceName, leftovers, overlayDevices } from "./overlay.ts"
 import { ingressMark } from "./published-ports.ts"
-import { type LocalOverlay, type Underlay, underlayRouting, underlayTable } from "./underlay.ts"
+import { type LocalOverlay, probeTable, type Underlay, underlayRouting, underlayTable } from "./underlay.ts"
 import { tableName } from "./virtual-ips.ts"
 
 /** The devices, tables and settings that the driver owns in the kernel. */
 export const hostPlaces: KernelOptions = {
   ingress: ingressBridge,
-  routingTables: [ingressMark, underlayTable],
+  routingTables: [ingressMark, underlayTable, probeTable],
   tables: [tableName, tunnelTable, isolationTable, flowsTable],
   settings: ingressSettings,
 }

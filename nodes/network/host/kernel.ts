@@ -110,6 +110,7 @@ interface Shown {
   readonly dstlen?: number
   readonly iif?: string
   readonly sport?: number | string
+  readonly dport?: number | string
   readonly gateway?: string
 }
 
@@ -170,13 +171,14 @@ export function stateOf(shown: ReadonlyArray<string>, options: KernelOptions): H
   }
 }
 
-/** The only rule that the driver makes with a port is for TCP. */
-function ruleText({ priority, fwmark, dst, dstlen = 32, iif, sport, table }: Shown): string {
+/** All of the driver's rules with a port are for TCP. */
+function ruleText({ priority, fwmark, dst, dstlen = 32, iif, sport, dport, table }: Shown): string {
   const selectors = [
     fwmark && `fwmark ${fwmark}`,
     dst && `to ${dst}/${dstlen}`,
     iif && `iif ${iif}`,
     sport && `ipproto 6 sport ${Number(sport)}`,
+    dport && `ipproto 6 dport ${Number(dport)}`,
   ]
   return [`pref ${priority}`, ...selectors.filter(Boolean), `lookup ${table}`].join(" ")
 }

@@ -30,11 +30,13 @@ test("beside any overlay, nodes take the route that they had without it, and con
       const members = given.filter((one) => covers(overlay, one) && !nodeAddresses.includes(one))
       const local = { subnet: overlay, bridge: "bridge", members: () => members }
       const { rules, routes } = underlayRouting([local], { nodeAddresses }, own)
-      const table = [...routes].map((text) => ({
-        subnet: text.split(" ")[0] ?? "",
-        device: / dev (\S+)/.exec(text)?.[1] ?? "",
-        metric: 0,
-      }))
+      const table = [...routes]
+        .filter((text) => text.endsWith("table 56578"))
+        .map((text) => ({
+          subnet: text.split(" ")[0] ?? "",
+          device: / dev (\S+)/.exec(text)?.[1] ?? "",
+          metric: 0,
+        }))
       const main = [...own, { subnet: overlay, device: "bridge", metric: 0 }]
       const route = (to: string) => (rules.size > 0 ? choose(table, to) : undefined) ?? choose(main, to)
       for (const node of nodeAddresses) expect(route(node)).toBe(choose(own, node))
