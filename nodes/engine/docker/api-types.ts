@@ -13,6 +13,7 @@ export interface ContainerInspect {
     readonly Pid: number
     readonly ExitCode: number
     readonly Health?: {
+      readonly FailingStreak?: number
       readonly Status: string
       readonly Log?: ReadonlyArray<{ readonly End: string; readonly ExitCode: number; readonly Output: string }> | null
     }

@@ -6,7 +6,9 @@ import type { ContainerInspect } from "./api-types.ts"
 export function summaryOf(container: ContainerInspect): ContainerSummary {
   const { State, Config } = container
   const state = stateOf(State.Status)
-  const health = healthOf(State.Health?.Status)
+  // The engine marks every stopped container as unhealthy, even if its last check passed.
+  const stoppedHealthy = !State.Running && State.Health?.FailingStreak === 0
+  const health = stoppedHealthy ? undefined : healthOf(State.Health?.Status)
   const ports = state === "running" ? hostPorts(container) : []
   return {
     containerId: container.Id,
