@@ -84,7 +84,8 @@ export function underlayRouting(
       // The host keeps the whole subnet, except for the addresses that it needs in the overlay.
       rules.add(`${preference} to ${subnet} lookup ${underlayTable}`)
       for (const member of members()) if (!reserved.has(member)) routes.set(`${member}/32`, `dev ${bridge}`)
-      rules.add(`${probePreference} iif lo ipproto 6 dport ${taskProbePort} lookup ${probeTable}`)
+      // Without "iif lo": with it, a strict reverse path filter ignores the port and drops the responses.
+      rules.add(`${probePreference} to ${subnet} ipproto 6 dport ${taskProbePort} lookup ${probeTable}`)
       probeRoutes.push(`${subnet} dev ${bridge} table ${probeTable}`)
     }
     // A joining host's address is not known yet.
