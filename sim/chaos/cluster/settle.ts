@@ -31,12 +31,11 @@ const quiet_ms = seconds(60)
  * wrong, in words.
  */
 export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunUntil): string | undefined {
-  // A host that is being stopped takes a second to be down; only then can it be started again.
+  // A host can be started again only once it has stopped, and it cannot stop while it is frozen.
   runUntil(() => false, seconds(2))
-  runUntil(
-    () => !cluster.world.hosts.some(({ isStopping, conditions }) => isStopping && !conditions.isFrozen),
-    within_ms,
-  )
+  for (const { name, isStopping, conditions } of cluster.world.hosts)
+    if (isStopping && conditions.isFrozen) cluster.apply({ type: "thaw", host: name })
+  runUntil(() => !cluster.world.hosts.some(({ isStopping }) => isStopping), within_ms)
   heal(cluster)
   if (
     !runUntil(
