@@ -146,7 +146,7 @@ export class NodeRuntime {
     this.#platform.links.open(identity)
     this.#addPeers(identity)
     if (identity.role === "manager") this.#startManager(identity)
-    else this.#platform.shipping.disk.wipe()
+    else this.shipping.runsAsWorker(identity)
     this.#agent = startAgent(this.#platform, identity, this.#commands, (event) => this.#agentEvent(event))
     this.#agent.wake()
     this.#renewer.start()
@@ -402,7 +402,7 @@ export class NodeRuntime {
     const open = () => {
       this.#platform.links.open(identity)
       this.#addPeers(identity)
-      if (identity.role === "worker") this.#platform.shipping.disk.wipe()
+      if (identity.role === "worker") this.shipping.runsAsWorker(identity)
       if (raftId !== undefined && this.#manager === undefined) this.#startManager(identity)
     }
     if (isOtherMember) {

@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { limits } from "../../core/limits.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import type { Applied } from "../../core/store/change.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
@@ -26,6 +27,7 @@ export class NodeShipping {
   readonly #node: LocalNode
   #server: ImageServer | undefined
   #loader: ImageLoader | undefined
+  #setWipeAlarm: ReturnType<Platform["alarm"]> | undefined
 
   constructor(platform: Platform, node: LocalNode) {
     this.#platform = platform
@@ -37,10 +39,30 @@ export class NodeShipping {
     return { ...shipping, now, alarm, send: (to, envelope) => links.send(to, envelope) }
   }
 
+  /**
+   * A worker needs no chunks. But after a restore or a forced new cluster, a former manager may have the only ones,
+   * so it waits for a promotion before it deletes them.
+   */
+  runsAsWorker({ wasManager }: Identity): void {
+    const { alarm, now, disk } = this.#context
+    if (!wasManager) disk.wipe()
+    else if (this.#setWipeAlarm === undefined) {
+      this.#setWipeAlarm = alarm(() => disk.wipe())
+      this.#setWipeAlarm(now() + limits.uploadKept_ms)
+    }
+  }
+
+  #cancelWipe(): void {
+    this.#setWipeAlarm?.(undefined)
+    this.#setWipeAlarm = undefined
+  }
+
   managerStarted(manager: Manager, member: number, client: ControlClient): void {
+    this.#cancelWipe()
     this.#server = new ImageServer(this.#context, {
       member,
       store: () => manager.store,
+      readsLocally: () => manager.isMember && !manager.status().diskRefuses && manager.store.count("clusters") > 0,
       isManager: (peer) => manager.isManager(peer),
       request: (request, done) => client.request(request, done),
     })
@@ -57,6 +79,7 @@ export class NodeShipping {
   }
 
   agentStopped(): void {
+    this.#cancelWipe()
     this.#loader?.stop()
     this.#loader = undefined
   }

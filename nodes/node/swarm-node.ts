@@ -4,6 +4,7 @@ import { type Millis, seconds } from "../../core/instant.ts"
 import { defaultClusterSpec } from "../../core/model/cluster.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Agent } from "../agent/agent.ts"
+import { onlyCopyError } from "../manager/controlapi/images.ts"
 import type { SwarmUpdate } from "../manager/controlapi/request.ts"
 import { initialSpec, nameError, needsRootRotation, specError } from "../manager/controlapi/swarm-update.ts"
 import type { Manager } from "../manager/manager.ts"
@@ -309,10 +310,21 @@ export class SwarmNode {
       this.#leaving.push(reply)
       this.#left()
     } else if (this.manager?.isMember === true && !force) this.#warn(reply)
-    else {
-      this.#leaving.push(reply)
-      if (this.#leaving.length === 1) this.runtime.leave()
+    else this.#leaveUnlessNeeded(this.identity.nodeId, reply)
+  }
+
+  /** A manager stays until others have copied its shipped images. Without a quorum they cannot, so it may go. */
+  #leaveUnlessNeeded(nodeId: string, reply: Reply<null>): void {
+    const leave = (): void => {
+      if (this.identity?.nodeId !== nodeId) reply(Result.fail(words.notPart))
+      else if (this.#leaving.push(reply) === 1) this.runtime.leave()
     }
+    const refusal = this.manager && onlyCopyError(this.manager.store, nodeId)
+    if (refusal === undefined) leave()
+    else
+      this.control.request({ op: "swarm.inspect" }, (answer) =>
+        Result.isSuccess(answer) ? reply(Result.fail(refusal)) : leave(),
+      )
   }
 
   #start(identity: Identity, unlockKey: string | undefined): void {

@@ -15,6 +15,8 @@ import { attempt, call, type Routine, Routines } from "./routine.ts"
 export interface LocalManager {
   readonly member: number
   readonly store: () => Reader
+  /** False: the leader answers its reads, so they say nothing about its own store. */
+  readonly readsLocally: () => boolean
   readonly isManager: (peer: Peer) => boolean
   readonly request: (request: ControlRequest, done: Done<unknown>) => void
 }
@@ -92,7 +94,7 @@ export class Replica {
     return this.#complete.has(ID)
   }
 
-  /** Afterwards the store has every write that was committed before. */
+  /** If the manager reads locally, its store afterwards has every write that was committed before. */
   catchUp(): Routine<unknown> {
     return call((done) => this.#manager.request({ op: "swarm.inspect" }, done))
   }
@@ -135,8 +137,13 @@ export class Replica {
 
   /** No image is reported during a sweep, so a chunk that a new record names meanwhile is at worst copied again. */
   *#sweep(): Routine<void> {
-    // After a restart, the store may lack records for which the others count on this manager.
-    yield* this.catchUp()
+    // After a restart or a promotion, the store may lack records for which the others count on this manager.
+    const wasLocal = this.#manager.readsLocally()
+    if (wasLocal) yield* this.catchUp()
+    if (!wasLocal || !this.#manager.readsLocally()) {
+      yield* this.#routines.sleep(retry_ms_min)
+      return
+    }
     this.#needsSweep = false
     const unused = new Set(this.chunks.hashes)
     for (const { Image } of this.#manager.store().all("images")) for (const hash of chunksOf(Image)) unused.delete(hash)

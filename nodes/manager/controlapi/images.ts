@@ -95,8 +95,15 @@ export function unheldImageError(
 /** Refuses a demotion that would delete the only copy of an image. An unreachable manager can always be demoted. */
 export function lastHolderError({ tx, managers }: ControlContext, node: Node, spec: NodeSpec): ApiError | undefined {
   if (node.Spec.Role !== "manager" || spec.Role === "manager" || !managers.reachable.has(node.ID)) return undefined
-  const others = lastingManagers(tx).filter(({ ID }) => ID !== node.ID)
-  for (const record of tx.all("images")) {
+  return onlyCopyError(tx, node.ID)
+}
+
+/** Names an image that would be lost with this manager. Without other managers, the whole swarm goes with it. */
+export function onlyCopyError(reader: Reader, nodeId: string): ApiError | undefined {
+  const node = reader.get("nodes", nodeId)
+  const others = lastingManagers(reader).filter(({ ID }) => ID !== nodeId)
+  if (node === undefined || others.length === 0) return undefined
+  for (const record of reader.all("images")) {
     if (!isHolder(record, node) || others.some((other) => isHolder(record, other))) continue
     const why = record.Problems[0]?.Message ?? "try again when another manager has copied them"
     return apiError(409, `${nodeName(node)} is the only manager with the layers of ${record.ID}: ${why}`)

@@ -115,7 +115,7 @@ describe("without the laptop", () => {
     expect(chunks.get(config)).toEqual(good)
   })
 
-  it("the only manager with an image is not demoted until another has it, and then deletes it", async () => {
+  it("the only manager with an image cannot be demoted or leave until another has it, and deletes it an hour later", async () => {
     const shop = new Shop(1)
     const { cluster } = shop
     await shop.shipFiles(filler(30))
@@ -123,10 +123,43 @@ describe("without the laptop", () => {
     cluster.promote("worker1")
     await cluster.until(() => cluster.node("worker1").ManagerStatus !== undefined)
     expect(() => cluster.demote("manager1")).toThrow("manager1 is the only manager with the layers of")
+    expect(() => cluster.leave("manager1", { force: true })).toThrow("manager1 is the only manager with the layers of")
     await cluster.run("20s")
     cluster.demote("manager1")
-    await cluster.until(() => shop.host("manager1").chunks.size === 0)
     expect(shop.host("worker1").chunks.size).toBe(32)
+    await cluster.run("61m")
+    expect(shop.host("manager1").chunks.size).toBe(0)
+  })
+
+  it("the only manager with an image can leave a swarm that has no quorum", async () => {
+    const shop = new Shop(1)
+    const { cluster } = shop
+    await shop.shipFiles(filler(30))
+    cluster.setLink("manager1", "worker1", { latency: 100 })
+    cluster.promote("worker1")
+    await cluster.until(() => cluster.node("worker1").ManagerStatus !== undefined)
+    cluster.crash("worker1")
+    await cluster.call(() => shop.client("manager1").post("/swarm/leave", { query: { force: 1 } }))
+    expect(shop.host("manager1").chunks.size).toBe(0)
+  })
+
+  it("a former manager brings the layers back when it is promoted after a recovery", async () => {
+    const shop = new Shop()
+    const { cluster } = shop
+    const { image } = await shop.deploy("one")
+    await cluster.run("5s")
+    cluster.crash("manager2")
+    cluster.crash("manager3")
+    shop.host("manager1").chunks.clear()
+    cluster.init("manager1", { forceNewCluster: true })
+    cluster.start("manager2")
+    await cluster.run("5m")
+    expect(shop.host("manager2").role).toBe("worker")
+    cluster.promote("manager2")
+    await cluster.run("61m")
+    shop.release(webSpec(image, "manager1"))
+    expect(await shop.page()).toBe("one")
+    expect(shop.host("manager2").chunks.size).toBe(shop.host("manager1").chunks.size)
   })
 
   it("layers stay while a release names them, and go with their stack", async () => {
