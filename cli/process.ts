@@ -77,7 +77,7 @@ export const processContext: ProcessContext = {
 }
 
 /** A command about one host uses only the first address. */
-export function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err: Cli["err"]): Engine {
+function engineAt({ host, others = [], tls }: Endpoint, anyManager: boolean, err: Cli["err"]): Engine {
   const connect = (to: string): Engine => httpEngine(to, `Drydock-Client/${drydockVersion} (${process.platform})`, tls)
   if (!anyManager) return connect(host)
   // A mistyped address must not go unnoticed until it is needed.

@@ -33,6 +33,8 @@ export interface Engine {
   readonly clockOffset_ms?: number
   /** Where requests may go to any manager: the engine at the first address, for what concerns that host. */
   readonly named?: Engine
+  /** Where requests may go to any manager: the address of the one in use. */
+  readonly host?: string
   get<A>(path: string, options?: RequestOptions): Promise<A>
   post<A = void>(path: string, options?: RequestOptions): Promise<A>
   /** `body` is a stream of a tar archive, as for POST /build. */

@@ -24,7 +24,7 @@ export async function showAddresses({ engine, host, out }: Cli, stack: string): 
       ]),
     )) ?? []
   // The name by which the user reaches the manager is more likely to be public than the address that nodes use.
-  const named = /^(?:ssh|tcp):\/\/(?:.*@)?([^:/[]*\.[^:/]+)/.exec(host)?.[1]
+  const named = /^(?:ssh|tcp):\/\/(?:.*@)?([^:/[]*\.[^:/]+)/.exec(engine.host ?? host)?.[1]
   const entry = named ?? nodes.find(({ ManagerStatus }) => ManagerStatus?.Leader)?.Status.Addr ?? ""
   const lines = services.flatMap((service) => {
     const ingress = (service.Endpoint?.Ports ?? []).filter(({ PublishMode }) => PublishMode !== "host")

@@ -11,7 +11,6 @@ import { showAddresses } from "./addresses.ts"
 import { prepareDeployment, specsOf } from "./deployment.ts"
 import { waitOrRollBack } from "./outcome.ts"
 import { showPlan } from "./plan.ts"
-import { atRunningManager } from "./running-manager.ts"
 import { buildAndShip } from "./shipments.ts"
 
 export const command = define({
@@ -39,7 +38,7 @@ export const command = define({
   async run(caller, { flags }) {
     const dryRun = flags["dry-run"]
     const timeout_ms = timeoutOf(flags.timeout)
-    const cli = await atRunningManager(withParts(caller, { cwd: logicalDirectory(caller) }), timeout_ms)
+    const cli = withParts(caller, { cwd: logicalDirectory(caller) })
     const deployment = await prepareDeployment(cli, { ...flags, timeout_ms })
     showPlan(cli, deployment)
     const specs = specsOf(deployment, await buildAndShip(cli, deployment, { dryRun, quiet: flags.quiet }))

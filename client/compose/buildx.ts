@@ -9,7 +9,7 @@ import { interruptible } from "../interruptible.ts"
 import { lineWriter } from "../output.ts"
 import { dockerConfigFolder, type Environment } from "./environment.ts"
 
-type BuildxCaller = Pick<Caller, "env" | "host" | "tls" | "cwd" | "onInterrupt">
+type BuildxCaller = Pick<Caller, "engine" | "env" | "host" | "tls" | "cwd" | "onInterrupt">
 
 /** A page cannot. */
 export const canRunBuildx: boolean = true
@@ -29,9 +29,10 @@ export function hasBuildx(caller: BuildxCaller): boolean {
 
 /** Points the docker command at the caller's engine. */
 function dockerEnvironment(caller: BuildxCaller, env: Environment = {}): Environment {
+  const host = caller.engine.host ?? caller.host
   // DOCKER_HOST would hide the certificates of a context.
-  const isContext = caller.tls && contextEndpoint(caller.env)?.host === caller.host
-  return { ...caller.env, ...env, ...(!isContext && { DOCKER_HOST: caller.host }) }
+  const isContext = caller.tls && contextEndpoint(caller.env)?.host === host
+  return { ...caller.env, ...env, ...(!isContext && { DOCKER_HOST: host }) }
 }
 
 /** Runs `docker build`, which uses buildx, with this process's own streams. Returns its exit code. */

@@ -28,6 +28,9 @@ export function failoverEngine(managers: Managers): Engine {
   const requests = new Requests(managers)
   return {
     named: managers.client(managers.named[0]),
+    get host() {
+      return managers.host
+    },
     get apiVersion() {
       return managers.client().apiVersion
     },

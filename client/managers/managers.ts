@@ -108,10 +108,10 @@ export class Managers {
     this.#switchTo((await searchManager(hosts, probe, signal)) ?? this.#host)
   }
 
-  /** A simulated host serves the status even after its crash. */
+  /** A simulated host serves the status even after its crash. In the demo it also passes a probe, but has no engine. */
   async #askSimulation(signal: AbortSignal): Promise<void> {
     const status = await api.getUnknown(this.client(), "/drydock/status", { signal }).catch(() => undefined)
-    if (isStatus(status) && status.simulation) this.#learn(status)
+    if (isStatus(status) && status.simulation) this.observe(status)
     if (!signal.aborted) this.#maySimulate = false
   }
 

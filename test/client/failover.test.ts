@@ -47,10 +47,11 @@ async function twoHosts(secondCluster?: string) {
 const failures = ["is down", "hangs", "has no quorum", "is a worker"] as const
 
 it.each(failures)("a read moves on from a host that %s, and leaves no request open", async (state) => {
-  const { a, engine } = await twoHosts()
+  const { a, b, engine } = await twoHosts()
   expect(await engine.get("/services")).toBe("a")
   a.state = state
   expect(await Promise.all([engine.get("/services"), engine.get("/tasks")])).toEqual(["b", "b"])
+  expect(engine.host).toBe(b.address)
   await until(() => a.unanswered === 0)
 })
 

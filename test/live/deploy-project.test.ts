@@ -40,7 +40,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("exampl
   })
 
   async function drydock(args: string[], expected = 0) {
-    const DOCKER_HOST = fleet.cluster.managers.map(({ name, socketPath }) => `ssh://${name}${socketPath}`).join()
+    const DOCKER_HOST = fleet.cluster.managers.map(({ address, socketPath }) => `ssh://${address}${socketPath}`).join()
     const env = {
       DOCKER_HOST,
       DOCKER_CONFIG: fleet.cluster.folder,
@@ -157,6 +157,15 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("exampl
     const db = await engine(3).docker("ps", "--quiet", "--filter", "name=guestbook_db")
     const rows = await engine(3).docker("exec", db, "psql", "-Atc", "select count(*) from visits")
     expect(Number(rows)).toBeGreaterThanOrEqual(acknowledged)
+  })
+
+  it("builds on the next manager if the first is down, and prints its address", async () => {
+    const other = join(fleet.cluster.folder, "tiny")
+    mkdirSync(other)
+    writeFileSync(join(other, "Dockerfile"), "FROM scratch\nCOPY Dockerfile /\n")
+    writeFileSync(join(other, "compose.yaml"), "services: { app: { build: ., scale: 0, ports: ['81:80'] } }")
+    const text = await drydock(["deploy", "--build-on", "manager", "--project-directory", other])
+    expect([node(1).address, node(2).address]).toContain(/^app: http:\/\/(.*):81$/m.exec(text)?.[1])
   })
 
   it("leaves only the data when the stack is removed", async () => {
