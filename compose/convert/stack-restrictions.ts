@@ -70,9 +70,11 @@ export function withStackRestrictions(
     const name = descope(context.namespace, spec.Name)
     const service = context.config.services.get(name) ?? {}
     const keys = new ServiceKeys(name, restrictionsOf(service), spec, target, remarks)
-    // The list of ignored keys no longer names these.
-    for (const [key, part] of partsOf(service))
-      if (restricting.has(key) && !restricts(part)) keys.drop(key, `${Object.values(part)} needs --compat spec`)
+    for (const [key, part] of partsOf(service)) {
+      // The list of ignored keys does not name these. Without its tmpfs, a folder has no size limit.
+      const needsWarning = restricting.has(key) || part.tmpfs?.some((mount) => /[:,]size=/.test(mount))
+      if (needsWarning && !restricts(part)) keys.drop(key, `${Object.values(part)} needs --compat spec`)
+    }
     checkNetworks(keys, context)
     if (keys.service.ports?.length) keys.note("publishes ports that have an address only there, on its task's node")
     return withContainerKeys(spec, keys, emptyProject, (path) => context.readFile(absolutePath(directory, path)))

@@ -76,6 +76,17 @@ describe("a plain deploy", () => {
     })
   })
 
+  it("says that it ignores a tmpfs with a size", async () => {
+    const { text } = await new ProjectCluster().deploy(
+      app("tmpfs: '/t:size=1m'"),
+      "--compat",
+      "swarm",
+      "-c",
+      "compose.yaml",
+    )
+    expect(text).toContain("/t:size=1m needs --compat spec")
+  })
+
   it.each(["{ A: $PASSWORD }", "[PASSWORD]"])(
     "names the variable that only .env sets in the environment %s",
     (value) => {
