@@ -8,40 +8,26 @@ import { listContainers } from "../../cluster/containers.ts"
 import { CausesRecorded } from "../cluster/checkers/causes.ts"
 import { ForwardOnly, OnePerSlot } from "../cluster/checkers/slots.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
-import { describeOperation, weightedKinds } from "../cluster/operation.ts"
-import type { ClusterPlan } from "../cluster/plan.ts"
-import { type RunOptions, runPlan } from "../cluster/run.ts"
+import { weightedKinds } from "../cluster/operation.ts"
+import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
 import type { Check } from "../property/check.ts"
 import type { ClusterRun, RunUntil } from "../property/target.ts"
-import type { ChaosSuite, Run } from "../suite.ts"
 import { Deployer } from "./deployer.ts"
 import { dependencyOperations, repairs } from "./operations.ts"
 import { StartOrder } from "./start-order.ts"
 
-export type DependencyPlan = Pick<ClusterPlan, "seed" | "steps">
-
-interface Figures {
-  readonly leaderships: number
-  readonly migrations: number
-  readonly releases: number
-}
+type Count = "releases" | "migrations"
 
 /** Releases of a stack with a database, a migration and an application, under faults: `depends_on` must hold. */
-export const dependencySuite: ChaosSuite<DependencyPlan, Figures> = {
+export const dependencySuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos dependencies",
   draw: drawPlan,
-  play,
-  describe: ({ steps }) => steps.map(describeOperation),
-  summarize: (runs) => {
-    const sum = (name: keyof Figures): number => runs.reduce((all, run) => all + run[name], 0)
-    return [
-      `clusters ${runs.length}, releases ${sum("releases")}, migrations ${sum("migrations")}, leaders ${sum("leaderships")}`,
-    ]
-  },
-}
+  counts: ["releases", "migrations"],
+  prepare,
+})
 
 /** Each plan begins with a deploy. Short waits let faults hit its request, and long ones during its migration. */
-function drawPlan(seed: number): DependencyPlan {
+function drawPlan(seed: number): ReleasePlan {
   const random = new Random(`dependencies ${seed}`)
   const kinds = weightedKinds(dependencyOperations(new Deployer(), new StartOrder()))
   const steps = Array.from({ length: random.range(8, 20) }, (_, index) => ({
@@ -51,22 +37,17 @@ function drawPlan(seed: number): DependencyPlan {
   return { seed, steps }
 }
 
-function play(plan: DependencyPlan, options: Pick<RunOptions, "log"> = {}): Run<Figures> {
+function prepare(): ReleaseRun<Count> {
   const deployer = new Deployer()
   const order = new StartOrder()
-  const { failure, figures } = runPlan(
-    { ...plan, managers: 3, workers: 1, spares: 0, raftLimits: {}, network: {} },
-    {
-      ...options,
-      operations: dependencyOperations(deployer, order),
-      checkers: [new ForwardOnly(), new OnePerSlot(), new CausesRecorded()],
-      checks: [releasesInOrder(deployer, order)],
-      setup: () => {},
-      settle: (cluster, _, runUntil) => void settle(cluster, deployer, runUntil),
-    },
-  )
-  const { leaderships } = figures
-  return { failure, figures: { leaderships, migrations: order.migrations, releases: deployer.release.number } }
+  return {
+    operations: dependencyOperations(deployer, order),
+    checkers: [new ForwardOnly(), new OnePerSlot(), new CausesRecorded()],
+    checks: [releasesInOrder(deployer, order)],
+    setup: () => {},
+    settle: (cluster, _, runUntil) => void settle(cluster, deployer, runUntil),
+    count: () => ({ migrations: order.migrations, releases: deployer.release.number }),
+  }
 }
 
 /** Shorter than the time from a container's start to its removal, and to the start of one that waits for it. */

@@ -7,36 +7,22 @@ import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import { OrchestrationViolation } from "../cluster/observation.ts"
-import { describeOperation, type Operations, weightedKinds } from "../cluster/operation.ts"
-import type { ClusterPlan } from "../cluster/plan.ts"
-import { type RunOptions, runPlan } from "../cluster/run.ts"
+import { type Operations, weightedKinds } from "../cluster/operation.ts"
+import { type ReleasePlan, type ReleaseRun, type ReleaseSuite, releaseSuite } from "../cluster/release-suite.ts"
 import type { Check } from "../property/check.ts"
 import type { ClusterRun, RunUntil } from "../property/target.ts"
-import type { ChaosSuite, Run } from "../suite.ts"
 import { LayersKept } from "./layers-kept.ts"
 import { Uploader } from "./uploader.ts"
 
-export type ShippingPlan = Pick<ClusterPlan, "seed" | "steps">
-
-interface Figures {
-  readonly leaderships: number
-  readonly built: number
-  readonly released: number
-}
+type Count = "built" | "released"
 
 /** Uploads, releases and clean-up under faults: no committed release may lack a layer. */
-export const shippingSuite: ChaosSuite<ShippingPlan, Figures> = {
+export const shippingSuite: ReleaseSuite<Count> = releaseSuite({
   script: "chaos shipping",
   draw: drawPlan,
-  play,
-  describe: ({ steps }) => steps.map(describeOperation),
-  summarize: (runs) => {
-    const sum = (name: keyof Figures): number => runs.reduce((all, run) => all + run[name], 0)
-    return [
-      `clusters ${runs.length}, images ${sum("built")}, released ${sum("released")}, leaders ${sum("leaderships")}`,
-    ]
-  },
-}
+  counts: ["built", "released"],
+  prepare,
+})
 
 /** Few, so that an image is often uploaded again around its clean-up. */
 const versions = 6
@@ -72,7 +58,7 @@ function repairs({ hosts }: World): ReadonlyArray<Action> {
 }
 
 /** Nearly an hour passes in the middle, so that the first half's uploads expire during the second. */
-function drawPlan(seed: number): ShippingPlan {
+function drawPlan(seed: number): ReleasePlan {
   const random = new Random(`shipping ${seed}`)
   const kinds = weightedKinds(operationsFor(new Uploader(), new LayersKept(new Map())))
   const half = () =>
@@ -84,22 +70,15 @@ function drawPlan(seed: number): ShippingPlan {
   return { seed, steps: [...half(), pause, ...half()] }
 }
 
-function play(plan: ShippingPlan, options: Pick<RunOptions, "log"> = {}): Run<Figures> {
+function prepare(): ReleaseRun<Count> {
   const uploader = new Uploader()
   const kept = new LayersKept(uploader.builds)
-  const { failure, figures } = runPlan(
-    { ...plan, managers: 3, workers: 1, spares: 0, raftLimits: {}, network: {} },
-    {
-      ...options,
-      operations: operationsFor(uploader, kept),
-      checkers: [],
-      checks: [releasesHaveLayers(uploader, kept)],
-      settle: (cluster, _, runUntil) => void settle(cluster, uploader, kept, runUntil),
-    },
-  )
   return {
-    failure,
-    figures: { leaderships: figures.leaderships, built: uploader.builds.size, released: kept.released.size },
+    operations: operationsFor(uploader, kept),
+    checkers: [],
+    checks: [releasesHaveLayers(uploader, kept)],
+    settle: (cluster, _, runUntil) => void settle(cluster, uploader, kept, runUntil),
+    count: () => ({ built: uploader.builds.size, released: kept.released.size }),
   }
 }
 

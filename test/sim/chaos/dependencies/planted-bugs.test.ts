@@ -1,6 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest"
 import { Transaction } from "../../../../core/store/transaction.ts"
-import { type DependencyPlan, dependencySuite } from "../../../../sim/chaos/dependencies/run.ts"
+import type { ReleasePlan } from "../../../../sim/chaos/cluster/release-suite.ts"
+import { dependencySuite } from "../../../../sim/chaos/dependencies/run.ts"
 
 const planted = vi.hoisted(() => ({ bug: "" }))
 
@@ -59,7 +60,7 @@ afterEach(() => {
 })
 
 /** Steps that show a bug in one short run. */
-const plan = (...steps: ReadonlyArray<readonly [kind: string, run_ms: number, n?: number]>): DependencyPlan => ({
+const plan = (...steps: ReadonlyArray<readonly [kind: string, run_ms: number, n?: number]>): ReleasePlan => ({
   seed: 1,
   steps: steps.map(([kind, run_ms, n = 0]) => ({ act: { kind, n, m: 0 }, run_ms })),
 })
