@@ -31,6 +31,8 @@ export interface ScalarNode {
   readonly at: Position
   readonly tag?: Tag
   readonly value: Scalar
+  /** For the source of a bind mount: its value before it was made absolute. */
+  readonly written?: Scalar
 }
 export interface SequenceNode {
   readonly kind: "sequence"

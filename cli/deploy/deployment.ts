@@ -5,7 +5,7 @@ import * as api from "../../client/api/index.ts"
 import { readProject } from "../../client/compose/read-project.ts"
 import { projectContainers } from "../../client/compose/state.ts"
 import type { Shipments, ShippedFiles } from "../../client/deploy/adapt.ts"
-import { type Contents, contentsOf, singleFile } from "../../client/deploy/contents.ts"
+import { type Contents, contentsOf, needsUpload, singleFile } from "../../client/deploy/contents.ts"
 import { convertProject, type ProjectOptions } from "../../client/deploy/convert.ts"
 import { mountsOf } from "../../client/deploy/defaults.ts"
 import { type DeployableProject, loadDeployable } from "../../client/deploy/load.ts"
@@ -38,7 +38,6 @@ import type { Cli } from "../cli.ts"
 import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
 import { failWith } from "../compose/report.ts"
 import { lastRelease } from "../stack/commit.ts"
-import { checkManager } from "../stack/convert.ts"
 import { Deadline } from "../stack/deadline.ts"
 import { stackFilter } from "../stack/namespace.ts"
 import { submitStack } from "../stack/submit.ts"
@@ -79,7 +78,10 @@ export async function prepareDeployment(caller: Cli, request: Request): Promise<
 
   return Deadline.within(caller, request.timeout_ms, async (deadline) => {
     const { cli } = deadline
-    await checkManager(cli)
+    if (!(await api.getInfo(cli.engine)).Swarm?.ControlAvailable)
+      throw new CliError(
+        `${cli.host} is not a swarm manager. Name one with -H or DOCKER_HOST, such as ssh://root@HOST/run/drydock.sock`,
+      )
     await checkShipping(cli.engine)
     const after = (await lastRelease(cli, namespace)) ?? 0
     const nodes = await api.listNodes(cli.engine)
@@ -94,9 +96,7 @@ export async function prepareDeployment(caller: Cli, request: Request): Promise<
       paths.filter(({ name, treatment }) => treatment === "seed" && !seeds.has(name)),
       refusals,
     )
-    const uploads = paths.filter(
-      ({ name, treatment, kind }) => !seeds.has(name) && (treatment !== "empty" || kind === "file"),
-    )
+    const uploads = paths.filter((path) => !seeds.has(path.name) && needsUpload(loaded, path))
     const contents = new Map(
       mapPaths(loaded, uploads, refusals, (path) => [path.name, contentsOf(loaded, path, paths)] as const),
     )
@@ -156,7 +156,10 @@ function seedsIn(
   for (const { name, treatment } of paths) {
     const mount = deployed.flatMap(mountsOf).find(({ Source }) => Source === scope(stack, pathKey(name)))
     const image = mount && filesImageOf(mount)
-    if (image && treatment === remembered.get(name)) seeds.set(name, { image, subpath: mount.VolumeOptions?.Subpath })
+    const subpath = mount?.VolumeOptions?.Subpath
+    // The image of an empty folder is the same in every checkout, so it can be uploaded again if it is lost.
+    const isEmptyFolder = treatment === "empty" && !subpath
+    if (image && treatment === remembered.get(name) && !isEmptyFolder) seeds.set(name, { image, subpath })
   }
   return seeds
 }

@@ -27,9 +27,13 @@ export async function waitOrRollBack(
   deployed: Deployed,
   options: Options,
 ): Promise<void> {
+  const unattended = `If an update fails from now on, only its service is rolled back. To undo the whole release: drydock stack rollback ${options.stack}`
+  const canBeUndone = options.after > 0 && (deployed.Release ?? 0) > options.after
   try {
     await waitForRelease(deadline, deployed, { ...options, failsFast: true })
+    if (canBeUndone && options.detach) cli.err(linesOf([unattended]))
   } catch (failure) {
+    if (canBeUndone && deadline.isInterrupted) cli.err(linesOf([unattended]))
     if (!(failure instanceof UnwellRelease) || deadline.isInterrupted || failure.exitCode === exitCodes.superseded)
       throw failure
     const { Release: release = 0, Steps } = deployed

@@ -162,14 +162,21 @@ function serviceRows({ draft, ignored, namespace, loaded: { project }, images }:
 /** The rest of the plan, which depends on what the images declare. `inspected`: those that the builder has. */
 export function showImageNotes(
   cli: Cli,
-  { draft, namespace, loaded }: Deployment,
+  deployment: Deployment,
   shipped: Shipments,
   inspected: ReadonlyMap<string, InspectedImage>,
 ): void {
-  const [stopping, temporary]: [Array<string>, Array<string>] = [[], []]
+  const { draft, namespace, loaded } = deployment
+  const stopping: Array<string> = []
+  const temporary: Array<string> = []
+  const withoutVolume: Array<string> = []
+  const withVolume: Array<string> = []
   for (const spec of draft.services.filter((one) => !isJobMode(modeOf(one)))) {
     const key = descope(namespace, spec.Name)
     const { volumes = [], tmpfs = [], deploy } = loaded.project.services.get(key) ?? {}
+    const hasVolume = mountsOf(spec).some(({ Source }) => Source)
+    const group = hasVolume ? withVolume : withoutVolume
+    group.push(key)
     const reason = whyStopFirst(spec, shipped.images.get(key)?.hasHealthCheck)
     if (reason && !deploy?.update_config?.order) stopping.push(`${key} (${reason})`)
     const mounted = [...volumes.map(({ target = "" }) => target), ...tmpfs.map((one) => one.replace(/:.*/, ""))].map(
@@ -180,12 +187,31 @@ export function showImageNotes(
     for (const path of [...anonymous, ...declared.filter((one) => !mounted.includes(one))])
       temporary.push(`${path} of ${key}`)
   }
-  const unknown = [...loaded.project.services].flatMap(([key, { volumes = [] }]) =>
-    inspected.has(key) || volumes.some(({ read_only }) => !read_only) ? [] : key,
-  )
   show(cli, [
-    ...rowFor("data", unknown, "no volume, so whatever it stores is lost at each restart"),
+    ...rowFor("data", withoutVolume, "no volume, so whatever it stores is lost at each restart"),
+    ...rowFor("data", withVolume, "what it stores outside its volumes is lost at each restart"),
+    ...ownerRows(deployment, shipped, inspected),
     ...rowFor("updates", stopping, "each task stops before its replacement starts"),
     ...rowFor("warning", temporary, "what is written there is lost at each restart. To keep it, mount a named volume"),
   ])
+}
+
+/** A new volume gets the owner that its folder has in the image, and not that of the local folder. */
+function ownerRows(
+  { paths, loaded }: Deployment,
+  shipped: Shipments,
+  inspected: ReadonlyMap<string, InspectedImage>,
+): ReadonlyArray<Row> {
+  const added = paths.filter(({ name, by }) => by !== "memory" && !shipped.files.has(name))
+  return added
+    .flatMap(({ binds }) => binds)
+    .flatMap(({ service, mount }) => {
+      const user = loaded.project.services.get(service)?.user || inspected.get(service)?.Config?.User || "root"
+      if (mount.read_only || /^(root|0)(:|$)/.test(user)) return []
+      return rowFor(
+        "warning",
+        [service],
+        `user ${user} can write to ${mount.target} only if it owns that folder in the image`,
+      )
+    })
 }

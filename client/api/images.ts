@@ -17,6 +17,7 @@ export interface InspectedImage {
   readonly Config?: {
     readonly Healthcheck?: Healthcheck | null
     readonly StopSignal?: string | null
+    readonly User?: string | null
     readonly ExposedPorts?: Readonly<Record<string, unknown>> | null
     readonly Volumes?: Readonly<Record<string, unknown>> | null
     readonly Labels?: Readonly<Record<string, string>> | null

@@ -26,11 +26,25 @@ export interface Contents {
   readonly restricted: ReadonlyArray<string>
 }
 
+/** An empty folder is left to the engine, unless it needs an owner. */
+export const needsUpload = (loaded: DeployableProject, path: ProjectPath): boolean =>
+  path.treatment !== "empty" || path.kind === "file" || writerOf(loaded, path) !== undefined
+
+/** The numeric `user` of a service that writes to a path. A new volume would belong to root, or to the image's user. */
+function writerOf({ project }: DeployableProject, { binds }: ProjectPath): Pick<Entry, "uid" | "gid"> | undefined {
+  for (const { service, mount } of binds) {
+    const [, uid, gid = 0] = /^([1-9]\d*)(?:$|:(\d+$)?)/.exec(project.services.get(service)?.user ?? "") ?? []
+    if (uid && !mount.read_only) return { uid: Number(uid), gid: Number(gid) }
+  }
+  return undefined
+}
+
 /** Throws PathError. */
 export function contentsOf(loaded: DeployableProject, path: ProjectPath, all: ReadonlyArray<ProjectPath>): Contents {
+  if (path.treatment === "empty")
+    return path.kind === "file" ? emptyFile(path) : packed(path, new Map([["", folder(writerOf(loaded, path))]]), [])
   if (path.kind === "missing")
     throw new PathError("does not exist", `create it, or pass ${pathFlag(path.name, "empty")}`)
-  if (path.treatment === "empty") return emptyFile(path)
   const isShipped = path.treatment === "ship"
   const tracked = new Set(isShipped ? trackedIn(path.source) : [])
   const ignored = new Set(tracked.size > 0 || (isShipped && path.name === ".") ? ignoredIn(path.source) : [])

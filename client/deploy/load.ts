@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
 import { placeOf } from "../../compose/convert/context.ts"
+import { nodeAt } from "../../compose/document.ts"
 import type { ComposeError, SourceLocation } from "../../compose/errors.ts"
 import { type LoadedProject, loadProject, type ProjectInput } from "../../compose/spec/load.ts"
 import type { Mount } from "../../compose/spec/types.ts"
@@ -35,13 +36,14 @@ export const refusalAt = (loaded: LoadedProject, path: KeyPath, message: string,
 /** Loads a project as docker compose does, and finds out which of its bind mounts are its own files. */
 export const loadDeployable = (input: ProjectInput): Result.Result<DeployableProject, ReadonlyArray<ComposeError>> =>
   Result.map(loadProject(input), (loaded) => {
-    const unresolved = Result.getOrUndefined(loadProject({ ...input, resolvePaths: false, resolveEnvironment: false }))
     const binds = [...loaded.project.services].flatMap(([service, { volumes = [] }]) =>
       volumes.flatMap((mount, index) => {
         const { type, source } = mount
         if (type !== "bind" || source === undefined) return []
-        const written = unresolved?.project.services.get(service)?.volumes?.[index]?.source ?? source
-        const line = locate(loaded, ["services", service, "volumes", index, "source"]).source
+        const path = ["services", service, "volumes", index, "source"]
+        const node = nodeAt(loaded.root, path)
+        const written = String((node?.kind === "scalar" && node.written) || source)
+        const line = locate(loaded, path).source
         return { service, index, mount, source, isOfProject: isRelative(written, line) }
       }),
     )
@@ -51,7 +53,7 @@ export const loadDeployable = (input: ProjectInput): Result.Result<DeployablePro
 function isRelative(written: string, line: string): boolean {
   if (written.startsWith("~")) return false
   if (!isAbsolute(written)) return true
-  // Paths with $PWD, and those of included and extended files, are absolute by now. Only their line shows what they were.
+  // Variables have been replaced by now. Only the line shows that a path began with $PWD.
   const code = line.replace(/\s#.*/, "")
-  return !code.includes(written) && /\$\{?PWD\b|[\s"'[]\.\.?([/:\s"',}]|$)/.test(code)
+  return !code.includes(written) && /\$\{?PWD\b/.test(code)
 }

@@ -45,7 +45,10 @@ export const mount: Resolve = (node, base, notes) => {
     notes.errors.push({ message: 'invalid mount config for type "bind": field Source must not be empty', node })
     return node
   }
-  return changeField(node, "source", (source) => unixPath(source, base, notes))
+  return changeField(node, "source", (source) =>
+    // The paths of included and extended files are resolved more than once.
+    source.kind === "scalar" ? { ...unixPath(source, base, notes), written: source.written ?? source.value } : source,
+  )
 }
 
 export const boundDevice: Resolve = (node, base, notes) => {

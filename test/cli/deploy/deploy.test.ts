@@ -173,7 +173,7 @@ it("does not return to a detached release whose new service crashes", async () =
   shop.save({ app: version(1) })
   expect(await shop.deploys()).toContain("app: no volume, so whatever it stores is lost")
   shop.save({ app: version(2), added: crashing })
-  await shop.deploys(0, "--detach")
+  expect(await shop.deploys(0, "--detach")).toContain("To undo the whole release: drydock stack rollback shop")
   shop.cluster.run("1m")
   shop.save({ app: crashing })
   await shop.deploys(4)

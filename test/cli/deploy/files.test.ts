@@ -118,7 +118,8 @@ it("ships paths with $PWD and those of included files, and leaves absolute paths
     { app: { ...sleeper, volumes: ["$PWD/a:/a:ro", `${shop.folder}/b:/b:ro`] } },
     { include: ["sub/more.yaml"] },
   )
-  shop.write("sub/more.yaml", "services:\n  more:\n    image: nginx\n    volumes:\n      - ./c:/c:ro\n")
+  shop.write("sub/more.yaml", "services:\n  more:\n    image: nginx\n    volumes:\n      - $FILE:/c:ro\n")
+  shop.write("sub/.env", "FILE=./c")
   for (const name of ["a", "b", "sub/c"]) shop.write(name, "text")
   const text = await shop.deploys(0, "--dry-run")
   expect(text.match(/(?<=^ {2}files +)[^ :]+/gm)).toEqual(["./a", "./sub/c"])
@@ -159,4 +160,23 @@ it("gives a file that starts empty the mode of the local one", async () => {
   chmodSync(join(shop.folder, "rows"), 0o666)
   await shop.deploys(0, "--path", "rows=empty")
   expect(shop.shell("app", "stat -c '%a %s' /rows")).toBe("666 0")
+})
+
+it("gives a new data folder to a service's numeric user, and warns about any other user", async () => {
+  const shop = new Checkout()
+  shop.save({
+    app: { ...sleeper, user: "1000:100", volumes: ["./data:/data"] },
+    other: { ...sleeper, user: "nobody", volumes: ["./more:/more"] },
+  })
+  expect((await shop.deploys()).match(/user .* can write to \S+/g)).toEqual(["user nobody can write to /more"])
+  expect(shop.shell("app", "touch /data/row && stat -c %u:%g /data")).toBe("1000:100")
+  shop.write("data/local", "")
+  await shop.deploys()
+  expect([shop.started("app").length, shop.shell("app", "ls /data")]).toEqual([1, "row"])
+})
+
+it("warns that data is lost if a service's only writable mount becomes a read-only copy", async () => {
+  const shop = mounting(["./init:/init"], { "init/a.sql": "" })
+  shop.track("init")
+  expect(await shop.deploys(0, "--dry-run")).toContain("app, other: no volume, so whatever it stores is lost")
 })
