@@ -4,6 +4,7 @@ import type { Work } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { HistoryEvent, HistoryRecord } from "../../../core/model/history.ts"
 import { type Node, nodeName } from "../../../core/model/node.ts"
+import { isTerminal } from "../../../core/model/task.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { isDesiredRunning } from "../../../scheduler/tasks.ts"
@@ -122,7 +123,9 @@ function whyNode(reader: Reader, node: Node): Statements {
   const name = nodeName(node)
   const { State, Message } = node.Status
   const { Availability, Role } = node.Spec
-  const count = reader.find("tasks", "node", node.ID).filter(isDesiredRunning).length
+  const count = reader
+    .find("tasks", "node", node.ID)
+    .filter((task) => isDesiredRunning(task) && !isTerminal(task.Status.State)).length
   const availability = { active: "active", pause: "paused", drain: "drained" }[Availability]
   const why = State === "unknown" && Message ? `: ${Message}` : ""
   const What = `${name} is a ${Role} that is ${State} and ${availability}, with ${count} ${count === 1 ? "task" : "tasks"}${why}`

@@ -179,3 +179,13 @@ it("does not return to a detached release whose new service crashes", async () =
   await shop.deploys(4)
   expect(shop.shell("app", "echo $V")).toBe("1")
 })
+
+it("does not count a completed migration among the tasks of a drained node", async () => {
+  const shop = new Checkout()
+  const depends_on = { migrate: { condition: "service_completed_successfully" } }
+  const deploy = { placement: { constraints: ["node.hostname==worker1"] } }
+  shop.save({ migrate: { ...sleeper, command: "true", deploy }, app: { ...sleeper, depends_on } })
+  await shop.deploys()
+  await shop.run("node", "drain", "worker1")
+  expect((await shop.run("why", "worker1")).text).toContain("drained, with 0 tasks")
+})
