@@ -29,7 +29,7 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("exampl
     folder = await prepareGuestbook(laptop)
     // The real command that ssh would run on the host.
     mkdirSync(join(fleet.cluster.folder, "bin"))
-    const script = '#!/bin/sh\nwhile [ "$1" != docker ]; do shift || exit 1; done\nexec sh -c "$*"\n'
+    const script = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift || exit 1; done\nshift 2\nexec sh -c "$*"\n'
     writeFileSync(join(fleet.cluster.folder, "bin/ssh"), script, { mode: 0o755 })
     await drydock(["node", "rm", "--force", "worker1"])
   })
