@@ -19,9 +19,16 @@ export function tiersOf(path: string): ReadonlyArray<Tier> {
   return startsProcesses.test(text) ? ["processes"] : ["in-process"]
 }
 
+/** The tier "slow": files that need over five seconds of CPU time. One such file of each main feature stays in `npm test`. */
+const slowFiles = new Set(readFileSync("test/slow.txt", "utf8").split(/\s+/))
+
+/** The tiers that run a file. A contract suite's half for real engines stays in "engines". */
+const runsIn = (path: string): ReadonlyArray<string> =>
+  tiersOf(path).map((tier) => (slowFiles.has(path) && tier !== "engines" ? "slow" : tier))
+
 /** The test files of these tiers. */
 export const filesOf = (tiers: ReadonlyArray<string>): Array<string> =>
   readdirSync("test", { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".test.ts"))
     .map((name) => join("test", name))
-    .filter((path) => tiersOf(path).some((tier) => tiers.includes(tier)))
+    .filter((path) => runsIn(path).some((tier) => tiers.includes(tier)))

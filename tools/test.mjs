@@ -6,6 +6,7 @@ import { ensure, runNode } from "./run-built.mjs"
 const argumentsOf = {
   "in-process": "",
   processes: "",
+  slow: "",
   engines: "",
   conformance: "",
   browser: "",
@@ -16,7 +17,9 @@ const argumentsOf = {
 
 const args = process.argv.slice(2)
 const at = args.indexOf("--tier")
-const tiers = at < 0 ? ["in-process", "processes"] : (args.splice(at, 2)[1] ?? "").split(",")
+// A file that is asked for by name runs even if it is slow.
+const usual = ["in-process", "processes", ...(args.some((arg) => !arg.startsWith("-")) ? ["slow"] : [])]
+const tiers = at < 0 ? usual : (args.splice(at, 2)[1] ?? "").split(",")
 const unknown = tiers.find((tier) => !Object.hasOwn(argumentsOf, tier))
 if (unknown !== undefined) {
   console.error(`unknown tier "${unknown}"; there are ${Object.keys(argumentsOf).join(", ")}`)

@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, in-process, processes, engines, browser, planted, install, conformance, smoke]
+        job: [lint, in-process, processes, slow, engines, browser, planted, install, conformance, smoke]
     # .ci/run installs Debian's packages, and its tests start engines in network namespaces.
     container:
       image: node:20.20.2-bookworm

@@ -44,4 +44,4 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_PROPERTY_SEED="$FIRST_SEED" .ci/run in-process,processes
+      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_PROPERTY_SEED="$FIRST_SEED" .ci/run in-process,processes,slow
