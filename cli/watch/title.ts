@@ -130,7 +130,7 @@ function timeParts({ now, simulation, via }: ClusterView, glyphs: Glyphs, past?:
   const pace = span(recorded ? "recorded" : speedText(speed, glyphs), speed === 0 ? { fg: "warn", bold: true } : {})
   return [
     { rank: 5, line: [span("seed ", faint), span(seed)] },
-    { rank: speed === 1 ? 6 : 0, line: [pace] },
+    { rank: speed === 1 && !recorded ? 6 : 0, line: [pace] },
     { rank: 7, line: [span(`+${elapsed(now - started)}`, faint)] },
     time,
   ]

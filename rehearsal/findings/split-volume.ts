@@ -1,3 +1,4 @@
+import { labelledPolicy } from "../../core/model/volume-labels.ts"
 import { bindingOf } from "../stack/profile.ts"
 import { stayWithData } from "./binding.ts"
 import { hasHome } from "./conditions.ts"
@@ -23,7 +24,11 @@ export const splitVolume: Rule<{ readonly volume: string; readonly writer: strin
       const writer = writers.find((one) => bindingOf(one).length > 0) ?? writers[0]
       if (writer === undefined || writer === service || writer.mode === "global") continue
       const [own, theirs] = [bindingOf(service), bindingOf(writer)]
-      if (hasHome(subject, service) && hasHome(subject, writer)) continue
+      // A protected volume draws all that mount it to its home, unless they opt out.
+      const optsOut = service.container.Mounts?.some(
+        ({ Target = "" }) => labelledPolicy(service.spec.Labels, Target) === "per-node",
+      )
+      if (hasHome(subject, writer) && (hasHome(subject, service) || !optsOut)) continue
       // Two labels may be on one node.
       if (own.length > 0 && theirs.length > 0) continue
       // Where both write and neither is bound, loses-volume or spread-data tells of it.

@@ -117,3 +117,19 @@ describe("advice fits the file", () => {
     expect((await report(app(keys))).includes("stays down")).toBe(staysUp)
   })
 })
+
+it.each([
+  ["drydock", "{}", false],
+  ["drydock", "{ drydock.volume: per-node }", true],
+  ["swarm", "{}", true],
+] as const)(
+  "on %s, a reader of a protected volume with the labels %s may miss its data: %s",
+  async (as, labels, isSplit) => {
+    const text = `
+    services:
+      writer: { image: a/b:1, volumes: ["data:/data"], deploy: { labels: { drydock.volume: follow } } }
+      reader: { image: a/c:1, volumes: ["data:/data:ro"], deploy: { labels: ${labels} } }
+    volumes: { data: {} }`
+    expect((await report(text, { ...swarm, as })).includes("split-volume")).toBe(isSplit)
+  },
+)
