@@ -9,7 +9,7 @@ export const hang_ms = 100_000
 export interface EventuallyOptions {
   readonly every_ms?: number
   /** Longer than usual, for what is much work. */
-  readonly patience_ms?: number
+  readonly timeout_ms?: number
   /** What the error shows besides the reason: a log, a screen. */
   readonly context?: () => string
 }
@@ -21,9 +21,9 @@ export interface EventuallyOptions {
 export async function eventually<A>(
   what: string,
   attempt: () => A | Promise<A>,
-  { every_ms = 20, patience_ms = hang_ms, context = () => "" }: EventuallyOptions = {},
+  { every_ms = 20, timeout_ms = hang_ms, context = () => "" }: EventuallyOptions = {},
 ): Promise<Exclude<A, false>> {
-  const end = performance.now() + patience_ms
+  const end = performance.now() + timeout_ms
   for (;;) {
     let reason = ""
     try {

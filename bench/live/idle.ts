@@ -40,7 +40,7 @@ async function deploy({ cluster }: Fleet): Promise<void> {
   })
   const allRun = async () =>
     tasksOf(await manager.get("/tasks")).filter(({ Status }) => Status.State === "running").length === Replicas
-  await eventually("all tasks run", allRun, { every_ms: 1_000, patience_ms: 3 * hang_ms })
+  await eventually("all tasks run", allRun, { every_ms: 1_000, timeout_ms: 3 * hang_ms })
 }
 
 type ByProgram = ReadonlyMap<string, number>

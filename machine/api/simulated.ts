@@ -84,7 +84,12 @@ export function simulatedLocalEngine(
         until(() => engine().container(id) === undefined),
         () => exitCode(id),
       ),
-    execEnded: (id) => until(() => engine().execResult(id)?.exitCode !== undefined),
+    execEnded: (id) =>
+      Effect.suspend(() => {
+        // A crash replaces the engine, and the new one does not know the exec.
+        const first = engine()
+        return until(() => engine() !== first || first.execResult(id)?.exitCode !== undefined)
+      }),
     logs: (id, options) => follow(owner, defer, id, options, () => running(id) !== undefined),
   }
   return local

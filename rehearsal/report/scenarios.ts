@@ -118,9 +118,12 @@ function folded(statements: ReadonlyArray<Statement>): ReadonlyArray<Item> {
     const advice = statements.filter((one) => one.level === level && isFolded(one))
     if (statement !== advice[0]) return []
     const count = level !== "note" && advice.length > 1 ? ` (${counted(advice.length, "problem")})` : ""
-    const ids = new Set(advice.map(({ findings }) => `[${findings[0].id}]`))
     const isBrief = level === "note" && statements.some(isSerious)
-    const text = `hardening: ${isBrief ? `for later ${[...ids].join(" ")}` : advice.map(partOf).join("; ")}${count}`
+    // A key that has no effect is always named.
+    const whole = advice.filter(({ findings }) => !isBrief || findings[0].id === "ignored-key")
+    const ids = new Set(advice.flatMap((one) => (whole.includes(one) ? [] : `[${one.findings[0].id}]`)))
+    const parts = [...whole.map(partOf), ...(ids.size > 0 ? [`for later ${[...ids].join(" ")}`] : [])]
+    const text = `hardening: ${parts.join("; ")}${count}`
     return [{ verdict: level, subject: wholeStack, text, details: level === "known" ? [inBaseline] : [] }]
   })
 }
@@ -175,7 +178,7 @@ function remedies(
   const lines = decisions.flatMap((group) => decisionOf(group, written))
   const left = problems.flatMap(({ findings: own }) => {
     const names = own.flatMap(({ service, proposal }) => (proposal ? [] : service))
-    return names.length === 0 || (hasWorse && isAdvice(own[0])) ? [] : `${own[0].id} (${listed(names, "and")})`
+    return names.length === 0 ? [] : `${own[0].id} (${listed(names, "and")})`
   })
   return [
     ...(findings.some(isSafe) ? [safe] : []),

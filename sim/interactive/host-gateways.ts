@@ -15,6 +15,7 @@ export class HostGateways {
   readonly #world: World
   readonly #requests: ClusterRequests
   readonly #nodes: SimulatedNodes
+  readonly #gateways = new WeakMap<Host, SimulatedGateway>()
   readonly #events = new Map<Host, EventLog>()
   /** Of all hosts: images and volumes go from one to the other. */
   readonly #hostFolders: HostFolders = { areMounted: false }
@@ -29,8 +30,14 @@ export class HostGateways {
     })
   }
 
-  /** Of one host. */
+  /** Always the same for a host, because it keeps the host's execs. */
   gateway(host: Host): SimulatedGateway {
+    const gateway = this.#gateways.get(host) ?? this.#create(host)
+    this.#gateways.set(host, gateway)
+    return gateway
+  }
+
+  #create(host: Host): SimulatedGateway {
     return {
       request: (request) => this.#requests.request(host, request),
       local: () => localViewOf(this.#world, host),

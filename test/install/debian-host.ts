@@ -77,7 +77,7 @@ export class DebianHost {
     // The signal for poweroff.target. A command inside the host could be killed before it returns.
     output("bash", "-c", `kill -s RTMIN+4 ${this.#pid}`)
     const isOff = () => this.#unshare?.exitCode !== null || this.#unshare.signalCode !== null
-    await eventually("the host has shut down", isOff, { patience_ms: 240_000 })
+    await eventually("the host has shut down", isOff, { timeout_ms: 240_000 })
     await this.cutPower()
   }
 

@@ -78,3 +78,13 @@ it("takes the answer to a question at the end of its line", () =>
     await enter("docker volume create unused")
     expect((await enter("docker volume prune -a", "y\n")).text).toContain("unused")
   }))
+
+it("passes input to an exec in a container, which fails when its host crashes", () =>
+  withShell(async (enter) => {
+    const docker = "docker -H worker1"
+    await enter(`${docker} run -d --name box busybox sleep 1d`)
+    expect(await enter(`${docker} exec -it box sh`, "exit 5\n")).toMatchObject({ code: 5 })
+    const crash = "{ read started; drydock machine crash worker1; cat; }"
+    const { text } = await enter(`echo 'echo started; sleep 1d' | ${docker} exec -i box sh | ${crash}`)
+    expect(text).toContain("worker1 is down")
+  }))

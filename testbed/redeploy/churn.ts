@@ -12,7 +12,7 @@ const replicas = { min: 3, max: 5 }
 /** Running tasks that a service needs off the node that is drained, to be changed meanwhile: a change may stop one. */
 const spare_min = 2
 const poll_ms = 250
-const patient = { every_ms: poll_ms, patience_ms: 4 * hang_ms }
+const patient = { every_ms: poll_ms, timeout_ms: 4 * hang_ms }
 
 /**
  * Users who deploy: rolling updates, scalings and drains, one after the other for each service and for the nodes. A drain stops
