@@ -110,7 +110,7 @@ async function prepare(
   const nodes = await api.listNodes(cli.engine)
   const present = await presentServices(cli, namespace)
   const deployed = present.map(({ spec }) => spec)
-  const volumes = (await volumesIfKnown(cli))?.Volumes ?? []
+  const { Volumes: volumes = [], Unrecorded: unrecorded } = (await volumesIfKnown(cli, namespace)) ?? {}
 
   // A volume that has worked keeps its device, which may hold data on its node.
   const inUse = present.filter(mayHaveRun).flatMap(({ spec }) => mountsOf(spec).flatMap(({ Source }) => Source ?? []))
@@ -141,7 +141,8 @@ async function prepare(
   })
 
   // A path that is refused is missing from the specs.
-  if (specs && refusals.length === 0) refusals.push(...detachedVolumes(specs.services, { ...facts, volumes, flagged }))
+  if (specs && refusals.length === 0)
+    refusals.push(...detachedVolumes(specs.services, { ...facts, volumes, unrecorded, flagged }))
   const messages = [renderErrors([...refusals, ...more], "deploy")].filter((text) => text !== "")
   if (specs)
     messages.push(

@@ -65,7 +65,7 @@ export const rollBackStack = (engine: Engine, stack: string, options: RequestOpt
 export const restoreSwarm = (engine: Engine, options: RequestOptions): Promise<Restored> =>
   postObject(engine, "/drydock/restore", options)
 
-/** The homes of the cluster's volumes. Query: `name`, for only one. */
+/** The homes of the cluster's volumes. Query: `name`, for only one; `stack`, to add its unrecorded ones. */
 export const listClusterVolumes = (engine: Engine, options?: RequestOptions): Promise<ClusterVolumes> =>
   getObject(engine, "/drydock/volumes", options)
 

@@ -4,7 +4,7 @@ import { cleanPath } from "../../core/go/path.ts"
 import { isAnonymous } from "../../core/model/project-files.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope } from "../../core/model/stack.ts"
-import type { ShownVolume } from "../../scheduler/volumes/view.ts"
+import type { ClusterVolumes, ShownVolume } from "../../scheduler/volumes/view.ts"
 import { mountsOf } from "./defaults.ts"
 import { isAnchor } from "./host-folders.ts"
 import { type DeployableProject, refusalAt } from "./load.ts"
@@ -16,12 +16,13 @@ interface Facts {
   readonly loaded: DeployableProject
   readonly deployed: ReadonlyArray<ServiceSpec>
   readonly volumes: ReadonlyArray<ShownVolume>
+  readonly unrecorded: ClusterVolumes["Unrecorded"]
   readonly flagged: Answers
 }
 
 /** Questions about the named and anonymous volumes that would lose their last writer. Paths have their own. */
 export function detachedVolumes(wanted: ReadonlyArray<ServiceSpec>, facts: Facts): ReadonlyArray<PathRefusal> {
-  const { loaded, deployed, volumes, flagged } = facts
+  const { loaded, deployed, volumes, unrecorded = [], flagged } = facts
   const staying = deployed.filter(({ Name }) => !wanted.some((spec) => spec.Name === Name))
   const exempt = [
     ...[...wanted, ...staying].flatMap(mountsOf).flatMap(({ Source, ReadOnly }) => (ReadOnly ? [] : Source)),
@@ -29,7 +30,8 @@ export function detachedVolumes(wanted: ReadonlyArray<ServiceSpec>, facts: Facts
     // The flag reads a volume's name as a path.
     ...[...flagged].flatMap(([name, answer]) => (answer === "detach" ? name.replace(/^\.\//, "") : [])),
   ]
-  const atRisk = volumes.filter(({ Name, Home, Policy }) => Home && Policy !== "per-node" && !exempt.includes(Name))
+  const guarded = volumes.filter(({ Home, Policy }) => Home && Policy !== "per-node")
+  const atRisk = [...guarded, ...unrecorded].filter(({ Name }) => !exempt.includes(Name))
 
   return wanted.flatMap((spec) => {
     const service = descope(loaded.project.name, spec.Name)
@@ -41,7 +43,9 @@ export function detachedVolumes(wanted: ReadonlyArray<ServiceSpec>, facts: Facts
     return atRisk.flatMap((volume) => {
       const target = before && lostTarget(volume, before, spec)
       if (target === undefined || answered.includes(target)) return []
-      const advice = `To keep it, mount a volume with 'name: ${volume.Name}' there`
+      const advice = unrecorded.includes(volume)
+        ? "To keep it, first deploy once without the new mount"
+        : `To keep it, mount a volume with 'name: ${volume.Name}' there`
       const loss = `${service} would lose its data in ${target}. ${advice}`
       const { message, hint, question } = undecided(volume.Name, loss, ["detach"])
       return { ...refusalAt(loaded, ["services", service, "volumes"], message, hint), question }
@@ -50,7 +54,11 @@ export function detachedVolumes(wanted: ReadonlyArray<ServiceSpec>, facts: Facts
 }
 
 /** Where the service has written to the volume, if its new spec does not mount it. */
-function lostTarget({ Name, Origin }: ShownVolume, before: ServiceSpec, after: ServiceSpec): string | undefined {
+function lostTarget(
+  { Name, Origin }: Pick<ShownVolume, "Name" | "Origin">,
+  before: ServiceSpec,
+  after: ServiceSpec,
+): string | undefined {
   if (mountsOf(after).some(({ Source }) => Source === Name)) return undefined
   const named = mountsOf(before).find((mount) => mount.Source === Name && !mount.ReadOnly && !isAnchor(mount))
   if (named) return cleanPath(named.Target ?? "")

@@ -14,7 +14,11 @@ export function clusterVolumeRoutes(gateway: Gateway): ReadonlyArray<Route> {
   return [
     route("GET", "/drydock/volumes", (call) => {
       const only = call.query("name")
-      return Effect.map(ask(gateway, { op: "volume.homes", ...(only && { name: only }) }), (found) => json(found))
+      const stack = call.query("stack")
+      return Effect.map(
+        ask(gateway, { op: "volume.homes", ...(only && { name: only }), ...(stack && { stack }) }),
+        (found) => json(found),
+      )
     }),
     route("POST", "/drydock/volume-default", (call) => {
       const policy = call.query("policy")
@@ -30,6 +34,7 @@ export function clusterVolumeRoutes(gateway: Gateway): ReadonlyArray<Route> {
       const node = call.query("node")
       return change({ op: "volume.move", name: name(call), ...(node && { node }), verify: call.flag("verify") })
     }),
+    route("POST", "/drydock/volumes/:name/forget", (call) => change({ op: "volume.forget", name: name(call) })),
     route("POST", "/drydock/volumes/:name/cancel", (call) => change({ op: "volume.cancel", name: name(call) })),
   ]
 }

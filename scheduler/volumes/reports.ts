@@ -32,7 +32,7 @@ export function applyVolumeReport(tx: Transaction, nodeId: string, report: Volum
 }
 
 /** Somebody has removed the volume there. */
-function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string, wasUnused: boolean): void {
+export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string, wasUnused: boolean): void {
   const { ID, Home, Copies, Move, Fixed, Missing, Unconfirmed, NewBy } = record
   if (nodeId !== Home) {
     const Users = forgetNode(record.Users, nodeId)

@@ -61,6 +61,8 @@ export interface ShownMove {
 export interface ClusterVolumes {
   readonly Default: VolumePolicy
   readonly Volumes: ReadonlyArray<ShownVolume>
+  /** The anonymous volumes of one stack that will be deleted with their tasks. Only if a stack was asked for. */
+  readonly Unrecorded?: ReadonlyArray<Pick<ShownVolume, "Name" | "Origin">>
 }
 
 export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
@@ -176,4 +178,15 @@ function describeRest(reader: Reader, record: VolumeRecord): string {
   return LastMove?.SetAside
     ? `the volume that was on its home before is now ${LastMove.SetAside}`
     : originStatus(record.Origin)
+}
+
+export function unrecordedVolumes(reader: Reader, stack: string): NonNullable<ClusterVolumes["Unrecorded"]> {
+  return reader.find("services", "stack", stack).flatMap(({ ID, Spec }) =>
+    reader.find("tasks", "service", ID).flatMap(({ Slot, Status, DesiredState }) =>
+      (Status.Volumes ?? []).flatMap(({ Name, Target }) => {
+        if (!Slot || !Target || DesiredState !== "running" || reader.get("volumes", Name)) return []
+        return { Name, Origin: { Kind: "anonymous", Service: Spec.Name, Slot, Target } as const }
+      }),
+    ),
+  )
 }

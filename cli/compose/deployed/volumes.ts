@@ -87,6 +87,13 @@ export async function removeVolumes(cli: Cli, names: ReadonlyArray<string>): Pro
   if (failures.length > 0)
     throw new CliError([...failures, "Some volumes may be left. Run this command again to remove them"].join("\n"))
 
+  const nodes = await api.listNodes(cli.engine)
+  for (const { Name, HomeID } of (await api.listClusterVolumes(cli.engine)).Volumes) {
+    if (!names.includes(Name) || HomeID === undefined || nodes.some(({ ID }) => ID === HomeID)) continue
+    cli.out(`Forgetting volume ${Name}, whose node was removed\n`)
+    await cli.engine.post(at("drydock/volumes", Name, "/forget"))
+  }
+
   // The next deploy must not wait for data that the managers still believe in.
   for (const deadline = cli.now() + settle_ms; cli.now() < deadline; await cli.sleep(poll_ms))
     if (!(await api.listClusterVolumes(cli.engine)).Volumes.some(({ Name }) => names.includes(Name))) return

@@ -55,6 +55,7 @@ export interface ControlAnswers {
   "volume.default": null
   "volume.use": null
   "volume.move": null
+  "volume.forget": null
   "volume.cancel": null
   "swarm.inspect": ApiSwarm
   "swarm.unlockkey": { readonly UnlockKey: string }

@@ -26,7 +26,7 @@ import {
 import { inspectSwarm, swarmInfo } from "./swarm.ts"
 import { unlockKey, updateSwarm } from "./swarm-update.ts"
 import { inspectTask, listTasks } from "./tasks.ts"
-import { cancelVolumeMove, listVolumes, moveVolume, setDefaultPolicy, useVolume } from "./volumes.ts"
+import { cancelVolumeMove, forgetVolume, listVolumes, moveVolume, setDefaultPolicy, useVolume } from "./volumes.ts"
 
 type Op = ControlRequest["op"]
 type Requests = { [O in Op]: Extract<ControlRequest, { readonly op: O }> }
@@ -76,10 +76,11 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "config.create": (context, request) => createData(context, "configs", request.spec),
   "config.update": (context, request) => updateData(context, "configs", request.name, request.version, request.spec),
   "config.remove": (context, request) => removeData(context, "configs", request.name),
-  "volume.homes": (context, request) => listVolumes(context, request.name),
+  "volume.homes": (context, request) => listVolumes(context, request),
   "volume.default": (context, request) => setDefaultPolicy(context, request.policy),
   "volume.use": (context, request) => useVolume(context, request),
   "volume.move": (context, request) => moveVolume(context, request),
+  "volume.forget": (context, request) => forgetVolume(context, request.name),
   "volume.cancel": (context, request) => cancelVolumeMove(context, request.name),
   explain: (context, request) => explain(context, request.name),
   capacity: (context, request) => showCapacity(context, request.service),

@@ -93,10 +93,11 @@ export type ControlRequest =
   | { readonly op: "config.update"; readonly name: string; readonly version: number; readonly spec: ConfigSpec }
   | { readonly op: "config.remove"; readonly name: string }
   /** The homes of volumes. Here `name` is a volume's whole name. */
-  | { readonly op: "volume.homes"; readonly name?: string }
+  | { readonly op: "volume.homes"; readonly stack?: string; readonly name?: string }
   | { readonly op: "volume.default"; readonly policy: VolumePolicy }
   | { readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean }
   | { readonly op: "volume.move"; readonly name: string; readonly node?: string; readonly verify: boolean }
+  | { readonly op: "volume.forget"; readonly name: string }
   | { readonly op: "volume.cancel"; readonly name: string }
   | { readonly op: "swarm.inspect" }
   | { readonly op: "swarm.unlockkey" }

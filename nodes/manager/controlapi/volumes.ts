@@ -22,9 +22,16 @@ import {
 import { claimsOfService, claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
 import { returningWriter } from "../../../scheduler/volumes/preference.ts"
 import { hostOf } from "../../../scheduler/volumes/records.ts"
+import { removeCopy } from "../../../scheduler/volumes/reports.ts"
 import { cancelMove, requestMove, useCopy } from "../../../scheduler/volumes/requests.ts"
 import { secondWriters } from "../../../scheduler/volumes/second-writers.ts"
-import { type ClusterVolumes, isKnownSomewhere, type ShownVolume, showVolume } from "../../../scheduler/volumes/view.ts"
+import {
+  type ClusterVolumes,
+  isKnownSomewhere,
+  type ShownVolume,
+  showVolume,
+  unrecordedVolumes,
+} from "../../../scheduler/volumes/view.ts"
 import { replicaAdvice } from "../../../scheduler/volumes/waiting.ts"
 import { homesError, keepError } from "../cluster-format.ts"
 import type { ControlContext } from "./context.ts"
@@ -34,12 +41,19 @@ import { resolve } from "./resolve.ts"
 type Request<Op> = Extract<ControlRequest, { readonly op: Op }>
 
 /** With `name`, only that volume. */
-export function* listVolumes({ tx }: ControlContext, name: string | undefined): Work<Answer<ClusterVolumes>> {
+export function* listVolumes(
+  { tx }: ControlContext,
+  { name, stack }: Request<"volume.homes">,
+): Work<Answer<ClusterVolumes>> {
   const Volumes: Array<ShownVolume> = []
   // The store may change between two portions of a read.
   const records = name === undefined ? [...tx.all("volumes")] : [tx.get("volumes", name) ?? []].flat()
   yield* each(records, (record) => isKnownSomewhere(record) && Volumes.push(showVolume(tx, record)))
-  return Result.succeed({ Default: defaultPolicy(tx), Volumes })
+  return Result.succeed({
+    Default: defaultPolicy(tx),
+    Volumes,
+    ...(stack && { Unrecorded: unrecordedVolumes(tx, stack) }),
+  })
 }
 
 export function setDefaultPolicy({ tx }: ControlContext, policy: VolumePolicy): Answer<null> {
@@ -67,6 +81,16 @@ export function* moveVolume(context: ControlContext, request: Request<"volume.mo
 
 export const cancelVolumeMove = ({ tx }: ControlContext, name: string): Answer<null> =>
   Result.flatMap(findVolume(tx, name), (record) => cancelMove(tx, record))
+
+/** A removed node can never report that its copy is gone. */
+export const forgetVolume = ({ tx }: ControlContext, name: string): Answer<null> =>
+  Result.flatMap(findVolume(tx, name), (record) => {
+    const { Home } = record
+    if (Home === undefined || tx.get("nodes", Home) || liveUsers(tx, record).length > 0)
+      return refuse(409, `volume ${name} is in use, or its node has not been removed`)
+    removeCopy(tx, record, Home, true)
+    return Result.succeed(null)
+  })
 
 function findVolume(reader: Reader, name: string): Answer<VolumeRecord> {
   const record = reader.get("volumes", name)

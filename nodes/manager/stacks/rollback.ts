@@ -7,6 +7,7 @@ import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
 import { differingServices, releasesOf } from "./records.ts"
+import { withWrittenPaths } from "./written-paths.ts"
 
 /** The release to return to, or why there is none. By default it is the last one that differs and has not failed. */
 export function* rollbackTarget(
@@ -59,7 +60,9 @@ export function wantedBy(reader: Reader, { Stack, Services, Networks }: ReleaseR
     ExternalNetworks: networks.filter((spec) => stackNameOf(spec) !== Stack).map(({ Name }) => Name),
     Secrets: [],
     Configs: [],
-    Services: Services.map(withNetworkNames).map(withLogin),
+    Services: Services.map(withNetworkNames)
+      .map(withLogin)
+      .map((spec) => withWrittenPaths(reader, spec)),
   }
 }
 

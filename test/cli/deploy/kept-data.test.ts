@@ -326,3 +326,42 @@ it("shows all containers every write and the newest files, whatever happens betw
   )
   await fc.assert(property, { numRuns: randomRuns(15), endOnFailure: true })
 }, 900_000)
+
+it("asks before the first deploy after an upgrade covers an anonymous volume, and its advice keeps the rows", async () => {
+  const shop = await Shop.with({ db: { ...store, volumes: ["/data"], deploy: { labels: ["drydock.keep=false"] } } })
+  shop.each("db", "echo row >/data/a")
+  const db = { ...store, volumes: ["data:/data"] }
+  shop.save({ db }, { volumes: { data: {} } })
+  expect(await shop.deploys(1)).toContain("first deploy once without the new mount")
+  shop.save({ db: { ...store, volumes: ["/data"] } })
+  await shop.deploys()
+
+  shop.save({ db }, { volumes: { data: {} } })
+  const [, name] = /'name: (\S+)'/.exec(await shop.deploys(1)) ?? []
+  shop.save({ db }, { volumes: { data: { name } } })
+  await shop.deploys()
+  expect(shop.each("db", "cat /data/a")).toEqual(["row"])
+})
+
+it("starts afresh after down -v, although the node with the data was removed", async () => {
+  const shop = await Shop.with({ db: { ...store, deploy: onWorker } })
+  const [host = ""] = shop.hosts("db")
+  shop.lose(host)
+  await shop.run("node", "rm", "--force", host)
+  expect((await shop.run("compose", "down", "-v", "--yes")).text).toContain("Forgetting volume")
+  await shop.deploys()
+  expect(shop.tasks("db")).toHaveLength(1)
+})
+
+it("still shows written files after a rollback to a release that mounted their path read-only", async () => {
+  const shop = await Shop.with({ web: { ...web, volumes: ["./site:/site:ro"] } })
+  shop.write("site/index.html", "two")
+  shop.save({ web })
+  await shop.deploys()
+  shop.each("web", "echo photo >/site/uploads/a")
+  shop.settle()
+
+  await shop.run("stack", "rollback", "shop")
+  shop.settle()
+  expect(shop.each("web", "cat /site/uploads/a /site/index.html")).toEqual(["photo one"])
+})

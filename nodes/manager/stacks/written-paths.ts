@@ -1,0 +1,26 @@
+import type { Mount } from "../../../core/model/container-spec.ts"
+import { sharedPathLabel, sharedPathOf } from "../../../core/model/kept-volumes.ts"
+import { filesImageOf } from "../../../core/model/project-files.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { dataOfPath } from "../../../scheduler/volumes/kept/mounts.ts"
+
+/** All versions of a path's files have one repository. */
+const repositoryOf = (mount: Mount): string | undefined => filesImageOf(mount)?.split(":")[0]
+
+/** An earlier spec may mount a private copy of a path. That would hide the files that were written to it since. */
+export function withWrittenPaths(reader: Reader, spec: ServiceSpec): ServiceSpec {
+  const [present] = reader.find("services", "name", spec.Name)
+  const shared = present?.Spec.TaskTemplate.ContainerSpec?.Mounts?.filter(sharedPathOf) ?? []
+  const { ContainerSpec } = spec.TaskTemplate
+  if (shared.length === 0 || ContainerSpec?.Mounts === undefined) return spec
+
+  const Mounts = ContainerSpec.Mounts.map((mount): Mount => {
+    const current = shared.find((other) => repositoryOf(other) === repositoryOf(mount))
+    const path = current && sharedPathOf(current)
+    if (mount.Source || sharedPathOf(mount) || !path || !dataOfPath(reader, path)) return mount
+    const Labels = { ...mount.VolumeOptions?.Labels, [sharedPathLabel]: path }
+    return { ...mount, VolumeOptions: { ...mount.VolumeOptions, Labels } }
+  })
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...ContainerSpec, Mounts } } }
+}
