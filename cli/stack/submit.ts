@@ -23,7 +23,7 @@ import { checkPlan, linesOf, stepLines } from "./output.ts"
 
 export interface SubmitOptions
   extends Pick<PlanOptions, "prune" | "rotate">,
-    Pick<ReleaseOptions, "preview" | "after"> {
+    Pick<ReleaseOptions, "preview" | "after" | "commit" | "user"> {
   readonly resolveImage: ResolveImage
   /** Services whose tag is not resolved again, each with the deployed spec whose digest it gets. */
   readonly held?: ReadonlyMap<string, ServiceSpec>

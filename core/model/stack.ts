@@ -20,6 +20,32 @@ export const descope = (namespace: string, name: string): string =>
 /** Announced by nodes that can read the table of releases. */
 export const releasesFeature = "releases"
 
+/** A service that keeps a release from being good. */
+export interface ServiceFailure {
+  readonly Name: string
+  readonly Verdict: "failed" | "paused" | "rolled back" | "timed out" | "superseded"
+  readonly Reason: string
+}
+
+/** The automatic rollback of a failed release. */
+export type Undo =
+  | { readonly State: "pending" }
+  | { readonly State: "committed"; readonly Release: number }
+  | { readonly State: "refused"; readonly Reason: string }
+
+/** What the leader has seen of a release. */
+export interface ReleaseOutcome {
+  /**
+   * "failed later": it was good, and then a service that it changed began to crash in a loop, or was rolled back by
+   * hand. "superseded": it was replaced before it was seen working.
+   */
+  readonly State: "deploying" | "good" | "failed" | "failed later" | "superseded"
+  /** One line, such as "shop_web: task: non-zero exit (1)". */
+  readonly Reason?: string
+  readonly Failures?: ReadonlyArray<ServiceFailure>
+  readonly Undo?: Undo
+}
+
 /** A release without its specs. */
 export interface Release {
   /** From 1, for each stack. */
@@ -29,7 +55,14 @@ export interface Release {
   /** The release to which a rollback returned. */
   readonly Restores?: number
   readonly By?: Actor
-  /** One of its updates was paused or rolled back, or one of its jobs failed. Stored when the next release is made. */
+  /** The failed release that the leader has undone with this one. */
+  readonly Undoes?: number
+  /** The git commit and the user, as the client names them. They are not verified. */
+  readonly Commit?: string
+  readonly User?: string
+  /** Absent if Drydock 0.5.0 has stored it. Such a release counts as good unless it is `Failed`. */
+  readonly Outcome?: ReleaseOutcome
+  /** Its outcome is "failed" or "failed later". Drydock 0.5.0 reads and writes only this. */
   readonly Failed?: boolean
   /** Names of the services that it changed. */
   readonly Created: ReadonlyArray<string>

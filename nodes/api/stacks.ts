@@ -54,13 +54,22 @@ export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   ),
 ]
 
+const originLength_max = 100
+
 function optionsOf(call: Call): Answer<ReleaseOptions> {
   const preview = call.query("preview")
   const after = call.query("after")
   if (preview !== undefined && preview !== "steps" && preview !== "effects")
     return refuse(400, 'preview must be "steps" or "effects"')
   if (after !== undefined && !/^\d{1,9}$/.test(after)) return refuse(400, "after must be a whole number")
-  return Result.succeed({ ...(preview && { preview }), ...(after !== undefined && { after: Number(after) }) })
+
+  const [commit, user] = ["commit", "user"].map((name) => call.query(name)?.slice(0, originLength_max))
+  return Result.succeed({
+    ...(preview && { preview }),
+    ...(after !== undefined && { after: Number(after) }),
+    ...(commit && { commit }),
+    ...(user && { user }),
+  })
 }
 
 const Stack = struct("Stack", {

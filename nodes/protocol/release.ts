@@ -57,6 +57,9 @@ export interface ReleaseOptions {
   readonly after?: number
   /** Changes nothing. "effects" also predicts which tasks would start and stop. */
   readonly preview?: "steps" | "effects"
+  /** For the history: the git commit that is deployed, and who deploys it. */
+  readonly commit?: string
+  readonly user?: string
 }
 
 /**
@@ -105,12 +108,16 @@ export interface Deployed extends StackPlan {
   /** The release that the stack is at. Absent in a preview, after a refusal, and where the cluster keeps none. */
   readonly Release?: number
   readonly Restores?: number
+  /** Only in the preview of a rollback: the specs that it would deploy, without logins. */
+  readonly Restored?: ReadonlyArray<ServiceSpec>
   readonly Services: ReadonlyArray<ReleasedService>
   readonly Effects?: Plan
 }
 
 export interface ShownRelease extends Release {
   readonly At: string
+  /** While it is deploying, or its rollback is pending: the services that it waits for, and why. */
+  readonly WaitsFor?: ReadonlyArray<{ readonly Name: string; readonly Reason: string }>
   /** By the name of the service. */
   readonly Images: Readonly<Record<string, string>>
 }

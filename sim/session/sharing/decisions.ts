@@ -51,7 +51,14 @@ const named = { name: "text" } as const
 const filtered = { filters: "text" } as const
 const changed = { name: "text", version: "plain", spec: "text" } as const
 const attributed = { by: "hidden" } as const
-const releasing = { ...attributed, after: "plain", preview: "plain", localNetworks: "text" } as const
+const releasing = {
+  ...attributed,
+  after: "plain",
+  preview: "plain",
+  commit: "hidden",
+  user: "hidden",
+  localNetworks: "text",
+} as const
 const onContainer = { containerId: "text" } as const
 
 export const requests: Decisions<ControlRequest, "op"> = {
