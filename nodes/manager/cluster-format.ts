@@ -22,10 +22,27 @@ import type { ControlRequest } from "./controlapi/request.ts"
 /** The release that a node ran when it last registered. Unknown for simulated nodes, and under leaders before 0.3.0. */
 export const releaseOf = (node: Node): string | undefined => node.Description.Engine.Labels?.[releaseLabel]
 
-/** Present and future managers. */
+const hasRegistered = ({ Description }: Node): boolean => Description.Hostname !== ""
+
+/** Present and future managers. One whose join ended before it reached Raft or the dispatcher reads no store. */
 const managersOf = (reader: Reader): ReadonlyArray<Node> => [
-  ...new Set([...reader.find("nodes", "group", "member"), ...reader.find("nodes", "role", "manager")]),
+  ...new Set([
+    ...reader.find("nodes", "group", "member"),
+    ...reader.find("nodes", "role", "manager").filter(hasRegistered),
+  ]),
 ]
+
+/** A member of Raft that has never registered may run any release, and there may be no host to upgrade. */
+function remedyFor(older: ReadonlyArray<Node>): string {
+  const known = older.filter(hasRegistered).map(nodeName)
+  const removals = older
+    .filter((node) => !hasRegistered(node))
+    .map(
+      ({ ID }) =>
+        `remove the manager that never finished joining: drydock node demote ${ID} && drydock node rm --force ${ID}`,
+    )
+  return [...(known.length > 0 ? [`upgrade ${known.join(", ")}`] : []), ...removals].join("; ")
+}
 
 /** Those that may not be able to read format 2. */
 const olderManagers = (reader: Reader): ReadonlyArray<Node> =>
@@ -50,9 +67,11 @@ export function homesError(reader: Reader, needed: "managers" | "all nodes"): Ap
   if (needed === "managers" && hasThirdFormat(reader)) return undefined
   // A node that has never registered has not said what it can do.
   const nodes = needed === "managers" ? managersOf(reader) : [...reader.all("nodes")]
-  const older = nodes.filter((node) => !readsThirdFormat(node) && node.Description.Hostname !== "").map(nodeName)
+  const older = nodes.filter((node) => !readsThirdFormat(node) && hasRegistered(node)).map(nodeName)
   if (older.length > 0) return upgradeError("homes of volumes", older)
   if (hasThirdFormat(reader)) return undefined
+  const unknown = managersOf(reader).filter((node) => !hasRegistered(node))
+  if (unknown.length > 0) return apiError(503, `homes of volumes are not available yet; ${remedyFor(unknown)}`)
   return apiError(503, "homes of volumes are not available yet: this manager is still catching up")
 }
 
@@ -92,8 +111,7 @@ function releasesError(reader: Reader, { op }: ControlRequest): ApiError | undef
     return op === "stack.deploy" ? undefined : apiError(501, `Docker's swarm keeps no ${what}`)
   const older = managersOf(reader).filter((node) => !readsFourthFormat(node))
   if (older.length === 0) return apiError(503, `${what} are not available yet: this manager is still catching up`)
-  const names = older.map(nodeName).join(", ")
-  return apiError(501, `${what} need Drydock ${fourthFormat.release} on all managers; upgrade ${names}`)
+  return apiError(501, `${what} need Drydock ${fourthFormat.release} on all managers; ${remedyFor(older)}`)
 }
 
 /** Refuses a request that needs a newer format. The manager that takes it does this: an older leader would not know the request. */
@@ -102,9 +120,9 @@ export function formatError(reader: Reader, request: ControlRequest): ApiError |
   if (needsHomes(reader, request)) return homesError(reader, "managers")
   const feature = features[request.op]
   if (feature === undefined || hasSecondFormat(reader)) return undefined
-  const older = olderManagers(reader).map(nodeName)
+  const older = olderManagers(reader)
   if (older.length === 0) return apiError(503, `${feature} is not available yet: this manager is still catching up`)
-  return apiError(503, `${feature} needs Drydock ${secondFormat.release} on all managers; upgrade ${older.join(", ")}`)
+  return apiError(503, `${feature} needs Drydock ${secondFormat.release} on all managers; ${remedyFor(older)}`)
 }
 
 export function promotionError(reader: Reader, node: Node, spec: NodeSpec): ApiError | undefined {

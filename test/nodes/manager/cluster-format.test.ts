@@ -144,6 +144,32 @@ describe("format 4 of the store", () => {
     })
   })
 
+  it.each([
+    ["begins beside a manager whose join ended before it reached Raft", {}, undefined],
+    [
+      "waits for a member that has never registered, and says how to remove it",
+      { RaftID: 9 },
+      expect.stringMatching(/never finished joining: drydock node demote ghost && drydock node rm --force ghost$/),
+    ],
+  ])("%s", (_, membership, message) => {
+    const store = upgrading(upgraded)
+    const tx = store.begin(0)
+    const worker = store.find("nodes", "name", "worker1")[0] ?? expect.fail("no worker")
+    const Description = { ...worker.Description, Hostname: "", Engine: { ...worker.Description.Engine, Labels: {} } }
+    tx.create("nodes", {
+      ...worker,
+      ID: "ghost",
+      Spec: { ...worker.Spec, Role: "manager" },
+      Description,
+      Features: [],
+      ...membership,
+    })
+    store.apply(tx.changeSet(), store.index + 1)
+
+    scale(store, 2)
+    expect(formatError(store, { op: "stack.history", name: "s" })?.message).toEqual(message)
+  })
+
   it("begins when all managers are upgraded, and a node of 0.4.0 cannot become one then", () => {
     const store = upgrading(upgraded)
     expect([scale(store, 2), keepsReleases(store)]).toEqual([4, true])
