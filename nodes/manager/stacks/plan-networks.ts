@@ -1,4 +1,4 @@
-import { overlap, parseCidr } from "../../../core/ip.ts"
+import { type Cidr, overlap, parseCidr } from "../../../core/ip.ts"
 import { localDrivers, type NetworkCreate } from "../../../core/model/network.ts"
 import { isEncrypted } from "../../../core/model/network-mtu.ts"
 import type { ApiNetwork } from "../../../core/model/responses.ts"
@@ -19,6 +19,8 @@ export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: 
       : "could not be found. You need to create a swarm-scoped network before the stack is deployed"
     remarks.Refusals.push({ Message: `network ${JSON.stringify(name)} is declared as external, but ${problem}` })
   }
+
+  const planned: Array<NetworkCreate> = []
   return wanted.Networks.flatMap((Spec) => {
     const { Name, Driver = "" } = Spec
     const present = state.networks.find((network) => network.Name === Name)
@@ -32,24 +34,41 @@ export function planNetworks(wanted: WantedStack, state: ClusterState, remarks: 
       const reason = `the driver ${Driver} makes a network of one host, which cannot be used with services`
       remarks.Refusals.push({ Message: `network ${Name}: ${reason}. Write "driver: overlay"` })
     } else if (error) remarks.Refusals.push(refusalOf(step, error))
-    else refuseOverlap(Spec, state.networks, remarks)
+    else {
+      const Message = overlapRefusal(Spec, state.networks, planned)
+      if (Message) remarks.Refusals.push({ Message })
+    }
+    planned.push(Spec)
     return [step]
   })
 }
 
+/** Only the IPv4 subnets of overlays have to be distinct. */
+function subnetsOf({ Driver, IPAM }: NetworkCreate | ApiNetwork): ReadonlyArray<Cidr> {
+  if ((Driver || "overlay") !== "overlay") return []
+  return (IPAM?.Config ?? []).flatMap(({ Subnet = "" }) => (Subnet.includes(":") ? [] : (parseCidr(Subnet) ?? [])))
+}
+
 /** Managers accept such a network, but it never gets its addresses, and no task could start on it. */
-function refuseOverlap({ Name, IPAM }: NetworkCreate, networks: ReadonlyArray<ApiNetwork>, remarks: Remarks): void {
-  // Only IPv4 subnets have to be distinct.
-  const subnetsOf = (config: ApiNetwork["IPAM"]["Config"] | undefined) =>
-    (config ?? []).flatMap(({ Subnet = "" }) => (Subnet.includes(":") ? [] : (parseCidr(Subnet) ?? [])))
-  const other = networks.find(
-    (network) =>
-      network.Driver === "overlay" &&
-      subnetsOf(IPAM?.Config).some((subnet) => subnetsOf(network.IPAM?.Config).some((has) => overlap(subnet, has))),
-  )
-  if (other === undefined) return
-  const remedy = `Choose another subnet, or remove ${other.Name} first`
-  remarks.Refusals.push({ Message: `the subnet of network ${Name} overlaps that of ${other.Name}. ${remedy}` })
+function overlapRefusal(
+  network: NetworkCreate,
+  present: ReadonlyArray<ApiNetwork>,
+  planned: ReadonlyArray<NetworkCreate>,
+): string | undefined {
+  const { Name, Driver } = network
+  const own = subnetsOf({ ...network, Driver: "overlay" })
+  const overlaps = (other: NetworkCreate | ApiNetwork): boolean =>
+    subnetsOf(other).some((taken) => own.some((subnet) => overlap(subnet, taken)))
+
+  const existing = present.find(overlaps)?.Name
+  if (existing)
+    return `the subnet of network ${Name} overlaps that of ${existing}. Choose another subnet, or remove ${existing} first`
+  if ((Driver || "overlay") !== "overlay") return undefined
+
+  const sibling = planned.find(overlaps)?.Name
+  if (sibling) return `the subnet of network ${Name} overlaps that of ${sibling}. Choose another subnet for one of them`
+  const overlapsItself = own.some((subnet, at) => own.slice(0, at).some((earlier) => overlap(subnet, earlier)))
+  return overlapsItself ? `the subnets of network ${Name} overlap each other. Remove or change one of them` : undefined
 }
 
 const advice = "A network cannot be changed: rename it in the file, and the services move to a new one"

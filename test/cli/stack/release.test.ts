@@ -109,6 +109,18 @@ describe.each(["drydock", "swarm"] as const)("a deploy to %s", (orchestrator) =>
     })
   })
 
+  it.each([
+    ["[subnet: 10.9.0.0/16]", "[subnet: 10.9.5.0/24]", "network shop_b overlaps that of shop_a"],
+    ["[subnet: 10.9.0.0/16, subnet: 10.9.5.0/24]", "[]", "network shop_a overlap each other"],
+  ])("refuses a file whose networks have %s and %s", async (a, b, refusal) => {
+    const project = new ProjectCluster({ orchestrator })
+    const before = project.objects()
+    const networks = `networks: { a: { ipam: { config: ${a} } }, b: { ipam: { config: ${b} } } }`
+    const result = await project.deploy(`${web("1.26", "networks: [a, b]")}\n${networks}`)
+    expect(result).toEqual({ code: 1, text: expect.stringContaining(refusal) })
+    expect(project.objects()).toEqual(before)
+  })
+
   it("stops no further replica when a broken release is tried again", async () => {
     const project = new ProjectCluster({ orchestrator })
     await project.deploy(web("1.25", "scale: 3"))
