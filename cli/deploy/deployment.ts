@@ -16,7 +16,7 @@ import type { PathRefusal } from "../../client/deploy/path-error.ts"
 import type { Answers, ProjectPath } from "../../client/deploy/paths.ts"
 import { mayHaveRun, type PresentService, presentService } from "../../client/deploy/present.ts"
 import { separatedGroups } from "../../client/deploy/proxies.ts"
-import { separatedHomes, separatedWriters } from "../../client/deploy/separated-data.ts"
+import { separatedHomes, separatedWriters, surplusWriters } from "../../client/deploy/separated-data.ts"
 import { type Umasks, umaskLabels, umasksOf } from "../../client/deploy/umask.ts"
 import { CliError } from "../../client/errors.ts"
 import { readFile } from "../../client/files/read.ts"
@@ -149,6 +149,7 @@ async function prepare(
       ...separatedGroups(specs.services, nodes),
       ...separatedHomes(specs.services, nodes, volumes),
       ...separatedWriters(specs.services, nodes, volumes),
+      ...surplusWriters(specs.services, volumes),
       ...selectionRefusals(loaded, specs, planned.paths, deployed),
       ...(await clusterRefusals(deadline, specs, request.prune)),
     )

@@ -1,9 +1,10 @@
 // Refusals for services that need one node, and that their data or their constraints keep apart.
 
+import { modeOf, replicasOf } from "../../core/model/defaults.ts"
 import { sharedPathOf } from "../../core/model/kept-volumes.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { groupsAmong } from "../../core/model/together.ts"
-import { volumeLabel } from "../../core/model/volume-labels.ts"
+import { labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
 import { constraintsOf, nodeMatches } from "../../scheduler/placement/constraint.ts"
 import { keptPolicy } from "../../scheduler/volumes/kept/mounts.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
@@ -29,6 +30,20 @@ export const separatedWriters = (specs: Specs, nodes: ReadonlyArray<Node>, volum
     const advice = `For a copy on each node, set ${volumeLabel}.PATH=per-node in deploy.labels`
     return `${namesOf(users)} share the written files in volume ${Name}, but no node meets all their constraints. ${advice}`
   })
+
+/** The managers would run one replica, and keep the others waiting until the deploy times out. */
+export const surplusWriters = (specs: Specs, volumes: Volumes): ReadonlyArray<string> =>
+  volumes.flatMap(({ Name, Policy, Home, SingleWriters = [] }) =>
+    specs.flatMap((spec) => {
+      const { Target } = mountsOf(spec).find(({ Source, ReadOnly }) => Source === Name && !ReadOnly) ?? {}
+      if (!Target || !Home || Policy === "per-node" || modeOf(spec) !== "replicated" || replicasOf(spec) < 2) return []
+      const label = labelledPolicy(spec.Labels, Target)
+      if (label === "per-node" || (label === undefined && !SingleWriters.includes(spec.Name))) return []
+
+      const advice = `add the constraint node.hostname==${Home}, and "${volumeLabel}.${Target}: per-node" to deploy.labels`
+      return `only one replica of ${spec.Name} can run, because volume ${Name} on ${Home} is protected from a second writer. If its replicas can share the files, ${advice}`
+    }),
+  )
 
 /** A move stops its services, so the user decides when it happens. */
 export const separatedHomes = (specs: Specs, nodes: ReadonlyArray<Node>, volumes: Volumes): ReadonlyArray<string> =>

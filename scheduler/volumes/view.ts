@@ -30,6 +30,8 @@ export interface ShownVolume {
   /** The stack of a volume that no spec names. */
   readonly Stack?: string
   readonly Services: ReadonlyArray<string>
+  /** Services of which only one replica may write to it. Further replicas would wait. */
+  readonly SingleWriters?: ReadonlyArray<string>
   readonly Copies: ReadonlyArray<VolumeCopy>
   /** What is going on or wrong, as a sentence. Empty if there is nothing to say. */
   readonly Status: string
@@ -82,6 +84,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
   }
   const users = liveUsers(reader, record)
   const left = withoutData(reader, record)
+  const writers = record.Users.filter(({ OwnSlot }) => OwnSlot !== undefined).map(({ Service }) => Service)
   return {
     Name: ID,
     ...(record.Origin?.Stack && { Stack: record.Origin.Stack }),
@@ -90,6 +93,7 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     ...(Home && { Home: host(Home), HomeID: Home }),
     Epoch,
     Services: users.map(({ user }) => user.Service),
+    ...(writers.length > 0 && { SingleWriters: writers }),
     Copies: Copies.map(({ Node, Kind, AsOf }) => ({ Node: host(Node), Kind, AsOf })),
     Status: move ? describeMove(move, record) : describeRest(reader, record) || (left[0]?.Message ?? ""),
     ...(record.Unconfirmed && { IsUnconfirmed: true }),
