@@ -1,6 +1,8 @@
 import { registryHost } from "../image-name.ts"
 import { limits } from "../limits.ts"
+import { hooksOf } from "./carried/hooks.ts"
 import type { Service } from "./service.ts"
+import { isShipped } from "./shipped-image.ts"
 import type { TaskSpec } from "./task-spec.ts"
 
 /*
@@ -10,7 +12,18 @@ import type { TaskSpec } from "./task-spec.ts"
 
 type Logins = NonNullable<Service["Logins"]>
 
-const registryOf = ({ ContainerSpec }: TaskSpec): string => registryHost(ContainerSpec?.Image ?? "")
+/** The image for whose registry a task has a login: its own, or if that is shipped, the first that a `pre_start` step pulls. */
+export function loginImageOf(template: TaskSpec): string {
+  const own = template.ContainerSpec?.Image ?? ""
+  if (!isShipped(own)) return own
+  return hooksOf(template).PreStart?.find(({ Image }) => Image && !isShipped(Image))?.Image ?? own
+}
+
+const registryOf = (template: TaskSpec): string => registryHost(loginImageOf(template))
+
+/** A task's login for one of its images. No other registry may see it. */
+export const loginFor = (template: TaskSpec, image: string): string | undefined =>
+  registryHost(image) === registryOf(template) ? template.ContainerSpec?.PullOptions?.RegistryAuth : undefined
 
 function loginsIn(template: TaskSpec | undefined): Logins {
   const RegistryAuth = template?.ContainerSpec?.PullOptions?.RegistryAuth

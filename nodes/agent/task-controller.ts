@@ -18,6 +18,7 @@ import {
   isNoSuchContainer,
   isNoSuchImage,
   isPruned,
+  isSubnetTaken,
 } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
 import { type Container, containerFrom, exitError, ownerOf, stopCommand } from "./container.ts"
@@ -240,6 +241,11 @@ export class TaskController {
         this.#images.pullEnded(error)
         break
       case "create":
+        // A removed network keeps its subnet on this host until its last container has stopped, which may be just now.
+        if (isSubnetTaken(error) && (this.#isAnotherTaskLeaving || this.#mayRetryLoss())) {
+          this.#retryAt = now + this.#options.timing.engineRetry
+          break
+        }
         // A prune may have removed the image after the pull.
         if (this.#images.error === undefined && isNoSuchImage(error) && this.#mayRetryLoss()) {
           this.#images.pullAgain()
@@ -358,6 +364,10 @@ export class TaskController {
     if (this.#filesError !== undefined) return this.#move(now, "ready", "prepared")
     const request = containerRequest(assignment, this.#options.node)
     return Result.isSuccess(request) ? { op: "create", container: request.success } : this.#fail(now, request.failure)
+  }
+
+  get #isAnotherTaskLeaving(): boolean {
+    return [...this.#options.controllers.values()].some((other) => other !== this && (other.isRemoving || other.ending))
   }
 
   #mayRetryLoss(): boolean {

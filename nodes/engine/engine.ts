@@ -173,4 +173,6 @@ export const isNoSuchContainer = (error: string): boolean => error.startsWith("N
 /** How it refuses to start a container that is removed or being removed, or whose network is. */
 export const isPruned = (error: string): boolean =>
   isNoSuchContainer(error) || /marked for removal|(^|: )network \S+ not found$/.test(error)
+/** How it refuses a network whose subnet another one has. */
+export const isSubnetTaken = (error: string): boolean => error.includes("Pool overlaps")
 export const isNameConflict = (error: string): boolean => error.startsWith("Conflict. The container name")

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { InitStep } from "../../../core/model/carried/hooks.ts"
 import { initStepSpec } from "../../../core/model/carried/init-step.ts"
+import { loginFor } from "../../../core/model/logins.ts"
 import {
   type ContainerRequest,
   type EngineCommand,
@@ -64,7 +65,10 @@ export class InitSteps {
       const { id: containerId, state } = this.#container
       return state === "running" ? undefined : { op: state === "created" ? "start" : "remove", containerId }
     }
-    if (step.Image !== undefined && !this.#isPulled) return { op: "pull", image: step.Image }
+    if (step.Image !== undefined && !this.#isPulled) {
+      const auth = loginFor(context.assignment.spec, step.Image)
+      return { op: "pull", image: step.Image, ...(auth && { auth }) }
+    }
     const request = stepRequest(context, step, this.#index + 1)
     if (Result.isSuccess(request)) return { op: "create", container: request.success }
     this.#fail(`failed: ${request.failure}`)

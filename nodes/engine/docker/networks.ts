@@ -7,7 +7,7 @@ import { mtuOption } from "../../../core/model/network-mtu.ts"
 import { type ContainerPlace, correctInterfaces } from "../../network/driver/container-places.ts"
 import type { Bridge, NetworkDriver } from "../../network/driver/driver.ts"
 import { bridgeName } from "../../network/driver/overlay.ts"
-import type { ContainerNetwork } from "../engine.ts"
+import { type ContainerNetwork, isSubnetTaken } from "../engine.ts"
 import type { ContainerInspect, ContainerListItem, Ipam, NetworkInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
 import type { Attachment } from "./create-body.ts"
@@ -437,7 +437,7 @@ function overlaps({ IPAM }: NetworkInspect, cidrs: ReadonlyArray<string | undefi
   return (IPAM?.Config ?? []).some(({ Subnet: a }) => cidrs.some((b) => a && b && (contains(a, b) || contains(b, a))))
 }
 
-const isOverlap = ({ message }: EngineError): boolean => message.includes("Pool overlaps")
+const isOverlap = ({ message }: EngineError): boolean => isSubnetTaken(message)
 
 const isTaken = ({ status, message }: EngineError): boolean => status === 409 || message.includes("same bridge name")
 
