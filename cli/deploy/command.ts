@@ -6,11 +6,11 @@ import { projectFlags } from "../compose/project.ts"
 import { Deadline } from "../stack/deadline.ts"
 import { showDryRun } from "../stack/output.ts"
 import { submitStack } from "../stack/submit.ts"
-import { releaseFlags, timeoutOf } from "../stack/wait.ts"
+import { jobOptions, releaseFlags, timeoutOf } from "../stack/wait.ts"
 import { withParts } from "../written.ts"
 import { showAddresses } from "./addresses.ts"
 import { prepareDeployment, specsOf } from "./deployment.ts"
-import { waitOrRollBack } from "./outcome.ts"
+import { waitForProject } from "./outcome.ts"
 import { showPlan } from "./plan.ts"
 import { showSetAside } from "./set-aside.ts"
 import { buildAndShip } from "./shipments.ts"
@@ -49,6 +49,8 @@ export const command = define({
     const specs = specsOf(deployment, await buildAndShip(cli, deployment, { dryRun, quiet: flags.quiet }))
     await Deadline.within(cli, timeout_ms, async (deadline) => {
       const deployed = await submitStack(deadline, specs, {
+        ...jobOptions(flags),
+        undo: true,
         prune: flags.prune,
         rotate: true,
         resolveImage: "always",
@@ -63,11 +65,9 @@ export const command = define({
         ...flags,
         stack: specs.namespace,
         specs: specs.services,
-        skipped: specs.skipped ?? [],
         after: deployment.after,
-        timeout_ms,
       }
-      await waitOrRollBack(cli, deadline, deployed, options)
+      await waitForProject(deadline, deployed, options)
       await showSetAside(deadline.cli, specs.namespace, deployment.volumes)
       await showAddresses(deadline.cli, specs.namespace)
     })

@@ -38,7 +38,7 @@ export async function commit(deadline: Deadline, stack: string, send: () => Prom
   let deployed: Deployed | undefined
   while (deployed === undefined) {
     try {
-      deployed = await send()
+      deployed = await sendAfterMigrations(deadline, send)
     } catch (error) {
       // A later error says nothing about an earlier attempt.
       if (!(error instanceof CliError) || (firstFailure === undefined && !isUncertain(error))) throw error
@@ -52,4 +52,18 @@ export async function commit(deadline: Deadline, stack: string, send: () => Prom
   checkPlan(cli, deployed)
   cli.out(linesOf(deployed.Steps.flatMap(stepLines)))
   return deployed
+}
+
+/** Managers refuse a release that removes a service for as long as a migration runs. */
+async function sendAfterMigrations(deadline: Deadline, send: () => Promise<Deployed>): Promise<Deployed> {
+  const { cli } = deadline
+  for (let attempt = 1; ; attempt++) {
+    const deployed = await send()
+    const [refusal] = deployed.Refusals
+    if (refusal?.WaitsFor === undefined) return deployed
+
+    if (attempt === 1) cli.err(linesOf([`Waiting: ${refusal.Message}`]))
+    await cli.sleep(retry_ms)
+    if (deadline.isOver) return deployed
+  }
 }

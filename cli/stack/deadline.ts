@@ -15,13 +15,16 @@ export const silence_ms_max = 60_000
 export class Deadline {
   /** The caller's, with an engine that observes the deadline. */
   readonly cli: Cli
-  readonly #end: number
+  readonly #timeout_ms: number
+  #end: number
+  #request_ms_max = Number.POSITIVE_INFINITY
   readonly #requests = new Set<AbortController>()
   #isInterrupted = false
   /** A request has used up its time, so later ones do not wait again. */
   #isSilent = false
 
   private constructor(cli: Cli, timeout_ms: number) {
+    this.#timeout_ms = timeout_ms
     this.#end = timeout_ms > 0 ? cli.now() + timeout_ms : Number.POSITIVE_INFINITY
     const { engine } = cli
     const get = (_: Engine, key: keyof Engine): unknown => {
@@ -55,6 +58,21 @@ export class Deadline {
     return this.#isInterrupted || this.#isSilent || this.cli.now() >= this.#end
   }
 
+  /** Whole milliseconds, at least 1; 0 if there is no limit. */
+  get left_ms(): number {
+    return this.#timeout_ms > 0 ? Math.max(1, Math.ceil(this.#end - this.cli.now())) : 0
+  }
+
+  /** Gives the command its whole timeout again. */
+  renew(): void {
+    if (this.#timeout_ms > 0) this.#end = this.cli.now() + this.#timeout_ms
+  }
+
+  /** From now on the command only polls, so a request that takes long shows a dead link, and may be sent again. */
+  expectQuickAnswers(): void {
+    this.#request_ms_max = silence_ms_max / 3
+  }
+
   /** Call it before a request that changes something. */
   checkInterrupt(): void {
     if (this.#isInterrupted) throw new CliError("interrupted")
@@ -67,10 +85,10 @@ export class Deadline {
     const { signal } = request
     const left_ms = this.#isInterrupted ? 0 : Math.min(this.#end - this.cli.now(), timer_ms_max)
     const giveUp = (): void => {
-      this.#isSilent = true
+      this.#isSilent ||= left_ms <= this.#request_ms_max
       request.abort(silent())
     }
-    const timer = setTimeout(giveUp, Math.max(left_ms, request_ms_min))
+    const timer = setTimeout(giveUp, Math.max(Math.min(left_ms, this.#request_ms_max), request_ms_min))
     this.#requests.add(request)
     try {
       // The signal closes the connection. The race also covers a transport that is still connecting.

@@ -10,7 +10,7 @@ import { checkStackName } from "./namespace.ts"
 import { showDryRun } from "./output.ts"
 import { submitStack } from "./submit.ts"
 import { volumesAtRisk } from "./volumes-at-risk.ts"
-import { releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
+import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",
@@ -54,6 +54,7 @@ export const command = define({
       const { cli } = deadline
       const specs = await convertForCluster(cli, loaded, namespace)
       const deployed = await submitStack(deadline, specs, {
+        ...jobOptions(flags),
         prune: flags.prune,
         rotate: flags.rotate,
         resolveImage,

@@ -1,8 +1,10 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import type { Node, Service, Task } from "../../client/types.ts"
+import { complete } from "../../core/files/work.ts"
 import { shownLine } from "../../core/shown-text.ts"
-import type { ReleasedService } from "../../nodes/protocol/release.ts"
+import { Judge, type Look } from "../../nodes/manager/stacks/judge.ts"
+import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
 import { blamedTask, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../scheduler/condition/in-store.ts"
 import { specDigest } from "../../scheduler/spec-diff.ts"
@@ -13,8 +15,8 @@ import { type Display, terminalDisplay } from "../service/progress/display.ts"
 import { errorOf, type Line } from "../service/progress/line.ts"
 import { drawn } from "../written.ts"
 import { type Deadline, silence_ms_max } from "./deadline.ts"
-import { Judge, type Look, type Outcome } from "./judge.ts"
 import { stackFilter } from "./namespace.ts"
+import { applyOutcome, type Outcome, supervisedRelease } from "./supervision.ts"
 
 export interface Followed extends Outcome {
   readonly id: string
@@ -26,6 +28,9 @@ export interface Followed extends Outcome {
 
 const pollMs = 200
 
+/** The leader has the same timeout, but has started it later. */
+const verdict_ms_max = 3_000
+
 interface Watched {
   readonly id: string
   readonly name: string
@@ -36,7 +41,7 @@ interface Watched {
   readonly causes: CauseFeed
   /** the last overall progress that was shown */
   shown: string
-  readonly judge: Judge
+  readonly judge: Judge<Task>
   /** As of the last look. */
   outcome: Outcome | undefined
 }
@@ -83,11 +88,12 @@ class Screen {
   }
 }
 
-/** The service, unless another command has replaced the release's spec. */
+/** The service, unless another command has replaced the release's spec. `isSupervised`: the leader decides that. */
 async function inspectReleased(
   cli: Cli,
   { id, digest }: Watched,
   listed: Service | undefined,
+  isSupervised: boolean,
 ): Promise<Service | Outcome> {
   const service =
     listed ??
@@ -98,12 +104,14 @@ async function inspectReleased(
   const { UpdateStatus, ...rest } = service
   // A rollback that has led to this very spec was that of another release.
   if (specDigest(service.Spec) === digest) return UpdateStatus?.State === "rollback_completed" ? rest : service
-  if (UpdateStatus?.State.startsWith("rollback")) return service
+  if (isSupervised || UpdateStatus?.State.startsWith("rollback")) return service
   return { verdict: "superseded", reason: "another command has changed it" }
 }
 
-/** Looks at a whole stack with three requests. */
+/** Looks at a whole stack with four requests. */
 class StackWatch {
+  /** As of the last look, if the leader judges it. */
+  release: ShownRelease | undefined
   readonly #cli: Cli
   readonly #stack: string
   readonly #screen: Screen
@@ -118,8 +126,8 @@ class StackWatch {
     this.#screen = new Screen(cli, quiet)
   }
 
-  /** Judges all services, also those that had a verdict. */
-  async look(all: ReadonlyArray<Watched>): Promise<void> {
+  /** Judges all services, also those that had a verdict. Returns whether the wait is over. */
+  async look(all: ReadonlyArray<Watched>, number: number | undefined): Promise<boolean> {
     const cli = this.#cli
     const ofStack = stackFilter(this.#stack)
     this.#managerAhead_ms ??= (Date.parse((await api.getInfo(cli.engine)).SystemTime ?? "") || 0) - cli.now()
@@ -127,6 +135,8 @@ class StackWatch {
     const tasks = await api.listTasks(cli.engine, { filters: [["_up-to-date", "true"], ofStack] })
     // After the tasks: if a spec is still the release's, they were compared with that one.
     const services = await api.listServices(cli.engine, { filters: [ofStack] })
+    if (number !== undefined) this.release = supervisedRelease(await api.listReleases(cli.engine, this.#stack), number)
+
     const now = cli.now()
     for (const { UpdatedAt } of [...services, ...tasks])
       if (Date.parse(UpdatedAt) - now > this.#ahead_ms) this.#ahead_ms = Date.parse(UpdatedAt) - now
@@ -143,6 +153,7 @@ class StackWatch {
         cli,
         watched,
         services.find(({ ID }) => ID === watched.id),
+        this.release !== undefined,
       )
       const own = tasks.filter(({ ServiceID }) => ServiceID === watched.id)
       watched.outcome = "verdict" in service ? service : await this.#check(watched, service, own, nodes, look)
@@ -155,6 +166,7 @@ class StackWatch {
     const waits = ({ judge }: Watched): boolean => judge.condition?.reasons[0]?.type === "dependency"
     if (all.some(({ judge }) => judge.hasGivenUp) && undecided.every(waits))
       for (const watched of undecided) watched.outcome = { verdict: "failed", reason: watched.judge.reason }
+    return applyOutcome(this.release, all)
   }
 
   async #check(
@@ -166,7 +178,7 @@ class StackWatch {
   ): Promise<Outcome | undefined> {
     const { judge, convergence, causes } = watched
     const tasks = all.filter((task) => task.JobIteration?.Index === service.JobStatus?.JobIteration.Index)
-    const outcome = judge.see(service, tasks, look)
+    const outcome = complete(judge.see(service, tasks, look))
     if (outcome && outcome.verdict === watched.outcome?.verdict) return outcome
     const [reason] = judge.condition?.reasons ?? []
     if (reason?.type === "dependency") {
@@ -196,12 +208,17 @@ export interface FollowOptions {
   readonly failsFast?: boolean
 }
 
+export interface FollowedRelease {
+  readonly followed: ReadonlyArray<Followed>
+  readonly release: ShownRelease | undefined
+}
+
 /** Shows the progress of several services until all have an outcome at once. SIGINT stops waiting; the cluster continues. */
 export async function follow(
   deadline: Deadline,
-  services: ReadonlyArray<ReleasedService>,
+  { Services: services, Release: number }: Deployed,
   options: FollowOptions,
-): Promise<ReadonlyArray<Followed>> {
+): Promise<FollowedRelease> {
   const { cli } = deadline
   const stack = new StackWatch(cli, options)
   const all = services.map(
@@ -217,21 +234,27 @@ export async function follow(
     }),
   )
   /** `rest`: for the services that have no outcome. */
-  const end = (rest: Outcome): ReadonlyArray<Followed> =>
-    all.map(({ id, name, outcome, causes, judge: { condition, reason } }) => ({
+  const end = (rest: Outcome): FollowedRelease => ({
+    release: stack.release,
+    followed: all.map(({ id, name, outcome, causes, judge: { condition, reason } }) => ({
       id,
       name,
       condition,
       cause: outcome || (condition && blamedTask(condition)) ? causes.latest : undefined,
       ...(outcome ?? { reason, ...rest }),
-    }))
+    })),
+  })
+
+  let lateSince: number | undefined
   let answeredAt = cli.now()
   for (;;) {
     try {
-      await stack.look(all)
+      const isOver = await stack.look(all, number)
       answeredAt = cli.now()
-      const isLate = deadline.isOver && !deadline.isInterrupted
-      if (isLate || all.every(({ outcome }) => outcome)) return end({ verdict: "timed out" })
+      if (deadline.isOver && !deadline.isInterrupted) lateSince ??= answeredAt
+      const grace_ms = stack.release?.Outcome?.State === "deploying" ? verdict_ms_max : 0
+      if (isOver || (lateSince !== undefined && answeredAt - lateSince >= grace_ms))
+        return end({ verdict: "timed out" })
     } catch (error) {
       if (!(error instanceof CliError)) throw error
       // The release goes on without its client, so ask again: there may be an election, or another manager.

@@ -8,12 +8,12 @@ import { Deadline } from "./deadline.ts"
 import { readHistory } from "./history.ts"
 import { checkStackName } from "./namespace.ts"
 import { linesOf, showDryRun } from "./output.ts"
-import { releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
+import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",
   arity: exactly(1),
-  flags: { ...releaseFlags, to: uint("Release to return to (default: the last other one that did not fail)") },
+  flags: { ...releaseFlags, to: uint("Release to return to (default: the last good one that differs)") },
   examples: [
     ["drydock stack rollback app", "Undo the last deploy"],
     ["drydock stack rollback --to 3 --dry-run app", "Show what a return to release 3 would change"],
@@ -26,7 +26,9 @@ export const command = define({
       const after = (await readHistory(cli, stack)).Releases.at(-1)?.Number ?? 0
       const preview = flags["dry-run"] ? "effects" : undefined
       const send = (): Promise<Deployed> =>
-        api.rollBackStack(cli.engine, stack, { query: { to: flags.to, after, preview } })
+        api.rollBackStack(cli.engine, stack, {
+          query: { to: flags.to, after, preview, timeout: deadline.left_ms, ...jobOptions(flags) },
+        })
       const deployed = await (preview ? send() : commit(deadline, stack, send))
       if (deployed.Refusals.length === 0) {
         const what = `${preview ? "This would roll" : "Rolling"} back to release ${deployed.Restores}.`

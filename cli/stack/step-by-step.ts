@@ -55,7 +55,7 @@ export async function deployStepByStep(
     return { ...plan, Warnings, Steps: plan.Steps.map(previewedStep), Services: [], ...(Effects && { Effects }) }
   }
   checkPlan(cli, plan)
-  const sender = new StepSender(cli, { ...known, deadline })
+  const sender = new StepSender(cli, { ...known, deadline, isChange: plan.Steps.some(changesStack) })
   await sender.checkSecrets(plan.Steps)
   return { ...plan, Steps: plan.Steps.map(shownStep), Services: await sendAll(deadline, sender, plan.Steps) }
 }

@@ -26,12 +26,17 @@ export interface SenderOptions extends Pick<ClusterState, "files"> {
   readonly logins: Logins
   /** Absent in a dry run, whose requests are only recorded. */
   readonly deadline?: Deadline
+  /** Whether any step changes the stack. */
+  readonly isChange?: boolean
 }
 
 export function failureOf(step: Step, { message }: CliError): string {
   const hint = message.includes("only updates to Labels are allowed") ? `\n  hint: ${rotateHint}` : ""
   return `${failedTo(step)}: ${message}${hint}`
 }
+
+const isAtRest = ({ UpdateStatus, JobStatus }: Service): boolean =>
+  !JobStatus && (UpdateStatus?.State ?? "completed").endsWith("completed")
 
 const attempts_max = 5
 const poll_ms = 200
@@ -106,7 +111,11 @@ export class StepSender {
       return present
     }
     this.#announce(step)
-    if (present && step.Action === "keep" && !this.#renewsLogin(present)) return present
+    if (present && step.Action === "keep" && !this.#renewsLogin(present)) {
+      // As in docker, so that its rollback does not undo an earlier deploy.
+      if (this.#options.isChange && isAtRest(present)) await this.#update(present, present.Spec, {})
+      return present
+    }
     const spec = this.#withIds(step.Spec)
     const headers = loginHeader(logins, step.Name)
     if (step.Action === "replace") await this.#removeFirst(step.ID)
@@ -123,9 +132,8 @@ export class StepSender {
    * A service's login cannot be read, and only an update renews it. That forgets the previous spec, so it is left out
    * while an update is under way, and it would run a job again.
    */
-  #renewsLogin({ Spec, UpdateStatus, JobStatus }: Service): boolean {
-    const hasLogin = (this.#options.logins[Spec.Name] ?? noLogin) !== noLogin
-    return hasLogin && !JobStatus && (UpdateStatus?.State ?? "completed").endsWith("completed")
+  #renewsLogin(service: Service): boolean {
+    return (this.#options.logins[service.Spec.Name] ?? noLogin) !== noLogin && isAtRest(service)
   }
 
   #withIds(spec: ServiceSpec): ServiceSpec {

@@ -22,8 +22,8 @@ import { type Logins, loginsFor, type ResolveImage, resolveImages } from "./imag
 import { checkPlan, linesOf, stepLines } from "./output.ts"
 
 export interface SubmitOptions
-  extends Pick<PlanOptions, "prune" | "rotate">,
-    Pick<ReleaseOptions, "preview" | "after" | "commit" | "user"> {
+  extends Pick<PlanOptions, "prune" | "rotate" | "rerunJobs">,
+    Pick<ReleaseOptions, "preview" | "after" | "commit" | "user" | "undo" | "stopMigrations"> {
   readonly resolveImage: ResolveImage
   /** Services whose tag is not resolved again, each with the deployed spec whose digest it gets. */
   readonly held?: ReadonlyMap<string, ServiceSpec>
@@ -51,7 +51,10 @@ export async function submitStack(deadline: Deadline, specs: StackSpecs, options
     return deployStepByStep(deadline, stack, logins, how)
   }
   const send = (preview = how.preview): Promise<Deployed> =>
-    api.deployRelease(cli.engine, stack.Name, { body: bodyOf(sent, logins), query: { ...how, after, preview } })
+    api.deployRelease(cli.engine, stack.Name, {
+      body: bodyOf(sent, logins),
+      query: { ...how, after, preview, timeout: deadline.left_ms },
+    })
   if (how.preview) return send()
   return sent === stack ? commit(deadline, stack.Name, send) : commitAfterFiles(deadline, stack, send)
 }

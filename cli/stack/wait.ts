@@ -1,9 +1,9 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, ifAnswered } from "../../client/errors.ts"
-import { dependenciesOf, isRunOnce } from "../../core/model/carried/dependencies.ts"
+import { isOptionalJob } from "../../core/model/carried/dependencies.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
-import type { Deployed } from "../../nodes/protocol/release.ts"
+import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
 import { bool, duration } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { warnOfLeftData } from "./data-checks.ts"
@@ -18,8 +18,17 @@ export const releaseFlags = {
   detach: bool("Exit immediately instead of waiting for the stack services to converge", { short: "d" }),
   "dry-run": bool("Only show the effects"),
   quiet: bool("Suppress progress output", { short: "q" }),
+  "rerun-jobs": bool("Also run the jobs that are unchanged, or that a rollback brings back"),
+  "stop-migrations": bool("Stop running migrations instead of waiting for them"),
   timeout: duration("Maximum time to wait (default 10m0s; 0s for no limit)"),
 }
+
+export const jobOptions = (
+  flags: Readonly<Record<"rerun-jobs" | "stop-migrations", boolean>>,
+): { readonly rerunJobs?: true; readonly stopMigrations?: true } => ({
+  ...(flags["rerun-jobs"] && { rerunJobs: true }),
+  ...(flags["stop-migrations"] && { stopMigrations: true }),
+})
 
 /** Milliseconds, from the nanoseconds of the flag. */
 export const timeoutOf = (flag: number | undefined): number => (flag === undefined ? 10 * 60_000 : flag / 1e6)
@@ -30,34 +39,21 @@ export interface WaitOptions extends FollowOptions {
   readonly specs?: ReadonlyArray<ServiceSpec>
 }
 
-/** A release has not converged. That has been printed. */
-export class UnwellRelease extends CliError {
-  readonly services: ReadonlyArray<Followed>
-
-  constructor(verdict: Verdict, services: ReadonlyArray<Followed>) {
-    super("", exitCodes[verdict])
-    this.services = services
-  }
-}
-
 /** Follows a release that was committed, and ends the command with its verdict. From here on the exit code is never 1. */
 export async function waitForRelease(deadline: Deadline, deployed: Deployed, options: WaitOptions): Promise<void> {
   const { cli } = deadline
   const { stack, detach } = options
+  deadline.expectQuickAnswers()
   if (deployed.Release !== undefined) cli.err(linesOf([`stack ${stack} is at release ${deployed.Release}`]))
   const specs = options.specs ?? (await ifAnswered(specsOf(cli, stack))) ?? []
   await ifAnswered(warnOfPausedNodes(cli, deployed, specs))
   if (detach) return warnOfLeftData(cli, specs)
   // The web page begins with a detached deploy, and does not load these for it.
   const { follow } = await import("./follow.ts")
-  const followed = await follow(deadline, deployed.Services, options)
-  const verdict = await report(cli, stack, specs, followed)
+  const { followed, release } = await follow(deadline, deployed, options)
+  const verdict = await report(deadline, stack, specs, followed, release)
   if (verdict !== "interrupted" && verdict !== "unknown") await warnOfLeftData(cli, specs)
-  if (exitCodes[verdict] !== 0)
-    throw new UnwellRelease(
-      verdict,
-      followed.filter(({ name }) => !isOptionalJob(specs, name)),
-    )
+  if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
 }
 
 /** A paused node gets no new task, so a global service converges without it. */
@@ -75,28 +71,37 @@ async function warnOfPausedNodes(cli: Cli, { Steps }: Deployed, specs: ReadonlyA
 const specsOf = async (cli: Cli, stack: string): Promise<ReadonlyArray<ServiceSpec>> =>
   (await api.listServices(cli.engine, { filters: [stackFilter(stack)] })).map(({ Spec }) => Spec)
 
-/** With `required: false`, the failure of a job is only a warning. */
-function isOptionalJob(specs: ReadonlyArray<ServiceSpec>, name: string): boolean {
-  const waits = specs.flatMap(dependenciesOf).filter(({ Service }) => Service === name)
-  return specs.some((spec) => spec.Name === name && isRunOnce(spec)) && waits.every(({ Optional }) => Optional)
-}
-
 /** Says how it ended: what went wrong on stderr, the verdict on stdout. */
 async function report(
-  cli: Cli,
+  deadline: Deadline,
   stack: string,
   specs: ReadonlyArray<ServiceSpec>,
   followed: ReadonlyArray<Followed>,
+  release: ShownRelease | undefined,
 ): Promise<Verdict> {
+  const { cli } = deadline
   const { explain } = await import("./failure.ts")
   const counted = followed.filter(({ name, verdict }) => verdict !== "failed" || !isOptionalJob(specs, name))
-  const verdict = worst(counted.map((service) => service.verdict))
+  let verdict = worst(counted.map((service) => service.verdict))
   const unwell = followed.filter((service) => exitCodes[service.verdict] !== 0)
-  for (const service of unwell) {
+  const isUndone = release?.Outcome?.Undo !== undefined
+  // The rollback has cut the others short.
+  const isBlamed = ({ name }: Followed): boolean =>
+    release?.Outcome?.Failures?.some(({ Name }) => Name === name) ?? false
+  for (const service of isUndone ? unwell.filter(isBlamed) : unwell) {
     const hasTasks = service.verdict !== "superseded" && service.verdict !== "unknown"
     const brief = linesOf([[service.name, service.verdict, ...(service.reason ? [service.reason] : [])].join(": ")])
     cli.err((hasTasks && (await ifAnswered(explain(cli, service)))) || brief)
   }
+
+  if (isUndone) {
+    const { watchUndo } = await import("./undoing.ts")
+    deadline.renew()
+    const undone = await watchUndo(deadline, stack, release.Number)
+    cli.err(linesOf([`Release ${release.Number} has failed, and ${undone.ending}`]))
+    verdict = undone.verdict
+  }
+
   const { namePlaceholders } = await import("./placeholders.ts")
   if (verdict === "converged") await ifAnswered(namePlaceholders(cli, stack))
   const count = `${followed.length - unwell.length} of ${followed.length}`

@@ -113,6 +113,8 @@ export interface Service extends TypeOf<typeof Service> {
   readonly Hold?: Hold
   /** The ID of the removed service of this name whose tasks must stop first (not shown by the Engine API). */
   readonly Replaces?: string
+  /** The IDs of the tasks of migrations that must finish first (not shown by the Engine API). */
+  readonly After?: ReadonlyArray<string>
   /** Its newest login for each registry (never shown). No rollback changes these: see logins.ts. */
   readonly Logins?: ReadonlyArray<{ readonly Registry: string; readonly RegistryAuth: string }>
 }

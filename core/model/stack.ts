@@ -70,10 +70,28 @@ export interface Release {
   readonly Removed: ReadonlyArray<string>
 }
 
+/** What a release has to show before it is good. All lists have names of services. */
+export interface Trial {
+  /** Those that it has changed, and those that no release before it was seen working with. */
+  readonly Unproven: ReadonlyArray<string>
+  /** Others that were not well when it began. */
+  readonly Ignored?: ReadonlyArray<string>
+  /** In steady time. A service that is degraded by then has failed. */
+  readonly Deadline?: number
+  /** A service that is unlikely to recover fails before that. */
+  readonly FailsFast?: boolean
+  /** The leader undoes the release if one of these fails. */
+  readonly UndoFor?: ReadonlyArray<string>
+  /** Those that its command has left out. */
+  readonly Skipped?: ReadonlyArray<string>
+}
+
 /** A stack as a release left it. Secrets and configs are not copied: the specs refer to them. */
 export interface ReleaseRecord extends Meta {
   readonly Stack: string
   readonly Release: Release
+  /** Absent if Drydock 0.5.0 has stored it. */
+  readonly Trial?: Trial
   /** A digest of the request, by which a repetition of it is recognised. */
   readonly Request?: string
   /** All services of the stack, each after those that it depends on. */

@@ -7,7 +7,7 @@ import { NetworkCreate } from "../../core/model/network.ts"
 import { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { namespaceLabel, stackNameOf } from "../../core/model/stack.ts"
-import type { ReleaseOptions, WantedStack } from "../protocol/release.ts"
+import type { PlanOptions, ReleaseOptions, WantedStack } from "../protocol/release.ts"
 import type { Gateway } from "./backend.ts"
 import { actorOf, ask } from "./control-request.ts"
 import { parseCount } from "./history.ts"
@@ -56,12 +56,14 @@ export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
 
 const originLength_max = 100
 
-function optionsOf(call: Call): Answer<ReleaseOptions> {
+function optionsOf(call: Call): Answer<ReleaseOptions & Pick<PlanOptions, "rerunJobs">> {
   const preview = call.query("preview")
   const after = call.query("after")
   if (preview !== undefined && preview !== "steps" && preview !== "effects")
     return refuse(400, 'preview must be "steps" or "effects"')
   if (after !== undefined && !/^\d{1,9}$/.test(after)) return refuse(400, "after must be a whole number")
+  const timeout = call.query("timeout")
+  if (timeout !== undefined && !/^\d{1,15}$/.test(timeout)) return refuse(400, "timeout must be whole milliseconds")
 
   const [commit, user] = ["commit", "user"].map((name) => call.query(name)?.slice(0, originLength_max))
   return Result.succeed({
@@ -69,6 +71,10 @@ function optionsOf(call: Call): Answer<ReleaseOptions> {
     ...(after !== undefined && { after: Number(after) }),
     ...(commit && { commit }),
     ...(user && { user }),
+    ...(timeout !== undefined && { timeout: Number(timeout) }),
+    ...(call.flag("undo") && { undo: true }),
+    ...(call.flag("rerunJobs") && { rerunJobs: true }),
+    ...(call.flag("stopMigrations") && { stopMigrations: true }),
   })
 }
 

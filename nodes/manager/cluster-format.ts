@@ -83,6 +83,9 @@ export function keepError(reader: Reader): ApiError | undefined {
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
+/** Whether a leader decides the outcomes of releases. That came with the same version as kept volumes. */
+export const supervisesReleases = (leader: Node | undefined): boolean => leader?.Features?.includes(keepFeature) ?? true
+
 function upgradeError(what: string, older: ReadonlyArray<string>): ApiError {
   const names = older.length > 10 ? `${older.slice(0, 10).join(", ")} and ${older.length - 10} more` : older.join(", ")
   return apiError(501, `${what} need this release of Drydock on all nodes; upgrade or remove ${names}`)

@@ -33,6 +33,7 @@ import {
 } from "./requests.ts"
 import { RoleManager } from "./role-manager.ts"
 import { finishRootRotation } from "./root-rotation.ts"
+import { ReleaseSupervisor } from "./stacks/supervisor.ts"
 import { StoreQuota } from "./store-quota.ts"
 
 /** A request and its answer, which waits until the control cycle that executed it is committed. */
@@ -103,6 +104,7 @@ export class Leader {
   readonly #options: LeaderOptions
   readonly #controlPlane: ControlPlane
   readonly #history: HistoryRecorder
+  readonly #releases = new ReleaseSupervisor()
   readonly #queue = new RequestQueue()
   /** Requests that the present cycle has executed, until an entry or ReadIndex takes them. */
   #results: Array<RequestResult> = []
@@ -234,11 +236,15 @@ export class Leader {
     const cycle = this.#cycle
     if (cycle?.phase === "replicating" && cycle.isInFlight) return this.dispatcher.nextWake()
     if (cycle !== undefined || this.#wantsCycle(now)) return now
-    return earliest(earliest(this.dispatcher.nextWake(), this.#controlPlane.nextWake()), this.roles.nextWake())
+    return earliest(earliest(this.dispatcher.nextWake(), this.#nextTimer()), this.roles.nextWake())
+  }
+
+  #nextTimer(): Instant | undefined {
+    return earliest(this.#controlPlane.nextWake(), this.#releases.nextWake())
   }
 
   #wantsCycle(now: Instant): boolean {
-    const due = this.#controlPlane.nextWake()
+    const due = this.#nextTimer()
     return (
       this.#isFirstCycle ||
       this.#clockSteps !== 0 ||
@@ -263,8 +269,9 @@ export class Leader {
       this.#isFirstCycle = false
     }
     const group = (): ConsensusGroup => groupOf(raft.status())
-    if (this.#queue.length > 0)
-      yield* this.#executeRequests({ tx, now: tx.wallTime, random, managers: membership.reachable(group()) })
+    const context = (): ControlContext => ({ tx, now: tx.wallTime, random, managers: membership.reachable(group()) })
+    if ((this.#releases.nextWake() ?? Number.POSITIVE_INFINITY) <= now) yield* this.#releases.turn(context(), now)
+    if (this.#queue.length > 0) yield* this.#executeRequests(context())
     const requested = tx.steps.length
     yield* this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.some(({ table }) => table === "nodes")) this.roles.write(tx, group())
@@ -273,6 +280,7 @@ export class Leader {
       raiseFormat(tx)
     }
     yield* this.#controlPlane.turn(now, tx)
+    yield* this.#releases.observe(tx, now)
     if (tx.steps.length > 0) {
       deleteExpiredRecords(tx)
       yield* this.#history.write(tx)

@@ -35,7 +35,8 @@ export class StoreQuota {
       if (step === undefined) break
       growth += growthOf(step.before, step.after)
       newTasks += newTasksOf(step)
-      creates ||= step.before === undefined && !["requests", "revisions", "releases"].includes(step.table)
+      creates ||=
+        step.before === undefined && !["requests", "revisions", "releases", "tasks", "specs"].includes(step.table)
     }
     // Tasks are created in later cycles, so reserve their space now. A large request also counts other services'
     // missing tasks.

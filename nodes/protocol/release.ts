@@ -50,6 +50,8 @@ export interface PlanOptions {
   readonly rotate?: boolean
   /** A service keeps its image while the file names the same one as at the last deploy. */
   readonly keepImages?: boolean
+  /** Runs the jobs that have not changed, and those that a rollback brings back. */
+  readonly rerunJobs?: boolean
 }
 
 export interface ReleaseOptions {
@@ -60,6 +62,12 @@ export interface ReleaseOptions {
   /** For the history: the git commit that is deployed, and who deploys it. */
   readonly commit?: string
   readonly user?: string
+  /** Milliseconds after which a degraded service fails the release; 0 for never. Default: ten minutes. */
+  readonly timeout?: number
+  /** The leader undoes all of a deploy if a service fails, unless that has another `failure_action`. */
+  readonly undo?: boolean
+  /** Stops the running migrations instead of waiting for them. */
+  readonly stopMigrations?: boolean
 }
 
 /**
@@ -86,6 +94,8 @@ export interface Refusal {
   /** The step that cannot be taken, and what the Engine API answers to it. */
   readonly Step?: ShownStep
   readonly Error?: ApiError
+  /** The request can be repeated when this job has finished. */
+  readonly WaitsFor?: string
 }
 
 export interface StackPlan<Step extends ShownStep = ShownStep> {
@@ -127,4 +137,6 @@ export interface StackHistory {
   readonly Releases: ReadonlyArray<ShownRelease>
   /** Services that are no longer as the last release left them. */
   readonly ChangedSince: ReadonlyArray<string>
+  /** Whether the leader decides outcomes. One with Drydock 0.5.0 does not. */
+  readonly IsSupervised?: boolean
 }

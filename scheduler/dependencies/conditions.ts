@@ -27,7 +27,9 @@ export function* waitsOf(reader: Reader, service: Service): Work<ReadonlyArray<W
   if (runner === undefined) return waits
   const node = reader.get("nodes", runner.NodeID ?? "")
   const problem = node?.Status.State === "down" && { Problem: `${nodeName(node)} is down: bring it back or remove it` }
-  return [...waits, { Service: service.Spec.Name, Condition: "earlier_run_stopped", ...problem }]
+  const { Name } = (reader.get("services", runner.ServiceID) ?? service).Spec
+  const others = waits.filter(({ Service }) => Service !== Name)
+  return [...others, { Service: Name, Condition: "earlier_run_stopped", ...problem }]
 }
 
 interface Obstacle extends Pick<Wait, "Problem" | "HasFailed" | "SawUpdate"> {

@@ -52,8 +52,10 @@ export class DependencyGate implements ControlLoop {
       due.add(id)
     }
     yield* each(changed, (id) => addWithDependants(tx, tx.get("services", id), due))
-    for (const id of changed.size > 0 ? this.#held : [])
-      if (changed.has(tx.get("services", id)?.Replaces ?? "")) due.add(id)
+    for (const id of changed.size > 0 ? this.#held : []) {
+      const { Replaces = "", After } = tx.get("services", id) ?? {}
+      if (After || changed.has(Replaces)) due.add(id)
+    }
     // A Set iterates over what is added meanwhile, so a change is passed along a chain of dependencies in one turn.
     for (const id of due) {
       yield

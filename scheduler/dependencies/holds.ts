@@ -24,8 +24,8 @@ export function holdReason({ Hold, Spec }: Service): string | undefined {
 
 /** Holds a service's new spec until its conditions have been checked. `before` is undefined for a new service. */
 export function* hold(tx: Transaction, service: Service, before: Service | undefined): Work<void> {
-  if (!service.Hold && !service.Replaces && dependenciesOf(service.Spec).length === 0 && !isRunOnce(service.Spec))
-    return
+  const followsTasks = service.Replaces !== undefined || service.After !== undefined
+  if (!service.Hold && !followsTasks && dependenciesOf(service.Spec).length === 0 && !isRunOnce(service.Spec)) return
   const Serving = service.Hold ? service.Hold.Serving : before && servingVersion(tx, before)
   const IsRollback = service.UpdateStatus?.State === "rollback_started"
   const Hold: Hold = { For: [], ...(Serving && { Serving }), ...(IsRollback && { IsRollback }) }
@@ -67,7 +67,8 @@ export function* keepWaiting(tx: Transaction, service: Service, For: ReadonlyArr
 }
 
 /** Lets a service's latest spec go ahead. The loops that follow see the change, and start its tasks or its update. */
-export function* release(tx: Transaction, { Hold, UpdateStatus: _, Replaces: __, ...service }: Service): Work<void> {
+export function* release(tx: Transaction, held: Service): Work<void> {
+  const { Hold, UpdateStatus: _status, Replaces: _replaces, After: _after, ...service } = held
   yield* explainTasks(tx, tx.update("services", Hold?.IsRollback ? rollingBack(service, tx.wallTime) : service))
 }
 

@@ -2,7 +2,7 @@ import { isRunOnce, runOnceLabel } from "../../core/model/carried/dependencies.t
 import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import { policyOf } from "../../core/store/policy.ts"
-import type { Reader } from "../../core/store/reader.ts"
+import { type Reader, specOf } from "../../core/store/reader.ts"
 import { slotKey } from "../../core/store/tables.ts"
 import { mayRestart } from "../orchestrator/restart-policy.ts"
 import { isSameTemplate } from "../orchestrator/update/dirty.ts"
@@ -11,6 +11,15 @@ import { isOfIteration, mayBeAlive } from "../tasks.ts"
 
 export const runsOnce = (reader: Reader, { Spec }: Service): boolean =>
   isRunOnce(Spec) && policyOf(reader).honoursComposeKeys
+
+/** Whether a job's task may have started, and has neither ended nor been told to stop. */
+export const isAtWork = (task: Task): boolean => task.DesiredState === "complete" && mayBeAlive(task)
+
+/** Whether a task of a job's earlier run goes on. Only a forced update stops a migration halfway. */
+export function isLeftToFinish(reader: Reader, job: Service, task: Task): boolean {
+  const isForced = (specOf(reader, task)?.ForceUpdate ?? 0) < (job.Spec.TaskTemplate.ForceUpdate ?? 0)
+  return isAtWork(task) && !isForced && (runsOnce(reader, job) || job.After?.includes(task.ID) === true)
+}
 
 const currentRun = (reader: Reader, service: Service): ReadonlyArray<Task> =>
   reader.find("tasks", "service", service.ID).filter((task) => isOfIteration(task, service))
@@ -39,11 +48,19 @@ export function keepsRun(reader: Reader, before: Service, after: Service): boole
 }
 
 /**
- * A task of a job's earlier run, or of the service that this one replaces, that may still be at work. Its node being
- * down does not show that it has stopped.
+ * A task that may still be at work: of a job's earlier run, of the service that this one replaces, or of a migration
+ * that ran when the release came. Its node being down does not show that it has stopped.
  */
 export function earlierRunner(reader: Reader, service: Service): Task | undefined {
   const own = isRunOnce(service.Spec) ? reader.find("tasks", "service", service.ID) : []
   const replaced = service.Replaces === undefined ? [] : reader.find("tasks", "service", service.Replaces)
-  return own.find((task) => !isOfIteration(task, service) && mayBeAlive(task)) ?? replaced.find(mayBeAlive)
+  const migrations = service.After?.flatMap((id) => reader.get("tasks", id) ?? []) ?? []
+  // Whoever stops a migration on a lost node wants the other services to go on.
+  const isAwaited = (task: Task): boolean =>
+    isAtWork(task) || (mayBeAlive(task) && reader.get("nodes", task.NodeID ?? "")?.Status.State !== "down")
+  return (
+    own.find((task) => !isOfIteration(task, service) && mayBeAlive(task)) ??
+    replaced.find(mayBeAlive) ??
+    migrations.find(isAwaited)
+  )
 }

@@ -7,6 +7,7 @@ import type { Service } from "../../core/model/service.ts"
 import { isTerminal, type Task } from "../../core/model/task.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { lossOf } from "../causes.ts"
+import { isLeftToFinish } from "../dependencies/run-once.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
 import { meetsNeeds } from "../placement/needs.ts"
 import { isDesiredRunning, isOfIteration, newTask, type ReconcileContext, stopTask } from "../tasks.ts"
@@ -54,9 +55,10 @@ export function* reconcileReplicatedJob(context: ReconcileContext, service: Serv
 /** Whether the job gives up on the slot: its last task failed, and its restart policy allows no retry. */
 const isGivenUp = (tx: Transaction, task: Task): boolean => isTerminal(task.Status.State) && !mayRestart(tx, task)
 
-/** Removes a task of an earlier iteration, unless it has finished. */
-function stopOldIteration(tx: Transaction, { Deploy }: Service, task: Task): void {
-  if (!isTerminal(task.Status.State)) stopTask(tx, task.ID, "remove", Deploy?.Revision)
+/** Removes a task of an earlier iteration, unless it has finished or is left to. */
+function stopOldIteration(tx: Transaction, job: Service, task: Task): void {
+  if (!isTerminal(task.Status.State) && !isLeftToFinish(tx, job, task))
+    stopTask(tx, task.ID, "remove", job.Deploy?.Revision)
 }
 
 /**
@@ -83,7 +85,7 @@ export function reconcileGlobalJobOnNode(
 }
 
 /** A global job runs only on nodes that had joined when it was started. */
-function takesJobs(tx: Transaction, node: Node, service: Service): boolean {
+export function takesJobs(tx: Transaction, node: Node, service: Service): boolean {
   const started = service.JobStatus?.LastExecution ?? service.CreatedAt
   const joined = fromRfc3339(node.CreatedAt)
   return (

@@ -65,7 +65,7 @@ export function deleteRevisions(tx: Transaction, serviceId: string): void {
 
 const replicas = (spec: ServiceSpec | undefined): number | undefined => spec?.Mode?.Replicated?.Replicas
 
-const isOnlyScaled = (before: ServiceSpec, after: ServiceSpec): boolean =>
+export const isOnlyScaled = (before: ServiceSpec, after: ServiceSpec): boolean =>
   replicas(before) !== replicas(after) && isEqualSpec({ ...before, Mode: {} }, { ...after, Mode: {} })
 
 function news(before: ServiceSpec | undefined, after: ServiceSpec): Pick<Deploy, "Image" | "Replicas"> {

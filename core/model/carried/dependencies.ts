@@ -44,6 +44,14 @@ export const runOnceLabel = "drydock.run-once"
 
 export const isRunOnce = (spec: Labelled): boolean => spec.Labels?.[runOnceLabel] !== undefined
 
+/** With `required: false`, the failure of a job is only a warning. */
+export function isOptionalJob(specs: ReadonlyArray<Labelled & { readonly Name: string }>, name: string): boolean {
+  const waits = specs.flatMap(dependenciesOf).filter(({ Service }) => Service === name)
+  return specs.some((spec) => spec.Name === name && isRunOnce(spec)) && waits.every(({ Optional }) => Optional)
+}
+
+export const stopMigrationHint = "(if it hangs, deploy or roll back with --stop-migrations)"
+
 /**
  * Asks agents to report when a service's containers have started. Otherwise managers learn nothing until the health
  * check passes, and the extra report would double their work for every task.
@@ -53,7 +61,7 @@ export const reportStartLabel = "drydock.report-start"
 /** A condition that is not met yet. */
 export interface Wait {
   readonly Service: string
-  /** "earlier_run_stopped": a job waits for its own last run. */
+  /** "earlier_run_stopped": a job is still at work for an earlier release. */
   readonly Condition: Condition | "earlier_run_stopped"
   /** The end of a sentence that begins with "but". */
   readonly Problem?: string
@@ -76,7 +84,7 @@ const goals: Readonly<Record<Wait["Condition"], string>> = {
   service_started: "to start",
   service_healthy: "to be healthy",
   service_completed_successfully: "to complete",
-  earlier_run_stopped: "to stop its earlier run",
+  earlier_run_stopped: `to finish its earlier run ${stopMigrationHint}`,
 }
 
 const waitingPrefix = "waiting for "

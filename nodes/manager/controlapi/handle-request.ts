@@ -3,7 +3,7 @@ import type { Answer } from "../../../core/errors.ts"
 import { complete, type Work } from "../../../core/files/work.ts"
 import { listHistory } from "../history/list.ts"
 import { why } from "../history/why.ts"
-import { stackHistory } from "../stacks/records.ts"
+import { stackHistory } from "../stacks/history.ts"
 import { release } from "../stacks/release.ts"
 import { admitNode, renewNode } from "./admission.ts"
 import type { ControlAnswers } from "./answers.ts"
@@ -56,7 +56,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.remove": (context, request) => removeService(context, request.name),
   "stack.deploy": release,
   "stack.rollback": release,
-  "stack.history": (context, request) => stackHistory(context.tx, request.name),
+  "stack.history": (context, request) => stackHistory(context, request.name),
   "image.find": (context, request) => findImages(context.tx, request),
   "image.announce": (context, request) => announceImage(context, request.image),
   "image.report": reportImage,

@@ -36,7 +36,7 @@ export const renderIteration = (iteration: Version): Version => (iteration.Index
  * A service spec in the form of the Engine API: privileges always have their first two members, and credentials are
  * hidden.
  */
-const renderServiceSpec = (spec: ServiceSpec): ServiceSpec => ({
+export const renderServiceSpec = (spec: ServiceSpec): ServiceSpec => ({
   ...spec,
   TaskTemplate: renderTaskSpec(spec.TaskTemplate),
 })

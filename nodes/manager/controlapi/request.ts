@@ -121,7 +121,7 @@ export interface Attributed {
   readonly by?: Actor
 }
 
-interface Releasing extends ReleaseOptions, Attributed {
+interface Releasing extends ReleaseOptions, Pick<PlanOptions, "rerunJobs">, Attributed {
   /** Those of the stack's network names that belong to networks of the engine that took the request. */
   readonly localNetworks?: ReadonlyArray<string>
 }

@@ -16,6 +16,7 @@ import { keepsRun } from "../../../scheduler/dependencies/run-once.ts"
 import {
   deleteRevisions,
   firstDeploy,
+  isOnlyScaled,
   presentDeploy,
   revisionsOf,
   withRevision,
@@ -26,7 +27,8 @@ import {
   rollingBack,
   withNewSpec,
 } from "../../../scheduler/orchestrator/spec-versions.ts"
-import { forgetEmptyStack } from "../stacks/records.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import { forgetEmptyStack, releasesOf } from "../stacks/records.ts"
 import type { ControlContext } from "./context.ts"
 import { hasLabels, hasPrefix, isOneOf, unknownFilter, valuesOf } from "./filters.ts"
 import { generatedName } from "./generated-name.ts"
@@ -164,7 +166,7 @@ export function updateService(
   const spec = checked.success
   const error = changeError(context, service, spec)
   if (error) return Result.fail(error)
-  const after = update.rollback ? rolledBack(service, context.now) : withNewSpec(service, spec)
+  const after = update.rollback ? rolledBack(service, context.now) : updated(context, service, spec)
   if (!after) return refuseRpc("FailedPrecondition", `service ${service.ID} does not have a previous spec`)
   if (update.version !== service.Version.Index) return Result.fail(outOfSequence)
   const how = { Action: update.rollback ? "rollback" : "update", ...(update.by && { By: update.by }) } as const
@@ -174,13 +176,37 @@ export function updateService(
   return Result.succeed({ Warnings: volumeWarnings(context.tx, after) })
 }
 
-/** Resumes a paused update, or runs a failed job again. Unlike an update, it leaves the previous spec for a rollback. */
+/** Scaling during a release's rollout leaves the update as it is. Otherwise its rollback would only undo the scaling. */
+function updated({ tx, isRelease }: ControlContext, service: Service, spec: ServiceSpec): Service {
+  const { PreviousSpec, UpdateStatus } = service
+  const isRollingOut =
+    UpdateStatus !== undefined &&
+    !UpdateStatus.State.endsWith("completed") &&
+    releasesOf(tx, stackNameOf(spec) ?? "").some(({ Release }) => Release.Outcome?.State === "deploying")
+  if (isRelease || !isRollingOut || !spec.Mode || !isOnlyScaled(service.Spec, spec)) return withNewSpec(service, spec)
+  return { ...service, Spec: spec, ...(PreviousSpec && { PreviousSpec: { ...PreviousSpec, Mode: spec.Mode } }) }
+}
+
+/**
+ * For a service that a release leaves unchanged. As after Docker's deploy, its rollback then changes nothing, instead of
+ * undoing an earlier release. An unfinished update still needs the spec that it came from.
+ */
+export function forgetPreviousSpec({ tx }: ControlContext, id: string): void {
+  const service = tx.get("services", id)
+  if (service === undefined || isEqualSpec(service.Spec, service.PreviousSpec)) return
+  const { Spec, UpdateStatus, Hold } = service
+  if (Hold || UpdateStatus?.State === "updating" || UpdateStatus?.State.endsWith("paused")) return
+  tx.update("services", { ...withNewSpec(service, Spec), ...(UpdateStatus && { UpdateStatus }) })
+}
+
+/** Resumes a paused update, or runs a job again. Unlike an update, it leaves the previous spec for a rollback. */
 export function retryService(context: ControlContext, id: string, by: Actor | undefined): void {
   const service = context.tx.get("services", id)
   if (service === undefined) return
   const { UpdateStatus: _, ...resumed } = service
   const how = { Action: "update", ...(by && { By: by }) } as const
-  context.tx.update("services", withRevision(context.tx, service, withNextIteration(context, service, resumed), how))
+  const nextRun = service.JobStatus && { JobStatus: jobStatus(context, service.JobStatus.JobIteration.Index + 1) }
+  context.tx.update("services", withRevision(context.tx, service, { ...resumed, ...nextRun }, how))
 }
 
 /** Rolls a service back to a kept spec. That is checked like a new one: its secrets or networks may be gone. */

@@ -28,7 +28,11 @@ export function* whyStack(reader: Reader, stack: string, now: Instant): Work<Rea
 function lastRelease(reader: Reader, stack: string): ReadonlyArray<Statement> {
   const last = releasesOf(reader, stack).at(-1)
   if (last === undefined) return []
-  const { Restores, By } = last.Release
+  const { Restores, By, Outcome } = last.Release
   const What = `release ${last.Release.Number} ${Restores === undefined ? "was deployed" : `restored release ${Restores}`}`
-  return [{ What, At: last.CreatedAt, ...(By && { By }), Level: "info" }]
+  const deployed: Statement = { What, At: last.CreatedAt, ...(By && { By }), Level: "info" }
+  if (!last.Release.Failed || !Outcome) return [deployed]
+
+  const undo = Outcome.Undo?.State === "refused" ? `. It was not undone: ${Outcome.Undo.Reason}` : ""
+  return [deployed, { What: `it has ${Outcome.State}: ${Outcome.Reason}${undo}`, Level: "warning" }]
 }

@@ -20,7 +20,7 @@ import { type Remarks, refusalOf, type ServiceStep } from "./steps.ts"
 export function* planServices(
   wanted: WantedStack,
   state: ClusterState,
-  { keepImages, ids }: PlanOptions & { readonly ids: ReferenceIds },
+  { keepImages, rerunJobs, ids }: PlanOptions & { readonly ids: ReferenceIds },
   remarks: Remarks,
 ): Work<ReadonlyArray<ServiceStep>> {
   const byName = new Map(state.services.map((service) => [service.Spec.Name, service]))
@@ -43,14 +43,16 @@ export function* planServices(
     if (present) {
       const Changes = diffSpecs(present.Spec, stored, (id) => networks.get(id) ?? id)
       if (Changes.length > 0) remarks.Unapplied.push(...keptVolumeOptions(present.Spec, Spec))
-      const unchanged = state.stuck.has(present.ID) ? "retry" : "keep"
+      const unchanged = state.stuck.has(present.ID) || (rerunJobs && isJobMode(modeOf(Spec))) ? "retry" : "keep"
       const changed = changesRole(present.Spec, Spec) ? "replace" : "update"
       step = { ...step, Action: Changes.length > 0 ? changed : unchanged, ID: present.ID, Changes }
     }
     const error = changesStack(step) ? stepError(step, stored, named) : undefined
     if (error) remarks.Refusals.push(refusalOf(step, error))
     if (step.Action === "keep" && isJobMode(modeOf(Spec)) && !isRunOnce(Spec))
-      remarks.Warnings.push(`job ${Name} is unchanged. To run it again: drydock service update --force ${Name}`)
+      remarks.Warnings.push(
+        `job ${Name} is unchanged. To run it again: --rerun-jobs, or drydock service update --force ${Name}`,
+      )
     steps.push(step)
   }
   return steps

@@ -1,49 +1,49 @@
-import * as Result from "effect/Result"
-import type { Answer } from "../../../core/errors.ts"
 import type { Work } from "../../../core/files/work.ts"
 import { limits } from "../../../core/limits.ts"
 import { dependenciesOf } from "../../../core/model/carried/dependencies.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import type { Release, ReleaseRecord } from "../../../core/model/stack.ts"
+import type { Release, ReleaseOutcome, ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
-import { hasJobFailed } from "../../../scheduler/dependencies/run-once.ts"
-import { isPaused } from "../../../scheduler/orchestrator/update/status.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
-import type { StackHistory } from "../../protocol/release.ts"
+import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 import { specWork } from "./plan-services.ts"
 
 /** The kept releases of a stack, the oldest first. */
-export const releasesOf = (reader: Reader, stack: string): ReadonlyArray<ReleaseRecord> =>
-  reader.find("releases", "stack", stack).toSorted((a, b) => a.Release.Number - b.Release.Number)
+export function releasesOf(reader: Reader, stack: string): ReadonlyArray<ReleaseRecord> {
+  const records = reader.find("releases", "stack", stack).toSorted((a, b) => a.Release.Number - b.Release.Number)
+  return records.map((record) => (record === records.at(-1) ? record : withoutStaleOutcome(record)))
+}
+
+/** A leader with Drydock 0.5.0 replaces a release without closing it, and only says whether it has failed. */
+function withoutStaleOutcome(record: ReleaseRecord): ReleaseRecord {
+  const { Outcome, ...Release } = record.Release
+  const isOpen = Outcome?.State === "deploying" || Outcome?.Undo?.State === "pending"
+  return isOpen || (Release.Failed && Outcome?.State === "good") ? { ...record, Release } : record
+}
 
 export const specsOf = (reader: Reader, stack: string): ReadonlyArray<ServiceSpec> =>
   reader.find("services", "stack", stack).map(({ Spec }) => Spec)
 
-/** The stack's last release with the mark `Failed`, if it has failed. Ask before the next one changes its services. */
-export function failedRelease(reader: Reader, stack: string): ReleaseRecord | undefined {
-  const last = releasesOf(reader, stack).at(-1)
-  if (last === undefined) return undefined
-  const { Action, Created, Updated } = last.Release
-  const changed = new Set([...Created, ...Updated])
-  const hasFailed = (spec: ServiceSpec): boolean => {
-    const [service] = reader.find("services", "name", spec.Name)
-    if (service === undefined || (Action !== "found" && !changed.has(spec.Name))) return false
-    // The failure of a later `service update` is not this release's.
-    const hasItsSpec = (): boolean => diffSpecs(spec, service.Spec, (id) => id).length === 0
-    if (service.Deploy?.Action === "rollback") return !hasItsSpec()
-    if (service.JobStatus) return hasJobFailed(reader, service) && hasItsSpec()
-    // A new service has no update that could pause.
-    return (isPaused(service) || (Created.includes(spec.Name) && onlyFails(reader, service.ID))) && hasItsSpec()
-  }
-  return last.Services.some(hasFailed) ? { ...last, Release: { ...last.Release, Failed: true } } : undefined
+/** Whether a rollback may choose it. */
+export const isGood = ({ Release: { Outcome, Failed } }: ReleaseRecord): boolean =>
+  Outcome ? Outcome.State === "good" : !Failed
+
+export const hasWorked = (record: ReleaseRecord): boolean =>
+  isGood(record) || record.Release.Outcome?.State === "failed later"
+
+export const trialOf = ({ Trial, Release }: ReleaseRecord): Trial =>
+  Trial ?? { Unproven: [...Release.Created, ...Release.Updated] }
+
+export function outcomeWith(State: ReleaseOutcome["State"], Failures: ReadonlyArray<ServiceFailure>): ReleaseOutcome {
+  const [first] = Failures
+  return { State, ...(first && { Reason: `${first.Name}: ${first.Reason}` }), Failures }
 }
 
-/** Whether a service's tasks have failed repeatedly, and none runs or has completed. */
-function onlyFails(reader: Reader, serviceId: string): boolean {
-  const states = reader.find("tasks", "service", serviceId).map(({ Status }) => Status.State)
-  const failures = states.filter((state) => state === "failed" || state === "rejected")
-  return failures.length >= 2 && !states.includes("running") && !states.includes("complete")
+export function setOutcome(tx: Transaction, record: ReleaseRecord, Outcome: ReleaseOutcome): ReleaseRecord {
+  const { Failed: _, ...release } = record.Release
+  const Failed = Outcome.State === "failed" || Outcome.State === "failed later"
+  return tx.update("releases", { ...record, Release: { ...release, Outcome, ...(Failed && { Failed }) } })
 }
 
 /** Records the stack as it is now as its next release. */
@@ -51,25 +51,33 @@ export function recordRelease(
   tx: Transaction,
   Stack: string,
   release: Omit<Release, "Number">,
-  Request?: string,
-): void {
+  more: Pick<ReleaseRecord, "Trial" | "Request">,
+): ReleaseRecord {
   const earlier = releasesOf(tx, Stack)
   const number = (earlier.at(-1)?.Release.Number ?? 0) + 1
   const Services = inDependencyOrder(specsOf(tx, Stack))
   const targets = new Set(Services.flatMap(({ TaskTemplate }) => TaskTemplate.Networks ?? []).map((one) => one.Target))
   const networks = [...targets].flatMap((id) => tx.get("networks", id ?? "") ?? [])
-  tx.create("releases", {
+
+  const needed = neededReleases(earlier)
+  const excess = Math.max(0, earlier.length + 1 - limits.releases)
+  for (const { ID } of earlier.filter((record) => !needed.includes(record)).slice(0, excess)) tx.delete("releases", ID)
+
+  return tx.create("releases", {
     ID: `${Stack}.${number}`,
     Stack,
-    Release: { Number: number, ...release },
-    ...(Request && { Request }),
+    Release: { Number: number, ...release, Outcome: { State: "deploying" } },
+    ...more,
     Services,
     Networks: networks.map(({ ID, Spec }) => ({ ID, Spec })),
   })
-  // However often a broken release is tried, the last good one stays.
-  const lastGood = earlier.findLast(({ Release }) => !Release.Failed)
-  const excess = Math.max(0, earlier.length + 1 - limits.releases)
-  for (const { ID } of earlier.filter((record) => record !== lastGood).slice(0, excess)) tx.delete("releases", ID)
+}
+
+/** However often a broken release is tried, these stay: what may still run, and two good ones, since one may fail later. */
+function neededReleases(records: ReadonlyArray<ReleaseRecord>): ReadonlyArray<ReleaseRecord | undefined> {
+  const good = records.findLast(isGood)
+  const spare = records.findLast((record) => isGood(record) && !isEqualSpec(record.Services, good?.Services))
+  return [records.findLast(hasWorked), good, spare]
 }
 
 function inDependencyOrder(specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<ServiceSpec> {
@@ -92,6 +100,14 @@ export function forgetEmptyStack(tx: Transaction, stack: string | undefined): vo
   for (const { ID } of tx.find("releases", "stack", stack)) tx.delete("releases", ID)
 }
 
+export const isSameSpec = (a: ServiceSpec, b: ServiceSpec): boolean =>
+  a === b || JSON.stringify(a) === JSON.stringify(b) || diffSpecs(a, b, (id) => id).length === 0
+
+export const unscaled = (spec: ServiceSpec): ServiceSpec => ({ ...spec, Mode: {} })
+
+export const isSameButForScale = (a: ServiceSpec, b: ServiceSpec): boolean =>
+  a === b || isSameSpec(unscaled(a), unscaled(b))
+
 /** Names of the services that differ between two states of a stack, or that only one of them has. */
 export function* differingServices(
   before: ReadonlyArray<ServiceSpec>,
@@ -103,39 +119,7 @@ export function* differingServices(
     yield specWork
     const other = unmatched.get(spec.Name)
     unmatched.delete(spec.Name)
-    if (other === undefined || diffSpecs(other, spec, (id) => id).length > 0) names.push(spec.Name)
+    if (other === undefined || !isSameSpec(other, spec)) names.push(spec.Name)
   }
   return [...names, ...unmatched.keys()].sort()
-}
-
-/**
- * Records what other clients have made of a stack, so that a rollback returns to what really ran. A service that was
- * rolled back only shows that the last release has failed.
- */
-export function* recordOutsideChanges(tx: Transaction, stack: string, next: "deploy" | "rollback"): Work<void> {
-  // Whoever has scaled a bad release and then rolls back wants to undo that release, not the scaling.
-  const compared = (specs: ReadonlyArray<ServiceSpec>) =>
-    next === "deploy" ? specs : specs.map((spec) => ({ ...spec, Mode: {} }))
-  const recorded = releasesOf(tx, stack).at(-1)?.Services ?? []
-  const differing = yield* differingServices(compared(recorded), compared(specsOf(tx, stack)))
-  const isRolledBack = (name: string): boolean => tx.find("services", "name", name)[0]?.Deploy?.Action === "rollback"
-  if (recorded.length === 0 ? differing.length === 0 : differing.every(isRolledBack)) return
-  const failed = failedRelease(tx, stack)
-  if (failed) tx.update("releases", failed)
-  recordRelease(tx, stack, { Action: "found", Created: [], Updated: [], Removed: [] })
-}
-
-/** GET /drydock/stacks/NAME/releases. */
-export function* stackHistory(reader: Reader, stack: string): Work<Answer<StackHistory>> {
-  const failed = failedRelease(reader, stack)
-  const records = releasesOf(reader, stack).map((record) => (record.ID === failed?.ID ? failed : record))
-  const imageOf = ({ Name, TaskTemplate }: ServiceSpec) => [Name, TaskTemplate.ContainerSpec?.Image ?? ""] as const
-  return Result.succeed({
-    Releases: records.map(({ Release, CreatedAt, Services }) => ({
-      ...Release,
-      At: CreatedAt,
-      Images: Object.fromEntries(Services.map(imageOf)),
-    })),
-    ChangedSince: yield* differingServices(records.at(-1)?.Services ?? [], specsOf(reader, stack)),
-  })
 }

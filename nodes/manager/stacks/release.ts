@@ -1,8 +1,8 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
-import { collect, type Work } from "../../../core/files/work.ts"
+import { collect, complete, type Work } from "../../../core/files/work.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
-import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import type { ReleaseRecord, Undo } from "../../../core/model/stack.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
 import { keepsReleases } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
@@ -10,7 +10,6 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { planOf } from "../../../scheduler/plan/plan.ts"
 import { specDigest } from "../../../scheduler/spec-diff.ts"
 import {
-  type Action,
   changesStack,
   type Deployed,
   type Refusal,
@@ -19,26 +18,21 @@ import {
 } from "../../protocol/release.ts"
 import type { ControlContext } from "../controlapi/context.ts"
 import { renderNetwork } from "../controlapi/render-network.ts"
-import type { ControlRequest } from "../controlapi/request.ts"
+import { renderServiceSpec } from "../controlapi/render-service.ts"
+import { carryOut, migrationsBefore, type Origin, type ReleaseRequest, takeSteps } from "./carry-out.ts"
+import { removalRefusals } from "./migrations.ts"
+import { guardedServices, recordOutsideChanges } from "./outcomes.ts"
 import { planStack } from "./plan.ts"
 import { specWork } from "./plan-services.ts"
-import {
-  differingServices,
-  failedRelease,
-  forgetEmptyStack,
-  recordOutsideChanges,
-  recordRelease,
-  releasesOf,
-  specsOf,
-} from "./records.ts"
+import { releasesOf, setOutcome, specsOf } from "./records.ts"
 import { removedFiles, rollbackTarget, wantedBy } from "./rollback.ts"
 import type { ClusterState } from "./state.ts"
-import { previewedStep, refusalOf, type Step, shownStep } from "./steps.ts"
+import { previewedStep, type Step, servicesWith, shownStep } from "./steps.ts"
 import { isStuck } from "./stuck.ts"
-import { type ReleaseContext, takeStep } from "./take-step.ts"
+import type { ReleaseContext } from "./take-step.ts"
+import { undoTarget, withManualChanges } from "./undo.ts"
 
-type ReleaseRequest = Extract<ControlRequest, { readonly op: "stack.deploy" | "stack.rollback" }>
-type ReleasePlan = StackPlan<Step> & Pick<Deployed, "Restores">
+type ReleasePlan = StackPlan<Step> & Pick<Deployed, "Restores" | "Restored">
 
 const emptyPlan: ReleasePlan = { Steps: [], Unapplied: [], Warnings: [], Refusals: [] }
 
@@ -61,9 +55,11 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   if (committed) return Result.succeed(yield* repeated(tx, request, committed))
 
   const start = tx.savepoint()
-  const planned = yield* planFor(context, request)
+  const guarded = guardedServices(tx, stack)
+  const { Commit = request.commit, ...planned } = yield* planFor(context, request)
   const Refusals = [...conflicts(request, planned.Steps, unseen), ...planned.Refusals]
-  const plan = Refusals.length > 0 ? { ...planned, Refusals } : yield* carryOut(context, planned, digest)
+  const origin = { guarded, ...(Commit && { Commit }), ...(digest && { Request: digest }) }
+  const plan = yield* commit(context, request, { ...planned, Refusals }, origin)
   const shown = { ...plan, Steps: plan.Steps.map(preview ? previewedStep : shownStep), Services: [] }
   if (preview === undefined && plan.Refusals.length === 0) {
     const Release = releasesOf(tx, stack).at(-1)?.Release.Number
@@ -74,13 +70,53 @@ export function* release(control: ControlContext, request: ReleaseRequest): Work
   if (preview !== "effects" || plan.Refusals.length > 0) return Result.succeed(shown)
   const Effects = yield* planOf(tx, now, random.fork("plan"), (copy) => {
     const onCopy = { ...context, tx: copy, random: random.fork("planned") }
-    for (const step of plan.Steps) takeStep(onCopy, step)
+    complete(takeSteps(onCopy, request, plan.Steps))
   })
   return Result.succeed({ ...shown, Effects })
 }
 
-/** Leaves out what depends on the manager that took the request. */
-const digestOf = ({ by: _, localNetworks: __, ...request }: ReleaseRequest): string =>
+/** Rolls a stack back from its last release, which has failed, or records why not. It may have to wait for a migration. */
+export function* undoRelease(control: ControlContext, failed: ReleaseRecord): Work<void> {
+  const { tx } = control
+  const { Stack: stack, Release } = failed
+  const conclude = (Undo: Undo): void => void setOutcome(tx, failed, { State: "failed", ...Release.Outcome, Undo })
+  const found = undoTarget(tx, failed)
+  if (Result.isFailure(found)) return conclude({ State: "refused", Reason: found.failure })
+
+  const { Number: Restores, Commit } = found.success.Release
+  const wanted = withManualChanges(tx, wantedBy(tx, found.success), found.success)
+  const plan = yield* planStack(wanted, yield* stateOf(tx, stack, []), { prune: true })
+
+  const start = tx.savepoint()
+  conclude({ State: "committed", Release: Release.Number + 1 })
+  const context: ReleaseContext = { ...control, isRelease: true, stack, by: undefined, isPreview: false }
+  const request = { op: "stack.rollback", name: stack, undo: true } as const
+  const origin = { Undoes: Release.Number, ...(Commit && { Commit }) }
+  const [refusal] = (yield* commit(context, request, { ...plan, Restores }, origin)).Refusals
+  if (refusal === undefined) return
+
+  tx.rollback(start)
+  if (refusal.WaitsFor === undefined) conclude({ State: "refused", Reason: refusal.Message })
+}
+
+function* commit(
+  context: ReleaseContext,
+  request: ReleaseRequest,
+  plan: ReleasePlan,
+  origin: Origin,
+): Work<ReleasePlan> {
+  const { Steps, Restores } = plan
+  if (plan.Refusals.length > 0) return plan
+  const mayWait = !context.isPreview && !request.stopMigrations
+  const waits = mayWait ? removalRefusals(Steps, migrationsBefore(context, request)) : []
+  if (waits.length > 0) return { ...plan, Refusals: waits }
+
+  const { Warnings, Refusals } = yield* carryOut(context, request, Steps, { ...origin, ...(Restores && { Restores }) })
+  return { ...plan, Warnings: [...plan.Warnings, ...Warnings], Refusals }
+}
+
+/** Leaves out what depends on the manager that took the request, and on when it was sent. */
+const digestOf = ({ by: _by, localNetworks: _local, timeout: _timeout, ...request }: ReleaseRequest): string =>
   createHash("sha256").update(JSON.stringify(request)).digest("hex")
 
 function* repeated(reader: Transaction, request: ReleaseRequest, record: ReleaseRecord): Work<Deployed> {
@@ -94,21 +130,31 @@ function* repeated(reader: Transaction, request: ReleaseRequest, record: Release
   return { ...emptyPlan, Unapplied, Warnings, Release, ...(Restores && { Restores }), Services }
 }
 
-function* planFor({ tx, stack }: ReleaseContext, request: ReleaseRequest): Work<ReleasePlan> {
+function* planFor(
+  { tx, stack, isPreview }: ReleaseContext,
+  request: ReleaseRequest,
+): Work<ReleasePlan & Pick<Origin, "Commit">> {
   const state = yield* stateOf(tx, stack, request.localNetworks ?? [])
   if (request.op === "stack.deploy") {
     const plan = yield* planStack(request.stack, state, request)
     if (keepsReleases(tx) && plan.Steps.some(changesStack)) yield* recordOutsideChanges(tx, stack, "deploy")
     return plan
   }
+
+  // A rollback that waits for a migration is repeated to stop that.
+  const last = releasesOf(tx, stack).at(-1)?.Release
+  const to = request.to ?? (request.stopMigrations && last?.Outcome?.State === "deploying" ? last.Restores : undefined)
   // A named release is looked up first, because one more record may push it out.
-  if (request.to === undefined) yield* recordOutsideChanges(tx, stack, "rollback")
-  const target = yield* rollbackTarget(tx, stack, request.to)
+  if (to === undefined) yield* recordOutsideChanges(tx, stack, "rollback")
+  const target = yield* rollbackTarget(tx, stack, to)
   if (Result.isFailure(target)) return { ...emptyPlan, Refusals: [{ Message: target.failure }] }
-  if (request.to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback")
-  const plan = yield* planStack(wantedBy(tx, target.success), state, { prune: true })
+  if (to !== undefined) yield* recordOutsideChanges(tx, stack, "rollback")
+
+  const wanted = wantedBy(tx, target.success)
+  const plan = yield* planStack(wanted, state, { prune: true, rerunJobs: request.rerunJobs === true })
+  const { Number: Restores, Commit = "" } = target.success.Release
   const Warnings = [...removedFiles(tx, target.success), ...plan.Warnings]
-  return { ...plan, Warnings, Restores: target.success.Release.Number }
+  return { ...plan, Warnings, Restores, Commit, ...(isPreview && { Restored: wanted.Services.map(renderServiceSpec) }) }
 }
 
 function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArray<string>): Work<ClusterState> {
@@ -124,9 +170,6 @@ function* stateOf(reader: Transaction, stack: string, localNetworks: ReadonlyArr
   }
 }
 
-const servicesWith = (steps: ReadonlyArray<Step>, ...actions: ReadonlyArray<Action>): ReadonlyArray<string> =>
-  steps.filter(({ Kind, Action }) => Kind === "service" && actions.includes(Action)).map(({ Name }) => Name)
-
 /** Two files may deploy different services of one stack at the same time. A rollback concerns them all. */
 function conflicts(
   { op }: ReleaseRequest,
@@ -134,42 +177,15 @@ function conflicts(
   unseen: ReadonlyArray<ReleaseRecord>,
 ): ReadonlyArray<Refusal> {
   const changed = new Set(servicesWith(steps, "create", "update", "replace", "remove"))
+  // The fix for a release is often being built while the leader undoes that release.
   const other = unseen.findLast(
-    ({ Release: { Created, Updated, Removed } }) =>
-      op === "stack.rollback" || [...Created, ...Updated, ...Removed].some((name) => changed.has(name)),
+    ({ Release: { Created, Updated, Removed, Undoes } }) =>
+      op === "stack.rollback" ||
+      (Undoes === undefined && [...Created, ...Updated, ...Removed].some((name) => changed.has(name))),
   )
   if (other === undefined) return []
   const what = `release ${other.Release.Number} of ${other.Stack} was committed after this command had begun`
   return [{ Message: `${what}. To replace it, run the command again` }]
-}
-
-/** Takes the steps up to the first that is refused, and records the release. */
-function* carryOut(context: ReleaseContext, plan: ReleasePlan, digest: string | undefined): Work<ReleasePlan> {
-  const { tx, stack, by } = context
-  const { Steps, Restores } = plan
-  const Warnings = [...plan.Warnings]
-  const failed = failedRelease(tx, stack)
-  for (const step of Steps) {
-    yield specWork
-    const taken = takeStep(context, step)
-    if (Result.isFailure(taken)) return { ...plan, Refusals: [refusalOf(step, taken.failure)] }
-    Warnings.push(...taken.success)
-  }
-  // Without a step, the stack may still differ from its last release: that may have been rolled back automatically.
-  const recorded = releasesOf(tx, stack).at(-1)?.Services ?? []
-  const isNew = Steps.some(changesStack) || (yield* differingServices(recorded, specsOf(tx, stack))).length > 0
-  if (isNew && keepsReleases(tx)) {
-    const how = Restores ? ({ Action: "rollback", Restores } as const) : ({ Action: "deploy" } as const)
-    const changes = {
-      Created: servicesWith(Steps, "create"),
-      Updated: servicesWith(Steps, "update", "replace"),
-      Removed: servicesWith(Steps, "remove"),
-    }
-    if (failed) tx.update("releases", failed)
-    recordRelease(tx, stack, { ...how, ...(by && { By: by }), ...changes }, digest)
-    forgetEmptyStack(tx, stack)
-  }
-  return { ...plan, Warnings }
 }
 
 /** The services that the request is about, among the stack's `specs`. */

@@ -6,10 +6,10 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import { differingServices, releasesOf } from "./records.ts"
+import { differingServices, isGood, releasesOf } from "./records.ts"
 import { withWrittenPaths } from "./written-paths.ts"
 
-/** The release to return to, or why there is none. By default it is the last one that differs and has not failed. */
+/** The release to return to, or why there is none. By default it is the last good one that differs. */
 export function* rollbackTarget(
   reader: Reader,
   stack: string,
@@ -28,11 +28,11 @@ export function* rollbackTarget(
   if (Restores !== undefined)
     return Result.fail(`the last release of ${stack} is itself a rollback, to ${Restores}. Name a release with --to`)
   const earlier = records.slice(0, -1)
-  for (const record of earlier.filter(({ Release }) => !Release.Failed).toReversed())
+  for (const record of earlier.filter(isGood).toReversed())
     if ((yield* differingServices(record.Services, last.Services)).length > 0) return Result.succeed(record)
-  const hint = earlier.some(({ Release }) => Release.Failed)
-    ? ". To return to one that has failed, name it with --to"
-    : ""
+  const hint = earlier.every(isGood)
+    ? ""
+    : ". To return to one that has failed or was never seen working, name it with --to"
   return Result.fail(`stack ${stack} has no earlier release to return to${hint}`)
 }
 

@@ -36,6 +36,9 @@ export interface Remarks {
   readonly Refusals: Array<Refusal>
 }
 
+export const servicesWith = (steps: ReadonlyArray<Step>, ...actions: ReadonlyArray<Action>): ReadonlyArray<string> =>
+  steps.filter(({ Kind, Action }) => Kind === "service" && actions.includes(Action)).map(({ Name }) => Name)
+
 /** A step without its spec, which may hold secrets. */
 export const shownStep = ({ Action, Kind, Name, ID }: ShownStep): ShownStep => ({
   Action,

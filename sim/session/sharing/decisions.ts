@@ -56,6 +56,10 @@ const releasing = {
   after: "plain",
   preview: "plain",
   commit: "hidden",
+  timeout: "plain",
+  undo: "plain",
+  rerunJobs: "plain",
+  stopMigrations: "plain",
   user: "hidden",
   localNetworks: "text",
 } as const

@@ -1,32 +1,33 @@
-import type { Node, Service, Task } from "../../client/types.ts"
-import { complete } from "../../core/files/work.ts"
-import type { Instant } from "../../core/instant.ts"
-import { describeReason } from "../../nodes/manager/history/condition-words.ts"
+import type { Work } from "../../../core/files/work.ts"
+import { earliest, type Instant } from "../../../core/instant.ts"
+import type { ServiceFailure } from "../../../core/model/stack.ts"
 import {
   blamedTask,
   conditionOf,
+  type Facts,
   monitorOf,
   outlooks,
+  type SeenService,
   type ServiceCondition,
-} from "../../scheduler/condition/condition.ts"
-import { probationOf } from "../../scheduler/condition/slot.ts"
-import type { Verdict } from "./exit-codes.ts"
+} from "../../../scheduler/condition/condition.ts"
+import { probationOf, type SeenTask } from "../../../scheduler/condition/slot.ts"
+import { describeReason } from "../history/condition-words.ts"
 
 export interface Outcome {
-  readonly verdict: Verdict
+  readonly verdict: "converged" | "completed" | ServiceFailure["Verdict"]
   readonly reason?: string | undefined
 }
 
 /** One look at the cluster. */
 export interface Look {
-  /** By the client's clock. */
+  /** By the clock of whoever looks. */
   readonly now: Instant
   /** The cluster's clock shows at least this. */
   readonly clusterNow: Instant
   /** By the clock of the manager that answers. It may be ahead of the leader's, so it shortens no monitoring period. */
   readonly managerNow: Instant
   readonly isDown: (nodeId: string) => boolean
-  readonly nodeOf: (nodeId: string) => Node | undefined
+  readonly nodeOf: NonNullable<Facts<SeenTask>["nodeOf"]>
 }
 
 /** Docker's swarm takes a moment to begin an update that revives a service. */
@@ -38,8 +39,17 @@ const degraded_ms_max = 120_000
 /** How the engine refuses a bind mount. */
 const missingPath = "bind source path does not exist"
 
-/** Turns the conditions of one service, over time, into a deploy's verdict on it. No verdict is kept: each look may revoke it. */
-export class Judge {
+/** When the running tasks will have outlived the crashes before them, by the cluster's clock. */
+export const probationEnds = ({ slots }: ServiceCondition<SeenTask>): ReadonlyArray<Instant> =>
+  slots
+    .filter((slot) => slot.state === "running" && probationOf(slot) > 0)
+    .map((slot) => Date.parse(slot.task.Status.Timestamp) + probationOf(slot))
+
+/**
+ * Turns the conditions of one service, over time, into a deploy's verdict on it. No verdict is kept: each look may revoke
+ * it. The leader judges releases with it, and a client the services that no leader judges.
+ */
+export class Judge<Task extends SeenTask & { readonly UpdatedAt: string }> {
   condition: ServiceCondition<Task> | undefined
   /** Its replicas as they were last seen, and since when they are so. */
   #replicas: string | undefined
@@ -72,13 +82,15 @@ export class Judge {
   }
 
   /** `tasks`: those that have the service's present spec. */
-  see(service: Service, tasks: ReadonlyArray<Task>, look: Look): Outcome | undefined {
+  *see(service: SeenService, tasks: ReadonlyArray<Task>, look: Look): Work<Outcome | undefined> {
     const { State: update, Message, StartedAt = "" } = service.UpdateStatus ?? {}
     // An older release may have had the same spec.
     const isCurrent = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
-    const condition = complete(
-      conditionOf(service, tasks, { ...look, now: Math.max(look.clusterNow, look.managerNow), isCurrent }),
-    )
+    const condition = yield* conditionOf(service, tasks, {
+      ...look,
+      now: Math.max(look.clusterNow, look.managerNow),
+      isCurrent,
+    })
     this.condition = condition
     const replicas = condition.slots
       .map(({ state, task }) => `${task.ID} ${state}`)
@@ -103,6 +115,28 @@ export class Judge {
     return { verdict: "converged" }
   }
 
+  /** A service that is only slow, such as a long migration, has no time limit. */
+  timeOut({ now }: Look, deadline: Instant | undefined): Outcome | undefined {
+    const since = this.#degradedSince
+    if (since === undefined || deadline === undefined || now < deadline) return undefined
+    if (since > deadline && now - since < degraded_ms_max) return undefined
+    return { verdict: "timed out", reason: this.reason }
+  }
+
+  /** When time alone may change the verdict of the last look. */
+  nextChange({ Spec }: SeenService, { now, clusterNow }: Look): Instant | undefined {
+    if (this.condition === undefined) return undefined
+    const lastChange = this.condition.slots.reduce((last, { task }) => Math.max(last, Date.parse(task.UpdatedAt)), 0)
+    const inCluster = [lastChange + monitorOf(Spec), ...probationEnds(this.condition)]
+    const times = [
+      this.#since + down_ms_min,
+      this.#since + monitorOf(Spec),
+      this.#degradedSince === undefined ? now : this.#degradedSince + degraded_ms_max,
+      ...inCluster.map((at) => now + at - clusterNow),
+    ]
+    return times.filter((at) => at > now).reduce<Instant | undefined>(earliest, undefined)
+  }
+
   #isHopeless(condition: ServiceCondition<Task>, { now }: Look): boolean {
     if (this.#degradedSince === undefined) return false
     const { State, Err = "" } = blamedTask(condition)?.Status ?? {}
@@ -120,7 +154,7 @@ export class Judge {
   }
 
   /** Whether its tasks have run for their monitoring period. */
-  #isVerified({ Spec }: Service, { slots }: ServiceCondition<Task>, { now, clusterNow }: Look): boolean {
+  #isVerified({ Spec }: SeenService, { slots }: ServiceCondition<Task>, { now, clusterNow }: Look): boolean {
     const monitor_ms = monitorOf(Spec)
     if (now - this.#since >= monitor_ms) return true
     return slots.every(({ task }) => clusterNow - Date.parse(task.UpdatedAt) >= monitor_ms)

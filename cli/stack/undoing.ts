@@ -1,0 +1,67 @@
+import * as api from "../../client/api/index.ts"
+import { CliError } from "../../client/errors.ts"
+import { stopMigrationHint } from "../../core/model/carried/dependencies.ts"
+import type { StackHistory } from "../../nodes/protocol/release.ts"
+import { type Deadline, silence_ms_max } from "./deadline.ts"
+import type { Verdict } from "./exit-codes.ts"
+import { linesOf } from "./output.ts"
+
+export interface Undone {
+  readonly verdict: Verdict
+  /** Follows "Release 2 has failed, and". */
+  readonly ending: string
+}
+
+const poll_ms = 200
+
+/** Watches the leader undo a failed release. */
+export async function watchUndo(deadline: Deadline, stack: string, release: number): Promise<Undone> {
+  const { cli } = deadline
+  const printed = new Set<string>()
+  const unfinished = "the managers go on rolling it back"
+  let answeredAt = cli.now()
+
+  for (; !deadline.isInterrupted; await cli.sleep(poll_ms)) {
+    try {
+      const history = await api.listReleases(cli.engine, stack)
+      answeredAt = cli.now()
+      const news = progressOf(history, release).filter((line) => !printed.has(line))
+      for (const line of news) printed.add(line)
+      cli.out(linesOf(news))
+
+      const end = endOf(history, release)
+      if (end) return end
+      if (deadline.isOver && !deadline.isInterrupted) return { verdict: "timed out", ending: unfinished }
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error
+      const givesUp = deadline.isOver || cli.now() - answeredAt >= silence_ms_max
+      if (givesUp && !deadline.isInterrupted) return { verdict: "unknown", ending: `then: ${error.message}` }
+    }
+  }
+  return { verdict: "interrupted", ending: unfinished }
+}
+
+function progressOf({ Releases }: StackHistory, release: number): ReadonlyArray<string> {
+  const to = Releases.find(({ Undoes }) => Undoes === release)?.Restores
+  const migration = Releases.at(-1)?.WaitsFor?.find(({ Reason }) => Reason.includes(stopMigrationHint))
+  return [
+    ...(to ? [`Rolling back to release ${to}. Data in volumes and migrations that have run are not undone.`] : []),
+    ...(migration ? [`${migration.Name}: ${migration.Reason}`] : []),
+  ]
+}
+
+function endOf({ Releases }: StackHistory, release: number): Undone | undefined {
+  const replaced: Undone = { verdict: "superseded", ending: "another command has changed the stack since" }
+  const rollback = Releases.find(({ Undoes }) => Undoes === release)
+  if (rollback === undefined) {
+    const last = Releases.at(-1)
+    const { State, Undo } = (last?.Number === release ? last.Outcome : undefined) ?? {}
+    if (Undo?.State === "refused") return { verdict: "failed", ending: `could not be undone: ${Undo.Reason}` }
+    return State === "deploying" || Undo ? undefined : replaced
+  }
+
+  const { State, Reason } = rollback.Outcome ?? {}
+  if (State === "deploying") return undefined
+  if (State === "good") return { verdict: "rolled back", ending: "was rolled back" }
+  return rollback.Failed ? { verdict: "failed", ending: `its rollback has not converged: ${Reason}` } : replaced
+}

@@ -1,0 +1,123 @@
+import * as Result from "effect/Result"
+import type { Work } from "../../../core/files/work.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { Release, ReleaseRecord, Trial } from "../../../core/model/stack.ts"
+import { keepsReleases } from "../../../core/store/cluster-format.ts"
+import { isOfIteration, stopTask } from "../../../scheduler/tasks.ts"
+import { changesStack, type StackPlan } from "../../protocol/release.ts"
+import type { ControlRequest } from "../controlapi/request.ts"
+import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
+import { awaitMigrations, type Migration, runningMigrations, skipRun } from "./migrations.ts"
+import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
+import { specWork } from "./plan-services.ts"
+import { differingServices, forgetEmptyStack, recordRelease, releasesOf, specsOf } from "./records.ts"
+import { refusalOf, type Step, servicesWith } from "./steps.ts"
+import { type ReleaseContext, takeStep } from "./take-step.ts"
+
+export type ReleaseRequest = Extract<ControlRequest, { readonly op: "stack.deploy" | "stack.rollback" }>
+
+/** What a release's record says besides its changes. */
+export interface Origin extends Pick<Release, "Restores" | "Undoes" | "Commit">, Pick<ReleaseRecord, "Request"> {
+  /** Services for whose failure an unfinished release before it would have been undone. */
+  readonly guarded?: ReadonlyArray<string>
+}
+
+type Remarks = Pick<StackPlan, "Warnings" | "Refusals">
+
+/** `stack deploy` stops an ordinary job as Swarm does. */
+export const migrationsBefore = ({ tx, stack }: ReleaseContext, request: ReleaseRequest): ReadonlyArray<Migration> =>
+  runningMigrations(tx, stack, request.op === "stack.rollback" || request.undo === true)
+
+/** Takes the steps and records the release. After a refusal, the caller has to undo its writes. */
+export function* carryOut(
+  context: ReleaseContext,
+  request: ReleaseRequest,
+  steps: ReadonlyArray<Step>,
+  { Request, guarded = [], ...origin }: Origin,
+): Work<Remarks> {
+  const { tx, stack, by } = context
+  // Without a step, the stack may still differ from its last release: a service may have been rolled back.
+  const recorded = releasesOf(tx, stack).at(-1)?.Services ?? []
+  const drifted = yield* differingServices(recorded, specsOf(tx, stack))
+  const isNew = steps.some(changesStack) || drifted.length > 0 || origin.Undoes !== undefined
+  if (isNew) yield* closeLastRelease(tx, stack)
+  else reopenLastRelease(tx, stack, request)
+
+  const remarks = yield* takeSteps(context, request, steps)
+  if (remarks.Refusals.length > 0 || !isNew || !keepsReleases(tx)) return remarks
+
+  const changed = servicesWith(steps, "create", "update", "replace", "retry")
+  const Trial: Trial = {
+    ...(yield* nextTrial(tx, stack, [...changed, ...drifted])),
+    ...limitsOf(tx, request),
+    ...guardOf(context, request, [...changed, ...guarded]),
+  }
+  const release: Omit<Release, "Number"> = {
+    Action: origin.Restores ? "rollback" : "deploy",
+    ...origin,
+    ...(by && { By: by }),
+    ...(request.user && { User: request.user }),
+    Created: servicesWith(steps, "create"),
+    Updated: servicesWith(steps, "update", "replace"),
+    Removed: servicesWith(steps, "remove"),
+  }
+  recordRelease(tx, stack, release, { Trial, ...(Request && { Request }) })
+  forgetEmptyStack(tx, stack)
+  return remarks
+}
+
+/** A service that the deploy has left alone is no reason to undo it. */
+function guardOf(
+  { tx, stack }: ReleaseContext,
+  request: ReleaseRequest,
+  changed: ReadonlyArray<string>,
+): Pick<Trial, "UndoFor" | "Skipped"> {
+  if (request.op !== "stack.deploy" || !request.undo) return {}
+  const { Skipped } = request.stack
+  const UndoFor = specsOf(tx, stack)
+    .filter(
+      ({ Name, UpdateConfig }) => changed.includes(Name) && (UpdateConfig?.FailureAction ?? "rollback") === "rollback",
+    )
+    .map(({ Name }) => Name)
+  return { UndoFor, ...(Skipped && { Skipped }) }
+}
+
+/** Stops at the first step that is refused. */
+export function* takeSteps(
+  context: ReleaseContext,
+  request: ReleaseRequest,
+  steps: ReadonlyArray<Step>,
+): Work<Remarks> {
+  const { tx, by } = context
+  const Warnings: Array<string> = []
+  const isChange = steps.some(changesStack)
+  const serviceOf = ({ Kind, Name }: Step): Service | undefined =>
+    Kind === "service" ? tx.find("services", "name", Name)[0] : undefined
+
+  const running = migrationsBefore(context, request)
+  for (const { job, task } of request.stopMigrations ? running : []) {
+    stopTask(tx, task.ID, "shutdown", undefined)
+    Warnings.push(`Warning: ${job.Spec.Name} is stopped halfway`)
+  }
+
+  for (const step of steps) {
+    yield specWork
+    const before = serviceOf(step)
+    const taken = takeStep(context, step)
+    if (Result.isFailure(taken)) return { Warnings: [], Refusals: [refusalOf(step, taken.failure)] }
+    Warnings.push(...taken.success)
+
+    // A run that was stopped would never complete.
+    const written = serviceOf(step)
+    const isItsRun = ({ job, task }: Migration): boolean => job.ID === written?.ID && isOfIteration(task, written)
+    if (written && request.stopMigrations && running.some(isItsRun)) retryService(context, written.ID, by)
+
+    const service = serviceOf(step)
+    if (service === undefined) continue
+    if (request.op === "stack.rollback" && !request.rerunJobs && skipRun(context, service))
+      Warnings.push(`job ${step.Name} does not run again. To run it: --rerun-jobs`)
+    awaitMigrations(tx, service, before, running)
+    if (isChange && step.Action === "keep") forgetPreviousSpec(context, service.ID)
+  }
+  return { Warnings, Refusals: [] }
+}

@@ -1,0 +1,144 @@
+import type { Work } from "../../../core/files/work.ts"
+import { earliest, type Instant } from "../../../core/instant.ts"
+import { isOptionalJob } from "../../../core/model/carried/dependencies.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
+import { isStopped } from "../../../core/model/lifecycle.ts"
+import type { Service, ServiceSpec } from "../../../core/model/service.ts"
+import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
+import type { Task } from "../../../core/model/task.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { outlooks } from "../../../scheduler/condition/condition.ts"
+import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
+import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
+import { isOfIteration } from "../../../scheduler/tasks.ts"
+import { describeIncident } from "../history/words.ts"
+import { Judge, type Look, type Outcome } from "./judge.ts"
+import { isOwnFailure, lacksNode } from "./lost-nodes.ts"
+import { isSameButForScale, trialOf } from "./records.ts"
+
+/** A service that does not work yet. */
+export interface Undecided {
+  readonly Name: string
+  readonly Reason: string
+  /** Something has gone wrong with it, for which no lost node is to blame. */
+  readonly isUnwell: boolean
+}
+
+/** What keeps a release from being good. It is good if both lists are empty. */
+export interface Findings {
+  readonly failures: ReadonlyArray<ServiceFailure>
+  readonly undecided: ReadonlyArray<Undecided>
+  /** When they may change without a write to the store. */
+  readonly until: Instant | undefined
+}
+
+interface Seen {
+  /** The release's. */
+  readonly spec: ServiceSpec
+  readonly service: Service
+  readonly judge: Judge<Task>
+  readonly outcome: Outcome | undefined
+}
+
+/** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
+export class Examiner {
+  readonly #judges = new Map<string, Judge<Task>>();
+
+  /** `now`: by any monotonic clock. */
+  *examine(tx: Transaction, record: ReleaseRecord, now: Instant = 0): Work<Findings> {
+    const { Unproven, Ignored = [], Deadline, FailsFast } = trialOf(record)
+    const unproven = new Set(Unproven)
+    const look = lookAt(tx, now)
+    const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
+    const failures: Array<ServiceFailure> = []
+    const undecided: Array<Undecided> = []
+
+    const seen: Array<Seen> = []
+    for (const spec of record.Services) {
+      const [service] = tx.find("services", "name", spec.Name)
+      const departure = unproven.has(spec.Name) ? departureFrom(spec, service) : undefined
+      if (departure) failures.push(departure)
+      else if (service) seen.push({ spec, service, ...(yield* this.#see(tx, service, look, FailsFast)) })
+    }
+
+    const stranded = seen.filter(({ service, judge }) => lacksNode(tx, service, judge.condition))
+    // A release can also break a service that it has left alone.
+    const relevant = seen.filter(
+      ({ spec: { Name }, service, judge }) =>
+        unproven.has(Name) || (!service.JobStatus && !Ignored.includes(Name) && hasCrashedSince(judge, record)),
+    )
+    if (relevant.every(({ outcome, judge }) => outcome || judge.hasRelapsed))
+      for (const { judge } of relevant) judge.leaveAlone(look)
+
+    let until = deadline !== undefined && deadline > now ? deadline : undefined
+    for (const entry of relevant) {
+      const { spec, service, judge } = entry
+      const { Name } = spec
+      const state = judge.condition?.state ?? "starting"
+      const isExcused =
+        state === "degraded" && (stranded.includes(entry) || (stranded.length > 0 && hasCrashedSince(judge, record)))
+      const outcome = isExcused ? undefined : (entry.outcome ?? judge.timeOut(look, deadline))
+      until = earliest(until, judge.nextChange(service, look))
+      // Its time begins anew when the node is back.
+      if (isExcused) this.#judges.delete(service.ID)
+
+      if (outcome === undefined) {
+        const Reason = judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`
+        undecided.push({ Name, Reason, isUnwell: !isExcused && ["unwell", "stuck"].includes(outlooks[state]) })
+      } else if (outcome.verdict === "converged" || outcome.verdict === "completed") {
+        if (unproven.has(Name) && !isSameButForScale(spec, service.Spec)) failures.push(changedByHand(Name))
+      } else if (outcome.verdict !== "failed" || !isOptionalJob(record.Services, Name))
+        failures.push({ Name, Verdict: outcome.verdict, Reason: outcome.reason ?? outcome.verdict })
+    }
+    return { failures, undecided, until }
+  }
+
+  *#see(tx: Transaction, service: Service, look: Look, failsFast = false): Work<Pick<Seen, "judge" | "outcome">> {
+    const judge = this.#judges.get(service.ID) ?? new Judge<Task>(failsFast)
+    this.#judges.set(service.ID, judge)
+
+    const tasks: Array<Task> = []
+    for (const task of tx.find("tasks", "service", service.ID)) {
+      yield
+      if (service.JobStatus ? isOfIteration(task, service) : !isTaskDirty(tx, service, task)) tasks.push(task)
+    }
+    // A rollback that has led to this very spec was that of another change.
+    const { UpdateStatus, ...settled } = service
+    const judged = UpdateStatus?.State === "rollback_completed" ? settled : service
+    return { judge, outcome: yield* judge.see(judged, tasks, look) }
+  }
+}
+
+const lookAt = (tx: Transaction, now: Instant): Look => ({
+  now,
+  clusterNow: tx.wallTime,
+  managerNow: tx.wallTime,
+  isDown: (id) => isNodeDown(tx.get("nodes", id)),
+  nodeOf: (id) => tx.get("nodes", id),
+})
+
+function hasCrashedSince({ condition }: Judge<Task>, { CreatedAt }: ReleaseRecord): boolean {
+  const isRecent = (task: Task): boolean => isOwnFailure(task) && Date.parse(task.UpdatedAt) > Date.parse(CreatedAt)
+  return condition?.slots.some(({ failures }) => failures.some(isRecent)) ?? false
+}
+
+const changedByHand = (Name: string): ServiceFailure => ({
+  Name,
+  Verdict: "superseded",
+  Reason: "another command has changed it",
+})
+
+/** Why a service can no longer show whether the release's spec works. */
+export function departureFrom(spec: ServiceSpec, service: Service | undefined): ServiceFailure | undefined {
+  const { Name } = spec
+  if (service === undefined) return { Name, Verdict: "superseded", Reason: "it was removed" }
+
+  const { Deploy, UpdateStatus } = service
+  const isRolledBack = Deploy?.Action === "rollback" || UpdateStatus?.State.startsWith("rollback")
+  if (isRolledBack && !isSameButForScale(spec, service.Spec)) {
+    const Reason = Deploy?.Failed ? describeIncident(Deploy.Failed.Cause, "a task") : "it was rolled back"
+    return { Name, Verdict: "rolled back", Reason }
+  }
+  const isScaledAway = replicasOf(service.Spec) === 0 && replicasOf(spec) > 0
+  return isScaledAway || isStopped(service.Spec) ? changedByHand(Name) : undefined
+}

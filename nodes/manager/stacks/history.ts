@@ -1,0 +1,42 @@
+import * as Result from "effect/Result"
+import type { Answer } from "../../../core/errors.ts"
+import type { Work } from "../../../core/files/work.ts"
+import { stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import type { ShownRelease, StackHistory } from "../../protocol/release.ts"
+import { supervisesReleases } from "../cluster-format.ts"
+import type { ControlContext } from "../controlapi/context.ts"
+import { Examiner } from "./examiner.ts"
+import { runningMigrations } from "./migrations.ts"
+import { differingServices, releasesOf, specsOf } from "./records.ts"
+
+/** GET /drydock/stacks/NAME/releases. */
+export function* stackHistory({ tx, managers }: ControlContext, stack: string): Work<Answer<StackHistory>> {
+  const records = releasesOf(tx, stack)
+  const last = records.at(-1)
+  const WaitsFor = last && (yield* waitsOf(tx, last))
+  const imageOf = ({ Name, TaskTemplate }: ServiceSpec) => [Name, TaskTemplate.ContainerSpec?.Image ?? ""] as const
+  return Result.succeed({
+    Releases: records.map(({ ID, Release, CreatedAt, Services }) => ({
+      ...Release,
+      At: CreatedAt,
+      Images: Object.fromEntries(Services.map(imageOf)),
+      ...(ID === last?.ID && WaitsFor && { WaitsFor }),
+    })),
+    ChangedSince: yield* differingServices(last?.Services ?? [], specsOf(tx, stack)),
+    IsSupervised: supervisesReleases(tx.get("nodes", managers.leader)),
+  })
+}
+
+function* waitsOf(tx: Transaction, record: ReleaseRecord): Work<ShownRelease["WaitsFor"]> {
+  const { State, Undo } = record.Release.Outcome ?? {}
+  if (Undo?.State === "pending") {
+    const Reason = `it is left to finish ${stopMigrationHint}`
+    return runningMigrations(tx, record.Stack, true).map(({ job }) => ({ Name: job.Spec.Name, Reason }))
+  }
+  if (State !== "deploying") return undefined
+  const { undecided } = yield* new Examiner().examine(tx, record)
+  return undecided.map(({ Name, Reason }) => ({ Name, Reason }))
+}

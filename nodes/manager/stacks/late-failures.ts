@@ -1,0 +1,107 @@
+import type { Work } from "../../../core/files/work.ts"
+import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
+import type { Service, ServiceSpec } from "../../../core/model/service.ts"
+import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
+import type { Task } from "../../../core/model/task.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
+import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
+import { describeReason } from "../history/condition-words.ts"
+import { departureFrom } from "./examiner.ts"
+import { probationEnds } from "./judge.ts"
+import { isOwnFailure, lacksNode } from "./lost-nodes.ts"
+import { hasWorked, isSameButForScale, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+
+/**
+ * Marks good releases whose services crash in a loop, and makes them good again when that ends. Returns when to look
+ * again, by the wall clock.
+ */
+export function* reviewLateFailures(tx: Transaction, stack: string): Work<Instant | undefined> {
+  const services: Array<readonly [Service, ServiceCondition<Task>]> = []
+  for (const service of tx.find("services", "stack", stack))
+    if (!service.JobStatus && !service.Hold) services.push([service, yield* conditionIn(tx, service, tx.wallTime)])
+  const isNodeMissing = services.some(([service, condition]) => lacksNode(tx, service, condition))
+
+  const isUnderReview = releasesOf(tx, stack).at(-1)?.Release.Outcome?.State === "failed later"
+  let until: Instant | undefined
+  for (const [service, condition] of services) {
+    yield
+    const crashes = isNodeMissing ? [] : lastingCrashes(condition)
+    if (crashes.length > 0) blame(tx, stack, service, crashes, condition.state === "down")
+    else if (outlooks[condition.state] === "well") acquit(tx, stack, service, condition)
+    noteManualRollback(tx, stack, service)
+
+    const lasting = isUnderReview ? condition.slots.map(({ task }) => Date.parse(task.CreatedAt) + regularLife_ms) : []
+    for (const end of [...probationEnds(condition), ...lasting]) if (end > tx.wallTime) until = earliest(until, end)
+  }
+  return until
+}
+
+const lifeOf = ({ CreatedAt, Status }: Task): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
+
+/** The tasks of a crash loop, or of a replica that has ended for good; the latest first. */
+function lastingCrashes({ state, slots, reasons }: ServiceCondition<Task>): ReadonlyArray<Task> {
+  const blamed = new Set(reasons.flatMap((reason) => ("tasks" in reason ? reason.tasks : [])))
+  for (const slot of slots) {
+    const [latest] = slot.failures
+    if (!latest || !blamed.has(latest) || !slot.failures.slice(0, 2).every(isOwnFailure)) continue
+    if (state !== "down" && probationOf(slot) === 0) continue
+    // A task that has lived much longer than those after it ran before the loop began.
+    return slot.failures.filter((task) => lifeOf(task) <= 2 * lifeOf(latest))
+  }
+  return []
+}
+
+const specIn = ({ Services }: ReleaseRecord, { Spec }: Service): ServiceSpec | undefined =>
+  Services.find(({ Name }) => Name === Spec.Name)
+
+function hasSpecOf(record: ReleaseRecord, service: Service): boolean {
+  const spec = specIn(record, service)
+  return spec !== undefined && isSameButForScale(spec, service.Spec)
+}
+
+/** The release under which the crashes began is at fault if it has changed the service. So are its copies. */
+function blame(tx: Transaction, stack: string, service: Service, crashes: ReadonlyArray<Task>, isDown: boolean): void {
+  const { Name } = service.Spec
+  const began = Math.min(...crashes.map((task) => Date.parse(isDown ? task.UpdatedAt : task.CreatedAt)))
+  const records = releasesOf(tx, stack)
+  const origin = records.findLast(({ CreatedAt }) => Date.parse(CreatedAt) <= began)
+  if (!origin || !trialOf(origin).Unproven.includes(Name) || !hasSpecOf(origin, service)) return
+
+  const Reason = describeReason({ type: isDown ? "given-up" : "crash-loop", tasks: crashes })
+  for (const record of records) {
+    const { Number: number } = record.Release
+    const isAffected = number >= origin.Release.Number || number === origin.Release.Restores
+    if (isAffected && hasSpecOf(record, service)) addFailure(tx, record, { Name, Verdict: "failed", Reason })
+  }
+}
+
+function noteManualRollback(tx: Transaction, stack: string, service: Service): void {
+  if (service.Deploy?.Action !== "rollback" || service.Deploy.Failed) return
+  const last = releasesOf(tx, stack).at(-1)
+  const spec = last?.Release.Updated.includes(service.Spec.Name) ? specIn(last, service) : undefined
+  const departure = spec && departureFrom(spec, service)
+  if (last && departure?.Verdict === "rolled back") addFailure(tx, last, departure)
+}
+
+function addFailure(tx: Transaction, record: ReleaseRecord, failure: ServiceFailure): void {
+  const known = record.Release.Outcome?.Failures ?? []
+  if (hasWorked(record) && !known.some(({ Name }) => Name === failure.Name))
+    setOutcome(tx, record, outcomeWith("failed later", [...known, failure]))
+}
+
+/** A fresh task shows nothing yet, since those that crashed have run for a while too. */
+function acquit(tx: Transaction, stack: string, service: Service, { slots }: ServiceCondition<Task>): void {
+  const hasOutlivedCrashes = slots.some((slot) => probationOf(slot) > 0)
+  for (const record of releasesOf(tx, stack)) {
+    const { State, Failures = [] } = record.Release.Outcome ?? {}
+    const failure = Failures.find(({ Name }) => Name === service.Spec.Name)
+    if (State !== "failed later" || !failure || !hasSpecOf(record, service)) continue
+    const hasLasted = slots.some(({ task }) => tx.wallTime - Date.parse(task.CreatedAt) >= regularLife_ms)
+    if (failure.Verdict === "failed" && !hasOutlivedCrashes && !hasLasted) continue
+
+    const others = Failures.filter((other) => other !== failure)
+    setOutcome(tx, record, others.length > 0 ? outcomeWith("failed later", others) : { State: "good" })
+  }
+}

@@ -1,0 +1,75 @@
+// A release lets a running migration finish, and a rollback runs no job again.
+
+import { isRunOnce, stopMigrationHint } from "../../../core/model/carried/dependencies.ts"
+import { jobSizeOf, modeOf } from "../../../core/model/defaults.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { isAtWork, runsOnce } from "../../../scheduler/dependencies/run-once.ts"
+import { takesJobs } from "../../../scheduler/orchestrator/jobs.ts"
+import { isOfIteration, type NewTaskContext, newTask, type SlotOrNode } from "../../../scheduler/tasks.ts"
+import type { Refusal } from "../../protocol/release.ts"
+import type { Step } from "./steps.ts"
+
+export interface Migration {
+  readonly job: Service
+  readonly task: Task
+}
+
+/** `anyJob`: also the jobs that no service waits for, whose tasks Swarm stops at an update. */
+export const runningMigrations = (reader: Reader, stack: string, anyJob: boolean): ReadonlyArray<Migration> =>
+  reader
+    .find("services", "stack", stack)
+    .filter((job) => job.JobStatus && (anyJob || runsOnce(reader, job)))
+    .flatMap((job) =>
+      reader
+        .find("tasks", "service", job.ID)
+        .filter(isAtWork)
+        .map((task) => ({ job, task })),
+    )
+
+/** A migration may need any service of its stack. Another job only delays its own next run. */
+const delays = ({ job }: Migration, name: string): boolean => isRunOnce(job.Spec) || job.Spec.Name === name
+
+/** A new spec can be held back, but a removal cannot, so a release that has one is not committed yet. */
+export function removalRefusals(steps: ReadonlyArray<Step>, running: ReadonlyArray<Migration>): ReadonlyArray<Refusal> {
+  const removals = steps.filter(({ Kind, Action }) => Kind === "service" && ["remove", "replace"].includes(Action))
+  const awaited = running.find((migration) => removals.some(({ Name }) => delays(migration, Name)))
+  if (awaited === undefined) return []
+  const WaitsFor = awaited.job.Spec.Name
+  return [{ Message: `${WaitsFor} has to finish before a service is removed ${stopMigrationHint}`, WaitsFor }]
+}
+
+/** Has the dependency gate hold back the new tasks of a service that a step has written. */
+export function awaitMigrations(
+  tx: Transaction,
+  service: Service,
+  before: Service | undefined,
+  running: ReadonlyArray<Migration>,
+): void {
+  const getsTasks = service.JobStatus
+    ? service.JobStatus.JobIteration.Index !== before?.JobStatus?.JobIteration.Index
+    : service.SpecVersion.Index !== before?.SpecVersion.Index
+  const After = running.filter((migration) => delays(migration, service.Spec.Name)).map(({ task }) => task.ID)
+  if (getsTasks && After.length > 0) tx.update("services", { ...service, After })
+}
+
+/**
+ * Completes a job's new run without a container, and returns whether there was one. With tasks that say so, every
+ * manager and client takes the job for done, whatever its version.
+ */
+export function skipRun(context: NewTaskContext, job: Service): boolean {
+  const { tx } = context
+  if (!job.JobStatus || tx.find("tasks", "service", job.ID).some((task) => isOfIteration(task, job))) return false
+
+  const places: ReadonlyArray<SlotOrNode> =
+    modeOf(job.Spec) === "global-job"
+      ? [...tx.all("nodes")].filter((node) => takesJobs(tx, node, job)).map(({ ID }) => ({ NodeID: ID }))
+      : Array.from({ length: jobSizeOf(job.Spec).totalCompletions }, (_, Slot) => ({ Slot }))
+  for (const place of places) {
+    const task = newTask(context, job, place, job.Deploy?.Revision, "complete")
+    tx.update("tasks", { ...task, Status: { ...task.Status, State: "complete", Message: "skipped by a rollback" } })
+  }
+  return true
+}

@@ -1,0 +1,106 @@
+import { scan, type Work } from "../../../core/files/work.ts"
+import { earliest, type Instant, seconds } from "../../../core/instant.ts"
+import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
+import type { Applied } from "../../../core/store/change.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { Timers } from "../../../core/timers.ts"
+import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
+import type { ControlContext } from "../controlapi/context.ts"
+import { Examiner } from "./examiner.ts"
+import { reviewLateFailures } from "./late-failures.ts"
+import { advance } from "./outcomes.ts"
+import { hasWorked, releasesOf } from "./records.ts"
+import { undoRelease } from "./release.ts"
+
+/** Changes are collected for this long. A look reads all tasks of a stack, so a large cluster gets fewer. */
+const delay_ms_min = 50
+const tasksPerMilli = 5
+
+/** A rollback may remove the service that has failed, and its logs with it. A waiting client reads them first. */
+const undoDelay_ms = seconds(5)
+
+/** What the leader remembers of a stack's last release, as long as its record stays the same. */
+interface Watch {
+  readonly version: string
+  readonly since: Instant
+  readonly examiner: Examiner
+}
+
+/**
+ * Takes each stack's last release to its outcome, and undoes it if it fails. It runs at the start of a control cycle: it
+ * sees what the other loops have made of earlier requests, and a rollback is committed whole, as a request is.
+ */
+export class ReleaseSupervisor {
+  readonly #timers = new Timers()
+  /** By stack, for those whose last release is not good. The others cost nothing until a task fails. */
+  readonly #watches = new Map<string, Watch>()
+  #hasBegun = false
+
+  nextWake(): Instant | undefined {
+    return this.#timers.next()
+  }
+
+  *turn(context: ControlContext, now: Instant): Work<void> {
+    for (const stack of this.#timers.due(now)) {
+      const next = yield* this.#look(context, stack, now)
+      if (next !== undefined) this.#timers.set(stack, Math.max(next, now + 1))
+    }
+  }
+
+  /** Call it at the end of a cycle. */
+  *observe(tx: Transaction, now: Instant): Work<void> {
+    const stacks = new Set<string | undefined>()
+    if (!this.#hasBegun) yield* scan(tx.all("releases"), ({ Stack }) => stacks.add(Stack))
+    this.#hasBegun = true
+    if (tx.count("releases") + this.#watches.size === 0) return
+
+    yield* scan(tx.steps, (step) => stacks.add(this.#stackOf(tx, step)))
+    if (tx.steps.some(({ table }) => table === "nodes")) for (const stack of this.#watches.keys()) stacks.add(stack)
+    for (const stack of stacks) if (stack !== undefined) this.#lookSoon(tx, stack, now)
+  }
+
+  #stackOf(tx: Transaction, step: Applied): string | undefined {
+    if (step.table === "releases") return (step.after ?? step.before)?.Stack
+    if (step.table === "services") return stackNameOf((step.after ?? step.before)?.Spec ?? {})
+    const task = step.table === "tasks" ? (step.after ?? step.before) : undefined
+    const stack = task && stackNameOf(tx.get("services", task.ServiceID)?.Spec ?? {})
+    return stack && (this.#watches.has(stack) || hasEndedByItself(task)) ? stack : undefined
+  }
+
+  #lookSoon(tx: Transaction, stack: string, now: Instant): void {
+    const at = now + Math.max(delay_ms_min, Math.ceil(tx.count("tasks") / tasksPerMilli))
+    if (at < (this.#timers.at(stack) ?? Number.POSITIVE_INFINITY)) this.#timers.set(stack, at)
+  }
+
+  /** Returns when to look again if nothing is written. */
+  *#look(context: ControlContext, stack: string, now: Instant): Work<Instant | undefined> {
+    const { tx } = context
+    const reviewAt = releasesOf(tx, stack).some(hasWorked) ? yield* reviewLateFailures(tx, stack) : undefined
+    const nextReview = reviewAt === undefined ? undefined : now + reviewAt - tx.wallTime
+    const record = releasesOf(tx, stack).at(-1)
+    if (record === undefined || record.Release.Outcome?.State === "good") {
+      this.#watches.delete(stack)
+      return nextReview
+    }
+
+    const { since, examiner } = this.#watch(record, now)
+    if (record.Release.Outcome?.State === "failed later") return nextReview
+    if (record.Release.Outcome?.Undo?.State === "pending") {
+      if (now < since + undoDelay_ms) return since + undoDelay_ms
+      yield* undoRelease(context, record)
+      return undefined
+    }
+
+    const findings = yield* examiner.examine(tx, record, now)
+    advance(tx, record, findings)
+    return earliest(nextReview, findings.until)
+  }
+
+  #watch({ Stack, ID, UpdatedAt }: ReleaseRecord, now: Instant): Watch {
+    const version = `${ID} ${UpdatedAt}`
+    const known = this.#watches.get(Stack)
+    const watch = known?.version === version ? known : { version, since: now, examiner: new Examiner() }
+    this.#watches.set(Stack, watch)
+    return watch
+  }
+}

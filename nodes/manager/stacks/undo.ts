@@ -1,0 +1,92 @@
+// What an automatic rollback returns to, and what it leaves alone.
+
+import * as Result from "effect/Result"
+import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { ReleaseRecord } from "../../../core/model/stack.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import type { WantedStack } from "../../protocol/release.ts"
+import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
+
+const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
+  new Map(specs.map((spec) => [spec.Name, spec]))
+
+/** The last good release, or why only a user may decide to return to it. */
+export function undoTarget(reader: Reader, failed: ReleaseRecord): Result.Result<ReleaseRecord, string> {
+  const { Stack } = failed
+  const earlier = releasesOf(reader, Stack).slice(0, -1)
+  const target = earlier.findLast(isGood)
+  if (target === undefined)
+    return Result.fail(`there is no good release to return to. Its logs: drydock stack logs ${Stack}`)
+
+  const effect = furtherEffect(target, earlier.slice(earlier.indexOf(target) + 1), failed)
+  if (effect === undefined) return Result.succeed(target)
+  const command = `drydock stack rollback --to ${target.Release.Number} ${Stack}`
+  return Result.fail(`the last good release would also ${effect}. To return to it: ${command}`)
+}
+
+/** The releases `between` are not good, but parts of them may have served for long. */
+function furtherEffect(
+  target: ReleaseRecord,
+  between: ReadonlyArray<ReleaseRecord>,
+  failed: ReleaseRecord,
+): string | undefined {
+  const before = between.at(-1)
+  if (before === undefined) return undefined
+  const [wanted, had] = [byName(target.Services), byName(before.Services)]
+  const { Skipped = [], UndoFor = [] } = trialOf(failed)
+
+  for (const [name, spec] of had) {
+    const old = wanted.get(name)
+    if (old === undefined) {
+      if (between.some((record) => mayHaveServed(record, name))) return `remove ${name}`
+    } else if (volumesOf(old) !== volumesOf(spec)) return `change the volumes of ${name}`
+    else if (secretsOf(old) !== secretsOf(spec)) return `change the secrets of ${name}`
+    else if (Skipped.includes(name) && !UndoFor.includes(name) && !isSameButForScale(old, spec)) return `change ${name}`
+  }
+  const removed = [...wanted.keys()].find((name) => !had.has(name))
+  return removed && `bring back ${removed}`
+}
+
+function mayHaveServed({ Services, Release: { Outcome } }: ReleaseRecord, name: string): boolean {
+  const spec = Services.find(({ Name }) => Name === name)
+  if (spec === undefined || isRunOnce(spec)) return false
+  return Outcome?.State === "failed later" || !Outcome?.Failures?.some(({ Name }) => Name === name)
+}
+
+/** Shipped files are mounted read-only, and belong to their release. */
+const volumesOf = ({ TaskTemplate }: ServiceSpec): string =>
+  (TaskTemplate.ContainerSpec?.Mounts ?? [])
+    .flatMap(({ Source, Target, ReadOnly }) => (Source && !ReadOnly ? `${Source}:${Target}` : []))
+    .sort()
+    .join()
+
+const secretsOf = ({ TaskTemplate }: ServiceSpec): string =>
+  (TaskTemplate.ContainerSpec?.Secrets ?? [])
+    .map(({ SecretName }) => SecretName)
+    .sort()
+    .join()
+
+/** Keeps what users have done meanwhile: their scaling, and their changes to services that no failed release has touched. */
+export function withManualChanges(reader: Reader, wanted: WantedStack, target: ReleaseRecord): WantedStack {
+  const records = releasesOf(reader, wanted.Name)
+  const good = byName(target.Services)
+  const before = byName(records.at(-2)?.Services)
+  const failed = byName(records.at(-1)?.Services)
+  const present = byName(specsOf(reader, wanted.Name))
+
+  const isSame = (a?: ServiceSpec, b?: ServiceSpec): boolean => (a && b ? isSameSpec(a, b) : a === b)
+  const Skipped = [...new Set([...good.keys(), ...present.keys()])].filter(
+    (name) => isSame(good.get(name), failed.get(name)) && !isSame(good.get(name), present.get(name)),
+  )
+
+  const withScale = (spec: ServiceSpec): ServiceSpec => {
+    const now = present.get(spec.Name)
+    if (!now?.Mode?.Replicated || !spec.Mode?.Replicated) return spec
+    // A service that was rolled back on its own has the number of the release before.
+    const released = [before, failed].flatMap((specs) => specs.get(spec.Name) ?? []).map(replicasOf)
+    return released.includes(replicasOf(now)) ? spec : { ...spec, Mode: now.Mode }
+  }
+  return { ...wanted, Skipped, Services: wanted.Services.filter(({ Name }) => !Skipped.includes(Name)).map(withScale) }
+}
