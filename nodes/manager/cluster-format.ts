@@ -83,8 +83,12 @@ export function keepError(reader: Reader): ApiError | undefined {
   return older.length > 0 ? upgradeError("the volumes of compose projects", older.map(nodeName)) : undefined
 }
 
-/** Whether a leader decides the outcomes of releases. That came with the same version as kept volumes. */
-export const supervisesReleases = (leader: Node | undefined): boolean => leader?.Features?.includes(keepFeature) ?? true
+/** Whether the leader decides the outcomes of releases. That came with the same version as kept volumes. */
+export function supervisesReleases(reader: Reader): boolean {
+  const election = reader.find("history", "group", "election").at(-1)?.Event
+  const leader = election?.Kind === "election" ? reader.get("nodes", election.NodeID) : undefined
+  return (leader ? [leader] : managersOf(reader)).every(({ Features }) => Features?.includes(keepFeature))
+}
 
 function upgradeError(what: string, older: ReadonlyArray<string>): ApiError {
   const names = older.length > 10 ? `${older.slice(0, 10).join(", ")} and ${older.length - 10} more` : older.join(", ")

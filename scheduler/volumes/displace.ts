@@ -80,7 +80,8 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
     return { ...moved, Type: "volume-unproven" }
   // A start-first update or drain had begun before the volume was bound. Two tasks must not write to it.
   const successor = user.tasks.find((other) => other.Slot === task.Slot && !other.NodeID && isDesiredRunning(other))
-  if (successor) return successor.Cause ?? moved
+  // A job's next run waits for the earlier one by itself.
+  if (successor && isOfIteration(task, user.service)) return successor.Cause ?? moved
   if (node === undefined || node.Status.State === "down" || isKeptForMove(tx, task)) return undefined
   if (node.Spec.Availability === "drain") return onNode("node-drained", node)
   // The constraint enforcer has spared the task for a move that is over now.

@@ -56,7 +56,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.remove": (context, request) => removeService(context, request.name),
   "stack.deploy": release,
   "stack.rollback": release,
-  "stack.history": (context, request) => stackHistory(context, request.name),
+  "stack.history": (context, request) => stackHistory(context.tx, request.name),
   "image.find": (context, request) => findImages(context.tx, request),
   "image.announce": (context, request) => announceImage(context, request.image),
   "image.report": reportImage,

@@ -70,6 +70,9 @@ export class Examiner {
     if (relevant.every(({ outcome, judge }) => outcome || judge.hasRelapsed))
       for (const { judge } of relevant) judge.leaveAlone(look)
 
+    // Those that wait for such a service are paused first, but it is the cause.
+    const isAboutToFail = relevant.some(({ outcome, judge }) => !outcome && judge.condition?.state === "down")
+
     let until = deadline !== undefined && deadline > now ? deadline : undefined
     for (const entry of relevant) {
       const { spec, service, judge } = entry
@@ -77,7 +80,8 @@ export class Examiner {
       const state = judge.condition?.state ?? "starting"
       const isExcused =
         state === "degraded" && (stranded.includes(entry) || (stranded.length > 0 && hasCrashedSince(judge, record)))
-      const outcome = isExcused ? undefined : (entry.outcome ?? judge.timeOut(look, deadline))
+      const isDeferred = isExcused || (isAboutToFail && service.Hold !== undefined)
+      const outcome = isDeferred ? undefined : (entry.outcome ?? judge.timeOut(look, deadline))
       until = earliest(until, judge.nextChange(service, look))
       // Its time begins anew when the node is back.
       if (isExcused) this.#judges.delete(service.ID)

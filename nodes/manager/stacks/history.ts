@@ -7,13 +7,12 @@ import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import type { ShownRelease, StackHistory } from "../../protocol/release.ts"
 import { supervisesReleases } from "../cluster-format.ts"
-import type { ControlContext } from "../controlapi/context.ts"
 import { Examiner } from "./examiner.ts"
 import { runningMigrations } from "./migrations.ts"
 import { differingServices, releasesOf, specsOf } from "./records.ts"
 
 /** GET /drydock/stacks/NAME/releases. */
-export function* stackHistory({ tx, managers }: ControlContext, stack: string): Work<Answer<StackHistory>> {
+export function* stackHistory(tx: Transaction, stack: string): Work<Answer<StackHistory>> {
   const records = releasesOf(tx, stack)
   const last = records.at(-1)
   const WaitsFor = last && (yield* waitsOf(tx, last))
@@ -26,7 +25,7 @@ export function* stackHistory({ tx, managers }: ControlContext, stack: string): 
       ...(ID === last?.ID && WaitsFor && { WaitsFor }),
     })),
     ChangedSince: yield* differingServices(last?.Services ?? [], specsOf(tx, stack)),
-    IsSupervised: supervisesReleases(tx.get("nodes", managers.leader)),
+    IsSupervised: supervisesReleases(tx),
   })
 }
 

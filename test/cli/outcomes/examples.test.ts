@@ -1,0 +1,190 @@
+import { describe, expect, it } from "vitest"
+import { sleeper } from "../deploy/project.ts"
+import { endOf, ProjectCluster, startOf } from "../stack/project.ts"
+import { Shop, servicesOf } from "./shop.ts"
+
+async function opened(): Promise<Shop> {
+  const shop = new Shop()
+  await shop.push(1)
+  return shop
+}
+
+/** Release 2 is in the middle of its migration. */
+async function migrating(migration_s: number): Promise<Shop> {
+  const shop = await opened()
+  await shop.push(2, { migration_s }, 0, "--detach")
+  shop.cluster.run("10s")
+  return shop
+}
+
+async function rollBack(shop: Shop, exitCode = 0, ...flags: ReadonlyArray<string>): Promise<string> {
+  const { code, text } = await shop.run("stack", "rollback", ...flags, "shop")
+  expect(code, text).toBe(exitCode)
+  return text
+}
+
+describe("a release's outcome", () => {
+  it("shows a late failure, starts no rollback, and is passed over by the next", async () => {
+    const shop = await opened()
+    await shop.push(2, { kind: "late-crashing" })
+    shop.cluster.run("2m")
+    expect(await shop.states()).toEqual(["good", "failed later"])
+    expect((await shop.run("why", "shop")).text).toContain("it has failed later: shop_web: it keeps failing")
+    await shop.push(3, { kind: "crashing" }, 4)
+    expect(shop.versions()).toEqual([1])
+  })
+
+  it("is a late failure also if another service was deployed before the first crash", async () => {
+    const shop = await opened()
+    const late = { kind: "late-crashing" } as const
+    await shop.push(2, late)
+    shop.save({ ...servicesOf(2, late), worker: servicesOf(3).worker })
+    await shop.deploys()
+    shop.cluster.run("3m")
+    expect(await shop.states()).toEqual(["good", "failed later", "failed later"])
+  })
+
+  it("is good again when the crashes have ended", async () => {
+    const shop = await opened()
+    for (const _ of [1, 2]) {
+      shop.cluster.act({ do: "exit", service: "shop_web" })
+      shop.cluster.run("10s")
+    }
+    expect(await shop.states()).toEqual(["failed later"])
+    shop.cluster.run("1m")
+    expect(await shop.states()).toEqual(["good"])
+  })
+
+  it("waits for a lost node, however long that takes", async () => {
+    const shop = await opened()
+    shop.cluster.act({ do: "crash", host: "worker1" })
+    shop.cluster.run("1m")
+    await shop.push(2, {}, 5, "--timeout", "20s")
+    shop.cluster.run("5m")
+    expect(await shop.states()).toEqual(["good", "deploying"])
+    shop.cluster.act({ do: "start", host: "worker1" })
+    shop.cluster.run("1m")
+    expect([await shop.states(), shop.versions()]).toEqual([["good", "good"], [2]])
+  })
+
+  it("keeps the only good release through a dozen that were cancelled", async () => {
+    const shop = await opened()
+    for (let version = 2; version < 14; version++) await shop.push(version, { kind: "unplaceable" }, 0, "--detach")
+    await rollBack(shop)
+    expect(shop.versions()).toEqual([1])
+  })
+})
+
+describe("an automatic rollback", () => {
+  it("keeps what was scaled or changed by hand during the rollout", async () => {
+    const shop = await opened()
+    await shop.push(2, { kind: "crashing", migration_s: 10 }, 0, "--detach")
+    await shop.run("service", "scale", "--detach", "shop_web=3")
+    await shop.run("service", "update", "--detach", "--env-add", "TUNED=yes", "shop_db")
+    shop.cluster.run("2m")
+    expect([shop.versions(), shop.running("web").length, shop.shell("db", "echo $TUNED")]).toEqual([[1], 3, "yes"])
+  })
+
+  it.each([
+    ["change the volumes of shop_db", { db: { ...servicesOf(1).db, volumes: ["./db:/db", "./more:/more"] } }],
+    ["change the secrets of shop_db", { db: { ...servicesOf(1).db, secrets: ["key"] } }],
+    ["remove shop_cache", { cache: sleeper }],
+  ])("does not go further back to %s", async (effect, change) => {
+    const shop = await opened()
+    const secrets = { key: { file: "key" } }
+    shop.write("key", "new")
+    shop.save({ ...servicesOf(2, { kind: "late-crashing" }), ...change }, { secrets })
+    await shop.deploys()
+    shop.cluster.run("2m")
+    shop.save({ ...servicesOf(3, { kind: "crashing" }), ...change }, { secrets })
+    expect(await shop.deploys(2)).toContain(`would also ${effect}. To return to it: drydock stack rollback --to 1 shop`)
+  })
+
+  it("lets the client read the log of a service that it removes", async () => {
+    const shop = new Shop()
+    shop.save({ worker: servicesOf(1).worker })
+    await shop.deploys()
+    expect(await shop.push(2, { kind: "failing migration" }, 4)).toContain("| table is locked")
+  })
+
+  it("waits for a migration that it removes", async () => {
+    const shop = new Shop()
+    const { db, worker } = servicesOf(1)
+    shop.save({ db, worker })
+    await shop.deploys()
+    expect(await shop.push(2, { kind: "crashing", faulty: "worker", migration_s: 60 }, 4)).toContain("left to finish")
+    expect(shop.migrations()).toBe("begin 2, end 2")
+  })
+})
+
+describe("a running migration", () => {
+  it("keeps its database until it has finished, and the next release says why it waits", async () => {
+    const shop = await migrating(40)
+    const next = servicesOf(3)
+    shop.save({ ...next, db: { ...next.db, environment: { TUNED: "yes" } } })
+    expect(await shop.deploys()).toContain("waiting for shop_migrate to finish its earlier run")
+    expect(shop.migrations()).toBe("begin 1, end 1, begin 2, end 2, begin 3, end 3")
+    expect(endOf(shop.started("db")[0]) - startOf(shop.started("migrate")[1])).toBeGreaterThan(40_000)
+  })
+
+  it("finishes before a deploy prunes it", async () => {
+    const shop = await migrating(40)
+    shop.save({ db: servicesOf(3).db })
+    expect(await shop.deploys(1, "--prune", "--timeout", "5s")).toContain("shop_migrate has to finish")
+    await shop.deploys(0, "--prune")
+    expect(shop.migrations()).toContain("end 2")
+  })
+
+  it("is stopped by repeating a deploy with --stop-migrations", async () => {
+    const shop = await migrating(9999)
+    expect(await shop.push(3, {}, 5, "--timeout", "20s")).toContain("--stop-migrations")
+    await shop.deploys(0, "--stop-migrations")
+    expect([shop.migrations(), shop.versions()]).toEqual(["begin 1, end 1, begin 2, begin 3, end 3", [3]])
+  })
+
+  it("is stopped by repeating a rollback with --stop-migrations", async () => {
+    const shop = await migrating(9999)
+    await rollBack(shop, 5, "--timeout", "20s")
+    await rollBack(shop, 0, "--stop-migrations")
+    expect([shop.running("migrate"), shop.versions()]).toEqual([[], [1]])
+  })
+})
+
+it("a rollback runs an old migration only with --rerun-jobs", async () => {
+  const shop = await opened()
+  await shop.push(2)
+  expect(await rollBack(shop)).toContain("job shop_migrate does not run again")
+  expect([shop.answer(), shop.started("migrate").length, shop.healthLine()]).toEqual([1, 2, "healthy"])
+  expect((await shop.run("stack", "logs", "shop")).code).toBe(0)
+  await rollBack(shop, 0, "--to", "2", "--rerun-jobs")
+  expect(shop.started("migrate")).toHaveLength(3)
+})
+
+it("a rollback skips a global job on every node", async () => {
+  const shop = new Shop()
+  for (const word of ["a", "b"])
+    await shop.deploy(`services: { job: { image: alpine, command: echo ${word}, deploy: { mode: global-job } } }`)
+  await rollBack(shop)
+  shop.cluster.converge()
+  expect(shop.started("job")).toHaveLength(4)
+})
+
+describe.each(["drydock", "swarm"] as const)("stack deploy to %s", (orchestrator) => {
+  it("leaves each service a rollback that undoes only the last deploy that changed something", async () => {
+    const shop = new ProjectCluster({ orchestrator })
+    for (const [api, web] of ["55", "65", "67", "67"])
+      await shop.deploy(`services: { api: { image: "nginx:1.2${api}" }, web: { image: "nginx:1.2${web}" } }`)
+    for (const name of ["shop_api", "shop_web"]) await shop.run("service", "rollback", name)
+    const images = (key: string) => shop.started(key).map(({ Request }) => Request.spec.ContainerSpec?.Image)
+    expect([images("api"), images("web").at(-1)]).toEqual([["nginx:1.25", "nginx:1.26"], "nginx:1.25"])
+  })
+
+  it("runs an unchanged job again only with --rerun-jobs", async () => {
+    const shop = new ProjectCluster({ orchestrator })
+    const file = 'services: { job: { image: alpine, command: "true", deploy: { mode: replicated-job } } }'
+    await shop.deploy(file)
+    expect((await shop.deploy(file)).text).toContain("--rerun-jobs")
+    expect((await shop.deploy(file, "--rerun-jobs")).code).toBe(0)
+    expect(shop.started("job")).toHaveLength(2)
+  })
+})

@@ -1,0 +1,96 @@
+import { clusterViewOf } from "../../../cli/watch/cluster-view.ts"
+import { asciiGlyphs } from "../../../cli/watch/glyphs.ts"
+import { envOf, type SimulatedContainer } from "../../../machine/engine/container.ts"
+import type { ShownRelease } from "../../../nodes/protocol/release.ts"
+import { statusOf } from "../../../sim/cluster/status.ts"
+import { Checkout } from "../deploy/project.ts"
+
+export const kinds = ["good", "crashing", "late-crashing", "unplaceable", "failing migration"] as const
+
+export interface Version {
+  readonly kind?: (typeof kinds)[number]
+  /** The service that has the fault. */
+  readonly faulty?: "web" | "worker"
+  readonly migration_s?: number
+  readonly failure_action?: "rollback" | "pause"
+}
+
+const base = { image: "busybox", stop_signal: "SIGKILL" }
+const onWorker = { placement: { constraints: ["node.role==worker"] } }
+const lives_s: Readonly<Record<string, number>> = { crashing: 1, "late-crashing": 40 }
+
+/** The migration refuses a newer schema, as Alembic does. */
+export function servicesOf(
+  V: number,
+  { kind = "good", faulty = "web", migration_s = 0, failure_action }: Version = {},
+) {
+  const app = (name: string, start: string) => ({
+    ...base,
+    environment: { V },
+    restart: "always",
+    command: ["sh", "-c", `${start}; sleep ${(name === faulty && lives_s[kind]) || 99999}; exit 1`],
+    deploy: {
+      ...(name === faulty && kind === "unplaceable" ? { resources: { reservations: { memory: "900G" } } } : {}),
+      ...onWorker,
+      update_config: { failure_action },
+    },
+  })
+  const migration = [
+    `[ "$$(cat /db/schema || echo 0)" -le ${V} ] || exit 1`,
+    `echo begin ${V} >>/db/log; sleep ${migration_s}; echo end ${V} >>/db/log`,
+    kind === "failing migration" ? "echo table is locked; exit 1" : `echo ${V} >/db/schema`,
+  ]
+  const data = { ...base, volumes: ["./db:/db"], deploy: onWorker }
+  return {
+    db: { ...data, command: "sleep 99999" },
+    migrate: { ...data, command: ["sh", "-c", migration.join("\n")] },
+    web: {
+      ...app("web", `echo ${V} >/tmp/index.html; httpd -h /tmp`),
+      depends_on: { migrate: { condition: "service_completed_successfully" } },
+    },
+    worker: app("worker", "true"),
+  }
+}
+
+/** A project whose containers and answers show which version runs. */
+export class Shop extends Checkout {
+  push(V: number, version?: Version, exitCode = 0, ...flags: ReadonlyArray<string>): Promise<string> {
+    this.save(servicesOf(V, version))
+    return this.deploys(exitCode, ...flags)
+  }
+
+  running(service: string): ReadonlyArray<SimulatedContainer> {
+    return this.started(service).filter(({ State }) => State.Status === "running")
+  }
+
+  /** Those of web and worker, each once. 0 stands for a service without a container. */
+  versions(): ReadonlyArray<number> {
+    const versions = ["web", "worker"].flatMap((service) => {
+      const containers = this.running(service)
+      return containers.length === 0 ? 0 : containers.map((container) => Number(envOf(container).get("V")))
+    })
+    return [...new Set(versions)]
+  }
+
+  answer(): number {
+    return Number(this.shell("db", "wget -T 1 -qO- web"))
+  }
+
+  migrations(): string {
+    return this.shell("db", "cat /db/log").replaceAll("\n", ", ")
+  }
+
+  async releases(): Promise<ReadonlyArray<ShownRelease>> {
+    return JSON.parse((await this.run("stack", "history", "--json", "shop")).text).Releases
+  }
+
+  async states(): Promise<ReadonlyArray<string | undefined>> {
+    return (await this.releases()).map(({ Outcome }) => Outcome?.State)
+  }
+
+  healthLine(): string {
+    const { world, journal } = this.cluster
+    const status = statusOf(world, journal, world.leader(), { speed: 1, hostOf: () => undefined })
+    return clusterViewOf(status, asciiGlyphs).health.text
+  }
+}
