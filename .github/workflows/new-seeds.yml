@@ -28,6 +28,20 @@ jobs:
       # A failure prints the command that replays it.
       - run: npm run chaos -- ${{ matrix.suite }} --seed "$FIRST_SEED" --seeds 1000000 --minutes 30
 
+  releases:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20.20.2
+          package-manager-cache: false
+      - run: npm ci --ignore-scripts
+      - run: DRYDOCK_SEED="$FIRST_SEED" DRYDOCK_SEEDS=1000 npx vitest run test/cli/outcomes/property.test.ts
+
   properties:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

@@ -14,7 +14,7 @@ import { isOfIteration } from "../../../scheduler/tasks.ts"
 import { describeIncident } from "../history/words.ts"
 import { Judge, type Look, type Outcome } from "./judge.ts"
 import { isOwnFailure, lacksNode } from "./lost-nodes.ts"
-import { isSameButForScale, trialOf } from "./records.ts"
+import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */
 export interface Undecided {
@@ -90,7 +90,7 @@ export class Examiner {
         const Reason = judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`
         undecided.push({ Name, Reason, isUnwell: !isExcused && ["unwell", "stuck"].includes(outlooks[state]) })
       } else if (outcome.verdict === "converged" || outcome.verdict === "completed") {
-        if (unproven.has(Name) && !isSameButForScale(spec, service.Spec)) failures.push(changedByHand(Name))
+        if (unproven.has(Name) && !haveSameTasks(spec, service.Spec)) failures.push(changedByHand(Name))
       } else if (outcome.verdict !== "failed" || !isOptionalJob(record.Services, Name))
         failures.push({ Name, Verdict: outcome.verdict, Reason: outcome.reason ?? outcome.verdict })
     }

@@ -11,7 +11,7 @@ import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
 import { probationEnds } from "./judge.ts"
 import { isOwnFailure, lacksNode } from "./lost-nodes.ts"
-import { hasWorked, isSameButForScale, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
+import { hasWorked, haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
 
 /**
  * Marks good releases whose services crash in a loop, and makes them good again when that ends. Returns when to look
@@ -58,7 +58,7 @@ const specIn = ({ Services }: ReleaseRecord, { Spec }: Service): ServiceSpec | u
 
 function hasSpecOf(record: ReleaseRecord, service: Service): boolean {
   const spec = specIn(record, service)
-  return spec !== undefined && isSameButForScale(spec, service.Spec)
+  return spec !== undefined && haveSameTasks(spec, service.Spec)
 }
 
 /** The release under which the crashes began is at fault if it has changed the service. So are its copies. */
@@ -82,7 +82,7 @@ function noteManualRollback(tx: Transaction, stack: string, service: Service): v
   const last = releasesOf(tx, stack).at(-1)
   const spec = last?.Release.Updated.includes(service.Spec.Name) ? specIn(last, service) : undefined
   const departure = spec && departureFrom(spec, service)
-  if (last && departure?.Verdict === "rolled back") addFailure(tx, last, departure)
+  if (last && departure?.Verdict === "rolled back" && !hasSpecOf(last, service)) addFailure(tx, last, departure)
 }
 
 function addFailure(tx: Transaction, record: ReleaseRecord, failure: ServiceFailure): void {

@@ -108,6 +108,10 @@ export const unscaled = (spec: ServiceSpec): ServiceSpec => ({ ...spec, Mode: {}
 export const isSameButForScale = (a: ServiceSpec, b: ServiceSpec): boolean =>
   a === b || isSameSpec(unscaled(a), unscaled(b))
 
+/** Whether they differ at most in what replaces no task, such as labels and replicas. */
+export const haveSameTasks = (a: ServiceSpec, b: ServiceSpec): boolean =>
+  a === b || !diffSpecs(a, b, (id) => id).some(({ restarts }) => restarts)
+
 /** Names of the services that differ between two states of a stack, or that only one of them has. */
 export function* differingServices(
   before: ReadonlyArray<ServiceSpec>,
