@@ -28,7 +28,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   network: { file: "bench/live/network.js", about: "the data plane on real engines" },
   networks: { file: "bench/networks.js", about: "network records in a large simulated cluster" },
   page: { file: "bench/page.js", about: "the web page's size and frame rate", needs: ["page"] },
-  planted: { file: "bench/planted/main.js", about: "how many bugs that are planted in Raft the properties find" },
+  planted: { file: "bench/planted/main.js", about: "how many planted bugs the properties find" },
   programs: { file: "bench/programs/start.js", about: "starting programs in simulated containers" },
   projects: { file: "bench/programs/projects.js", about: "compose projects on a simulated engine" },
   quiet: { file: "bench/quiet-hour.js", about: "simulating an hour in which nothing happens" },

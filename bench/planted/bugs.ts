@@ -1,4 +1,4 @@
-/** One wrong edit of a file in raft/. */
+/** One wrong edit of a file. */
 export interface PlantedBug {
   readonly name: string
   /** A GitHub issue or pull request about this kind of mistake in another implementation. */
@@ -9,7 +9,7 @@ export interface PlantedBug {
   readonly wrong: string
 }
 
-/** Mistakes of the kinds that Raft implementations have made. */
+/** Mistakes of the kinds that Raft implementations have made. Their files are in raft/. */
 export const plantedBugs: ReadonlyArray<PlantedBug> = [
   // Elections
   {

@@ -1,7 +1,10 @@
 import * as Result from "effect/Result"
 import { CliError } from "../../client/errors.ts"
+import type { ChaosIo } from "../../sim/chaos/runner.ts"
 import { bool, commaList, float, uint } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
+import { progressLine, reportLines } from "./report.ts"
 
 export const command = define({
   usage: "[OPTIONS]",
@@ -31,9 +34,18 @@ export const command = define({
       parseArguments(flags.log ? [...words, "--log"] : words),
       (error) => new CliError(error, 125),
     )
-    const io = { print: (line: string) => cli.out(`${line}\n`), now_ms: () => cli.now() }
-    if (!runChaos({ ...options, cluster: flags.cluster }, io)) throw new CliError("")
+    if (!runChaos({ ...options, cluster: flags.cluster }, ioOf(cli))) throw new CliError("")
   },
 })
+
+function ioOf(cli: Cli): ChaosIo {
+  const clearLine = cli.isTerminal ? "\r\x1b[K" : ""
+  const print = (line: string): void => cli.out(`${clearLine}${line}\n`)
+  const display: ChaosIo["display"] = {
+    progress: (progress) => cli.out(clearLine + progressLine(progress, cli.columns)),
+    passed: (account, progress) => print(reportLines(account, progress, cli.columns).join("\n")),
+  }
+  return { print, now_ms: () => cli.now(), ...(cli.isTerminal && { display }) }
+}
 
 const textOf = (flags: Readonly<Record<string, unknown>>, name: string): string => String(flags[name])

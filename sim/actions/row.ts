@@ -14,11 +14,14 @@ export const faultKinds = [
   "partial-partition",
 ] as const
 
+/** These change what the user has deployed, so a cluster's schedules have them only if `faults` lists them. */
+export const operatorKinds = ["drain", "pause", "scale", "update", "rollback", "kill"] as const
+
 /**
  * `partition`: isolated hosts, and cut links in one or both directions. `link`: latency and loss. `disk`: slow, full, torn.
  * `message`: single Raft messages. `trigger`: steps wait for protocol events. `partial-partition`: a majority must go on.
  */
-export type FaultKind = (typeof faultKinds)[number]
+export type FaultKind = (typeof faultKinds | typeof operatorKinds)[number]
 
 /** What every row of the table has, whether it acts on a cluster or on a Raft group. `A`: the action's arguments. */
 export interface Row<A> {

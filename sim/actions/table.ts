@@ -58,10 +58,12 @@ export function planAction(world: World, action: Action): Planned {
   return { skipped: lacksOtherEnd ? "it needs two different hosts" : "no manager leads" }
 }
 
-/** Applies an action's inputs, and waits for no response. Does nothing if the action is not possible now. */
-export function perform(cluster: { readonly world: World; apply(input: Input): unknown }, action: Action): void {
+/** Applies an action's inputs, and waits for no response. Returns false if the action is not possible now. */
+export function perform(cluster: { readonly world: World; apply(input: Input): unknown }, action: Action): boolean {
   const planned = planAction(cluster.world, action)
-  if (!("skipped" in planned)) for (const input of planned) cluster.apply(input)
+  if ("skipped" in planned) return false
+  for (const input of planned) cluster.apply(input)
+  return true
 }
 
 /** An action in a few words. Call it before the action is applied. */

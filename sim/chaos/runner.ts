@@ -3,7 +3,7 @@ import { dependencySuite } from "./dependencies/run.ts"
 import { raftSuite } from "./raft/run.ts"
 import { shippingSuite } from "./shipping/run.ts"
 import { type PlanParts, selectParts, shrink } from "./shrink.ts"
-import type { ChaosPlan, ChaosSuite, Failure, Run } from "./suite.ts"
+import type { Account, ChaosPlan, ChaosSuite, Failure, Run } from "./suite.ts"
 import { volumeSuite } from "./volumes/run.ts"
 
 export interface ChaosOptions {
@@ -27,7 +27,18 @@ export interface ChaosOptions {
   readonly log: boolean
 }
 
+export interface Progress {
+  readonly done: number
+  readonly seeds: number
+  readonly elapsed_ms: number
+}
+
 export interface ChaosIo {
+  /** For a terminal. It takes the place of the lines with totals. */
+  readonly display?: {
+    readonly progress: (progress: Progress) => void
+    readonly passed: (account: Account, progress: Progress) => void
+  }
   readonly print: (line: string) => void
   /** Wall-clock time. It has no influence on runs. */
   readonly now_ms: () => number
@@ -52,8 +63,11 @@ function runSuite<Plan extends ChaosPlan, Figures>(
   const began = io.now_ms()
   const runs: Array<Figures> = []
   const withTime = (totals: string): string => `${totals}; ${((io.now_ms() - began) / 1000).toFixed(0)} s`
+  const progress = (): Progress => ({ done: runs.length, seeds: options.seeds, elapsed_ms: io.now_ms() - began })
+
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
     if (io.now_ms() - began > options.minutes * 60_000) break
+    io.display?.progress(progress())
     const whole = suite.draw(seed)
     const missing = missingPart(whole, options)
     if (missing !== undefined) {
@@ -66,7 +80,12 @@ function runSuite<Plan extends ChaosPlan, Figures>(
       explain(suite, plan, failure, options, io)
       return false
     }
-    if (runs.push(figures) % 1000 === 0) io.print(withTime(suite.summarize(runs)[0]))
+    if (runs.push(figures) % 1000 === 0 && !io.display) io.print(withTime(suite.summarize(runs)[0]))
+  }
+
+  if (io.display && suite.account) {
+    io.display.passed(suite.account(runs), progress())
+    return true
   }
   const [totals, ...details] = suite.summarize(runs)
   for (const line of [`no violation. ${withTime(totals)}`, ...details]) io.print(line)

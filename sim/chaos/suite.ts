@@ -17,6 +17,17 @@ export interface Run<Figures> {
   readonly figures: Figures
 }
 
+/** What some runs have tested, for people. */
+export interface Account {
+  readonly virtual_ms: number
+  /** The kind of every step that was carried out. */
+  readonly steps: ReadonlyArray<string>
+  readonly properties: ReadonlyArray<string>
+  readonly elections_ms: ReadonlyArray<number>
+  /** What was not tested, in sentences. */
+  readonly remarks: ReadonlyArray<string>
+}
+
 /** What chaos is played on: Raft groups, or whole clusters. */
 export interface ChaosSuite<Plan extends ChaosPlan, Figures> {
   /** The npm script that replays a seed. */
@@ -25,6 +36,7 @@ export interface ChaosSuite<Plan extends ChaosPlan, Figures> {
   /** Deterministic, with or without a log. */
   readonly play: (plan: Plan, options?: { readonly log: (at_ms: number, line: string) => void }) => Run<Figures>
   readonly describe: (plan: Plan) => ReadonlyArray<string>
+  readonly account?: (runs: ReadonlyArray<Figures>) => Account
   /** The totals of some runs in one line, then any details. */
   readonly summarize: (runs: ReadonlyArray<Figures>) => readonly [string, ...ReadonlyArray<string>]
 }

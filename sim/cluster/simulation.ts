@@ -168,6 +168,8 @@ export class Simulation {
 
   /** From the store of the named manager, or the leader, or without a leader the most up-to-date manager. */
   nodes(at?: string): ReadonlyArray<Node> {
+    const kept = at === undefined ? this.#keptStore() : undefined
+    if (kept) return [...kept.all("nodes")]
     const manager = managerAt(this.world, at)
     return withManagerStatus(manager, manager.store.all("nodes"))
   }
@@ -177,9 +179,8 @@ export class Simulation {
   }
 
   node(name: HostName): Node {
-    const manager = managerAt(this.world)
-    const stored = manager.store.get("nodes", this.nodeIdOf(name))
-    const [node] = withManagerStatus(manager, stored ? [stored] : [])
+    const stored = this.storeOf().get("nodes", this.nodeIdOf(name))
+    const [node] = !stored || this.#keptStore() ? [stored] : withManagerStatus(managerAt(this.world), [stored])
     if (!node) throw new Error(`node ${name} not found`)
     return node
   }
@@ -354,7 +355,17 @@ export class Simulation {
   }
 
   protected storeOf(at?: string): ClusterStore {
-    return managerAt(this.world, at).store
+    return (at === undefined ? this.#keptStore() : undefined) ?? managerAt(this.world, at).store
+  }
+
+  /** The last known state, while the managers are down or have restarted and not caught up with it. */
+  #keptStore(): ClusterStore | undefined {
+    const leader = this.world.leader()?.manager
+    const newest = leader ? this.#lastStore : this.#newestStore()
+    if (!newest || newest.index <= (this.world.bestStore()?.index ?? 0) || this.world.managers.length === 0)
+      return undefined
+    // A restored backup has a shorter log, and will never catch up.
+    return leader && leader.status().lastIndex < newest.index ? undefined : newest
   }
 
   /** Tasks go on running while no manager does, and while one that has restarted catches up with its own log. */

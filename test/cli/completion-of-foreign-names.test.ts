@@ -121,7 +121,7 @@ describe.skipIf(isMissing("bash"))("names in bash", () => {
         const offered = names.filter((one) => !one.startsWith("-"))
         expect(completed(names, "", quote)).toEqual(offered)
       }),
-      { seed: 1, numRuns: 30 },
+      { numRuns: 30 },
     )
     expect(readdirSync(work)).toEqual(["file"])
   })

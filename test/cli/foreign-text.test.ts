@@ -68,12 +68,12 @@ describe("text of others", () => {
         expect(printable(one, true)).not.toMatch(controls)
         if (!controls.test(one) && !one.includes("\ufeff")) expect(shownLine(one)).toBe(one)
       }),
-      { seed: 1, numRuns: 500 },
+      { numRuns: 500 },
     )
   })
 
   it("is one word of a command, and the same when the command is copied into a shell", () => {
-    const words = [...odd, ...fc.sample(text, { seed: 1, numRuns: 300 })]
+    const words = [...odd, ...fc.sample(text, { numRuns: 300 })]
     const shell = spawnSync("sh", ["-c", `printf '%s\\0' ${words.map(shellWord).join(" ")}`], { encoding: "utf8" })
     expect(shell.stdout.split("\0").slice(0, -1)).toEqual(words)
     for (const word of words) expect(shellWord(word)).not.toMatch(escapes)

@@ -82,7 +82,7 @@ describe.skipIf(!hasDocker)("docker stack config", () => {
         // Of several equally specific mistakes docker picks one at random: that it is among ours is what counts.
         expect(squash(mine.error ?? "no error")).toContain(squash(sentence).trim())
       }),
-      { numRuns: 40, seed: 6 },
+      { numRuns: 40 },
     )
   })
 })

@@ -28,7 +28,7 @@ describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () 
   })
 
   it("passes, and finds each planted bug", async () => {
-    expect(succeeded(await run(join(root, "node_modules/.bin/vitest"), ["run"]))).toMatch(/Test Files +6 passed/)
+    expect(succeeded(await run(join(root, "node_modules/.bin/vitest"), ["run"]))).toMatch(/Test Files +7 passed/)
   })
 
   const failing = `test("survives", () => {

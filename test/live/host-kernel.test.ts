@@ -66,7 +66,7 @@ describe.skipIf(missingDockerd() !== undefined)("a host", () => {
       before: fc.array(fc.oneof(told, fc.constantFrom(...hands)), { minLength: 4 }),
       last: told,
     })
-    for (const { before, last } of fc.sample(round, { seed: 8, numRuns: rounds })) {
+    for (const { before, last } of fc.sample(round, { numRuns: rounds })) {
       for (const one of before) await (typeof one === "string" ? sh(one) : host.become(one))
       await host.become(last)
       const fresh = await start()

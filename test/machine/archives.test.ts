@@ -74,6 +74,6 @@ it("whatever an archive says, nothing changes beside the folder that it is unpac
       expect(listed(files, "/out")).toEqual(["/old=old"])
       expect(files.list("/").map(([name]) => name)).toEqual(["in", "out"])
     }),
-    { seed: 1, numRuns: 500 },
+    { numRuns: 500 },
   )
 })

@@ -48,16 +48,16 @@ describe("a correct machine", () => {
         sometimes("an outcome is unknown", (run) => run.unknownOutcomes > 0),
         sometimes("a second term", (run) => run.raft().elections.length > 1),
       ],
-      { numRuns: 150, seed: 1 },
+      { numRuns: 150 },
     )
   })
 
   it.each([1, 5])("passes in a group of %i", (members) => {
-    assertMachine(fc, counter, machineSchedules(fc, counter, calls, { members }), [], { numRuns: 30, seed: 1 })
+    assertMachine(fc, counter, machineSchedules(fc, counter, calls, { members }), [], { numRuns: 30 })
   })
 
   it("runs a schedule in the same way after it went through JSON", () => {
-    for (const schedule of fc.sample(schedules, { numRuns: 5, seed: 1 })) {
+    for (const schedule of fc.sample(schedules, { numRuns: 5 })) {
       expect(runMachine(counter, JSON.parse(JSON.stringify(schedule))).steps).toEqual(
         runMachine(counter, schedule).steps,
       )
@@ -100,9 +100,7 @@ describe("a bug that is planted in the driver", () => {
     ],
   ])("is found and shrunk to at most six steps: %s", (_, createDriver, message) => {
     const error = caught(() =>
-      searchSchedules(fc, schedules, [], { numRuns: 500, seed: 1 }, (one) =>
-        runWithDriver(counter, one, [], createDriver),
-      ),
+      searchSchedules(fc, schedules, [], { numRuns: 500 }, (one) => runWithDriver(counter, one, [], createDriver)),
     )
     expect(error.message).toMatch(message)
     expect(error.schedule?.steps.length).toBeLessThanOrEqual(6)

@@ -37,7 +37,7 @@ test("a statement that lacks some of its words has a result or an error", () => 
     const { results, error } = runSql(host, "postgres", "postgres", `select 1; ${words.join("")}`)
     expect(results.length + (error ? 1 : 0)).toBeGreaterThan(0)
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  fc.assert(property, { numRuns: 500 })
 })
 
 test("variables and scripts count only for a data folder that is empty", () => {

@@ -81,6 +81,6 @@ it("a stranger's run is text in both, whatever it says", () => {
       const known = ["wait", "crash", "scale", "expect"]
       expect(steps?.flatMap((step) => Object.keys(step)).filter((key) => !known.includes(key))).toEqual([])
     }),
-    { numRuns: 300, seed: 1 },
+    { numRuns: 300 },
   )
 })

@@ -35,7 +35,7 @@ it("a screen shows the text that xterm.js shows, however the output is cut into 
         for (const pieces of [parts, parts.join("")]) expect(trimmed(screenOf(pieces).lines.map(textOf))).toBe(expected)
       },
     ),
-    { numRuns: 100, seed: 1 },
+    { numRuns: 100 },
   )
 })
 

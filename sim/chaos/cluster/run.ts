@@ -1,5 +1,6 @@
 import { drawGroups } from "../../actions/cluster-row.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
+import { timeElections } from "../election-times.ts"
 import { type Check, type ClusterRun, type ClusterSchedule, type ClusterStep, runSchedule } from "../index.ts"
 import type { ChaosSuite, Run } from "../suite.ts"
 import { allCheckers } from "./checkers/all.ts"
@@ -18,6 +19,9 @@ export interface Figures {
   readonly steps: number
   /** Of its steps. */
   readonly kinds: ReadonlyArray<string>
+  /** Of the steps that were possible at their moment. */
+  readonly performed: ReadonlyArray<string>
+  readonly elections_ms: ReadonlyArray<number>
 }
 
 export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
@@ -28,8 +32,20 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
     `  ${managers} managers, ${workers} workers, ${spares} spares${load ? ", under load" : ""}`,
     ...steps.map(describeOperation),
   ],
+  account(runs) {
+    const steps = runs.flatMap(({ performed }) => performed)
+    const skipped = runs.reduce((sum, run) => sum + run.steps, 0) - steps.length
+    return {
+      virtual_ms: runs.reduce((sum, run) => sum + run.virtual_ms, 0),
+      steps,
+      properties: [...allCheckers().map(({ name }) => name), "failover while hosts stay dead", "convergence"],
+      elections_ms: runs.flatMap(({ elections_ms }) => elections_ms),
+      remarks: skipped > 0 ? [`Steps that were skipped, because they had nothing to act on: ${skipped}`] : [],
+    }
+  },
   summarize: (runs) => {
-    const sum = (name: Exclude<keyof Figures, "kinds">): number => runs.reduce((all, run) => all + run[name], 0)
+    const sum = (name: Exclude<keyof Figures, "kinds" | "performed" | "elections_ms">): number =>
+      runs.reduce((all, run) => all + run[name], 0)
     const drawn = runs.flatMap(({ kinds }) => kinds)
     const count = (...kinds: ReadonlyArray<string>): number => drawn.filter((one) => kinds.includes(one)).length
     return [
@@ -85,13 +101,15 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
   const steps = plan.steps.map(({ act, run_ms }): ClusterStep => ({ do: "operation", operation: act, wait_ms: run_ms }))
   const { load, ...rest } = plan
   const schedule: ClusterSchedule = { ...rest, target: "cluster", steps }
+  const elections_ms: Array<number> = []
+  const all = [settles, ...checks, timeElections(elections_ms)]
   const { failure, run } = load
-    ? runSchedule(schedule, [shortSteps, settles, ...checks], {
+    ? runSchedule(schedule, [shortSteps, ...all], {
         log,
         operations,
         setup: (cluster) => applyLoad(cluster, load),
       })
-    : runSchedule(schedule, [settles, ...checks], {
+    : runSchedule(schedule, all, {
         log,
         operations,
         setup: (cluster) => monitor && setup?.(cluster, monitor),
@@ -104,6 +122,8 @@ export function runPlan(plan: ClusterPlan, options: RunOptions = {}): Run<Figure
       entries: monitor?.entries ?? 0,
       leaderships: monitor?.leaderships ?? 0,
       steps: plan.steps.length,
+      performed: run.performed,
+      elections_ms,
       kinds: plan.steps.map(({ act }) => act.kind),
     },
   }

@@ -8,8 +8,10 @@ import type { ClusterStore } from "../../../core/store/store.ts"
 import { slotKey, tableNames } from "../../../core/store/tables.ts"
 import { NetworkUpdates } from "../../../nodes/manager/dispatcher/network-updates.ts"
 import { keyOf } from "../../../nodes/network/record.ts"
+import { nth } from "../../actions/cluster-row.ts"
 import { undoFaults } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
+import { bearableLosses, checkFailover, type Loss } from "../liveness/failover.ts"
 import type { RunUntil } from "../property/target.ts"
 import { isAtSourceOfMove, unsettledVolume } from "../volumes/settle.ts"
 import { isAlive, isWanted } from "./checkers/tasks.ts"
@@ -37,6 +39,17 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
   for (const { name, isStopping, conditions } of cluster.world.hosts)
     if (isStopping && conditions.isFrozen) cluster.apply({ type: "thaw", host: name })
   runUntil(() => !cluster.world.hosts.some(({ isStopping }) => isStopping), within_ms)
+
+  // The hosts that are down stay so at first, and one more fails.
+  const { hosts } = cluster.world
+  const dead = [...hosts.filter(({ running }) => !running), nth(hosts, watch.entries) ?? []].flat()
+  const losses = bearableLosses(
+    cluster.world,
+    dead.map(({ name }): Loss => ({ type: "crash", host: name })),
+  )
+  const missing = losses.length > 0 ? checkFailover(cluster, losses, runUntil) : undefined
+  if (missing) return missing
+
   heal(cluster)
   if (
     !runUntil(
@@ -70,8 +83,13 @@ export function checkEventually(cluster: Cluster, watch: Monitor, runUntil: RunU
     )
   )
     return `${unsettled(watch.store) ?? "a node or a manager is down"}, after ${within_ms} ms without faults`
+  return checkAtRest(cluster, watch, runUntil, quiet_ms)
+}
+
+/** A settled cluster stays as it is, also under another leader, and its engines and managers agree on that. */
+export function checkAtRest(cluster: Cluster, watch: Monitor, runUntil: RunUntil, span_ms: number): string | undefined {
   const before = tasksOf(watch.store)
-  runUntil(() => false, quiet_ms)
+  runUntil(() => false, span_ms)
   return (
     moved(before, watch.store, "without any fault") ??
     differences(cluster, watch.store) ??
@@ -143,7 +161,7 @@ const mended = (spec: ServiceSpec): ServiceSpec => ({
 })
 
 /** The first thing that is still under way. */
-function unsettled(store: ClusterStore): string | undefined {
+export function unsettled(store: ClusterStore): string | undefined {
   for (const task of store.all("tasks")) {
     if (!isWanted(task) && !isTerminal(task.Status.State) && !(task.DesiredState === "complete" && hasNoRoom(task)))
       return `task ${task.ID} has the desired state ${task.DesiredState} and is still ${task.Status.State}`
@@ -214,7 +232,7 @@ function moved(before: ReadonlyMap<string, Task>, store: ClusterStore, when: str
 
 function differences(cluster: Cluster, store: ClusterStore): string | undefined {
   const wanted = [...store.all("tasks")].filter((task) => isWanted(task) && isAlive(task)).map(({ ID }) => ID)
-  const running = runningContainers(cluster.world.hosts).map(({ taskId }) => taskId)
+  const running = runningContainers(cluster.world.hosts).flatMap(({ taskId }) => taskId || [])
   const missing = wanted.filter((id) => !running.includes(id))
   const surplus = running.filter((id) => !wanted.includes(id))
   if (missing.length + surplus.length > 0)
@@ -223,9 +241,14 @@ function differences(cluster: Cluster, store: ClusterStore): string | undefined 
 }
 
 function historyTooLong(store: ClusterStore): string | undefined {
-  const slots = new Map<string, number>()
-  for (const task of store.all("tasks")) slots.set(slotKey(task), (slots.get(slotKey(task)) ?? 0) + 1)
-  for (const [slot, count] of slots) if (count > 5) return `slot ${slot} keeps ${count} tasks`
+  const [cluster] = store.all("clusters")
+  const limit = cluster?.Spec.Orchestration.TaskHistoryRetentionLimit ?? 5
+  for (const task of limit < 0 ? [] : store.all("tasks")) {
+    const count = store.find("tasks", "slot", slotKey(task)).length
+    // Attempts are counted in the history.
+    const attempts = store.get("services", task.ServiceID)?.Spec.TaskTemplate.RestartPolicy?.MaxAttempts ?? 0
+    if (count > Math.max(5, limit, attempts + 2)) return `slot ${slotKey(task)} keeps ${count} tasks`
+  }
   return undefined
 }
 

@@ -12,7 +12,7 @@ export type FastCheck = Pick<
 export type { FaultKind }
 
 export interface ScheduleOptions {
-  /** The kinds of faults to draw. Default: all. */
+  /** The kinds of faults to draw. Default: all but drain, pause, scale, update, rollback and kill. */
   readonly faults?: ReadonlyArray<FaultKind>
   /** Default: 12 for a cluster, and 30 for a Raft group. */
   readonly maxSteps?: number
@@ -47,14 +47,20 @@ export function timed<Action extends object>(
   })
 }
 
-export function checkOptions(fc: FastCheck, name: string, options: ScheduleOptions, more: ReadonlyArray<string>): void {
+export function checkOptions(
+  fc: FastCheck,
+  name: string,
+  options: ScheduleOptions,
+  more: ReadonlyArray<string>,
+  kinds: ReadonlyArray<FaultKind> = faultKinds,
+): void {
   if (typeof fc?.record !== "function")
     throw new TypeError(`${name} takes fast-check first: import fc from "fast-check"`)
   checkOptionNames(name, options, [...more, "faults", "maxSteps"])
   checkCount("maxSteps", options.maxSteps ?? 1, 1, 10_000)
-  const unknown = options.faults?.find((kind) => !faultKinds.includes(kind))
+  const unknown = options.faults?.find((kind) => !kinds.includes(kind))
   if (unknown !== undefined)
-    throw new TypeError(`unknown kind of fault ${shown(unknown)}; there are ${faultKinds.join(", ")}`)
+    throw new TypeError(`unknown kind of fault ${shown(unknown)}; there are ${kinds.join(", ")}`)
 }
 
 export function checkCount(name: string, count: number, min: number, max: number): void {

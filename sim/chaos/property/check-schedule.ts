@@ -2,6 +2,7 @@ import { defaultBehaviour, defaultLimits, defaultTiming } from "../../../raft/in
 import {
   checkFields,
   type Field,
+  flag,
   integer,
   listOf,
   manager,
@@ -61,6 +62,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
     "raftTiming",
     "writeEvery_ms",
     "network",
+    "failover",
     "steps",
   ]
   checkOptionNames("a schedule", schedule, known)
@@ -68,6 +70,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
   linkConditions.check(schedule.network ?? {}, "network", {})
   checkOptionNames("raftTiming", schedule.raftTiming ?? {}, Object.keys(defaultTiming))
   integer(1).check(schedule.writeEvery_ms ?? 1, "writeEvery_ms", {})
+  flag.check(schedule.failover ?? false, "failover", {})
   const counts = { manager: schedule.managers, worker: schedule.workers, spare: schedule.spares ?? 0 }
   const hosts = Object.entries(counts).flatMap(([role, length]) => Array.from({ length }, (_, i) => `${role}${i + 1}`))
   const kind = oneOf(Object.keys({ ...tableOperations, ...operations }))

@@ -11,6 +11,8 @@ export interface Watcher {
   event?(): string | undefined
   /** After the last step. It may heal the cluster and let time pass. */
   finish?(runUntil: RunUntil): string | undefined
+  /** After all checks have finished. It may disturb the cluster, because `event` is no longer called. */
+  last?(runUntil: RunUntil): string | undefined
   /** For `sometimes`: whether this run reached the case. */
   wasReached?(): boolean
 }
@@ -29,6 +31,8 @@ export interface Check<Run extends TimedRun = ChaosRun> {
   readonly spansRuns?: true
   /** Whether it counts on no particular members, so that runs may draw their size and change their membership. */
   readonly fitsAnyMembers?: true
+  /** Whether it asks for `ClusterSchedule.failover`. */
+  readonly failover?: true
   /** Checkers that see every step of every member of a Raft group. */
   readonly raftCheckers?: () => ReadonlyArray<Checker>
   readonly rule?: Rule<Run>

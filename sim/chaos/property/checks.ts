@@ -5,6 +5,7 @@ import { ruleCheckers } from "../../raft/checkers/rules.ts"
 import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safety.ts"
 import { allCheckers as allClusterCheckers } from "../cluster/checkers/all.ts"
 import { Monitor } from "../cluster/monitor.ts"
+import { checkRecovery } from "../liveness/recovery.ts"
 import { type Check, eventually } from "./check.ts"
 import { ClusterTarget } from "./cluster-target.ts"
 
@@ -73,10 +74,12 @@ export const leaderWithin = (within: Duration): Check => ({
 
 /**
  * Drydock's own invariants: Raft's rules, and in a cluster the orchestrator's too. A connected majority makes progress
- * during a partial partition, and every member catches up after the faults.
+ * during a partial partition, and every member catches up after the faults. Replicas return while hosts stay dead, and
+ * the healed cluster comes to rest.
  */
 export const invariants = (): Check => ({
   name: "invariants",
+  failover: true,
   fitsAnyMembers: true,
   raftCheckers: () => [...allRaftCheckers(), ...ruleCheckers()],
   watch(_, target) {
@@ -87,6 +90,13 @@ export const invariants = (): Check => ({
       monitor?.check()
       return target.stall
     }
-    return { early, finish: (runUntil) => target.stall ?? target.catchUp?.(runUntil) }
+    return {
+      early,
+      finish: (runUntil) => target.stall ?? target.catchUp?.(runUntil),
+      last: (runUntil) =>
+        monitor && target instanceof ClusterTarget && target.hasOrchestration
+          ? checkRecovery(target.cluster, monitor, runUntil)
+          : undefined,
+    }
   },
 })

@@ -2,11 +2,12 @@ import type { Arbitrary } from "fast-check"
 import type { Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import { defaultTiming } from "../../../raft/index.ts"
-import { faultKinds } from "../../actions/row.ts"
+import { faultKinds, operatorKinds } from "../../actions/row.ts"
 import { clusterEnding, clusterRows } from "../../actions/table.ts"
 import { type Duration, toMillis } from "../../cluster/arguments.ts"
 import { checkCount, checkOptions, type FastCheck, type ScheduleOptions } from "./arbitraries.ts"
 import { choose, drawPartition, drawSteps, type StepSource } from "./draw-steps.ts"
+import { operatorDraws } from "./operator-steps.ts"
 import type { ClusterAction, ClusterSchedule, ClusterStep } from "./schedule.ts"
 import { type Draft, draftArbitrary } from "./schedule-arbitrary.ts"
 
@@ -26,7 +27,7 @@ type Settings = Omit<ClusterSchedule, "steps">
 
 /** Schedules of faults and concurrent writers for a whole cluster. They shrink to fewer and simpler steps. */
 export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions = {}): Arbitrary<ClusterSchedule> {
-  checkOptions(fc, "clusterSchedules", options, ["managers", "workers", "maxWait"])
+  checkOptions(fc, "clusterSchedules", options, ["managers", "workers", "maxWait"], [...faultKinds, ...operatorKinds])
   const { managers = 3, workers = 0 } = options
   checkCount("managers", managers, 1, 7)
   checkCount("workers", workers, 0, 1_000)
@@ -38,6 +39,8 @@ export function clusterSchedules(fc: FastCheck, options: ClusterScheduleOptions 
   return drafts.map(({ settings, steps }) => ({
     ...settings,
     steps: steps.map(({ action, ...timing }): ClusterStep => {
+      // An `activate` has to reach the host that was drained, so no event chooses the host of these.
+      if (["drain", "pause", "activate"].includes(action.do)) return { ...action, wait_ms: timing.wait_ms }
       // An event may pick any manager. A user's filter that spares some host must not take the step for harmless.
       const aimed = timing.on && "host" in action ? { ...action, host: "leader" } : action
       return { ...aimed, ...timing }
@@ -61,12 +64,13 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     host: choose(random, manager),
   })
   const demote = (): ClusterAction => ({ do: "demote", host: choose(random, manager) })
+  const hosts = [...managers, ...named("worker", workers)]
   const source: StepSource<ClusterAction> = {
     rows: clusterRows,
     tag: "do",
     faults,
     names: { manager, host: [...manager, ...named("worker", workers)] },
-    others: changes ? [client, demote, demote] : [client],
+    others: [client, ...(changes ? [demote, demote] : []), ...operatorDraws(random, faults, hosts)],
     events: [...(changes ? (["reconfigures"] as const) : []), ...(compacts ? (["compacts", "installs"] as const) : [])],
     timeout_ms,
     maxWait_ms,
@@ -86,6 +90,7 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
       ...(compacts && { snapshotInterval_entries: choose(random, [3, 5]), tail_entries: 0 }),
     },
     raftTiming: { election_ms_max: timeout_ms },
+    failover: true,
     writeEvery_ms: Math.max(1_000, Math.round(maxWait_ms / 5)),
   }
   return { settings, steps }

@@ -7,11 +7,14 @@ import type { RaftView } from "../../cluster/observations.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
 import { type Operations, pickActions } from "../cluster/operation.ts"
+import { bearableLosses, checkFailover } from "../liveness/failover.ts"
 import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
 import type { ClientHistory } from "../raft/history.ts"
 import { CheckMisuse } from "./check.ts"
 import { type Coverage, CoverageMeter } from "./coverage.ts"
+import { LastingFaults } from "./lasting-faults.ts"
 import { ManagerMonitor } from "./manager-monitor.ts"
+import { withNames } from "./operator-steps.ts"
 import { playSteps, type Stage } from "./player.ts"
 import {
   awaitCatchUp,
@@ -43,6 +46,8 @@ export interface ClusterTargetOptions {
 export class ClusterTarget implements Target, ClusterRun {
   readonly cluster: Cluster
   readonly steps: Array<string> = []
+  /** The kind of each step that was not skipped. */
+  readonly performed: Array<string> = []
   healedAt: Millis | undefined
   stall: string | undefined
   /** A forced new cluster or a restored backup has ended the log that the checkers follow. */
@@ -51,6 +56,12 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly #options: ClusterTargetOptions
   readonly #monitor: ManagerMonitor
   readonly #meter = new CoverageMeter(this)
+  readonly #faults = new LastingFaults()
+  #covered: Coverage | undefined
+  #actions = 0
+  #skippedSteps = 0
+  #failovers = 0
+  #hasServices = false
   #writeAt: Millis = Number.POSITIVE_INFINITY
   #writes = 0
   readonly #names: StepNames
@@ -144,7 +155,37 @@ export class ClusterTarget implements Target, ClusterRun {
   }
 
   get coverage(): Coverage {
-    return this.#meter.read(this.#monitor.events)
+    return {
+      ...(this.#covered ?? this.#meter.read(this.#monitor.events)),
+      skippedSteps: this.#skippedSteps,
+      ...(this.#hasServices && { failovers: this.#failovers }),
+    }
+  }
+
+  endCoverage(): void {
+    this.#covered = this.coverage
+  }
+
+  /** Whether there is more to judge than Raft. A locked manager stays away until somebody unlocks it. */
+  get hasOrchestration(): boolean {
+    const [swarm] = this.cluster.world.bestStore()?.all("clusters") ?? []
+    const isLocked = swarm?.Spec.EncryptionConfig?.AutoLockManagers
+    return (this.#hasServices || this.#schedule.workers > 0) && !this.isLogRewritten && !isLocked
+  }
+
+  failOver(runUntil: RunUntil, isAsked: boolean): string | undefined {
+    const { cluster } = this
+    if (!(this.#schedule.failover ?? isAsked) || !this.#hasServices || !this.hasOrchestration) return undefined
+    const losses = bearableLosses(cluster.world, this.#faults.losses)
+    if (losses.length === 0) return undefined
+
+    this.#awaitStops(runUntil)
+    const lost = losses.map(({ type, host }) => `${host} ${type === "crash" ? "down" : "cut off"}`)
+    this.#note(`the cluster has to go on with ${lost.join(" and ")}, and no other fault`)
+    const missing = checkFailover(cluster, losses, runUntil)
+    this.#failovers++
+    if (missing === undefined && this.isHealed) this.#endFaults("all faults end", runUntil)
+    return missing
   }
 
   play(runUntil: RunUntil): void {
@@ -157,6 +198,15 @@ export class ClusterTarget implements Target, ClusterRun {
       runUntil(() => this.acknowledgedWrites > 0, writeEvery_ms)
       this.#writeAt = this.now + writeEvery_ms / 2
     }
+
+    /** Returns false if the action was skipped. */
+    const carryOut = (action: ClusterAction): boolean => {
+      const before = this.#actions
+      if (action.do === "partial-partition") this.#partition(action, runUntil)
+      else this.#note(this.#perform(action))
+      this.afterEvent()
+      return this.#actions > before
+    }
     const stage: Stage<ClusterAction> = {
       events: this.#monitor.events,
       now: () => this.now,
@@ -168,10 +218,12 @@ export class ClusterTarget implements Target, ClusterRun {
       ending: (action) => (Object.values(action).includes("leader") ? undefined : clusterEnding(action)),
       perform: (action) => {
         this.#names.checkContainer(action)
-        if (action.do === "partial-partition") this.#partition(action, runUntil)
-        else this.#note(this.#perform(action))
-        this.afterEvent()
+        const due = this.#faults.begin(this.#aim(action, undefined))
+        if (!carryOut(action)) this.#skippedSteps++
+        else this.performed.push(action.do === "operation" ? action.operation.kind : action.do)
+        due.forEach(carryOut)
       },
+      end: (ending) => this.#faults.end(ending).forEach(carryOut),
     }
     playSteps(
       steps.map((step) => ({ ...step, action: step })),
@@ -184,6 +236,7 @@ export class ClusterTarget implements Target, ClusterRun {
     const { violation } = this.#monitor
     if (violation) throw new SafetyViolation(violation.checker, this.now, violation.what)
     this.#meter.afterEvent()
+    this.#hasServices ||= this.cluster.world.hosts.some(({ manager }) => manager?.store.count("services"))
     if (this.now >= this.#writeAt && !this.isHealed) {
       this.#writeAt = this.now + (this.#schedule.writeEvery_ms ?? 0)
       this.#list.write(`manager${1 + (this.#writes++ % this.#schedule.managers)}`)
@@ -242,8 +295,12 @@ export class ClusterTarget implements Target, ClusterRun {
     this.steps.push(`${offset(this.now)} ${words}`)
   }
 
-  #endFaults(words: string, runUntil: RunUntil): void {
+  #awaitStops(runUntil: RunUntil): void {
     runUntil(() => !this.cluster.world.hosts.some(({ isStopping }) => isStopping), 60_000)
+  }
+
+  #endFaults(words: string, runUntil: RunUntil): void {
+    this.#awaitStops(runUntil)
     this.#note(words)
     this.cluster.recover()
   }
@@ -260,6 +317,7 @@ export class ClusterTarget implements Target, ClusterRun {
     }
     if (minority.length === 0 || partition.minority.some((name) => cluster.world.host(name)?.role !== "manager"))
       throw new CheckMisuse("the minority of a partial partition must be one or more managers")
+    this.#actions++
     this.#endFaults(describePartition(partition), runUntil)
     const managers = cluster.world.managers.map(({ name }) => name)
     for (const [a, b] of cutLinks(partition, managers, cluster.leader()))
@@ -295,12 +353,14 @@ export class ClusterTarget implements Target, ClusterRun {
         const leader = cluster.leader()
         const host = action.host === "leader" ? leader : action.host
         if (host === undefined) return `(${action.do} is skipped: no manager leads)`
+        this.#actions++
         this.#list[action.do](host)
         return `a client ${action.do}s through ${host}${host === leader ? " (the leader)" : ""}`
       }
       default: {
-        const words = describeAction(cluster.world, action)
-        perform(cluster, action)
+        const named = withNames(cluster.world, action)
+        const words = describeAction(cluster.world, named)
+        if (perform(cluster, named)) this.#actions++
         return words
       }
     }

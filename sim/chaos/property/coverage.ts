@@ -15,11 +15,15 @@ export interface Coverage {
   readonly runsWithWritesAcrossLeaders: number
   /** Lasting partitions during which the majority committed. */
   readonly partialPartitions: number
+  /** Of clusters: steps that were not possible at their moment. */
+  readonly skippedSteps?: number
+  /** Of clusters with services: runs in which the replicas were checked while hosts stayed dead. */
+  readonly failovers?: number
 }
 
 export function addCoverage(a: Coverage, b: Coverage): Coverage {
   const sum = { ...b }
-  for (const name of Object.keys(sum) as Array<keyof Coverage>) sum[name] += a[name]
+  for (const name of Object.keys(a) as Array<keyof Coverage>) sum[name] = (a[name] ?? 0) + (b[name] ?? 0)
   return sum
 }
 

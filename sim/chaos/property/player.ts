@@ -29,6 +29,8 @@ export interface Stage<Action> {
   /** The action with its hosts resolved, and aimed at this member if one is given. */
   aim(action: Action, member: MemberId | undefined): Action
   perform(action: Action): void
+  /** Performs an ending whose time has come. Default: `perform`. */
+  end?(ending: Action): void
   /** The action that ends this one's fault. */
   ending(action: Action): Action | undefined
 }
@@ -42,7 +44,8 @@ export function playSteps<Action>(steps: ReadonlyArray<Step<Action>>, stage: Sta
     for (let next = endings[0]; next !== undefined && next.at <= end; next = endings[0]) {
       if (runUntil(isDone, Math.max(0, next.at - stage.now()))) return true
       endings.shift()
-      stage.perform(next.action)
+      if (stage.end) stage.end(next.action)
+      else stage.perform(next.action)
     }
     return runUntil(isDone, end - stage.now())
   }

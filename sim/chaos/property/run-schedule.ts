@@ -98,15 +98,35 @@ export function runChecks<Run extends ChaosRun>(
     })
   const afterEvent = hooks("early")
   const runUntil: RunUntil = (condition, within) => advance(target, afterEvent, condition, within)
+  const conclude = (kind: "finish" | "last"): void => {
+    for (const { name, watcher } of watchers) {
+      const what = watcher[kind]?.(runUntil)
+      if (what !== undefined) throw new CheckFailed(name, what)
+    }
+  }
+  const failOver = (): void => {
+    const what = target.failOver?.(
+      runUntil,
+      checks.some(({ failover }) => failover),
+    )
+    if (what !== undefined) throw new CheckFailed("failover", what)
+  }
+
+  // A user's condition may count on hosts coming back when the steps end, so they are lost again only after it.
+  const hasOwnConditions = checks.some(({ fitsAnyMembers }) => !fitsAnyMembers)
   let failure: Failure | undefined
   try {
     target.prepare(runUntil)
+    const earlyHooks = afterEvent.length
     afterEvent.push(...hooks("event"))
     target.play(runUntil)
-    for (const { name, watcher } of watchers) {
-      const what = watcher.finish?.(runUntil)
-      if (what !== undefined) throw new CheckFailed(name, what)
-    }
+    if (!hasOwnConditions) failOver()
+    conclude("finish")
+
+    afterEvent.length = earlyHooks
+    target.endCoverage?.()
+    if (hasOwnConditions) failOver()
+    conclude("last")
   } catch (error) {
     if (error instanceof CheckMisuse) throw error
     failure = failureOf(error, target.now)

@@ -35,6 +35,8 @@ export interface ClusterSchedule {
   readonly writeEvery_ms?: Millis
   /** How all links behave from the first step on. */
   readonly network?: NetworkFaults
+  /** Also without `invariants()`, replicas must return while hosts that the steps have hit stay dead. */
+  readonly failover?: boolean
   readonly steps: ReadonlyArray<ClusterStep>
 }
 

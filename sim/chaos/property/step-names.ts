@@ -1,6 +1,7 @@
 import type { Service } from "../../../core/model/service.ts"
 import type { World } from "../../cluster/world.ts"
 import { CheckMisuse } from "./check.ts"
+import { isNumbered } from "./operator-steps.ts"
 import type { ClusterAction, ClusterSchedule } from "./schedule.ts"
 
 /** Checks the names that only a running cluster knows. A step with a wrong one would do nothing, and its run would pass. */
@@ -26,7 +27,12 @@ export class StepNames {
       // These may create any service or manager.
       if (step.do === "operation" || step.do === "request" || step.do === "restore") return
       if (step.do === "create-service") services.push(step.spec.Name)
-      if ("service" in step && step.service !== undefined && !services.includes(step.service))
+      if (
+        "service" in step &&
+        step.service !== undefined &&
+        !isNumbered(step.service) &&
+        !services.includes(step.service)
+      )
         throw new CheckMisuse(
           `step ${i + 1} names the service ${step.service}, which neither the setup nor a step creates`,
         )
@@ -65,7 +71,7 @@ export class StepNames {
 }
 
 const containerIn = (action: ClusterAction): string | undefined =>
-  "container" in action ? action.container : undefined
+  "container" in action && !isNumbered(action.container) ? action.container : undefined
 
 function askedIn(action: ClusterAction): string | undefined {
   if (action.do === "read" || action.do === "write") return action.host

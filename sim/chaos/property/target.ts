@@ -37,6 +37,10 @@ export interface Target extends ChaosRun {
   readonly stall?: string | undefined
   /** Heals, and waits until all members have caught up. Returns why they did not. */
   catchUp?(runUntil: RunUntil): string | undefined
+  /** Keeps some hosts dead until their replicas run elsewhere, and returns why they do not. `isAsked`: by a check. */
+  failOver?(runUntil: RunUntil, isAsked: boolean): string | undefined
+  /** The user's checks have finished. What follows does not count as covered. */
+  endCoverage?(): void
   /** Lets time pass until the first step can come. */
   prepare(runUntil: RunUntil): void
   /** Runs the schedule's steps. */

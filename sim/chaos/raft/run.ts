@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto"
 import { allCheckers } from "../../raft/checkers/all.ts"
 import { Trace } from "../../trace.ts"
+import { timeElections } from "../election-times.ts"
 import { type Check, type RaftSchedule, runSchedule } from "../index.ts"
 import { RaftTarget } from "../property/raft-target.ts"
 import type { ChaosSuite, Run } from "../suite.ts"
@@ -20,6 +21,17 @@ export const raftSuite: ChaosSuite<RaftPlan, Statistics> = {
   draw: drawPlan,
   play,
   describe: describePlan,
+  account(runs) {
+    const undecided = runs.reduce((sum, run) => sum + run.undecided, 0)
+    return {
+      virtual_ms: runs.reduce((sum, run) => sum + run.virtual_ms, 0),
+      steps: runs.flatMap(({ kinds }) => kinds),
+      properties: [...allCheckers(), liveness, linearizability].map(({ name }) => name),
+      elections_ms: runs.flatMap(({ elections_ms }) => elections_ms),
+      remarks:
+        undecided > 0 ? [`Histories with too many overlapping calls to judge their linearizability: ${undecided}`] : [],
+    }
+  },
   summarize: (runs) => {
     const sum = new Statistics()
     for (const figures of runs) sum.add(figures)
@@ -52,8 +64,11 @@ const linearizability: Check = {
 export function play(plan: RaftPlan, { checkers, log, ...raft }: WorldOptions = {}): RaftRun {
   const safety: Check = { name: "safety", raftCheckers: () => checkers ?? allCheckers(), watch: () => ({}) }
   const schedule: RaftSchedule = { ...plan, target: "raft" }
-  const { failure, run } = runSchedule(schedule, [safety, liveness, linearizability], { raft, log, maxEvents })
+  const times: Array<number> = []
+  const checks = [safety, liveness, linearizability, timeElections(times)]
+  const { failure, run } = runSchedule(schedule, checks, { raft, log, maxEvents })
   const { cluster, figures, history } = run.world
+  figures.elections_ms.push(...times)
   figures.runs = 1
   figures.virtual_ms = cluster.now
   figures.events = cluster.queue.processed

@@ -18,6 +18,9 @@ export class Statistics {
   undecided = 0
   /** Longest time from the healing of a quorum to its election of a leader. */
   elected_ms_max = 0
+  /** Of one run: the kind of each fault, and the time of each election. */
+  readonly kinds: Array<string> = []
+  readonly elections_ms: Array<number> = []
   #committed = 0
 
   see(event: Observation): void {

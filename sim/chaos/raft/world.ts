@@ -78,6 +78,7 @@ export class World {
   inject(fault: Fault): void {
     this.#options.log?.(this.cluster.now, `fault: ${JSON.stringify(fault)}`)
     this.figures.faults++
+    this.figures.kinds.push(fault.type)
     if (fault.type === "pause") this.#server.get(fault.member)?.paused()
     if (fault.type === "damage") this.figures.damaged++
     inject(this.cluster, fault)

@@ -8,6 +8,20 @@ describe("drydock chaos", () => {
     expect(stdout).toMatch(/no violation\. .*runs 3,/)
   })
 
+  it.each([
+    [[], "election safety"],
+    [["--cluster"], "failover while hosts stay dead"],
+  ])("%j shows its progress in a terminal, and then what it has tested", async (flags, property) => {
+    const { stdout } = await drydock(["chaos", "--seeds", "2", ...flags], {}, { isTerminal: true })
+    expect(stdout).toMatch(/1 of 2 seeds.*Faults and other steps.*Properties that held.*no violation\. 2 seeds/s)
+    expect(stdout).toContain(property)
+
+    const bars = [...stdout.matchAll(/^ {2}(?:under \S+ s|longer) +(\d+)/gm)].map(([, count]) => Number(count))
+    const elections = bars.reduce((sum, count) => sum + count)
+    const forScripts = await drydock(["chaos", "--seeds", "2", ...flags])
+    expect(forScripts.stdout).toMatch(new RegExp(`(elections|leaders) ${elections}\\b`))
+  })
+
   it("plays the one seed that is named, event by event when that is wanted", async () => {
     const quiet = await drydock(["chaos", "--seed", "7"])
     const told = await drydock(["chaos", "--seed", "7", "--log"])

@@ -58,7 +58,7 @@ describe("a migration", () => {
       else expectMoved(site)
       expect([...faults]).toEqual([])
     })
-    await fc.assert(property, { seed: 1, numRuns: randomRuns(6), unbiased: true, endOnFailure: true })
+    await fc.assert(property, { numRuns: randomRuns(6), unbiased: true, endOnFailure: true })
   })
 
   it("changes nothing in a dry run, or without a yes", async () => {

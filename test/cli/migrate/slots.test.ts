@@ -67,7 +67,7 @@ describe("replicas that have an identity and something on their hosts", () => {
       expect(site.old.service("s_zk").Spec).toEqual(Spec)
       expect([...seen].sort()).toEqual(before)
     })
-    await fc.assert(property, { seed: 1, numRuns: randomRuns(4), unbiased: true, endOnFailure: true })
+    await fc.assert(property, { numRuns: randomRuns(4), unbiased: true, endOnFailure: true })
   })
 
   it.each([

@@ -184,7 +184,7 @@ describe("an archive from a container", () => {
         expect(readdirSync(target).filter((name) => name !== "t")).toEqual(["mine"])
         expect(existsSync(join(target, "mine")) && readFileSync(join(target, "mine"), "utf8")).toBe("mine")
       }),
-      { seed: 1, numRuns: 400 },
+      { numRuns: 400 },
     )
   })
 })

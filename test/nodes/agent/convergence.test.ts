@@ -123,6 +123,6 @@ test("whatever is lost, repeated, overtaken or crashes, the store comes to agree
         else expect(State === "running" || isTerminal(State), `${task.ID} is ${State}`).toBe(true)
       }
     }),
-    { numRuns: 60, seed: 7 },
+    { numRuns: 60 },
   )
 })

@@ -86,7 +86,7 @@ describe("a message", () => {
 describe("bytes that are no message", () => {
   it("are refused wherever one bit or byte of a message is changed", () => {
     for (const { messages } of messagesByType) {
-      for (const before of fc.sample(messages, { numRuns: 4, seed: 1 })) {
+      for (const before of fc.sample(messages, { numRuns: 4 })) {
         const frame = encodeMessage(before)
         for (let at = 0; at < frame.length; at++) {
           for (const flip of [1, 2, 4, 8, 16, 32, 64, 128, 255]) {

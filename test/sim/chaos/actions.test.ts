@@ -127,7 +127,7 @@ describe("a wrong step is refused", () => {
     [{ type: "network", conditions: { los: 0.3 } }, "did you mean loss?"],
     [{ type: "change", changes: [{ type: "add", id: 1 }] }, "the type of an item"],
   ])("in a Raft group: %j", (fault, why) => {
-    const [base] = fc.sample(raftSchedules(fc), { seed: 1, numRuns: 1 })
+    const [base] = fc.sample(raftSchedules(fc), { numRuns: 1 })
     expect(() => runSchedule({ ...base, steps: [{ fault, run_ms: 0 }] } as never, [invariants()])).toThrow(why)
   })
 })

@@ -4,6 +4,7 @@ import { join } from "node:path"
 import fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { plantedBugs } from "../../../bench/planted/bugs.ts"
+import { orchestratorBugs } from "../../../bench/planted/orchestrator-bugs.ts"
 import { replayFile } from "../../../cli/watch/replay.ts"
 import { Random } from "../../../core/random.ts"
 import {
@@ -159,7 +160,10 @@ it("the recording of a drawn run replays to the same events", async () => {
   }
 })
 
-it("every bug of the benchmark still fits Raft's source", () => {
-  const stale = plantedBugs.filter(({ file, right }) => readFileSync(`raft/${file}`, "utf8").split(right).length !== 2)
+it.each([
+  ["Raft", "raft", plantedBugs],
+  ["the orchestrator", ".", orchestratorBugs],
+])("every bug of the benchmark still fits the source of %s", (_, folder, bugs) => {
+  const stale = bugs.filter(({ file, right }) => readFileSync(`${folder}/${file}`, "utf8").split(right).length !== 2)
   expect(stale).toEqual([])
 })

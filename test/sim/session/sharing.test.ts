@@ -82,7 +82,7 @@ describe("what is given to others", () => {
           expect(bytesIn(json)).not.toContain(text)
         }
       }),
-      { numRuns: 4, seed: 1 },
+      { numRuns: 4 },
     )
   })
 

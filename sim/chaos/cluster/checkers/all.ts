@@ -6,6 +6,7 @@ import { MembershipKept } from "./membership.ts"
 import { EligibleNode, EngineKnownAway, PlacedForGood, WithinCapacity } from "./placement.ts"
 import { RestartPolicyKept } from "./restart-policy.ts"
 import { ContainersPerSlot, ForwardOnly, LeftAlone, OnePerSlot } from "./slots.ts"
+import { UpdateOrder } from "./update-order.ts"
 import { StopFirst, UpdatePace, UpdateStatusOnce } from "./updates.ts"
 
 /** Every property that always holds, each fresh for one run. */
@@ -19,6 +20,7 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
   new ContainersPerSlot(),
   new UpdatePace(),
   new StopFirst(),
+  new UpdateOrder(),
   new DrainStartsFirst(),
   new LeftAlone(),
   new RestartPolicyKept(),

@@ -4,6 +4,7 @@ import type { Node } from "../../../../core/model/node.ts"
 import { stateRank, type Task } from "../../../../core/model/task.ts"
 import { specOf, specRecordOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
+import { constraintsOf, nodeMatches } from "../../../../scheduler/placement/constraint.ts"
 import { hasVolumes, isAtSourceOfMove } from "../../volumes/settle.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
@@ -72,13 +73,13 @@ function ineligibility(store: ClusterStore, node: Node, task: Task): string | un
 }
 
 /**
- * What the runs here ask for: labels, roles and host names, equal or not. Apart from the scheduler's own reading, on
- * purpose.
+ * Labels, roles and host names are read without the scheduler's code, so that a mistake in it shows.
  */
 function meets(node: Node, constraint: string): boolean {
   const [, key = "", operator, value = ""] = /^\s*(\S+?)\s*(==|!=)\s*(.*?)\s*$/.exec(constraint) ?? []
   const label = key.startsWith("node.labels.") ? (node.Spec.Labels[key.slice("node.labels.".length)] ?? "") : undefined
-  const has = label ?? (key === "node.role" ? node.Spec.Role : key === "node.hostname" ? node.Description.Hostname : "")
+  const has = label ?? { "node.role": node.Spec.Role, "node.hostname": node.Description.Hostname }[key]
+  if (has === undefined) return nodeMatches(constraintsOf({ Placement: { Constraints: [constraint] } }), node)
   return (has.toLowerCase() === value.toLowerCase()) === (operator === "==")
 }
 

@@ -52,7 +52,7 @@ it("a host reaches the last desired state, whatever came before and whatever oth
         state.devices.has("dd-ingress") ? 2 : 0,
       )
     }),
-    { seed: 6, numRuns: randomRuns(200) },
+    { numRuns: randomRuns(200) },
   )
 })
 

@@ -1,0 +1,45 @@
+import { seconds } from "../../../core/instant.ts"
+import { undoFaults } from "../../actions/table.ts"
+import type { Cluster } from "../../cluster/cluster.ts"
+import { quorumProblem } from "../../cluster/convergence/hosts.ts"
+import type { World } from "../../cluster/world.ts"
+import type { RunUntil } from "../property/target.ts"
+import { missingReplica } from "./missing.ts"
+import { awaitScene } from "./scene.ts"
+
+/** A host that does not come back. It is also the input that causes that. */
+export interface Loss {
+  readonly type: "crash" | "isolate"
+  readonly host: string
+}
+
+/** The first of these losses that leave a majority of the managers, and at least half of the workers. */
+export function bearableLosses(world: World, losses: ReadonlyArray<Loss>): ReadonlyArray<Loss> {
+  const distinct = losses.filter((loss, i) => losses.findIndex(({ host }) => host === loss.host) === i)
+  const among = (role: string): ReadonlyArray<Loss> => distinct.filter(({ host }) => world.host(host)?.role === role)
+  const workers = world.hosts.filter(({ role }) => role === "worker").length
+  return [
+    ...among("manager").slice(0, Math.floor((world.managers.length - 1) / 2)),
+    ...among("worker").slice(0, Math.max(1, Math.floor(workers / 2))),
+  ]
+}
+
+/**
+ * Ends all faults but these losses, and waits until every replica runs on another host or has a reason not to.
+ * Returns what is missing. If every host came back, a cluster without any failover would recover too.
+ */
+export function checkFailover(cluster: Cluster, losses: ReadonlyArray<Loss>, runUntil: RunUntil): string | undefined {
+  const { world } = cluster
+  const lost = losses.map(({ host }) => host)
+  const staysOff = (name: string): boolean => losses.some(({ type, host }) => type === "crash" && host === name)
+  for (const input of undoFaults(world, ["cpu"]))
+    if (input.type !== "start" || !staysOff(input.host)) cluster.apply(input)
+  for (const loss of losses) if (world.host(loss.host)?.running) cluster.apply(loss)
+
+  // A change of membership that was under way may have made a lost manager necessary. Raft has checks of its own.
+  const canDecide = (): boolean => quorumProblem(world) === undefined
+  if (!runUntil(canDecide, seconds(30))) return undefined
+
+  const missing = awaitScene(world, runUntil, lost, missingReplica)
+  return missing && canDecide() ? `without ${lost.join(" and ")}, and ${missing}` : undefined
+}

@@ -1,0 +1,115 @@
+// The final checks for a user's stack. It is not mended first, and may have reasons of its own never to come to rest.
+import { seconds } from "../../../core/instant.ts"
+import { replicasOf } from "../../../core/model/defaults.ts"
+import type { Service } from "../../../core/model/service.ts"
+import { isTerminal, type Task } from "../../../core/model/task.ts"
+import { specOf } from "../../../core/store/reader.ts"
+import { slotKey } from "../../../core/store/tables.ts"
+import { runsOnce } from "../../../scheduler/dependencies/run-once.ts"
+import { hostOf } from "../../../scheduler/volumes/records.ts"
+import type { Cluster } from "../../cluster/cluster.ts"
+import { quorumProblem } from "../../cluster/convergence/hosts.ts"
+import { taskLabel } from "../../cluster/convergence/tasks.ts"
+import type { World } from "../../cluster/world.ts"
+import { isAlive, isWanted } from "../cluster/checkers/tasks.ts"
+import type { Monitor } from "../cluster/monitor.ts"
+import { checkAtRest, unsettled } from "../cluster/settle.ts"
+import { describeMembership, isMembershipSettled } from "../cluster/settle-membership.ts"
+import type { RunUntil } from "../property/target.ts"
+import { isHeldByData, judgedServices, missingReplica } from "./missing.ts"
+import { awaitScene, endedByItself, hasLongDelays, type Scene } from "./scene.ts"
+
+/** Longer than a heartbeat's timeout. */
+const quiet_ms = seconds(20)
+
+/** After all faults have ended: nodes return, engines run just what is wanted, and it stays so. Returns what is wrong. */
+export function checkRecovery(cluster: Cluster, monitor: Monitor, runUntil: RunUntil): string | undefined {
+  const { world } = cluster
+  const { store } = monitor
+  // A fault that has just ended may still cost a node its session.
+  let calmSince = world.now + quiet_ms
+  const problem = awaitScene(world, runUntil, [], (scene) => {
+    const found = isMembershipSettled(cluster)
+      ? (missingReplica(scene) ?? unfinishedWork(world, scene))
+      : `a node has not come back: ${describeMembership(cluster)}`
+    if (found) calmSince = Math.max(calmSince, world.now)
+    // The store shows a node as ready before it has its reports.
+    return found ?? (world.now - calmSince < seconds(2) ? "the cluster does not stay settled" : undefined)
+  })
+  // Managers that have left by force, or are locked, may have taken the quorum with them.
+  if (quorumProblem(world)) return undefined
+  if (problem || unsettled(store) || !isWhole(world, monitor)) return problem
+
+  const ended = (): string => [...store.all("tasks")].flatMap((task) => (endedByItself(task) ? task.ID : [])).join()
+  const before = ended()
+  const disturbance = checkAtRest(cluster, monitor, runUntil, quiet_ms)
+  // A container that has just exited is reported a moment later.
+  if (disturbance) runUntil(() => false, quiet_ms)
+  return ended() === before ? disturbance : undefined
+}
+
+/** Whether every member's host has a ready node, every node a host, and no task is still waiting for a deadline. */
+function isWhole({ hosts }: World, { store }: Monitor): boolean {
+  const members = hosts.filter(({ nodeId }) => nodeId !== "")
+  return (
+    members.length === store.count("nodes") &&
+    members.every(({ nodeId }) => store.get("nodes", nodeId)?.Status.State === "ready") &&
+    [...store.all("services")].every(({ Hold }) => !Hold) &&
+    [...store.all("tasks")].every((task) => !isWanted(task) || task.DrainDeadline === undefined)
+  )
+}
+
+function unfinishedWork(world: World, scene: Scene): string | undefined {
+  const { store, running } = scene
+  const isConnected = ({ NodeID = "" }: Task): boolean => store.get("nodes", NodeID)?.Status.State === "ready"
+  const unknown = [...running].find((id) => id !== "" && store.get("tasks", id) === undefined)
+  const areAllReady = [...scene.alive].every((id) => store.get("nodes", id)?.Status.State === "ready")
+  if (unknown && areAllReady) return `a container still runs for the deleted task ${unknown}`
+
+  for (const service of judgedServices(scene).filter((service) => !hasLongDelays(service))) {
+    const tasks = store.find("tasks", "service", service.ID)
+    for (const task of tasks.filter(isConnected)) {
+      const problem = unfinishedTask(world, scene, service, task)
+      if (problem) return `${taskLabel(store, task)} on ${hostOf(store, task.NodeID)} ${problem}`
+    }
+    const problem = unfinishedChange(scene, service, tasks.filter(isWanted))
+    if (problem) return `${service.Spec.Name} ${problem}`
+  }
+  return undefined
+}
+
+function unfinishedTask(world: World, { store, running }: Scene, service: Service, task: Task): string | undefined {
+  const { ID, NodeID = "", DesiredState, Status } = task
+  if (DesiredState === "complete" || runsOnce(store, service)) return undefined
+  if (!isWanted(task)) return isAlive(task) || running.has(ID) ? "was told to stop, and has not" : undefined
+
+  const isDrained = store.get("nodes", NodeID)?.Spec.Availability === "drain"
+  if (isDrained && !isHeldByData(store, service)) return "has not left that drained node"
+  if (isTerminal(Status.State) || !running.has(ID)) return undefined
+
+  const containers = world.host(NodeID)?.engine.containers() ?? []
+  const own = containers.find(({ Name }) => Name.endsWith(ID))
+  if (own?.State.Health === "unhealthy") return "is unhealthy, and has not been stopped"
+  const isUp = own?.State.Status === "running" && own.State.Health !== "starting"
+  return isUp && Status.State !== "running" ? `runs, but the managers show it as ${Status.State}` : undefined
+}
+
+function unfinishedChange(
+  { store }: Scene,
+  { Spec, UpdateStatus }: Service,
+  wanted: ReadonlyArray<Task>,
+): string | undefined {
+  const slots = new Set(wanted.map(slotKey)).size
+  if (Spec.Mode?.Replicated && slots > replicasOf(Spec)) return `has ${slots} replicas instead of ${replicasOf(Spec)}`
+
+  // An update waits for its tasks, as long as that takes.
+  const state = UpdateStatus?.State ?? "completed"
+  if (state.endsWith("paused") || wanted.some(({ Status }) => Status.State !== "running")) return undefined
+  if (!state.endsWith("completed")) return `runs all its tasks, but its update is still "${state}"`
+  if (wanted.length > slots) return `has ${wanted.length} tasks for ${slots} replicas`
+
+  // A global service is not updated on a paused node.
+  const isOld = (task: Task): boolean =>
+    (specOf(store, task)?.ForceUpdate ?? 0) !== (Spec.TaskTemplate.ForceUpdate ?? 0)
+  return Spec.Mode?.Replicated && wanted.some(isOld) ? "has tasks from before its last update" : undefined
+}
