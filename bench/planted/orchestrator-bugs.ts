@@ -115,8 +115,8 @@ export const orchestratorBugs: ReadonlyArray<PlantedBug> = [
   {
     name: "the leader ignores the timers of its loops",
     file: "nodes/manager/leader.ts",
-    right: "const due = this.#controlPlane.nextWake()",
-    wrong: "const due = undefined",
+    right: "const due = ",
+    wrong: "const due = undefined; ",
   },
   {
     name: "a loop misses the writes of later loops",
