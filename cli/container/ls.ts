@@ -48,7 +48,12 @@ export const command = define({
     const custom = isRaw ? rawTemplate(size) : flags.format
     const format = quiet && !isTable(custom) ? "" : custom
     cli.out(
-      await renderList(size ? withSize : containerListing, rows, { format: quiet ? "" : format, quiet, errorPrefixes }),
+      await renderList(size ? withSize : containerListing, rows, {
+        ...flags,
+        format: quiet ? "" : format,
+        quiet,
+        errorPrefixes,
+      }),
     )
   },
 })

@@ -1,17 +1,21 @@
+import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
+import type { Deployed } from "../../nodes/protocol/release.ts"
 import { bool, list, text } from "../args/flag.ts"
 import { atLeast, command as define } from "../command.ts"
 import { logicalDirectory } from "../compose/command.ts"
 import { projectFlags } from "../compose/project.ts"
 import { Deadline } from "../stack/deadline.ts"
-import { showDryRun } from "../stack/output.ts"
+import { LiveLines } from "../stack/live-lines.ts"
+import { checkPlan, linesOf, showEffects } from "../stack/output.ts"
+import { ProjectProgress } from "../stack/progress.ts"
 import { submitStack } from "../stack/submit.ts"
 import { jobOptions, releaseFlags, timeoutOf } from "../stack/wait.ts"
 import { withParts } from "../written.ts"
 import { showAddresses } from "./addresses.ts"
-import { prepareDeployment, specsOf } from "./deployment.ts"
+import { prepareDeployment, submitOptions } from "./deployment.ts"
 import { waitForProject } from "./outcome.ts"
-import { showPlan } from "./plan.ts"
+import { previewFor, projectPlanLines } from "./plan.ts"
 import { showSetAside } from "./set-aside.ts"
 import { buildAndShip } from "./shipments.ts"
 
@@ -23,7 +27,7 @@ export const command = define({
     "build-on": text(
       'Engine that builds: "manager", a docker context or an address (default: the local one, if it has the nodes\' platform)',
     ),
-    "dry-run": bool("Build and show the effects, but upload and change nothing"),
+    "dry-run": bool("Build and show the plan with all advice, but upload and change nothing"),
     "env-file": projectFlags["env-file"],
     file: projectFlags.file,
     path: list("What a mounted path becomes: PATH=ship, all, empty, seed or detach. The cluster remembers it"),
@@ -43,27 +47,38 @@ export const command = define({
     if (flags.prune && args.length > 0) throw new CliError("--prune needs the whole project: name no service")
     const dryRun = flags["dry-run"]
     const timeout_ms = timeoutOf(flags.timeout)
-    const cli = withParts(caller, { cwd: logicalDirectory(caller) })
+    const lines = new LiveLines(withParts(caller, { cwd: logicalDirectory(caller) }), flags.quiet)
+    const { cli } = lines
+
     const deployment = await prepareDeployment(cli, { ...flags, services: args, timeout_ms })
-    showPlan(cli, deployment)
-    const specs = specsOf(deployment, await buildAndShip(cli, deployment, { dryRun, quiet: flags.quiet }))
+    const origin = originOf(cli.env, deployment.loaded.directory)
+    const built = await buildAndShip(cli, deployment, { dryRun, lines, timeout_ms })
+    const { specs } = built
+    const showPlan = (plan: Deployed): void => {
+      // The answer to the commit has the same warnings.
+      if (dryRun || plan.Refusals.length > 0) checkPlan(cli, plan)
+      cli.out(linesOf(projectPlanLines(built, plan, dryRun)))
+    }
+
     await Deadline.within(cli, timeout_ms, async (deadline) => {
       const deployed = await submitStack(deadline, specs, {
         ...jobOptions(flags),
         undo: true,
         prune: flags.prune,
-        rotate: true,
-        resolveImage: "always",
-        held: deployment.held,
-        registryAuth: true,
-        // A slow build must not replace a release that was committed meanwhile.
-        after: deployment.after,
+        ...submitOptions(deployment),
+        ...origin,
+        ...(!dryRun && { showPlan: async (preview) => showPlan(await preview(previewFor(specs))) }),
         ...(dryRun && { preview: "effects" }),
       })
-      if (dryRun) return showDryRun(cli, deployed)
+      if (dryRun) {
+        showPlan(deployed)
+        return showEffects(cli, deployed)
+      }
+
       const options = {
         ...flags,
         stack: specs.namespace,
+        progress: new ProjectProgress(lines, specs.namespace, deployed),
         specs: specs.services,
         after: deployment.after,
       }

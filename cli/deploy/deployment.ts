@@ -16,6 +16,7 @@ import type { PathRefusal } from "../../client/deploy/path-error.ts"
 import type { Answers, ProjectPath } from "../../client/deploy/paths.ts"
 import { mayHaveRun, type PresentService, presentService } from "../../client/deploy/present.ts"
 import { separatedGroups } from "../../client/deploy/proxies.ts"
+import { withKeptReplicas } from "../../client/deploy/replicas.ts"
 import { separatedHomes, separatedWriters, surplusWriters } from "../../client/deploy/separated-data.ts"
 import { type Umasks, umaskLabels, umasksOf } from "../../client/deploy/umask.ts"
 import { CliError } from "../../client/errors.ts"
@@ -37,15 +38,17 @@ import { failWith } from "../compose/report.ts"
 import { lastRelease } from "../stack/commit.ts"
 import { Deadline } from "../stack/deadline.ts"
 import { stackFilter } from "../stack/namespace.ts"
-import { submitStack } from "../stack/submit.ts"
+import { type SubmitOptions, submitStack } from "../stack/submit.ts"
 import { volumesIfKnown } from "../volume/cluster.ts"
+import { withParts } from "../written.ts"
+import { exchangedVolumes } from "./exchanged-volumes.ts"
 import { heldTags } from "./held-tags.ts"
 import { type ImageSources, planImages } from "./images.ts"
 import { answersIn, type PlannedPaths, planPaths } from "./paths.ts"
 import { Unanswered, withAnswers } from "./questions.ts"
 import { loadWith, selectedSpecs, selectionRefusals } from "./selection.ts"
 
-interface Request extends ChoiceFlags {
+export interface Request extends ChoiceFlags {
   readonly "build-on": string
   readonly path: ReadonlyArray<string>
   readonly prune: boolean
@@ -78,7 +81,11 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
 const placeholder = `drydock.invalid/not/built:${"0".repeat(64)}`
 
 export async function prepareDeployment(caller: Cli, request: Request): Promise<Deployment> {
-  const read = await readProject(caller, choiceOf(request), { forSwarm: true }, (input) =>
+  // Which files were read is news only if there are several, such as an override or a .env.
+  const err: Cli["err"] = (text) => {
+    if (!/^read [^,;]*$/.test(String(text))) caller.err(text)
+  }
+  const read = await readProject(withParts(caller, { err }), choiceOf(request), { forSwarm: true }, (input) =>
     loadWith(request.services, input),
   )
   const loaded = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
@@ -143,6 +150,7 @@ async function prepare(
   // A path that is refused is missing from the specs.
   if (specs && refusals.length === 0)
     refusals.push(...detachedVolumes(specs.services, { ...facts, volumes, unrecorded, flagged }))
+  if (specs && refusals.length === 0) refusals.push(...exchangedVolumes(specs.services, { ...facts, flagged }))
   const messages = [renderErrors([...refusals, ...more], "deploy")].filter((text) => text !== "")
   if (specs)
     messages.push(
@@ -198,7 +206,11 @@ function convertSelected(options: Conversion, shipped: Shipments): ConvertedProj
   const files = new Map(shipped.files)
   for (const path of otherPaths) if (path.earlier?.image) files.set(path.name, shippedFiles(path, path.earlier.image))
 
-  const converted = convertProject(loaded, { ...options, paths: [...paths, ...otherPaths], shipped: { images, files } })
+  const converted = convertProject(withKeptReplicas(loaded, deployed), {
+    ...options,
+    paths: [...paths, ...otherPaths],
+    shipped: { images, files },
+  })
   return { ...converted, specs: converted.specs && selectedSpecs(converted.specs, selected) }
 }
 
@@ -223,3 +235,12 @@ async function clusterRefusals(deadline: Deadline, specs: StackSpecs, prune: boo
     "Stop it with 'docker compose down', move it with 'drydock migrate', or deploy under another name with -p"
   return [...refusals, `docker compose runs the project ${specs.namespace} on the manager's engine. ${advice}`]
 }
+
+export const submitOptions = ({ held, after }: Deployment): SubmitOptions => ({
+  rotate: true,
+  resolveImage: "always",
+  held,
+  registryAuth: true,
+  // A slow build must not replace a release that was committed meanwhile.
+  after,
+})

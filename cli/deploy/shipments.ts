@@ -1,5 +1,6 @@
 // Builds a project's images, and uploads them and its files to the managers.
 
+import { isDeepStrictEqual } from "node:util"
 import * as api from "../../client/api/index.ts"
 import type { Caller } from "../../client/caller.ts"
 import { buildImages } from "../../client/compose/images/build.ts"
@@ -8,6 +9,7 @@ import { ContextCopies } from "../../client/deploy/context-copies.ts"
 import { CliError, ifAnswered, interrupted } from "../../client/errors.ts"
 import { interruptible } from "../../client/interruptible.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../client/shipping/ship.ts"
+import type { StackSpecs } from "../../compose/convert.ts"
 import { withBases } from "../../compose/engine/images.ts"
 import { imageOf, mapServices } from "../../compose/engine/project.ts"
 import { humanSize } from "../../core/go/units.ts"
@@ -17,19 +19,29 @@ import { isShipped } from "../../core/model/shipped-image.ts"
 import { scope } from "../../core/model/stack.ts"
 import type { Cli } from "../cli.ts"
 import { progressFor } from "../compose/progress.ts"
-import { terminalDisplay } from "../service/progress/display.ts"
-import { linesOf } from "../stack/output.ts"
-import { drawn, withParts } from "../written.ts"
-import { type Deployment, shippedFiles } from "./deployment.ts"
+import { Deadline } from "../stack/deadline.ts"
+import type { LiveLines } from "../stack/live-lines.ts"
+import { stackFilter } from "../stack/namespace.ts"
+import { listed } from "../watch/words.ts"
+import { withParts } from "../written.ts"
+import { BuildLog } from "./build-log.ts"
+import { type Deployment, shippedFiles, specsOf } from "./deployment.ts"
 import { platformName } from "./images.ts"
-import { showImageNotes } from "./plan.ts"
 
 interface Options {
   readonly dryRun: boolean
-  readonly quiet: boolean
+  readonly timeout_ms: number
+  readonly lines: LiveLines
 }
 
-export async function buildAndShip(cli: Cli, deployment: Deployment, options: Options): Promise<Shipments> {
+export interface BuiltDeployment extends Deployment {
+  readonly shipped: Shipments
+  /** By service: the images that the builder has. */
+  readonly inspected: ReadonlyMap<string, api.InspectedImage>
+  readonly specs: StackSpecs
+}
+
+export async function buildAndShip(cli: Cli, deployment: Deployment, options: Options): Promise<BuiltDeployment> {
   const { loaded, images, contents, paths, namespace } = deployment
   const builder = withParts(cli, { ...images.builder, confirm: async () => false })
   const nameOf = (key: string): string => taggedImage(imageOf(loaded.project, key))
@@ -46,9 +58,10 @@ export async function buildAndShip(cli: Cli, deployment: Deployment, options: Op
     files: new Map(deployment.seeds),
   }
   const inspected = new Map<string, api.InspectedImage>()
+  const byId = new Map<string, Shipped>()
+  const results = new Map<string, ReadonlySet<Shipped>>()
   try {
     if (built.length > 0) await build(builder, deployment, built, (key) => ownTags.get(nameOf(key)), options)
-    const byId = new Map<string, Shipped>()
     for (const key of deployment.selected.toSorted()) {
       const platform = images.platforms.get(key)
       const reference = ownTags.get(nameOf(key)) ?? nameOf(key)
@@ -64,22 +77,50 @@ export async function buildAndShip(cli: Cli, deployment: Deployment, options: Op
         )
       const sent =
         byId.get(image.Id) ??
-        (await upload(key, repositoryFor(deployment, key), (how) => shipImage(builder.engine, reference, how)))
+        (await upload(titleOf(deployment, key), repositoryFor(deployment, key), (how) =>
+          shipImage(builder.engine, reference, how),
+        ))
       byId.set(image.Id, sent)
+      results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))
       const [check = "NONE"] = image.Config?.Healthcheck?.Test ?? []
       shipped.images.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
     }
   } finally {
     for (const tag of ownTags.values()) await ifAnswered(api.removeImage(builder.engine, tag))
   }
+  for (const key of built) if (!results.has(titleOf(deployment, key))) options.lines.remove(titleOf(deployment, key))
+  for (const [title, sent] of results) options.lines.set(title, describeUploads([...sent], options), "done")
+
   for (const path of paths) {
     const { tar } = contents.get(path.name) ?? {}
     if (tar === undefined) continue
     const { image } = await upload(path.name, `files-${pathKey(path.name)}`, (how) => shipFiles(tar, how))
+    options.lines.remove(path.name)
     shipped.files.set(path.name, shippedFiles(path, image))
   }
-  showImageNotes(cli, deployment, shipped, inspected)
-  return shipped
+
+  // Somebody may have scaled a service during the build.
+  const services = await Deadline.within(cli, options.timeout_ms, ({ cli: { engine } }) =>
+    api.listServices(engine, { filters: [stackFilter(namespace)] }),
+  )
+  const current = { ...deployment, deployed: services.map(({ Spec }) => Spec) }
+  return { ...current, shipped, inspected, specs: specsOf(current, shipped) }
+}
+
+/** The name of a service's line. Services with the same build share one. */
+function titleOf({ loaded: { project }, selected }: Deployment, key: string): string {
+  const buildOf = (name: string) =>
+    [...project.services].find(([other, { build }]) => build && imageOf(project, other) === imageOf(project, name))?.[1]
+      .build
+  const build = buildOf(key)
+  if (build === undefined) return `image ${key}`
+  return `build ${listed(selected.filter((other) => isDeepStrictEqual(buildOf(other), build)).sort()) || key}`
+}
+
+function describeUploads(uploads: ReadonlyArray<Shipped>, { dryRun }: Options): string {
+  const bytes = uploads.reduce((sum, { bytesSent }) => sum + bytesSent, 0)
+  if (bytes === 0 && uploads.every(({ isUnchanged }) => isUnchanged)) return "unchanged"
+  return `${dryRun ? "would upload" : "uploaded"} ${humanSize(bytes, 3)}`
 }
 
 /** Services with one image share the name of the first. One that is deployed alone keeps that name, or it would restart. */
@@ -90,11 +131,12 @@ function repositoryFor({ draft, deployed, namespace }: Deployment, key: string):
 
 async function build(
   builder: Cli & Caller,
-  { loaded, images, umasks }: Deployment,
+  deployment: Deployment,
   keys: ReadonlyArray<string>,
   tagOf: (key: string) => string | undefined,
-  { quiet }: Options,
+  { lines }: Options,
 ): Promise<void> {
+  const { loaded, images, umasks } = deployment
   const whole = mapServices(loaded.whole, (service, key) => {
     if (service.build === undefined) return service
     // A service that is not deployed may still be built, as the base of another.
@@ -103,7 +145,9 @@ async function build(
     return { ...service, platform, build: { ...service.build, tags, platforms: [platform] } }
   })
   const flags = { ansi: "", "dry-run": false, "no-ansi": false, verbose: false, parallel: undefined }
-  const progress = progressFor(builder, { ...flags, progress: quiet ? "quiet" : "" }, loaded.env)
+  const log = new BuildLog(lines, new Map(keys.map((key) => [key, titleOf(deployment, key)])))
+  const logged = withParts(builder, { out: log.write, err: log.write, confirm: builder.confirm })
+  const progress = progressFor(logged, { ...flags, progress: "plain" }, loaded.env)
 
   const needed = withBases(whole, keys)
   const copies = new ContextCopies(umasks)
@@ -112,7 +156,7 @@ async function build(
       service.build && needed.includes(key) ? { ...service, build: copies.convert(service.build) } : service,
     )
     const opened = { ...loaded, whole: converted, files: [], envFiles: [], progress }
-    await buildImages(builder, opened, keys, { isToRun: true, isUnlabelled: true })
+    await log.during(buildImages(logged, opened, keys, { isToRun: true, isUnlabelled: true }))
   } finally {
     copies.remove()
   }
@@ -121,31 +165,20 @@ async function build(
 type Upload = (title: string, name: string, ship: (options: ShipOptions) => Promise<Shipped>) => Promise<Shipped>
 
 const phases = { save: "reading", upload: "uploading", replicate: "copying to the other managers" }
-const redraw_ms = 100
 
 /** Runs uploads with one line of progress each. */
-function uploader(cli: Cli, stack: string, { dryRun, quiet }: Options): Upload {
+function uploader(cli: Cli, stack: string, { dryRun, lines }: Options): Upload {
   return async (id, name, ship) => {
-    const display = cli.isTerminal && !quiet ? terminalDisplay(cli.columns) : undefined
-    let drawnAt = 0
     const onProgress: ShipOptions["onProgress"] = ({ phase, bytes, total }) => {
-      if (display === undefined || cli.now() - drawnAt < redraw_ms) return
-      drawnAt = cli.now()
       const bar = "=".repeat(Math.min(20, total > 0 ? (20 * bytes) / total : 0)).padEnd(20)
       const amount = total > 0 ? `[${bar}] ${humanSize(bytes, 3)} of ${humanSize(total, 3)}` : humanSize(bytes, 3)
-      cli.out(drawn(display.show({ id, text: `${phases[phase]} ${amount}` })))
+      lines.set(id, `${phases[phase]} ${amount}`, "busy")
     }
     let shipped: Shipped | undefined
     await interruptible(cli, async (signal) => {
-      shipped = await ship({ manager: cli.engine, stack, name, dryRun, signal, onProgress })
+      shipped = await lines.during(ship({ manager: cli.engine, stack, name, dryRun, signal, onProgress }))
     })
     if (shipped === undefined) throw new CliError("interrupted", interrupted)
-    const { bytesSent, isUnchanged } = shipped
-    const text =
-      isUnchanged && bytesSent === 0
-        ? "unchanged"
-        : `${dryRun ? "would upload" : "uploaded"} ${humanSize(bytesSent, 3)}`
-    if (!quiet) cli.out(display ? drawn(display.show({ id, text })) : linesOf([`${id}: ${text}`]))
     return shipped
   }
 }

@@ -3,6 +3,7 @@ import { CliError } from "../../client/errors.ts"
 import type { TemplateFunction } from "../../core/go/template/functions.ts"
 import { goJson, sorted } from "../../core/go/template/go-json.ts"
 import { shownLine } from "../../core/shown-text.ts"
+import { withShortImages } from "./short-images.ts"
 import { alignColumns } from "./tabwriter.ts"
 
 /** A template field of a row. Functions get the template's arguments. */
@@ -29,6 +30,8 @@ export type Column = string | { readonly header: string; readonly cell: (row: Ro
 export interface ListStyle {
   readonly format: string
   readonly quiet: boolean
+  /** Whether the default table has the full names of shipped images. */
+  readonly "no-trunc"?: boolean
   /** Prefixes of template errors; docker parses and runs those of containers separately. */
   readonly errorPrefixes?: { readonly parse: string; readonly run: string }
 }
@@ -44,7 +47,7 @@ export const isTable = (format: string): boolean => format === "" || format.star
 export async function renderList(listing: Listing, rows: ReadonlyArray<Row>, style: ListStyle): Promise<string> {
   const { format, quiet } = style
   if (format === "" || format === "table")
-    return quiet ? lines(rows.map((row) => String(row[listing.quiet ?? "ID"]))) : table(listing, rows)
+    return quiet ? lines(rows.map((row) => String(row[listing.quiet ?? "ID"]))) : table(listing, rows, style)
   if (format === "raw" && listing.raw !== undefined) return rawLines(listing.raw, rows, quiet)
   if (format === "json") return lines(rows.map(rowJson))
   return renderTemplate(listing, rows, format, style.errorPrefixes ?? errorPrefixes)
@@ -63,7 +66,7 @@ function rawLines(raw: NonNullable<Listing["raw"]>, rows: ReadonlyArray<Row>, qu
 const dataOf = (row: Row): Record<string, unknown> =>
   Object.fromEntries(Object.entries(row).filter(([, value]) => typeof value !== "function"))
 
-function table(listing: Listing, rows: ReadonlyArray<Row>): string {
+function table(listing: Listing, rows: ReadonlyArray<Row>, style: ListStyle): string {
   const header = listing.columns.map((column) =>
     typeof column === "string" ? (listing.headers[column] ?? "") : column.header,
   )
@@ -72,7 +75,8 @@ function table(listing: Listing, rows: ReadonlyArray<Row>): string {
       shownLine(typeof column === "string" ? String(row[column] ?? "") : column.cell(row)),
     ),
   )
-  return alignColumns(lines([header, ...cells].map((line) => line.join("\t"))), layout)
+  const text = lines([header, ...cells].map((line) => line.join("\t")))
+  return alignColumns(style["no-trunc"] ? text : withShortImages(text), layout)
 }
 
 async function renderTemplate(

@@ -30,8 +30,25 @@ export const isUncertain = (error: unknown): error is CliError =>
 
 const retry_ms = 500
 
+/** Asks until a manager answers, as the commit that follows would. */
+export async function askForPreview(deadline: Deadline, send: () => Promise<Deployed>): Promise<Deployed> {
+  const { cli } = deadline
+  for (const start = cli.now(); ; await cli.sleep(retry_ms)) {
+    try {
+      return await send()
+    } catch (error) {
+      if (!isUncertain(error) || deadline.isOver || cli.now() - start >= silence_ms_max) throw error
+    }
+  }
+}
+
 /** Sends a release until a manager answers, and prints its steps. Managers recognise one that they have committed. */
-export async function commit(deadline: Deadline, stack: string, send: () => Promise<Deployed>): Promise<Deployed> {
+export async function commit(
+  deadline: Deadline,
+  stack: string,
+  send: () => Promise<Deployed>,
+  printsSteps = true,
+): Promise<Deployed> {
   const { cli } = deadline
   deadline.checkInterrupt()
   let firstFailure: number | undefined
@@ -50,7 +67,7 @@ export async function commit(deadline: Deadline, stack: string, send: () => Prom
     }
   }
   checkPlan(cli, deployed)
-  cli.out(linesOf(deployed.Steps.flatMap(stepLines)))
+  if (printsSteps) cli.out(linesOf(deployed.Steps.flatMap(stepLines)))
   return deployed
 }
 

@@ -1,5 +1,7 @@
+import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
 import { ignoredText } from "../../compose/properties.ts"
+import { dirname, resolve } from "../../core/platform/path.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
 import { convertForCluster } from "./convert.ts"
@@ -58,6 +60,7 @@ export const command = define({
         prune: flags.prune,
         rotate: flags.rotate,
         resolveImage,
+        ...originOf(cli.env, dirname(resolve(cli.cwd, flags["compose-file"][0] ?? "-"))),
         registryAuth: flags["with-registry-auth"],
         ...(flags["dry-run"] && { preview: "effects" }),
       })

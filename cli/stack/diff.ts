@@ -1,21 +1,31 @@
+import * as Result from "effect/Result"
 import * as api from "../../client/api/index.ts"
-import { CliError } from "../../client/errors.ts"
+import { readProject } from "../../client/compose/read-project.ts"
+import { CliError, ifAnswered } from "../../client/errors.ts"
 import { previewLines } from "../../client/wanted-stack.ts"
+import { loadProject } from "../../compose/spec/load.ts"
+import { earlyNamesLabel } from "../../core/model/project-labels.ts"
+import { shippedImagesOf } from "../../core/model/shipped-image.ts"
 import { changesStack, type ShownStep } from "../../nodes/protocol/release.ts"
 import { bool, commaList, list, text } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
+import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
+import { withShortImages } from "../format/short-images.ts"
+import { withParts } from "../written.ts"
 import { convertForCluster } from "./convert.ts"
 import { Deadline } from "./deadline.ts"
 import { checkCompat, loadFiles } from "./files.ts"
-import { checkStackName } from "./namespace.ts"
+import { checkStackName, stackFilter } from "./namespace.ts"
 import { linesOf } from "./output.ts"
+import { isManual } from "./plan/changes.ts"
 import { submitStack } from "./submit.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",
   arity: exactly(1),
   flags: {
+    "build-on": text("Engine that builds a project, as in drydock deploy"),
     compat: text('File format: that of docker stack ("swarm") or the Compose Specification ("spec")', {
       initial: "swarm",
     }),
@@ -28,6 +38,12 @@ export const command = define({
   examples: [["drydock stack diff -c docker-stack.yml app", "Show the changes; the exit status is 1 if there are any"]],
   async run(cli, { flags, args: [name = ""] }) {
     const namespace = checkStackName(name)
+    const choice = { ...flags, file: flags["compose-file"], "project-name": namespace, "project-directory": "" }
+    if (await isProject(cli, choice)) {
+      const { diffProject } = await import("../deploy/diff.ts")
+      return diffProject(cli, choice)
+    }
+
     const loaded = await loadFiles(cli, {
       files: flags["compose-file"],
       command: "deploy",
@@ -40,7 +56,7 @@ export const command = define({
     const plan = await Deadline.within(cli, 0, (deadline) => submitStack(deadline, specs, options))
     const lines: Array<string> = []
     for (const step of plan.Steps.filter(changesStack))
-      lines.push(...previewLines(step), ...(await restartLines(cli, step)))
+      lines.push(...previewLines(step).map(withShortImages), ...manualLines(step), ...(await restartLines(cli, step)))
     lines.push(...plan.Unapplied.map((difference) => `! ${difference}`))
     lines.push(...plan.Refusals.flatMap(({ Message }) => `! a deploy is refused: ${Message}`.split("\n")))
     cli.err(linesOf([...plan.Warnings, ...plan.Steps.filter((step) => !changesStack(step)).flatMap(previewLines)]))
@@ -49,6 +65,27 @@ export const command = define({
     throw new CliError("")
   },
 })
+
+/** Whether the files are for `drydock deploy`: that has deployed the stack, or a service has a build and no image. */
+async function isProject(cli: Cli, choice: ChoiceFlags): Promise<boolean> {
+  const filters = [stackFilter(choice["project-name"])]
+  const services = (await ifAnswered(api.listServices(cli.engine, { filters }))) ?? []
+  if (services.some(({ Spec }) => Spec.Labels?.[earlyNamesLabel] || shippedImagesOf(Spec.TaskTemplate).length > 0))
+    return true
+  // Standard input can be read only once.
+  if (choice.file.includes("-")) return false
+
+  // Errors and warnings are printed when the files are read again.
+  const silent = withParts(cli, { err: () => {} })
+  const read = await ifAnswered(readProject(silent, choiceOf(choice), { forSwarm: true }, loadProject))
+  if (read === undefined || Result.isFailure(read)) return false
+  return [...read.success.project.services.values()].some(({ build, image }) => build && !image)
+}
+
+function manualLines(step: ShownStep): ReadonlyArray<string> {
+  const paths = (step.Changes ?? []).filter((change) => isManual(step, change)).map(({ path }) => path)
+  return paths.length > 0 ? [`    overwrites a manual change of ${paths.join(", ")}`] : []
+}
 
 /** Which tasks an update replaces, and because of what. */
 async function restartLines(cli: Cli, step: ShownStep): Promise<ReadonlyArray<string>> {

@@ -62,7 +62,11 @@ export async function explain(cli: Cli, followed: Followed): Promise<string> {
   const node = nodes.find((one) => one.ID === task.NodeID)?.Description?.Hostname ?? task.NodeID
   const where = node === undefined || node === "" ? "" : ` on ${node}`
   const error = task.Status.Err ?? ""
-  const what = `  task ${nameOf(name, task)}${where}: ${task.Status.State}${exitOf(task)}${error === "" ? "" : `: ${error}`}\n`
+  // Docker calls a task "complete" if it exits with 0 when it is stopped for being unhealthy.
+  const wasUnhealthy =
+    task.Status.State === "complete" && `${reason} ${followed.reason}`.includes("failed its health check")
+  const end = wasUnhealthy ? "stopped because it was unhealthy" : `${task.Status.State}${exitOf(task)}`
+  const what = `  task ${nameOf(name, task)}${where}: ${end}${error === "" ? "" : `: ${error}`}\n`
   const lines = task.NodeID === undefined || task.NodeID === "" ? [] : await lastLines(cli, task)
   return head + what + lines.map((line) => `  | ${line}\n`).join("")
 }

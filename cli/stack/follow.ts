@@ -2,7 +2,6 @@ import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import type { Node, Service, Task } from "../../client/types.ts"
 import { complete } from "../../core/files/work.ts"
-import { shownLine } from "../../core/shown-text.ts"
 import { Judge, type Look } from "../../nodes/manager/stacks/judge.ts"
 import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
 import { blamedTask, type ServiceCondition } from "../../scheduler/condition/condition.ts"
@@ -11,11 +10,10 @@ import { specDigest } from "../../scheduler/spec-diff.ts"
 import type { Cli } from "../cli.ts"
 import { CauseFeed } from "../service/progress/causes.ts"
 import { Convergence } from "../service/progress/convergence.ts"
-import { type Display, terminalDisplay } from "../service/progress/display.ts"
-import { errorOf, type Line } from "../service/progress/line.ts"
-import { drawn } from "../written.ts"
+import { errorOf } from "../service/progress/line.ts"
 import { type Deadline, silence_ms_max } from "./deadline.ts"
 import { stackFilter } from "./namespace.ts"
+import { noProgress, type Progress, StackProgress } from "./progress.ts"
 import { applyOutcome, type Outcome, supervisedRelease } from "./supervision.ts"
 
 export interface Followed extends Outcome {
@@ -39,53 +37,9 @@ interface Watched {
   /** Only for Docker's progress lines. */
   readonly convergence: Convergence
   readonly causes: CauseFeed
-  /** the last overall progress that was shown */
-  shown: string
   readonly judge: Judge<Task>
   /** As of the last look. */
   outcome: Outcome | undefined
-}
-
-/** On a terminal every line has its place; elsewhere only changes of the overall progress are worth a line. */
-class Screen {
-  readonly #cli: Cli
-  readonly #display: Display | undefined
-  readonly #quiet: boolean
-
-  constructor(cli: Cli, quiet: boolean) {
-    this.#cli = cli
-    this.#quiet = quiet
-    this.#display = cli.isTerminal ? terminalDisplay(cli.columns) : undefined
-  }
-
-  /** `trouble`: why it does not get further. */
-  show(watched: Watched, lines: ReadonlyArray<Line>, error?: string): void {
-    if (this.#quiet) return
-    for (const line of lines) {
-      const isProgress = line.id === "overall progress" || line.id === "job progress"
-      const text = isProgress && error !== undefined ? `${line.text}: ${error}` : line.text
-      if (!(isProgress || line.id === "rollback") || text === watched.shown) continue
-      watched.shown = text
-      const { final: _final, ...named } = { ...line, id: watched.name, text }
-      this.#write(named)
-    }
-  }
-
-  showText(watched: Watched, text: string): void {
-    if (this.#quiet || text === watched.shown) return
-    watched.shown = text
-    this.#write({ id: watched.name, text })
-  }
-
-  showCauses(causes: ReadonlyArray<string>): void {
-    for (const text of this.#quiet ? [] : causes) {
-      this.#cli.out(this.#display ? drawn(this.#display.show({ id: "", text })) : `${shownLine(text)}\n`)
-    }
-  }
-
-  #write(line: Line): void {
-    this.#cli.out(this.#display ? drawn(this.#display.show(line)) : `${shownLine(`${line.id}: ${line.text}`)}\n`)
-  }
 }
 
 /** The service, unless another command has replaced the release's spec. `isSupervised`: the leader decides that. */
@@ -114,16 +68,16 @@ class StackWatch {
   release: ShownRelease | undefined
   readonly #cli: Cli
   readonly #stack: string
-  readonly #screen: Screen
+  readonly #screen: Progress
   /** How far the cluster's clock is ahead of the client's, at least. */
   #ahead_ms = Number.NEGATIVE_INFINITY
   /** The same for the manager that answers. In a quiet stack, no timestamp shows how old its tasks are. */
   #managerAhead_ms: number | undefined
 
-  constructor(cli: Cli, { stack, quiet }: FollowOptions) {
+  constructor(cli: Cli, { stack, quiet, progress }: FollowOptions) {
     this.#cli = cli
     this.#stack = stack
-    this.#screen = new Screen(cli, quiet)
+    this.#screen = quiet ? noProgress : (progress ?? new StackProgress(cli))
   }
 
   /** Judges all services, also those that had a verdict. Returns whether the wait is over. */
@@ -157,7 +111,6 @@ class StackWatch {
       )
       const own = tasks.filter(({ ServiceID }) => ServiceID === watched.id)
       watched.outcome = "verdict" in service ? service : await this.#check(watched, service, own, nodes, look)
-      if (watched.outcome) this.#screen.showText(watched, watched.outcome.verdict)
     }
     if (all.every(({ outcome, judge }) => outcome || judge.hasRelapsed))
       for (const { judge } of all) judge.leaveAlone(look)
@@ -166,7 +119,10 @@ class StackWatch {
     const waits = ({ judge }: Watched): boolean => judge.condition?.reasons[0]?.type === "dependency"
     if (all.some(({ judge }) => judge.hasGivenUp) && undecided.every(waits))
       for (const watched of undecided) watched.outcome = { verdict: "failed", reason: watched.judge.reason }
-    return applyOutcome(this.release, all)
+
+    const isOver = applyOutcome(this.release, all)
+    for (const watched of all) if (watched.outcome) this.#screen.showText(watched, watched.outcome.verdict)
+    return isOver
   }
 
   async #check(
@@ -185,9 +141,13 @@ class StackWatch {
       this.#screen.showText(watched, reason.message)
       return outcome
     }
-    this.#screen.show(watched, convergence.seeService(service, look.now).lines)
+    const { lines } = convergence.seeService(service, look.now)
     this.#screen.showCauses(await causes.read(service, reason ? tasks : []))
-    this.#screen.show(watched, convergence.seeTasks(service, tasks, nodes, look.now).lines, reason && errorOf(tasks))
+    this.#screen.show(
+      watched,
+      [...lines, ...convergence.seeTasks(service, tasks, nodes, look.now).lines],
+      reason && errorOf(tasks),
+    )
     return outcome?.verdict === "completed" && !service.JobStatus ? confirmCompletion(this.#cli, service) : outcome
   }
 }
@@ -204,6 +164,7 @@ async function confirmCompletion(cli: Cli, { ID }: Service): Promise<Outcome> {
 export interface FollowOptions {
   readonly stack: string
   readonly quiet: boolean
+  readonly progress?: Progress
   /** A service that is unlikely to recover fails before the timeout. */
   readonly failsFast?: boolean
 }
@@ -229,7 +190,6 @@ export async function follow(
       convergence: new Convergence(name),
       causes: new CauseFeed(cli.engine),
       judge: new Judge(options.failsFast),
-      shown: "",
       outcome: undefined,
     }),
   )

@@ -1,20 +1,49 @@
 import * as api from "../../client/api/index.ts"
 import { CliError, isNotFound } from "../../client/errors.ts"
 import { displayName } from "../../core/image-name.ts"
-import { descope } from "../../core/model/stack.ts"
 import { shownLine } from "../../core/shown-text.ts"
 import type { ShownRelease, StackHistory } from "../../nodes/protocol/release.ts"
 import { bool, format } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, exactly } from "../command.ts"
-import { type Listing, renderList } from "../format/listing.ts"
+import { type Column, isTable, type Listing, renderList } from "../format/listing.ts"
+import { withShortImages } from "../format/short-images.ts"
 import { fullTime, jsonText } from "../history/format.ts"
 import { checkStackName } from "./namespace.ts"
+import { linesOf } from "./output.ts"
+import { actionOf, changesOf, outcomeOf, shortCommit, userOf } from "./release-words.ts"
+
+const changes_max = 48
+
+const clip = (text: string, width: number): string => (text.length > width ? `${text.slice(0, width - 1)}…` : text)
+
+/** A column of the table with a limited width. Templates and JSON get the whole text. */
+const clipped = (field: string, width: number): Column => ({
+  header: field.toUpperCase(),
+  cell: (row) => clip(String(row[field]), width),
+})
 
 const listing: Listing = {
   type: "release",
-  headers: { Release: "RELEASE", Time: "TIME", Action: "ACTION", By: "BY", Changes: "CHANGES" },
-  columns: ["Release", "Time", "Action", "By", "Changes"],
+  headers: {
+    Release: "RELEASE",
+    Time: "TIME",
+    Action: "ACTION",
+    Outcome: "OUTCOME",
+    Commit: "COMMIT",
+    User: "USER",
+    By: "BY",
+    Changes: "CHANGES",
+  },
+  columns: [
+    "Release",
+    "Time",
+    { header: "ACTION", cell: ({ Action }) => String(Action).replace(" (failed)", "") },
+    "Outcome",
+    clipped("Commit", 14),
+    clipped("User", 20),
+    clipped("Changes", changes_max),
+  ],
 }
 
 export const command = define({
@@ -30,12 +59,20 @@ export const command = define({
     const rows = Releases.map((release, index) => ({
       Release: String(release.Number),
       Time: fullTime(release.At),
-      Action:
-        (release.Restores ? `rollback to ${release.Restores}` : release.Action) + (release.Failed ? " (failed)" : ""),
+      Action: actionOf(release) + (release.Failed ? " (failed)" : ""),
+      Outcome: outcomeOf(release),
+      Commit: shownLine(shortCommit(release)),
+      User: shownLine(userOf(release)),
       By: shownLine(release.By?.Name ?? release.By?.Address ?? release.By?.Via ?? ""),
-      Changes: shownLine(changesOf(stack, release, Releases[index - 1])),
+      Changes: shownLine(describeChanges(stack, release, Releases[index - 1], flags.format)),
     }))
-    cli.out(await renderList(listing, rows, { ...flags, quiet: false }))
+    const text = await renderList(listing, rows, { ...flags, quiet: false })
+    const width = Math.max(80, cli.columns)
+    cli.out(cli.isTerminal && flags.format === "" ? text.replace(/.+/g, (line) => clip(line, width)) : text)
+
+    const failed = Releases.slice(-2).findLast(({ Failed }) => Failed)
+    if (failed?.Outcome?.Reason)
+      cli.err(linesOf([withShortImages(`Release ${failed.Number}: ${failed.Outcome.Reason}`)]))
     if (Releases.length === 0) cli.err("This stack has no release yet. The next `drydock stack deploy` records one\n")
     else if (ChangedSince.length > 0) cli.err(`Changed since the last release: ${ChangedSince.join(", ")}\n`)
   },
@@ -52,19 +89,18 @@ export async function readHistory(cli: Cli, stack: string): Promise<StackHistory
   return history
 }
 
-const names_max = 4
-
-function changesOf(stack: string, release: ShownRelease, before: ShownRelease | undefined): string {
-  if (release.Action === "found") return "as other commands had left it"
-  const shown = (name: string): string => {
+/** The table names new images only if they fit. */
+function describeChanges(
+  stack: string,
+  release: ShownRelease,
+  before: ShownRelease | undefined,
+  format: string,
+): string {
+  const full = changesOf(stack, release, (name) => {
     const image = release.Images[name]
-    const isNew = image !== undefined && image !== before?.Images[name]
-    return descope(stack, name) + (isNew ? ` (${displayName(image)})` : "")
-  }
-  const groups = Object.entries({ created: release.Created, updated: release.Updated, removed: release.Removed })
-  const parts = groups.flatMap(([verb, names]) => {
-    const more = names.length > names_max ? ` and ${names.length - names_max} more` : ""
-    return names.length === 0 ? [] : `${verb} ${names.slice(0, names_max).map(shown).join(", ")}${more}`
+    return image !== undefined && image !== before?.Images[name] ? ` (${displayName(image)})` : ""
   })
-  return parts.join("; ") || "no service changed"
+  if (!isTable(format)) return full
+  const short = withShortImages(full)
+  return short.length <= changes_max ? short : changesOf(stack, release)
 }

@@ -60,7 +60,9 @@ export async function resolveImages(
     const hasFailed = isWanted && found.get(image) === undefined
     // To drop the digest would restart the service just when its image cannot be pulled.
     const earlier = hasFailed && before && imageOf(before).startsWith(`${image}@`) ? distributionOf(before) : undefined
-    if (hasFailed) (earlier ? kept : unpinned).add(image)
+    // A project is told only once that a tag is not pinned.
+    const isKnown = held !== undefined && before !== undefined && imageOf(before) === image
+    if (hasFailed && !isKnown) (earlier ? kept : unpinned).add(image)
     Services.push(withImageOf(spec, isWanted ? (found.get(image) ?? earlier) : undefined))
   }
   const warn = (images: ReadonlySet<string>, consequence: string): void => {

@@ -35,5 +35,8 @@ export function stepLines({ Action, Kind, Name, ID }: ShownStep): ReadonlyArray<
 export function showDryRun(cli: Cli, plan: Deployed): void {
   checkPlan(cli, plan)
   cli.out(linesOf(plan.Steps.flatMap((step) => previewLines({ ...step, Changes: [] }))))
-  cli.out(plan.Effects ? renderPlan(plan.Effects) : "Nothing was changed.\n")
+  showEffects(cli, plan)
 }
+
+export const showEffects = (cli: Cli, { Effects }: Deployed): void =>
+  cli.out(Effects ? renderPlan(Effects) : "Nothing was changed.\n")

@@ -1,40 +1,75 @@
 import * as api from "../../client/api/index.ts"
+import { originOf } from "../../client/deploy/origin.ts"
 import { CliError } from "../../client/errors.ts"
 import type { Deployed } from "../../nodes/protocol/release.ts"
-import { uint } from "../args/flag.ts"
+import { bool, uint } from "../args/flag.ts"
 import { command as define, exactly } from "../command.ts"
-import { commit } from "./commit.ts"
+import { confirmed } from "../confirm.ts"
+import { askForPreview, commit } from "./commit.ts"
 import { Deadline } from "./deadline.ts"
 import { readHistory } from "./history.ts"
+import { LiveLines } from "./live-lines.ts"
 import { checkStackName } from "./namespace.ts"
-import { linesOf, showDryRun } from "./output.ts"
+import { checkPlan, linesOf, showEffects } from "./output.ts"
+import { checkUnchanged, rollbackLines, volumeWarnings } from "./plan/rollback.ts"
+import { ProjectProgress } from "./progress.ts"
 import { jobOptions, releaseFlags, timeoutOf, waitForRelease } from "./wait.ts"
 
 export const command = define({
   usage: "[OPTIONS] STACK",
   arity: exactly(1),
-  flags: { ...releaseFlags, to: uint("Release to return to (default: the last good one that differs)") },
+  flags: {
+    ...releaseFlags,
+    "change-volumes": bool("Do not ask before a service is put on a different volume"),
+    to: uint("Release to return to (default: the last good one that differs)"),
+  },
   examples: [
     ["drydock stack rollback app", "Undo the last deploy"],
     ["drydock stack rollback --to 3 --dry-run app", "Show what a return to release 3 would change"],
   ],
-  run(caller, { flags, args: [name = ""] }) {
+  async run(caller, { flags, args: [name = ""] }) {
     const stack = checkStackName(name)
     if (flags.to === 0) throw new CliError("--to must be at least 1")
-    return Deadline.within(caller, timeoutOf(flags.timeout), async (deadline) => {
-      const { cli } = deadline
-      const after = (await readHistory(cli, stack)).Releases.at(-1)?.Number ?? 0
-      const preview = flags["dry-run"] ? "effects" : undefined
+    const timeout_ms = timeoutOf(flags.timeout)
+    const lines = new LiveLines(caller, flags.quiet)
+    const { cli } = lines
+
+    const { Releases } = await Deadline.within(cli, timeout_ms, (deadline) => readHistory(deadline.cli, stack))
+    const query = { to: flags.to, after: Releases.at(-1)?.Number ?? 0, ...jobOptions(flags), ...originOf(cli.env) }
+    const preview = (): Promise<Deployed> =>
+      Deadline.within(cli, timeout_ms, (deadline) =>
+        askForPreview(deadline, () =>
+          api.rollBackStack(deadline.cli.engine, stack, {
+            query: { ...query, preview: flags["dry-run"] ? "effects" : "steps" },
+          }),
+        ),
+      )
+
+    const plan = await preview()
+    const warnings = volumeWarnings(stack, plan)
+    if (flags["dry-run"] || plan.Refusals.length > 0) checkPlan(cli, plan)
+    cli.out(linesOf(rollbackLines(stack, plan)))
+    cli.err(linesOf(warnings))
+    if (flags["dry-run"]) return showEffects(cli, plan)
+
+    if (warnings.length > 0 && !flags["change-volumes"]) {
+      const canAsk = cli.isTerminal && cli.console?.isTerminal
+      if (!canAsk || !(await confirmed(cli, "")))
+        throw new CliError("Nothing was changed. To roll back onto other volumes, add --change-volumes")
+      checkUnchanged(plan, await preview())
+    }
+
+    await Deadline.within(cli, timeout_ms, async (deadline) => {
       const send = (): Promise<Deployed> =>
-        api.rollBackStack(cli.engine, stack, {
-          query: { to: flags.to, after, preview, timeout: deadline.left_ms, ...jobOptions(flags) },
+        api.rollBackStack(deadline.cli.engine, stack, {
+          query: { ...query, to: plan.Restores, timeout: deadline.left_ms },
         })
-      const deployed = await (preview ? send() : commit(deadline, stack, send))
-      if (deployed.Refusals.length === 0) {
-        const what = `${preview ? "This would roll" : "Rolling"} back to release ${deployed.Restores}.`
-        cli.out(linesOf([`${what} Data in volumes and migrations that have run are not undone.`]))
-      }
-      return preview ? showDryRun(cli, deployed) : waitForRelease(deadline, deployed, { ...flags, stack })
+      const deployed = await commit(deadline, stack, send, false)
+      await waitForRelease(deadline, deployed, {
+        ...flags,
+        stack,
+        progress: new ProjectProgress(lines, stack, deployed),
+      })
     })
   },
 })

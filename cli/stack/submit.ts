@@ -14,7 +14,7 @@ import {
   type WantedFile,
   type WantedStack,
 } from "../../nodes/protocol/release.ts"
-import { commit, isUncertain, lastRelease } from "./commit.ts"
+import { askForPreview, commit, isUncertain, lastRelease } from "./commit.ts"
 import { checkManager } from "./convert.ts"
 import type { Deadline } from "./deadline.ts"
 import { exitCodes } from "./exit-codes.ts"
@@ -29,6 +29,8 @@ export interface SubmitOptions
   readonly held?: ReadonlyMap<string, ServiceSpec>
   /** Sends the client's logins for the registries along. */
   readonly registryAuth?: boolean
+  /** Prints the plan before anything is changed, in place of docker's line for each step. */
+  readonly showPlan?: (preview: (kind: "steps" | "effects") => Promise<Deployed>) => Promise<void>
 }
 
 /**
@@ -37,7 +39,7 @@ export interface SubmitOptions
  */
 export async function submitStack(deadline: Deadline, specs: StackSpecs, options: SubmitOptions): Promise<Deployed> {
   const { cli } = deadline
-  const { resolveImage, registryAuth, held, ...rest } = options
+  const { resolveImage, registryAuth, held, showPlan, ...rest } = options
   await checkManager(cli)
   const after = options.after ?? (await lastRelease(cli, specs.namespace))
   const logins = registryAuth ? loginsFor(cli, wantedStack(specs)) : {}
@@ -48,6 +50,7 @@ export async function submitStack(deadline: Deadline, specs: StackSpecs, options
     if (after !== undefined) cli.err(tooLarge)
     // Most deploys do not need the planner in this process.
     const { deployStepByStep } = await import("./step-by-step.ts")
+    await showPlan?.((preview) => deployStepByStep(deadline, stack, logins, { ...how, preview }))
     return deployStepByStep(deadline, stack, logins, how)
   }
   const send = (preview = how.preview): Promise<Deployed> =>
@@ -56,7 +59,8 @@ export async function submitStack(deadline: Deadline, specs: StackSpecs, options
       query: { ...how, after, preview, timeout: deadline.left_ms },
     })
   if (how.preview) return send()
-  return sent === stack ? commit(deadline, stack.Name, send) : commitAfterFiles(deadline, stack, send)
+  await showPlan?.((preview) => askForPreview(deadline, () => send(preview)))
+  return sent === stack ? commit(deadline, stack.Name, send, !showPlan) : commitAfterFiles(deadline, stack, send)
 }
 
 const tooLarge = `Warning: the services have more than the ${limits.releaseBytes / 2 ** 20} MiB of a release, so they are sent step by step\n`

@@ -4,6 +4,7 @@ import { shownLine } from "../../core/shown-text.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { describeProblem, problemsOf } from "../../scheduler/condition/node-problems.ts"
 import type { NodeRow } from "./node-rows.ts"
+import { releaseRows } from "./releases.ts"
 import { withoutDataState } from "./service-condition.ts"
 import type { ServiceRow } from "./services.ts"
 import { counted, type Level } from "./words.ts"
@@ -16,11 +17,12 @@ export interface ClusterHealth {
 
 /** The worst problems come first, because a narrow screen cuts the line off. */
 export function clusterHealth(
-  { simulation, nodes: reporting }: ClusterStatus,
+  status: ClusterStatus,
   quorum: Quorum,
   nodes: ReadonlyArray<NodeRow>,
   services: ReadonlyArray<ServiceRow>,
 ): ClusterHealth {
+  const { simulation, nodes: reporting } = status
   const outside = simulation?.outside?.length ?? 0
   if (nodes.length === 0 && quorum.managers === 0 && outside > 0) {
     return { level: "warn", text: `${counted(outside, "machine")}, no swarm yet` }
@@ -38,6 +40,7 @@ export function clusterHealth(
       "node",
     ),
     ...reportedProblems(reporting),
+    ...failedReleases(status, services),
   ]
   const changing = services.filter(({ condition }) => condition.level === "warn")
   const changes = tally(
@@ -47,6 +50,18 @@ export function clusterHealth(
   if (failures.length + changes.length === 0) return { level: "good", text: "healthy" }
   return { level: failures.length > 0 ? "bad" : "warn", text: [...failures, ...changes].join(", ") }
 }
+
+/** Those that no service shows: all of them run, but perhaps not in the same version. */
+const failedReleases = (status: ClusterStatus, services: ReadonlyArray<ServiceRow>): ReadonlyArray<string> =>
+  releaseRows(status)
+    .filter(({ isLatest, Failed }) => isLatest && Failed)
+    // Whether late crashes are over is for the condition of their service to say.
+    .filter(
+      ({ Outcome }) =>
+        Outcome?.State !== "failed later" || Outcome.Failures?.some(({ Verdict }) => Verdict === "rolled back"),
+    )
+    .filter(({ Stack }) => !services.some(({ stack, condition }) => stack === Stack && condition.level === "bad"))
+    .map((release) => shownLine(`release ${release.Number} of ${release.Stack} failed`))
 
 /** "2 nodes down", "1 node cut off". */
 function tally(states: ReadonlyArray<string>, noun: string): ReadonlyArray<string> {

@@ -1,6 +1,7 @@
 import type { Instant } from "../../core/instant.ts"
 import { type ShownEvent, sentence } from "../../nodes/protocol/history.ts"
 import type { ClusterStatus, EventFacts, StatusEvent } from "../../nodes/protocol/status.ts"
+import { withShortImages } from "../format/short-images.ts"
 import { factsOf } from "./event-facts.ts"
 import type { Level } from "./words.ts"
 
@@ -48,7 +49,7 @@ function notInHistory(
 
 const fromHistory = (event: ShownEvent): LatestEvent => ({
   at: Date.parse(event.At),
-  text: sentence(event),
+  text: withShortImages(sentence(event)),
   level: event.Level === "warning" ? "bad" : event.Kind === "election" ? "warn" : "good",
 })
 
@@ -58,5 +59,9 @@ function fromStatus(event: StatusEvent): LatestEvent {
   const { at, kind, text } = event
   const { state, fault } = factsOf(event)
   const isBad = badStates.has(state) || fault === "crash" || fault === "isolate"
-  return { at, text, level: isBad ? "bad" : kind === "raft" || kind === "machine" ? "warn" : "good" }
+  return {
+    at,
+    text: withShortImages(text),
+    level: isBad ? "bad" : kind === "raft" || kind === "machine" ? "warn" : "good",
+  }
 }

@@ -3,8 +3,11 @@ import { isJobMode, modeOf } from "../../core/model/defaults.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { Service, UpdateState } from "../../core/model/service.ts"
 import type { Task } from "../../core/model/task.ts"
+import { specId } from "../../core/model/task.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { outlooks, type ServiceCondition } from "../../scheduler/condition/condition.ts"
+import { isNodeDown } from "../../scheduler/condition/in-store.ts"
+import { withShortImages } from "../format/short-images.ts"
 import { namespaceLabel } from "../stack/namespace.ts"
 import type { Colour } from "./colours.ts"
 import type { Glyphs } from "./glyphs.ts"
@@ -46,6 +49,7 @@ export function serviceRows(
   colours: ReadonlyMap<string, Colour>,
   glyphs: Glyphs,
 ): ReadonlyArray<ServiceRow> {
+  const earlier = earlierImages(status)
   return [...conditions]
     .map(([service, own]) => {
       const progress = progressOf(service, own)
@@ -59,14 +63,36 @@ export function serviceRows(
         mode: modeOf(service.Spec),
         ...progress,
         ports: (service.Endpoint.Ports ?? []).map((port) => portText(port, glyphs)).join(" "),
-        image: printable(withoutDigest(service.Spec.TaskTemplate.ContainerSpec?.Image ?? ""), glyphs.unicode),
+        image: printable(imageText(service, earlier.get(service.ID), glyphs), glyphs.unicode),
         update,
         stuck: update.includes("paused"),
         health: healthOf(service, own),
-        condition: { ...condition, reason: printable(condition.reason, glyphs.unicode) },
+        condition: { ...condition, reason: printable(withShortImages(condition.reason), glyphs.unicode) },
       }
     })
     .sort((a, b) => naturalCompare(a.name, b.name))
+}
+
+/** By service ID: the images that its tasks of earlier versions still run. */
+function earlierImages({
+  tasks,
+  nodes,
+  earlierImages: images,
+}: ClusterStatus): ReadonlyMap<string, ReadonlySet<string>> {
+  const found = new Map<string, Set<string>>()
+  if (images === undefined) return found
+  const down = new Set(nodes.filter(isNodeDown).map(({ ID }) => ID))
+  for (const { ServiceID, SpecVersion, Status, NodeID = "" } of tasks) {
+    const image = Status.State === "running" && !down.has(NodeID) && images[specId(ServiceID, SpecVersion)]
+    if (image) found.set(ServiceID, (found.get(ServiceID) ?? new Set<string>()).add(image))
+  }
+  return found
+}
+
+/** What runs comes first, since a narrow column cuts off the end. */
+function imageText({ Spec }: Service, earlier: ReadonlySet<string> | undefined, glyphs: Glyphs): string {
+  const images = [...(earlier ?? []), Spec.TaskTemplate.ContainerSpec?.Image ?? ""]
+  return withShortImages([...new Set(images.map(withoutDigest))].join(` ${glyphs.arrow} `))
 }
 
 const urgency: Readonly<Record<Condition["level"], number>> = { bad: 0, warn: 1, good: 2 }

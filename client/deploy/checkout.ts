@@ -2,6 +2,7 @@
 
 import { spawnSync } from "node:child_process"
 import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs"
+import { userInfo } from "node:os"
 import { basename, dirname, join } from "node:path"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { type Entry, file, folder, symlink } from "../../core/files/entry.ts"
@@ -46,6 +47,29 @@ function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string>
     `cannot be checked for ignored files: git: ${stderr.split("\n")[0]}`,
     trust ? `if you trust the repository, run: ${trust}` : "repair the repository, or clone it again",
   )
+}
+
+/** The checked-out commit, with "-dirty" if a tracked file below the folder differs from it. */
+export function commitOf(folder: string): string | undefined {
+  try {
+    const commit = git(folder, "rev-parse", "HEAD")?.[0]?.trim()
+    const changes = commit && git(folder, "--no-optional-locks", "status", "-z", "--untracked-files=no", "--", ".")
+    return changes?.length ? `${commit}-dirty` : commit
+  } catch (error) {
+    // The repository has no commit yet, or git distrusts it.
+    if (error instanceof PathError) return undefined
+    throw error
+  }
+}
+
+export function accountName(): string | undefined {
+  try {
+    return userInfo().username
+  } catch (error) {
+    // In a container, the user's ID may have no name.
+    if (Object(error).code === "ERR_SYSTEM_ERROR") return undefined
+    throw error
+  }
 }
 
 /** The names that git lists below a folder, or the name of a file. */

@@ -119,6 +119,6 @@ const splitRefusals = (loaded: DeployableProject, key: string, spec: ServiceSpec
       loaded,
       ["services", key, "volumes"],
       `service ${key}: its replicas share the data in ${Target}, and would get a different copy on each node`,
-      `run one replica, or add "${volumeLabel}.${Target}: per-node" to deploy.labels and the constraint node.hostname==NAME for the node with the data. If copies will do, the label is enough`,
+      `set deploy.replicas to 1, or add "${volumeLabel}.${Target}: per-node" to deploy.labels and the constraint node.hostname==NAME for the node with the data. If copies will do, the label is enough`,
     ),
   )

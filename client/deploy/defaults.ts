@@ -4,6 +4,7 @@ import type { Project } from "../../compose/spec/types.ts"
 import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import { isJobMode, modeOf, replicasOf } from "../../core/model/defaults.ts"
+import { mayStopFirstLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { labelledPolicy, volumeLabel } from "../../core/model/volume-labels.ts"
 import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
@@ -62,8 +63,11 @@ export function whyStopFirst(spec: ServiceSpec, imageHasCheck = false): string |
 export function withSafeUpdates(spec: ServiceSpec, imageHasCheck = false): ServiceSpec {
   if (isJobMode(modeOf(spec))) return spec
   const Order = spec.UpdateConfig?.Order ?? (whyStopFirst(spec, imageHasCheck) ? "stop-first" : "start-first")
+  const { NanoCPUs, MemoryBytes, GenericResources } = spec.TaskTemplate.Resources?.Reservations ?? {}
+  const mayLackRoom = Order === "start-first" && Boolean(NanoCPUs || MemoryBytes || GenericResources?.length)
   return {
     ...spec,
+    ...(mayLackRoom && !spec.UpdateConfig?.Order && { Labels: { ...spec.Labels, [mayStopFirstLabel]: "true" } }),
     UpdateConfig: { Parallelism: 1, FailureAction: "rollback", Order, ...spec.UpdateConfig },
     RollbackConfig: { Parallelism: 1, Order, ...spec.RollbackConfig },
   }

@@ -17,3 +17,6 @@ export function withCreatedPaths(spec: ContainerSpec, labels: Labels | undefined
   )
   return { ...spec, Mounts }
 }
+
+/** The order `start-first` is only a default: an old task stops first if there is no room for both. */
+export const mayStopFirstLabel = "drydock.may-stop-first"

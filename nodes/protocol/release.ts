@@ -85,6 +85,8 @@ export interface ShownStep {
   /** Only in previews: what differs in a service's spec, and the labels of a new secret or config. */
   readonly Changes?: ReadonlyArray<Change>
   readonly Labels?: Labels
+  /** Only in previews: the paths that other commands have changed since a release last set the service. */
+  readonly Manual?: ReadonlyArray<string>
 }
 
 export const changesStack = ({ Action }: ShownStep): boolean => Action !== "keep" && Action !== "retry"

@@ -1,6 +1,7 @@
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Node } from "../../core/model/node.ts"
 import type { Service } from "../../core/model/service.ts"
+import type { Release } from "../../core/model/stack.ts"
 import type { Task, TaskState } from "../../core/model/task.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { ShownEvent } from "./history.ts"
@@ -21,6 +22,10 @@ export interface ClusterStatus {
   readonly tasks: ReadonlyArray<Task>
   /** The homes and moves of volumes; of a large cluster only some. */
   readonly volumes?: ReadonlyArray<ShownVolume>
+  /** The kept releases of all stacks. Absent before release 0.6.0. */
+  readonly releases?: ReadonlyArray<ReleaseView>
+  /** By the ID of their spec: the images of running tasks that are older than their service's spec. */
+  readonly earlierImages?: Readonly<Record<string, string>>
   /** Newest last. */
   readonly events: ReadonlyArray<StatusEvent>
   /** The latest events of the replicated history, with their causes, newest last. Absent before release 0.4.0. */
@@ -29,6 +34,11 @@ export interface ClusterStatus {
   readonly index: number
   /** With `?usage=1`: the CPU and memory in use on each node. A simulation's past has none. */
   readonly usage?: ClusterUsage
+}
+
+export interface ReleaseView extends Release {
+  readonly Stack: string
+  readonly At: string
 }
 
 /** What only a simulation can tell. */

@@ -197,7 +197,7 @@ class Rehearsal {
     const was = before?.Status.State
     const is = after.Status.State
     if (is === "running" && was !== "running") this.#add("start", after)
-    else if (is === "complete" && was !== "running" && was !== "complete") this.#add("start", after)
+    else if (is === "complete" && after.NodeID && was !== "running" && was !== "complete") this.#add("start", after)
     else if (before?.NodeID && isTerminal(is) && is !== "complete" && !isTerminal(was ?? "new"))
       this.#add("stop", after)
   }

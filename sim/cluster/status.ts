@@ -1,6 +1,7 @@
 import { historyForStatus } from "../../nodes/manager/history/for-status.ts"
 import { memberView } from "../../nodes/manager/member-status.ts"
 import { withManagerStatus } from "../../nodes/manager/node-status.ts"
+import { releasesForStatus } from "../../nodes/manager/stacks/status.ts"
 import type { ClusterStatus, ManagerView } from "../../nodes/protocol/status.ts"
 import { withoutCredentials } from "../../nodes/protocol/without-credentials.ts"
 import { volumesForStatus } from "../../scheduler/volumes/view.ts"
@@ -58,6 +59,7 @@ export function statusOf(
     services: store ? Array.from(store.all("services"), withoutCredentials) : [],
     tasks: store ? [...store.all("tasks")] : [],
     ...(store && volumesForStatus(store)),
+    ...(store && releasesForStatus(store)),
     events: journal.events.slice(-events_max),
     history: store ? historyForStatus(store) : [],
     index: store?.index ?? 0,

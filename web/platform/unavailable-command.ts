@@ -10,3 +10,7 @@ export const command = declare({
     throw new CliError("this command needs Drydock on your machine: the page shows the cluster already")
   },
 })
+
+export function diffProject(): never {
+  throw new CliError("to compare a project with builds, you need Drydock on your machine")
+}

@@ -119,7 +119,7 @@ export const ps = composeCommand({
     if (flags.services) return cli.out([...new Set(found.map(serviceOf))].map((name) => `${name}\n`).join(""))
     const rows = found.map((one) => rowOf(cli, one, !flags["no-trunc"]))
     const format = flags.format || dockerSettings(cli).psFormat || ""
-    cli.out(await renderList(deployed ? withNodes : listing, rows, { format, quiet: false }))
+    cli.out(await renderList(deployed ? withNodes : listing, rows, { ...flags, format, quiet: false }))
   },
 })
 

@@ -67,6 +67,14 @@ export function changeService(state: State, type: "restart" | "rollback", servic
   return service === undefined ? noService(state) : propose(state, { type, id: service.id, name: service.name })
 }
 
+/** Returns to the selected release. The latest one is undone instead, and the managers choose the last good one. */
+export function rollBackStack(state: State): Transition {
+  const item = chosenItem(state)
+  if (item?.type !== "release") return showMessage(state, "select a release first")
+  const { Stack, Number: number, isLatest } = item.release
+  return propose(state, { type: "stack rollback", id: Stack, name: Stack, to: isLatest ? undefined : number })
+}
+
 /** Prompts for a service's new image, starting with the present one. */
 export function askImage(state: State, service: Named | undefined): Transition {
   if (service === undefined) return noService(state)

@@ -8,12 +8,12 @@ import { openLogs, openSelected, openText } from "./pages.ts"
 import { canGoBack, isRecorded, refusal } from "./past.ts"
 import type { State } from "./state.ts"
 import { byEvents, byLines, byTime, playAt, togglePlay, toNow } from "./time-travel.ts"
-import { type View, views } from "./views.ts"
+import { keyOf, type View, views } from "./views.ts"
 import { openWhy, selectedSubject } from "./why.ts"
 
 /** Handles a key while no prompt is open: navigation and actions. */
 export function browse(state: State, key: string): Transition {
-  const view = views[Number(key) - 1]
+  const view = views.find((view) => keyOf(view) === key)
   if (view !== undefined) return goTo(state, view)
   switch (key) {
     case "j":
@@ -90,6 +90,7 @@ function action(state: State, key: string): Transition {
     case "R":
       return act.changeService(state, "restart", act.selectedService(state))
     case "U":
+      if (state.view === "stacks" && !pageOf(state)) return act.rollBackStack(state)
       return act.changeService(state, "rollback", act.selectedService(state))
     case "i":
       return act.askImage(state, act.selectedService(state))

@@ -8,6 +8,7 @@ export type Change = { readonly id: string; readonly name: string } & (
   | { readonly type: "restart" }
   | { readonly type: "image"; readonly image: string }
   | { readonly type: "rollback" }
+  | { readonly type: "stack rollback"; readonly to: number | undefined }
   | { readonly type: "remove"; readonly kind: "services" | "nodes" }
   /** `usedBy`: names of services. `node`: where a volume or a local network is. */
   | {
@@ -42,6 +43,7 @@ export function wordsFor(change: Change): { readonly question: string; readonly 
       return { question: `Restart all tasks of ${name}?`, done: `restarting ${name}` }
     case "image":
       return { question: `Update ${name} to ${change.image}?`, done: `updating ${name} to ${change.image}` }
+    case "stack rollback":
     case "rollback":
       return { question: `Roll back ${name}?`, done: `rolling back ${name}` }
     case "remove":

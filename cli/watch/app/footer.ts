@@ -70,6 +70,8 @@ function keysFor(state: State): ReadonlyArray<string> {
       ]
     case "task":
       return [...back, "w why", "l logs", "s shell", "enter inspect", "y yaml"]
+    case "release":
+      return [item.release.isLatest ? "U undo this release" : "U return to this release", "enter inspect"]
     case "resource":
       return [state.view === "configs" ? "enter content" : "enter inspect", "y yaml", "X remove"]
     case "event":

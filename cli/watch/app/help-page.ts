@@ -8,7 +8,7 @@ import type { State } from "./state.ts"
 type Keys = ReadonlyArray<readonly [key: string, meaning: string]>
 
 const moving: Keys = [
-  ["1-9 tab", "switch view"],
+  ["0-9 tab", "switch view"],
   ["j k g G", "down, up, first, last"],
   ["left right", "to the nodes, the services"],
   ["enter esc", "open; go back"],
@@ -26,7 +26,7 @@ const looking: Keys = [
 const changing: Keys = [
   ["D P A", "node: drain, pause, activate"],
   ["S R", "service: scale, restart"],
-  ["i U", "service: new image, roll back"],
+  ["i U", "new image; roll back"],
   ["X", "remove what is selected"],
 ]
 

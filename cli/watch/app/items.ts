@@ -1,7 +1,9 @@
 import type { Task } from "../../../core/model/task.ts"
 import type { StatusEvent } from "../../../nodes/protocol/status.ts"
+import { outcomeOf, userOf } from "../../stack/release-words.ts"
 import type { ManagerRow } from "../cluster-view.ts"
 import { type NodeRow, troubledNodesFirst } from "../node-rows.ts"
+import { type ReleaseRow, releaseRows } from "../releases.ts"
 import { problemsFirst, type ServiceRow } from "../services.ts"
 import type { Selection } from "../table.ts"
 import { wrap } from "../text.ts"
@@ -20,6 +22,7 @@ export type Item =
   | { readonly type: "task"; readonly id: string; readonly words: string; readonly task: Task; readonly name: string }
   | { readonly type: "event"; readonly id: string; readonly words: string; readonly event: StatusEvent }
   | { readonly type: "resource"; readonly id: string; readonly words: string; readonly resource: ResourceRow }
+  | { readonly type: "release"; readonly id: string; readonly words: string; readonly release: ReleaseRow }
   | { readonly type: "line"; readonly id: string; readonly words: string }
 
 export const pageOf = (state: State): Page | undefined => state.pages.at(-1)
@@ -104,6 +107,8 @@ function viewItems(state: State, model: Model): ReadonlyArray<Item> {
       return cluster.managers.map(managerItem)
     case "services":
       return model.grouped.map(serviceItem)
+    case "stacks":
+      return releaseRows(state.status).map(releaseItem)
     case "events":
       return state.events.map(eventItem)
     case "time":
@@ -130,6 +135,14 @@ const serviceItem = (service: ServiceRow): Item => ({
   id: service.id,
   words: `${service.name} ${service.stack} ${service.mode} ${service.image} ${service.update} ${service.condition.state}`,
   service,
+})
+
+const releaseItem = (release: ReleaseRow): Item => ({
+  type: "release",
+  // A selection on the latest release moves on to the next one.
+  id: `${release.Stack}/${release.isLatest ? "latest" : release.Number}`,
+  words: `${release.Stack} ${release.Action} ${outcomeOf(release)} ${release.Commit ?? ""} ${userOf(release)}`,
+  release,
 })
 
 const eventItem = (event: StatusEvent): Item => ({

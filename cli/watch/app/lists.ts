@@ -1,5 +1,6 @@
 import type { Task } from "../../../core/model/task.ts"
 import { describeIncident } from "../../../nodes/manager/history/words.ts"
+import { withShortImages } from "../../format/short-images.ts"
 import type { Glyphs } from "../glyphs.ts"
 import { type Column, listing, listRow, titleStyle, windowStart } from "../table.ts"
 import { hasEnded, hasExited, hasFailed, isDesiredRunning } from "../task-counts.ts"
@@ -24,7 +25,7 @@ export function tasksView(state: State, items: ReadonlyArray<Item>, height: numb
 type TaskItem = Extract<Item, { type: "task" }>
 
 function taskColumns(state: State, { glyphs, nodes, down }: Model): ReadonlyArray<Column<TaskItem>> {
-  const clean = (text: string) => printable(text, glyphs.unicode)
+  const clean = (text: string) => printable(withShortImages(text), glyphs.unicode)
   // A node that is down cannot report that its tasks have stopped.
   const isLost = (task: Task): boolean => !hasEnded(task) && down.has(task.NodeID ?? "")
   return [
@@ -104,7 +105,7 @@ export function eventsView(state: State, items: ReadonlyArray<Item>, height: num
         kind.padEnd(8),
         isToCome ? faint : { fg: kind === "raft" ? "title" : kind === "machine" ? "warn" : "faint" },
       ),
-      span(printable(text, glyphs.unicode), isToCome ? faint : {}),
+      span(printable(withShortImages(text), glyphs.unicode), isToCome ? faint : {}),
     ]
   }
   return windowed(state, items, rows, height, " TIME     INDEX   KIND    EVENT", draw)

@@ -21,6 +21,7 @@ export function openSelected(state: State): Transition {
     }
     case "service":
       return still(open(state, { type: "service", id: item.id, name: item.service.name, position: top }))
+    case "release":
     case "task":
       return openText(state, "describe", describeLines)
     case "event":
@@ -57,6 +58,10 @@ export function openText(state: State, what: string, lines: (object: unknown) =>
       return named("event", item.event)
     case "resource":
       return named(item.resource.name, item.resource.object)
+    case "release": {
+      const { isLatest: _, ...release } = item.release
+      return named(`${release.Stack} ${release.Number}`, release)
+    }
     case "line":
       return still(state)
     default:

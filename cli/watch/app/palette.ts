@@ -26,6 +26,7 @@ const viewMeaning: Readonly<Record<View, string>> = {
   configs: "configs and their users",
   networks: "networks and their users",
   volumes: "volumes and their users",
+  stacks: "stacks and their releases",
 }
 
 const paletteCommands: ReadonlyArray<PaletteCommand> = [

@@ -1,10 +1,14 @@
 import { isDeepStrictEqual } from "node:util"
 import * as api from "../../../client/api/index.ts"
+import { originOf } from "../../../client/deploy/origin.ts"
 import { at, type Engine } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import type { Deployed, ReleaseOptions } from "../../../nodes/protocol/release.ts"
 import { diffSpecs } from "../../../scheduler/spec-diff.ts"
+import { withShortImages } from "../../format/short-images.ts"
 import { prepareImage } from "../../service/distribution.ts"
+import { checkUnchanged, rollbackLines, volumeWarnings } from "../../stack/plan/rollback.ts"
 import { planLines } from "../dry-run.ts"
 import { listed, withoutDigest } from "../words.ts"
 import type { Change } from "./changes.ts"
@@ -17,6 +21,7 @@ export interface PreparedChange {
 
 /** Makes the dry run of a change. Rejects with the reason if the cluster would refuse it. */
 export async function prepareChange(engine: Engine, change: Change): Promise<PreparedChange> {
+  if (change.type === "stack rollback") return prepareStackRollback(engine, change.id, change.to)
   if (change.type === "remove resource") return prepareResourceRemoval(engine, change)
   if (change.type === "remove") {
     return change.kind === "nodes" ? prepareNodeRemoval(engine, change) : prepareServiceRemoval(engine, change)
@@ -50,6 +55,28 @@ export async function prepareChange(engine: Engine, change: Change): Promise<Pre
   return prepareUpdate(engine, { ...update, body: spec, notes })
 }
 
+async function prepareStackRollback(engine: Engine, stack: string, to: number | undefined): Promise<PreparedChange> {
+  const after = (await api.listReleases(engine, stack)).Releases.at(-1)?.Number ?? 0
+  const send = async (manager: Engine, query: ReleaseOptions & { to?: number | undefined }): Promise<Deployed> => {
+    const answer = await api.rollBackStack(manager, stack, { query: { to, after, ...query } })
+    const [refusal] = answer.Refusals
+    if (refusal)
+      throw new CliError(refusal.Message.replace(/\bname (a release|it|one) with --to/i, "select $1 in the list"))
+    return answer
+  }
+
+  const plan = await send(engine, { preview: "effects" })
+  const effects = plan.Effects ? planLines(plan.Effects) : []
+  return {
+    // The warnings come first, because a long plan has to be scrolled.
+    lines: [...volumeWarnings(stack, plan), ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
+    async apply(current) {
+      checkUnchanged(plan, await send(current, { preview: "steps" }))
+      await send(current, { to: plan.Restores, ...originOf(process.env) })
+    },
+  }
+}
+
 interface Versioned {
   readonly Version: { readonly Index: number }
   readonly Spec: unknown
@@ -72,7 +99,7 @@ async function prepareUpdate(
   const planned = { Method: "POST", Path: path, Query: { ...query, version: String(before.Version.Index) }, Body: body }
   const plan = await api.planChanges(engine, { body: { Changes: [planned] } })
   return {
-    lines: [...notes, ...planLines(plan)],
+    lines: [...notes.map(withShortImages), ...planLines(plan)],
     async apply(current) {
       // The version also changes with the object's status, which does not make the dry run wrong. A new spec does.
       const now = await read(current)

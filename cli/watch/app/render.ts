@@ -12,6 +12,7 @@ import { overview } from "./overview.ts"
 import { raftView } from "./raft-view.ts"
 import { resourcesView } from "./resources-view.ts"
 import { servicesView } from "./services-view.ts"
+import { stacksView } from "./stacks-view.ts"
 import type { Page, State } from "./state.ts"
 import { tabsLine } from "./tabs.ts"
 import { timeView, titlePast } from "./time-view.ts"
@@ -42,6 +43,8 @@ function bodyOf(state: State): Picture {
       return raftView(state, items)
     case "services":
       return servicesView(state, items)
+    case "stacks":
+      return stacksView(state, items)
     case "events":
       return eventsView(state, items, height)
     case "time":

@@ -178,6 +178,7 @@ export function opening({
       configs: top,
       networks: top,
       volumes: top,
+      stacks: top,
     },
     pages: [],
     prompt: undefined,

@@ -3,9 +3,10 @@ import { printable } from "../width.ts"
 import { positionOf } from "./items.ts"
 import { modelOf } from "./model.ts"
 import type { State } from "./state.ts"
-import { type View, views } from "./views.ts"
+import { keyOf, type View, views } from "./views.ts"
 
 const shortNames: Partial<Record<View, string>> = { networks: "Nets", volumes: "Vols" }
+const shortestNames: Partial<Record<View, string>> = { ...shortNames, services: "Svcs", configs: "Cfg" }
 const fullName = (view: View): string => view.charAt(0).toUpperCase() + view.slice(1)
 
 interface Form {
@@ -21,6 +22,7 @@ const forms: ReadonlyArray<Form> = [
   { name: fullName, isSpaced: true },
   { name: fullName },
   { name: (view) => shortNames[view] ?? fullName(view) },
+  { name: (view) => shortestNames[view] ?? fullName(view) },
   { name: fullName, isSpaced: true, isBare: true },
 ]
 
@@ -41,11 +43,12 @@ export function tabsLine(state: State): Line {
 
 function tabs(state: State, { name, isSpaced, isBare }: Form): Line {
   let followsOpen = false
-  return views.flatMap((view, i): Line => {
-    const key = String(i + 1)
+  return views.flatMap((view): Line => {
+    const key = keyOf(view)
     const isOpen = view === state.view
     // A real cluster has no clock to control.
     if (view === "time" && !isOpen && state.status.simulation === undefined) return []
+    if (view === "stacks" && !isOpen && state.status.releases === undefined) return []
     const label = isBare && !isOpen ? key : `${key} ${name(view)}`
     // Without spacing, the brackets take the place of the spaces around the open tab.
     const text = isOpen ? `[${label}]` : isSpaced ? ` ${label} ` : followsOpen ? label : ` ${label}`

@@ -6,7 +6,10 @@ export const resourceViews = ["secrets", "configs", "networks", "volumes"] as co
 export type ResourceView = (typeof resourceViews)[number]
 
 /** Views of the screen, in the order of their keys. */
-export const views = [...statusViews, ...resourceViews] as const
+export const views = [...statusViews, ...resourceViews, "stacks"] as const
 export type View = (typeof views)[number]
 
 export const isResourceView = (view: View): view is ResourceView => resourceViews.some((one) => one === view)
+
+/** The digits in the order of the keyboard, which ends with 0. */
+export const keyOf = (view: View): string => String((views.indexOf(view) + 1) % 10)

@@ -10,6 +10,7 @@ import type { ManagerOutput } from "../../manager/io.ts"
 import type { Manager } from "../../manager/manager.ts"
 import { type MemberView, memberView, votersIn } from "../../manager/member-status.ts"
 import { withManagerStatus } from "../../manager/node-status.ts"
+import { releasesForStatus } from "../../manager/stacks/status.ts"
 import { electionEvent, eventsOf } from "../../manager/watch/store-events.ts"
 import type { SwarmNode } from "../../node/swarm-node.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
@@ -93,6 +94,7 @@ export class LiveStatus {
         services: Array.from(store.all("services"), withoutCredentials),
         tasks: [...store.all("tasks")],
         ...volumesForStatus(store),
+        ...releasesForStatus(store),
         events: this.#events.slice(-events_max),
         history: historyForStatus(store),
         index: store.index,

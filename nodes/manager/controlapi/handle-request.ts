@@ -4,7 +4,7 @@ import { complete, type Work } from "../../../core/files/work.ts"
 import { listHistory } from "../history/list.ts"
 import { why } from "../history/why.ts"
 import { stackHistory } from "../stacks/history.ts"
-import { release } from "../stacks/release.ts"
+import { releaseOrPreview } from "../stacks/preview.ts"
 import { admitNode, renewNode } from "./admission.ts"
 import type { ControlAnswers } from "./answers.ts"
 import type { ControlContext } from "./context.ts"
@@ -54,8 +54,8 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.update": (context, request) => updateService(context, request),
   "service.restore": (context, request) => restoreService(context, request),
   "service.remove": (context, request) => removeService(context, request.name),
-  "stack.deploy": release,
-  "stack.rollback": release,
+  "stack.deploy": releaseOrPreview,
+  "stack.rollback": releaseOrPreview,
   "stack.history": (context, request) => stackHistory(context.tx, request.name),
   "image.find": (context, request) => findImages(context.tx, request),
   "image.announce": (context, request) => announceImage(context, request.image),

@@ -12,6 +12,7 @@ import { givenUp, type Slot, updatableTasksInSlot } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { isTaskDirty } from "./dirty.ts"
 import { prefetch, rejectReplacement } from "./prefetch.ts"
+import { taskInTheWay } from "./room.ts"
 
 /** Progress of one slot's update. */
 export type SlotUpdate =
@@ -144,12 +145,27 @@ function watch(context: SlotContext, update: SlotUpdate & { readonly phase: "com
       stopOthers(context, tx.find("tasks", "slot", update.slot), task.ID)
     return finish(context, update.slot)
   }
-  if (task && isDesiredRunning(task)) return update
+  if (task && isDesiredRunning(task)) return update.startFirst ? makeRoom(context, update, task) : update
   // The task was given up before it ran, because its node was lost or its slot removed: wait for its replacement instead.
   const successor = tx
     .find("tasks", "slot", update.slot)
     .find((other) => isDesiredRunning(other) && !isTaskDirty(tx, context.service, other))
   return successor ? watch(context, { ...update, taskId: successor.ID }) : finish(context, update.slot)
+}
+
+/** Stops the old task first after all, if nothing else lets its replacement start. */
+function makeRoom(context: SlotContext, update: SlotUpdate, next: Task): SlotUpdate {
+  const { turn, service } = context
+  const old = taskInTheWay(turn.tx, service, next)
+  if (old === undefined) return update
+
+  const image = runs(old) ? prefetch(turn.tx, service, old) : "ready"
+  if (image === "ready") stopOthers(context, [old], next.ID)
+  if (image === "ready" || image === "pulling") return update
+
+  stopOthers(context, [next], old.ID)
+  context.onTaskRejected(rejectReplacement(turn, service, old, image))
+  return { phase: "done" }
 }
 
 const finish = (context: SlotContext, slot: string): SlotUpdate =>

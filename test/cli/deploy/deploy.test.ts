@@ -27,7 +27,7 @@ it("builds for every node, restarts nothing for the same sources, and starts a c
   expect(await shop.deploys()).toContain("is at release 1")
   shop.write("app/version", "two")
   const before = shop.objects()
-  expect(await shop.deploys(0, "--dry-run")).toContain("~ service shop_app is updated")
+  expect(await shop.deploys(0, "--dry-run")).toMatch(/~ app +image shop\/agent@\w{12} -> /)
   expect(shop.objects()).toEqual(before)
   await shop.deploys()
   const [old, next, third] = shop.started("app")
@@ -80,7 +80,7 @@ it("refuses all that cannot work in one message, before it builds", async () => 
 it("changes nothing if a build fails", async () => {
   const shop = building({ app: { build: "app" }, other: sleeper })
   shop.write("app/Dockerfile", "FROM alpine\nRUN false\n")
-  expect(await shop.deploys(1)).toContain("returned a non-zero code")
+  expect(await shop.deploys(1)).toMatch(/Step 2\/2 : RUN false.*returned a non-zero code/s)
   expect(shop.objects().services).toEqual([])
 })
 

@@ -15,6 +15,10 @@ it("a test deploys examples/guestbook to a simulated cluster with the command, a
   expect(exitCode, stdout + stderr).toBe(0)
   const [proxy] = cluster.running("guestbook_proxy")
   expect(cluster.exec(proxy, "wget -qO- 127.0.0.1").stdout).toBe("Hello, visitor 1\n")
+
+  const again = await cluster.command(process.execPath, [main, "deploy"], { cwd: "examples/guestbook", within: "10m" })
+  expect((stdout + stderr).trim().split("\n").length, stdout + stderr).toBeLessThanOrEqual(20)
+  expect((again.stdout + again.stderr).trim().split("\n")).toHaveLength(5)
 })
 
 it("a rehearsal of the deploy has its defaults, and misses neither files nor data", async () => {

@@ -139,7 +139,7 @@ it("creates a missing absolute folder, and keeps its users on that node", async 
       app: { ...sleeper, environment: { V }, volumes: ["/no/such:/x"] },
       reader: { ...sleeper, volumes: ["/no/such:/y:ro"] },
     })
-    expect(await shop.deploys()).toContain("app, reader: stays on its first node")
+    expect((await shop.deploys()).includes("app, reader: stays on its first node")).toBe(V === 1)
     for (const name of ["shop_app", "shop_reader"]) nodes.add(shop.cluster.running(name)[0]?.NodeID)
   }
   expect(nodes.size).toBe(1)
@@ -166,7 +166,7 @@ it("keeps the digest of a service with data until the user asks to pull", async 
   shop.intercept = async (request, send) =>
     request.url.includes("/distribution/") ? Response.json({ Descriptor, Platforms: [] }) : send()
   const updated = async (...flags: string[]) =>
-    (await shop.deploys(0, "--dry-run", ...flags)).match(/(?<=~ service shop_)\w+/g)?.sort()
+    (await shop.deploys(0, "--dry-run", ...flags)).match(/(?<=~ )\w+/g)?.sort()
   expect(await updated()).toEqual(["job", "web"])
   expect(await updated("--pull")).toEqual(["cache", "db", "job", "web"])
 })

@@ -36,6 +36,7 @@ export class ProjectCluster {
   readonly folder = mkdtempSync(join(tmpdir(), "drydock-project-"))
   /** The standard input of the commands. */
   input: { readonly text: string; readonly isTerminal?: boolean } | undefined
+  readonly status: ClusterApis["status"]
   readonly #gateway: SimulatedGateway
   readonly #app: (request: Request) => Promise<Response>
 
@@ -47,6 +48,7 @@ export class ProjectCluster {
     const paced = new PacedCluster(session, 1)
     Effect.runSync(paced.pause)
     const apis = new ClusterApis(paced, { hostOf: () => undefined, open: () => Effect.void, close: () => Effect.void })
+    this.status = () => apis.status()
     const [host] = this.cluster.world.hosts
     if (host === undefined) throw new Error("there is no host")
     this.#gateway = apis.gateway(host)
@@ -74,16 +76,20 @@ export class ProjectCluster {
     return { services: rows("services"), networks: rows("networks"), ...files, releases: store?.count("releases") }
   }
 
+  engine(): Cli["engine"] {
+    return engineOf(
+      (request) => this.intercept?.(request, (sent = request) => this.#answer(sent)) ?? this.#answer(request),
+      (path) => this.#hijack(path),
+    )
+  }
+
   async run(...args: ReadonlyArray<string>): Promise<Outcome> {
     let text = ""
     const write = (more: string | Uint8Array): void => {
       text += more
     }
     const connect = (): Cli => ({
-      engine: engineOf(
-        (request) => this.intercept?.(request, (sent = request) => this.#answer(sent)) ?? this.#answer(request),
-        (path) => this.#hijack(path),
-      ),
+      engine: this.engine(),
       ...(this.input && {
         console: {
           isTerminal: this.input.isTerminal === true,

@@ -37,7 +37,8 @@ describe("moving about", () => {
       "events",
       "time",
     ])
-    expect(press(start(), ["9", "tab"]).view).toBe("cluster")
+    expect(press(start(), ["9", "tab"]).view).toBe("stacks")
+    expect(press(start(), ["0", "tab"]).view).toBe("cluster")
   })
 
   it("j and k go through the nodes and on to the services; right and left jump between the two", () => {

@@ -1,0 +1,330 @@
+// Says what will differ from docker compose on the user's machine.
+
+import { imageOf, isHandledKey } from "../../client/deploy/convert.ts"
+import { mountsOf } from "../../client/deploy/defaults.ts"
+import { isAnchor } from "../../client/deploy/host-folders.ts"
+import { mayBeWritten } from "../../client/deploy/mounts.ts"
+import { pathFlag, some } from "../../client/deploy/path-error.ts"
+import type { ProjectPath } from "../../client/deploy/paths.ts"
+import { templatedVariables } from "../../client/deploy/variables.ts"
+import { cleanPath } from "../../core/go/path.ts"
+import { humanSize } from "../../core/go/units.ts"
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import { isDisposable, sharedPathOf } from "../../core/model/kept-volumes.ts"
+import { pathKey } from "../../core/model/project-files.ts"
+import { createPathLabel } from "../../core/model/project-labels.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
+import { descope, scope } from "../../core/model/stack.ts"
+import { groupsAmong } from "../../core/model/together.ts"
+import { copyErrorLabel } from "../../core/model/volume.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import type { Deployed } from "../../nodes/protocol/release.ts"
+import { mayFinishLabel } from "../../scheduler/orchestrator/restart-policy.ts"
+import { claimsOfSpec, isPlainVolume } from "../../scheduler/volumes/claims.ts"
+import { keptPolicy } from "../../scheduler/volumes/kept/mounts.ts"
+import type { Row } from "../stack/plan/rows.ts"
+import { counted } from "../watch/words.ts"
+import { platformName } from "./images.ts"
+import type { BuiltDeployment } from "./shipments.ts"
+
+/** A row about these names, if there are any. */
+export const rowFor = (topic: string, names: ReadonlyArray<string>, text: string): ReadonlyArray<Row> =>
+  names.length > 0 ? [[topic, `${[...new Set(names)].join(", ")}: ${text}`]] : []
+
+/** What earlier deploys have not said, judged by what they have left in the cluster. */
+interface News {
+  readonly isComplete: boolean
+  /** What a function finds in the new specs, and not in the deployed ones. */
+  among(find: (spec: ServiceSpec) => ReadonlyArray<string>): ReadonlyArray<string>
+  /** The keys of the services that pass a test, and did not before. */
+  where(test: (spec: ServiceSpec) => unknown): ReadonlyArray<string>
+  /** Whether a service is created, or changed in one of these fields. */
+  changes(key: string, fields?: RegExp): boolean
+}
+
+function newsOf({ specs, deployed, namespace }: BuiltDeployment, { Steps }: Deployed, isComplete: boolean): News {
+  const among: News["among"] = (find) => {
+    const known = isComplete ? [] : deployed.flatMap(find)
+    return specs.services.flatMap(find).filter((name) => !known.includes(name))
+  }
+  return {
+    isComplete,
+    among,
+    where: (test) => among((spec) => (test(spec) ? [descope(namespace, spec.Name)] : [])),
+    changes: (key, fields) => {
+      const step = Steps.find(({ Kind, Name }) => Kind === "service" && Name === scope(namespace, key))
+      return isComplete || step?.Action === "create" || (step?.Changes ?? []).some(({ path }) => fields?.test(path))
+    },
+  }
+}
+
+export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComplete: boolean): ReadonlyArray<Row> {
+  const news = newsOf(deployment, plan, isComplete)
+  return [
+    ...imageRows(deployment, news),
+    ...deployment.paths
+      .filter((path) => isComplete || isNewPath(path) || shipsPartly(deployment, path))
+      .flatMap((path) => pathRows(deployment, path, news)),
+    ...writableRows(deployment, news),
+    ...volumeRows(deployment),
+    ...unnamedRows(deployment, news),
+    ...hostRows(news),
+    ...serviceRows(deployment, news),
+    ...settingRows(deployment, news),
+  ]
+}
+
+const isNewPath = ({ earlier, treatment, by }: ProjectPath): boolean =>
+  earlier?.treatment !== treatment || by === "flag"
+
+/** Whether a new version of a path lacks files, or has some that not everyone can read. */
+function shipsPartly({ contents, shipped }: BuiltDeployment, { name, earlier, treatment }: ProjectPath): boolean {
+  const { leftOut = [], restricted = [] } = contents.get(name) ?? {}
+  const hasChanged = treatment === "ship" && shipped.files.get(name)?.image !== earlier?.image
+  return hasChanged && leftOut.length + restricted.length > 0
+}
+
+function settingRows({ draft, namespace, held, leakedSecrets }: BuiltDeployment, news: News): ReadonlyArray<Row> {
+  const key = (name: string): string => descope(namespace, name)
+  const templated = news.among((spec) => templatedVariables(spec).map((text) => `${text} of ${key(spec.Name)}`))
+  return [
+    ...rowFor("variables", templated, "filled in for each task"),
+    ...rowFor(
+      "image",
+      [...held.keys()].map(key).filter((name) => news.changes(name, /^TaskTemplate/)),
+      "the deployed version of the tag stays, as there may be data. To update it: --pull",
+    ),
+    ...rowFor("skipped", (draft.skipped ?? []).map(key), "not changed"),
+    ...rowFor(
+      "warning",
+      leakedSecrets,
+      "only for builds, but stored in the cluster. Revoke it, and remove it with drydock secret rm",
+    ),
+  ]
+}
+
+function hostPaths(spec: ServiceSpec, kind: "created" | "needed"): ReadonlyArray<string> {
+  return mountsOf(spec).flatMap(({ Type, Source = "", Target, VolumeOptions }) => {
+    const { o = "", device } = VolumeOptions?.DriverConfig?.Options ?? {}
+    if (kind !== (spec.Labels?.[createPathLabel + Target] ? "created" : "needed")) return []
+    if (device && o.split(",").includes("bind")) return device
+    return Type === "bind" ? Source : []
+  })
+}
+
+function hostRows({ among, where }: News): ReadonlyArray<Row> {
+  const created = among((spec) => hostPaths(spec, "created"))
+  const needed = among((spec) => hostPaths(spec, "needed"))
+  const anchored = where((spec) => mountsOf(spec).some(isAnchor))
+  return [
+    ...rowFor("host", needed, "the node's own, which must exist there, and does not move with a service"),
+    ...rowFor("host", created, "the node's own, which is created empty if it is missing there"),
+    ...rowFor(
+      "host",
+      anchored,
+      "stays on its first node, with that folder. To choose the node, add the constraint node.hostname==NAME",
+    ),
+  ]
+}
+
+function imageRows(
+  { images: { builder, platforms, unpublished }, nodes }: BuiltDeployment,
+  news: News,
+): ReadonlyArray<Row> {
+  const added = news.where((spec) => isShipped(imageOf(spec)))
+  const where = builder?.host ?? "the manager"
+  return [...new Set([...platforms.values()].map(platformName))].flatMap((name) => {
+    const keys = [...platforms].flatMap(([key, platform]) =>
+      platformName(platform) === name && added.includes(key) ? key : [],
+    )
+    const able = nodes.filter(({ Description }) => platformName(Description?.Platform) === name)
+    return [
+      ...rowFor(
+        "build",
+        keys.filter((key) => !unpublished.includes(key)),
+        `for ${name}, on ${where}`,
+      ),
+      ...rowFor(
+        "image",
+        keys.filter((key) => unpublished.includes(key)),
+        `not pulled from a registry, but copied from ${where}`,
+      ),
+      ...rowFor(
+        "platform",
+        able.length < nodes.length ? keys : [],
+        `only on the ${counted(able.length, "node")} with ${name}`,
+      ),
+    ]
+  })
+}
+
+function pathRows(
+  { contents, namespace, deployed, paths }: BuiltDeployment,
+  path: ProjectPath,
+  news: News,
+): ReadonlyArray<Row> {
+  const { name, treatment, kind, withIgnored } = path
+  const { files = 0, bytes = 0, leftOut = [], restricted = [] } = contents.get(name) ?? {}
+  const size = kind === "file" ? humanSize(bytes, 3) : `${counted(files, "file")}, ${humanSize(bytes, 3)}`
+  const without = leftOut.length > 0 ? `, without ${some(leftOut)}` : ""
+  const volume = scope(namespace, pathKey(name))
+  const exists = deployed.flatMap(mountsOf).some(({ Source }) => Source === volume)
+  const hasIgnored = leftOut.some((inner) => !/(^|\/)\.git$/.test(inner)) && !withIgnored
+  if (treatment === "ship")
+    return [
+      ["files", `${name}: a ${mayBeWritten(path, paths) ? "writable" : "read-only"} copy (${size})${without}`],
+      ...rowFor(
+        "files",
+        hasIgnored && (news.isComplete || isNewPath(path)) ? [name] : [],
+        `to ship what git ignores too: ${pathFlag(name, "all")}`,
+      ),
+      ...rowFor(
+        "warning",
+        restricted.length > 0 ? [some(restricted)] : [],
+        "only the container's own user can read the copy. For other users: chmod o+rX",
+      ),
+    ]
+  const start = treatment === "seed" ? `starts as a copy (${size})${without}` : "starts empty"
+  const local = kind === "file" || kind === "folder" ? ". Your local files are not copied" : ""
+  const content = exists ? `keeps its content${local}` : `${start} if it is new`
+  return [["data", `${name}: volume ${volume}, which ${content}`]]
+}
+
+const waitsForNode = `waits for its node if that is lost. To fail over without the data, set ${volumeLabel}.PATH=per-node in deploy.labels`
+
+function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, news: News): ReadonlyArray<Row> {
+  const added = news.among((spec) => mountsOf(spec).flatMap((mount) => sharedPathOf(mount) ?? []))
+  const writable = paths
+    .filter((path) => path.treatment === "ship" && mayBeWritten(path, paths))
+    .map(({ name }) => name)
+    .filter((name) => added.includes(scope(namespace, pathKey(name))))
+  const data = volumes.map(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name))
+  const written = writable.filter((name) => data.includes(scope(namespace, pathKey(name))))
+  const unable = nodes.filter(({ Description }) =>
+    /root|cannot see/.test(Description?.Engine?.Labels?.[copyErrorLabel] ?? ""),
+  )
+  return [
+    ...rowFor("data", written, `keeps what was written, so its service ${waitsForNode}`),
+    ...rowFor(
+      "data",
+      writable.filter((name) => !written.includes(name)),
+      `after the first write, its service ${waitsForNode}`,
+    ),
+    ...rowFor(
+      "warning",
+      unable.length > 0 ? writable : [],
+      "read-only on nodes whose daemon cannot reach Docker's folder",
+    ),
+  ]
+}
+
+function volumeRows({ draft, deployed, paths, namespace }: BuiltDeployment): ReadonlyArray<Row> {
+  const names = (specs: ReadonlyArray<ServiceSpec>): ReadonlyArray<string> =>
+    specs.flatMap(mountsOf).flatMap((mount) => (isPlainVolume(mount) && !isAnchor(mount) && mount.Source) || [])
+  const ofPaths = paths.map(({ name }) => scope(namespace, pathKey(name)))
+  const added = names(draft.services).filter((name) => !names(deployed).includes(name) && !ofPaths.includes(name))
+  const claims = draft.services.flatMap((spec) => claimsOfSpec(spec))
+  const hasHome = (volume: string): boolean =>
+    claims.some(({ mount, label }) => mount.Source === volume && label !== "per-node")
+  const updated = deployed.filter(({ Name }) => !draft.skipped?.includes(Name))
+  return [
+    ...rowFor("data", added.filter(hasHome), "kept on one node with its services. Your local data is not copied"),
+    ...rowFor(
+      "data",
+      added.filter((name) => !hasHome(name)),
+      "each node has its own",
+    ),
+    ...rowFor(
+      "warning",
+      names(updated).filter((name) => !names(draft.services).includes(name) && !ofPaths.includes(name)),
+      "no longer in the project. The data is kept",
+    ),
+  ]
+}
+
+function serviceRows(deployment: BuiltDeployment, { among, where, changes }: News): ReadonlyArray<Row> {
+  const {
+    draft,
+    ignored,
+    namespace,
+    loaded: { project },
+    images,
+    selected,
+  } = deployment
+  const services = [...project.services]
+  const keys = [...ignored.unsupported, ...ignored.deprecated].filter((key) => !isHandledKey(key))
+  const pulled = services.flatMap(([key, { platform }]) =>
+    platform && !images.platforms.has(key) ? `platform of ${key}` : [],
+  )
+  const dropped = (draft.dropped ?? []).map(({ key, service }) => `${key} of ${service}`)
+  const open = among(({ EndpointSpec }) =>
+    (EndpointSpec?.Ports ?? []).flatMap(({ PublishMode, PublishedPort }) =>
+      PublishMode === "host" ? [] : `${PublishedPort || "one that is free"}`,
+    ),
+  )
+  const isReconfigured = (key: string): boolean => changes(key, /^(?!.*\.(Image|image|Env\..*|run-once|files)$)/)
+  const groups = groupsAmong(draft.services.map((Spec) => ({ Spec }))).map((group) =>
+    group.map(({ Spec }) => descope(namespace, Spec.Name)),
+  )
+
+  return [
+    ...rowFor("ports", open.length > 0 ? [some(open)] : [], "open on every node, to everyone who can reach it"),
+    ...rowFor(
+      "restart",
+      where(({ TaskTemplate }) => TaskTemplate.ContainerSpec?.Labels?.[mayFinishLabel]),
+      "restarted except after exit code 0. For a server, write restart: always",
+    ),
+    ...rowFor(
+      "names",
+      services.flatMap(([key, { container_name }]) => (changes(key, /Aliases/) && container_name) || []),
+      "found by DNS, but the container has another name",
+    ),
+    ...groups
+      .filter((group) => group.some(isReconfigured))
+      .flatMap((group) => rowFor("node", group, "run together on one node")),
+    // Such a key leaves no trace in the cluster, so any of them may be new.
+    ...rowFor("ignored", [...keys, ...pulled, ...dropped], "no effect on a cluster"),
+    ...(selected.some(isReconfigured) ? (draft.notes ?? []) : []).map((note): Row => ["note", note]),
+  ]
+}
+
+/** Where a service has anonymous volumes: those of the file, and those of its image if the builder has that. */
+export function unnamedVolumes({ loaded, inspected }: BuiltDeployment, key: string): ReadonlyArray<string> {
+  const { volumes = [], tmpfs = [] } = loaded.project.services.get(key) ?? {}
+  const mounted = [...volumes.map(({ target = "" }) => target), ...tmpfs.map((text) => text.replace(/:.*/, ""))]
+  const declared = Object.keys(inspected.get(key)?.Config?.Volumes ?? {}).map(cleanPath)
+  const anonymous = volumes.flatMap(({ type, source, target = "" }) => (type === "volume" && !source ? target : []))
+  return [...anonymous.map(cleanPath), ...declared.filter((path) => !mounted.map(cleanPath).includes(path))]
+}
+
+function unnamedRows(deployment: BuiltDeployment, { changes, isComplete }: News): ReadonlyArray<Row> {
+  const { draft, namespace, inspected, deployed, volumes } = deployment
+  const temporary: Array<string> = []
+  const kept: Array<string> = []
+  const unknown: Array<string> = []
+  for (const spec of draft.services.filter((spec) => !isJobMode(modeOf(spec)))) {
+    const key = descope(namespace, spec.Name)
+    const recorded = volumes.flatMap(({ Origin }) =>
+      Origin?.Kind === "anonymous" && Origin.Service === spec.Name ? Origin.Target : [],
+    )
+    for (const Target of unnamedVolumes(deployment, key)) {
+      if (isDisposable(Target)) {
+        if (changes(key, /Mounts.*\]$/)) temporary.push(`${Target} of ${key}`)
+      } else if (
+        changes(key, recorded.includes(Target) ? undefined : /./) &&
+        keptPolicy({ Spec: spec }, { Target }) !== "per-node"
+      )
+        kept.push(`${Target} of ${key}`)
+    }
+    if (isComplete && !inspected.has(key)) unknown.push(key)
+  }
+
+  const general: Row = ["data", "what a container stores outside its mounts and volumes is lost at each restart"]
+  return [
+    ...rowFor("data", kept, `kept, so its service ${waitsForNode}`),
+    ...rowFor("data", unknown, `if its image declares a volume, that is kept, and the service ${waitsForNode}`),
+    ...(isComplete || deployed.length === 0 ? [general] : []),
+    ...rowFor("data", temporary, "renewed from the image at each restart"),
+  ]
+}

@@ -1,0 +1,49 @@
+import { stripVTControlCharacters } from "node:util"
+import { CliError, interrupted } from "../../client/errors.ts"
+import { lineWriter } from "../../client/output.ts"
+import type { LiveLines } from "../stack/live-lines.ts"
+
+const lines_max = 5_000
+
+/** Takes a builder's output. It shows each build's present step, and the rest only after a failure. */
+export class BuildLog {
+  readonly #lines: LiveLines
+  readonly #titles: ReadonlyMap<string, string>
+  readonly #log: Array<string> = []
+  readonly #writer = lineWriter((line) => this.#read(stripVTControlCharacters(line)))
+  /** The line of the build that has last begun a step. */
+  #current: string | undefined
+
+  /** `titles`: the line of each service that is built. */
+  constructor(lines: LiveLines, titles: ReadonlyMap<string, string>) {
+    this.#lines = lines
+    this.#titles = titles
+    this.#current = [...titles.values()][0]
+    for (const title of titles.values()) lines.set(title, "building", "busy")
+  }
+
+  readonly write = (text: string | Uint8Array): void => this.#writer.write(Buffer.from(text))
+
+  async during(build: Promise<void>): Promise<void> {
+    try {
+      await this.#lines.during(build)
+    } catch (error) {
+      this.#writer.end()
+      const isInterrupted = error instanceof CliError && error.exitCode === interrupted
+      if (!isInterrupted) this.#lines.cli.err(`${["The build has failed:", ...this.#log].join("\n")}\n`)
+      throw error
+    }
+    for (const title of this.#titles.values()) this.#lines.set(title, "built", "busy")
+  }
+
+  #read(line: string): void {
+    if (this.#log.push(line) > lines_max) this.#log.shift()
+
+    // The classic builder announces each service. BuildKit names it in each step, if it builds several.
+    const [, service = ""] = /^ (\S+) Building/.exec(line) ?? /^#\d+ \[(\S+) /.exec(line) ?? []
+    this.#current = this.#titles.get(service) ?? this.#current
+    const [, count, step] = /^Step (\d+\/\d+) : (.*)/.exec(line) ?? /^#\d+ \[[^\]]*?(\d+\/\d+)\] (.*)/.exec(line) ?? []
+    // BuildKit fills in build arguments, which may be tokens, so a step is named only by its instruction.
+    if (this.#current && step) this.#lines.set(this.#current, `step ${count}: ${step.split(" ")[0]}`, "busy")
+  }
+}

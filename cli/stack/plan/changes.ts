@@ -1,0 +1,105 @@
+// Puts a service's changes into words. Any text that users write may be a password, so values are shown only for
+// images, numbers and the names of objects.
+
+import { isAnchor } from "../../../client/deploy/host-folders.ts"
+import { displayName } from "../../../core/image-name.ts"
+import { dependsOnLabel, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
+import { stoppedLabel } from "../../../core/model/lifecycle.ts"
+import { filesLabel } from "../../../core/model/project-files.ts"
+import type { ShownStep } from "../../../nodes/protocol/release.ts"
+import type { Change } from "../../../scheduler/spec-diff.ts"
+import { withShortImages } from "../../format/short-images.ts"
+import { describeVolumeChange, mountPath, volumeChangeOf } from "./volumes.ts"
+
+export const shownImage = (image: string): string => withShortImages(displayName(image))
+
+/** A secret or config without the suffix of its version. */
+export const withoutVersion = (name: string): string => name.replace(/\.[0-9a-f]{12}$/, "")
+
+export const overwritesNote = "(overwrites a manual change)"
+
+export const isManual = ({ Manual = [] }: ShownStep, { path }: Change): boolean =>
+  Manual.some((manual) => `${path}.`.startsWith(`${manual}.`) || manual.startsWith(`${path}.`))
+
+/** One phrase for each thing that changes. */
+export function describeChanges(step: ShownStep, isRollback: boolean): ReadonlyArray<string> {
+  const phrases = (step.Changes ?? []).flatMap((change) => {
+    const phrase = describeChange(change, isRollback)
+    if (isManual(step, change)) return `${phrase ?? describeSetting(change)} ${overwritesNote}`
+    return phrase ?? []
+  })
+  if (phrases.length > 0) return [...new Set(phrases)]
+  // Labels that usually follow from another change are all that differs.
+  return (step.Changes ?? []).map(describeSetting)
+}
+
+function verbOf({ before, after }: Change): string {
+  if (before === undefined) return "added"
+  return after === undefined ? "removed" : "changed"
+}
+
+const fieldOf = ({ path }: Change): string => path.replace(/^TaskTemplate\.(ContainerSpec\.)?/, "")
+
+/** Undefined for Drydock's own bookkeeping. */
+function describeChange(change: Change, isRollback: boolean): string | undefined {
+  const { path, before, after } = change
+  const field = fieldOf(change)
+  if (field === "Image") return describeImages(String(before), String(after))
+  if (field === "Mode.Replicated.Replicas") return `replicas ${before} -> ${after}`
+  if (field.startsWith("Env.")) return `variable ${field.slice("Env.".length)} ${verbOf(change)}`
+  if (/^(Secret|Config)s\b/.test(field)) return describeFile(change, isRollback)
+  if (mountPath.test(path)) return describeMount(change)
+
+  if (path === `Labels.${stoppedLabel}`) return after ? "is stopped" : "is started again"
+  if (path === `Labels.${runOnceLabel}` && before && after) return isRollback ? undefined : "runs again"
+  if (path === `Labels.${dependsOnLabel.name}`) return `depends_on ${verbOf(change)}`
+  return /^Labels\.(drydock|com\.docker\.stack)\./.test(path) ? undefined : describeSetting(change)
+}
+
+function describeImages(before: string, after: string): string {
+  const hasSameTag = shownImage(before) === shownImage(after)
+  const shown = (image: string): string => (hasSameTag ? image.replace(/@sha256:(.{12}).*/, "@$1") : shownImage(image))
+  return `image ${shown(before)} -> ${shown(after)}`
+}
+
+function describeFile(change: Change, isRollback: boolean): string {
+  const field = fieldOf(change)
+  const [kind, member] = field.startsWith("Secrets") ? ["secret", "SecretName"] : ["config", "ConfigName"]
+  if (field.endsWith(`.${member}`)) {
+    const [from, to] = [change.before, change.after].map((name) => withoutVersion(String(name)))
+    if (from !== to) return `${kind} ${from} -> ${to}`
+    return `${kind} ${from} ${isRollback ? "returns to the value that it had then" : "gets another value"}`
+  }
+
+  const name: unknown = Object(change.before ?? change.after)[member]
+  return typeof name === "string" ? `${kind} ${withoutVersion(name)} ${verbOf(change)}` : describeSetting(change)
+}
+
+function describeMount(change: Change): string | undefined {
+  const [, Target = "", field] = mountPath.exec(change.path) ?? []
+  if (isAnchor({ Target })) return undefined
+  const volume = volumeChangeOf(change)
+  if (volume) return describeVolumeChange(volume)
+  if (field?.endsWith(filesLabel)) return `files at ${Target} changed`
+  return `mount at ${Target} ${field ? "changed" : verbOf(change)}`
+}
+
+/** The compose keys of fields whose names differ. */
+const keys: Readonly<Record<string, string>> = {
+  Args: "command",
+  Command: "entrypoint",
+  Dir: "working_dir",
+  EndpointSpec: "ports",
+  Hosts: "extra_hosts",
+  LogDriver: "logging",
+  DNSConfig: "dns",
+  CapabilityAdd: "cap_add",
+  CapabilityDrop: "cap_drop",
+}
+
+function describeSetting(change: Change): string {
+  const [field = "", ...rest] = fieldOf(change).split(".")
+  if (field === "Labels" && rest.length > 0) return `label ${rest.join(".")} ${verbOf(change)}`
+  const key = keys[field] ?? field.replace(/(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase()
+  return `${key} ${rest.length > 0 ? "changed" : verbOf(change)}`
+}

@@ -1,0 +1,33 @@
+// What the command and the screen show before a rollback.
+
+import { isAnchor } from "../../../client/deploy/host-folders.ts"
+import { CliError } from "../../../client/errors.ts"
+import { isDisposable } from "../../../core/model/kept-volumes.ts"
+import { descope } from "../../../core/model/stack.ts"
+import type { Deployed } from "../../../nodes/protocol/release.ts"
+import { changesStack } from "../../../nodes/protocol/release.ts"
+import { changeRows, planLines } from "./rows.ts"
+import { volumeChangeOf } from "./volumes.ts"
+
+export const rollbackLines = (stack: string, plan: Deployed): ReadonlyArray<string> => [
+  ...planLines(`Plan for rolling ${stack} back to release ${plan.Restores}`, changeRows(stack, plan, plan.Restored)),
+  "Data in volumes and migrations that have run are not undone.",
+]
+
+/** A sentence for each place where a service would find other data than it has now. */
+export const volumeWarnings = (stack: string, { Steps }: Deployed): ReadonlyArray<string> =>
+  Steps.flatMap(({ Name, Changes = [] }) =>
+    Changes.flatMap((change) => volumeChangeOf(change) ?? [])
+      .filter(({ target, mayHoldData }) => mayHoldData && !isAnchor({ Target: target }) && !isDisposable(target))
+      .map(({ target, before }) => {
+        const kept = before ? `, which stays in ${before}` : ""
+        return `Warning: ${descope(stack, Name)} would no longer see its present data in ${target}${kept}`
+      }),
+  )
+
+/** A confirmation holds only for the plan that was shown. */
+export function checkUnchanged(shown: Deployed, present: Deployed): void {
+  const essence = ({ Restores, Steps }: Deployed): string => JSON.stringify([Restores, Steps.filter(changesStack)])
+  if (essence(shown) !== essence(present))
+    throw new CliError("nothing was done: the stack has changed since the plan was shown")
+}

@@ -1,0 +1,78 @@
+// The plan of a deploy or a rollback, from the managers' preview of it.
+
+import { isAnchor } from "../../../client/deploy/host-folders.ts"
+import { isJobMode, modeOf, replicasOf } from "../../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../../core/model/service.ts"
+import { descope } from "../../../core/model/stack.ts"
+import type { Deployed, ShownStep } from "../../../nodes/protocol/release.ts"
+import { describeChanges, shownImage, withoutVersion } from "./changes.ts"
+
+export type Row = readonly [topic: string, text: string]
+
+const topic_min = 9
+
+/** Aligns rows under their title. A topic is not repeated for a service's further changes. */
+export function planLines(title: string, changes: ReadonlyArray<Row>, notes: ReadonlyArray<Row> = []): Array<string> {
+  const rows = [...changes, ...notes]
+  const width = Math.max(topic_min, ...changes.map(([topic]) => topic.length + 1))
+  return [
+    `${title}:${changes.length === 0 ? " no changes" : ""}`,
+    ...rows.map(([topic, text]) => `  ${topic.padEnd(width)} ${text}`),
+  ]
+}
+
+const signs = { create: "+", update: "~", replace: "~", retry: "~", remove: "-", keep: " " } as const
+
+/** `specs`: those that would be deployed, as far as they are known. */
+export function changeRows(
+  stack: string,
+  { Steps, Restores }: Deployed,
+  specs: ReadonlyArray<ServiceSpec> = [],
+): ReadonlyArray<Row> {
+  const rows = Steps.filter(({ Kind }) => Kind === "service").flatMap((step) =>
+    describeStep(step, specs, Restores !== undefined).map(
+      (text, index): Row => [index === 0 ? `${signs[step.Action]} ${descope(stack, step.Name)}` : "", text],
+    ),
+  )
+  if (rows.length > 0) return rows
+
+  // Other objects are usually named by the services that use them.
+  return Steps.filter(({ Action }) => Action !== "keep").map(({ Action, Kind, Name }) => [
+    `${signs[Action]} ${Kind}`,
+    Name,
+  ])
+}
+
+function describeStep(step: ShownStep, specs: ReadonlyArray<ServiceSpec>, isRollback: boolean): ReadonlyArray<string> {
+  switch (step.Action) {
+    case "create":
+      return [describeCreated(specs.find(({ Name }) => Name === step.Name))]
+    case "update": {
+      const changes = describeChanges(step, isRollback)
+      return changes.length > 0 ? changes : ["runs again"]
+    }
+    case "replace":
+      return ["is removed and created again", ...describeChanges(step, isRollback)]
+    case "retry":
+      return ["is unchanged, and is tried again"]
+    case "remove":
+      return ["is removed. Its volumes are kept"]
+    case "keep":
+      return []
+  }
+}
+
+function describeCreated(spec: ServiceSpec | undefined): string {
+  if (spec === undefined) return "is created"
+  const { Image = "", Secrets = [], Mounts = [] } = spec.TaskTemplate.ContainerSpec ?? {}
+  const volumes = Mounts.filter((mount) => mount.Type === "volume" && mount.Source && !isAnchor(mount))
+  const mode = modeOf(spec)
+  return [
+    shownImage(Image),
+    ...(isJobMode(mode) ? ["a job"] : []),
+    ...(mode.startsWith("global") ? ["on every node"] : []),
+    ...(mode === "replicated" && replicasOf(spec) !== 1 ? [`${replicasOf(spec)} replicas`] : []),
+    ...Secrets.map(({ SecretName }) => `secret ${withoutVersion(SecretName)}`),
+    ...volumes.map(({ Source }) => `volume ${Source}`),
+  ].join(", ")
+}

@@ -1,0 +1,35 @@
+import { mayStopFirstLabel } from "../../../core/model/project-labels.ts"
+import type { Service } from "../../../core/model/service.ts"
+import { isOnNode, type Task } from "../../../core/model/task.ts"
+import type { Reader } from "../../../core/store/reader.ts"
+import { slotKey } from "../../../core/store/tables.ts"
+import { NodeIndex } from "../../placement/node-index.ts"
+import { Pipeline } from "../../placement/pipeline.ts"
+import { isDesiredRunning } from "../../tasks.ts"
+import { isUnderWay } from "./status.ts"
+
+/** The old task of a slot, if its replacement can be placed only once it has stopped, and the service allows that. */
+export function taskInTheWay(reader: Reader, service: Service, next: Task): Task | undefined {
+  if (!service.Spec.Labels?.[mayStopFirstLabel] || next.Status.State !== "pending" || !next.Status.Err) return undefined
+  // An update that has been replaced or paused must stop nothing more.
+  if (next.SpecVersion.Index !== service.SpecVersion.Index || !isUnderWay(service)) return undefined
+  const old = reader
+    .find("tasks", "slot", slotKey(next))
+    .find((task) => isDesiredRunning(task) && isOnNode(task.Status.State))
+  if (old?.NodeID === undefined) return undefined
+
+  const fitsOn = (nodeId: string, without?: Task): boolean => {
+    const nodes = new NodeIndex()
+    const node = reader.get("nodes", nodeId)
+    if (node) nodes.putNode(node)
+    // Tasks that are stopping will make room by themselves.
+    for (const task of reader.find("tasks", "node", nodeId))
+      if (isDesiredRunning(task) && task.ID !== without?.ID) nodes.updateReservation(reader, task.ID, task)
+    const info = nodes.get(nodeId)
+    return info !== undefined && new Pipeline(nodes.requestOf(reader, next)).passes(info)
+  }
+
+  if (!fitsOn(old.NodeID, old)) return undefined
+  const candidates = next.NodeID ? [next.NodeID] : Array.from(reader.all("nodes"), ({ ID }) => ID)
+  return candidates.some((nodeId) => fitsOn(nodeId)) ? undefined : old
+}
