@@ -1,10 +1,15 @@
 // What only typed commands need. The rest of the page reaches it through deferred.ts.
+
+export { withProjectKeys } from "../../compose/convert/project/project-keys.ts"
 export { compile } from "../../core/go/template/template.ts"
+export { cgroupMount, systemMounts } from "../../machine/kernel/system-files.ts"
 export { checkCopy, commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../nodes/engine/kept/copies.ts"
 export { applyRelease, mergeStray } from "../../nodes/engine/kept/merge.ts"
+export { explain, plan, rebalance, showCapacity } from "../../nodes/manager/controlapi/planning.ts"
 export { why } from "../../nodes/manager/history/why.ts"
 export { prepareRestore } from "../../nodes/node/backup/restore.ts"
 export { explainTask } from "../../scheduler/explain/explain.ts"
 export { planOf } from "../../scheduler/plan/plan.ts"
 export { execute, rebalancing } from "../../scheduler/rebalance.ts"
+export { cancelMove, requestMove, useCopy } from "../../scheduler/volumes/requests.ts"
 export { withPlaceholders } from "../../sim/interactive/why-placeholders.ts"
