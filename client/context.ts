@@ -2,6 +2,7 @@ import { createHash } from "node:crypto"
 import { existsSync, readFileSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
+import { reportUnless, unreadable } from "../core/unexpected.ts"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import { CliError, messageOf } from "./errors.ts"
 
@@ -65,7 +66,8 @@ export function readCertificates(
 function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, "utf8"))
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read Docker's settings", error, ...unreadable, "SyntaxError")
     return undefined
   }
 }

@@ -1,3 +1,4 @@
+import { jsonOr } from "../core/unexpected.ts"
 import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { CliError, ResponseError } from "./errors.ts"
 import { type Handler, requestOf } from "./request.ts"
@@ -24,7 +25,7 @@ export function engineOf(handler: Handler, hijack: Engine["hijack"] = refuseHija
   // The type of a response is the caller's word, as for every engine.
   const call = async <A>(method: string, path: string, options?: RequestOptions): Promise<A> => {
     const text = await (await send(method, path, options)).text()
-    return (text.trim() === "" ? undefined : jsonOr(text)) as A
+    return (text.trim() === "" ? undefined : jsonOr(text, text)) as A
   }
   return {
     get apiVersion() {
@@ -56,16 +57,8 @@ async function refuseHijack(): Promise<never> {
   throw new CliError("interactive input needs an engine in another process")
 }
 
-function jsonOr(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
-}
-
 function messageIn(text: string): string {
-  const json = jsonOr(text)
+  const json = jsonOr(text, text)
   return typeof json === "object" && json !== null && "message" in json ? String(json.message) : text
 }
 

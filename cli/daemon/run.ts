@@ -6,6 +6,7 @@ import * as Exit from "effect/Exit"
 import * as Logger from "effect/Logger"
 import { CliError } from "../../client/errors.ts"
 import { NewerDataError } from "../../core/format.ts"
+import { reportUnexpectedTo } from "../../core/unexpected.ts"
 import { endRequest } from "../../nodes/daemon/api/proxy/guard.ts"
 import type { DaemonConfig } from "../../nodes/daemon/config.ts"
 import { startDaemon } from "../../nodes/daemon/daemon.ts"
@@ -61,6 +62,7 @@ export async function runDaemon(config: DaemonConfig): Promise<void> {
     if (!endRequest(error)) failed(error)
     log.warn("a request could not be forwarded to the engine", describe(error))
   }
+  reportUnexpectedTo((what, error) => log.warn(what, { error }))
   process.on("uncaughtException", uncaught)
   process.on("unhandledRejection", failed)
   const program = Effect.scoped(

@@ -6,6 +6,7 @@ import { userInfo } from "node:os"
 import { basename, dirname, join } from "node:path"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { type Entry, file, folder, symlink } from "../../core/files/entry.ts"
+import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import { PathError } from "./path-error.ts"
 
 /** These only make git keep an empty folder, or are left by a file manager. */
@@ -19,8 +20,9 @@ export function kindOf(path: string): PathKind {
     if (stats === undefined) return "missing"
     if (!stats.isDirectory()) return stats.isFile() ? "file" : "special"
     return readdirSync(path).every(isPlaceholder) ? "empty" : "folder"
-  } catch {
+  } catch (error) {
     // A database has usually made its folder unreadable for the user.
+    reportUnless("cannot read a mounted path", error, ...unreadable)
     return "folder"
   }
 }

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs"
 import type { Socket } from "node:net"
 import { endianness } from "node:os"
 import { parseAddress } from "../../core/ip.ts"
+import { reportUnless } from "../../core/unexpected.ts"
 
 /** The two ends of a connection, as the server sees them. */
 export interface Ends {
@@ -64,6 +65,8 @@ export function ownerByLsof({ remotePort, localPort }: Ends, timeout = 5_000): n
       if (line.startsWith("u")) uid = Number(line.slice(1))
       if (line.startsWith("n") && new RegExp(`:${remotePort}->.*:${localPort}$`).test(line)) return uid
     }
-  } catch {}
+  } catch (error) {
+    reportUnless("cannot ask lsof for the user of a connection", error, "ENOENT", 1)
+  }
   return undefined
 }

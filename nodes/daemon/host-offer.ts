@@ -11,6 +11,7 @@ import {
   withoutOffer,
 } from "../../core/model/carried/offer.ts"
 import type { NodeDescription } from "../../core/model/node.ts"
+import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import { listAt, objectAt } from "../api/json.ts"
 
 /** Managers refuse a node with a label of more than 4,096 characters. */
@@ -65,7 +66,8 @@ export function devicesIn(folder: string, depth = 1): ReadonlyArray<string> {
 function entriesOf(folder: string): ReadonlyArray<Dirent> {
   try {
     return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))
-  } catch {
+  } catch (error) {
+    reportUnless("cannot list the host's devices", error, ...unreadable)
     return []
   }
 }
@@ -75,7 +77,8 @@ function isDevice(path: string, entry: Dirent): boolean {
     // In a container, devices are files that others are mounted on.
     const file = entry.isCharacterDevice() || entry.isBlockDevice() ? entry : statSync(path)
     return file.isCharacterDevice() || file.isBlockDevice()
-  } catch {
+  } catch (error) {
+    reportUnless("cannot examine a device", error, ...unreadable)
     return false
   }
 }

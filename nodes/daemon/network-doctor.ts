@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream"
 import { text } from "node:stream/consumers"
 import * as Effect from "effect/Effect"
+import { disconnected, reportUnless } from "../../core/unexpected.ts"
 import { diagnose, type ExaminedNode, type NetworkReport } from "../network/doctor/diagnose.ts"
 import type { NetworkExaminer } from "../network/doctor/examiner.ts"
 import type { StreamHeader } from "../transport/links/links.ts"
@@ -147,7 +148,8 @@ export class NetworkDoctor {
       try {
         stream.end()
         return JSON.parse(await text(stream))
-      } catch {
+      } catch (error) {
+        reportUnless("a node has not answered the network's doctor", error, ...disconnected)
         return undefined
       } finally {
         clearTimeout(late)

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
+import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import { listAt, objectAt } from "../api/json.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
@@ -50,8 +51,9 @@ function kernelTable(name: string): ReadonlyArray<ReadonlyArray<string>> {
   try {
     const [, ...rows] = readFileSync(`/proc/net/${name}`, "utf8").trim().split("\n")
     return rows.map((row) => row.trim().split(/\s+/))
-  } catch {
+  } catch (error) {
     // A kernel without IPv6, or no Linux.
+    reportUnless("cannot list the host's sockets", error, ...unreadable)
     return []
   }
 }

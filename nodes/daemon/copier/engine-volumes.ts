@@ -5,6 +5,7 @@ import { createInterface } from "node:readline"
 import { setTimeout as pause } from "node:timers/promises"
 import * as Schema from "effect/Schema"
 import { copyErrorLabel, userMappingLabel } from "../../../core/model/volume.ts"
+import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import { objectAt } from "../../api/json.ts"
 import { type ApiRequest, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import type { Inspected, VolumeJob } from "../../engine/volumes.ts"
@@ -98,8 +99,9 @@ export class EngineVolumes {
         const input = await open(this.#address, { path: "/events", query, signal })
         for await (const line of createInterface({ input: input.on("error", () => undefined) }))
           onRemoved(String(objectAt(objectAt(JSON.parse(line)), "Actor").ID))
-      } catch {
+      } catch (error) {
         // The agent reports an engine that is away.
+        reportUnless("cannot follow the engine's volume events", error, ...disconnected, "ENOENT")
       }
       await pause(reconnect_ms, undefined, { ref: false })
     }

@@ -3,6 +3,7 @@ import { dirname, join } from "node:path"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type { CopyMark, FoundMark } from "../../../core/model/volume-mark.ts"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { ReportedMark } from "../../transport/codec/volume-report.ts"
 import { flushFolder } from "./incoming.ts"
 
@@ -25,8 +26,9 @@ const markPath = (data: string): string => join(dirname(data), "drydock.json")
 export function readMark(data: string): FoundMark {
   try {
     fs.accessSync(dirname(data), fs.constants.W_OK)
-  } catch {
+  } catch (error) {
     // The daemon is not root, or the engine runs in a virtual machine.
+    reportUnless("cannot reach a volume's folder", error, ...unreadable, "EROFS")
     return undefined
   }
   if (!fs.existsSync(markPath(data))) return "none"

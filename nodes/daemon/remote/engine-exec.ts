@@ -1,6 +1,7 @@
 import { type Duplex, PassThrough } from "node:stream"
 import { setTimeout as delay } from "node:timers/promises"
 import * as Result from "effect/Result"
+import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import { taskIdLabel } from "../../agent/container-request.ts"
 import { objectAt } from "../../api/json.ts"
 import {
@@ -51,8 +52,9 @@ class ExecSession {
           isFirst = false
         }
       }
-    } catch {
+    } catch (error) {
       // The client is gone. As with `docker exec`, the command keeps running and its input is closed.
+      reportUnless("the input of an exec session has broken off", error, ...disconnected)
     }
     this.#client.destroy()
   }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import type { NodeUsage } from "../../protocol/usage.ts"
 
 /** The kernel's counters of CPU time, in ticks. */
@@ -60,7 +61,8 @@ function usedMemory(meminfo: string): number | undefined {
 function readOrNothing(path: string): string {
   try {
     return readFileSync(path, "latin1")
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read the host's usage", error, ...unreadable, "ESRCH", "ENODEV")
     return ""
   }
 }

@@ -8,6 +8,7 @@ import {
 } from "node:http"
 import { type Duplex, Readable } from "node:stream"
 import type { SecureContextOptions } from "node:tls"
+import { jsonOr } from "../../../core/unexpected.ts"
 import { ListeningSocket } from "./listening-socket.ts"
 
 /** A socket in the file system. */
@@ -164,11 +165,7 @@ async function read(message: IncomingMessage): Promise<ApiResponse> {
 
 function parse(text: string): unknown {
   if (text.trim() === "") return undefined
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
+  return jsonOr(text, text)
 }
 
 function queryString(query: NonNullable<ApiRequest["query"]>): string {

@@ -2,6 +2,7 @@ import { realpathSync } from "node:fs"
 import { basename, dirname, posix } from "node:path"
 import { buffer } from "node:stream/consumers"
 import type { Mount } from "../../../core/model/container-spec.ts"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import type { ContainerRequest } from "../engine.ts"
 
 /** The engine's socket, and the daemon's that tasks get in its place, which is alone in its folder. */
@@ -58,7 +59,8 @@ function isSameFile(a: string, b: string): boolean {
   try {
     // The name first: other sources may lie on a file server that does not answer.
     return basename(a) === basename(b) && realpathSync(a) === realpathSync(b)
-  } catch {
+  } catch (error) {
+    reportUnless("cannot resolve a socket's path", error, ...unreadable)
     return false
   }
 }

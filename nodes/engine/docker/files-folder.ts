@@ -3,6 +3,7 @@ import { createHash } from "node:crypto"
 import { mkdir, readdir, rm, rmdir, stat, symlink } from "node:fs/promises"
 import { dirname, join, resolve } from "node:path"
 import { promisify } from "node:util"
+import { reporting } from "../../../core/unexpected.ts"
 
 const run = promisify(execFile)
 
@@ -45,7 +46,9 @@ export async function removeFolder(folder: string): Promise<void> {
 export async function moveFilesOutOfDataDir(dataDir: string): Promise<void> {
   const from = folderInDataDir(dataDir)
   const to = taskFilesFolder(dataDir)
-  const entries = await readdir(from, { withFileTypes: true }).catch(() => undefined)
+  const entries = await readdir(from, { withFileTypes: true }).catch(
+    reporting("cannot list secrets and configs", "ENOENT"),
+  )
   if (from === to || entries === undefined) return
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(from, name))
   if (folders.length > 0) {
@@ -63,8 +66,8 @@ export async function moveFilesOutOfDataDir(dataDir: string): Promise<void> {
 
 /** Frees the tmpfs, unless containers still have files there. */
 export async function releaseIfEmpty(folder: string): Promise<void> {
-  const names = await readdir(folder).catch(() => undefined)
+  const names = await readdir(folder).catch(reporting("cannot list secrets and configs", "ENOENT"))
   if (names?.length !== 0) return
   await run("umount", [folder]).catch(() => undefined)
-  await rmdir(folder).catch(() => undefined)
+  await rmdir(folder).catch(reporting("cannot remove the folder of secrets and configs", "ENOENT", "ENOTEMPTY"))
 }

@@ -5,6 +5,7 @@ import { isAbsolute, join, posix } from "node:path"
 import { promisify } from "node:util"
 import * as Effect from "effect/Effect"
 import type { FileTarget } from "../../../core/model/container-spec.ts"
+import { reporting } from "../../../core/unexpected.ts"
 import type { ContainerRequest } from "../engine.ts"
 import { missingReference } from "../references.ts"
 import type { ContainerInspect } from "./api-types.ts"
@@ -70,15 +71,23 @@ export class TaskFiles {
   }
 
   remove(containerName: string): Effect.Effect<void> {
-    return Effect.promise(() => rm(this.#of(containerName), { recursive: true, force: true }).catch(() => undefined))
+    return Effect.promise(() =>
+      rm(this.#of(containerName), { recursive: true, force: true }).catch(
+        reporting("cannot remove a task's secrets and configs"),
+      ),
+    )
   }
 
   /** Removes the files of all containers but these. */
   keepOnly(containerNames: ReadonlySet<string>): Effect.Effect<void> {
     const kept = new Set([...containerNames].map(folderName))
     return Effect.promise(async () => {
-      for (const name of await readdir(this.#folder).catch(() => []))
-        if (!kept.has(name)) await rm(join(this.#folder, name), { recursive: true, force: true }).catch(() => undefined)
+      for (const name of (await readdir(this.#folder).catch(reporting("cannot list secrets and configs", "ENOENT"))) ??
+        [])
+        if (!kept.has(name))
+          await rm(join(this.#folder, name), { recursive: true, force: true }).catch(
+            reporting("cannot remove leftover secrets and configs"),
+          )
     })
   }
 

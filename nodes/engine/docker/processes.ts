@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 /** Watches containers' processes through the host's kernel, which works while the engine is down. */
 export class Processes {
@@ -26,7 +27,8 @@ export class Processes {
 function isOf(containerId: string, pid: number): boolean {
   try {
     return readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(containerId)
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read a process's cgroup", error, ...unreadable, "ESRCH")
     return false
   }
 }

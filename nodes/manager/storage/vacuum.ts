@@ -1,3 +1,4 @@
+import { reportUnless } from "../../../core/unexpected.ts"
 import type { Database, Statement } from "../../../raft/storage/sqlite.ts"
 
 /** Less free space is not worth a rewrite: the log soon grows into it again. */
@@ -34,8 +35,9 @@ export class Vacuum {
       this.#database.exec("VACUUM")
       // The file shrinks only at a checkpoint.
       this.#database.pragma("wal_checkpoint(PASSIVE)")
-    } catch {
+    } catch (error) {
       // As on a full disk. The database is unchanged, and the next start tries again.
+      reportUnless("cannot shrink the database", error)
       this.#hasFailed = true
     }
   }

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { dividedSourcePorts } from "./source-ports.ts"
 
 export interface ConnectionLimitsOptions {
@@ -66,7 +67,8 @@ export function parseStatistics(text: string): { readonly entries: number; reado
 export function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, "utf8")
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read the limits of connections", error, ...unreadable)
     return ""
   }
 }

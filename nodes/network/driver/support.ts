@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process"
 import { accessSync, constants } from "node:fs"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 import { isolationRules } from "./isolation.ts"
 import { ingressContainerRules, publishedPortRules } from "./published-ports.ts"
@@ -72,7 +73,8 @@ function isProgram(path: string): boolean {
   try {
     accessSync(path, constants.X_OK)
     return true
-  } catch {
+  } catch (error) {
+    reportUnless("cannot look for a program", error, ...unreadable)
     return false
   }
 }

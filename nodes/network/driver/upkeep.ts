@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type * as Scope from "effect/Scope"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import type { HostKernel } from "../host/kernel.ts"
 import type { HostEvent } from "../host/watch.ts"
 
@@ -62,7 +63,8 @@ export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never
 function hasLegacyIptables(): boolean {
   try {
     return readFileSync("/proc/net/ip_tables_names", "utf8").includes("filter")
-  } catch {
+  } catch (error) {
+    reportUnless("cannot list the tables of iptables", error, ...unreadable)
     return false
   }
 }

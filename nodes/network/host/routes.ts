@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from "node:fs"
 import { formatMasked, parseCidr } from "../../../core/ip.ts"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 
 /** An IPv4 route of the host's main table that does not lead into a network of the cluster. */
 export interface HostRoute {
@@ -41,7 +42,8 @@ export function readRoutes(): ReadonlyArray<HostRoute> {
       text += page.toString("latin1", 0, size)
     }
     return parseRoutes(text)
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read the host's routes", error, ...unreadable)
     return []
   } finally {
     if (file !== undefined) closeSync(file)

@@ -1,5 +1,6 @@
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram"
 import type { Duplex } from "node:stream"
+import { reportUnless } from "../../../core/unexpected.ts"
 import type { Balancer } from "./balancer.ts"
 import { Frames, frame } from "./datagram-frames.ts"
 import type { PublishedPort } from "./published-port.ts"
@@ -49,8 +50,9 @@ export class UdpPort implements PublishedPort {
     for (const key of [...this.#flows.keys()]) this.#end(key)
     try {
       this.#socket?.close()
-    } catch {
+    } catch (error) {
       // It was never bound.
+      reportUnless("cannot close a UDP port", error, "ERR_SOCKET_DGRAM_NOT_RUNNING")
     }
   }
 

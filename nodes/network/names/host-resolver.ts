@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs"
 import { isIP } from "node:net"
+import { jsonOr, reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { objectAt } from "../../api/json.ts"
 
 /** How this host resolves names, as its engine sees it. */
@@ -65,17 +66,14 @@ function parseEngineConfig(text: string): HostResolver {
 }
 
 function readJson(text: string): Readonly<Record<string, unknown>> {
-  try {
-    return objectAt(JSON.parse(text))
-  } catch {
-    return {}
-  }
+  return objectAt(jsonOr(text))
 }
 
 function readText(path: string): string {
   try {
     return readFileSync(path, "utf8")
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read the host's DNS settings", error, ...unreadable)
     return ""
   }
 }

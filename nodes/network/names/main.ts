@@ -1,8 +1,10 @@
 // The DNS server. It is a separate process, so that containers can resolve names while the daemon is stopped, paused or
 // busy. Arguments: the socket at which daemons connect, and their data directory.
+
 import { existsSync, rmSync, statSync } from "node:fs"
 import { createServer, type Socket } from "node:net"
 import { createInterface } from "node:readline"
+import { jsonOr } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { serveNames } from "./name-server.ts"
 import { NameState } from "./name-state.ts"
@@ -64,11 +66,7 @@ function accept(socket: Socket): void {
 
 /** The last line of a daemon that was killed may be incomplete. */
 function parseMessage(line: string): NameServerMessage | undefined {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
+  return jsonOr(line) as NameServerMessage | undefined
 }
 
 rmSync(socketPath, { force: true })

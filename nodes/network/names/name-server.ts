@@ -1,5 +1,6 @@
 import type { Socket as DatagramSocket } from "node:dgram"
 import type { Server, Socket } from "node:net"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { ClientLimits } from "./client-limits.ts"
 import {
   type Answer,
@@ -52,7 +53,8 @@ export function serveNames({ udp, tcp }: NameSockets, answerer: Answerer): void 
     try {
       const found = await answerer({ query, message, from, isStream })
       return Buffer.isBuffer(found) ? found : write(found)
-    } catch {
+    } catch (error) {
+      reportUnless("cannot answer a DNS query", error)
       return write({ code: responseCode.serverFailure, records: [] })
     } finally {
       limits.close(from)
@@ -64,8 +66,9 @@ export function serveNames({ udp, tcp }: NameSockets, answerer: Answerer): void 
     const reply = await answer(message, address, false)
     try {
       if (reply) udp.send(reply, port, address, () => undefined)
-    } catch {
+    } catch (error) {
       // The socket was closed meanwhile.
+      reportUnless("cannot send a DNS answer", error, "ERR_SOCKET")
     }
   })
   serveStreams(tcp, answer)

@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto"
 import type { TLSSocket } from "node:tls"
 import type { Instant } from "../../../core/instant.ts"
 import type { Role } from "../../../core/model/node.ts"
+import { reportUnless } from "../../../core/unexpected.ts"
 import type { Identity } from "../credentials.ts"
 import { splitCertificates } from "./root-ca.ts"
 
@@ -15,7 +16,8 @@ export function identityOf(certificate: string): Identity | undefined {
   try {
     const { subject, subjectAltName, validFrom, validTo } = new X509Certificate(pem)
     return identityFrom(attributes(subject), subjectAltName, validFrom, validTo)
-  } catch {
+  } catch (error) {
+    reportUnless("cannot read a certificate", error, "ERR_OSSL")
     return undefined
   }
 }

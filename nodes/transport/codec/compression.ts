@@ -1,4 +1,5 @@
 import { constants, deflateRawSync, inflateRawSync } from "node:zlib"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { wireLimits } from "../limits.ts"
 
 /**
@@ -49,7 +50,8 @@ function entropy(bytes: Uint8Array): number {
 export function decompress(bytes: Uint8Array, bytes_max: number): Uint8Array | undefined {
   try {
     return inflateRawSync(bytes, { maxOutputLength: bytes_max })
-  } catch {
+  } catch (error) {
+    reportUnless("cannot decompress a message", error, "Z_", "ERR_BUFFER_TOO_LARGE")
     return undefined
   }
 }

@@ -1,3 +1,4 @@
+import { jsonOr } from "../../../core/unexpected.ts"
 import { decodeMessage, encodeMessage } from "../../../raft/codec/index.ts"
 import type { Message } from "../../../raft/index.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
@@ -103,9 +104,5 @@ function raftEnvelope(content: Uint8Array): Envelope | undefined {
 }
 
 function parsed(content: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(content.buffer, content.byteOffset, content.length).toString())
-  } catch {
-    return undefined
-  }
+  return jsonOr(Buffer.from(content.buffer, content.byteOffset, content.length).toString())
 }

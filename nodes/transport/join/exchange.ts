@@ -1,6 +1,7 @@
 import { request } from "node:https"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import { jsonOr } from "../../../core/unexpected.ts"
 import { wireLimits } from "../limits.ts"
 
 export interface Exchange {
@@ -63,7 +64,7 @@ export const exchange = ({
           else chunks.push(chunk)
         })
         response.on("end", () => {
-          const parsed = json(Buffer.concat(chunks).toString())
+          const parsed = jsonOr(Buffer.concat(chunks).toString())
           if (parsed === undefined) failed(new Error("it is not a swarm manager"))
           else resume(Effect.succeed({ status: response.statusCode ?? 0, body: parsed }))
         })
@@ -78,14 +79,6 @@ export const exchange = ({
     asked.on("error", failed)
     asked.end(body === undefined ? undefined : JSON.stringify(body))
   })
-
-function json(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
 
 /**
  * Reason why a node has no certificate.

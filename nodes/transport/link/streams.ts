@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream"
+import { jsonOr } from "../../../core/unexpected.ts"
 import { encodeFrame, type Frame } from "../codec/frame.ts"
 import { wireLimits } from "../limits.ts"
 import type { StreamHeader } from "../links/links.ts"
@@ -145,12 +146,8 @@ export class Streams {
 }
 
 function parsedHeader(body: Uint8Array): StreamHeader | undefined {
-  try {
-    const header: unknown = JSON.parse(Buffer.from(body).toString())
-    return isHeader(header) ? header : undefined
-  } catch {
-    return undefined
-  }
+  const header = jsonOr(Buffer.from(body).toString())
+  return isHeader(header) ? header : undefined
 }
 
 const isHeader = (value: unknown): value is StreamHeader =>

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { type ApiError, apiError } from "../../../../core/errors.ts"
+import { jsonOr } from "../../../../core/unexpected.ts"
 import type { UnixAddress } from "../../../engine/client/client.ts"
 import { forward } from "./forward.ts"
 import { readBody } from "./read-body.ts"
@@ -55,10 +56,5 @@ export function forwardChanged(
 }
 
 function parse(body: Buffer): unknown {
-  try {
-    const value: unknown = JSON.parse(body.toString("utf8"))
-    return value
-  } catch {
-    return undefined
-  }
+  return jsonOr(body.toString("utf8"))
 }

@@ -1,0 +1,52 @@
+// For work that goes on after an error: the errors that it expects are named, and all others are reported.
+import { shownLine } from "./shown-text.ts"
+
+type Reporter = (what: string, reason: string) => void
+
+let report: Reporter = (what, reason) => console.error(shownLine(`drydock: ${what}: ${reason}`))
+
+/** The last reason for each kind of work, so that a loop does not fill the log. */
+const lastReasons = new Map<string, string>()
+
+/** A daemon sends the reports to its log. Returns the reporter that it replaces. */
+export function reportUnexpectedTo(reporter: Reporter): Reporter {
+  const before = report
+  report = reporter
+  return before
+}
+
+/** The start of an error's code or name, such as "ENOENT" or "ERR_OSSL", or its HTTP status. */
+type Expected = string | number
+
+/** A path that is not there, or is not this user's to read. */
+export const unreadable: ReadonlyArray<Expected> = ["ENOENT", "ENOTDIR", "ELOOP", "EACCES", "EPERM"]
+
+/** The other end of a connection has gone. */
+export const disconnected: ReadonlyArray<Expected> = ["ECONN", "EPIPE", "ERR_STREAM", "AbortError"]
+
+/** `what` is a fixed text, such as "cannot list the devices". */
+export function reportUnless(what: string, error: unknown, ...expected: ReadonlyArray<Expected>): undefined {
+  const field = (name: string): unknown => Reflect.get(Object(error), name)
+  const names = ["code", "name", "status"].map((name) => String(field(name)))
+  if (expected.some((start) => names.some((name) => name.startsWith(String(start))))) return
+
+  const reason = String(field("message") ?? error)
+  if (lastReasons.get(what) !== reason) report(what, reason)
+  lastReasons.set(what, reason)
+}
+
+/** `reportUnless` for a promise's `catch`. */
+export const reporting =
+  (what: string, ...expected: ReadonlyArray<Expected>) =>
+  (error: unknown): undefined =>
+    reportUnless(what, error, ...expected)
+
+/** The value of a text that need not be JSON. */
+export function jsonOr(text: string, fallback?: unknown): unknown {
+  try {
+    return JSON.parse(text)
+  } catch (error) {
+    if (error instanceof SyntaxError) return fallback
+    throw error
+  }
+}
