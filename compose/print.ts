@@ -4,6 +4,7 @@ import type { Extensions, Plain } from "./decoder.ts"
 import type { Scalar } from "./document.ts"
 import { json } from "./print/json.ts"
 import { isList, isScalar, type Printable, printScalar, printText } from "./print/scalar.ts"
+import { printedPort } from "./stack/ports.ts"
 
 export const byName = (map: ReadonlyMap<string, Plain>): ReadonlyArray<[string, Printable]> =>
   [...map].sort(([a], [b]) => yamlKeyOrder(a, b))
@@ -20,6 +21,7 @@ const entriesOf = (value: ReadonlyMap<string, Printable> | { readonly [key: stri
 
 const printList = (items: ReadonlyArray<Printable>, indent: string): string =>
   items
+    .map((item) => (isScalar(item) || isList(item) ? item : (printedPort(item as object) ?? item)))
     .map((item) => {
       if (isScalar(item)) return `${indent}- ${printScalar(item, `${indent}  `)}\n`
       const block = printBlock(item, `${indent}  `)

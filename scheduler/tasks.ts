@@ -56,13 +56,14 @@ export function newTask(
   place: SlotOrNode,
   cause: Cause | undefined,
   desired: TaskState = "running",
+  version: Task["SpecVersion"] = service.SpecVersion,
 ): Task {
   recordSpec(tx, service)
   return tx.create("tasks", {
     ID: newId(random),
     ServiceID: service.ID,
     // A spec that waits for its dependencies must not run yet, not even in place of a failed task.
-    SpecVersion: service.Hold?.Serving ?? service.SpecVersion,
+    SpecVersion: service.Hold?.Serving ?? version,
     ...place,
     Status: { Timestamp: tx.timestamp, State: "new", Message: "created" },
     DesiredState: desired,

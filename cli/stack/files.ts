@@ -60,7 +60,10 @@ export async function loadFiles(cli: Cli, options: LoadOptions): Promise<LoadedS
     },
     skipInterpolation: options.skipInterpolation ?? false,
   }
-  const loaded = command === "deploy" ? loadForDeploy(input, readFile) : loadStack(input)
+  const loaded =
+    command === "deploy"
+      ? loadForDeploy(input, readFile)
+      : loadStack({ ...input, keepsAddresses: command === "config" && !asJson })
   if (Result.isFailure(loaded)) {
     if (command !== "deploy") return failWith(cli, loaded.failure, command, asJson)
     const { withProjectHint } = await import("../../compose/project-hint.ts")

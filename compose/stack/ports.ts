@@ -4,10 +4,17 @@ import { type Cursor, type Decoder, failDecoding, item } from "../decoder.ts"
 import { Float } from "../document.ts"
 import { textOf } from "./values.ts"
 
-/** The address in a port's short form. It is a symbol because `stack config` does not print it. */
+/** The address in a port's short form. It is a symbol because the long form has no such key. */
 const hostIp = Symbol("host_ip")
 
 export const addressOfPort = (port: object): string | undefined => (hostIp in port ? String(port[hostIp]) : undefined)
+
+/** A port with an address is printed in the short form, so that a deploy of the output does not open it to all. */
+export function printedPort(port: object & Partial<ShortPort>): string | undefined {
+  const address = addressOfPort(port)
+  if (address === undefined) return undefined
+  return `${address.includes(":") ? `[${address}]` : address}:${port.published ?? ""}:${port.target}/${port.protocol}`
+}
 
 interface ShortPort {
   readonly mode: string

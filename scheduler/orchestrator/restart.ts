@@ -22,6 +22,7 @@ import { isLost, isStranded, mayGetTask, mayLoseTasks } from "./nodes.ts"
 import { mayRestart, restartDelayOf } from "./restart-policy.ts"
 import type { DelayedStarts } from "./starts.ts"
 import { isTaskDirty } from "./update/dirty.ts"
+import { restartVersion } from "./update/prefetch.ts"
 
 /**
  * Replaces tasks that ended too early, and replicated tasks on lost nodes, according to their restart policy. Also
@@ -104,7 +105,7 @@ export class RestartSupervisor implements ControlLoop {
   }
 
   #restart(turn: CycleInput, service: Service, old: Task, node: Node | undefined, cause: Cause): void {
-    const replacement = newTask(turn, service, slotOrNodeOf(old), cause, "ready")
+    const replacement = newTask(turn, service, slotOrNodeOf(old), cause, "ready", restartVersion(turn.tx, service, old))
     const drained = node?.Spec.Availability === "drain"
     const delay = drained ? 0 : restartDelayOf(specOf(turn.tx, old))
     this.#starts.add(turn.tx, turn.now, replacement, delay)

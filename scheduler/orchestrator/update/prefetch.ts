@@ -2,10 +2,11 @@ import type { Incident } from "../../../core/model/history.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { prefetchFeature, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
-import { specOf } from "../../../core/store/reader.ts"
+import { type Reader, specOf } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { endOf, updateCause } from "../../causes.ts"
 import { constraintsOf, nodeMatches } from "../../placement/constraint.ts"
+import { isEqualSpec } from "../../spec-equality.ts"
 import { type NewTaskContext, newTask, slotOrNodeOf } from "../../tasks.ts"
 
 /**
@@ -40,4 +41,22 @@ export function rejectReplacement(context: NewTaskContext, service: Service, old
     Status: { Timestamp: tx.timestamp, State: "rejected", Message: "preparing", Err, Failure },
   }
   return tx.update("tasks", { ...rejected, StopCause: endOf(rejected, tx.get("nodes", NodeID)) })
+}
+
+/** While an update is paused on an image from which no container was ever made, an old task restarts as it was. */
+export function restartVersion(reader: Reader, service: Service, old: Task): Task["SpecVersion"] {
+  const { ID, Spec, SpecVersion, UpdateStatus } = service
+  if (UpdateStatus?.State !== "paused" || !policyOf(reader).pullsBeforeStop) return SpecVersion
+
+  const hasNewImage = (task: Task): boolean =>
+    specOf(reader, task)?.ContainerSpec?.Image === Spec.TaskTemplate.ContainerSpec?.Image
+  const exists = reader
+    .find("tasks", "service", ID)
+    .some((task) => task.Status.ContainerStatus?.ContainerID && hasNewImage(task))
+  // The enforcer would reject a task that is placed by outdated constraints.
+  const isPlacedAlike = isEqualSpec(
+    specOf(reader, old)?.Placement?.Constraints,
+    Spec.TaskTemplate.Placement?.Constraints,
+  )
+  return exists || hasNewImage(old) || !isPlacedAlike ? SpecVersion : old.SpecVersion
 }

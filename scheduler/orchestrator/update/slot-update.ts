@@ -10,6 +10,7 @@ import { mustStopFirst } from "../../volumes/preference.ts"
 import { mayGetTask } from "../nodes.ts"
 import { givenUp, type Slot, updatableTasksInSlot } from "../slots.ts"
 import type { DelayedStarts } from "../starts.ts"
+import { updateSettingsOf } from "./config.ts"
 import { isTaskDirty } from "./dirty.ts"
 import { prefetch, rejectReplacement } from "./prefetch.ts"
 import { taskInTheWay } from "./room.ts"
@@ -64,8 +65,9 @@ export function startSlot(context: SlotContext, slot: string, wasPulling = false
     context.startFirst && updatable.some((task) => mustStopFirst(tx, context.service, task))
       ? { ...context, startFirst: false }
       : context
-  const serving =
-    own.startFirst || (existing && runs(existing)) ? undefined : updatable.filter(isDesiredRunning).find(runs)
+  // An update that starts first finds a missing image by itself, but would try it for ever if it ignores failures.
+  const findsOut = own.startFirst && updateSettingsOf(context.service).failureAction !== "continue"
+  const serving = findsOut || (existing && runs(existing)) ? undefined : updatable.filter(isDesiredRunning).find(runs)
   const image = serving ? prefetch(tx, context.service, serving) : "ready"
   if (image === "pulling") return { phase: "pulling", slot }
   if (serving && image !== "ready") {

@@ -16,6 +16,11 @@ describe("an update to an image that cannot be pulled", () => {
     ["a volume with a home", 3, 'volumes: ["data:/data"], deploy: { labels: { drydock.volume: stay } }'],
     ["a service that rolls back", 4, "deploy: { replicas: 2, update_config: { failure_action: rollback } }"],
     ["a service that continues", 3, "deploy: { replicas: 2, update_config: { failure_action: continue } }"],
+    [
+      "a service that starts first and continues",
+      3,
+      "deploy: { update_config: { order: start-first, failure_action: continue } }",
+    ],
   ])("keeps the containers of %s and exits with %i, also when it is retried", async (_, code, keys) => {
     const world = new ProjectCluster()
     expect((await world.deploy(file("nginx:1.27", keys))).code).toBe(0)
@@ -27,6 +32,17 @@ describe("an update to an image that cannot be pulled", () => {
     }
     expect((await world.deploy(file("nginx:1.28", keys))).code).toBe(0)
     expect(containers(world).filter((id) => !before.includes(id))).toHaveLength(before.length)
+  })
+
+  it("restarts a crashed task with its old image, however often it crashes", async () => {
+    const world = new ProjectCluster()
+    await world.deploy(file("nginx:1.27"))
+    await world.deploy(file("nosuch/app:2"))
+    for (let crash = 0; crash < 7; crash++) {
+      world.cluster.act({ do: "exit", service: "shop_app" })
+      world.cluster.run(20_000)
+      expect(containers(world)).toHaveLength(1)
+    }
   })
 
   it("stops the old task on Docker's swarm", async () => {

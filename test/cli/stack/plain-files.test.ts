@@ -2,6 +2,7 @@ import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
 import { containerKeysOf } from "../../../core/model/carried/container-keys.ts"
 import { Cluster } from "../../../sim/index.ts"
+import { drydock } from "../helper.ts"
 import { ProjectCluster } from "./project.ts"
 
 const app = (keys: string): string => `services: { app: { image: nginx, ${keys} } }`
@@ -9,6 +10,13 @@ const app = (keys: string): string => `services: { app: { image: nginx, ${keys} 
 describe.each(["swarm", "spec"] as const)("with --compat %s", (compat) => {
   const deploy = (world: ProjectCluster, text: string) =>
     world.deploy(text, "--compat", compat, "-c", "compose.yaml", "--timeout", "2m")
+
+  it("a loopback port stays private in a deploy of what stack config prints", async () => {
+    const world = new ProjectCluster({ workers: 0 })
+    const stdin = app("ports: ['127.0.0.1:8080:80', '[::1]:53:53/udp']")
+    await deploy(world, (await drydock(["stack", "config", "-c", "-"], {}, { stdin })).stdout)
+    expect((await world.run("ps", "--format", "{{.Ports}}")).text).toBe("[::1]:53->53/udp, 127.0.0.1:8080->80/tcp\n")
+  })
 
   it("a loopback port stays private through a start-first update and its rollback on one node", async () => {
     const world = new ProjectCluster({ workers: 0 })
