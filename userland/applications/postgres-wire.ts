@@ -1,9 +1,9 @@
-import type { StreamHost, StreamServer } from "../../machine/engine/application.ts"
-import type { Socket } from "../../machine/kernel/socket.ts"
+import type { StreamHost } from "../../machine/engine/application.ts"
+import type { ClientSocket, LockServer } from "../../machine/lock-store.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"
 import type { SqlConnection, SqlFailure } from "./sql/catalog.ts"
-import { disconnect, loginError, runSql, type SqlResult } from "./sql/database.ts"
+import { disconnect, loginError, runSql, type SqlLogin, type SqlOutcome, type SqlResult } from "./sql/database.ts"
 import { LockTable } from "./sql/locks.ts"
 
 const typeIds: Readonly<Record<string, number>> = {
@@ -24,9 +24,19 @@ const message_max = 16 * 2 ** 20
 const int16 = (value: number): string => String.fromCharCode((value >> 8) & 255, value & 255)
 const int32 = (value: number): string => int16(value >> 16) + int16(value)
 
+/** Sees what clients do. `settings` are those of a client's first message. */
+export interface PostgresObserver {
+  loggingIn(login: SqlLogin, settings: ReadonlyMap<string, string>): void
+  executed(sql: string, outcome: SqlOutcome, settings: ReadonlyMap<string, string>): void
+  /** Something is not simulated. */
+  refused(message: string): void
+}
+
 /** One connection to a Postgres: its frontend/backend protocol 3.0, with simple and extended queries, all values as text. */
 class PostgresClient {
-  readonly #socket: Socket
+  readonly #socket: ClientSocket
+  readonly #observer: PostgresObserver | undefined
+  readonly #settings = new Map<string, string>()
   readonly #server: StreamHost
   readonly #statements = new Map<string, string>()
   #login: { readonly user: string; readonly database: string } | undefined
@@ -37,7 +47,8 @@ class PostgresClient {
   #skips = false
   readonly #queue: MessageQueue
 
-  constructor(socket: Socket, server: StreamHost, locks: LockTable) {
+  constructor(socket: ClientSocket, server: StreamHost, locks: LockTable, observer?: PostgresObserver) {
+    this.#observer = observer
     this.#queue = new MessageQueue(locks, {
       lengthOf: (received) => this.#lengthOf(received),
       handle: (message) => this.#receive(message),
@@ -84,11 +95,15 @@ class PostgresClient {
     const host = this.#server.host()
     if (this.#login === undefined) {
       // It asks for encryption.
-      if (fields.integer(4) !== protocol3) return void this.#socket.send("N")
-      const given = new Map<string, string>()
+      if (fields.integer(4) !== protocol3) {
+        this.#observer?.refused("TLS, and requests to cancel a query")
+        return void this.#socket.send("N")
+      }
+      const given = this.#settings
       for (let name = fields.text(); name !== ""; name = fields.text()) given.set(name, fields.text())
       const user = given.get("user") ?? ""
       this.#login = { user, database: given.get("database") || user }
+      this.#observer?.loggingIn(this.#login, given)
       if (host.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust") return void this.#send("R", int32(3))
     }
     const refusal = loginError(host, "postgres", { ...this.#login, password: type === "p" ? fields.text() : "" })
@@ -139,7 +154,7 @@ class PostgresClient {
   }
 
   #execute(sql: string, parameters: ReadonlyArray<string | null>, describes: boolean, done?: () => void): void {
-    const { results, error, rest } = runSql(
+    const outcome = runSql(
       { ...this.#server.host(), locks: this.#queue.locks },
       "postgres",
       this.#login?.database ?? "",
@@ -147,6 +162,9 @@ class PostgresClient {
       parameters,
       this.#connection,
     )
+    this.#observer?.executed(sql, outcome, this.#settings)
+
+    const { results, error, rest } = outcome
     for (const result of results) this.#sendResult(result, describes)
     if (rest) this.#queue.wait(() => this.#execute(rest, parameters, describes, done))
     else if (error) this.#fail(error)
@@ -166,6 +184,7 @@ class PostgresClient {
   }
 
   #fail({ code, message }: SqlFailure, severity = "ERROR"): void {
+    if (code === "0A000") this.#observer?.refused(message)
     this.#skips = true
     this.#send("E", `S${severity}\0C${code}\0M${message}\0\0`)
     if (severity === "FATAL") this.#socket.close()
@@ -177,10 +196,10 @@ class PostgresClient {
 }
 
 /** Postgres on a socket, for client libraries. */
-export const postgresServer: StreamServer = (server) => {
+export function postgresServer(server: StreamHost, observer?: PostgresObserver): LockServer {
   const locks = new LockTable(server.after)
   return (socket) => {
-    const client = new PostgresClient(socket, server, locks)
+    const client = new PostgresClient(socket, server, locks, observer)
     return (data) => client.take(data)
   }
 }

@@ -98,6 +98,21 @@ const ranking: Command = (db, key, first, last, ...options) => {
   return option(options, "WITHSCORES") === undefined ? found.map(([member]) => member) : found.flat()
 }
 
+/** Whether a score is on the inner side of a bound such as "5", "(5" or "-inf". `side` is 1 for a minimum. */
+function within(bound: string, side: 1 | -1): (score: number) => boolean {
+  const limit = Number(bound.replace(/^\(/, "").replace(/inf$/i, "Infinity"))
+  if (Number.isNaN(limit)) throw new RedisError("ERR min or max is not a float")
+  return (score) => side * score > side * limit || (score === limit && !bound.startsWith("("))
+}
+
+const removeByScore: Command = (db, key, min, max) => {
+  const bounds = [within(min, 1), within(max, -1)]
+  const before = db.map(key, "zset")
+  const members = [...before].filter(([, score]) => !bounds.every((holds) => holds(Number(score))))
+  if (members.length < before.size) db.set(key, { type: "zset", members })
+  return before.size - members.length
+}
+
 const keys: Command = (db, pattern) => db.keys().filter((key) => patternExpression(pattern).test(key))
 const remove: Command = (db, first, ...more) => [first, ...more].filter((key) => db.delete(key)).length
 /** "OK", whatever came of the change. */
@@ -108,7 +123,10 @@ const commands: Readonly<Record<string, Command>> = {
   echo: (_, text) => text,
   info: () =>
     "# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\n\r\n# Persistence\r\nloading:0\r\n\r\n# Replication\r\nrole:master\r\n\r\n# Other fields are not simulated\r\n",
-  client: () => ok,
+  time: ({ now }) => [String(Math.floor(now / 1_000)), String(Math.floor(now % 1_000) * 1_000)],
+  // Clients try this feature of Redis Enterprise when they connect.
+  client: (_, action = "") =>
+    /^maint_/i.test(action) ? { error: `ERR unknown subcommand '${action}'. Try CLIENT HELP.` } : ok,
   save: () => ok,
   bgsave: () => ({ status: "Background saving started" }),
   dbsize: (db) => db.keys().length,
@@ -121,6 +139,7 @@ const commands: Readonly<Record<string, Command>> = {
   unlink: remove,
   expire: (db, key, seconds) => expire(db, key, integer(seconds) * 1_000),
   pexpire: (db, key, millis) => expire(db, key, integer(millis)),
+  pexpireat: (db, key, at) => expire(db, key, integer(at) - db.now),
   persist: (db, key) => (db.expiry(key) === undefined ? 0 : expire(db, key, undefined)),
   ttl: (db, key) => timeToLive(db, key, 1_000),
   pttl: (db, key) => timeToLive(db, key, 1),
@@ -129,6 +148,7 @@ const commands: Readonly<Record<string, Command>> = {
   mget: (db, first, ...more) => [first, ...more].map((key) => (db.type(key) === "string" ? db.string(key) : null)),
   set,
   setex: (db, key, seconds, value) => set(db, key, value, "EX", seconds),
+  psetex: (db, key, millis, value) => set(db, key, value, "PX", millis),
   setnx: (db, key, value) => Number(set(db, key, value, "NX") !== null),
   getset: (db, key, value) => set(db, key, value, "GET"),
   mset: (db, key, value, ...more) => done(pairsOf([key, value, ...more]).map((pair) => set(db, ...pair))),
@@ -176,6 +196,7 @@ const commands: Readonly<Record<string, Command>> = {
   zrange: ranking,
   zrevrange: (db, key, first, last, ...options) => ranking(db, key, first, last, "REV", ...options),
   zrem: removeMembers("zset"),
+  zremrangebyscore: removeByScore,
 }
 
 export const databases = 16
@@ -187,8 +208,8 @@ const tails: ReadonlyArray<readonly [commands: RegExp, tail: "any" | "pairs" | R
   [/^info$/, /^( (server|persistence|replication))*$/i],
   [/^scan$/, /^( (match|count) \S+)*$/i],
   [/^z(rev)?range$/, /^( (withscores|rev))*$/i],
-  [/^client$/, /^ (setname|setinfo|no-evict|no-touch) /i],
-  [/^(p?expire|[lr]pop|bgsave)$/, /^$/],
+  [/^client$/, /^ (setname|setinfo|no-evict|no-touch|maint_notifications) /i],
+  [/^(p?expire|pexpireat|[lr]pop|bgsave)$/, /^$/],
 ]
 
 /** The commands of a real Redis, by their families and their names. */
@@ -214,17 +235,23 @@ export function commandError([given = "", ...args]: ReadonlyArray<string>): stri
     : undefined
 }
 
-/** Executes a command that needs no connection of its own. */
-export function redisCommand([given = "", ...args]: ReadonlyArray<string>, host: AppHost, database = 0): Reply {
+/** Executes a command that needs no connection of its own. `touched` gets each key that it changes. */
+export function redisCommand(
+  [given = "", ...args]: ReadonlyArray<string>,
+  host: AppHost,
+  database = 0,
+  touched?: (database: number, key: string) => void,
+): Reply {
   const name = given.toLowerCase()
   if (name === "flushall")
-    return done(Array.from({ length: databases }, (_, at) => redisCommand(["flushdb"], host, at)))
+    return done(Array.from({ length: databases }, (_, at) => redisCommand(["flushdb"], host, at, touched)))
   const refusal = commandError([given, ...args])
   if (refusal) return { error: refusal }
   try {
     const db = new Keyspace(host, database)
     const reply = commands[name]?.(db, ...args) ?? null
     db.save()
+    for (const key of db.touched) touched?.(database, key)
     return reply
   } catch (error) {
     if (error instanceof RedisError) return { error: error.message }

@@ -19,6 +19,8 @@ const mapOf = <A>(stored: unknown): Map<string, A> =>
 /** One database of a Redis, for one command. It is kept in /data, so it lasts as long as that volume. */
 export class Keyspace {
   readonly now: Instant
+  /** The keys that this command has changed, or found expired. */
+  readonly touched = new Set<string>()
   readonly #host: AppHost
   readonly #paths: readonly [values: string, expiries: string]
   readonly #values: Map<string, Value>
@@ -73,6 +75,7 @@ export class Keyspace {
     const size = typeof value === "string" ? 1 : ("members" in value ? value.members : value).length
     if (size > items_max || (this.#values.size >= items_max && !this.#values.has(key))) throw new RedisError(full)
     this.#isChanged = true
+    if (size > 0) this.touched.add(key)
     if (size === 0) this.delete(key)
     else this.#values.set(key, value)
   }
@@ -88,6 +91,7 @@ export class Keyspace {
 
   expire(key: string, at: Instant | undefined): void {
     this.#isChanged = true
+    if (this.#values.has(key)) this.touched.add(key)
     if (at === undefined) this.#expiries.delete(key)
     else this.#expiries.set(key, at)
   }

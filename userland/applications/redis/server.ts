@@ -1,10 +1,19 @@
-import { type Application, type StreamHost, type StreamServer, text } from "../../../machine/engine/application.ts"
-import type { Socket } from "../../../machine/kernel/socket.ts"
+import { type Application, type StreamHost, text } from "../../../machine/engine/application.ts"
+import type { ClientSocket, LockServer } from "../../../machine/lock-store.ts"
 import { formatResp, parseResp, type Reply } from "../../protocols/resp.ts"
 import { commandError, databases, ok, redisCommand } from "./commands.ts"
 import { formatResp3 } from "./resp3.ts"
 
 type Words = ReadonlyArray<string>
+
+/** What the Redis of an election has beyond that of a container. It also accepts any password. */
+export interface RedisExtension {
+  readonly commands: RegExp
+  /** `call` runs a command for a script. */
+  execute(name: string, args: Words, call: (words: Words) => Reply): Reply
+  /** Sees every error reply. */
+  refused(error: string): void
+}
 
 /** Bytes of commands that wait for their end or their turn. */
 const received_max = 16 * 2 ** 20
@@ -29,10 +38,13 @@ function settingOf(server: StreamHost, name: string): string | undefined {
 
 /** One connection to a Redis: its database, password, transaction, subscriptions and blocking pop. */
 class RedisClient {
-  readonly #socket: Socket
+  readonly #socket: ClientSocket
   readonly #server: StreamHost
   readonly #clients: Set<RedisClient>
   readonly #channels = new Set<string>()
+  readonly #extension: RedisExtension | undefined
+  /** For each watched "database key", whether it has changed. */
+  readonly #watched = new Map<string, boolean>()
   #received = ""
   #database = 0
   #isAdmitted = false
@@ -41,7 +53,8 @@ class RedisClient {
   #isAborted = false
   #blocked: { readonly pop: string; readonly keys: Words } | undefined
 
-  constructor(socket: Socket, server: StreamHost, clients: Set<RedisClient>) {
+  constructor(socket: ClientSocket, server: StreamHost, clients: Set<RedisClient>, extension?: RedisExtension) {
+    this.#extension = extension
     this.#socket = socket
     this.#server = server
     this.#clients = clients.add(this)
@@ -71,7 +84,53 @@ class RedisClient {
   }
 
   #send(reply: Reply | undefined, command?: Words): void {
+    this.#report(reply)
     if (reply !== undefined) this.#socket.send(this.#protocol === 3 ? formatResp3(reply, command) : formatResp(reply))
+  }
+
+  #report(reply: Reply | undefined): void {
+    if (typeof reply === "object" && reply !== null && "error" in reply) this.#extension?.refused(reply.error)
+  }
+
+  #run(words: Words): Reply {
+    return redisCommand(words, this.#server.host(), this.#database, (database, key) => {
+      const name = `${database} ${key}`
+      for (const client of this.#clients) if (client.#watched.has(name)) client.#watched.set(name, true)
+    })
+  }
+
+  /** Any command removes them. */
+  #removeExpiredKeys(): void {
+    this.#run(["ping"])
+  }
+
+  #watch(keys: Words): Reply {
+    if (this.#queued) return { error: "ERR WATCH inside MULTI is not allowed" }
+    this.#removeExpiredKeys()
+    for (const name of keys.map((key) => `${this.#database} ${key}`)) {
+      if (!this.#watched.has(name)) this.#watched.set(name, false)
+    }
+    return ok
+  }
+
+  /** Returns whether a watched key has changed. */
+  #unwatch(): boolean {
+    if (this.#watched.size > 0) this.#removeExpiredKeys()
+    const hasChanged = [...this.#watched.values()].includes(true)
+    this.#watched.clear()
+    return hasChanged
+  }
+
+  #runScript(extension: RedisExtension, name: string, args: Words): Reply {
+    const database = this.#database
+    const result = extension.execute(name, args, (words) => {
+      const reply = /^(select|publish)$/i.test(words[0] ?? "") ? this.#execute(words) : this.#run(words)
+      this.#report(reply)
+      return reply ?? null
+    })
+    // A script's SELECT ends with the script.
+    this.#database = database
+    return result
   }
 
   /** Undefined: it has sent its replies itself, or will. */
@@ -82,22 +141,34 @@ class RedisClient {
     if (name === "auth") return this.#authenticate(password, args.at(-1))
     if (name === "hello") return this.#hello(password, args)
     if (password && !this.#isAdmitted) return { error: "NOAUTH Authentication required." }
+    if (name === "watch") return this.#watch(args)
+
     const queued = this.#queued
     if (name === "exec" || name === "discard") {
       this.#queued = undefined
       if (queued === undefined) return { error: `ERR ${name.toUpperCase()} without MULTI` }
+      const hasConflict = this.#unwatch()
       if (name === "discard") return ok
       if (this.#isAborted) return { error: "EXECABORT Transaction discarded because of previous errors." }
+      if (hasConflict) return null
       const replies = queued.map((one) => [this.#execute(one) ?? null, one] as const)
       this.#socket.send(`*${replies.length}\r\n`)
       for (const [reply, one] of replies) this.#send(reply, one)
       return undefined
     }
-    const error = queued && !/^(select|config|publish|b[lr]pop)$/.test(name) && commandError(words)
+
+    const extension = this.#extension?.commands.test(name) ? this.#extension : undefined
+    const error =
+      queued && !extension && !/^(unwatch|select|config|publish|b[lr]pop)$/.test(name) && commandError(words)
     this.#isAborted = Boolean(queued && (this.#isAborted || error))
     if (error) return { error }
     if (queued?.push(words)) return { status: "QUEUED" }
+    if (extension) return this.#runScript(extension, name, args)
+
     switch (name) {
+      case "unwatch":
+        this.#unwatch()
+        return ok
       case "multi":
         this.#queued = []
         return ok
@@ -138,7 +209,7 @@ class RedisClient {
         return undefined
       }
       default:
-        return redisCommand(words, this.#server.host(), this.#database)
+        return this.#run(words)
     }
   }
 
@@ -155,6 +226,7 @@ class RedisClient {
   }
 
   #authenticate(password: string | undefined, given: string | undefined): Reply {
+    if (this.#extension) return ok
     if (!password) return { error: "ERR AUTH <password> called without any password configured for the default user." }
     this.#isAdmitted ||= given === password
     return given === password ? ok : { error: "WRONGPASS invalid username-password pair or user is disabled." }
@@ -163,7 +235,7 @@ class RedisClient {
   #tryPop(): void {
     const { pop = "", keys = [] } = this.#blocked ?? {}
     for (const key of keys) {
-      const value = redisCommand([pop, key], this.#server.host(), this.#database)
+      const value = this.#run([pop, key])
       if (value === null) continue
       this.#unblock(typeof value === "string" ? [key, value] : value)
       return
@@ -179,10 +251,10 @@ class RedisClient {
 }
 
 /** Redis on a socket, for client libraries. */
-export const redisServer: StreamServer = (server) => {
+export function redisServer(server: StreamHost, extension?: RedisExtension): LockServer {
   const clients = new Set<RedisClient>()
   return (socket) => {
-    const client = new RedisClient(socket, server, clients)
+    const client = new RedisClient(socket, server, clients, extension)
     return (data) => client.take(data)
   }
 }

@@ -79,6 +79,7 @@ export interface TableChange {
 }
 
 export interface Transaction {
+  readonly beganAt?: number
   readonly changes: Array<TableChange>
   /** Each with how many changes there were. */
   readonly savepoints: Array<readonly [name: string, changes: number]>

@@ -263,6 +263,16 @@ export function disconnect(host: SqlHost, dialect: Dialect, connection: SqlConne
 export const passwordOf = (host: SqlHost, dialect: Dialect, user: string): string | undefined =>
   catalogOf(host, dialect).users.find(({ name }) => name === user)?.password
 
+/** Creates the user and the database of a login, unless they exist. */
+export function addLogin(host: SqlHost, dialect: Dialect, { user, database }: SqlLogin): void {
+  const catalog = catalogOf(host, dialect)
+  const users = [...catalog.users]
+  const databases = [...catalog.databases]
+  if (!users.some(({ name }) => name === user)) users.push({ name: user, password: "" })
+  if (!databases.some(({ name }) => name === database)) databases.push({ name: database, tables: [] })
+  keep(host.files, catalogPath(host, dialect), { ...catalog, users, databases })
+}
+
 /** Why the server does not let somebody in. */
 export function loginError(
   host: SqlHost,

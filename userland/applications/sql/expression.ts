@@ -1,7 +1,8 @@
 import type { Column, ColumnType, Relation, Row, SqlSession, Value } from "./catalog.ts"
 import { isNumeric, SqlError } from "./catalog.ts"
 import { calculate } from "./decimal.ts"
-import { aggregates, functions } from "./functions.ts"
+import { aggregates, functions, postgresFunctions } from "./functions.ts"
+import { parseInterval, shiftTime } from "./intervals.ts"
 import type { Tokens } from "./tokens.ts"
 import { cast, collated, compare, readType, rowKey } from "./values.ts"
 
@@ -10,6 +11,8 @@ export interface Expression extends Column {
   readonly of: (rows: ReadonlyArray<Row>) => Value
   /** The columns that it reads outside of aggregates. */
   readonly uses?: ReadonlyArray<ScopeColumn>
+  /** The length of an interval. */
+  readonly span_ms?: (rows: ReadonlyArray<Row>) => number | null
 }
 
 export interface ScopeColumn extends Column {
@@ -77,6 +80,37 @@ function operatorFor(symbol: string, type: ColumnType, session: SqlSession): Ope
   return holds ? ["bool", (a, b) => holds.includes(compare(a, b, type, session))] : arithmetic(symbol, type, session)
 }
 
+/** An interval can be multiplied and added to a time, but is no value of its own. */
+function interval(span_ms: NonNullable<Expression["span_ms"]>): Expression {
+  const of = (): never => {
+    throw new SqlError("unsupported", "an interval that is not added to a time")
+  }
+  return { ...make("text", of), span_ms }
+}
+
+const asInterval = (text: Expression): Expression =>
+  text.span_ms ? text : interval((rows) => parseInterval(text.of(rows)))
+
+/** Undefined if the operation is not about an interval. */
+function withInterval(
+  symbol: string,
+  left: Expression,
+  right: Expression,
+  session: SqlSession,
+): Expression | undefined {
+  if (left.span_ms && !right.span_ms && symbol !== "-") return withInterval(symbol, right, left, session)
+  const { span_ms } = right
+  if (span_ms === undefined) return undefined
+
+  const scaled = (rows: ReadonlyArray<Row>, factor: Value): number | null => {
+    const length = span_ms(rows)
+    return length === null || factor === null ? null : length * Number(factor)
+  }
+  if (symbol === "*") return interval((rows) => scaled(rows, left.of(rows)))
+  if (!left.type.startsWith("timestamp") || (symbol !== "+" && symbol !== "-")) return undefined
+  return make(left.type, (rows) => shiftTime(left.of(rows), scaled(rows, symbol === "+" ? 1 : -1), left.type, session))
+}
+
 /** Compiles expressions about the rows of some tables, by recursive descent. */
 export class ExpressionParser {
   readonly #tokens: Tokens
@@ -120,6 +154,8 @@ export class ExpressionParser {
   #binary(symbol: string, left: Expression, right: Expression): Expression {
     const isOr = symbol === "or" || (symbol === "||" && this.#session.dialect === "mysql")
     if (isOr || symbol === "and") return this.#junction(isOr, [left, right])
+    const timed = withInterval(symbol, left, right, this.#session)
+    if (timed) return timed
     const [type, run] = operatorFor(symbol, commonType(left.type, right.type), this.#session)
     return make(type, (rows) => {
       const [a = null, b = null] = [left, right].map(({ of }) => of(rows))
@@ -187,14 +223,33 @@ export class ExpressionParser {
 
   #factor(): Expression {
     if (this.#tokens.take("-")) return this.#binary("-", constant("int4", 0), this.#factor())
-    let value = this.#literal() ?? this.#primary()
+    let value = this.#literal() ?? this.#interval() ?? this.#primary()
     while (this.#tokens.take("::")) {
+      if (this.#tokens.take("interval")) {
+        value = asInterval(value)
+        continue
+      }
       const { of, name } = value
       const column = { name, ...readType(this.#tokens, this.#session) }
       if (column.type === "text" && column.size) throw new SqlError("unsupported", `a cast to ${column.declared}`)
       value = make(column.type, (rows) => cast(of(rows), column, this.#session), name)
     }
     return value
+  }
+
+  #interval(): Expression | undefined {
+    const tokens = this.#tokens
+    if (this.#session.dialect !== "postgres" || this.#scope.some(({ name }) => name === "interval")) return undefined
+    if (tokens.take("make_interval ( secs = >")) {
+      const seconds = this.read()
+      tokens.expect(")")
+      return asInterval(seconds)
+    }
+
+    if (!tokens.take("interval")) return undefined
+    const text = tokens.next?.kind === "text" ? this.#literal() : undefined
+    if (!text || /^(second|minute|hour|day|month|year)$/.test(tokens.next?.value ?? "")) throw tokens.error()
+    return asInterval(text)
   }
 
   #literal(): Expression | undefined {
@@ -275,7 +330,7 @@ export class ExpressionParser {
       }
       return make(resultType ?? (name === "sum" && argument.type === "int4" ? "int8" : argument.type), of, name)
     }
-    const [run, type] = functions.get(name) ?? []
+    const [run, type] = (session.dialect === "postgres" ? postgresFunctions : functions).get(name) ?? []
     if (run === undefined) throw new SqlError("unsupported", `function ${name}`)
     const args = tokens.sees("(") ? tokens.group(this.read) : []
     const valuesIn = (rows: ReadonlyArray<Row>): Row => args.map(({ of }) => of(rows))

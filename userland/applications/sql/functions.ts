@@ -3,6 +3,8 @@ import { createHash } from "../../../core/platform/crypto.ts"
 import type { ColumnType, Row, SqlLocks, SqlSession, Value } from "./catalog.ts"
 import { databaseOf, SqlError, warn } from "./catalog.ts"
 import { calculate, divide } from "./decimal.ts"
+import { hashText } from "./hash-text.ts"
+import { timeAt } from "./intervals.ts"
 import { cast, compare } from "./values.ts"
 
 /** Without a type, it has that of its arguments. */
@@ -77,9 +79,18 @@ function locksOf({ locks }: SqlSession): SqlLocks {
   return locks
 }
 
-/** PostgreSQL has the locks of each database apart. */
-const advisory = (keys: Row, session: SqlSession, span: "session" | "transaction", timeout_ms: number): boolean =>
-  locksOf(session).take(`${session.database} ${keys}`, span, timeout_ms)
+/** PostgreSQL has the locks of each database apart. A key is one bigint, or two integers. */
+function lockName(keys: Row, session: SqlSession): string {
+  const type = keys.length === 1 ? "int8" : "int4"
+  return `${session.database} ${keys.map((key) => cast(key, { name: "", type }, session))}`
+}
+
+const advisory = (
+  keys: Row,
+  session: SqlSession,
+  span: "session" | "transaction",
+  timeout_ms: number,
+): boolean | null => (keys.includes(null) ? null : locksOf(session).take(lockName(keys, session), span, timeout_ms))
 
 const byNames: Readonly<Record<string, SqlFunction<SqlSession>>> = {
   "now current_timestamp": [(_, session) => timeOf(session), "timestamp"],
@@ -98,7 +109,7 @@ const byNames: Readonly<Record<string, SqlFunction<SqlSession>>> = {
   pg_try_advisory_xact_lock: [(keys, session) => advisory(keys, session, "transaction", 0), "bool"],
   pg_advisory_lock: [(keys, session) => (advisory(keys, session, "session", forever) ? "" : null), "text"],
   pg_advisory_xact_lock: [(keys, session) => (advisory(keys, session, "transaction", forever) ? "" : null), "text"],
-  pg_advisory_unlock: [(keys, session) => locksOf(session).release(`${session.database} ${keys}`) === true, "bool"],
+  pg_advisory_unlock: [(keys, session) => locksOf(session).release(lockName(keys, session)) === true, "bool"],
   pg_advisory_unlock_all: [
     (_, session) => {
       locksOf(session).end("session")
@@ -133,3 +144,16 @@ const byNames: Readonly<Record<string, SqlFunction<SqlSession>>> = {
 export const functions: ReadonlyMap<string, SqlFunction<SqlSession>> = new Map(
   Object.entries(byNames).flatMap(([names, one]) => names.split(" ").map((name) => [name, one] as const)),
 )
+
+const transactionTime: SqlFunction<SqlSession> = [
+  (_, session) => timeAt(session.connection.transaction?.beganAt ?? session.now, "timestamptz", session),
+  "timestamptz",
+]
+
+export const postgresFunctions: typeof functions = new Map([
+  ...functions,
+  ["now", transactionTime],
+  ["current_timestamp", transactionTime],
+  ["clock_timestamp", [(_, session) => timeAt(session.now, "timestamptz", session), "timestamptz"]],
+  ["hashtext", ofText(hashText, "int4")],
+])

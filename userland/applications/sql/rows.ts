@@ -128,6 +128,8 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
   const merge = tokens.take("do update set", "on duplicate key update")
     ? readAssignments(tokens, session, table, scope)
     : undefined
+  const mayMerge =
+    merge && session.dialect === "postgres" ? parserOf(tokens, session, scope).clause("where") : () => true
   const isResolved = merge || ignores || tokens.take("do nothing")
   const all = [...table.rows]
   const holders = new Map(
@@ -138,6 +140,7 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
     const keys = isResolved ? keysOf(table, row, session) : []
     const at = keys.flatMap((key) => holders.get(key) ?? [])[0] ?? all.length
     const before = all[at]
+    if (before && !mayMerge([[...before, ...row]])) continue
     const next = before ? merge?.([...before, ...row]) : row
     if (!next) continue
     for (const key of keys) holders.set(key, at)

@@ -64,6 +64,7 @@ const beyond =
 /** Reads the tokens of one statement. */
 export class Tokens {
   readonly #tokens: ReadonlyArray<Token>
+  readonly #lowered: ReadonlyArray<string>
   readonly #sql: string
   readonly #dialect: Dialect
   at = 0
@@ -71,7 +72,8 @@ export class Tokens {
   constructor(sql: string, dialect: Dialect) {
     const comment = dialect === "mysql" ? /^(--|\/\*|#)/ : /^(--|\/\*)/
     const found = [...sql.matchAll(patterns[dialect])].filter(([source]) => !comment.test(source))
-    this.#tokens = found.map(({ 0: source, index }) => ({ ...tokenOf(source, dialect), index }))
+    this.#tokens = found.map(({ 0: source, index }) => Object.assign(tokenOf(source, dialect), { index }))
+    this.#lowered = found.map(([source]) => source.toLowerCase())
     this.#sql = sql
     this.#dialect = dialect
   }
@@ -82,7 +84,9 @@ export class Tokens {
 
   /** Whether these words or symbols come next: "order by". */
   sees(words: string): boolean {
-    return words.split(" ").every((word, at) => this.#tokens[this.at + at]?.source.toLowerCase() === word)
+    // The parser tries dozens of choices at each token, and nearly all differ in their first letter.
+    if (this.#lowered[this.at]?.[0] !== words[0]) return false
+    return words.split(" ").every((word, at) => this.#lowered[this.at + at] === word)
   }
 
   /** Takes the first of the choices that comes next. */

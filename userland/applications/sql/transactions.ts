@@ -60,12 +60,13 @@ function rollBack(catalog: Catalog, transaction: Transaction | undefined, kept: 
 }
 
 /** A statement about the transaction itself, and its tag. Undefined: it is another one. */
-function control(tokens: Tokens, { connection, catalog }: SqlSession): string | undefined {
+function control(tokens: Tokens, { connection, catalog, now }: SqlSession): string | undefined {
   const { transaction } = connection
   const word = tokens.take("begin", "start transaction", "commit", "end", "rollback", "abort", "savepoint", "release")
   if (word === undefined) return undefined
   tokens.take("work", "transaction")
-  if (word === "begin" || word === "start transaction") connection.transaction ??= { changes: [], savepoints: [] }
+  if (word === "begin" || word === "start transaction")
+    connection.transaction ??= { beganAt: now, changes: [], savepoints: [] }
   else if (word === "savepoint") transaction?.savepoints.push([tokens.name(), transaction.changes.length])
   else if (word === "release" || tokens.take("to")) {
     const [, name] = [tokens.take("savepoint"), tokens.name()]

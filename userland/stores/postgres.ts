@@ -1,0 +1,61 @@
+import type { StreamHost } from "../../machine/engine/application.ts"
+import type { LockStore, LockStoreHost } from "../../machine/lock-store.ts"
+import { type PostgresObserver, postgresServer } from "../applications/postgres-wire.ts"
+import type { SqlConnection } from "../applications/sql/catalog.ts"
+import { addLogin, type SqlLogin, type SqlOutcome } from "../applications/sql/database.ts"
+import { asContainer, emptyFiles } from "./host.ts"
+
+type Settings = ReadonlyMap<string, string>
+
+/** Differences that do not decide who gets a lock. */
+const harmless = /^not simulated: (privileges|the type (json|char|real)|the collation|schemas)/
+
+/** Reports what the simulated Postgres only approximates. An election that relied on it would get a wrong verdict. */
+class Strictness implements PostgresObserver {
+  readonly #host: LockStoreHost
+  readonly #container: StreamHost
+  readonly #inTransaction = new Set<SqlConnection>()
+
+  constructor(host: LockStoreHost, container: StreamHost) {
+    this.#host = host
+    this.#container = container
+  }
+
+  refused(message: string): void {
+    this.#host.notSimulated(message.replace("not simulated: ", ""))
+  }
+
+  loggingIn(login: SqlLogin, settings: Settings): void {
+    addLogin(this.#container.host(), "postgres", login)
+    const options = settings.get("options") ?? ""
+    if (/timeout|keepalive|isolation/.test(options)) this.refused(`the options ${options}`)
+  }
+
+  executed(sql: string, { warnings = [], connection = {}, rest }: SqlOutcome, settings: Settings): void {
+    for (const warning of warnings) if (!harmless.test(warning)) this.refused(warning)
+
+    // Statements take no time, so a timeout matters only while one waits or a transaction is open.
+    const timeouts = rest ? ["statement_timeout", "lock_timeout"] : []
+    if (connection.transaction) timeouts.push("idle_in_transaction_session_timeout")
+    for (const name of timeouts) if ((settings.get(name) ?? "0") !== "0") this.refused(name)
+
+    if (connection.transaction) this.#inTransaction.add(connection)
+    for (const other of this.#inTransaction) {
+      if (other.transaction === undefined) this.#inTransaction.delete(other)
+      if (other === connection) continue
+      const names: ReadonlyArray<string> = sql.toLowerCase().match(/(?<=")[^"\s]+(?=")|\w+/g) ?? []
+      const table = other.transaction?.changes.find(({ name }) => names.includes(name.toLowerCase()))
+      if (table) this.refused(`isolation: another transaction has changed ${table.name}, and is still open`)
+    }
+  }
+}
+
+export function createPostgres(): LockStore {
+  const files = emptyFiles()
+  return {
+    start(host) {
+      const container = asContainer(host, files)
+      return postgresServer(container, new Strictness(host, container))
+    },
+  }
+}
