@@ -22,6 +22,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   "first-start": { file: "bench/first-start.js", about: "npm start in a fresh clone, beside an earlier commit" },
   idle: { file: "bench/live/idle.js", about: "the CPU time and memory of an idle node, beside Docker's swarm" },
   install: { file: "bench/install.js", about: "installing the package" },
+  leases: { file: "bench/leases.js", about: "elections on the real clients of Redis and Postgres" },
   live: { file: "bench/live/compare.js", about: "real daemons, beside Docker's swarm" },
   load: { file: "bench/programs/load.js", about: "a simulated engine's latency under load" },
   migration: { file: "bench/live/migration.js", about: "migrating a real swarm under load" },

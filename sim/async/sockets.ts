@@ -45,7 +45,7 @@ export function wrapSockets(): void {
 }
 
 /** Fails a socket as a connection attempt does: later, so that its owner can listen for the error. */
-function refuse(socket: net.Socket, error: Error): net.Socket {
+export function refuse(socket: net.Socket, error: Error): net.Socket {
   Reflect.set(socket, "connecting", true)
   process.nextTick(() => process.nextTick(() => socket.destroy(error)))
   return socket

@@ -5,8 +5,9 @@ import { eventually } from "../../testbed/eventually.ts"
 import { serveSimulation } from "../support/served-simulation.ts"
 
 const readme = readFileSync("README.md", "utf8")
-const blocks = (language: string) =>
-  [...readme.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "gms"))].map(([, block = ""]) => block)
+const elections = readFileSync("docs/elections.md", "utf8")
+const blocks = (language: string, page = readme) =>
+  [...page.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, "gms"))].map(([, block = ""]) => block)
 
 const drydock = (args: string[], host: string) => node(["dist/cli/main.js", ...args], host)
 
@@ -50,8 +51,23 @@ describe("the README", () => {
     expect(await node(["--input-type=module", "-e", blocks("js")[0] ?? ""])).toMatch(/pass 1\n.* fail 0/)
   })
 
-  it("has a test of an election that fails as it is pasted, with the report that it shows", async () => {
-    const printed = await node(["--input-type=module", "-e", blocks("js")[1] ?? ""])
-    for (const line of blocks("text").join("").split("\n")) expect(printed).toContain(line)
+  it("has the lease of the guide to elections, and its report", () => {
+    expect(blocks("js")).toContain(blocks("js", elections)[0])
+    expect(blocks("text", elections)[1]).toContain(blocks("text").find((block) => block.startsWith("overlap")))
+  })
+})
+
+describe("the guide to elections", () => {
+  const [lease = "", lock = ""] = blocks("js", elections)
+  const [result, report] = blocks("text", elections)
+  const run = (source: string) => node(["--input-type=module", "-e", source])
+
+  it("has a lease that passes as it is pasted, and fails as shown if it counts from the reply", async () => {
+    expect(await run(lease)).toBe(result)
+    expect(await run(lease.replace("asked + 2800", "performance.now() + 2800"))).toContain(report)
+  })
+
+  it("has an advisory lock that passes as it is pasted", async () => {
+    expect(await run(`${lock}console.log("passed")`)).toBe("passed\n")
   })
 })

@@ -6,7 +6,7 @@ import { ChaosError, describeShrinking, Search } from "../property/search.ts"
 import { explainElection } from "./explain.ts"
 import { type ElectionOutcome, runElection } from "./run.ts"
 import { electionSchedules } from "./schedules.ts"
-import { checkSpec, type ElectionSpec } from "./spec.ts"
+import { checkSpec, type ElectionSpec, setupOf } from "./spec.ts"
 import { checkElectionSchedule, type ElectionSchedule } from "./steps.ts"
 
 export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed"> {
@@ -19,7 +19,24 @@ export interface ElectionOptions extends Pick<PropertyOptions, "numRuns" | "seed
 export interface ElectionResult extends Pick<PropertyResult, "runs" | "reached"> {
   /** How often a node took the lead, in all runs together. */
   readonly elections: number
+  /** The steps of all schedules. */
+  readonly steps: number
+  /** Those of them that did nothing, because the leader or the event that they waited for never came. */
+  readonly skipped: number
+  /** The runs in which a node led at some moment of a fault. */
+  readonly runsWithLeaderInFault: number
 }
+
+type Counts = Omit<ElectionResult, "runs" | "reached">
+
+const noCounts: Counts = { elections: 0, steps: 0, skipped: 0, runsWithLeaderInFault: 0 }
+
+const withRun = (counts: Counts, { steps }: ElectionSchedule, outcome: ElectionOutcome): Counts => ({
+  elections: counts.elections + outcome.elections.length,
+  steps: counts.steps + steps.length,
+  skipped: counts.skipped + outcome.skipped,
+  runsWithLeaderInFault: counts.runsWithLeaderInFault + Number(outcome.hasMetLeader),
+})
 
 const notRepeatable =
   "The failure did not repeat when its schedule was run again. Keep a node's state inside start(), and import " +
@@ -54,14 +71,17 @@ export async function assertElection<Message>(
     spec.checks.filter((check) => typeof check !== "string"),
     parameters,
   )
-  let elections = 0
+  let counts = noCounts
+  let waitsLong = true
   const passes = async (schedule: ElectionSchedule): Promise<boolean> => {
     if (search.isAborted) return true
     try {
       // Shrinking does not wait for a failure that comes much later than the known one.
       const until_ms = (search.failed?.failure.at_ms ?? Number.POSITIVE_INFINITY) + 3 * spec.timeout_ms
-      const outcome = await runElection(spec, schedule, { trace, until_ms })
-      elections += outcome.elections.length
+      const outcome = await runElection(spec, schedule, { trace, until_ms, waitsLong })
+      counts = withRun(counts, schedule, outcome)
+      // Nodes that never elect anyone would make every run as long as this one.
+      if (schedule.origin === "leader") waitsLong = counts.elections > 0 || outcome.failure !== undefined
       return search.record(outcome)
     } catch (error) {
       return search.abort(error)
@@ -82,17 +102,27 @@ export async function assertElection<Message>(
     throw createError(repeats ? report : `${report}\n\n${notRepeatable}`, schedule, failed)
   }
   const reached = search.conclude(details)
-  requireElections(elections)
-  return { runs: details.numRuns, reached, elections }
+  requireElections(counts.elections)
+  if (counts.steps > 0 && counts.runsWithLeaderInFault === 0) {
+    const why = `${counts.skipped} of ${counts.steps} steps were skipped, and the others came while no node led`
+    throw new ChaosError(
+      `no fault met a leader, so the checks tested nothing: ${why}. Raise numRuns, or check timeout_ms`,
+    )
+  }
+  return { runs: details.numRuns, reached, ...counts }
 }
 
 async function assertOne(spec: ElectionSpec, schedule: ElectionSchedule, trace: boolean): Promise<ElectionResult> {
-  checkElectionSchedule(schedule, spec.transport === "stream", spec.store !== undefined)
+  checkElectionSchedule(schedule, setupOf(spec))
   const outcome = await runElection(spec, schedule, { trace })
   const { failure, reached, elections } = outcome
   if (failure) throw createError(explainElection(failure, outcome, schedule, "what happened", trace), schedule, outcome)
   requireElections(elections.length)
-  return { runs: 1, reached: Object.fromEntries(reached.map((name) => [name, 1])), elections: elections.length }
+  return {
+    runs: 1,
+    reached: Object.fromEntries(reached.map((name) => [name, 1])),
+    ...withRun(noCounts, schedule, outcome),
+  }
 }
 
 function requireElections(count: number): void {

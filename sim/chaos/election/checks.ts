@@ -1,6 +1,8 @@
 import type { Millis } from "../../../core/instant.ts"
 import { CheckMisuse, holds } from "../property/check.ts"
-import type { ElectionRun, ElectionSpec } from "./spec.ts"
+import { fencingError } from "./fencing.ts"
+import type { Observer } from "./observer.ts"
+import type { ElectionSpec } from "./spec.ts"
 import type { ElectionWorld } from "./world.ts"
 
 /** The checks that look at every event of one run. */
@@ -11,12 +13,13 @@ export class EventChecks {
   readonly pending = new Map<{ readonly name: string }, Millis>()
   readonly #spec: ElectionSpec
   readonly #world: ElectionWorld
-  readonly #run: ElectionRun
+  readonly #run: Observer
   readonly #winners = new Map<number, string>()
   #electionsSeen = 0
+  #grantsSeen = 0
   #overlapSince: Millis | undefined
 
-  constructor(spec: ElectionSpec, world: ElectionWorld, run: ElectionRun) {
+  constructor(spec: ElectionSpec, world: ElectionWorld, run: Observer) {
     this.#spec = spec
     this.#world = world
     this.#run = run
@@ -34,6 +37,7 @@ export class EventChecks {
   check(): void {
     for (const check of this.#spec.checks) {
       if (check === "term") this.#checkTerms()
+      if (check === "fencing") this.#checkFencing()
       if (check === "overlap") this.#checkOverlap()
       if (typeof check === "string" || check.rule === undefined) continue
       const { name, rule } = check
@@ -64,6 +68,16 @@ export class EventChecks {
       this.#winners.set(term, leader)
     }
     this.#electionsSeen = elections.length
+  }
+
+  #checkFencing(): void {
+    const { grants, elections } = this.#run
+    if (grants.length < elections.length)
+      throw new CheckMisuse(`the check "fencing" needs the token as the term in the status of a leader`)
+    for (const grant of grants.slice(this.#grantsSeen)) {
+      const error = fencingError(grant, grants.slice(0, this.#grantsSeen++))
+      if (error !== undefined) this.#world.fail("fencing", error)
+    }
   }
 
   #checkOverlap(): void {

@@ -1,6 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { shown } from "../../cluster/arguments.ts"
 import { CheckMisuse } from "../property/check.ts"
+import type { Grant } from "./fencing.ts"
 import type { NodeProcess } from "./process.ts"
 import type { ElectionRun, NodeStatus, NodeView } from "./spec.ts"
 import type { ElectionWorld } from "./world.ts"
@@ -19,6 +20,10 @@ export class Observer implements ElectionRun {
   nodes: ReadonlyArray<NodeView> = []
   leaders: ReadonlyArray<string> = []
   readonly elections: Array<ElectionRun["elections"][number]> = []
+  /** The elections that had a term. */
+  readonly grants: Array<Grant> = []
+  /** Since when a node has reported its present term without leading, as a candidate does. */
+  readonly #candidacies = new WeakMap<NodeProcess, Millis>()
   readonly phases = new Map<string, Array<Phase>>()
   /** When a node last took or gave up the lead. */
   changedAt: Millis = 0
@@ -66,9 +71,14 @@ export class Observer implements ElectionRun {
     }
     const { leads, term } = process.status
     if (before && (term ?? 0) > (before.term ?? 0)) this.#notify("new-term", id)
+    if (before && term !== before.term) this.#candidacies.set(process, this.now)
+
     if (leads && (!before?.leads || term !== before.term)) {
       this.changedAt = this.now
       this.elections.push({ at_ms: this.now, leader: id, term })
+      const issuedBy_ms = process.storeNewsAt ?? this.#candidacies.get(process) ?? this.now
+      if (term !== undefined) this.grants.push({ leader: id, token: term, at_ms: this.now, issuedBy_ms })
+      this.#candidacies.delete(process)
       this.#world.note(term === undefined ? `${id} leads` : `${id} leads in term ${term}`)
       this.#notify("elected", id)
     } else if (!leads && before?.leads) {

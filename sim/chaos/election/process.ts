@@ -1,9 +1,12 @@
+import { EventEmitter } from "node:events"
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Random } from "../../../core/random.ts"
 import type { Unrepeatable } from "../../async/errors.ts"
 import type { Timeline } from "../../async/timeline.ts"
 import { type Job, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
+import { CheckMisuse } from "../property/check.ts"
+import type { Segment, Transmit } from "./socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 
 /** What survives a crash. */
@@ -26,12 +29,25 @@ export interface Envelope {
   readonly json: string | undefined
   readonly request?: number
   readonly replyTo?: number | undefined
+  readonly sentAt?: Millis
+  /** For what kernels exchange: it runs on arrival, and `json` only describes it. It outlives its sender. */
+  readonly arrive?: () => void
 }
 
 /** What a process needs of its world. */
 export interface Surroundings {
   readonly timeline: Timeline
+  readonly now: Millis
+  readonly isStream: boolean
+  /** The simulated Redis or Postgres. */
+  readonly store:
+    | { connect(client: NodeProcess, host: string, port: number, receive: (segment: Segment) => void): Transmit }
+    | undefined
   send(from: Host, to: string, envelope: Envelope, isAnswer: boolean): void
+  /** Sends on behalf of a kernel. Steps that wait for a message do not see it. */
+  post(from: string, to: string, envelope: Envelope): void
+  exited(host: Host, how: string): void
+  notSimulated(what: string): void
   countEvent(): void
   threw(id: string, error: unknown): void
 }
@@ -42,12 +58,18 @@ const parse = (json: string | undefined): unknown => (json === undefined ? undef
 export class NodeProcess implements ZoneClock {
   readonly jobs: Map<number, Job>
   readonly zone: Zone
+  readonly world: Surroundings
+  readonly pid: number
+  /** Stands in for `process` as an emitter of signals. */
+  readonly events = new EventEmitter()
+  readonly disconnectListeners: Array<(id: string) => unknown> = []
+  /** When the last message that it has got from the store was sent. */
+  storeNewsAt: Millis | undefined
   /** What `start` returned. */
   readStatus: (() => NodeStatus) | undefined
   /** The last status that was read. */
   status: NodeStatus | undefined
   readonly #host: Host
-  readonly #world: Surroundings
   readonly #bootedAt: Instant
   readonly #listeners: Array<Parameters<ElectionNode["onMessage"]>[0]> = []
   readonly #replies = new Map<number, (reply: unknown) => void>()
@@ -56,9 +78,10 @@ export class NodeProcess implements ZoneClock {
   readonly #held: Array<{ readonly fire: () => void; readonly isTimer: boolean }> = []
   #isFrozen = false
 
-  constructor(host: Host, world: Surroundings) {
+  constructor(host: Host, world: Surroundings, pid: number) {
+    this.pid = pid
     this.#host = host
-    this.#world = world
+    this.world = world
     this.#bootedAt = world.timeline.now
     this.jobs = world.timeline.jobs
     this.zone = new Zone(this, host.random.fork("boot"), () => {
@@ -67,8 +90,12 @@ export class NodeProcess implements ZoneClock {
     })
   }
 
+  get id(): string {
+    return this.#host.id
+  }
+
   get now(): Instant {
-    return this.#wallClock(this.#world.timeline.now)
+    return this.#wallClock(this.world.timeline.now)
   }
 
   /** It moves with a clock step, so that `performance.now()` does not. */
@@ -89,15 +116,29 @@ export class NodeProcess implements ZoneClock {
   }
 
   report(kind: Unrepeatable, what: string): void {
-    this.#world.timeline.report(kind, what)
+    this.world.timeline.report(kind, what)
   }
 
   threw(error: unknown): void {
-    if (this.#isAlive) this.#world.threw(this.#host.id, error)
+    if (this.#isAlive) this.world.threw(this.#host.id, error)
   }
 
   boot(main: (node: ElectionNode) => Promise<void>): void {
     this.#enter(0, () => main(this.#createNode()).catch((error) => this.threw(error)))
+  }
+
+  /** Code after `process.exit()` must not run, so this throws. Nothing that a dead process does has an effect. */
+  exit(how: string): never {
+    if (this.#isAlive) this.world.exited(this.#host, how)
+    throw new Error(`${this.id} ${how}`)
+  }
+
+  /** Runs an event of the kernel in this process. `sentAt`: when the store has sent it. */
+  enter(act: () => void, sentAt?: Millis): void {
+    this.#enter(0, () => {
+      this.storeNewsAt = sentAt ?? this.storeNewsAt
+      act()
+    })
   }
 
   setFrozen(isFrozen: boolean): void {
@@ -106,24 +147,25 @@ export class NodeProcess implements ZoneClock {
     // A process that wakes up may see its overdue timers first, or its sockets.
     const order = this.#host.random.chance(0.5) ? 1 : -1
     const held = this.#held.splice(0).sort((a, b) => order * (Number(a.isTimer) - Number(b.isTimer)))
-    for (const { fire } of held) this.#world.timeline.after(0, fire)
+    for (const { fire } of held) this.world.timeline.after(0, fire)
   }
 
-  receive(from: string, { json, request, replyTo }: Envelope): void {
+  receive(from: string, { json, request, replyTo, sentAt }: Envelope): void {
     this.#enter(0, () => {
+      if (from === "store") this.storeNewsAt = sentAt
       if (replyTo !== undefined) {
         this.#replies.get(replyTo)?.(parse(json))
         this.#replies.delete(replyTo)
         return
       }
       this.#unanswered.add(from)
-      const reply = (answer: unknown): void => this.#send(from, { json: JSON.stringify(answer), replyTo: request })
+      const reply = (answer: unknown): void => this.send(from, { json: JSON.stringify(answer), replyTo: request })
       for (const listener of this.#listeners) listener(from, parse(json), reply)
     })
   }
 
   #wallClock(at: Instant): Instant {
-    const { start } = this.#world.timeline
+    const { start } = this.world.timeline
     return start + Math.floor((at - start) * this.#host.rate) + this.#host.clockStep_ms
   }
 
@@ -136,22 +178,22 @@ export class NodeProcess implements ZoneClock {
         this.#held.push({ fire, isTimer })
         return
       }
-      this.#world.countEvent()
+      this.world.countEvent()
       try {
         this.zone.run(act)
       } catch (error) {
         this.threw(error)
       }
     }
-    const cancel = this.#world.timeline.after(span, fire)
+    const cancel = this.world.timeline.after(span, fire)
     return () => {
       isCancelled = true
       cancel()
     }
   }
 
-  #send(to: string, envelope: Envelope): void {
-    if (this.#isAlive) this.#world.send(this.#host, to, envelope, this.#unanswered.delete(to))
+  send(to: string, envelope: Envelope): void {
+    if (this.#isAlive) this.world.send(this.#host, to, envelope, this.#unanswered.delete(to))
   }
 
   #createNode(): ElectionNode {
@@ -161,13 +203,17 @@ export class NodeProcess implements ZoneClock {
     return {
       id: host.id,
       peers: [...host.peers],
-      send: (to, message) => this.#send(to, { json: JSON.stringify(message) }),
+      send: (to, message) => this.send(to, { json: JSON.stringify(message) }),
       request: <Reply>(to: string, message: unknown) => {
         const request = ++host.requests
-        this.#send(to, { json: JSON.stringify(message), request })
+        this.send(to, { json: JSON.stringify(message), request })
         return new Promise<Reply>((resolve) => this.#replies.set(request, (reply) => resolve(reply as Reply)))
       },
       onMessage: (listener) => void this.#listeners.push(listener),
+      onDisconnect: (listener) => {
+        if (!this.world.isStream) throw new CheckMisuse('onDisconnect needs transport: "stream"')
+        this.disconnectListeners.push(listener)
+      },
       disk: {
         get: <Value>(key: string) => parse(written.get(key)) as Value | undefined,
         set: (key, value) =>

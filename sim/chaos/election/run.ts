@@ -1,9 +1,11 @@
 import type { Millis } from "../../../core/instant.ts"
+import { userland } from "../../../machine/userland.ts"
 import { install } from "../../async/install.ts"
 import { unwatchResources, watchResources } from "../../async/resources.ts"
 import { CheckMisuse } from "../property/check.ts"
 import type { Failure } from "../suite.ts"
 import { EventChecks } from "./checks.ts"
+import { isolateNodes } from "./globals.ts"
 import { type NodeEvent, Observer } from "./observer.ts"
 import type { ElectionSpec } from "./spec.ts"
 import type { ElectionSchedule, ElectionStep } from "./steps.ts"
@@ -15,22 +17,37 @@ export interface ElectionOutcome extends Pick<Observer, "phases" | "elections"> 
   readonly cause: unknown
   readonly reached: ReadonlyArray<string>
   readonly log: ReadonlyArray<string>
+  /** Steps whose event never came. */
+  readonly skipped: number
+  /** Whether a node led at some moment of a fault. */
+  readonly hasMetLeader: boolean
 }
 
 /** For how many timeouts a leader must stay. An election that never settles nearly always has some leader. */
 const steady_timeouts = 5
 
+const recoveryLimit = ({ timeout_ms, recover_ms = 20 * timeout_ms }: ElectionSpec): Millis => recover_ms
+
+/** How long steps wait for their origin. An election that promises to recover has no longer than that for its start. */
+function startLimit(spec: ElectionSpec, waitsLong: boolean): Millis {
+  if (!waitsLong || spec.checks.includes("recovery")) return recoveryLimit(spec)
+  return Math.max(recoveryLimit(spec), 1_000 * spec.timeout_ms, 600_000)
+}
+
 /** Runs one schedule. The same schedule always gives the same outcome. */
-export function runElection(
+export async function runElection(
   spec: ElectionSpec,
   schedule: ElectionSchedule,
-  { trace = false, until_ms = Number.POSITIVE_INFINITY } = {},
+  { trace = false, until_ms = Number.POSITIVE_INFINITY, waitsLong = true } = {},
 ): Promise<ElectionOutcome> {
   install()
   catchNodeErrors()
-  const world = new ElectionWorld(spec, schedule, trace)
+  isolateNodes()
+  const data = typeof spec.store === "string" ? (await userland().loadLockStores())[spec.store]() : undefined
+
+  const world = new ElectionWorld(spec, schedule, trace, data)
   world.timeline.after(until_ms, () => world.fail("cut short", `nothing failed in ${until_ms} ms`))
-  return new Runner(spec, world).run(schedule.steps)
+  return new Runner(spec, world).run(schedule, startLimit(spec, waitsLong))
 }
 
 class Runner {
@@ -42,6 +59,8 @@ class Runner {
   #armed: Array<ElectionStep> = []
   /** Steps whose event has come, and that wait for their `after_ms`. */
   #starting = 0
+  #skipped = 0
+  #hasMetLeader = false
 
   constructor(spec: ElectionSpec, world: ElectionWorld) {
     this.#spec = spec
@@ -53,11 +72,15 @@ class Runner {
     this.#checks = new EventChecks(spec, world, this.#observer)
   }
 
-  async run(steps: ReadonlyArray<ElectionStep>): Promise<ElectionOutcome> {
+  async run({ steps, origin }: ElectionSchedule, start_ms_max: Millis): Promise<ElectionOutcome> {
     const world = this.#world
+    let hasMetLeader: boolean
     watchResources(world.timeline)
     try {
-      await this.#play(steps)
+      if (await this.#reach(origin, start_ms_max)) await this.#play(steps)
+      else for (const step of steps) this.#skip(step, origin === "ready" ? "no node has started" : "no node has led")
+      // The crashes of the check "failover" do not count.
+      hasMetLeader = this.#hasMetLeader
       await this.#recover()
       if (this.#spec.checks.includes("failover") && world.failure === undefined) await this.#failOver()
     } finally {
@@ -67,19 +90,44 @@ class Runner {
     const { failure, cause, log } = world
     if (cause instanceof CheckMisuse) throw cause
     const { phases, elections } = this.#observer
-    return { failure, cause, log, phases, elections, reached: [...this.#checks.reached] }
+    return {
+      failure,
+      cause,
+      log,
+      phases,
+      elections,
+      reached: [...this.#checks.reached],
+      skipped: this.#skipped,
+      hasMetLeader,
+    }
+  }
+
+  /** Waits for the moment from which the times of steps count. False if it does not come. */
+  async #reach(origin: ElectionSchedule["origin"], limit_ms: Millis): Promise<boolean> {
+    if (origin === undefined) return true
+    const observer = this.#observer
+    const hasCome = (): boolean =>
+      origin === "leader" ? observer.leaders.length > 0 : observer.nodes.some(({ status }) => status)
+    await this.#pass(limit_ms, hasCome)
+    return hasCome()
+  }
+
+  #skip(step: ElectionStep, reason: string): void {
+    this.#skipped++
+    this.#world.note(`${step.do} is skipped: ${reason}`)
   }
 
   async #play(steps: ReadonlyArray<ElectionStep>): Promise<void> {
+    const origin = this.#world.now
     for (const step of steps.toSorted((a, b) => a.at_ms - b.at_ms)) {
-      await this.#pass(Math.max(0, step.at_ms - this.#world.now))
+      await this.#pass(Math.max(0, origin + step.at_ms - this.#world.now))
       const host = step.host === "leader" ? (this.#observer.leaders[0] ?? "elected") : step.host
       const aimed = host === undefined ? step : { ...step, host }
       if (host === "elected" || host === "new-term" || host === "sender") this.#armed.push(aimed)
       else this.#begin(aimed)
     }
     await this.#pass(steady_timeouts * this.#spec.timeout_ms, () => this.#armed.length === 0)
-    for (const step of this.#armed.splice(0)) this.#world.note(`${step.do} is skipped: no "${step.host}" event came`)
+    for (const step of this.#armed.splice(0)) this.#skip(step, `no "${step.host}" event came`)
     await this.#pass(Number.POSITIVE_INFINITY, () => this.#starting === 0 && this.#world.active.size === 0)
     if (steps.length > 0) this.#world.note("all faults have ended")
   }
@@ -103,7 +151,8 @@ class Runner {
 
   /** Waits until one node leads alone, and stays. */
   async #settle(check: "recovery" | "failover"): Promise<void> {
-    const { timeout_ms, recover_ms = 20 * timeout_ms, checks } = this.#spec
+    const { timeout_ms, checks } = this.#spec
+    const recover_ms = recoveryLimit(this.#spec)
     const observer = this.#observer
     const steady_ms = steady_timeouts * timeout_ms
     const start = observer.now
@@ -129,6 +178,7 @@ class Runner {
     this.#starting++
     this.#world.timeline.after(step.after_ms ?? 0, () => {
       this.#starting--
+      this.#hasMetLeader ||= this.#observer.leaders.length > 0
       this.#world.begin(step)
     })
   }
@@ -141,6 +191,7 @@ class Runner {
         world.isDirty = false
         this.#observer.look()
         this.#checks.check()
+        this.#hasMetLeader ||= world.active.size > 0 && this.#observer.leaders.length > 0
       }
       return world.failure !== undefined
     }

@@ -1,4 +1,5 @@
 import type { Millis } from "../../../core/instant.ts"
+import { lockStoreNames } from "../../../machine/lock-store.ts"
 import {
   checkFields,
   type Fields,
@@ -13,7 +14,7 @@ import {
 } from "../../actions/fields.ts"
 import { type Unrepeatable, unrepeatables } from "../../async/errors.ts"
 import type { Check } from "../property/check.ts"
-import { drift, type ElectionFault, faultNames, nodes_max } from "./steps.ts"
+import { drift, type ElectionFault, faultNames, nodes_max, type Setup } from "./steps.ts"
 
 /** What one process can use. Messages and stored values are copied as JSON. */
 export interface ElectionNode<Message = unknown> {
@@ -26,6 +27,8 @@ export interface ElectionNode<Message = unknown> {
   request<Reply = Message>(to: string, message: Message): Promise<Reply>
   /** `reply` answers a `request`. After a `send`, it sends an ordinary message back. */
   onMessage(listener: (from: string, message: Message, reply: (answer: unknown) => void) => unknown): void
+  /** Reports that another process has died, as a closed connection would. It needs the transport "stream". */
+  onDisconnect(listener: (id: string) => unknown): void
   readonly disk: {
     get<Value>(key: string): Value | undefined
     /** Resolves when the value is durable. A crash before that may lose it. */
@@ -36,7 +39,7 @@ export interface ElectionNode<Message = unknown> {
 /** What a node believes at this moment. Further fields are passed on to your own checks. */
 export interface NodeStatus {
   readonly leads: boolean
-  /** A term, epoch or fencing token. The check "term" needs it from a leader. */
+  /** A term, epoch or fencing token. The checks "term" and "fencing" need it from a leader. */
   readonly term?: number | undefined
   readonly [field: string]: unknown
 }
@@ -65,7 +68,7 @@ export interface ElectionRun {
   }>
 }
 
-const readyMade = ["term", "overlap", "recovery", "failover"] as const
+const readyMade = ["term", "fencing", "overlap", "recovery", "failover"] as const
 
 export type ElectionCheck = (typeof readyMade)[number] | Check<ElectionRun>
 
@@ -76,9 +79,12 @@ export interface ElectionSpec<Message = unknown> {
   readonly checks: ReadonlyArray<ElectionCheck>
   /** Runs at every boot of a node. Returns a function that reports its status, and changes nothing. */
   start(node: ElectionNode<Message>): (() => NodeStatus) | Promise<() => NodeStatus>
-  /** One more process, with the ID "store". Drawn schedules freeze it and cut it off, but never crash it. */
-  store?(node: ElectionNode<Message>): unknown
-  /** Datagrams (the default) are lost, duplicated and reordered. A stream keeps its order, and a cut stalls it. */
+  /**
+   * One more process, with the ID "store". "redis" and "postgres" are simulated servers, which real clients reach at any
+   * address. A function is a store of your own: drawn schedules freeze it and cut it off, but never crash it.
+   */
+  store?: "redis" | "postgres" | { main(node: ElectionNode<Message>): unknown }["main"]
+  /** Datagrams (the default without Redis or Postgres) are lost, duplicated and reordered. A stream keeps its order, and a cut stalls it. */
   readonly transport?: "datagram" | "stream"
   /** The numbers of nodes to draw from. Default: 3, 4 and 5. */
   readonly sizes?: ReadonlyArray<number>
@@ -98,6 +104,16 @@ export interface ElectionSpec<Message = unknown> {
 
 const callback = field("a function", (value) => typeof value === "function")
 
+const store = field(
+  '"redis", "postgres" or a function',
+  (value) => typeof value === "function" || lockStoreNames.some((name) => name === value),
+)
+
+export function setupOf({ store, transport }: Partial<ElectionSpec>): Setup {
+  const hasServer = typeof store === "string"
+  return { hasServer, hasStore: store !== undefined, isStream: hasServer || transport === "stream" }
+}
+
 const check = field(
   `"${readyMade.join('", "')}", always(), eventually() or sometimes()`,
   (value) => readyMade.some((name) => name === value) || (isRecord(value) && value.rule !== undefined),
@@ -105,14 +121,15 @@ const check = field(
 
 /** Throws a TypeError that names the first wrong field. */
 export function checkSpec(spec: ElectionSpec): void {
+  const setup = setupOf(spec ?? {})
   const fields: Fields<ElectionSpec> = {
     timeout_ms: number("at least 10 milliseconds", 10),
     checks: listOf(check),
     start: callback,
-    store: optional(callback),
-    transport: optional(oneOf(["datagram", "stream"])),
+    store: optional(store),
+    transport: optional(oneOf(setup.hasServer ? ["stream"] : ["datagram", "stream"])),
     sizes: optional(listOf(integer(1, nodes_max))),
-    faults: optional(listOf(oneOf(faultNames(spec?.transport === "stream")))),
+    faults: optional(listOf(oneOf(faultNames(setup)))),
     drift: optional(drift),
     overlap_ms: optional(millis),
     recover_ms: optional(millis),

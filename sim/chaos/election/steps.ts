@@ -31,6 +31,9 @@ type StepName =
   | "drop"
   | "duplicate"
   | "delay"
+  | "lapse"
+  | "reset"
+  | "outage"
 
 /** A kind of fault, as for clusters, or the name of one step. */
 export type ElectionFault = Extract<FaultKind, "partition" | "link"> | StepName
@@ -58,19 +61,31 @@ export interface ElectionSchedule {
   /** The longest time that a healthy link or disk takes. */
   readonly latency_ms: Millis
   readonly drift: number
+  /** From when the times of steps count: once the first `start` has returned, or the first node leads. Default: the boot. */
+  readonly origin?: "ready" | "leader"
   readonly steps: ReadonlyArray<ElectionStep>
+}
+
+/** What decides which steps an election can have. */
+export interface Setup {
+  readonly isStream: boolean
+  readonly hasStore: boolean
+  /** The store is a simulated Redis or Postgres. */
+  readonly hasServer: boolean
 }
 
 interface Row {
   readonly kind: ElectionFault
   readonly fields: ReadonlyArray<"host" | "other" | "step_ms" | "share">
-  readonly needsDatagrams?: true
+  readonly fits?: (setup: Setup) => boolean
   readonly describe: (step: ElectionStep) => string
   /** Whether it stops the messages of a link. */
   readonly cuts?: (step: ElectionStep, from: string, to: string) => boolean
 }
 
 const isNamed = ({ host, other }: ElectionStep, id: string): boolean => id === host || id === other
+const hasDatagrams = ({ isStream }: Setup): boolean => !isStream
+const hasServer = (setup: Setup): boolean => setup.hasServer
 const percent = ({ share = 0 }: ElectionStep): string => `${Math.round(share * 100)} % of messages`
 
 export const stepTable: Readonly<Record<StepName, Row>> = {
@@ -114,21 +129,43 @@ export const stepTable: Readonly<Record<StepName, Row>> = {
       `the clock of ${host} is ${Math.abs(step_ms)} ms ${step_ms < 0 ? "behind" : "ahead"}`,
   },
   disk: { kind: "disk", fields: ["host"], describe: ({ host }) => `the disk of ${host} is slow` },
-  drop: { kind: "link", fields: ["share"], needsDatagrams: true, describe: (step) => `${percent(step)} are lost` },
+  drop: { kind: "link", fields: ["share"], fits: hasDatagrams, describe: (step) => `${percent(step)} are lost` },
   duplicate: {
     kind: "link",
     fields: ["share"],
-    needsDatagrams: true,
+    fits: hasDatagrams,
     describe: (step) => `${percent(step)} arrive twice`,
   },
   delay: { kind: "link", fields: ["share"], describe: (step) => `${percent(step)} are delayed` },
+  // The other nodes sleep for one timeout, and so ask for the lease just when it runs out.
+  lapse: {
+    kind: "lapse",
+    fields: ["host"],
+    fits: ({ hasStore }) => hasStore,
+    describe: ({ host }) => `${host} cannot renew its lease`,
+    cuts: ({ host }, from) => host === from,
+  },
+  reset: {
+    kind: "reset",
+    fields: ["host"],
+    fits: hasServer,
+    describe: ({ host }) => `the connections of ${host} are reset`,
+  },
+  outage: { kind: "outage", fields: [], fits: hasServer, describe: () => "the store is down" },
 }
 
-export const stepNames = (isStream: boolean): ReadonlyArray<StepName> =>
-  (Object.keys(stepTable) as Array<StepName>).filter((name) => !(isStream && stepTable[name].needsDatagrams))
+export function describeStep(step: ElectionStep): string {
+  const what = stepTable[step.do].describe(step)
+  if (step.do === "reset") return what
+  if (step.for_ms === 0 && (step.do === "crash" || step.do === "outage")) return `${step.host ?? "the store"} restarts`
+  return Number.isFinite(step.for_ms) ? `${what} for ${step.for_ms} ms` : `${what} from now on`
+}
 
-export const faultNames = (isStream: boolean): ReadonlyArray<ElectionFault> => [
-  ...new Set(stepNames(isStream).flatMap((name) => [stepTable[name].kind, name])),
+export const stepNames = (setup: Setup): ReadonlyArray<StepName> =>
+  (Object.keys(stepTable) as Array<StepName>).filter((name) => stepTable[name].fits?.(setup) ?? true)
+
+export const faultNames = (setup: Setup): ReadonlyArray<ElectionFault> => [
+  ...new Set(stepNames(setup).flatMap((name) => [stepTable[name].kind, name])),
 ]
 
 export const nodeIds = (size: number): Array<string> => Array.from({ length: size }, (_, i) => `n${i + 1}`)
@@ -136,10 +173,17 @@ export const nodeIds = (size: number): Array<string> => Array.from({ length: siz
 export const drift: Field = number("a share from 0 to 0.5", 0, 0.5)
 
 /** Throws a TypeError that names the first wrong step. */
-export function checkElectionSchedule(schedule: ElectionSchedule, isStream: boolean, hasStore: boolean): void {
-  const parts = { seed: integer(0), size: integer(1, nodes_max), latency_ms: integer(1), drift, steps: listOf(object) }
+export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup): void {
+  const parts = {
+    seed: integer(0),
+    size: integer(1, nodes_max),
+    latency_ms: integer(1),
+    drift,
+    origin: optional(oneOf(["ready", "leader"])),
+    steps: listOf(object),
+  }
   checkFields(schedule, parts, "a schedule", {})
-  const ids = [...nodeIds(schedule.size), ...(hasStore ? ["store"] : [])]
+  const ids = [...nodeIds(schedule.size), ...(setup.hasStore ? ["store"] : [])]
   const known = {
     host: oneOf(["leader", "elected", "new-term", "sender", ...ids]),
     other: oneOf(ids),
@@ -149,7 +193,7 @@ export function checkElectionSchedule(schedule: ElectionSchedule, isStream: bool
   const row = (name: StepName) => ({
     fields: Object.fromEntries(stepTable[name].fields.map((key) => [key, known[key]])),
   })
-  const rows = Object.fromEntries(stepNames(isStream).map((name) => [name, row(name)]))
+  const rows = Object.fromEntries(stepNames(setup).map((name) => [name, row(name)]))
   const timing = { at_ms: millis, for_ms: millis, after_ms: optional(millis) }
   for (const [i, step] of schedule.steps.entries()) checkAction(rows, "do", step, `step ${i + 1}`, {}, timing)
 }

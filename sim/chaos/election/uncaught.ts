@@ -23,6 +23,8 @@ export function catchNodeErrors(): void {
     const clock = isError ? currentZone()?.clock : undefined
     if (!(clock instanceof NodeProcess)) return emit.call(this, name, ...args)
     clock.threw(args[0])
+    // After an error in a tick, Node puts off the remaining ticks. They are not to be taken for events from outside.
+    clock.jobs.set(-1, { type: "ticks", isOver: () => true })
     return true
   })
 }

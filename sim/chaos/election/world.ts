@@ -1,5 +1,6 @@
 import type { Millis } from "../../../core/instant.ts"
 import { Random } from "../../../core/random.ts"
+import type { LockStore } from "../../../machine/lock-store.ts"
 import { Timeline } from "../../async/timeline.ts"
 import { shown } from "../../cluster/arguments.ts"
 import { Disk } from "../../disk/disk.ts"
@@ -9,17 +10,23 @@ import { CheckMisuse } from "../property/check.ts"
 import { offset } from "../property/target.ts"
 import type { Failure } from "../suite.ts"
 import { type Envelope, type Host, NodeProcess, type Surroundings } from "./process.ts"
-import type { ElectionSpec } from "./spec.ts"
-import { type ElectionSchedule, type ElectionStep, nodeIds, stepTable } from "./steps.ts"
+import { type ElectionSpec, setupOf } from "./spec.ts"
+import { describeStep, type ElectionSchedule, type ElectionStep, nodeIds, stepTable } from "./steps.ts"
+import { StoreHost } from "./store.ts"
 
 const epoch = Date.UTC(2030, 0, 1)
 
 /** A restart causes messages, whose answers would cause more restarts. */
 const bounces_max = 30
 
+/** Above the highest that Linux gives out, so that no real process has it. */
+const firstPid = 5_000_000
+
 /** The hosts and links of one run, and the faults that are active. */
 export class ElectionWorld implements Surroundings {
   readonly timeline: Timeline
+  readonly isStream: boolean
+  readonly store: StoreHost | undefined
   /** The hosts without the store. */
   readonly nodes: ReadonlyArray<Host>
   readonly active = new Set<ElectionStep>()
@@ -39,8 +46,18 @@ export class ElectionWorld implements Surroundings {
   #stalled: Array<{ readonly from: string; readonly to: string; readonly envelope: Envelope }> = []
   #window = { start: 0, events: 0 }
   #bounces = 0
+  #boots = 0
+  /** Hosts whose process has exited by itself, and waits for its restart. */
+  readonly #exited = new Set<Host>()
 
-  constructor(spec: ElectionSpec, { seed, size, latency_ms, drift }: ElectionSchedule, isTraced: boolean) {
+  constructor(
+    spec: ElectionSpec,
+    { seed, size, latency_ms, drift }: ElectionSchedule,
+    isTraced: boolean,
+    data?: LockStore,
+  ) {
+    this.isStream = setupOf(spec).isStream
+    this.store = data && new StoreHost(data, this)
     this.#spec = spec
     this.#latency_ms = latency_ms
     this.#isTraced = isTraced
@@ -61,7 +78,7 @@ export class ElectionWorld implements Surroundings {
       latency_ms_max: latency_ms,
       extra_ms_min: 0,
       extra_ms_max: 2 * spec.timeout_ms,
-      reorder: spec.transport !== "stream",
+      reorder: !this.isStream,
     })
     const ids = nodeIds(size)
     this.#hosts = [...ids, ...(spec.store ? ["store"] : [])].map((id): Host => {
@@ -82,6 +99,12 @@ export class ElectionWorld implements Surroundings {
       }
     })
     this.nodes = this.#hosts.slice(0, size)
+    const fast = this.#hosts.filter(({ rate }) => rate > 1).map(({ id }) => id)
+    if (fast.length > 0 && fast.length < this.#hosts.length) {
+      this.note(
+        `clocks drift by ${Number((100 * drift).toPrecision(3))} %: fast on ${fast.join(", ")}, slow on the others`,
+      )
+    }
     this.#reconcile()
   }
 
@@ -102,6 +125,25 @@ export class ElectionWorld implements Surroundings {
     this.fail("error", `${id} did not catch ${String(error)}`)
   }
 
+  /** Ends the test without a verdict. The client gets an error too, but may swallow it. */
+  notSimulated(what: string): void {
+    this.threw(
+      "store",
+      new CheckMisuse(`not simulated: ${what}\n(store: "${this.#spec.store}" cannot test this election)`),
+    )
+  }
+
+  /** A supervisor starts the process again after one timeout. */
+  exited(host: Host, how: string): void {
+    this.note(`${host.id} ${how}`)
+    this.#exited.add(host)
+    this.#reconcile()
+    this.timeline.after(this.#spec.timeout_ms, () => {
+      this.#exited.delete(host)
+      this.#reconcile()
+    })
+  }
+
   countEvent(): void {
     const { timeout_ms, maxEvents = 10_000 } = this.#spec
     this.isDirty = true
@@ -114,13 +156,15 @@ export class ElectionWorld implements Surroundings {
   }
 
   send(from: Host, to: string, envelope: Envelope, isAnswer: boolean): void {
+    if (this.store && to === "store" && !envelope.arrive)
+      this.notSimulated("send() and request() to this store: use its client")
     if (!this.#hosts.some(({ id }) => id === to)) {
       // Also reported here, because the node may catch the error and retry forever.
       const error = new CheckMisuse(`${from.id} sent a message to ${shown(to)}, but no node has that ID`)
       this.threw(from.id, error)
       throw error
     }
-    this.#post(from.id, to, envelope)
+    this.post(from.id, to, { ...envelope, sentAt: this.now })
     this.onSend(from)
     const mayBounce = isAnswer && from.id !== "store" && this.#bounces < bounces_max && this.#find("bounce")
     if (!mayBounce || !from.random.chance(0.7)) return
@@ -135,9 +179,14 @@ export class ElectionWorld implements Surroundings {
     if (step.other !== undefined && step.other === step.host) {
       step.other = this.#hosts.findLast(({ id }) => id !== step.host)?.id ?? step.other
     }
-    const span = Number.isFinite(step.for_ms) ? `for ${step.for_ms} ms` : "from now on"
-    const isRestart = step.do === "crash" && step.for_ms === 0
-    this.note(isRestart ? `${step.host} restarts` : `${stepTable[step.do].describe(step)} ${span}`)
+    this.note(describeStep(step))
+
+    if (step.do === "reset") this.store?.reset(step.host ?? "store")
+    if (step.do === "lapse") {
+      const sleep = { do: "freeze", at_ms: this.now, for_ms: this.#spec.timeout_ms } as const
+      for (const { id } of this.nodes) if (id !== step.host) this.begin({ ...sleep, host: id })
+    }
+
     this.active.add(step)
     this.#reconcile()
     this.timeline.after(step.for_ms, () => {
@@ -156,17 +205,17 @@ export class ElectionWorld implements Surroundings {
     return undefined
   }
 
-  #post(from: string, to: string, envelope: Envelope): void {
+  post(from: string, to: string, envelope: Envelope): void {
     const isCut = from !== to && [...this.active].some((step) => stepTable[step.do].cuts?.(step, from, to))
     if (!isCut) this.#network.send(from, to, envelope)
-    else if (this.#spec.transport === "stream" && this.#network.isAttached(to))
-      this.#stalled.push({ from, to, envelope })
+    else if (this.isStream && this.#network.isAttached(to)) this.#stalled.push({ from, to, envelope })
   }
 
   /** Derives the state of hosts and links from the active faults, so that faults which overlap end correctly. */
   #reconcile(): void {
     for (const host of this.#hosts) {
-      if (this.#find("crash", host.id)) this.#crash(host)
+      const isOut = this.#exited.has(host) || (host.id === "store" && this.#find("outage"))
+      if (isOut || this.#find("crash", host.id)) this.#crash(host)
       else if (host.process === undefined) this.#boot(host)
       host.process?.setFrozen(this.#find("freeze", host.id) !== undefined)
       host.clockStep_ms = this.#find("clock", host.id)?.step_ms ?? 0
@@ -179,31 +228,52 @@ export class ElectionWorld implements Surroundings {
       duplication: this.#find("duplicate")?.share ?? 0,
       delay: this.#find("delay")?.share ?? 0,
     }
-    for (const { from, to, envelope } of this.#stalled.splice(0)) this.#post(from, to, envelope)
+    for (const { from, to, envelope } of this.#stalled.splice(0)) this.post(from, to, envelope)
     this.isDirty = true
   }
 
   #crash(host: Host): void {
+    const dead = host.process
     host.process = undefined
     host.disk.crash()
+    if (this.store && host.id === "store") {
+      this.store.stop()
+      return
+    }
+
     // A datagram that is on its way reaches the next boot. A stream's data does not.
-    if (this.#spec.transport !== "stream") return
+    if (!this.isStream) return
     this.#network.detach(host.id)
-    this.#stalled = this.#stalled.filter(({ from, to }) => from !== host.id && to !== host.id)
+    this.#stalled = this.#stalled.filter(
+      ({ from, to, envelope }) => to !== host.id && (from !== host.id || envelope.arrive),
+    )
+    if (dead) this.#announceDeath(dead)
+  }
+
+  #announceDeath(dead: NodeProcess): void {
+    this.store?.clientDied(dead)
+    for (const { id, process } of this.#hosts) {
+      for (const listener of process?.disconnectListeners ?? []) {
+        this.post(dead.id, id, { json: "died", arrive: () => process?.enter(() => listener(dead.id)) })
+      }
+    }
   }
 
   #boot(host: Host): void {
-    const process = new NodeProcess(host, this)
+    const process = new NodeProcess(host, this, firstPid + ++this.#boots)
     host.process = process
     if (!this.#network.isAttached(host.id)) {
       this.#network.attach(host.id, (from, envelope) => {
         if (this.#isTraced && host.process) this.note(`  ${from} > ${host.id} ${envelope.json}`)
-        host.process?.receive(from, envelope)
+        if (envelope.arrive) envelope.arrive()
+        else host.process?.receive(from, envelope)
       })
     }
+
+    if (host.id === "store") this.store?.start(process)
     process.boot(async (node) => {
       if (host.id === "store") {
-        await this.#spec.store?.(node)
+        if (typeof this.#spec.store === "function") await this.#spec.store(node)
         return
       }
       const readStatus = await this.#spec.start(node)

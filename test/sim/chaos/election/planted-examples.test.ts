@@ -6,7 +6,7 @@ import { assertElection, ChaosError, type ElectionSpec } from "../../../../sim/c
 
 const promises = {
   vote: { timeout_ms: 300, checks: ["term", "recovery", "failover"] },
-  lease: { timeout_ms: 3_000, checks: ["term", "overlap", "recovery", "failover"], transport: "stream", drift: 0.1 },
+  lease: { timeout_ms: 3_000, checks: ["term", "overlap", "recovery", "failover"], transport: "stream" },
 } as const
 
 /** An example, with one piece of its source replaced. */
@@ -20,7 +20,8 @@ function loadExample(name: keyof typeof promises, right = "", wrong = ""): Elect
 
 describe("the example elections", () => {
   it.each(["vote", "lease"] as const)("pass when the %s is correct", async (name) => {
-    const { runs, elections } = await assertElection(fc, loadExample(name), { numRuns: 100 })
+    const checks = [...promises[name].checks, "fencing" as const]
+    const { runs, elections } = await assertElection(fc, { ...loadExample(name), checks }, { numRuns: 100 })
     expect(elections).toBeGreaterThan(2 * runs)
   })
 

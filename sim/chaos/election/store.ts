@@ -1,0 +1,123 @@
+import type { LockServer, LockStore } from "../../../machine/lock-store.ts"
+import type { NodeProcess, Surroundings } from "./process.ts"
+import { type Segment, storeAddress, type Transmit } from "./socket.ts"
+
+interface Connection {
+  readonly client: NodeProcess
+  readonly receive: (segment: Segment) => void
+  /** The server's end, while it is open. */
+  session: ((data: string) => void) | undefined
+  /** What the server has written in this event. */
+  output: string
+  /** Replies that are still on their way are lost then, so the client cannot tell whether its command has run. */
+  isReset: boolean
+}
+
+/**
+ * A simulated Redis or Postgres, and the TCP connections to it. Its host's kernel accepts and refuses connections, also
+ * while the server is frozen or down.
+ */
+export class StoreHost {
+  readonly #data: LockStore
+  readonly #world: Surroundings
+  readonly #open = new Set<Connection>()
+  #running: { readonly process: NodeProcess; readonly accept: LockServer } | undefined
+  #address: { readonly host: string; readonly port: number } | undefined
+
+  constructor(data: LockStore, world: Surroundings) {
+    this.#data = data
+    this.#world = world
+  }
+
+  start(process: NodeProcess): void {
+    const accept = this.#data.start({
+      now: () => process.now,
+      after: (delay_ms, act) => process.after(delay_ms, () => this.#serve(act)),
+      notSimulated: (what) => this.#world.notSimulated(what),
+    })
+    this.#running = { process, accept }
+  }
+
+  stop(): void {
+    this.#running = undefined
+    this.reset("store")
+  }
+
+  /** Drops the connections of a node, or with "store" all. The node learns of it when the network lets it. */
+  reset(id: string): void {
+    for (const connection of this.#open) {
+      if (id === "store" || connection.client.id === id) this.#close(connection, "reset")
+    }
+  }
+
+  /** The kernel of a process that has died closes its connections, after what the process has written. */
+  clientDied(client: NodeProcess): void {
+    const arrive = (): void => {
+      for (const connection of this.#open) if (connection.client === client) this.#take(connection, "")
+    }
+    this.#world.post(client.id, "store", { json: "died", arrive })
+  }
+
+  connect(client: NodeProcess, host: string, port: number, receive: Connection["receive"]): Transmit {
+    this.#checkAddress(host, port)
+    const connection: Connection = { client, receive, session: undefined, output: "", isReset: false }
+    client.send("store", { json: "connect", arrive: () => this.#accept(connection) })
+    return (data) =>
+      client.send("store", { json: data ? JSON.stringify(data) : "end", arrive: () => this.#take(connection, data) })
+  }
+
+  /** Any address leads to the store. Two would make the independent servers of a Redlock share their keys. */
+  #checkAddress(given: string, port: number): void {
+    const host = ["127.0.0.1", "::1", storeAddress].includes(given) ? "localhost" : given
+    this.#address ??= { host, port }
+    const first = this.#address
+    if (first.host !== host || first.port !== port) {
+      this.#world.notSimulated(`a second server (nodes connect to ${first.host}:${first.port} and ${host}:${port})`)
+    }
+  }
+
+  #accept(connection: Connection): void {
+    connection.session = this.#running?.accept({
+      send(data) {
+        connection.output += data
+      },
+      close: () => this.#close(connection, "end"),
+    })
+    if (connection.session) this.#open.add(connection)
+    this.#send(connection, connection.session ? "accept" : "reset")
+  }
+
+  #take(connection: Connection, data: string): void {
+    this.#running?.process.enter(() => this.#serve(() => connection.session?.(data)))
+  }
+
+  /** One command can cause replies to many clients. */
+  #serve(act: () => void): void {
+    act()
+    for (const connection of this.#open) this.#flush(connection)
+  }
+
+  #flush(connection: Connection): void {
+    if (connection.output !== "") this.#send(connection, { data: connection.output })
+    connection.output = ""
+  }
+
+  #close(connection: Connection, how: "end" | "reset"): void {
+    if (!this.#open.delete(connection)) return
+    connection.isReset = how === "reset"
+    this.#flush(connection)
+    this.#send(connection, how)
+    connection.session?.("")
+    connection.session = undefined
+  }
+
+  #send(connection: Connection, segment: Segment): void {
+    const { client, receive } = connection
+    const sentAt = this.#world.now
+    const arrive = (): void => {
+      if (typeof segment === "string" || !connection.isReset) client.enter(() => receive(segment), sentAt)
+    }
+    const json = typeof segment === "string" ? segment : JSON.stringify(segment.data)
+    this.#world.post("store", client.id, { json, arrive })
+  }
+}

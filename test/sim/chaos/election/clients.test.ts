@@ -1,0 +1,134 @@
+import net from "node:net"
+import fc from "fast-check"
+import { Redis } from "ioredis"
+import { describe, expect, it } from "vitest"
+import { runElection } from "../../../../sim/chaos/election/run.ts"
+import { electionSchedules } from "../../../../sim/chaos/election/schedules.ts"
+import { assertElection, type ElectionSpec, type ElectionStep } from "../../../../sim/chaos/index.ts"
+import { advisoryLock, correctElections, ioredisLease, pg, tryLater } from "../../../../testbed/elections.ts"
+
+const host = "store.invalid"
+const redis = (options = {}) => new Redis({ host, ...options }).on("error", tryLater)
+
+async function session(options = {}) {
+  const client = new pg.Client({ host, user: "app", ...options }).on("error", tryLater)
+  await client.connect()
+  return client
+}
+
+/** One node, which leads and runs `main`. */
+function play(store: "redis" | "postgres", main: () => unknown, ...steps: Array<ElectionStep>) {
+  const start: ElectionSpec["start"] = () => {
+    main()
+    return () => ({ leads: true })
+  }
+  const schedule = { seed: 1, size: 1, latency_ms: 1, drift: 0, steps }
+  return assertElection(fc, { timeout_ms: 1_000, store, checks: ["recovery"], start }, { schedule })
+}
+
+describe("an election on a real client", () => {
+  it.each(Object.entries(correctElections))("passes with %s, and repeats each message of a run", async (_, spec) => {
+    const repeats = fc.asyncProperty(electionSchedules(fc, spec), async (schedule) => {
+      const { failure, log } = await runElection(spec, schedule, { trace: true })
+      expect(failure).toBeUndefined()
+      expect((await runElection(spec, schedule, { trace: true })).log).toEqual(log)
+    })
+    await fc.assert(repeats, { numRuns: 10, endOnFailure: true })
+  })
+
+  it.each([
+    ...(["has no margin for drift", "renews in two commands"] as const).map((bug) => [bug, ioredisLease(bug)] as const),
+    ...(["trusts a dead session", "is taken through a pool"] as const).map((bug) => [bug, advisoryLock(bug)] as const),
+  ])("fails if its lock %s", async (_, spec) => {
+    await expect(assertElection(fc, { ...spec, checks: ["overlap"] }, { numRuns: 500 })).rejects.toThrow(
+      /^overlap: .*\}\)$/s,
+    )
+  })
+})
+
+describe("a socket to the store", () => {
+  it.each<[ElectionStep, string]>([
+    [{ do: "reset", host: "n1", at_ms: 50, for_ms: 0 }, "connect +PONG ECONNRESET close"],
+    [{ do: "outage", at_ms: 0, for_ms: 50 }, "ECONNREFUSED close"],
+    [{ do: "freeze", host: "store", at_ms: 0, for_ms: 500 }, "connect timeout +PONG end close"],
+    [{ do: "isolate", host: "n1", at_ms: 0, for_ms: 500 }, "timeout connect +PONG end close"],
+  ])("behaves as TCP does under %j", async (step, expected) => {
+    const events: Array<unknown> = []
+    function ping(): void {
+      const socket = net.connect({ host, port: 6379, timeout: 100 })
+      for (const name of ["connect", "timeout", "end", "close"]) socket.on(name, () => events.push(name))
+      socket.on("data", (data) => events.push(String(data).trim()))
+      socket.on("error", (error: NodeJS.ErrnoException) => events.push(error.code))
+      socket.once("timeout", () => socket.end()).write("PING\r\n")
+    }
+    await play("redis", () => setTimeout(ping, 10), step)
+    expect(events.join(" ")).toBe(expected)
+  })
+})
+
+it("a reset fails the run of a client that does not listen for errors", async () => {
+  const main = () => new pg.Client({ host, user: "app" }).connect()
+  const reset: ElectionStep = { do: "reset", host: "n1", at_ms: 50, for_ms: 0 }
+  await expect(play("postgres", main, reset)).rejects.toThrow("n1 did not catch Error: read ECONNRESET")
+})
+
+describe("an outage", () => {
+  const outage: ElectionStep = { do: "outage", at_ms: 100, for_ms: 100 }
+  const afterOutage = () => new Promise((resolve) => setTimeout(resolve, 300))
+
+  it("keeps the keys of Redis, and forgets its scripts", async () => {
+    expect.assertions(1)
+    async function main(): Promise<void> {
+      const client = redis()
+      await client.set("key", "kept")
+      const hash = String(await client.script("LOAD", "return 1"))
+      await afterOutage()
+      expect([await client.get("key"), await client.script("EXISTS", hash)]).toEqual(["kept", [0]])
+    }
+    await play("redis", main, outage)
+  })
+
+  it("keeps only the committed rows of Postgres, and no locks", async () => {
+    expect.assertions(1)
+    async function main(): Promise<void> {
+      const first = await session()
+      await first.query("create table t (n int); insert into t values (1); select pg_advisory_lock(1)")
+      await first.query("begin; insert into t values (2)")
+      await afterOutage()
+      const { rows } = await (await session()).query("select n, pg_try_advisory_lock(1) as free from t")
+      expect(rows).toEqual([{ n: 1, free: true }])
+    }
+    await play("postgres", main, outage)
+  })
+})
+
+describe("what is not simulated fails the test, although the node swallows the error", () => {
+  it.each<[string, () => Promise<unknown>]>([
+    ["XADD", () => redis().xadd("stream", "*", "a", "b")],
+    ["WAIT", () => redis().multi().wait(1, 1).exec()],
+    ["SETBIT", () => redis().eval("redis.pcall('setbit', 'a', 1, 1)", 0)],
+    ["the global cjson", () => redis().eval("pcall(function() return cjson.encode(1) end)", 0)],
+    ["a script of more than", () => redis().eval("while true do pcall(function() while true do end end) end", 0)],
+    ["TLS", () => redis({ tls: {} }).ping()],
+    ["SENTINEL", () => redis({ sentinels: [{ host }], name: "main" }).ping()],
+    ["CLUSTER", () => new Redis.Cluster([{ host: "127.0.0.1" }]).on("error", tryLater).ping()],
+    ["a second server", () => Promise.all([redis().ping(), redis({ port: 6380 }).ping()])],
+  ])("in Redis: %s", async (what, use) => {
+    await expect(play("redis", () => use().catch(tryLater))).rejects.toThrow(`not simulated: ${what}`)
+  })
+
+  it.each([
+    ["listen", "listen released", {}],
+    ["row locks", "select * from t for update", {}],
+    ["isolation", "begin; insert into t values (1)", {}],
+    ["lock_timeout", "select pg_advisory_lock(1)", { lock_timeout: 100 }],
+    ["TLS", "", { ssl: true }],
+  ])("in Postgres: %s", async (what, sql, options) => {
+    async function use(): Promise<void> {
+      const sessions = [await session(options), await session(options)]
+      await sessions[0]?.query("create table t (n int)")
+      for (const client of sessions) await client.query(sql)
+    }
+    await expect(play("postgres", () => use().catch(tryLater))).rejects.toThrow(`not simulated: ${what}`)
+  })
+})

@@ -1,0 +1,72 @@
+// Each file in recorded/ is one conversation with a real server: Redis 8.8 and PostgreSQL 15. A line that starts with
+// "a" or "b" is a request of that client, and the next line is the answer.
+//
+// To record them again, set DRYDOCK_RECORD_REDIS and DRYDOCK_RECORD_POSTGRES to the URLs of servers whose data may be deleted.
+import { readFileSync, writeFileSync } from "node:fs"
+import fc from "fast-check"
+import { Redis } from "ioredis"
+import { expect, it } from "vitest"
+import { assertElection } from "../../../../sim/chaos/index.ts"
+import { pg } from "../../../../testbed/elections.ts"
+
+interface Client {
+  ask(request: string): Promise<unknown>
+  close(): unknown
+}
+
+const clients = {
+  async redis(url: string): Promise<Client> {
+    const redis = new Redis(url)
+    return {
+      ask(request) {
+        const [name = "", ...args] = request.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', "")) ?? []
+        // Redis appends the hash and the line of a script to its errors.
+        return redis.call(name, ...args).catch(({ message }) => ({ error: message.replace(/ script: \w{40}.*/, "") }))
+      },
+      close: () => redis.quit(),
+    }
+  },
+  async postgres(connectionString: string): Promise<Client> {
+    const session = new pg.Client({ connectionString })
+    await session.connect()
+    return {
+      ask(request) {
+        const [sql = "", ...values] = request.split(" ## ")
+        return session.query(sql, values).then(
+          ({ rows }) => rows,
+          ({ code }) => ({ error: code }),
+        )
+      },
+      close: () => session.end(),
+    }
+  },
+}
+
+async function converse(connect: () => Promise<Client>, recording: string): Promise<string> {
+  const [a, b] = [await connect(), await connect()]
+  let text = ""
+  for (const [line, client, request = ""] of recording.matchAll(/^([ab]) (.*)/gm)) {
+    text += `${line}\n  ${JSON.stringify(await (client === "a" ? a : b).ask(request))}\n`
+  }
+  await Promise.all([a.close(), b.close()])
+  return text
+}
+
+it.each(["redis", "postgres"] as const)(
+  "the store %s gives a real client the answers of the real server",
+  async (store) => {
+    const path = new URL(`recorded/${store}.txt`, import.meta.url)
+    const ask = (url: string) => converse(() => clients[store](url), readFileSync(path, "utf8"))
+    const realUrl = process.env[`DRYDOCK_RECORD_${store.toUpperCase()}`]
+    if (realUrl) writeFileSync(path, await ask(realUrl))
+
+    let answers = ""
+    async function start() {
+      answers = await ask(`${store}://app@store.invalid`)
+      return () => ({ leads: true })
+    }
+    const schedule = { seed: 1, size: 1, latency_ms: 1, drift: 0, steps: [] }
+    await assertElection(fc, { timeout_ms: 1_000, store, checks: ["recovery"], start }, { schedule })
+    expect(answers).toBe(readFileSync(path, "utf8"))
+  },
+)

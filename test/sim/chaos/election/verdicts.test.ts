@@ -1,0 +1,144 @@
+import net from "node:net"
+import os from "node:os"
+import fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import {
+  always,
+  assertElection,
+  type ElectionNode,
+  type ElectionSpec,
+  type ElectionStep,
+} from "../../../../sim/chaos/index.ts"
+
+const play = (spec: ElectionSpec, ...steps: Array<ElectionStep>) =>
+  assertElection(fc, spec, { schedule: { seed: 1, size: 2, latency_ms: 5, drift: 0, steps } })
+
+/** n1 leads from `delay_ms` after its boot, and every node also runs `main`. */
+const lateLeader = (delay_ms: number, main: (node: ElectionNode) => unknown = () => {}): ElectionSpec => ({
+  timeout_ms: 100,
+  checks: ["overlap"],
+  start(node) {
+    let leads = false
+    setTimeout(() => {
+      leads = node.id === "n1"
+    }, delay_ms)
+    main(node)
+    return () => ({ leads })
+  },
+})
+
+describe("a search", () => {
+  it("hits a leader that comes a minute late", async () => {
+    const checks: ElectionSpec["checks"] = [
+      always("stays", (run) => run.elections.length === 0 || run.leaders.length > 0),
+    ]
+    await expect(assertElection(fc, { ...lateLeader(60_000), checks })).rejects.toThrow(/^stays: .*"origin":"leader"/s)
+  })
+
+  it("fails if no fault has met a leader, unless it has no faults", async () => {
+    let isOver = false
+    const spec: ElectionSpec = {
+      timeout_ms: 100,
+      checks: [
+        always("notes the end of the faults", (run) => {
+          isOver = run.isHealed
+          return true
+        }),
+      ],
+      start: ({ id }) => {
+        isOver = false
+        return () => ({ leads: isOver && id === "n1" })
+      },
+    }
+    await expect(assertElection(fc, spec, { numRuns: 10 })).rejects.toThrow(
+      /no fault met a leader.* \d+ steps were skipped/,
+    )
+    expect(await assertElection(fc, { ...spec, faults: [] }, { numRuns: 10 })).toMatchObject({ steps: 0 })
+  })
+
+  it("counts skipped steps, with which a given schedule still passes", async () => {
+    const result = await play(lateLeader(1), { do: "crash", host: "sender", at_ms: 0, for_ms: 0 })
+    expect(result).toMatchObject({ steps: 1, skipped: 1, runsWithLeaderInFault: 0 })
+  })
+})
+
+describe("the check of fencing tokens", () => {
+  /** n1 asks for a token, and n2 later. Each leads from the reply on. */
+  const granting = (tokens: Record<string, number>): ElectionSpec => ({
+    timeout_ms: 100,
+    transport: "stream",
+    checks: ["fencing"],
+    store: ({ onMessage }) => onMessage((from, _, reply) => reply(tokens[from])),
+    async start({ id, request }) {
+      await new Promise((resolve) => setTimeout(resolve, id === "n1" ? 10 : 50))
+      const term = await request<number>("store", "token")
+      return () => ({ leads: true, term })
+    },
+  })
+
+  it.each([4, 5])("fails if %d follows 5", async (n2) => {
+    await expect(play(granting({ n1: 5, n2 }))).rejects.toThrow(`n2 got the token ${n2} after n1 had led with 5`)
+  })
+
+  it("accepts an old token whose reply is late", async () => {
+    await play(granting({ n1: 5, n2: 6 }), { do: "deafen", host: "n1", at_ms: 0, for_ms: 200 })
+  })
+})
+
+describe("a node's process", () => {
+  it("has its own host name, and a new ID at each boot", async () => {
+    const identity = () => [os.hostname(), process.env.HOSTNAME, process.pid]
+    const real = identity()
+    const seen: Array<typeof real> = []
+    await play(
+      lateLeader(1, () => seen.push(identity())),
+      { do: "crash", host: "n1", at_ms: 10, for_ms: 0 },
+    )
+    expect(seen.map(([name, variable]) => `${name} ${variable}`)).toEqual(["n1 n1", "n2 n2", "n1 n1"])
+    expect(new Set([...seen, real].map(([, , pid]) => pid)).size).toBe(4)
+    expect(identity()).toEqual(real)
+  })
+
+  it.each<[string, () => unknown]>([
+    ["exits", () => process.exit(0)],
+    ["exits in a promise", async () => process.exit(1)],
+    ["exits in a tick", () => process.nextTick(() => process.exit())],
+    ["kills itself", () => process.kill(process.pid)],
+    ["handles its own signal", () => process.on("SIGTERM", () => process.exit()).kill(process.pid)],
+  ])("is restarted if it %s", async (_, leave) => {
+    const listeners = process.listenerCount("SIGTERM")
+    let boots = 0
+    await play(lateLeader(1, ({ id }) => id === "n1" && ++boots === 1 && setTimeout(leave, 10)))
+    expect([boots, process.listenerCount("SIGTERM")]).toEqual([2, listeners])
+  })
+
+  it("ends its session in a store when it dies", async () => {
+    await assertElection(fc, {
+      timeout_ms: 100,
+      transport: "stream",
+      checks: ["overlap", "recovery", "failover"],
+      store({ onMessage, onDisconnect }) {
+        let holder: string | undefined
+        onDisconnect((id) => {
+          if (id === holder) holder = undefined
+        })
+        onMessage((from, _, reply) => {
+          holder ??= from
+          reply(holder === from)
+        })
+      },
+      start({ request }) {
+        let leads = false
+        setInterval(async () => {
+          leads = await request<boolean>("store", "lock")
+        }, 100)
+        return () => ({ leads })
+      },
+    })
+  })
+
+  it("is told which option gives it sockets", async () => {
+    const spec = lateLeader(1, () => net.connect(6379, "store.invalid").on("error", () => {}))
+    await expect(play(spec)).rejects.toThrow('opened a socket, which needs store: "redis" or "postgres"')
+  })
+})
