@@ -30,6 +30,7 @@ const deploys = fc.record({
   do: fc.constant("deploy"),
   kind: fc.constantFrom("good", ...kinds),
   faulty: fc.constantFrom("web", "worker"),
+  isLenient: fc.boolean(),
   migration_s: fc.constantFrom(0, 20),
   failure_action: fc.constantFrom("rollback", "rollback", "rollback", "pause"),
   client: fc.constantFrom("waits", "waits", "detaches", "is killed"),
@@ -65,8 +66,8 @@ export class Model {
     this.#shop.parts = { sleep: async () => this.#pass(2) }
   }
 
-  async check(steps: ReadonlyArray<Step>): Promise<void> {
-    await this.#shop.push(1)
+  async check(steps: ReadonlyArray<Step>, isLenient: boolean): Promise<void> {
+    await this.#shop.push(1, { isLenient })
     this.#shop.cluster.act({ do: "transfer" })
     this.#pass(2)
 

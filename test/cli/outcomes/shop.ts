@@ -11,6 +11,8 @@ export interface Version {
   readonly kind?: (typeof kinds)[number]
   /** The service that has the fault. */
   readonly faulty?: "web" | "worker"
+  /** Its migration accepts a newer schema. Otherwise it refuses one, as Alembic does. */
+  readonly isLenient?: boolean
   readonly migration_s?: number
   readonly failure_action?: "rollback" | "pause"
 }
@@ -19,10 +21,9 @@ const base = { image: "busybox", stop_signal: "SIGKILL" }
 const onWorker = { placement: { constraints: ["node.role==worker"] } }
 const lives_s: Readonly<Record<string, number>> = { crashing: 1, "late-crashing": 40 }
 
-/** The migration refuses a newer schema, as Alembic does. */
 export function servicesOf(
   V: number,
-  { kind = "good", faulty = "web", migration_s = 0, failure_action }: Version = {},
+  { kind = "good", faulty = "web", migration_s = 0, failure_action, isLenient }: Version = {},
 ) {
   const app = (name: string, start: string) => ({
     ...base,
@@ -36,7 +37,7 @@ export function servicesOf(
     },
   })
   const migration = [
-    `[ "$$(cat /db/schema || echo 0)" -le ${V} ] || exit 1`,
+    isLenient ? "" : `[ "$$(cat /db/schema || echo 0)" -le ${V} ] || exit 1`,
     `echo begin ${V} >>/db/log; sleep ${migration_s}; echo end ${V} >>/db/log`,
     kind === "failing migration" ? "echo table is locked; exit 1" : `echo ${V} >/db/schema`,
   ]
