@@ -12,7 +12,7 @@ import { advance } from "./outcomes.ts"
 import { hasWorked, releasesOf } from "./records.ts"
 import { undoRelease } from "./release.ts"
 
-/** Changes are collected for this long. A look reads all tasks of a stack, so a large cluster gets fewer. */
+/** Changes are collected for this long. A look reads all tasks of a stack, so a large one gets fewer. */
 const delay_ms_min = 50
 const tasksPerMilli = 5
 
@@ -34,6 +34,8 @@ export class ReleaseSupervisor {
   readonly #timers = new Timers()
   /** By stack, for those whose last release is not good. The others cost nothing until a task fails. */
   readonly #watches = new Map<string, Watch>()
+  /** The stacks that have changed since their last look. */
+  readonly #changed = new Set<string>()
   #hasBegun = false
 
   nextWake(): Instant | undefined {
@@ -42,6 +44,7 @@ export class ReleaseSupervisor {
 
   *turn(context: ControlContext, now: Instant): Work<void> {
     for (const stack of this.#timers.due(now)) {
+      this.#changed.delete(stack)
       const next = yield* this.#look(context, stack, now)
       if (next !== undefined) this.#timers.set(stack, Math.max(next, now + 1))
     }
@@ -68,7 +71,12 @@ export class ReleaseSupervisor {
   }
 
   #lookSoon(tx: Transaction, stack: string, now: Instant): void {
-    const at = now + Math.max(delay_ms_min, Math.ceil(tx.count("tasks") / tasksPerMilli))
+    if (this.#changed.has(stack)) return
+    this.#changed.add(stack)
+
+    const services = tx.find("services", "stack", stack)
+    const tasks = services.reduce((sum, { ID }) => sum + tx.find("tasks", "service", ID).length, 0)
+    const at = now + Math.max(delay_ms_min, Math.ceil(tasks / tasksPerMilli))
     if (at < (this.#timers.at(stack) ?? Number.POSITIVE_INFINITY)) this.#timers.set(stack, at)
   }
 

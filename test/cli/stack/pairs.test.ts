@@ -80,7 +80,7 @@ type State = ReturnType<ProjectCluster["objects"]>
 /** What has really changed, as a dry run begins its lines. */
 const changes = (before: State, after: State) =>
   (["network", "secret", "config", "service"] as const).flatMap((kind) => {
-    const byName = (state: State) => new Map(state[`${kind}s`].map((one) => [one.Spec.Name, JSON.stringify(one)]))
+    const byName = (state: State) => new Map(state[`${kind}s`].map(({ ID, Spec }) => [Spec.Name, JSON.stringify([ID, Spec])]))
     const [was, is] = [byName(before), byName(after)]
     const changed = [...new Set([...was.keys(), ...is.keys()])].filter((name) => was.get(name) !== is.get(name))
     return changed.map((name) => `${was.has(name) ? (is.has(name) ? "~" : "-") : "+"} ${kind} ${name}`)

@@ -20,6 +20,8 @@ function eventsDuring({ world }: Cluster, act: () => void): number {
 describe("skip", () => {
   it("passes exactly the given time, and causes no election and no write", () => {
     const cluster = shop()
+    // The leader is about to store that the release is good.
+    cluster.run("1s")
     const state = () => [cluster.leader(), cluster.world.bestStore()?.index, cluster.containers()]
     const before = state()
     const start = cluster.now

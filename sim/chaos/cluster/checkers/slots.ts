@@ -54,8 +54,11 @@ export class OnePerSlot implements Checker {
       changes.flatMap((change) => (change.table === "tasks" && change.after ? slotKey(change.after) : [])),
     )
     for (const slot of slots) {
-      const tasks = after.find("tasks", "slot", slot).filter(standsForIt)
-      const service = after.get("services", tasks[0]?.ServiceID ?? "")
+      const standing = after.find("tasks", "slot", slot).filter(standsForIt)
+      const service = after.get("services", standing[0]?.ServiceID ?? "")
+      // A job's next run is held back while the earlier one finishes.
+      const held = service?.JobStatus && service.Hold && standing.find(({ Status }) => Status.State === "new")
+      const tasks = standing.filter((task) => task !== held)
       if (!service || tasks.length <= (this.#overlapping.has(service.ID) ? 2 : 1)) continue
       const found = tasks.map(({ ID, Status, DesiredState }) => `${ID} (${Status.State}, desired ${DesiredState})`)
       return `slot ${slot} of ${service.Spec.Name} has ${tasks.length} tasks: ${found.join(", ")}`
