@@ -6,10 +6,16 @@ import { screenText, stacksScreen } from "../cli/watch/app/stacks.ts"
 const blocks = (page: string, language: string): ReadonlyArray<string> =>
   [...page.matchAll(/^```(\w+)\n(.*?)^```/gms)].flatMap(([, name, text = ""]) => (name === language ? text : []))
 
+const silenced = " >/dev/null 2>&1"
+
 async function outputOf(shop: Checkout, command: string): Promise<string> {
   const [, content, file] = /^echo (.*) > (\S+)$/.exec(command) ?? []
   if (file) {
     shop.write(file, `${content}\n`)
+    return ""
+  }
+  if (command.startsWith("sleep ")) {
+    shop.cluster.run(Number(command.split(" ")[1]) * 1000)
     return ""
   }
   if (command === "drydock watch --view stacks") {
@@ -17,13 +23,13 @@ async function outputOf(shop: Checkout, command: string): Promise<string> {
     return screenText(stacksScreen(shop, 14))
   }
 
-  const { code, text } = await shop.run(...command.split(" ").slice(1))
+  const { code, text } = await shop.run(...command.replace(silenced, "").split(" ").slice(1))
   expect(code, text).toBe(0)
-  return text
+  return command.endsWith(silenced) ? "" : text
 }
 
 // With --update, this writes the output into the guides.
-it.each(["projects", "terminal"])("docs/%s.md shows what its commands print", async (name) => {
+it.each(["deploying", "projects", "terminal"])("docs/%s.md shows what its commands print", async (name) => {
   vi.stubEnv("TZ", "UTC")
   onTestFinished(() => void vi.unstubAllEnvs())
   const page = readFileSync(`docs/${name}.md`, "utf8")
@@ -37,9 +43,9 @@ it.each(["projects", "terminal"])("docs/%s.md shows what its commands print", as
   expect(blocks(page, "console")).not.toEqual([])
   for (const block of blocks(page, "console")) {
     let session = ""
-    for (const [line, command = ""] of block.matchAll(/^\$ (.*)\n/gm)) {
-      if (command.startsWith("echo")) commits.shift()
-      shop.parts = { env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0] } }
+    for (const [line, VERSION, command = ""] of block.matchAll(/^\$ (?:VERSION=(\d) )?(.*)\n/gm)) {
+      if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
+      shop.parts = { env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
       session += line + (await outputOf(shop, command))
     }
     actual = actual.replace(block, () => session)

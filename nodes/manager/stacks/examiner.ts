@@ -42,13 +42,19 @@ interface Seen {
 
 /** Judges the services of one release. A new one needs no earlier looks: it only takes longer to give a service up. */
 export class Examiner {
-  readonly #judges = new Map<string, Judge<Task>>();
+  readonly #judges = new Map<string, Judge<Task>>()
+  readonly #slack_ms: number
+
+  /** `slack_ms`: how much of a monitor period may be missing. */
+  constructor(slack_ms = 0) {
+    this.#slack_ms = slack_ms
+  }
 
   /** `now`: by any monotonic clock. */
   *examine(tx: Transaction, record: ReleaseRecord, now: Instant = 0): Work<Findings> {
     const { Unproven, Ignored = [], Deadline, FailsFast } = trialOf(record)
     const unproven = new Set(Unproven)
-    const look = lookAt(tx, now)
+    const look = lookAt(tx, now, this.#slack_ms)
     const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
     const failures: Array<ServiceFailure> = []
     const undecided: Array<Undecided> = []
@@ -113,9 +119,9 @@ export class Examiner {
   }
 }
 
-const lookAt = (tx: Transaction, now: Instant): Look => ({
+const lookAt = (tx: Transaction, now: Instant, slack_ms: number): Look => ({
   now,
-  clusterNow: tx.wallTime,
+  clusterNow: tx.wallTime + slack_ms,
   managerNow: tx.wallTime,
   isDown: (id) => isNodeDown(tx.get("nodes", id)),
   nodeOf: (id) => tx.get("nodes", id),

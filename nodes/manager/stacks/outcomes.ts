@@ -10,6 +10,7 @@ import type { Work } from "../../../core/files/work.ts"
 import { minutes } from "../../../core/instant.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure, Trial } from "../../../core/model/stack.ts"
+import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
@@ -52,6 +53,9 @@ export function advance(tx: Transaction, record: ReleaseRecord, { failures, unde
   return isPastUndoing ? tx.update("releases", { ...record, Trial: unguarded }) : record
 }
 
+/** Whoever watches the containers sees their monitor period end this much earlier than the leader does. */
+const reportDelay_ms = 500
+
 /** Gives the last release its final outcome. Call it before the next one changes a service. */
 export function* closeLastRelease(tx: Transaction, stack: string): Work<void> {
   const record = releasesOf(tx, stack).at(-1)
@@ -61,7 +65,7 @@ export function* closeLastRelease(tx: Transaction, stack: string): Work<void> {
     setOutcome(tx, record, { ...Outcome, Undo: { State: "refused", Reason: "another release has replaced it" } })
   if (Outcome && Outcome.State !== "deploying") return
 
-  const { failures, undecided } = yield* new Examiner().examine(tx, record)
+  const { failures, undecided } = yield* new Examiner(reportDelay_ms).examine(tx, record)
   const unwell = undecided.flatMap(({ Name, Reason, isUnwell }) =>
     isUnwell ? ({ Name, Verdict: "failed", Reason } as const) : [],
   )
@@ -87,8 +91,8 @@ function unprovenAfter(last: ReleaseRecord | undefined, changed: ReadonlyArray<s
 }
 
 /** The services for whose failure the last release is yet to be undone. */
-export function guardedServices(tx: Transaction, stack: string): ReadonlyArray<string> {
-  const last = releasesOf(tx, stack).at(-1)
+export function guardedServices(reader: Reader, stack: string): ReadonlyArray<string> {
+  const last = releasesOf(reader, stack).at(-1)
   const { State, Undo } = last?.Release.Outcome ?? {}
   return State === "deploying" || Undo?.State === "pending" ? (last?.Trial?.UndoFor ?? []) : []
 }

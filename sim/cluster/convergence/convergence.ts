@@ -1,5 +1,8 @@
 import type { Instant, Millis } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
+import { type ReleaseRecord, stackNameOf } from "../../../core/model/stack.ts"
+import { guardedServices } from "../../../nodes/manager/stacks/outcomes.ts"
+import { releasesOf } from "../../../nodes/manager/stacks/records.ts"
 import { showVolume } from "../../../scheduler/volumes/view.ts"
 import type { World } from "../world.ts"
 import { Aftermath } from "./aftermath.ts"
@@ -17,6 +20,8 @@ export type ConvergenceResult =
 
 const updateKey = ({ ID, UpdateStatus }: Service): string => `${ID} ${UpdateStatus?.StartedAt}`
 
+const releaseKey = ({ ID, CreatedAt }: ReleaseRecord): string => `${ID} ${CreatedAt}`
+
 /** Decides whether a simulated cluster runs what its services ask for. */
 export class Convergence {
   readonly aftermath: Aftermath
@@ -32,7 +37,7 @@ export class Convergence {
   /** Whether the managers agree with the hosts, and all tasks have been running for their monitoring period. */
   holds(allowRollback: boolean): boolean {
     if (!this.#problems().next().done || this.#verifiedAt() > this.#world.now || !this.aftermath.isOver) return false
-    return allowRollback || this.#newRollbacks().length === 0
+    return allowRollback || this.#newRollbacks().length + this.#newlyUndone().length === 0
   }
 
   /**
@@ -75,6 +80,11 @@ export class Convergence {
       if (store)
         problems.push({ text: withCause(this.#world, store, service, "its update failed and was rolled back") })
     }
+    for (const record of this.#newlyUndone()) {
+      const { Stack, Release } = record
+      this.#reported.add(releaseKey(record))
+      problems.push({ text: `release ${Release.Undoes} of ${Stack} failed and was rolled back` })
+    }
     return problems.length === 0 || allowRollback
       ? { outcome: "converged", reachedAt }
       : { outcome: "failed", problems }
@@ -83,6 +93,16 @@ export class Convergence {
   #newRollbacks(): ReadonlyArray<Service> {
     const services = [...(this.#world.bestStore()?.all("services") ?? [])]
     return services.filter((service) => wasRolledBack(service) && !this.#reported.has(updateKey(service)))
+  }
+
+  /** The automatic rollbacks that stacks are at. */
+  #newlyUndone(): ReadonlyArray<ReleaseRecord> {
+    const store = this.#world.bestStore()
+    if (store === undefined) return []
+    const isLast = ({ ID, Stack }: ReleaseRecord): boolean => releasesOf(store, Stack).at(-1)?.ID === ID
+    return [...store.all("releases")].filter(
+      (record) => record.Release.Undoes && isLast(record) && !this.#reported.has(releaseKey(record)),
+    )
   }
 
   *#problems(): Generator<Problem> {
@@ -96,9 +116,13 @@ export class Convergence {
     }
     const { store } = leader.manager
     if (store.count("nodes") === 0) yield { text: "the swarm has no nodes yet" }
+    for (const { Stack, Release } of store.all("releases"))
+      if (Release.Outcome?.Undo?.State === "pending") yield { text: `${Stack} is about to be rolled back` }
     for (const service of store.all("services")) {
       const problem = serviceProblem(world, store, service)
-      if (problem) yield problem
+      if (problem === undefined) continue
+      const mayBeUndone = problem.isFinal && guardedServices(store, stackNameOf(service.Spec) ?? "").length > 0
+      yield mayBeUndone ? { text: problem.text } : problem
     }
     for (const record of store.find("volumes", "state", "moving"))
       yield { text: `volume ${record.ID}: ${showVolume(store, record).Status}` }

@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { Cluster } from "../../../sim/index.ts"
 import { sleeper } from "../deploy/project.ts"
 import { endOf, ProjectCluster, startOf } from "../stack/project.ts"
 import { Shop, servicesOf } from "./shop.ts"
@@ -187,4 +188,43 @@ describe.each(["drydock", "swarm"] as const)("stack deploy to %s", (orchestrator
     expect((await shop.deploy(file, "--rerun-jobs")).code).toBe(0)
     expect(shop.started("job")).toHaveLength(2)
   })
+})
+
+describe("converge()", () => {
+  it.each(["crashing", "failing migration"] as const)(
+    "waits for a whole rollback, and reports it once: %s",
+    async (kind) => {
+      const shop = await opened()
+      await shop.push(2, { kind }, 0, "--detach")
+      expect(() => shop.cluster.converge({ within: "3m" })).toThrow("release 2 of shop failed and was rolled back")
+      expect(shop.versions()).toEqual([1])
+      shop.cluster.converge()
+    },
+  )
+
+  it("leaves a release to which a rollback returns", () => {
+    const cluster = new Cluster({ seed: 1, managers: 1, workers: 1 })
+    for (const tag of ["1.26", "1.27"]) {
+      cluster.deploy({ text: `services: { web: { image: "nginx:${tag}" } }` }, "shop")
+      cluster.converge()
+    }
+    expect(cluster.request({ op: "stack.rollback", name: "shop" }).Restores).toBe(1)
+  })
+})
+
+it("a deploy notices a dead link long before its timeout", async () => {
+  const shop = new Shop()
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] })
+  onTestFinished(() => void vi.useRealTimers())
+  let isDead = false
+  shop.intercept = (request, send) => {
+    isDead ||= shop.started("web").length > 0 && request.url.includes("/tasks")
+    if (!isDead) return send()
+    shop.cluster.run(20_000)
+    setImmediate(() => vi.advanceTimersByTime(20_000))
+    return new Promise(() => {})
+  }
+  const start = shop.cluster.now
+  await shop.push(1, {}, 7)
+  expect(shop.cluster.now - start).toBeLessThan(120_000)
 })

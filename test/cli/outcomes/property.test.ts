@@ -7,7 +7,9 @@ import { Model, sequences } from "./model.ts"
 const seeds = Array.from({ length: randomRuns(6) }, (_, index) => Number(process.env.DRYDOCK_SEED ?? 1) + index)
 
 it.for(seeds)("releases end whole, on a version that has worked, and cut off no migration (seed %i)", async (seed) => {
-  const property = fc.asyncProperty(sequences, fc.boolean(), (steps, isLenient) => new Model(seed).check(steps, isLenient))
+  const property = fc.asyncProperty(sequences, fc.boolean(), (steps, isLenient) =>
+    new Model(seed).check(steps, isLenient),
+  )
   await fc.assert(property, {
     seed,
     numRuns: 1,

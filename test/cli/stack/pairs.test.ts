@@ -80,7 +80,8 @@ type State = ReturnType<ProjectCluster["objects"]>
 /** What has really changed, as a dry run begins its lines. */
 const changes = (before: State, after: State) =>
   (["network", "secret", "config", "service"] as const).flatMap((kind) => {
-    const byName = (state: State) => new Map(state[`${kind}s`].map(({ ID, Spec }) => [Spec.Name, JSON.stringify([ID, Spec])]))
+    const byName = (state: State) =>
+      new Map(state[`${kind}s`].map(({ ID, Spec }) => [Spec.Name, JSON.stringify([ID, Spec])]))
     const [was, is] = [byName(before), byName(after)]
     const changed = [...new Set([...was.keys(), ...is.keys()])].filter((name) => was.get(name) !== is.get(name))
     return changed.map((name) => `${was.has(name) ? (is.has(name) ? "~" : "-") : "+"} ${kind} ${name}`)
@@ -98,8 +99,9 @@ it.each([
       for (const [name, text] of Object.entries(files ?? {})) project.write(name, text)
       return project.run("stack", ...args, "--compat", compat, "-c", "compose.yaml", "shop")
     }
+    // A server that another service waits to complete is a migration that never ends.
     const deploy = (project: ProjectCluster, files: object | undefined, ...flags: string[]) =>
-      run(project, files, "deploy", "-d", "--resolve-image", "never", ...flags)
+      run(project, files, "deploy", "-d", "--stop-migrations", "--resolve-image", "never", ...flags)
     const property = fc.asyncProperty(
       stackPair(compat),
       fc.subarray(["--prune", "--rotate"]),
@@ -126,7 +128,9 @@ it.each([
         expect(await run(project, second, "diff")).toEqual({ code: 0, text: expect.stringContaining("no changes") })
 
         if (orchestrator === "swarm") return
-        expect(await project.run("stack", "rollback", "-d", "--to", "1", "shop")).toMatchObject({ code: 0 })
+        expect(await project.run("stack", "rollback", "-d", "--stop-migrations", "--to", "1", "shop")).toMatchObject({
+          code: 0,
+        })
         expect(specsOf(project)).toEqual(firstSpecs)
       },
     )
