@@ -112,6 +112,12 @@ export const isOfIteration = (task: Task, service: Service): boolean =>
 /** Whether a container of the task may still exist on a node. */
 export const mayBeAlive = (task: Task): boolean => isOnNode(task.Status.State)
 
+/** Whether a task that has ended was not brought down by its host. */
+export function isOwnFailure({ Status: { Failure }, StopCause }: Task): boolean {
+  const isNodeLost = typeof StopCause === "object" && ["node-down", "node-removed"].includes(StopCause.Type)
+  return !isNodeLost && Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"
+}
+
 /** Whether a task ended before it was assigned to a node, so that no agent has to stop it. */
 export const willNeverRun = (task: Task): boolean =>
   stateRank(task.Status.State) < stateRank("assigned") && !isDesiredRunning(task)

@@ -10,10 +10,10 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
-import { isOfIteration } from "../../../scheduler/tasks.ts"
+import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeIncident } from "../history/words.ts"
 import { Judge, type Look, type Outcome } from "./judge.ts"
-import { isOwnFailure, lacksNode } from "./lost-nodes.ts"
+import { lacksNode } from "./lost-nodes.ts"
 import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */
@@ -61,6 +61,8 @@ export class Examiner {
 
     const seen: Array<Seen> = []
     for (const spec of record.Services) {
+      // A deploy of some services leaves the others stopped.
+      if (isStopped(spec) && record.Release.Action !== "found") continue
       const [service] = tx.find("services", "name", spec.Name)
       const departure = unproven.has(spec.Name) ? departureFrom(spec, service) : undefined
       if (departure) failures.push(departure)

@@ -7,10 +7,11 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
+import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
 import { probationEnds } from "./judge.ts"
-import { isOwnFailure, lacksNode } from "./lost-nodes.ts"
+import { lacksNode } from "./lost-nodes.ts"
 import { hasWorked, haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf } from "./records.ts"
 
 /**

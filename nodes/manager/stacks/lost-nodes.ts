@@ -19,7 +19,3 @@ export function lacksNode(reader: Reader, { Spec }: Service, condition: ServiceC
     NanoCPUs <= (node.Description.Resources.NanoCPUs ?? 0)
   return [...reader.all("nodes")].some((node) => node.Status.State !== "ready" && wouldFit(node))
 }
-
-/** Whether a task that has ended was not brought down by its host. */
-export const isOwnFailure = ({ Status: { Failure } }: Task): boolean =>
-  Failure?.Type !== "node-restarted" && Failure?.Type !== "engine-down"

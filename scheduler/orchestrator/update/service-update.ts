@@ -1,6 +1,7 @@
 import { each, type Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
 import { isForVolume } from "../../../core/model/history.ts"
+import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { Service, ServiceSpec, UpdateStatus } from "../../../core/model/service.ts"
 import { isTerminal, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
@@ -8,6 +9,7 @@ import type { Reader } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { hasCompleted } from "../../condition/slot.ts"
 import type { CycleInput } from "../../loop.ts"
+import { isOwnFailure } from "../../tasks.ts"
 import type { DelayedStarts } from "../starts.ts"
 import { type UpdateSettings, updateSettingsOf } from "./config.ts"
 import type { InProgressUpdate } from "./resume.ts"
@@ -130,6 +132,8 @@ export class ServiceUpdate {
     // A rollback to fewer replicas may remove a slot that it has just updated.
     if (isForVolume(task.StopCause) || task.DesiredState === "remove") return undefined
     if (hasCompleted(this.spec, task) && policyOf(tx).acceptsOneShots) return undefined
+    // Swarm counts these too, but a project's release is not undone because of a lost node.
+    if (hasKeepLabel(this.spec.Labels) && !isOwnFailure(task)) return undefined
     const startedAt = this.#made.get(task.ID)
     if (startedAt !== undefined && now - startedAt > monitor) return undefined
     if (this.#awaitRestart(tx, task)) return undefined

@@ -68,6 +68,28 @@ describe("a release's outcome", () => {
     expect([await shop.states(), shop.versions()]).toEqual([["good", "good"], [2]])
   })
 
+  it.each(["2s", "1m"] as const)("is good although a node is away for %s during the rollout", async (span) => {
+    const shop = new Shop()
+    const healthcheck = { test: "true", interval: "10s" }
+    shop.save({ worker: { ...servicesOf(1).worker, healthcheck, scale: 2 } })
+    await shop.deploys()
+    shop.save({ worker: { ...servicesOf(2).worker, healthcheck, scale: 2 } })
+    await shop.deploys(0, "--detach")
+    shop.cluster.run("3s")
+    shop.cluster.act({ do: "crash", host: "worker1" })
+    shop.cluster.run(span)
+    shop.cluster.act({ do: "start", host: "worker1" })
+    shop.cluster.run("2m")
+    expect([await shop.states(), shop.shell("worker", "echo $V")]).toEqual([["good", "good"], "2"])
+  })
+
+  it("is good although a service that it leaves out is stopped", async () => {
+    const shop = await opened()
+    await shop.run("compose", "stop", "web")
+    await shop.push(2, {}, 0, "worker")
+    expect((await shop.states()).at(-1)).toBe("good")
+  })
+
   it("keeps the only good release through a dozen that were cancelled", async () => {
     const shop = await opened()
     for (let version = 2; version < 14; version++) await shop.push(version, { kind: "unplaceable" }, 0, "--detach")
