@@ -1,4 +1,5 @@
 import { type Instant, seconds } from "../../../../core/instant.ts"
+import { isRunOnce } from "../../../../core/model/carried/dependencies.ts"
 import { modeOf } from "../../../../core/model/defaults.ts"
 import { isForVolume } from "../../../../core/model/history.ts"
 import type { Service } from "../../../../core/model/service.ts"
@@ -6,6 +7,7 @@ import { isLeaving, isTerminal, stateRank, type Task, type TaskState } from "../
 import { specRecordOf } from "../../../../core/store/reader.ts"
 import type { ClusterStore } from "../../../../core/store/store.ts"
 import { slotKey } from "../../../../core/store/tables.ts"
+import { isOfIteration } from "../../../../scheduler/tasks.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 import { describeSlot, isKept, isWanted } from "./tasks.ts"
 
@@ -56,9 +58,9 @@ export class OnePerSlot implements Checker {
     for (const slot of slots) {
       const standing = after.find("tasks", "slot", slot).filter(standsForIt)
       const service = after.get("services", standing[0]?.ServiceID ?? "")
-      // A job's next run is held back while the earlier one finishes.
-      const held = service?.JobStatus && service.Hold && standing.find(({ Status }) => Status.State === "new")
-      const tasks = standing.filter((task) => task !== held)
+      // A migration's earlier run is left to finish, while the task of the next one waits.
+      const mayFinish = service && (isRunOnce(service.Spec) || service.After)
+      const tasks = mayFinish ? standing.filter((task) => isOfIteration(task, service)) : standing
       if (!service || tasks.length <= (this.#overlapping.has(service.ID) ? 2 : 1)) continue
       const found = tasks.map(({ ID, Status, DesiredState }) => `${ID} (${Status.State}, desired ${DesiredState})`)
       return `slot ${slot} of ${service.Spec.Name} has ${tasks.length} tasks: ${found.join(", ")}`
