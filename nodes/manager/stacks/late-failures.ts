@@ -4,9 +4,10 @@ import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
-import { outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
-import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { conditionOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
+import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
+import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
 import { departureFrom } from "./examiner.ts"
@@ -21,7 +22,7 @@ import { hasWorked, haveSameTasks, outcomeWith, releasesOf, setOutcome, trialOf 
 export function* reviewLateFailures(tx: Transaction, stack: string): Work<Instant | undefined> {
   const services: Array<readonly [Service, ServiceCondition<Task>]> = []
   for (const service of tx.find("services", "stack", stack))
-    if (!service.JobStatus && !service.Hold) services.push([service, yield* conditionIn(tx, service, tx.wallTime)])
+    if (!service.JobStatus && !service.Hold) services.push([service, yield* conditionOfSpec(tx, service)])
   const isNodeMissing = services.some(([service, condition]) => lacksNode(tx, service, condition))
 
   const isUnderReview = releasesOf(tx, stack).at(-1)?.Release.Outcome?.State === "failed later"
@@ -38,6 +39,15 @@ export function* reviewLateFailures(tx: Transaction, stack: string): Work<Instan
   }
   return until
 }
+
+/** A rollback gives an unchanged spec a new version, and its earlier crashes still count. */
+const conditionOfSpec = (tx: Transaction, service: Service): Work<ServiceCondition<Task>> =>
+  conditionOf(service, tx.find("tasks", "service", service.ID), {
+    now: tx.wallTime,
+    nodeOf: (id) => tx.get("nodes", id),
+    isDown: (id) => isNodeDown(tx.get("nodes", id)),
+    isCurrent: (task) => !isTaskDirty(tx, service, task),
+  })
 
 const lifeOf = ({ CreatedAt, Status }: Task): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
 
@@ -67,13 +77,15 @@ function blame(tx: Transaction, stack: string, service: Service, crashes: Readon
   const { Name } = service.Spec
   const began = Math.min(...crashes.map((task) => Date.parse(isDown ? task.UpdatedAt : task.CreatedAt)))
   const records = releasesOf(tx, stack)
-  const origin = records.findLast(({ CreatedAt }) => Date.parse(CreatedAt) <= began)
-  if (!origin || !trialOf(origin).Unproven.includes(Name) || !hasSpecOf(origin, service)) return
+  const current = records.findLastIndex(({ CreatedAt }) => Date.parse(CreatedAt) <= began)
+  // A service that is rolled back or changed by hand runs its spec before a release records it.
+  const origin = records.slice(Math.max(current, 0)).find((record) => hasSpecOf(record, service))
+  if (!origin || !trialOf(origin).Unproven.includes(Name)) return
 
   const Reason = describeReason({ type: isDown ? "given-up" : "crash-loop", tasks: crashes })
   for (const record of records) {
-    const { Number: number } = record.Release
-    const isAffected = number >= origin.Release.Number || number === origin.Release.Restores
+    // A rollback has its spec from earlier releases.
+    const isAffected = record.Release.Number >= origin.Release.Number || origin.Release.Action === "rollback"
     if (isAffected && hasSpecOf(record, service)) addFailure(tx, record, { Name, Verdict: "failed", Reason })
   }
 }

@@ -45,6 +45,15 @@ describe("a release's outcome", () => {
     expect(await shop.states()).toEqual(["good", "failed later", "failed later"])
   })
 
+  it("is a late failure for all copies of a release that rollbacks have made", async () => {
+    const shop = await opened()
+    await shop.push(2, { kind: "late-crashing" })
+    for (const version of [3, 4]) await shop.push(version, { kind: "crashing" }, 4)
+    shop.cluster.run("2m")
+    await shop.push(5, { kind: "crashing" }, 4)
+    expect(shop.versions()).toEqual([1])
+  })
+
   it("is good again when the crashes have ended", async () => {
     const shop = await opened()
     for (const _ of [1, 2]) {
