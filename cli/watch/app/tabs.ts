@@ -6,11 +6,11 @@ import type { State } from "./state.ts"
 import { keyOf, type View, views } from "./views.ts"
 
 const shortNames: Partial<Record<View, string>> = { networks: "Nets", volumes: "Vols" }
-const shortestNames: Partial<Record<View, string>> = { ...shortNames, services: "Svcs", configs: "Cfg" }
+const shortestNames: Partial<Record<View, string>> = { ...shortNames, services: "Svcs", secrets: "Sec", configs: "Cfg" }
 const fullName = (view: View): string => view.charAt(0).toUpperCase() + view.slice(1)
 
 interface Form {
-  readonly name: (view: View) => string
+  readonly name: (view: View, isOpen: boolean) => string
   /** Two spaces between tabs, and not one. */
   readonly isSpaced?: true
   /** Tabs that are not open show only their key. */
@@ -22,7 +22,7 @@ const forms: ReadonlyArray<Form> = [
   { name: fullName, isSpaced: true },
   { name: fullName },
   { name: (view) => shortNames[view] ?? fullName(view) },
-  { name: (view) => shortestNames[view] ?? fullName(view) },
+  { name: (view, isOpen) => (isOpen ? shortNames : shortestNames)[view] ?? fullName(view) },
   { name: fullName, isSpaced: true, isBare: true },
 ]
 
@@ -49,7 +49,7 @@ function tabs(state: State, { name, isSpaced, isBare }: Form): Line {
     // A real cluster has no clock to control.
     if (view === "time" && !isOpen && state.status.simulation === undefined) return []
     if (view === "stacks" && !isOpen && state.status.releases === undefined) return []
-    const label = isBare && !isOpen ? key : `${key} ${name(view)}`
+    const label = isBare && !isOpen ? key : `${key} ${name(view, isOpen)}`
     // Without spacing, the brackets take the place of the spaces around the open tab.
     const text = isOpen ? `[${label}]` : isSpaced ? ` ${label} ` : followsOpen ? label : ` ${label}`
     followsOpen = isOpen
