@@ -1,6 +1,7 @@
 import * as api from "../../client/api/index.ts"
 import { credentialsFor } from "../../client/registry-auth.ts"
-import { loginImageOf } from "../../core/model/logins.ts"
+import { registryHost } from "../../core/image-name.ts"
+import { joinedLogins, pulledImagesOf } from "../../core/model/logins.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { imageLabel } from "../../core/model/stack.ts"
@@ -25,9 +26,12 @@ const imageOf = ({ TaskTemplate }: ServiceSpec): string => TaskTemplate.Containe
 /** A shell that is not logged in sends nothing, so that the service keeps the login that it has. */
 export function loginsFor(cli: Cli, { Services }: WantedStack): Logins {
   const logins = Services.flatMap((spec) => {
-    const image = loginImageOf(spec.TaskTemplate)
-    const credentials = !isShipped(image) && credentialsFor(cli, image)
-    return credentials ? [[spec.Name, encodeAuth(credentials)] as const] : []
+    const known = pulledImagesOf(spec.TaskTemplate).flatMap((image) => {
+      const credentials = credentialsFor(cli, image)
+      return credentials ? { Registry: registryHost(image), RegistryAuth: encodeAuth(credentials) } : []
+    })
+    const joined = joinedLogins(spec.TaskTemplate, known)
+    return joined ? [[spec.Name, joined] as const] : []
   })
   return Object.fromEntries(logins)
 }

@@ -1,5 +1,7 @@
 import { registryHost } from "../image-name.ts"
 import { limits } from "../limits.ts"
+import { encodeAuth } from "../registry-auth.ts"
+import { jsonOr } from "../unexpected.ts"
 import { hooksOf } from "./carried/hooks.ts"
 import type { Service } from "./service.ts"
 import { isShipped } from "./shipped-image.ts"
@@ -12,22 +14,46 @@ import type { TaskSpec } from "./task-spec.ts"
 
 type Logins = NonNullable<Service["Logins"]>
 
-/** The image for whose registry a task has a login: its own, or if that is shipped, the first that a `pre_start` step pulls. */
-export function loginImageOf(template: TaskSpec): string {
-  const own = template.ContainerSpec?.Image ?? ""
-  if (!isShipped(own)) return own
-  return hooksOf(template).PreStart?.find(({ Image }) => Image && !isShipped(Image))?.Image ?? own
-}
+/** The images that a task pulls from registries: its own, and those of its `pre_start` steps. */
+export const pulledImagesOf = (template: TaskSpec): ReadonlyArray<string> =>
+  [template.ContainerSpec ?? {}, ...(hooksOf(template).PreStart ?? [])].flatMap(({ Image }) =>
+    Image && !isShipped(Image) ? Image : [],
+  )
 
-const registryOf = (template: TaskSpec): string => registryHost(loginImageOf(template))
+const registriesOf = (template: TaskSpec): ReadonlyArray<string> => [
+  ...new Set(pulledImagesOf(template).map(registryHost)),
+]
+
+const loginAt = (logins: Logins, registry: string | undefined): string | undefined =>
+  logins.find(({ Registry }) => Registry === registry)?.RegistryAuth
 
 /** A task's login for one of its images. No other registry may see it. */
 export const loginFor = (template: TaskSpec, image: string): string | undefined =>
-  registryHost(image) === registryOf(template) ? template.ContainerSpec?.PullOptions?.RegistryAuth : undefined
+  loginAt(loginsIn(template), registryHost(image))
+
+const fieldsOf = (auth = ""): Readonly<Record<string, unknown>> =>
+  Object(jsonOr(Buffer.from(auth, "base64").toString()))
+
+/** The Engine API has one login for a service. Those for further registries go into a field of it that engines ignore. */
+export function joinedLogins(template: TaskSpec, logins: Logins): string | undefined {
+  const [first, ...others] = registriesOf(template)
+  const own = loginAt(logins, first)
+  const further = others.map((registry) => [registry, loginAt(logins, registry)]).filter(([, auth]) => auth)
+  return further.length === 0 ? own : encodeAuth({ ...fieldsOf(own), drydockLogins: Object.fromEntries(further) })
+}
 
 function loginsIn(template: TaskSpec | undefined): Logins {
-  const RegistryAuth = template?.ContainerSpec?.PullOptions?.RegistryAuth
-  return template && RegistryAuth ? [{ Registry: registryOf(template), RegistryAuth }] : []
+  const joined = template?.ContainerSpec?.PullOptions?.RegistryAuth
+  if (!template || !joined) return []
+  const [first = "", ...others] = registriesOf(template)
+  const { drydockLogins, ...own } = fieldsOf(joined)
+  if (drydockLogins === undefined) return [{ Registry: first, RegistryAuth: joined }]
+
+  const further = others.flatMap((Registry) => {
+    const RegistryAuth: unknown = Object(drydockLogins)[Registry]
+    return typeof RegistryAuth === "string" ? { Registry, RegistryAuth } : []
+  })
+  return Object.keys(own).length > 0 ? [{ Registry: first, RegistryAuth: encodeAuth(own) }, ...further] : further
 }
 
 /** The newest first. */
@@ -54,7 +80,7 @@ export const withInheritedLogin = (template: TaskSpec, earlier: TaskSpec | undef
 
 function withLoginAmong(template: TaskSpec, logins: Logins): TaskSpec {
   const { ContainerSpec } = template
-  const { RegistryAuth } = logins.find(({ Registry }) => Registry === registryOf(template)) ?? {}
+  const RegistryAuth = logins.length > 0 && joinedLogins(template, logins)
   if (!ContainerSpec || !RegistryAuth || RegistryAuth === ContainerSpec.PullOptions?.RegistryAuth) return template
   return { ...template, ContainerSpec: { ...ContainerSpec, PullOptions: { RegistryAuth } } }
 }

@@ -78,3 +78,18 @@ it("each registry gets only its own login", async () => {
     "a.test/app:2 for-a",
   ])
 })
+
+it("a pre_start step in another registry gets its own login, and each is renewed separately", async () => {
+  const { world, pulls } = withPulls()
+  const step = "{ image: b.test/alpine, command: 'true', per_replica: true }"
+  async function pullsAfter(registry: string, password: string): Promise<ReadonlyArray<string>> {
+    world.write("config.json", JSON.stringify({ auths: { [registry]: { auth: btoa(`ci:${password}`) } } }))
+    await world.deploy(`services: { app: { image: a.test/app, pre_start: [${step}] } }`, "--with-registry-auth")
+    await world.run("service", "update", "--force", "shop_app")
+    return pulls.slice(-2).map((pull) => pull.replace(/\/\S+/, ""))
+  }
+
+  expect(await pullsAfter("b.test", "b1")).toEqual(["a.test undefined", "b.test b1"])
+  expect(await pullsAfter("a.test", "a1")).toEqual(["a.test a1", "b.test b1"])
+  expect(await pullsAfter("b.test", "b2")).toEqual(["a.test a1", "b.test b2"])
+})
