@@ -1,8 +1,9 @@
 // Says what will differ from docker compose on the user's machine.
 
-import { imageOf, isHandledKey } from "../../client/deploy/convert.ts"
+import { imageOf } from "../../client/deploy/convert.ts"
 import { mountsOf } from "../../client/deploy/defaults.ts"
 import { isAnchor } from "../../client/deploy/host-folders.ts"
+import { ignoredKeysOf } from "../../client/deploy/ignored-keys.ts"
 import { mayBeWritten } from "../../client/deploy/mounts.ts"
 import { pathFlag, some } from "../../client/deploy/path-error.ts"
 import type { ProjectPath } from "../../client/deploy/paths.ts"
@@ -75,8 +76,9 @@ export function adviceRows(deployment: BuiltDeployment, plan: Deployed, isComple
   ]
 }
 
-const isNewPath = ({ earlier, treatment, by }: ProjectPath): boolean =>
-  earlier?.treatment !== treatment || by === "flag"
+/** Whoever asks again for a seeded or empty volume has to hear that it keeps its content. */
+const isNewPath = ({ earlier, treatment, by, withIgnored }: ProjectPath): boolean =>
+  earlier?.treatment !== treatment || earlier.withIgnored !== withIgnored || (by === "flag" && treatment !== "ship")
 
 /** Whether a new version of a path lacks files, or has some that not everyone can read. */
 function shipsPartly({ contents, shipped }: BuiltDeployment, { name, earlier, treatment }: ProjectPath): boolean {
@@ -243,21 +245,17 @@ function volumeRows({ draft, deployed, paths, namespace }: BuiltDeployment): Rea
   ]
 }
 
-function serviceRows(deployment: BuiltDeployment, { among, where, changes }: News): ReadonlyArray<Row> {
+function serviceRows(deployment: BuiltDeployment, { among, where, changes, isComplete }: News): ReadonlyArray<Row> {
   const {
     draft,
     ignored,
     namespace,
     loaded: { project },
-    images,
+    deployed,
     selected,
   } = deployment
   const services = [...project.services]
-  const keys = [...ignored.unsupported, ...ignored.deprecated].filter((key) => !isHandledKey(key))
-  const pulled = services.flatMap(([key, { platform }]) =>
-    platform && !images.platforms.has(key) ? `platform of ${key}` : [],
-  )
-  const dropped = (draft.dropped ?? []).map(({ key, service }) => `${key} of ${service}`)
+  const known = isComplete ? [] : deployed.flatMap(ignoredKeysOf)
   const open = among(({ EndpointSpec }) =>
     (EndpointSpec?.Ports ?? []).flatMap(({ PublishMode, PublishedPort }) =>
       PublishMode === "host" ? [] : `${PublishedPort || "one that is free"}`,
@@ -283,8 +281,11 @@ function serviceRows(deployment: BuiltDeployment, { among, where, changes }: New
     ...groups
       .filter((group) => group.some(isReconfigured))
       .flatMap((group) => rowFor("node", group, "run together on one node")),
-    // Such a key leaves no trace in the cluster, so any of them may be new.
-    ...rowFor("ignored", [...keys, ...pulled, ...dropped], "no effect on a cluster"),
+    ...rowFor(
+      "ignored",
+      ignored.filter((key) => !known.includes(key)),
+      "no effect on a cluster",
+    ),
     ...(selected.some(isReconfigured) ? (draft.notes ?? []) : []).map((note): Row => ["note", note]),
   ]
 }

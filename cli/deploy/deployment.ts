@@ -25,7 +25,6 @@ import { checkShipping } from "../../client/shipping/ship.ts"
 import { stackTarget } from "../../client/stack-target.ts"
 import type { Node } from "../../client/types.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
-import type { Ignored } from "../../compose/properties.ts"
 import { renderErrors } from "../../compose/render.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
@@ -35,7 +34,6 @@ import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
 import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
 import { failWith } from "../compose/report.ts"
-import { lastRelease } from "../stack/commit.ts"
 import { Deadline } from "../stack/deadline.ts"
 import { stackFilter } from "../stack/namespace.ts"
 import { type SubmitOptions, submitStack } from "../stack/submit.ts"
@@ -75,7 +73,7 @@ export interface Deployment extends Omit<ProjectOptions, "shipped">, PlannedPath
   readonly leakedSecrets: ReadonlyArray<string>
   /** With placeholders for what is not built yet. */
   readonly draft: StackSpecs
-  readonly ignored: Ignored
+  readonly ignored: ConvertedProject["ignored"]
 }
 
 const placeholder = `drydock.invalid/not/built:${"0".repeat(64)}`
@@ -113,7 +111,14 @@ async function prepare(
     )
   await checkShipping(cli.engine)
 
-  const after = (await lastRelease(cli, namespace)) ?? 0
+  // An older leader would accept the specs, but neither keep their data nor undo a failure.
+  const { Releases, IsSupervised } = await api.listReleases(cli.engine, namespace)
+  if (!IsSupervised)
+    throw new CliError(
+      "drydock deploy needs Drydock 0.6.0 on all nodes. Upgrade them, or deploy with the version that they run. Nothing was built or changed.",
+    )
+
+  const after = Releases.at(-1)?.Number ?? 0
   const nodes = await api.listNodes(cli.engine)
   const present = await presentServices(cli, namespace)
   const deployed = present.map(({ spec }) => spec)
@@ -139,7 +144,7 @@ async function prepare(
   }
   const uploads = planned.paths.filter(({ name }) => planned.contents.has(name))
   const {
-    stack,
+    ignored,
     specs,
     refusals: more,
   } = convertSelected(options, {
@@ -170,7 +175,7 @@ async function prepare(
   const held = heldTags(loaded.project, specs, request.pull ? [] : present, volumes)
   const leakedSecrets = await storedBuildSecrets(cli, loaded)
   deadline.checkInterrupt()
-  return { ...options, after, volumes, images, held, leakedSecrets, draft: specs, ignored: stack.ignored }
+  return { ...options, after, volumes, images, held, leakedSecrets, draft: specs, ignored }
 }
 
 async function presentServices({ engine, now }: Cli, stack: string): Promise<ReadonlyArray<PresentService>> {

@@ -34,7 +34,9 @@ export const command = define({
     const lines = new LiveLines(caller, flags.quiet)
     const { cli } = lines
 
-    const { Releases } = await Deadline.within(cli, timeout_ms, (deadline) => readHistory(deadline.cli, stack))
+    const { Releases, IsSupervised } = await Deadline.within(cli, timeout_ms, (deadline) =>
+      readHistory(deadline.cli, stack),
+    )
     const query = { to: flags.to, after: Releases.at(-1)?.Number ?? 0, ...jobOptions(flags), ...originOf(cli.env) }
     const preview = (): Promise<Deployed> =>
       Deadline.within(cli, timeout_ms, (deadline) =>
@@ -50,6 +52,7 @@ export const command = define({
     if (flags["dry-run"] || plan.Refusals.length > 0) checkPlan(cli, plan)
     cli.out(linesOf(rollbackLines(stack, plan)))
     cli.err(linesOf(warnings))
+    if (!IsSupervised) cli.err("The leader runs Drydock 0.5.0, so a migration or job in this plan runs again\n")
     if (flags["dry-run"]) return showEffects(cli, plan)
 
     if (warnings.length > 0 && !flags["change-volumes"]) {

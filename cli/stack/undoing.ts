@@ -5,6 +5,7 @@ import type { StackHistory } from "../../nodes/protocol/release.ts"
 import { type Deadline, silence_ms_max } from "./deadline.ts"
 import type { Verdict } from "./exit-codes.ts"
 import { linesOf } from "./output.ts"
+import { rollbackLines } from "./plan/rollback.ts"
 
 export interface Undone {
   readonly verdict: Verdict
@@ -23,11 +24,11 @@ export async function watchUndo(deadline: Deadline, stack: string, release: numb
 
   for (; !deadline.isInterrupted; await cli.sleep(poll_ms)) {
     try {
-      const history = await api.listReleases(cli.engine, stack)
+      const history = await api.listReleases(cli.engine, stack, { query: { undone: release } })
       answeredAt = cli.now()
-      const news = progressOf(history, release).filter((line) => !printed.has(line))
-      for (const line of news) printed.add(line)
-      cli.out(linesOf(news))
+      const news = progressOf(stack, history, release).filter((text) => !printed.has(text))
+      for (const text of news) printed.add(text)
+      cli.out(news.join(""))
 
       const end = endOf(history, release)
       if (end) return end
@@ -41,12 +42,16 @@ export async function watchUndo(deadline: Deadline, stack: string, release: numb
   return { verdict: "interrupted", ending: unfinished }
 }
 
-function progressOf({ Releases }: StackHistory, release: number): ReadonlyArray<string> {
+function progressOf(
+  stack: string,
+  { Releases, UndoneSteps = [] }: StackHistory,
+  release: number,
+): ReadonlyArray<string> {
   const to = Releases.find(({ Undoes }) => Undoes === release)?.Restores
   const migration = Releases.at(-1)?.WaitsFor?.find(({ Reason }) => Reason.includes(stopMigrationHint))
   return [
-    ...(to ? [`Rolling back to release ${to}. Data in volumes and migrations that have run are not undone.`] : []),
-    ...(migration ? [`${migration.Name}: ${migration.Reason}`] : []),
+    ...(to ? [linesOf(rollbackLines(stack, { Steps: UndoneSteps, Restores: to }))] : []),
+    ...(migration ? [linesOf([`${migration.Name}: ${migration.Reason}`])] : []),
   ]
 }
 

@@ -50,8 +50,8 @@ export const listHistory = (engine: Engine, options?: RequestOptions): Promise<H
 export const restoreService = (engine: Engine, name: string, revision: number): Promise<object> =>
   postObject(engine, at("drydock/services", name, "/rollback"), { query: { to: revision } })
 
-export const listReleases = (engine: Engine, stack: string): Promise<StackHistory> =>
-  getObject(engine, at("drydock/stacks", stack, "/releases"))
+export const listReleases = (engine: Engine, stack: string, options?: RequestOptions): Promise<StackHistory> =>
+  getObject(engine, at("drydock/stacks", stack, "/releases"), options)
 
 /** Query: the fields of PlanOptions and ReleaseOptions. */
 export const deployRelease = (engine: Engine, stack: string, options: RequestOptions): Promise<Deployed> =>

@@ -14,6 +14,7 @@ import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { adaptProject, impossibleKeys, type Shipments } from "./adapt.ts"
 import { mountsOf, splitVolumes, withFollowingVolumes, withRestartDefault, withSafeUpdates } from "./defaults.ts"
 import { withHostFolders } from "./host-folders.ts"
+import { withIgnoredKeys } from "./ignored-keys.ts"
 import { type DeployableProject, refusalAt } from "./load.ts"
 import type { ProjectPath } from "./paths.ts"
 import type { PresentService } from "./present.ts"
@@ -35,6 +36,8 @@ export interface ProjectOptions {
 
 export interface ConvertedProject {
   readonly stack: LoadedStack
+  /** The keys that have no effect on a cluster. */
+  readonly ignored: ReadonlyArray<string>
   /** Undefined if an error has stopped the conversion. */
   readonly specs: StackSpecs | undefined
   readonly refusals: ReadonlyArray<ComposeError>
@@ -52,7 +55,8 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
   const stack = stackOf({ ...loaded, project: adaptProject(loaded, paths, shipped) })
   const converted = convertStack(stack, { ...options, shipsFiles: true })
   const refusals = [...impossibleKeys(loaded)]
-  if (Result.isFailure(converted)) return { stack, specs: undefined, refusals: [...refusals, ...converted.failure] }
+  if (Result.isFailure(converted))
+    return { stack, ignored: [], specs: undefined, refusals: [...refusals, ...converted.failure] }
 
   const copies = paths.flatMap(({ name, treatment }) => (treatment === "ship" ? scope(namespace, pathKey(name)) : []))
   const services = withFollowingVolumes(
@@ -77,7 +81,16 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
     )
   }
   for (const spec of services) refusals.push(...splitRefusals(loaded, descope(namespace, spec.Name), spec, services))
-  return { stack, specs: { ...converted.success, services, dropped }, refusals }
+
+  const ignored = [
+    ...[...stack.ignored.unsupported, ...stack.ignored.deprecated].filter((key) => !isHandledKey(key)),
+    ...dropped.map(({ key, service }) => `${key} of ${service}`),
+    ...[...loaded.project.services].flatMap(([key, { platform }]) =>
+      platform && !shipped.images.has(key) ? `platform of ${key}` : [],
+    ),
+  ]
+  const labelled = services.map((spec) => withIgnoredKeys(spec, ignored))
+  return { stack, ignored, specs: { ...converted.success, services: labelled, dropped }, refusals }
 }
 
 /** Where a swarm would read the same file differently. */

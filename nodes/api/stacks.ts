@@ -19,7 +19,15 @@ import { withRegistryAuth } from "./services.ts"
 /** /drydock/stacks. A release that is refused is answered with 200 too: the body lists the reasons. */
 export const stackRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
   route("GET", "/drydock/stacks/:name/releases", (call) =>
-    Effect.map(ask(gateway, { op: "stack.history", name: call.param("name") }), (found) => json(found)),
+    Effect.gen(function* () {
+      const undone = call.query("undone")
+      const history = yield* ask(gateway, {
+        op: "stack.history",
+        name: call.param("name"),
+        ...(undone !== undefined && { undone: yield* fromAnswer(parseCount("undone", undone)) }),
+      })
+      return json(history)
+    }),
   ),
   route("POST", "/drydock/stacks/:name/releases", (call) =>
     Effect.gen(function* () {

@@ -141,4 +141,6 @@ export interface StackHistory {
   readonly ChangedSince: ReadonlyArray<string>
   /** Whether the leader decides outcomes. One with Drydock 0.5.0 does not. */
   readonly IsSupervised?: boolean
+  /** Only with the query `undone=N`: what the automatic rollback of that release has changed. */
+  readonly UndoneSteps?: ReadonlyArray<ShownStep>
 }

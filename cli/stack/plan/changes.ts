@@ -3,10 +3,13 @@
 
 import { isAnchor } from "../../../client/deploy/host-folders.ts"
 import { displayName } from "../../../core/image-name.ts"
+import { containerLabel } from "../../../core/model/carried/container-keys.ts"
 import { dependsOnLabel, runOnceLabel } from "../../../core/model/carried/dependencies.ts"
+import { hooksLabel } from "../../../core/model/carried/hooks.ts"
 import { stoppedLabel } from "../../../core/model/lifecycle.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import type { ShownStep } from "../../../nodes/protocol/release.ts"
+import { mayFinishLabel } from "../../../scheduler/orchestrator/restart-policy.ts"
 import type { Change } from "../../../scheduler/spec-diff.ts"
 import { withShortImages } from "../../format/short-images.ts"
 import { describeVolumeChange, mountPath, volumeChangeOf } from "./volumes.ts"
@@ -30,8 +33,13 @@ export function describeChanges(step: ShownStep, isRollback: boolean): ReadonlyA
   })
   if (phrases.length > 0) return [...new Set(phrases)]
   // Labels that usually follow from another change are all that differs.
-  return (step.Changes ?? []).map(describeSetting)
+  const labels = (step.Changes ?? []).map((change) =>
+    bookkeeping.test(change.path) ? "Drydock's own labels changed" : describeSetting(change),
+  )
+  return [...new Set(labels)]
 }
+
+const bookkeeping = /^Labels\.drydock\.(checkout-owner|early-names|ignored|keep|may-stop-first|run-once|umask)$/
 
 function verbOf({ before, after }: Change): string {
   if (before === undefined) return "added"
@@ -97,7 +105,17 @@ const keys: Readonly<Record<string, string>> = {
   CapabilityDrop: "cap_drop",
 }
 
+/** Labels that carry compose keys. */
+const carried: Readonly<Record<string, string>> = {
+  [`Labels.${containerLabel.name}`]: "container options",
+  [`Labels.${hooksLabel.name}`]: "hooks",
+  [`Labels.${mayFinishLabel}`]: "restart_policy",
+}
+
 function describeSetting(change: Change): string {
+  const setting = carried[fieldOf(change)]
+  if (setting) return `${setting} changed`
+
   const [field = "", ...rest] = fieldOf(change).split(".")
   if (field === "Labels" && rest.length > 0) return `label ${rest.join(".")} ${verbOf(change)}`
   const key = keys[field] ?? field.replace(/(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase()

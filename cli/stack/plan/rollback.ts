@@ -9,7 +9,10 @@ import { changesStack } from "../../../nodes/protocol/release.ts"
 import { changeRows, planLines } from "./rows.ts"
 import { volumeChangeOf } from "./volumes.ts"
 
-export const rollbackLines = (stack: string, plan: Deployed): ReadonlyArray<string> => [
+export const rollbackLines = (
+  stack: string,
+  plan: Pick<Deployed, "Steps" | "Restores" | "Restored">,
+): ReadonlyArray<string> => [
   ...planLines(`Plan for rolling ${stack} back to release ${plan.Restores}`, changeRows(stack, plan, plan.Restored)),
   "Data in volumes and migrations that have run are not undone.",
 ]

@@ -26,7 +26,7 @@ const signs = { create: "+", update: "~", replace: "~", retry: "~", remove: "-",
 /** `specs`: those that would be deployed, as far as they are known. */
 export function changeRows(
   stack: string,
-  { Steps, Restores }: Deployed,
+  { Steps, Restores }: Pick<Deployed, "Steps" | "Restores">,
   specs: ReadonlyArray<ServiceSpec> = [],
 ): ReadonlyArray<Row> {
   const rows = Steps.filter(({ Kind }) => Kind === "service").flatMap((step) =>

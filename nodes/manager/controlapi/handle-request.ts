@@ -56,7 +56,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "service.remove": (context, request) => removeService(context, request.name),
   "stack.deploy": releaseOrPreview,
   "stack.rollback": releaseOrPreview,
-  "stack.history": (context, request) => stackHistory(context.tx, request.name),
+  "stack.history": (context, request) => stackHistory(context.tx, request.name, request.undone),
   "image.find": (context, request) => findImages(context.tx, request),
   "image.announce": (context, request) => announceImage(context, request.image),
   "image.report": reportImage,

@@ -56,7 +56,7 @@ export type ControlRequest =
   | ({ readonly op: "service.restore"; readonly name: string; readonly revision: number } & Attributed)
   | ({ readonly op: "stack.deploy"; readonly stack: WantedStack } & PlanOptions & Releasing)
   | ({ readonly op: "stack.rollback"; readonly name: string; readonly to?: number } & Releasing)
-  | { readonly op: "stack.history"; readonly name: string }
+  | { readonly op: "stack.history"; readonly name: string; readonly undone?: number }
   /** The shipped images of a repository, and the layers with these diff IDs in any image. */
   | { readonly op: "image.find"; readonly repository: string; readonly layers: ReadonlyArray<string> }
   | { readonly op: "image.announce"; readonly image: ShippedImage }

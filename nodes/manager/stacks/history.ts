@@ -10,9 +10,10 @@ import { supervisesReleases } from "../cluster-format.ts"
 import { Examiner } from "./examiner.ts"
 import { runningMigrations } from "./migrations.ts"
 import { differingServices, releasesOf, specsOf } from "./records.ts"
+import { undoneSteps } from "./undone-steps.ts"
 
 /** GET /drydock/stacks/NAME/releases. */
-export function* stackHistory(tx: Transaction, stack: string): Work<Answer<StackHistory>> {
+export function* stackHistory(tx: Transaction, stack: string, undone?: number): Work<Answer<StackHistory>> {
   const records = releasesOf(tx, stack)
   const last = records.at(-1)
   const WaitsFor = last && (yield* waitsOf(tx, last))
@@ -26,6 +27,7 @@ export function* stackHistory(tx: Transaction, stack: string): Work<Answer<Stack
     })),
     ChangedSince: yield* differingServices(last?.Services ?? [], specsOf(tx, stack)),
     IsSupervised: supervisesReleases(tx),
+    ...(undone !== undefined && { UndoneSteps: yield* undoneSteps(records, undone) }),
   })
 }
 

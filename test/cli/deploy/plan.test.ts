@@ -26,6 +26,40 @@ describe("the plan", () => {
     expect(text).not.toContain("hunter")
   })
 
+  it("of an automatic rollback names the secret that it brings back", async () => {
+    const shop = new Checkout()
+    const secrets = { key: { file: "key" } }
+    shop.write("key", "hunter1")
+    shop.save({ app: version(1, { secrets: ["key"] }) }, { secrets })
+    await shop.deploys()
+    shop.write("key", "hunter2")
+    shop.save({ app: version(2, { secrets: ["key"], command: "false" }), more: sleeper }, { secrets })
+
+    const text = await shop.deploys(4)
+    expect(text).toMatch(/back to release 1:\s+- more .*~ app .*secret shop_key returns to the value/s)
+    expect(text).not.toContain("hunter")
+  })
+
+  it("names a key without effect only when it is new", async () => {
+    const shop = new Checkout()
+    shop.save({ app: sleeper })
+    await shop.deploys()
+    shop.save({ app: { ...sleeper, platform: "linux/amd64" } })
+
+    expect(await shop.deploys()).toMatch(/Drydock's own labels changed\s+ignored +platform of app: no effect/)
+    expect(await shop.deploys()).not.toContain("no effect")
+    expect(await shop.deploys(0, "--dry-run")).toContain("no effect")
+    expect(shop.started("app")).toHaveLength(1)
+  })
+
+  it("does not repeat what it has said about a path that a script names each time", async () => {
+    const shop = new Checkout()
+    shop.write("site/index.html", "Hello")
+    shop.save({ app: { ...sleeper, volumes: ["./site:/site:ro"] } })
+    expect(await shop.deploys(0, "--path", "./site=ship")).toContain("./site")
+    expect(await shop.deploys(0, "--path", "./site=ship")).not.toContain("./site")
+  })
+
   it("mentions every changed text of a spec, and never quotes it", () => {
     const text = fc.constantFrom("hunter1", "hunter2")
     const list = text.map((value) => [`A=${value}`])
@@ -106,6 +140,15 @@ describe("the plan", () => {
     for (const command of ["stack history --json shop", "service ls --format {{.Image}}", "stack ps --no-trunc shop"])
       expect((await shop.run(...command.split(" "))).text, command).toContain("drydock.invalid")
   })
+})
+
+it("refuses a leader that would not undo a failed release", async () => {
+  const shop = new Checkout()
+  shop.intercept = async ({ method, url }, send) =>
+    method === "GET" && url.endsWith("/releases") ? Response.json({ Releases: [], ChangedSince: [] }) : send()
+  shop.save({ app: sleeper })
+  expect(await shop.deploys(1)).toContain("needs Drydock 0.6.0 on all nodes")
+  expect(shop.objects().services).toEqual([])
 })
 
 it("says that a task was unhealthy, although it exited with 0", async () => {

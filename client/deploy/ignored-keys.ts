@@ -1,0 +1,15 @@
+// A key without effect changes no spec, so a label remembers which of them a deploy has pointed out.
+
+import { isJobMode, modeOf } from "../../core/model/defaults.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
+
+const ignoredLabel = "drydock.ignored"
+
+/** A job gets no label, since a change would run it again. */
+export const withIgnoredKeys = (spec: ServiceSpec, keys: ReadonlyArray<string>): ServiceSpec =>
+  keys.length === 0 || isJobMode(modeOf(spec))
+    ? spec
+    : { ...spec, Labels: { ...spec.Labels, [ignoredLabel]: keys.toSorted().join() } }
+
+export const ignoredKeysOf = ({ Labels }: ServiceSpec): ReadonlyArray<string> =>
+  Labels?.[ignoredLabel]?.split(",") ?? []
