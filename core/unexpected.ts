@@ -15,8 +15,8 @@ export function reportUnexpectedTo(reporter: Reporter): Reporter {
   return before
 }
 
-/** The start of an error's code or name, such as "ENOENT" or "ERR_OSSL", or its HTTP status. */
-type Expected = string | number
+/** The start of an error's code or name, such as "ENOENT" or "ERR_OSSL", its HTTP status, or a pattern for its message. */
+export type Expected = string | number | RegExp
 
 /** A path that is not there, or is not this user's to read. */
 export const unreadable: ReadonlyArray<Expected> = ["ENOENT", "ENOTDIR", "ELOOP", "EACCES", "EPERM"]
@@ -28,9 +28,11 @@ export const disconnected: ReadonlyArray<Expected> = ["ECONN", "EPIPE", "ERR_STR
 export function reportUnless(what: string, error: unknown, ...expected: ReadonlyArray<Expected>): undefined {
   const field = (name: string): unknown => Reflect.get(Object(error), name)
   const names = ["code", "name", "status"].map((name) => String(field(name)))
-  if (expected.some((start) => names.some((name) => name.startsWith(String(start))))) return
-
   const reason = String(field("message") ?? error)
+  const matches = (sign: Expected): boolean =>
+    sign instanceof RegExp ? sign.test(reason) : names.some((name) => name.startsWith(String(sign)))
+  if (expected.some(matches)) return
+
   if (lastReasons.get(what) !== reason) report(what, reason)
   lastReasons.set(what, reason)
 }

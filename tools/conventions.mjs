@@ -4,6 +4,11 @@ import { existsSync, readFileSync } from "node:fs"
 
 const rules = [
   {
+    pattern: /\bEffect\.ignore\b/,
+    appliesTo: (file) => /^(nodes|client)\//.test(file),
+    message: "discarded error: use orReport, and name the errors that are expected",
+  },
+  {
     pattern: /\.\.\.\{/,
     appliesTo: () => true,
     message: "spread of an object literal: write its members in place",

@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream"
 import { text } from "node:stream/consumers"
 import * as Effect from "effect/Effect"
+import { orReport } from "../../core/or-report.ts"
 import { disconnected, reportUnless } from "../../core/unexpected.ts"
 import { diagnose, type ExaminedNode, type NetworkReport } from "../network/doctor/diagnose.ts"
 import type { NetworkExaminer } from "../network/doctor/examiner.ts"
@@ -119,7 +120,7 @@ export class NetworkDoctor {
           `no packet from node ${nodeId} (${address}) arrives here: open UDP port ${port}, or start the daemon with --data-path tunnel`,
         )
       }
-    }).pipe(Effect.ignore)
+    }).pipe(orReport("cannot check the paths to other nodes"))
   }
 
   /** Whether a node answers, and means to send here. */

@@ -1,6 +1,7 @@
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import { newId } from "../../../core/id.ts"
+import { orReport } from "../../../core/or-report.ts"
 import type { Random } from "../../../core/random.ts"
 import type { NetworkDriver } from "../../network/driver/driver.ts"
 import type { Endpoint } from "../../network/record.ts"
@@ -183,7 +184,7 @@ export class Attachments {
     reattach.pipe(
       Effect.delay(reclaim_ms),
       Effect.map((release) => release?.()),
-      Effect.ignore,
+      orReport("cannot attach a container again", 404),
       Effect.ensuring(Effect.sync(() => this.#reclaiming.delete(containerId))),
       Effect.runFork,
     )
@@ -204,7 +205,7 @@ export class Attachments {
       const [endpoint] = view.networks.flatMap((network) => view.endpointOf(network, request.id) ?? [])
       if (endpoint !== undefined) settle(endpoint)
     }
-    Effect.runFork(Effect.ignore(this.#options.networks.sweepLeft))
+    Effect.runFork(this.#options.networks.sweepLeft.pipe(orReport("cannot remove unused networks")))
     if (!complete && this.#reclaiming.size === 0) return
     this.#existing ??= []
     Effect.runFork(this.refresh)
@@ -231,7 +232,11 @@ export class Attachments {
     }
     return docker
       .lines({ path: "/events", query: { filters } }, changed, () => Effect.runFork(this.refresh))
-      .pipe(Effect.ignore, Effect.andThen(Effect.sleep("200 millis")), Effect.forever)
+      .pipe(
+        orReport("cannot follow the events of networks"),
+        Effect.andThen(Effect.sleep("200 millis")),
+        Effect.forever,
+      )
   }
 
   /** Lists the engine's standalone containers, and reports the addresses that they need. */
@@ -267,7 +272,7 @@ export class Attachments {
       yield* this.#start(containers, bridges)
       if (this.#endpoints < before) yield* networks.sweep
     })
-    return look.pipe(this.#one.withPermit, Effect.ignore)
+    return look.pipe(this.#one.withPermit, orReport("cannot update the attached containers", 404))
   }
 
   /** Gives running containers the rules of their networks. */

@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent, EngineReply } from "../engine.ts"
 import { mountsError } from "../mounts-error.ts"
@@ -185,11 +186,15 @@ export class Commands {
     )
   }
 
+  #discard(containerId: string): Effect.Effect<void> {
+    return this.#delete(containerId).pipe(orReport("cannot remove an unfinished container"))
+  }
+
   /** The engine chooses a container's SELinux label when it creates the container. */
   #relabel(containerId: string, name: string): Effect.Effect<void, EngineError> {
     return this.#inspect(containerId).pipe(
       Effect.flatMap(({ MountLabel }) => (MountLabel ? this.#options.files.relabel(name, MountLabel) : Effect.void)),
-      Effect.tapError(() => Effect.ignore(this.#delete(containerId))),
+      Effect.tapError(() => this.#discard(containerId)),
     )
   }
 
@@ -199,7 +204,7 @@ export class Commands {
     const path = `/containers/${containerId}/archive`
     return Effect.promise(() => linkArchive(links, sockets)).pipe(
       Effect.flatMap((body) => docker.call({ method: "PUT", path, query: { path: "/" }, body })),
-      Effect.tapError(() => Effect.ignore(this.#delete(containerId))),
+      Effect.tapError(() => this.#discard(containerId)),
     )
   }
 
@@ -214,7 +219,7 @@ export class Commands {
     ).pipe(
       Effect.asVoid,
       // Half connected it would look like one that is whole.
-      Effect.tapError(() => Effect.ignore(this.#delete(containerId))),
+      Effect.tapError(() => this.#discard(containerId)),
     )
   }
 
@@ -343,7 +348,7 @@ export class Commands {
       Effect.tap(() => cleared),
       Effect.flatMap((all) => networks.leave(all.filter(({ Labels }) => !("com.docker.swarm.task.id" in Labels)))),
       Effect.andThen(this.#sweep),
-      Effect.ignore,
+      orReport("cannot leave the swarm's networks"),
     )
   }
 
@@ -357,7 +362,7 @@ export class Commands {
         const names = containers.map(({ Labels, Names }) => givenName(Labels, Names[0]))
         return files.keepOnly(new Set([...names, ...this.#creating]))
       }),
-      Effect.ignore,
+      orReport("cannot remove what tasks have left"),
     )
   }
 

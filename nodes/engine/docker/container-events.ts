@@ -1,5 +1,6 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import type { Health } from "../engine.ts"
 import type { DockerClient } from "./client.ts"
 import type { EngineError } from "./error.ts"
@@ -46,7 +47,7 @@ export const watchEvents = (docker: DockerClient, label: string, watcher: EventH
       Effect.sync(() => watcher.flowing(undefined)),
     )
     yield* Effect.raceFirst(events, Effect.andThen(Deferred.await(begun), Effect.andThen(caughtUp, Effect.never)))
-  }).pipe(Effect.ignore, Effect.andThen(Effect.sleep(pause)), Effect.forever)
+  }).pipe(orReport("cannot follow the events of containers"), Effect.andThen(Effect.sleep(pause)), Effect.forever)
 }
 
 /** {"Type":"container","Action":"die","Actor":{"ID":..,"Attributes":{"exitCode":"3"}}}, or Action "health_status: healthy". */

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto"
 import * as Effect from "effect/Effect"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { filesFolder } from "../../../core/model/project-files.ts"
+import { orReport } from "../../../core/or-report.ts"
 import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
@@ -36,7 +37,7 @@ export class Fillers {
     const fill = this.#docker
       .callOnce<{ readonly Id: string }>({ method: "POST", path: "/containers/create", body })
       .pipe(
-        Effect.tapError(() => Effect.ignore(this.#delete(path))),
+        Effect.tapError(() => this.#delete(path).pipe(orReport("cannot remove a half-filled volume"))),
         Effect.map(({ Id }) => this.#held.push(Id)),
       )
     return this.#docker.call({ path }).pipe(

@@ -4,6 +4,7 @@ import * as Semaphore from "effect/Semaphore"
 import { macOf, withoutPrefix } from "../../../core/ip.ts"
 import type { NetworkCreate } from "../../../core/model/network.ts"
 import { mtuOption } from "../../../core/model/network-mtu.ts"
+import { orReport } from "../../../core/or-report.ts"
 import { type ContainerPlace, correctInterfaces } from "../../network/driver/container-places.ts"
 import type { Bridge, NetworkDriver } from "../../network/driver/driver.ts"
 import { bridgeName } from "../../network/driver/overlay.ts"
@@ -102,7 +103,10 @@ export class Networks {
       }
       return Effect.andThen(
         Effect.forEach(networkIds, (id) => this.#connect(id)),
-        correctInterfaces(State.Pid, places).pipe(Effect.ignore, Effect.andThen(driver.started(container))),
+        correctInterfaces(State.Pid, places).pipe(
+          orReport("cannot set up a container's interfaces", /No such (file|process|device)|Cannot find device/),
+          Effect.andThen(driver.started(container)),
+        ),
       )
     })
   }
@@ -218,7 +222,9 @@ export class Networks {
         if (containers.some((container) => isAttached(container, network) && needs(container, network))) continue
         this.#known.delete(id)
         if (this.#driver) yield* this.#driver.disconnect(id)
-        yield* Effect.ignore(this.#docker.call({ method: "DELETE", path: `/networks/${network.Id}` }))
+        yield* this.#docker
+          .call({ method: "DELETE", path: `/networks/${network.Id}` })
+          .pipe(orReport("cannot remove a network", 403, 404, 409))
       }
     })
   }
@@ -231,10 +237,12 @@ export class Networks {
         Object.entries(NetworkSettings.Networks).some(([name, use]) => name === Name || use.NetworkID === Id)
       return Effect.forEach(containers.filter(isOn), (container) => {
         const body = { Container: container.Id, Force: true }
-        return Effect.ignore(this.#docker.call({ method: "POST", path: `${path}/disconnect`, body }))
+        return this.#docker
+          .call({ method: "POST", path: `${path}/disconnect`, body })
+          .pipe(orReport("cannot disconnect a container", 404))
       }).pipe(
         Effect.andThen(this.#driver?.disconnect(Labels?.[networkLabel] ?? "") ?? Effect.void),
-        Effect.andThen(Effect.ignore(this.#docker.call({ method: "DELETE", path }))),
+        Effect.andThen(this.#docker.call({ method: "DELETE", path }).pipe(orReport("cannot remove a network", 404))),
       )
     }
     this.#known.clear()

@@ -1,6 +1,7 @@
 import { createSocket } from "node:dgram"
 import * as Effect from "effect/Effect"
 import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
+import { orReport } from "../../../core/or-report.ts"
 import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
 import { directPeers } from "../driver/data-path.ts"
 import type { NetworkDriver } from "../driver/driver.ts"
@@ -74,7 +75,7 @@ export class NetworkExaminer {
       const hosts = new Set(entries.flatMap(({ mac, dst }) => (mac === "00:00:00:00:00:00" && dst ? [dst] : [])))
       const probes = probeSizes(device.mtu).map((size) => encodeProbe(id, { round, size, address }))
       yield* Effect.promise(() => sendAll(local, port, [...hosts], probes))
-    }).pipe(Effect.ignore)
+    }).pipe(orReport("cannot send probes"))
 
   readonly report = (networkId: string, round: number): Effect.Effect<NetworkReport, HostNetworkError> =>
     Effect.gen({ self: this }, function* () {

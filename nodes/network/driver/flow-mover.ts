@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto"
 import { readFile } from "node:fs/promises"
 import { networkInterfaces } from "node:os"
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
 import type { AttachedContainer } from "../names/names.ts"
 import type { NetworkView } from "../view.ts"
@@ -143,6 +144,8 @@ const deleteFlows = (filters: ReadonlyArray<string>, pid?: number): Effect.Effec
   Effect.forEach(
     new Set(filters),
     (filter) =>
-      Effect.ignore(hostCommand("conntrack", `-D -p udp ${filter}`.split(" "), pid === undefined ? {} : { pid })),
+      hostCommand("conntrack", `-D -p udp ${filter}`.split(" "), pid === undefined ? {} : { pid }).pipe(
+        orReport("cannot delete UDP flows", /0 flow entries|ENOENT|No such (file|process)/),
+      ),
     { discard: true },
   )

@@ -1,6 +1,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
+import { orReport } from "../../../core/or-report.ts"
 import { bridgesWithoutNat, missingNatAdvice } from "../host/engine-nat.ts"
 import { HostKeeper } from "../host/keeper.ts"
 import { type HostKernel, hostKernel } from "../host/kernel.ts"
@@ -175,7 +176,11 @@ class HostNetworks implements NetworkDriver, KeptHost {
     Effect.suspend(() => {
       const lines = this.#isOwnHost ? strayBridges(this.#present, known).map((name) => `link del ${name}`) : []
       // Most often the engine has just removed it.
-      return lines.length === 0 ? Effect.void : Effect.ignore(this.#kernel.change({ program: "ip", lines }))
+      return lines.length === 0
+        ? Effect.void
+        : this.#kernel
+            .change({ program: "ip", lines })
+            .pipe(orReport("cannot remove a stray bridge", /Cannot find device|No such device/))
     }).pipe(this.#devices.withPermit)
 
   readonly leave: Effect.Effect<void> = Effect.suspend(() => {

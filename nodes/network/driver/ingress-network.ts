@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import { addressText, macOf, withoutPrefix } from "../../../core/ip.ts"
+import { orReport } from "../../../core/or-report.ts"
 import { unnumbered } from "../host/changes.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
@@ -145,7 +146,9 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     const isInherited = !attached.has(container) && ports.has(device)
     const mtu = mtuOf(here.network)
     const peer = `peer name ${ingressInterface} address ${macOf(address)} mtu ${mtu} netns ${pid}`
-    yield* Effect.ignore(batch([`link add ${device} mtu ${mtu} type veth ${peer}`]))
+    yield* batch([`link add ${device} mtu ${mtu} type veth ${peer}`]).pipe(
+      orReport("cannot add an ingress device", /File exists|No such process/),
+    )
     yield* batch([`link set ${device} master ${bridge} up`])
     const via = (node: string): string => `default via ${node} dev ${ingressInterface} onlink`
     yield* batch(
@@ -162,7 +165,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
       pid,
     )
     const rules = here.nodes.map((node) => `rule add pref 30000 fwmark ${markOf(node)} lookup ${markOf(node)}`)
-    yield* Effect.ignore(batch(rules, pid))
+    yield* batch(rules, pid).pipe(orReport("cannot add the ingress rules", /File exists|No such file/))
     yield* hostCommand("tee", [`/proc/sys/net/ipv4/conf/${ingressInterface}/rp_filter`], {
       input: looseReversePath,
       pid,

@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import { HostNetworkError } from "../driver/commands.ts"
 import { changesTo, type HostChange } from "./changes.ts"
 import type { HostKernel } from "./kernel.ts"
@@ -43,7 +44,10 @@ export class HostKeeper {
       const changes = changesTo(have, want, hasRules(want))
       // After a failure the kernel's state is unknown, and must be read again.
       this.#kept = undefined
-      for (const change of changes) yield* change.mayFail ? Effect.ignore(kernel.change(change)) : kernel.change(change)
+      for (const change of changes)
+        yield* change.mayFail
+          ? kernel.change(change).pipe(orReport("cannot change the host's network", /No such|Cannot find|File exists/))
+          : kernel.change(change)
       const tables = changes.some(({ program }) => program === "nft") ? yield* kernel.tables : have.tables
       this.#tables.clear()
       for (const [name, rules] of [...(want.guards ?? []), ...want.tables])

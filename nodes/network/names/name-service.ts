@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { HostNetworkError } from "../driver/commands.ts"
 import { bridgePorts, joinNetwork, leaveNetwork, nameDevice } from "./namespace.ts"
@@ -72,7 +73,7 @@ export class NameService {
       for (const network of this.#wanted)
         if (this.#joined.has(network.id) && ports.get(nameDevice(network.id)) !== network.bridge)
           yield* this.#join(network)
-    }).pipe(Effect.ignore)
+    }).pipe(orReport("cannot reconnect the DNS server"))
   }
 
   /** Stops the server, also one that an earlier process left. */

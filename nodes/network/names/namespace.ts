@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import { macOf, withoutPrefix } from "../../../core/ip.ts"
+import { orReport } from "../../../core/or-report.ts"
 import { HostNetworkError, hostCommand } from "../driver/commands.ts"
 import type { NamedNetwork } from "./protocol.ts"
 import { openSockets } from "./sockets.ts"
@@ -38,7 +39,9 @@ export const joinNetwork: (namespace: string, network: NamedNetwork) => Effect.E
   })
 
 export const leaveNetwork = (networkId: string): Effect.Effect<void> =>
-  Effect.ignore(hostCommand("ip", ["link", "del", nameDevice(networkId)]))
+  hostCommand("ip", ["link", "del", nameDevice(networkId)]).pipe(
+    orReport("cannot remove a DNS device", /Cannot find device|No such device/),
+  )
 
 /** The bridge that each virtual Ethernet device of this host is a port of. */
 export const bridgePorts: Effect.Effect<ReadonlyMap<string, string>, HostNetworkError> = Effect.map(

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises"
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "../driver/commands.ts"
 
 /** Where the engine answers a container's questions for names. */
@@ -92,4 +93,6 @@ const resolverPort = (pid: number, protocol: "udp" | "tcp"): Effect.Effect<numbe
 
 /** The engine answers alone again. */
 export const restoreNames = (pid: number): Effect.Effect<void> =>
-  Effect.ignore(applyRules(`table ip ${table} {}\ndelete table ip ${table}`, pid))
+  applyRules(`table ip ${table} {}\ndelete table ip ${table}`, pid).pipe(
+    orReport("cannot restore a container's DNS", /No such (file|process)/),
+  )
