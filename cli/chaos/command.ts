@@ -4,6 +4,7 @@ import type { ChaosIo } from "../../sim/chaos/runner.ts"
 import { bool, commaList, float, uint } from "../args/flag.ts"
 import type { Cli } from "../cli.ts"
 import { command as define, noArgs } from "../command.ts"
+import { drawn } from "../written.ts"
 import { progressLine, reportLines } from "./report.ts"
 
 export const command = define({
@@ -39,10 +40,14 @@ export const command = define({
 })
 
 function ioOf(cli: Cli): ChaosIo {
-  const clearLine = cli.isTerminal ? "\r\x1b[K" : ""
-  const print = (line: string): void => cli.out(`${clearLine}${line}\n`)
+  function overwrite(text: string): void {
+    if (cli.isTerminal) cli.out(drawn("\r\x1b[K"))
+    cli.out(text)
+  }
+
+  const print = (line: string): void => overwrite(`${line}\n`)
   const display: ChaosIo["display"] = {
-    progress: (progress) => cli.out(clearLine + progressLine(progress, cli.columns)),
+    progress: (progress) => overwrite(progressLine(progress, cli.columns)),
     passed: (account, progress) => print(reportLines(account, progress, cli.columns).join("\n")),
   }
   return { print, now_ms: () => cli.now(), ...(cli.isTerminal && { display }) }

@@ -15,6 +15,7 @@ describe("drydock chaos", () => {
     const { stdout } = await drydock(["chaos", "--seeds", "2", ...flags], {}, { isTerminal: true })
     expect(stdout).toMatch(/1 of 2 seeds.*Faults and other steps.*Properties that held.*no violation\. 2 seeds/s)
     expect(stdout).toContain(property)
+    expect(stdout).toContain("\r\x1b[KFaults")
 
     const bars = [...stdout.matchAll(/^ {2}(?:under \S+ s|longer) +(\d+)/gm)].map(([, count]) => Number(count))
     const elections = bars.reduce((sum, count) => sum + count)
