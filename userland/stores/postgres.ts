@@ -10,6 +10,8 @@ type Settings = ReadonlyMap<string, string>
 /** Differences that do not decide who gets a lock. */
 const harmless = /^not simulated: (privileges|the type (json|char|real)|the collation|schemas)/
 
+const systemColumn = /^column .*\b([xc]min|[xc]max|ctid|tableoid)"? does not exist/
+
 /** Reports what the simulated Postgres only approximates. An election that relied on it would get a wrong verdict. */
 class Strictness implements PostgresObserver {
   readonly #host: LockStoreHost
@@ -31,8 +33,11 @@ class Strictness implements PostgresObserver {
     if (/timeout|keepalive|isolation/.test(options)) this.refused(`the options ${options}`)
   }
 
-  executed(sql: string, { warnings = [], connection = {}, rest }: SqlOutcome, settings: Settings): void {
+  executed(sql: string, { warnings = [], connection = {}, rest, error }: SqlOutcome, settings: Settings): void {
     for (const warning of warnings) if (!harmless.test(warning)) this.refused(warning)
+    const [, column] = systemColumn.exec(error?.message ?? "") ?? []
+    if (column) this.refused(`the system column ${column}`)
+    if (/\bset_config\s*\((?!\s*'(application_name|search_path|\w+\.\w+)')/i.test(sql)) this.refused("set_config")
 
     // Statements take no time, so a timeout matters only while one waits or a transaction is open.
     const timeouts = rest ? ["statement_timeout", "lock_timeout"] : []

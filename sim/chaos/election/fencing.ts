@@ -19,3 +19,18 @@ export function fencingError({ leader, token, issuedBy_ms }: Grant, earlier: Rea
   )
   return rival && `${leader} got the token ${token} after ${rival.leader} had led with ${rival.token}`
 }
+
+/** A message of the store that a node has got. */
+export interface StoreNews {
+  readonly sentAt: Millis
+  readonly text: string
+}
+
+/**
+ * When the store first told the node this token, or else anything last. A node may make more requests between getting
+ * its token and leading. Numbers after `$` and `*` are lengths in Redis's protocol.
+ */
+export function toldAt(token: number, news: ReadonlyArray<StoreNews>): Millis | undefined {
+  const first = news.find(({ text }) => text.match(/[$*-]?\d+(\.\d+)?/g)?.includes(String(token)))
+  return (first ?? news.at(-1))?.sentAt
+}

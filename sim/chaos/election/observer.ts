@@ -1,7 +1,7 @@
 import type { Millis } from "../../../core/instant.ts"
 import { shown } from "../../cluster/arguments.ts"
 import { CheckMisuse } from "../property/check.ts"
-import type { Grant } from "./fencing.ts"
+import { type Grant, toldAt } from "./fencing.ts"
 import type { NodeProcess } from "./process.ts"
 import type { ElectionRun, NodeStatus, NodeView } from "./spec.ts"
 import type { ElectionWorld } from "./world.ts"
@@ -76,8 +76,11 @@ export class Observer implements ElectionRun {
     if (leads && (!before?.leads || term !== before.term)) {
       this.changedAt = this.now
       this.elections.push({ at_ms: this.now, leader: id, term })
-      const issuedBy_ms = process.storeNewsAt ?? this.#candidacies.get(process) ?? this.now
-      if (term !== undefined) this.grants.push({ leader: id, token: term, at_ms: this.now, issuedBy_ms })
+      if (term !== undefined) {
+        const issuedBy_ms = toldAt(term, process.storeNews) ?? this.#candidacies.get(process) ?? this.now
+        this.grants.push({ leader: id, token: term, at_ms: this.now, issuedBy_ms })
+      }
+      process.storeNews.splice(0, process.storeNews.length - 1)
       this.#candidacies.delete(process)
       this.#world.note(term === undefined ? `${id} leads` : `${id} leads in term ${term}`)
       this.#notify("elected", id)

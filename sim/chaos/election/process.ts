@@ -6,6 +6,7 @@ import type { Timeline } from "../../async/timeline.ts"
 import { type Job, Zone, type ZoneClock } from "../../async/zone.ts"
 import type { Disk } from "../../disk/disk.ts"
 import { CheckMisuse } from "../property/check.ts"
+import type { StoreNews } from "./fencing.ts"
 import type { Segment, Transmit } from "./socket.ts"
 import type { ElectionNode, NodeStatus } from "./spec.ts"
 
@@ -63,8 +64,8 @@ export class NodeProcess implements ZoneClock {
   /** Stands in for `process` as an emitter of signals. */
   readonly events = new EventEmitter()
   readonly disconnectListeners: Array<(id: string) => unknown> = []
-  /** When the last message that it has got from the store was sent. */
-  storeNewsAt: Millis | undefined
+  /** What it has got from the store since it last took the lead, and the message before that. */
+  readonly storeNews: Array<StoreNews> = []
   /** What `start` returned. */
   readStatus: (() => NodeStatus) | undefined
   /** The last status that was read. */
@@ -133,10 +134,10 @@ export class NodeProcess implements ZoneClock {
     throw new Error(`${this.id} ${how}`)
   }
 
-  /** Runs an event of the kernel in this process. `sentAt`: when the store has sent it. */
-  enter(act: () => void, sentAt?: Millis): void {
+  /** Runs an event of the kernel in this process. */
+  enter(act: () => void, news?: StoreNews): void {
     this.#enter(0, () => {
-      this.storeNewsAt = sentAt ?? this.storeNewsAt
+      if (news) this.storeNews.push(news)
       act()
     })
   }
@@ -152,7 +153,7 @@ export class NodeProcess implements ZoneClock {
 
   receive(from: string, { json, request, replyTo, sentAt }: Envelope): void {
     this.#enter(0, () => {
-      if (from === "store") this.storeNewsAt = sentAt
+      if (from === "store" && sentAt !== undefined) this.storeNews.push({ sentAt, text: json ?? "" })
       if (replyTo !== undefined) {
         this.#replies.get(replyTo)?.(parse(json))
         this.#replies.delete(replyTo)

@@ -113,9 +113,9 @@ export class StoreHost {
 
   #send(connection: Connection, segment: Segment): void {
     const { client, receive } = connection
-    const sentAt = this.#world.now
+    const news = { sentAt: this.#world.now, text: typeof segment === "string" ? "" : segment.data }
     const arrive = (): void => {
-      if (typeof segment === "string" || !connection.isReset) client.enter(() => receive(segment), sentAt)
+      if (typeof segment === "string" || !connection.isReset) client.enter(() => receive(segment), news)
     }
     const json = typeof segment === "string" ? segment : JSON.stringify(segment.data)
     this.#world.post("store", client.id, { json, arrive })

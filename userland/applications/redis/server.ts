@@ -191,6 +191,7 @@ class RedisClient {
       case "subscribe":
       case "unsubscribe":
         for (const channel of args.length > 0 ? args : [...this.#channels]) {
+          if (/^__key(space|event)@/.test(channel)) this.#extension?.refused("not simulated: keyspace notifications")
           this.#channels[name === "subscribe" ? "add" : "delete"](channel)
           this.#send([name, channel, this.#channels.size])
         }

@@ -105,6 +105,7 @@ describe("an outage", () => {
 describe("what is not simulated fails the test, although the node swallows the error", () => {
   it.each<[string, () => Promise<unknown>]>([
     ["XADD", () => redis().xadd("stream", "*", "a", "b")],
+    ["keyspace notifications", () => redis().subscribe("__keyevent@0__:expired")],
     ["WAIT", () => redis().multi().wait(1, 1).exec()],
     ["SETBIT", () => redis().eval("redis.pcall('setbit', 'a', 1, 1)", 0)],
     ["the global cjson", () => redis().eval("pcall(function() return cjson.encode(1) end)", 0)],
@@ -119,6 +120,8 @@ describe("what is not simulated fails the test, although the node swallows the e
 
   it.each([
     ["listen", "listen released", {}],
+    ["set_config", "select set_config('idle_session_timeout', '1s', false)", {}],
+    ["the system column xmax", "insert into t values (1) returning xmax = 0", {}],
     ["row locks", "select * from t for update", {}],
     ["isolation", "begin; insert into t values (1)", {}],
     ["lock_timeout", "select pg_advisory_lock(1)", { lock_timeout: 100 }],

@@ -80,6 +80,16 @@ describe("the check of fencing tokens", () => {
     await expect(play(granting({ n1: 5, n2 }))).rejects.toThrow(`n2 got the token ${n2} after n1 had led with 5`)
   })
 
+  it("accepts an old token whose holder makes another request before it leads", async () => {
+    const start: ElectionSpec["start"] = async ({ id, request }) => {
+      const term = await request<number>("store", "token")
+      await new Promise((resolve) => setTimeout(resolve, id === "n1" ? 80 : 0))
+      await request("store", "state")
+      return () => ({ leads: true, term })
+    }
+    expect((await play({ ...granting({ n1: 5, n2: 6 }), start })).elections).toBe(2)
+  })
+
   it("accepts an old token whose reply is late", async () => {
     await play(granting({ n1: 5, n2: 6 }), { do: "deafen", host: "n1", at_ms: 0, for_ms: 200 })
   })
