@@ -1,11 +1,12 @@
 import { seconds } from "../../../core/instant.ts"
+import { heartbeatPeriodOf } from "../../../nodes/manager/dispatcher/desired-node.ts"
 import { undoFaults } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { World } from "../../cluster/world.ts"
 import type { RunUntil } from "../property/target.ts"
 import { missingReplica } from "./missing.ts"
-import { awaitScene } from "./scene.ts"
+import { awaitScene, type Scene } from "./scene.ts"
 
 /** A host that does not come back. It is also the input that causes that. */
 export interface Loss {
@@ -40,6 +41,26 @@ export function checkFailover(cluster: Cluster, losses: ReadonlyArray<Loss>, run
   const canDecide = (): boolean => quorumProblem(world) === undefined
   if (!runUntil(canDecide, seconds(30))) return undefined
 
-  const missing = awaitScene(world, runUntil, lost, missingReplica)
+  const overdueIn = watchDetection(world, lost)
+  let overdue: string | undefined
+  const missing =
+    awaitScene(world, runUntil, lost, (scene) => {
+      overdue = overdueIn(scene)
+      return overdue ? undefined : missingReplica(scene)
+    }) ?? overdue
   return missing && canDecide() ? `without ${lost.join(" and ")}, and ${missing}` : undefined
+}
+
+/** Finds a lost host that one leader has waited for at least twice as long as it may. */
+function watchDetection(world: World, lost: ReadonlyArray<string>): (scene: Scene) => string | undefined {
+  let reign: { readonly term: number | undefined; readonly since: number } | undefined
+  return ({ store }) => {
+    const term = world.leader()?.manager?.status().term
+    if (term === undefined || term !== reign?.term) reign = { term, since: world.now }
+    const limit_ms = seconds(30) + 12 * heartbeatPeriodOf(store)
+    if (world.now - reign.since <= limit_ms) return undefined
+
+    const host = lost.find((name) => store.get("nodes", world.host(name)?.nodeId ?? "")?.Status.State === "ready")
+    return host && `after ${limit_ms / 1_000} s, the managers still show ${host} as ready`
+  }
 }

@@ -6,6 +6,7 @@ import { isTerminal, type Task } from "../../../core/model/task.ts"
 import { specOf } from "../../../core/store/reader.ts"
 import { slotKey } from "../../../core/store/tables.ts"
 import { runsOnce } from "../../../scheduler/dependencies/run-once.ts"
+import { constraintsOf, nodeMatches } from "../../../scheduler/placement/constraint.ts"
 import { hostOf } from "../../../scheduler/volumes/records.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
@@ -23,22 +24,28 @@ import { awaitScene, endedByItself, hasLongDelays, type Scene } from "./scene.ts
 const quiet_ms = seconds(20)
 
 /** After all faults have ended: nodes return, engines run just what is wanted, and it stays so. Returns what is wrong. */
-export function checkRecovery(cluster: Cluster, monitor: Monitor, runUntil: RunUntil): string | undefined {
+export function checkRecovery(
+  cluster: Cluster,
+  monitor: Monitor,
+  runUntil: RunUntil,
+  atRest: boolean,
+): string | undefined {
   const { world } = cluster
   const { store } = monitor
   // A fault that has just ended may still cost a node its session.
   let calmSince = world.now + quiet_ms
   const problem = awaitScene(world, runUntil, [], (scene) => {
     const found = isMembershipSettled(cluster)
-      ? (missingReplica(scene) ?? unfinishedWork(world, scene))
+      ? (missingReplica(scene) ?? unfinishedWork(world, scene) ?? leftover(world, scene))
       : `a node has not come back: ${describeMembership(cluster)}`
+    if (!atRest) return found
     if (found) calmSince = Math.max(calmSince, world.now)
     // The store shows a node as ready before it has its reports.
     return found ?? (world.now - calmSince < seconds(2) ? "the cluster does not stay settled" : undefined)
   })
   // Managers that have left by force, or are locked, may have taken the quorum with them.
   if (quorumProblem(world)) return undefined
-  if (problem || unsettled(store) || !isWhole(world, monitor)) return problem
+  if (problem || !atRest || unsettled(store) || !isWhole(world, monitor)) return problem
 
   const ended = (): string => [...store.all("tasks")].flatMap((task) => (endedByItself(task) ? task.ID : [])).join()
   const before = ended()
@@ -78,13 +85,35 @@ function unfinishedWork(world: World, scene: Scene): string | undefined {
   return undefined
 }
 
+/** Removed tasks leave the store, and their containers leave the engines. */
+function leftover(world: World, { store, alive }: Scene): string | undefined {
+  const dead = [...store.all("tasks")].find((task) => task.DesiredState === "remove" && isTerminal(task.Status.State))
+  if (dead) return `task ${dead.ID} was removed and has ended, but is never deleted`
+
+  for (const nodeId of [...alive].filter((id) => store.get("nodes", id)?.Status.State === "ready")) {
+    for (const { Name, Request } of world.host(nodeId)?.engine.containers() ?? []) {
+      const { "com.docker.swarm.task.id": taskId, "com.docker.swarm.node.id": owner } = Request.labels
+      if (taskId && owner === nodeId && !store.get("tasks", taskId))
+        return `${hostOf(store, nodeId)} keeps the container ${Name} of a deleted task`
+    }
+  }
+  return undefined
+}
+
 function unfinishedTask(world: World, { store, running }: Scene, service: Service, task: Task): string | undefined {
   const { ID, NodeID = "", DesiredState, Status } = task
   if (DesiredState === "complete" || runsOnce(store, service)) return undefined
   if (!isWanted(task)) return isAlive(task) || running.has(ID) ? "was told to stop, and has not" : undefined
 
-  const isDrained = store.get("nodes", NodeID)?.Spec.Availability === "drain"
-  if (isDrained && !isHeldByData(store, service)) return "has not left that drained node"
+  const node = store.get("nodes", NodeID)
+  if (node && !isHeldByData(store, service)) {
+    const isAllowed = [service.Spec.TaskTemplate, specOf(store, task) ?? {}].some((spec) =>
+      nodeMatches(constraintsOf(spec), node),
+    )
+    if (node.Spec.Availability === "drain") return "has not left that drained node"
+    if (node.Spec.Availability === "active" && running.has(ID) && !isAllowed)
+      return "stays there against its constraints"
+  }
   if (isTerminal(Status.State) || !running.has(ID)) return undefined
 
   const containers = world.host(NodeID)?.engine.containers() ?? []

@@ -8,7 +8,9 @@ import { meetsNeeds } from "../../../scheduler/placement/needs.ts"
 import { isAlive } from "../cluster/checkers/tasks.ts"
 import type { Scene } from "./scene.ts"
 
-export const eligibleNodes = ({ store, alive }: Scene, spec: TaskSpec): ReadonlyArray<Node> =>
+type Nodes = Pick<Scene, "store" | "alive">
+
+export const eligibleNodes = ({ store, alive }: Nodes, spec: TaskSpec): ReadonlyArray<Node> =>
   [...store.all("nodes")]
     .filter(({ ID, Status, Spec }) => alive.has(ID) && Status.State === "ready" && Spec.Availability === "active")
     .filter((node) => nodeMatches(constraintsOf(spec), node) && meetsNeeds(spec, node))
@@ -19,7 +21,7 @@ const hostPortsOf = (reader: Reader, task: Task): ReadonlyArray<number> =>
   )
 
 /** On platforms, plug-ins and generic resources, the scheduler is believed. */
-export function nodeWithRoom(scene: Scene, task: Task): Node | undefined {
+export function nodeWithRoom(scene: Nodes, task: Task): Node | undefined {
   const { store } = scene
   const spec = specOf(store, task) ?? {}
   if (spec.Resources?.Reservations?.GenericResources?.length) return undefined

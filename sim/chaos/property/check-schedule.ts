@@ -63,6 +63,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
     "writeEvery_ms",
     "network",
     "failover",
+    "atRest",
     "steps",
   ]
   checkOptionNames("a schedule", schedule, known)
@@ -70,6 +71,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
   linkConditions.check(schedule.network ?? {}, "network", {})
   checkOptionNames("raftTiming", schedule.raftTiming ?? {}, Object.keys(defaultTiming))
   integer(1).check(schedule.writeEvery_ms ?? 1, "writeEvery_ms", {})
+  flag.check(schedule.atRest ?? true, "atRest", {})
   flag.check(schedule.failover ?? false, "failover", {})
   const counts = { manager: schedule.managers, worker: schedule.workers, spare: schedule.spares ?? 0 }
   const hosts = Object.entries(counts).flatMap(([role, length]) => Array.from({ length }, (_, i) => `${role}${i + 1}`))

@@ -95,7 +95,7 @@ export const invariants = (): Check => ({
       finish: (runUntil) => target.stall ?? target.catchUp?.(runUntil),
       last: (runUntil) =>
         monitor && target instanceof ClusterTarget && target.hasOrchestration
-          ? checkRecovery(target.cluster, monitor, runUntil)
+          ? checkRecovery(target.cluster, monitor, runUntil, target.checksAtRest)
           : undefined,
     }
   },

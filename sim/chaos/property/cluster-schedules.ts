@@ -80,9 +80,11 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
   const lasts = faults.includes("partial-partition") && managers.length > 2 && !changes && random.chance(0.15)
   const steps = drawSteps(random, source, random.range(1, maxSteps) - Number(lasts))
   if (lasts) steps.push({ action: { do: "partial-partition", ...drawPartition(random, managers) }, wait_ms: 0 })
+
+  const seed = random.int(1_000_000)
   const settings: Settings = {
     target: "cluster",
-    seed: random.int(1_000_000),
+    seed,
     managers: managers.length,
     workers,
     raftLimits: {
@@ -91,6 +93,8 @@ function drawRun(random: Random, options: ClusterScheduleOptions, maxWait_ms: Mi
     },
     raftTiming: { election_ms_max: timeout_ms },
     failover: true,
+    // It doubles the cost of a run, and a plain property should fit a test runner's default timeout.
+    atRest: operatorKinds.some((kind) => options.faults?.includes(kind)) || seed % 8 === 0,
     writeEvery_ms: Math.max(1_000, Math.round(maxWait_ms / 5)),
   }
   return { settings, steps }

@@ -1,4 +1,4 @@
-import type { Millis } from "../../../core/instant.ts"
+import { hours, type Millis } from "../../../core/instant.ts"
 import { defaultTiming, type MemberId } from "../../../raft/index.ts"
 import { clusterEnding, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
@@ -166,11 +166,18 @@ export class ClusterTarget implements Target, ClusterRun {
     this.#covered = this.coverage
   }
 
+  get checksAtRest(): boolean {
+    return this.#schedule.atRest ?? true
+  }
+
   /** Whether there is more to judge than Raft. A locked manager stays away until somebody unlocks it. */
   get hasOrchestration(): boolean {
     const [swarm] = this.cluster.world.bestStore()?.all("clusters") ?? []
     const isLocked = swarm?.Spec.EncryptionConfig?.AutoLockManagers
-    return (this.#hasServices || this.#schedule.workers > 0) && !this.isLogRewritten && !isLocked
+    // A step of a clock is never undone, and one of days may have made certificates invalid.
+    if (this.cluster.world.hosts.some(({ conditions }) => Math.abs(conditions.clock().wallOffset) > hours(24)))
+      return false
+    return (this.#hasServices || (this.#schedule.workers > 0 && this.checksAtRest)) && !this.isLogRewritten && !isLocked
   }
 
   failOver(runUntil: RunUntil, isAsked: boolean): string | undefined {

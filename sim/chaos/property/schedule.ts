@@ -37,6 +37,8 @@ export interface ClusterSchedule {
   readonly network?: NetworkFaults
   /** Also without `invariants()`, replicas must return while hosts that the steps have hit stay dead. */
   readonly failover?: boolean
+  /** Whether `invariants()` watches the recovered cluster for another minute. Default: true. */
+  readonly atRest?: boolean
   readonly steps: ReadonlyArray<ClusterStep>
 }
 

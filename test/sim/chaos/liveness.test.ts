@@ -1,7 +1,11 @@
 import fc from "fast-check"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { StatusReporter } from "../../../nodes/agent/status-reporter.ts"
+import { Tasks } from "../../../nodes/agent/tasks.ts"
 import { Liveness } from "../../../nodes/manager/dispatcher/liveness.ts"
+import { ConstraintEnforcer } from "../../../scheduler/orchestrator/enforcer.ts"
+import { Reaper } from "../../../scheduler/orchestrator/reaper.ts"
+import { ClusterRanking } from "../../../scheduler/placement/ranking.ts"
 import { operatorKinds } from "../../../sim/actions/row.ts"
 import { clusterSuite } from "../../../sim/chaos/cluster/run.ts"
 import {
@@ -54,7 +58,7 @@ describe("without failover", () => {
     const recovers = eventually<ClusterRun>("it recovers", ({ cluster }) => cluster.converged())
     const crashes = clusterSchedules(fc, { workers: 2, faults: ["crash"], maxSteps: 2 })
     expect(() => assertProperty(fc, crashes, [recovers], deploying())).toThrow(
-      /^failover: without .* is still assigned to/,
+      /^failover: without .* (is still assigned to|as ready)/,
     )
   })
 
@@ -65,7 +69,8 @@ describe("without failover", () => {
 
   it("the command's seeds fail", () => {
     plant()
-    const fails = (seed: number) => clusterSuite.play(clusterSuite.draw(seed)).failure?.what.includes("still assigned")
+    const fails = (seed: number) =>
+      clusterSuite.play(clusterSuite.draw(seed)).failure?.what.match(/still assigned|as ready/)
     expect([1, 2, 3, 4, 5, 6, 7, 8].some(fails)).toBe(true)
   })
 })
@@ -81,6 +86,59 @@ it("the final checks find an agent that does not report a stopped container", ()
     deploying(),
   )
   expect(failure?.what).toContain("was told to stop, and has not")
+})
+
+describe("the invariants find", () => {
+  const shrink = schedule({ do: "scale", service: "#0", replicas: 1, wait_ms: 1_000 })
+  const failureOf = (steps: ClusterSchedule, web?: object) =>
+    runSchedule(steps, [invariants()], deploying(web)).failure?.what
+
+  it("removed tasks that stay in the store", () => {
+    vi.spyOn(Reaper.prototype, "turn").mockImplementation(function* () {})
+    expect(failureOf(shrink)).toContain("is never deleted")
+  })
+
+  it("stopped containers that are never removed", () => {
+    vi.spyOn(Tasks.prototype, "remove").mockReturnValue()
+    expect(failureOf(shrink)).toContain("keeps the container")
+  })
+
+  it("a failover that takes ten times too long", () => {
+    vi.spyOn(Liveness.prototype, "heartbeatTimeout").mockReturnValue(150_000)
+    expect(failureOf(schedule({ ...crash, do: "isolate" }))).toContain("still show worker1 as ready")
+  })
+
+  it("replicas that are all put on one node", () => {
+    const { next } = ClusterRanking.prototype
+    let first: ReturnType<typeof next>
+    vi.spyOn(ClusterRanking.prototype, "next").mockImplementation(function (this: ClusterRanking) {
+      first ??= next.call(this)
+      return first
+    })
+    expect(failureOf(schedule({ do: "scale", service: "#0", replicas: 3, wait_ms: 1_000 }), {})).toContain("has none")
+  })
+
+  it("a task that stays on a node that no longer meets its constraints", () => {
+    const relabel = schedule({ do: "label", host: "worker1", labels: { old: "yes" }, wait_ms: 1_000 })
+    const web = { deploy: { replicas: 5, placement: { constraints: ["node.labels.old!=yes"] } } }
+    expect(failureOf(relabel, web)).toBeUndefined()
+    vi.spyOn(ConstraintEnforcer.prototype, "turn").mockImplementation(function* () {})
+    expect(failureOf(relabel, web)).toContain("against its constraints")
+  })
+
+  it("no fault with a node whose clock has passed the end of the certificates", () => {
+    expect(
+      failureOf(schedule({ do: "clock", host: "worker1", step_ms: 200 * 86_400_000, wait_ms: 3_000 })),
+    ).toBeUndefined()
+  })
+})
+
+it("only some plain schedules pay for the minute at rest, and all with an operator's steps", () => {
+  const resting = (schedules: fc.Arbitrary<ClusterSchedule>) =>
+    fc.sample(schedules, 400).filter(({ atRest }) => atRest).length
+  expect(resting(operations)).toBe(400)
+  expect(resting(clusterSchedules(fc))).toSatisfy((count: number) => count > 0 && count < 200)
+  expect(assertSchedule({ ...schedule(), atRest: false }, [invariants()], deploying()).run.now).toBeLessThan(30_000)
 })
 
 it("a user's condition does not see hosts stay dead for longer than the schedule says", () => {

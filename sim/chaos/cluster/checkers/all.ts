@@ -6,6 +6,7 @@ import { MembershipKept } from "./membership.ts"
 import { EligibleNode, EngineKnownAway, PlacedForGood, WithinCapacity } from "./placement.ts"
 import { RestartPolicyKept } from "./restart-policy.ts"
 import { ContainersPerSlot, ForwardOnly, LeftAlone, OnePerSlot } from "./slots.ts"
+import { ReplicasSpread } from "./spread.ts"
 import { UpdateOrder } from "./update-order.ts"
 import { StopFirst, UpdatePace, UpdateStatusOnce } from "./updates.ts"
 
@@ -16,6 +17,7 @@ export const allCheckers = (): ReadonlyArray<Checker> => [
   new EligibleNode(),
   new EngineKnownAway(),
   new WithinCapacity(),
+  new ReplicasSpread(),
   new OnePerSlot(),
   new ContainersPerSlot(),
   new UpdatePace(),

@@ -1,0 +1,65 @@
+import type { Node } from "../../../../core/model/node.ts"
+import { isTerminal, type Task } from "../../../../core/model/task.ts"
+import { type Reader, specOf } from "../../../../core/store/reader.ts"
+import { companionsOf } from "../../../../scheduler/placement/together.ts"
+import { hostOf } from "../../../../scheduler/volumes/records.ts"
+import { nodeWithRoom } from "../../liveness/room.ts"
+import type { Checker, CommittedEntry } from "../observation.ts"
+import { isAlive, isAssignment, isWanted } from "./tasks.ts"
+
+/** A replica does not join another while a node without any could take it. */
+export class ReplicasSpread implements Checker {
+  readonly name = "replicas spread"
+  /** As "service node". The scheduler may avoid a node on which the service has failed. */
+  readonly #failed = new Set<string>()
+
+  committed({ changes, after: store }: CommittedEntry): string | undefined {
+    // These nodes may have got their room only after the decision.
+    const changed = new Set<string | undefined>()
+    for (const { table, id, before, after } of changes) {
+      if (table === "nodes") changed.add(id)
+      if (table !== "tasks") continue
+      changed.add(before?.NodeID)
+      if (after && ["failed", "rejected"].includes(after.Status.State))
+        this.#failed.add(`${after.ServiceID} ${after.NodeID}`)
+    }
+
+    // One task of each service is enough, and keeps large deploys cheap.
+    const placed = new Map(changes.filter(isAssignment).map(({ after }) => [after.ServiceID, after]))
+    for (const task of placed.values()) {
+      const { NodeID = "", ...unplaced } = task
+      if (!joinsAnother(store, task) || !mayRunAnywhere(store, task)) continue
+
+      const empty = [...store.all("nodes")]
+        .filter(({ ID }) => !changed.has(ID) && !this.#failed.has(`${task.ServiceID} ${ID}`))
+        .filter((node) => isFreeFor(store, node, task) && kindOf(node) === kindOf(store.get("nodes", NodeID)))
+      const better = nodeWithRoom({ store, alive: new Set(empty.map(({ ID }) => ID)) }, unplaced)
+      // A cycle may be split, and its next entry may give that node to a task that still waits in this one.
+      if (better && [...store.all("tasks")].every((other) => !isWanted(other) || other.NodeID))
+        return `task ${task.ID} joins a replica on ${hostOf(store, NodeID)}, although ${hostOf(store, better.ID)} has none`
+    }
+    return undefined
+  }
+}
+
+const joinsAnother = (reader: Reader, { ServiceID, Slot, NodeID = "" }: Task): boolean =>
+  reader
+    .find("tasks", "node", NodeID)
+    .some((other) => other.ServiceID === ServiceID && other.Slot !== Slot && isWanted(other) && isAlive(other))
+
+/** Whether neither data, nor another service, nor a preference chooses its node. */
+function mayRunAnywhere(reader: Reader, task: Task): boolean {
+  const service = reader.get("services", task.ServiceID)
+  const { ContainerSpec, Placement } = specOf(reader, task) ?? {}
+  if (!service?.Spec.Mode?.Replicated || ContainerSpec?.Mounts?.length || Placement?.Preferences?.length) return false
+  return companionsOf(reader, service).length + reader.find("volumes", "service", service.Spec.Name).length === 0
+}
+
+/** A task that waits for this very node may have a claim to its room. */
+const isFreeFor = (reader: Reader, node: Node, { ServiceID }: Task): boolean =>
+  reader
+    .find("tasks", "node", node.ID)
+    .every((other) => isTerminal(other.Status.State) || (isAlive(other) && other.ServiceID !== ServiceID))
+
+const kindOf = (node: Node | undefined): string =>
+  JSON.stringify([node?.Description.Platform, node?.Description.Engine])
