@@ -1,6 +1,7 @@
 import type { Work } from "../../../core/files/work.ts"
 import { earliest, type Instant } from "../../../core/instant.ts"
 import type { ServiceFailure } from "../../../core/model/stack.ts"
+import { isToRun } from "../../../core/model/task-state.ts"
 import {
   blamedTask,
   conditionOf,
@@ -86,7 +87,10 @@ export class Judge<Task extends SeenTask & { readonly UpdatedAt: string }> {
     const { State: update, Message, StartedAt = "" } = service.UpdateStatus ?? {}
     // An older release may have had the same spec.
     const isCurrent = ({ CreatedAt }: Task): boolean => !(Date.parse(CreatedAt) < Date.parse(StartedAt))
-    const condition = yield* conditionOf(service, tasks, {
+    // Its stopped tasks would pass for replicas that were given up, until the update reaches their slots.
+    const counted =
+      update === "updating" ? tasks.filter((task) => isCurrent(task) || isToRun(task.DesiredState)) : tasks
+    const condition = yield* conditionOf(service, counted, {
       ...look,
       now: Math.max(look.clusterNow, look.managerNow),
       isCurrent,

@@ -19,6 +19,7 @@ import { Examiner, type Findings } from "./examiner.ts"
 import {
   differingServices,
   hasWorked,
+  haveSameTasks,
   isGood,
   outcomeWith,
   recordRelease,
@@ -147,9 +148,23 @@ export function* recordOutsideChanges(tx: Transaction, stack: string, next: "dep
   const remains = releasesOf(tx, stack)
     .at(-1)
     ?.Release.Outcome?.Failures?.filter(({ Name, Verdict }) => Verdict === "rolled back" && isStillRolledBack(tx, Name))
+  const crashes = uncuredCrashes(releasesOf(tx, stack).at(-1), present)
   const Trial = yield* nextTrial(tx, stack, rewritten)
   const found = recordRelease(tx, stack, { Action: "found", Created: [], Updated: [], Removed: [] }, { Trial })
   if (remains?.length) setOutcome(tx, found, outcomeWith("failed", remains))
+  else if (crashes.length > 0) setOutcome(tx, found, outcomeWith("failed", crashes))
+}
+
+/** A restart or a scaling gives a crashing service fresh tasks, which look well until their first crash. */
+function uncuredCrashes(
+  last: ReleaseRecord | undefined,
+  present: ReadonlyArray<ServiceSpec>,
+): ReadonlyArray<ServiceFailure> {
+  if (last?.Release.Outcome?.State !== "failed later") return []
+  return (last.Release.Outcome.Failures ?? []).filter(({ Name }) => {
+    const [was, is] = [last.Services, present].map((specs) => specs.find((spec) => spec.Name === Name))
+    return was && is && haveSameTasks(was, is)
+  })
 }
 
 function isStillRolledBack(tx: Transaction, name: string): boolean {

@@ -31,8 +31,10 @@ function* markManualChanges(
   for (const step of steps) {
     yield specWork
     const service = step.Changes?.length ? reader.get("services", step.ID ?? "") : undefined
-    // A release also records the services that it leaves alone, with their manual changes.
-    const setter = records.findLast(({ Release }) => [...Release.Created, ...Release.Updated].includes(step.Name))
+    // A deploy also records the services that it leaves alone, with their manual changes. A rollback sets them all.
+    const setter = records.findLast(
+      ({ Release }) => Release.Action === "rollback" || [...Release.Created, ...Release.Updated].includes(step.Name),
+    )
     const released = (setter ?? records[0])?.Services.find(({ Name }) => Name === step.Name)
     if (!service || !released || service.Deploy?.Failed) {
       marked.push(step)

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { collect, complete, type Work } from "../../../core/files/work.ts"
+import { hasKeepLabel } from "../../../core/model/kept-volumes.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, Undo } from "../../../core/model/stack.ts"
 import { createHash } from "../../../core/platform/crypto.ts"
@@ -31,6 +32,7 @@ import { previewedStep, type Step, servicesWith, shownStep } from "./steps.ts"
 import { isStuck } from "./stuck.ts"
 import type { ReleaseContext } from "./take-step.ts"
 import { undoTarget, withManualChanges } from "./undo.ts"
+import { withWrittenPaths } from "./written-paths.ts"
 
 type ReleasePlan = StackPlan<Step> & Pick<Deployed, "Restores" | "Restored">
 
@@ -136,14 +138,18 @@ function* planFor(
 ): Work<ReleasePlan & Pick<Origin, "Commit">> {
   const state = yield* stateOf(tx, stack, request.localNetworks ?? [])
   if (request.op === "stack.deploy") {
-    const plan = yield* planStack(request.stack, state, request)
+    // A client with Drydock 0.5.0 knows nothing of written files.
+    const Services = request.stack.Services.map((spec) =>
+      hasKeepLabel(spec.Labels) ? spec : withWrittenPaths(tx, spec),
+    )
+    const plan = yield* planStack({ ...request.stack, Services }, state, request)
     if (keepsReleases(tx) && plan.Steps.some(changesStack)) yield* recordOutsideChanges(tx, stack, "deploy")
     return plan
   }
 
   // A rollback that waits for a migration is repeated to stop that.
   const last = releasesOf(tx, stack).at(-1)?.Release
-  const to = request.to ?? (request.stopMigrations && last?.Outcome?.State === "deploying" ? last.Restores : undefined)
+  const to = request.to ?? (request.stopMigrations && last?.Outcome?.State !== "good" ? last?.Restores : undefined)
   // A named release is looked up first, because one more record may push it out.
   if (to === undefined) yield* recordOutsideChanges(tx, stack, "rollback")
   const target = yield* rollbackTarget(tx, stack, to)

@@ -11,6 +11,7 @@ import { reviewLateFailures } from "./late-failures.ts"
 import { advance } from "./outcomes.ts"
 import { hasWorked, releasesOf } from "./records.ts"
 import { undoRelease } from "./release.ts"
+import { forgetUndoneSpecs } from "./undo.ts"
 
 /** Changes are collected for this long. A look reads all tasks of a stack, so a large one gets fewer. */
 const delay_ms_min = 50
@@ -100,7 +101,7 @@ export class ReleaseSupervisor {
     }
 
     const findings = yield* examiner.examine(tx, record, now)
-    advance(tx, record, findings)
+    forgetUndoneSpecs(context, advance(tx, record, findings))
     return earliest(nextReview, findings.until)
   }
 

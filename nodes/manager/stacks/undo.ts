@@ -7,6 +7,8 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
+import type { ControlContext } from "../controlapi/context.ts"
+import { forgetPreviousSpec } from "../controlapi/services.ts"
 import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
 
 const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
@@ -58,7 +60,9 @@ function mayHaveServed({ Services, Release: { Outcome } }: ReleaseRecord, name: 
 /** Shipped files are mounted read-only, and belong to their release. */
 const volumesOf = ({ TaskTemplate }: ServiceSpec): string =>
   (TaskTemplate.ContainerSpec?.Mounts ?? [])
-    .flatMap(({ Source, Target, ReadOnly }) => (Source && !ReadOnly ? `${Source}:${Target}` : []))
+    .flatMap(({ Source, Target, ReadOnly, VolumeOptions }) =>
+      Source && !ReadOnly ? `${Source}/${VolumeOptions?.Subpath ?? ""}:${Target}` : [],
+    )
     .sort()
     .join()
 
@@ -81,12 +85,33 @@ export function withManualChanges(reader: Reader, wanted: WantedStack, target: R
     (name) => isSame(good.get(name), failed.get(name)) && !isSame(good.get(name), present.get(name)),
   )
 
+  const sinceTarget = records.filter(({ Release }) => Release.Number >= target.Release.Number)
   const withScale = (spec: ServiceSpec): ServiceSpec => {
     const now = present.get(spec.Name)
     if (!now?.Mode?.Replicated || !spec.Mode?.Replicated) return spec
     // A service that was rolled back on its own has the number of the release before.
     const released = [before, failed].flatMap((specs) => specs.get(spec.Name) ?? []).map(replicasOf)
-    return released.includes(replicasOf(now)) ? spec : { ...spec, Mode: now.Mode }
+    const Mode = released.includes(replicasOf(now)) ? lastScaling(sinceTarget, spec.Name) : now.Mode
+    return Mode?.Replicated ? { ...spec, Mode } : spec
   }
   return { ...wanted, Skipped, Services: wanted.Services.filter(({ Name }) => !Skipped.includes(Name)).map(withScale) }
+}
+
+/** The mode to which a user last scaled a service between these releases. */
+function lastScaling(records: ReadonlyArray<ReleaseRecord>, name: string): ServiceSpec["Mode"] {
+  const specs = records.map(({ Services }) => Services.find(({ Name }) => Name === name))
+  const scaled = specs.findLast((spec, index) => {
+    const before = specs[index - 1]
+    return records[index]?.Release.Action === "found" && spec && before && replicasOf(spec) !== replicasOf(before)
+  })
+  return scaled?.Mode
+}
+
+/** Once a release is undone, `service rollback` must not bring a part of it back. */
+export function forgetUndoneSpecs(context: ControlContext, { Release, Services }: ReleaseRecord): void {
+  if (Release.Undoes === undefined || Release.Outcome?.State !== "good") return
+  for (const spec of Services.filter(({ Name }) => Release.Updated.includes(Name))) {
+    const [service] = context.tx.find("services", "name", spec.Name)
+    if (service && isSameSpec(spec, service.Spec)) forgetPreviousSpec(context, service.ID)
+  }
 }

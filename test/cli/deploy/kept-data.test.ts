@@ -2,6 +2,7 @@ import { chmodSync, renameSync } from "node:fs"
 import { join } from "node:path"
 import fc from "fast-check"
 import { expect, it } from "vitest"
+import { sharedPathLabel } from "../../../core/model/kept-volumes.ts"
 import { randomRuns } from "../../support/runs.ts"
 import { Checkout, sleeper } from "./project.ts"
 
@@ -364,4 +365,22 @@ it("still shows written files after a rollback to a release that mounted their p
   await shop.run("stack", "rollback", "shop")
   shop.settle()
   expect(shop.each("web", "cat /site/uploads/a /site/index.html")).toEqual(["photo one"])
+})
+
+it("still shows written files after a deploy by a client that knows nothing of them", async () => {
+  const shop = await Shop.with({ web })
+  shop.each("web", "echo photo >/site/uploads/a")
+  shop.settle()
+
+  shop.intercept = async (request, send) => {
+    if (request.method !== "POST" || !request.url.includes("/releases")) return send()
+    const isNew = (key: string): boolean => key === "drydock.keep" || key === sharedPathLabel
+    const body = JSON.stringify(await request.json(), (key, value) => (isNew(key) ? undefined : value))
+    const headers = { "content-type": "application/json", "content-length": String(body.length) }
+    return send(new Request(request.url, { method: "POST", headers, body }))
+  }
+  shop.write("site/index.html", "two")
+  await shop.deploys()
+  shop.settle()
+  expect(shop.each("web", "cat /site/uploads/a /site/index.html")).toEqual(["photo two"])
 })
