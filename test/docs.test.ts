@@ -52,6 +52,15 @@ describe("the documentation", () => {
     expect(example.trimEnd().split("\n").length).toBeLessThanOrEqual(15)
   })
 
+  it.each([
+    ["testing-tools", 0, "autoscaler.test.ts"],
+    ["state-machines", 0, "lock.ts"],
+    ["state-machines", 1, "lock.test.ts"],
+  ])("takes an example of docs/%s.md (%i) from %s, which the example project runs", (page, index, file) => {
+    const shown = [...readFileSync(`docs/${page}.md`, "utf8").matchAll(/^```ts\n(.*?)^```/gms)][index]?.[1]
+    expect(readFileSync(`examples/testing/${file}`, "utf8")).toContain(shown ?? expect.unreachable("no such example"))
+  })
+
   it("has a line for every dependency, and no line for what is not one", () => {
     const manifest: Record<"dependencies" | "peerDependencies" | "devDependencies", object> = JSON.parse(
       readFileSync("package.json", "utf8"),

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { Checkout } from "../cli/deploy/project.ts"
+import { TwoSwarms } from "../cli/migrate/two-swarms.ts"
 import { screenText, stacksScreen } from "../cli/watch/app/stacks.ts"
 
 const blocks = (page: string, language: string): ReadonlyArray<string> =>
@@ -23,32 +24,108 @@ async function outputOf(shop: Checkout, command: string): Promise<string> {
     return screenText(stacksScreen(shop, 14))
   }
 
-  const { code, text } = await shop.run(...command.replace(silenced, "").split(" ").slice(1))
-  expect(code, text).toBe(0)
-  return command.endsWith(silenced) ? "" : text
+  const [line = "", exitCode = "0"] = command.replace(silenced, "").replace(" < /dev/null", "").split(" # exits with ")
+  const args = line.split(" ").slice(1)
+  // A rehearsal looks for its file in the folder of the process.
+  if (args[0] === "rehearse") args.push(`${shop.folder}/${args.pop()}`)
+  const { code, text } = await shop.run(...args)
+  expect(code, text).toBe(Number(exitCode))
+  return command.endsWith(silenced) ? "" : text.replaceAll(`${shop.folder}/`, "")
 }
 
-// With --update, this writes the output into the guides.
-it.each(["deploying", "projects", "terminal"])("docs/%s.md shows what its commands print", async (name) => {
-  vi.stubEnv("TZ", "UTC")
-  onTestFinished(() => void vi.unstubAllEnvs())
-  const page = readFileSync(`docs/${name}.md`, "utf8")
-  const shop = new Checkout()
-  shop.write("compose.yaml", blocks(page, "yaml")[0] ?? "")
-  shop.write("site/index.html", "Hello\n")
-  shop.track(".")
-  const commits = ["3f2a91c", "b7e04d5"]
+/** Without what a small change of timing changes: times, IDs, the choice among equal nodes, and the order of lines. */
+const steadyLines = (output: string): ReadonlyArray<string> =>
+  output
+    .replace(/\d\d:\d\d:\d\d(\.\d+)?|\b\d+(\.\d+)? ?(ms|s|seconds?)\b|less than a second/gi, "TIME")
+    .replace(/\b([a-z\d]{64}|[a-z\d]{25}|[a-z\d]{12})\b/g, "ID")
+    .replace(/\b(manager|worker)\d\b/g, "NODE")
+    .replace(/(shop_\w+)\.\d/g, "$1.SLOT")
+    .split("\n")
+    .map((line) => line.replace(/ +/g, " ").trim())
+    .sort()
+
+/** A line of three dots stands for lines that the guide leaves out. */
+function isAlike(shown: string, printed: string): boolean {
+  const [expected, actual] = [steadyLines(shown), steadyLines(printed)]
+  if (expected.includes("...")) return expected.every((line) => line === "..." || actual.includes(line))
+  return expected.join("\n") === actual.join("\n")
+}
+
+const readGuide = (name: string): string => readFileSync(`docs/${name}.md`, "utf8")
+
+/** Their output is compared letter by letter. */
+const exactGuides = ["deploying", "projects", "terminal"]
+
+/** Runs a guide's commands. With --update, this writes the output into the guide. */
+async function expectOutput(name: string, run: (command: string, version?: string) => Promise<string>): Promise<void> {
+  const page = readGuide(name)
+  expect(blocks(page, "console")).not.toEqual([])
 
   let actual = page
-  expect(blocks(page, "console")).not.toEqual([])
   for (const block of blocks(page, "console")) {
     let session = ""
-    for (const [line, VERSION, command = ""] of block.matchAll(/^\$ (?:VERSION=(\d) )?(.*)\n/gm)) {
-      if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
-      shop.parts = { env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
-      session += line + (await outputOf(shop, command))
+    for (const step of block.split(/^(?=\$ )/m)) {
+      const [line = "", version, command = ""] = /^\$ (?:VERSION=(\d) )?(.*)\n/.exec(step) ?? []
+      const printed = line + (await run(command, version))
+      session += !exactGuides.includes(name) && isAlike(step, printed) ? step : printed
     }
     actual = actual.replace(block, () => session)
   }
   await expect(actual).toMatchFileSnapshot(`../../docs/${name}.md`)
+}
+
+async function deployOnWorker(shop: Checkout): Promise<void> {
+  await outputOf(shop, "drydock node update --availability pause manager1")
+  await outputOf(shop, "drydock stack deploy --detach -c compose.yaml shop")
+  shop.cluster.converge()
+  await outputOf(shop, "drydock node update --availability active manager1")
+}
+
+/** What a guide says has happened before its first command. */
+const preparations: Readonly<Record<string, (shop: Checkout) => Promise<void>>> = {
+  maintenance: deployOnWorker,
+  history: async (shop) => {
+    await deployOnWorker(shop)
+    shop.cluster.act({ do: "crash", host: "worker1" })
+    shop.cluster.run(60_000)
+  },
+}
+
+it.each([
+  ...exactGuides,
+  "daemon",
+  "history",
+  "maintenance",
+  "networking",
+  "planning",
+  "project-data",
+  "rehearsal",
+  "second-day",
+  "shipped-images",
+])("docs/%s.md shows what its commands print", async (name) => {
+  vi.stubEnv("TZ", "UTC")
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const page = readGuide(name)
+  const shop = new Checkout()
+  shop.write("compose.yaml", blocks(page, "yaml")[0] ?? "")
+  for (const text of blocks(page, "dockerfile")) shop.write("Dockerfile", text)
+  shop.write("site/index.html", "Hello\n")
+  shop.track(".")
+  await preparations[name]?.(shop)
+
+  const commits = ["3f2a91c", "b7e04d5"]
+  await expectOutput(name, (command, VERSION) => {
+    if (command.startsWith("echo") || Number(VERSION) > 1) commits.shift()
+    shop.parts = { env: { DOCKER_CONFIG: shop.folder, USER: "ada", DRYDOCK_COMMIT: commits[0], VERSION } }
+    return outputOf(shop, command)
+  })
+})
+
+it("docs/migrating.md shows the plan for its stack", async () => {
+  const site = new TwoSwarms({ shop: blocks(readGuide("migrating"), "yaml")[0] ?? "" })
+  await expectOutput("migrating", async (command) => {
+    const { exitCode, output } = await site.migrate(...command.split(" ").slice(2))
+    expect(exitCode, output).toBe(0)
+    return output
+  })
 })

@@ -89,7 +89,8 @@ tests:
 
   it("is as the documentation shows it", () => {
     const page = readFileSync("docs/rehearsal.md", "utf8")
-    const shown = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text = ""]) => text)
+    // The first is a stack, which test/docs/guides.test.ts rehearses.
+    const shown = [...page.matchAll(/```yaml\n([\s\S]*?)```/g)].slice(1).map(([, text = ""]) => text)
     expect(shown.length).toBeGreaterThan(0)
     for (const text of shown) expect(errorsOf(text)).toBe("no error")
   })
