@@ -1,22 +1,19 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 
-/** What a test needs decides its tier. CONTRIBUTING.md describes them. */
+/** CONTRIBUTING.md describes them. */
 export type Tier = "in-process" | "processes" | "engines" | "conformance" | "browser" | "planted" | "install"
 
-const startsProcesses = /"node:child_process"|\/(tmux|watched-simulation|node-process|process|testbed\/cluster)\.ts"/
-
-/** The tiers of a test file, by its path from the root and by what it imports. */
+/** The tiers of a test file, by its path from the root. */
 export function tiersOf(path: string): ReadonlyArray<Tier> {
   if (path.startsWith("test/install/")) return ["install"]
   if (path.startsWith("test/conformance/")) return ["conformance"]
   if (path.includes("/planted-")) return ["planted"]
-  const text = readFileSync(path, "utf8")
-  if (/\bmissingBrowser\(/.test(text)) return ["browser"]
+  if (path.endsWith(".browser.test.ts")) return ["browser"]
+  if (path.endsWith(".process.test.ts")) return ["processes"]
   // Contract suites have a half for simulated engines, which runs without real ones too.
-  if (/\bmissingDockerd\(/.test(text))
-    return /^test\/(live|parity)\//.test(path) ? ["engines"] : ["engines", "processes"]
-  return startsProcesses.test(text) ? ["processes"] : ["in-process"]
+  if (path.endsWith(".docker.test.ts")) return ["engines", "processes"]
+  return /^test\/(live|parity)\//.test(path) && !path.endsWith(".unit.test.ts") ? ["engines"] : ["in-process"]
 }
 
 /** The tier "slow": files that need over five seconds of CPU time. One such file of each main feature stays in `npm test`. */
