@@ -5,8 +5,8 @@ import { Cluster } from "../../sim/cluster/cluster.ts"
 /** The examples that are not stacks, and the tests that use them. */
 const elsewhere: Readonly<Record<string, string>> = {
   ci: "install/image",
-  guestbook: "cli/deploy/example",
-  prometheus: "nodes/daemon/cluster-metrics",
+  guestbook: "cli/deploy/example.process",
+  prometheus: "nodes/daemon/cluster-metrics.process",
   "rehearsal.yml": "rehearsal/expectations",
   testing: "install/testing-example",
 }
