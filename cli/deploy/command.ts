@@ -51,7 +51,7 @@ export const command = define({
     const { cli } = lines
 
     const deployment = await prepareDeployment(cli, { ...flags, services: args, timeout_ms })
-    const origin = originOf(cli.env, deployment.loaded.directory)
+    const origin = await originOf(cli.env, deployment.loaded.directory)
     const built = await buildAndShip(cli, deployment, { dryRun, lines, timeout_ms })
     const { specs } = built
     const showPlan = (plan: Deployed): void => {

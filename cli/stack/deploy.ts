@@ -44,6 +44,8 @@ export const command = define({
   async run(caller, { flags, args: [name = ""] }) {
     const namespace = checkStackName(name)
     const resolveImage = checkResolution(flags["resolve-image"])
+    // git answers while the files are loaded.
+    const askingGit = originOf(caller.env, dirname(resolve(caller.cwd, flags["compose-file"][0] ?? "-")))
     const loaded = await loadFiles(caller, {
       files: flags["compose-file"],
       command: "deploy",
@@ -52,6 +54,7 @@ export const command = define({
       envFiles: flags["env-file"],
     })
     caller.err(ignoredText(loaded.ignored))
+    const origin = await askingGit
     await Deadline.within(caller, timeoutOf(flags.timeout), async (deadline) => {
       const { cli } = deadline
       const specs = await convertForCluster(cli, loaded, namespace)
@@ -60,7 +63,7 @@ export const command = define({
         prune: flags.prune,
         rotate: flags.rotate,
         resolveImage,
-        ...originOf(cli.env, dirname(resolve(cli.cwd, flags["compose-file"][0] ?? "-"))),
+        ...origin,
         registryAuth: flags["with-registry-auth"],
         ...(flags["dry-run"] && { preview: "effects" }),
       })

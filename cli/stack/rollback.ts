@@ -37,7 +37,12 @@ export const command = define({
     const { Releases, IsSupervised } = await Deadline.within(cli, timeout_ms, (deadline) =>
       readHistory(deadline.cli, stack),
     )
-    const query = { to: flags.to, after: Releases.at(-1)?.Number ?? 0, ...jobOptions(flags), ...originOf(cli.env) }
+    const query = {
+      to: flags.to,
+      after: Releases.at(-1)?.Number ?? 0,
+      ...jobOptions(flags),
+      ...(await originOf(cli.env)),
+    }
     const preview = (): Promise<Deployed> =>
       Deadline.within(cli, timeout_ms, (deadline) =>
         askForPreview(deadline, () =>

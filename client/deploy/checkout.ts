@@ -1,6 +1,6 @@
 // Reads the files that a project mounts, and asks git about them.
 
-import { spawnSync } from "node:child_process"
+import { execFile, spawnSync } from "node:child_process"
 import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs"
 import { userInfo } from "node:os"
 import { basename, dirname, join } from "node:path"
@@ -31,12 +31,16 @@ export function kindOf(path: string): PathKind {
 const misleading =
   /^GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|PREFIX|IMPLICIT_WORK_TREE|CEILING_DIRECTORIES|OBJECT_DIRECTORY|QUARANTINE_PATH|\w+_PATHSPECS)$/
 
+function gitEnvironment(): NodeJS.ProcessEnv {
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !misleading.test(name)))
+  return { ...env, LC_ALL: "C" }
+}
+
 /** The entries of git's output. Undefined without git, or outside a repository. Throws PathError. */
 function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string> | undefined {
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !misleading.test(name)))
   const { status, stdout, stderr, error } = spawnSync("git", ["--literal-pathspecs", ...args], {
     cwd,
-    env: { ...env, LC_ALL: "C" },
+    env: gitEnvironment(),
     encoding: "utf8",
     maxBuffer: Number.POSITIVE_INFINITY,
   })
@@ -52,16 +56,16 @@ function git(cwd: string, ...args: ReadonlyArray<string>): ReadonlyArray<string>
 }
 
 /** The checked-out commit, with "-dirty" if a tracked file below the folder differs from it. */
-export function commitOf(folder: string): string | undefined {
-  try {
-    const commit = git(folder, "rev-parse", "HEAD")?.[0]?.trim()
-    const changes = commit && git(folder, "--no-optional-locks", "status", "-z", "--untracked-files=no", "--", ".")
-    return changes?.length ? `${commit}-dirty` : commit
-  } catch (error) {
-    // The repository has no commit yet, or git distrusts it.
-    if (error instanceof PathError) return undefined
-    throw error
-  }
+export function commitOf(cwd: string): Promise<string | undefined> {
+  if (kindOf(cwd) !== "folder") return Promise.resolve(undefined)
+  const args = "--no-optional-locks status --porcelain=v2 --branch --no-ahead-behind --untracked-files=no -- ."
+  return new Promise((resolve) => {
+    // Without git, a trusted repository or a first commit, the output names none.
+    execFile("git", args.split(" "), { cwd, env: gitEnvironment() }, (_failure, status) => {
+      const commit = /^# branch\.oid ([0-9a-f]+)$/m.exec(status)?.[1]
+      resolve(commit && /^[12u] /m.test(status) ? `${commit}-dirty` : commit)
+    })
+  })
 }
 
 export function accountName(): string | undefined {

@@ -3,12 +3,12 @@ import type { Caller } from "../caller.ts"
 import { accountName, commitOf } from "./checkout.ts"
 
 /** Who deploys, and which commit of the repository around `folder`. In CI, the user is whoever started the job. */
-export function originOf(env: Caller["env"], folder?: string): Pick<ReleaseOptions, "commit" | "user"> {
+export async function originOf(env: Caller["env"], folder?: string): Promise<Pick<ReleaseOptions, "commit" | "user">> {
   const names = ["DRYDOCK_USER", "GITHUB_ACTOR", "GITLAB_USER_LOGIN", "SUDO_USER", "USER", "USERNAME", "LOGNAME"]
   const user = names.map((name) => env[name]).find(Boolean)
   // Without a PATH, as in a simulation, nothing of this machine may reach the cluster.
   const isOnMachine = Boolean(env.PATH ?? env.Path)
-  const found = folder && isOnMachine ? commitOf(folder) : undefined
+  const found = folder && isOnMachine ? await commitOf(folder) : undefined
   const commit = folder && (env.DRYDOCK_COMMIT || found || env.GITHUB_SHA || env.CI_COMMIT_SHA)
   const name = user ?? (isOnMachine ? accountName() : undefined)
   return { ...(commit && { commit }), ...(name && { user: name }) }

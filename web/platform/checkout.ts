@@ -11,5 +11,5 @@ export function kindOf(path: string): PathKind {
 /** A page has no repository. */
 export const trackedIn = (): ReadonlyArray<string> => []
 export const hasUnignoredFiles = (path: string): boolean => kindOf(path) === "folder"
-export const commitOf = (): undefined => undefined
+export const commitOf = async (): Promise<undefined> => undefined
 export const accountName = (): undefined => undefined

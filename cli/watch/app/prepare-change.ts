@@ -72,7 +72,7 @@ async function prepareStackRollback(engine: Engine, stack: string, to: number | 
     lines: [...volumeWarnings(stack, plan), ...plan.Warnings, ...rollbackLines(stack, plan), ...effects],
     async apply(current) {
       checkUnchanged(plan, await send(current, { preview: "steps" }))
-      await send(current, { to: plan.Restores, ...originOf(process.env) })
+      await send(current, { to: plan.Restores, ...(await originOf(process.env)) })
     },
   }
 }
