@@ -113,7 +113,7 @@ export class StepSender {
     this.#announce(step)
     if (present && step.Action === "keep" && !this.#renewsLogin(present)) {
       // As in docker, so that its rollback does not undo an earlier deploy.
-      if (this.#options.isChange && isAtRest(present)) await this.#update(present, present.Spec, {})
+      if (this.#options.isChange && isAtRest(present)) await this.#update(present, this.#withIds(step.Spec), {})
       return present
     }
     const spec = this.#withIds(step.Spec)

@@ -51,7 +51,7 @@ export function decompress(bytes: Uint8Array, bytes_max: number): Uint8Array | u
   try {
     return inflateRawSync(bytes, { maxOutputLength: bytes_max })
   } catch (error) {
-    reportUnless("cannot decompress a message", error, "Z_", "ERR_BUFFER_TOO_LARGE")
+    reportUnless("cannot decompress a message", error, "Z_", "ERR_BUFFER_TOO_LARGE", "ERR_OUT_OF_RANGE")
     return undefined
   }
 }
