@@ -1,19 +1,35 @@
+import { type Instant, seconds } from "../../../../core/instant.ts"
 import type { Node } from "../../../../core/model/node.ts"
 import { isTerminal, type Task } from "../../../../core/model/task.ts"
 import { type Reader, specOf } from "../../../../core/store/reader.ts"
 import { companionsOf } from "../../../../scheduler/placement/together.ts"
 import { hostOf } from "../../../../scheduler/volumes/records.ts"
 import { nodeWithRoom } from "../../liveness/room.ts"
-import type { Checker, CommittedEntry } from "../observation.ts"
+import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
+
+/** Within this time the rest of a cycle is committed, or another leader has begun. */
+const cycle_ms_max = seconds(5)
 
 /** A replica does not join another while a node without any could take it. */
 export class ReplicasSpread implements Checker {
   readonly name = "replicas spread"
   /** As "service node". The scheduler may avoid a node on which the service has failed. */
   readonly #failed = new Set<string>()
+  /** A cycle may be split, and a later entry may create the task that gets the empty node. */
+  #suspicion: { readonly what: string; readonly empty: string; since?: Instant } | undefined
 
-  committed({ changes, after: store }: CommittedEntry): string | undefined {
+  engines({ quorumTime }: ObservedEngines): string | undefined {
+    if (this.#suspicion === undefined) return undefined
+    this.#suspicion.since ??= quorumTime
+    return quorumTime - this.#suspicion.since > cycle_ms_max ? this.#suspicion.what : undefined
+  }
+
+  committed({ changes, after: store }: CommittedEntry): undefined {
+    const isFilled = changes.filter(isAssignment).some(({ after }) => after.NodeID === this.#suspicion?.empty)
+    const hasNewLeader = changes.some(({ table, after }) => table === "nodes" && after?.Status.State === "unknown")
+    if (isFilled || hasNewLeader) this.#suspicion = undefined
+
     // These nodes may have got their room only after the decision.
     const changed = new Set<string | undefined>()
     for (const { table, id, before, after } of changes) {
@@ -34,11 +50,11 @@ export class ReplicasSpread implements Checker {
         .filter(({ ID }) => !changed.has(ID) && !this.#failed.has(`${task.ServiceID} ${ID}`))
         .filter((node) => isFreeFor(store, node, task) && kindOf(node) === kindOf(store.get("nodes", NodeID)))
       const better = nodeWithRoom({ store, alive: new Set(empty.map(({ ID }) => ID)) }, unplaced)
-      // A cycle may be split, and its next entry may give that node to a task that still waits in this one.
-      if (better && [...store.all("tasks")].every((other) => !isWanted(other) || other.NodeID))
-        return `task ${task.ID} joins a replica on ${hostOf(store, NodeID)}, although ${hostOf(store, better.ID)} has none`
+      // A task that still waits may have a claim to that node.
+      if (!better || [...store.all("tasks")].some((other) => isWanted(other) && !other.NodeID)) continue
+      const what = `task ${task.ID} joins a replica on ${hostOf(store, NodeID)}, although ${hostOf(store, better.ID)} has none`
+      this.#suspicion ??= { what, empty: better.ID }
     }
-    return undefined
   }
 }
 
