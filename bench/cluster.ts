@@ -5,6 +5,7 @@ import { seconds } from "../core/instant.ts"
 import type { ServiceSpec } from "../core/model/service.ts"
 import type { Task } from "../core/model/task.ts"
 import { Cluster } from "../sim/cluster/cluster.ts"
+import { summary } from "./samples.ts"
 
 const option = (name: string, fallback: number): number => {
   const at = process.argv.indexOf(`--${name}`)
@@ -115,8 +116,7 @@ function spent(what: string, act: (i: number) => () => void): void {
     settle()
     return leading
   })
-  const median = costs.toSorted((a, b) => a - b)[times >> 1] ?? 0
-  console.log(`| ${what}, at the leader (median of ${times}) | ${show(median)} ms | |`)
+  console.log(`| ${what}, at the leader (median of ${times}) | ${summary(costs)} ms | |`)
 }
 const times = 9
 

@@ -8,6 +8,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Result from "effect/Result"
 import { configYaml, convertStack, loadStack } from "../compose/index.ts"
+import { median, summary } from "./samples.ts"
 
 const servicesCount = 1000
 
@@ -44,9 +45,6 @@ const largeText = [
 ].join("")
 const smallText = 'services:\n  web:\n    image: nginx\n    ports: ["80:80"]\n'
 
-const median = (times: ReadonlyArray<number>): number =>
-  [...times].sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? Number.NaN
-
 const timed = <T>(run: () => T): readonly [T, number] => {
   const started = performance.now()
   const result = run()
@@ -75,9 +73,9 @@ console.log(
   `a file of ${servicesCount} services (${Math.round(largeText.length / 1024)} KiB), in process, median of ${runs} runs:`,
 )
 for (const step of ["load", "print", "convert"] as const) {
-  const took = median(steps.map((run) => run[step]))
+  const times = steps.map((run) => run[step])
   console.log(
-    `  ${step.padEnd(8)} ${took.toFixed(1).padStart(7)} ms  ${((took * 1000) / servicesCount).toFixed(0)} us a service`,
+    `  ${step.padEnd(8)} ${summary(times).padStart(24)} ms  ${((median(times) * 1000) / servicesCount).toFixed(0)} us a service`,
   )
 }
 
@@ -111,7 +109,7 @@ try {
   console.log(`whole processes, median of ${runs} runs in turns:`)
   for (const [name, all] of times) {
     const took = median(all)
-    console.log(`  ${name.padEnd(20)} ${took.toFixed(0).padStart(6)} ms  ${(took / least).toFixed(2)} x node -e 0`)
+    console.log(`  ${name.padEnd(20)} ${summary(all).padStart(24)} ms  ${(took / least).toFixed(2)} x node -e 0`)
   }
 } finally {
   rmSync(folder, { recursive: true })

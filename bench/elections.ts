@@ -7,6 +7,7 @@ import { parseArgs } from "node:util"
 import fc from "fast-check"
 import type * as Chaos from "../sim/chaos/index.ts"
 import type * as Sim from "../sim/index.ts"
+import { ratio, summary } from "./samples.ts"
 
 const { values } = parseArgs({
   options: { beside: { type: "string", default: "." }, runs: { type: "string", default: "300" } },
@@ -76,10 +77,6 @@ function perSecond(run: () => void): number {
 
 // The sides take turns, and the median of three rounds counts.
 const rounds = [1, 2, 3].map((seed) => Object.values(sides).map((side) => perSecond(() => side(seed))))
-const medians = Object.keys(sides).map((_, i) => rounds.map((round) => round[i] ?? 0).sort((a, b) => a - b)[1] ?? 0)
-for (const [i, name] of Object.keys(sides).entries()) {
-  const rate = medians[i] ?? 0
-  console.log(
-    `${name.padEnd(18)}${rate.toFixed(0).padStart(5)} schedules a second of CPU, ${(rate / (medians[0] ?? 1)).toFixed(1)} times`,
-  )
-}
+const rates = (side: number): ReadonlyArray<number> => rounds.flatMap((round) => round[side] ?? [])
+for (const [side, name] of Object.keys(sides).entries())
+  console.log(`${name.padEnd(18)}${summary(rates(side))} schedules a second of CPU, ${ratio(rates(side), rates(0))} times`)

@@ -15,6 +15,7 @@ import type { Dispatch } from "../nodes/manager/dispatcher/session.ts"
 import type { AgentMessage, AssignmentMessage, DispatchMessage } from "../nodes/protocol/dispatcher.ts"
 import { decodeEnvelope, encodeEnvelope } from "../nodes/transport/codec/envelope.ts"
 import { wireLimits } from "../nodes/transport/limits.ts"
+import { summary } from "./samples.ts"
 
 const option = (name: string, fallback: number): number => {
   const at = process.argv.indexOf(`--${name}`)
@@ -182,9 +183,8 @@ function measure(what: string, times: number, act: () => ReadonlyArray<Dispatch>
     })
     const each = deliver(messages)
     return { leading: leading + encoding, bytes, each }
-  }).sort((a, b) => a.leading - b.leading)
-  const median = runs[runs.length >> 1]
-  if (median) row(what, `${show(median.leading)} ms`, `${show(median.bytes / 1024)} KiB`, `${show(median.each)} ms`)
+  })
+  row(what, `${summary(runs.map((run) => run.leading))} ms`, `${summary(runs.map((run) => run.bytes / 1024))} KiB`, `${summary(runs.map((run) => run.each))} ms`)
 }
 
 // The first time nodes know nothing, and are told everything.

@@ -7,6 +7,7 @@ import { eventually } from "../testbed/eventually.ts"
 import { Lan } from "../testbed/lan.ts"
 import { cli } from "../testbed/network-paths.ts"
 import type { NodeProcess } from "../testbed/node-process.ts"
+import { interrupted } from "./live/interrupted.ts"
 
 const service = ["--name", "web", "--restart-condition", "on-failure", "--constraint", "node.role==worker"]
 /** Ends with 0 when it is told to stop, as nginx does. */
@@ -25,8 +26,7 @@ async function tryOrders(name: string, socketPath: string, worker: Dockerd, daem
       await pause(1_000)
     }
     await daemon?.end("SIGTERM")
-    if (worker.pid !== undefined) process.kill(worker.pid, "SIGTERM")
-    while (worker.pid !== undefined) await pause(100)
+    await worker.terminate()
     await worker.start()
     daemon?.start()
     await eventually("the manager has heard of the task's end", async () => {
@@ -53,14 +53,15 @@ if (missingDockerd() === undefined) {
     await manager.dockerd.docker("swarm", "init", "--advertise-addr", address)
     const token = await manager.dockerd.docker("swarm", "join-token", "--quiet", "worker")
     await worker.dockerd.docker("swarm", "join", "--token", token, `${address}:2377`)
-    await tryOrders("Docker Swarm", manager.dockerd.socketPath, worker.dockerd)
+    await Promise.race([tryOrders("Docker Swarm", manager.dockerd.socketPath, worker.dockerd), interrupted()])
     for (const { dockerd } of [worker, manager]) await dockerd.docker("swarm", "leave", "--force")
     const cluster = await LiveCluster.start({
       managers: 1,
       workers: 1,
       place: (at) => (at === 0 ? manager : worker).place,
     })
-    await tryOrders("Drydock", cluster.nodes[0]?.socketPath ?? "", worker.dockerd, cluster.nodes[1]).finally(() =>
+    const tried = tryOrders("Drydock", cluster.nodes[0]?.socketPath ?? "", worker.dockerd, cluster.nodes[1])
+ await Promise.race([tried, interrupted()]).finally(() =>
       cluster.end(),
     )
   } finally {

@@ -288,11 +288,10 @@ async function loseHost(subject: Subject, hosts: ReadonlyArray<Host>, at: number
 async function rebootWorker(subject: Subject, hosts: ReadonlyArray<Host>): Promise<void> {
   const began = Date.now()
   lost.add(managers)
-  for (const pidOf of [() => subject.members[managers]?.pid(), () => hosts[managers]?.dockerd.pid]) {
-    const pid = pidOf()
-    if (pid !== undefined) process.kill(pid, "SIGTERM")
-    while (pidOf() !== undefined) await pause(50)
-  }
+  const worker = subject.members[managers]
+  worker?.stop()
+  while (worker?.pid() !== undefined) await pause(50)
+  await hosts[managers]?.dockerd.terminate()
   await restoreHosts(subject, hosts)
   console.error(`  the reboot took ${seconds(Date.now() - began)} s`)
 }
@@ -383,4 +382,4 @@ if (startup > 0) {
 } else if (missingDockerd() === undefined) {
   await Promise.race([run(only), interrupted()])
   process.exit()
-}
+} else process.exit(1)

@@ -7,6 +7,7 @@ import { parseArgs, promisify } from "node:util"
 import { httpEngine } from "../client/http.ts"
 import { shipImage } from "../client/shipping/ship.ts"
 import { startFleet } from "../testbed/fleet.ts"
+import { interrupted } from "./live/interrupted.ts"
 
 const { values } = parseArgs({ options: { megabytes: { type: "string", default: "1024" } } })
 const timeout_ms = 600_000
@@ -24,7 +25,8 @@ function cpuSeconds(pid: number | undefined): number {
 
 const fleet = await startFleet({ managers: 2, workers: 1 })
 let isRunning = true
-try {
+
+async function measure(): Promise<void> {
   const [builder] = fleet.engines
   const { nodes, managers } = fleet.cluster
   if (builder === undefined) throw new Error("there is no engine")
@@ -74,6 +76,10 @@ try {
   const [median, longest] = [pings_ms.length >> 1, -1].map((at) => pings_ms.at(at)?.toFixed(0))
   console.log(`a read that needs a round of Raft heartbeats: median ${median} ms, longest ${longest} ms`)
   for (const [at, node] of nodes.entries()) console.log(`log of ${node.name}:\n${node.log().slice(logged[at])}`)
+}
+
+try {
+await Promise.race([measure(), interrupted()])
 } finally {
   isRunning = false
   await fleet.end()

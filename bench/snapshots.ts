@@ -8,6 +8,7 @@ import { ClusterStore } from "../core/store/store.ts"
 import { ManagerStorage } from "../nodes/manager/storage/manager-storage.ts"
 import { sealingWith } from "../nodes/transport/autolock/sealing.ts"
 import { checksum, type Snapshot } from "../raft/index.ts"
+import { ratio, summary } from "./samples.ts"
 
 /*
  * How long a manager can do nothing else while it makes and stores a snapshot: in portions, as it does, and in one piece. Both are of the same store in
@@ -85,9 +86,6 @@ function* dropLog(storage: ManagerStorage, index: number): Iterable<void> {
   }
 }
 
-const median = (values: ReadonlyArray<number>): number =>
-  [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
-
 const folder = mkdtempSync(join(tmpdir(), "drydock-bench-"))
 try {
   for (const size of sizes_MiB.length > 0 ? sizes_MiB : [16, 128]) {
@@ -102,11 +100,8 @@ try {
         drops.push(await longest(dropLog(storage, last)))
       }
     }
-    const [small, large] = [median(portions), median(pieces)]
-    console.log(
-      `${size} MiB: longest step ${small.toFixed(0)} ms in portions, ${large.toFixed(0)} ms in one piece: ${(large / small).toFixed(0)} times; ` +
-        `drop ${median(drops).toFixed(0)} ms, at most ${Math.max(...drops).toFixed(0)} ms`,
-    )
+    const steps = `${summary(portions)} ms in portions, ${summary(pieces)} ms in one piece`
+    console.log(`${size} MiB: longest step ${steps}: ${ratio(pieces, portions)} times; drop ${summary(drops)} ms`)
     storage.close()
   }
 } finally {

@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process"
 import { existsSync } from "node:fs"
 import { fileURLToPath } from "node:url"
+import { median, summary } from "./samples.ts"
 
 const services = JSON.stringify(
   Array.from({ length: 10 }, (_, i) => ({
@@ -44,11 +45,6 @@ function measure({ name, argv: [command, ...args] }: Subject, env: NodeJS.Proces
   return took
 }
 
-function median(times: ReadonlyArray<number>): number {
-  const ordered = [...times].sort((a, b) => a - b)
-  return ordered[Math.floor(ordered.length / 2)] ?? Number.NaN
-}
-
 const portOf = (child: ChildProcess): Promise<string> =>
   new Promise((resolve, reject) => {
     child.stdout?.once("data", (line: Buffer) => resolve(line.toString().trim()))
@@ -85,7 +81,7 @@ try {
   console.log(`whole processes, median of ${runs} runs each, ten services to list:`)
   for (const [name, all] of times) {
     const took = median(all)
-    console.log(`  ${name.padEnd(20)} ${took.toFixed(1).padStart(7)} ms  ${(took / least).toFixed(2)} x node -e 0`)
+    console.log(`  ${name.padEnd(20)} ${summary(all).padStart(24)} ms  ${(took / least).toFixed(2)} x node -e 0`)
   }
 } finally {
   child.kill()

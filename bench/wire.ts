@@ -8,6 +8,7 @@ import { encodeEnvelope } from "../nodes/transport/codec/envelope.ts"
 import { linkedChannel } from "./wire/linked.ts"
 import { perSecond, roundTrips, streamed } from "./wire/measure.ts"
 import { plainChannel } from "./wire/plain.ts"
+import { median, ratio, repeat, type Samples, summary } from "./samples.ts"
 
 function flag(name: string, otherwise: string): number {
   const at = process.argv.indexOf(`--${name}`)
@@ -15,15 +16,6 @@ function flag(name: string, otherwise: string): number {
 }
 const seconds = flag("seconds", "2")
 const runs = flag("runs", "3")
-
-const thousands = (n: number): string => Math.round(n).toLocaleString("en-US")
-const middle = (values: number[]): number => values.sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN
-
-async function median(one: () => Promise<number>): Promise<number> {
-  const values: number[] = []
-  for (let i = 0; i < runs; i++) values.push(await one())
-  return middle(values)
-}
 
 const heartbeat = (n: number): Envelope => ({
   kind: "raft",
@@ -56,14 +48,12 @@ for (const { what, envelope, window } of cases) {
   const payload = encodeEnvelope(envelope(1))
   const linked = await linkedChannel(envelope)
   const plain = await plainChannel(payload, false)
-  const measured = await median(() => perSecond(linked, seconds, window))
-  const baseline = await median(() => perSecond(plain, seconds, window))
+  const measured = await repeat(runs, () => perSecond(linked, seconds, window))
+  const baseline = await repeat(runs, () => perSecond(plain, seconds, window))
   await linked.close()
   await plain.close()
-  const rate = (n: number) => `${thousands(n)} (${((n * payload.length) / 1e6).toFixed(1)} MB)`.padStart(22)
-  console.log(
-    `  ${what.padEnd(20)}${rate(measured)}${rate(baseline)}${((100 * measured) / baseline).toFixed(0).padStart(6)}%`,
-  )
+  const rate = (rates: Samples) => `${summary(rates)}, ${((median(rates) * payload.length) / 1e6).toFixed(1)} MB`.padEnd(42)
+  console.log(`  ${what.padEnd(20)}${rate(measured)}${rate(baseline)}${ratio(measured, baseline)}`)
 }
 
 const linked = await linkedChannel(heartbeat, reply)
@@ -77,7 +67,7 @@ for (const [what, channel] of [
   const { median: half, p99 } = await roundTrips(channel, count)
   console.log(`  ${what.padEnd(20)}${half.toFixed(3).padStart(8)}${p99.toFixed(3).padStart(8)}`)
 }
-const streamRate = await median(() => streamed(linked.links, seconds * 64 * 1024 * 1024))
-console.log(`a stream there and back: ${(streamRate / 1e6).toFixed(0)} MB a CPU second of both ends`)
+const streamRate = await repeat(runs, () => streamed(linked.links, seconds * 64 * 1024 * 1024))
+console.log(`a stream there and back: ${summary(streamRate.map((bytes) => bytes / 1e6))} MB a CPU second of both ends`)
 await linked.close()
 await plain.close()

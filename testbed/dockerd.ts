@@ -8,6 +8,7 @@ import { promisify } from "node:util"
 import { threadId } from "node:worker_threads"
 import { importImages, makeRootfs } from "./images.ts"
 import type { Machine } from "./lan.ts"
+import { watchDaemon } from "./watchdog.ts"
 
 const start_ms_max = 300_000
 const stop_ms_max = 120_000
@@ -27,6 +28,8 @@ export interface Dockerd {
   inNamespace(command: string, ...args: ReadonlyArray<string>): Promise<string>
   /** Ends the engine as a crash does: its containers go with it. */
   kill(): Promise<void>
+  /** Ends the engine as a shutdown does. It can be started again. */
+  terminate(): Promise<void>
   /** Starts it again, if it does not run. */
   start(): Promise<void>
   stop(): Promise<void>
@@ -82,6 +85,7 @@ export async function startDockerd({
     docker: (...args) => output("docker", args),
     inNamespace: (command, ...args) => output("nsenter", [`--net=/run/netns/${namespace}`, command, ...args]),
     kill: () => end(process_, "SIGKILL"),
+    terminate: () => end(process_, "SIGTERM"),
     start: async () => {
       if (over) throw new Error("the engine was stopped for good")
       if (process_?.exitCode === null && process_.signalCode === null) return
@@ -139,6 +143,7 @@ function launch({ folder, namespace, socketPath, hostname, flags }: Launch): Chi
     },
   )
   closeSync(log)
+  watchDaemon(`the engine of ${hostname}`, started, join(folder, "log"))
   return started
 }
 

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url"
 import { type Answer, call } from "./api.ts"
 import { FakeClock } from "./fake-clock.ts"
 import { type Machine, within } from "./lan.ts"
+import { watchDaemon } from "./watchdog.ts"
 
 /** The drydock command as it was built: this module is run from dist/ or by vitest. */
 export const main = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url).href.replace("/dist/dist/", "/dist/"))
@@ -89,6 +90,7 @@ export class NodeProcess {
     const orphan = () => started.kill("SIGKILL")
     process.once("exit", orphan)
     started.once("exit", () => process.off("exit", orphan))
+    watchDaemon(`the daemon of ${name}`, started, this.logFile)
     this.#process = started
     this.#paused = false
     closeSync(log)

@@ -5,9 +5,12 @@ import { Lan } from "../../testbed/lan.ts"
 import { drydock, type Host, hostName, managers, type Subject, swarm, workers } from "../live/compare/subject.ts"
 import { interrupted } from "../live/interrupted.ts"
 import { concurrently, cpuDuring, row, send } from "./measure.ts"
+import { ratio, repeat, type Samples, summary } from "../samples.ts"
 
 /** Milliseconds of CPU time, by what was measured. */
-type Figures = Map<string, number>
+type Figures = Map<string, Samples>
+
+const rounds = 3
 
 /** Docker's swarm, then Drydock, on the same four engines. */
 export const besideDocker = (): Promise<void> =>
@@ -16,7 +19,10 @@ export const besideDocker = (): Promise<void> =>
     const theirs = await measureAll(await swarm(hosts), hosts)
     const ours = await measureAll(await drydock(hosts), hosts)
     row("ms of CPU time, engines included", "Docker", "Drydock", "ratio")
-    for (const [what, ms] of ours) row(what, theirs.get(what) ?? 0, ms, ms / (theirs.get(what) ?? 0))
+    for (const [what, ms] of ours) {
+const reference = theirs.get(what) ?? []
+row(what, summary(reference), summary(ms), ratio(ms, reference))
+}
   })
 
 export async function onFourEngines(use: (hosts: ReadonlyArray<Host>) => Promise<void>): Promise<void> {
@@ -94,8 +100,8 @@ async function measureRequests(socket: string, pids: ReadonlyArray<number>, figu
   for (const [what, count, act] of operations) {
     await concurrently(32, count, act)
     for (const clients of [1, 32]) {
-      const ms = await cpuDuring(pids, () => concurrently(clients, count, act))
-      figures.set(`${what}, ${clients} ${clients === 1 ? "client" : "clients"}`, ms / count)
+      const ms = await repeat(rounds, () => cpuDuring(pids, () => concurrently(clients, count / rounds, act)))
+      figures.set(`${what}, ${clients} ${clients === 1 ? "client" : "clients"}`, ms.map((total) => (total * rounds) / count))
     }
   }
 }
@@ -119,6 +125,6 @@ async function measureCopies(socket: string, pids: ReadonlyArray<number>, figure
   ] as const
   for (const [what, act] of copies) {
     await act()
-    figures.set(`${what}, ${image_mb} MB`, (await cpuDuring(pids, () => concurrently(1, 3, act))) / 3)
+    figures.set(`${what}, ${image_mb} MB`, await repeat(rounds, () => cpuDuring(pids, act)))
   }
 }

@@ -91,7 +91,10 @@ async function invite({ leader }: Managers) {
 
 const columns = [
   "longest step, ms",
-  "garbage collection in it, ms",
+  "of that: running",
+  "waiting for a core",
+  "blocked",
+  "collecting garbage",
   "leader's CPU, s",
   "workers' CPU, s",
   "elections",
@@ -102,7 +105,7 @@ const columns = [
 ]
 
 /** Prints what the managers went through in a phase. `term`: the last one before. Returns whether it has finished. */
-async function measure({ title, run }: Phase, setting: Setting, term: number): Promise<boolean> {
+async function measure({ title, run, remark }: Phase, setting: Setting, term: number): Promise<boolean> {
   const { managers, workers } = setting
   const nodesDown = () => managers.logged(/node is down node=light/g).length
   const sessions = () => sum(workers.map(({ counts }) => counts.sessions))
@@ -118,15 +121,9 @@ async function measure({ title, run }: Phase, setting: Setting, term: number): P
   const { user, system } = process.cpuUsage(before.cpu)
   // A step is logged a little after its end.
   await pause(200)
-  const [longest] = managers
-    .logged(/^long step (\d+) (\d+) (\d+)$/gm)
-    .map(([, at, ms, collecting_ms]) => ({ at: Number(at), ms: Number(ms), collecting_ms: Number(collecting_ms) }))
-    .filter(({ at }) => at >= before.at - 10)
-    .sort((a, b) => b.ms - a.ms)
   row(
-    title + failure,
-    longest?.ms ?? "under 20",
-    longest?.collecting_ms ?? "",
+ title + failure,
+ ...longestStep(managers, before.at),
     leader_s,
     (user + system) / 1e6,
     managers.term - term,
@@ -135,7 +132,21 @@ async function measure({ title, run }: Phase, setting: Setting, term: number): P
     memory_mb(leader.pid),
     took_s,
   )
+  if (remark) console.log(await remark(setting))
   return failure === ""
+}
+
+/** The first five columns. */
+function longestStep(managers: Managers, since: number): ReadonlyArray<string | number> {
+  const [longest] = managers
+    .logged(/^long step ([\d ]+)$/gm)
+    .map(([, numbers = ""]) => numbers.split(" ").map(Number))
+    .filter(([at = 0]) => at >= since - 10)
+    .sort(([, a = 0], [, b = 0]) => b - a)
+  if (longest === undefined) return ["under 20", "", "", "", ""]
+
+  const [, ms = 0, running = 0, queued = 0, collecting = 0] = longest
+  return [ms, running, queued, Math.max(0, ms - running - queued), collecting]
 }
 
 const memory_mb = (pid: number | undefined): number =>

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process"
 import { setTimeout as pause } from "node:timers/promises"
-import type { ApiService } from "../../core/model/responses.ts"
+import type { ApiService, ApiTask } from "../../core/model/responses.ts"
 import { answering } from "../../testbed/cluster.ts"
 import type { LightNode } from "./light-nodes.ts"
 import type { Managers } from "./managers.ts"
@@ -23,6 +23,8 @@ export interface Phase {
   /** Not measured. */
   readonly prepare?: (setting: Setting) => Promise<unknown>
   readonly run: (setting: Setting) => Promise<unknown>
+  /** Printed after the phase's row, and not measured. */
+  readonly remark?: (setting: Setting) => Promise<string>
 }
 
 const replicas = 100
@@ -134,6 +136,12 @@ export const phases: Readonly<Record<string, Phase>> = {
       await starting(setting, sum(lost.map(({ running }) => running.size - global)), async () => {
         for (const worker of lost) worker.cutOff()
       })
+    },
+    remark: async (setting) => {
+      const filters = encodeURIComponent(JSON.stringify({ "desired-state": ["shutdown"] }))
+      const stopped = await get<ReadonlyArray<ApiTask>>(setting, `/tasks?filters=${filters}`)
+      const wasted = stopped.filter(({ Status }) => Status.State === "assigned")
+      return `${wasted.length} replacements went to lost nodes, and were replaced again`
     },
   },
   return: {

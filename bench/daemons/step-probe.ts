@@ -1,5 +1,5 @@
-// Loaded into a daemon with --import. Logs how much CPU time its main thread used between two turns of a timer, which is
-// how long heartbeats had to wait, whatever the daemon did: steps, saves, garbage collection.
+// Loaded into a daemon with --import. Logs the time between two turns of a timer, which is how long heartbeats had to wait,
+// and what the main thread did meanwhile: it ran, it waited for a core, or it was blocked, as on the disk.
 // SIGUSR2 starts a CPU profile, and the next one writes it to PROFILE_FILE.
 import { openSync, readSync, writeFileSync } from "node:fs"
 import { Session } from "node:inspector"
@@ -7,8 +7,18 @@ import { PerformanceObserver } from "node:perf_hooks"
 
 const schedstat = openSync(`/proc/self/task/${process.pid}/schedstat`, "r")
 const buffer = Buffer.alloc(64)
-const used_ms = (): number =>
-  Number.parseInt(buffer.toString("latin1", 0, readSync(schedstat, buffer, 0, buffer.length, 0)), 10) / 1e6
+
+interface Reading {
+  readonly at: number
+  readonly cpu_ms: number
+  /** Time in the kernel's run queue. */
+  readonly queued_ms: number
+}
+
+function read(): Reading {
+  const [cpu_ns, queued_ns] = buffer.toString("latin1", 0, readSync(schedstat, buffer, 0, buffer.length, 0)).split(" ")
+  return { at: performance.now(), cpu_ms: Number(cpu_ns) / 1e6, queued_ms: Number(queued_ns) / 1e6 }
+}
 
 const logged_ms_min = 20
 
@@ -16,23 +26,21 @@ const logged_ms_min = 20
 let pauses: Array<{ readonly startTime: number; readonly duration: number }> = []
 new PerformanceObserver((list) => pauses.push(...list.getEntries())).observe({ entryTypes: ["gc"] })
 
-/** Pauses are known only in wall time, so their part of the step's CPU time is estimated from their part of its wall time. */
-function logStep(cpu_ms: number, from: number, to: number): void {
-  const paused = pauses.filter(({ startTime }) => startTime >= from && startTime < to)
-  const share = paused.reduce((sum, { duration }) => sum + duration, 0) / (to - from)
-  pauses = pauses.filter(({ startTime }) => startTime >= to)
-  const at = Math.round(performance.timeOrigin + from)
-  process.stderr.write(`long step ${at} ${Math.round(cpu_ms)} ${Math.round(cpu_ms * share)}\n`)
+function logStep(from: Reading, to: Reading): void {
+  const paused = pauses.filter(({ startTime }) => startTime >= from.at && startTime < to.at)
+  const collecting_ms = paused.reduce((sum, { duration }) => sum + duration, 0)
+  pauses = pauses.filter(({ startTime }) => startTime >= to.at)
+
+  const spans = [to.at - from.at, to.cpu_ms - from.cpu_ms, to.queued_ms - from.queued_ms, collecting_ms]
+  process.stderr.write(`long step ${[performance.timeOrigin + from.at, ...spans].map(Math.round).join(" ")}\n`)
 }
 
-let last = { cpu_ms: used_ms(), at: performance.now() }
+let last = read()
 setInterval(() => {
-  const before = last
-  const now = { cpu_ms: used_ms(), at: performance.now() }
+  const [before, now] = [last, read()]
   last = now
-  const cpu_ms = now.cpu_ms - before.cpu_ms
   // Pauses are reported a turn or two later.
-  if (cpu_ms >= logged_ms_min) setTimeout(() => setImmediate(logStep, cpu_ms, before.at, now.at), 5)
+  if (now.at - before.at >= logged_ms_min) setTimeout(() => setImmediate(logStep, before, now), 5)
 }, 5).unref()
 
 let profiler: Session | undefined
@@ -50,6 +58,6 @@ process.on("SIGUSR2", () => {
     profiler.disconnect()
     profiler = undefined
   }
-  last = { cpu_ms: used_ms(), at: performance.now() }
+  last = read()
   process.stderr.write("profiler switched\n")
 })

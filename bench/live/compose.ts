@@ -5,7 +5,9 @@ import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
-import { missingDockerd, startDockerd } from "../../testbed/dockerd.ts"
+import { startDockerd } from "../../testbed/dockerd.ts"
+import { summary } from "../samples.ts"
+import { row } from "../daemons/measure.ts"
 
 const pairs = 5
 const tools = [[process.execPath, fileURLToPath(new URL("../../cli/main.js", import.meta.url))], ["docker"]] as const
@@ -21,9 +23,6 @@ const services = Array.from({ length: 20 }, (_, i) => [
   { image: "busybox:1.36", command: "sleep 1d", stop_signal: "KILL", depends_on: i < 5 ? [] : [`s${i - 5}`] },
 ])
 
-const median = (all: ReadonlyArray<number>): number => all.toSorted((a, b) => a - b)[all.length >> 1] ?? Number.NaN
-
-if (missingDockerd() !== undefined) process.exit(1)
 const dockerd = await startDockerd()
 try {
   writeFileSync(
@@ -41,16 +40,13 @@ try {
         await promisify(execFile)(tool, [...first, "compose", ...line.split(" ")], options)
         if (pair > 0) runs.push({ tool, phase, ms: performance.now() - started })
       }
-  console.log("| | drydock, ms | docker, ms | ratio | range of the pairs |\n|---|---|---|---|---|")
+  row("ms", "drydock", "docker", "ratio")
   for (const [phase] of phases) {
     const [ours = [], theirs = []] = tools.map(([tool]) =>
       runs.filter((run) => run.tool === tool && run.phase === phase).map(({ ms }) => ms),
     )
     const ratios = ours.map((ms, pair) => ms / (theirs[pair] ?? Number.NaN))
-    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`
-    console.log(
-      `| ${[phase, median(ours).toFixed(0), median(theirs).toFixed(0), median(ratios).toFixed(2), range].join(" | ")} |`,
-    )
+    row(phase, summary(ours), summary(theirs), summary(ratios))
   }
 } finally {
   await dockerd.stop()

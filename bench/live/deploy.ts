@@ -9,6 +9,7 @@ import { onFourEngines } from "../daemons/beside-docker.ts"
 import { row } from "../daemons/measure.ts"
 import { drydock, type Subject, swarm } from "./compare/subject.ts"
 import { readOptions } from "./options.ts"
+import { ratio, type Samples, summary } from "../samples.ts"
 
 const { services, rounds } = readOptions(process.argv.slice(2), { services: 50, rounds: 7 })
 
@@ -26,8 +27,8 @@ function stackFile(version: number): string {
 
 const versions = { "a new stack": 1, "the same again": 1, "all services changed": 2 }
 
-/** The median time of the whole command, in milliseconds, for each of `versions`. */
-async function measure(subject: Subject, program: string, ...first: Array<string>): Promise<ReadonlyArray<number>> {
+/** The times of the whole command, in milliseconds, for each of `versions`. */
+async function measure(subject: Subject, program: string, ...first: Array<string>): Promise<ReadonlyArray<Samples>> {
   const env = { ...process.env, DOCKER_HOST: `unix://${subject.members[0]?.socketPath}` }
   const args = [...first, "stack", "deploy", "--detach=true", "--resolve-image", "never", "-c", "-"]
   const series = Object.values(versions).map((version) => ({ version, times: [] as number[] }))
@@ -43,7 +44,7 @@ async function measure(subject: Subject, program: string, ...first: Array<string
         times.push(performance.now() - start)
       }
     }
-    return series.map(({ times }) => times.toSorted((a, b) => a - b)[times.length >> 1] ?? 0)
+    return series.map(({ times }) => times)
   } finally {
     await subject.end()
   }
@@ -54,7 +55,7 @@ await onFourEngines(async (hosts) => {
   const ours = await measure(await drydock(hosts), process.execPath, main)
   row(`ms for ${services} services`, "Docker", "Drydock", "ratio")
   for (const [index, what] of Object.keys(versions).entries()) {
-    const [docker = 0, own = 0] = [theirs[index], ours[index]]
-    row(what, docker, own, own / docker)
+    const [docker = [], own = []] = [theirs[index], ours[index]]
+    row(what, summary(docker), summary(own), ratio(own, docker))
   }
 })

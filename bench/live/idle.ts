@@ -1,4 +1,4 @@
-// npm run bench -- idle [--containers 20] [--seconds 120] [--workers 0]
+// npm run bench -- idle [--containers 20] [--rounds 3] [--seconds 60] [--workers 0]
 // The CPU time and memory of hosts on which nothing happens, in Drydock and in Docker's swarm at the same time. Each host runs
 // the same containers on an overlay network, with a published port. Every process of a host counts, except the
 // containers: dockerd, containerd, its shims, and for Drydock the daemon, the name server and all that they start.
@@ -6,17 +6,18 @@ import { execFileSync } from "node:child_process"
 import { readdirSync, readFileSync } from "node:fs"
 import { setTimeout as pause } from "node:timers/promises"
 import { post } from "../../testbed/cluster.ts"
-import { missingDockerd } from "../../testbed/dockerd.ts"
 import { eventually, hang_ms } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { tasksOf } from "../../testbed/views.ts"
 import { hostMemory_mb, type Memory, readMemory, sum } from "../daemons/measure.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
+import { median, ratio, repeat, summary } from "../samples.ts"
 
-const { containers, seconds, workers } = readOptions(process.argv.slice(2), {
+const { containers, rounds, seconds, workers } = readOptions(process.argv.slice(2), {
   containers: 20,
-  seconds: 120,
+  rounds: 3,
+  seconds: 60,
   workers: 0,
 })
 
@@ -96,46 +97,47 @@ function memory(namespace: string): ByProgram {
   return used.set("code", hostMemory_mb(processes.map((one) => one.memory)) - sum([...used.values()]))
 }
 
+const units = { cpu: "ms of CPU time in a second", memory: "MB of memory (PSS, as on a host of its own)" }
+
+type Round = Readonly<Record<keyof typeof units, ByProgram>>
+
+const measureHost = (namespace: string): Promise<ReadonlyArray<Round>> =>
+  repeat(rounds, async () => {
+    const before = sample(namespace)
+    await pause(seconds * 1_000)
+    return { cpu: since(before, namespace), memory: memory(namespace) }
+  })
+
+const totals = (samples: ReadonlyArray<ByProgram>): ReadonlyArray<number> => samples.map((used) => sum([...used.values()]))
+
+function describe(samples: ReadonlyArray<ByProgram>): string {
+  const programs = [...new Set(samples.flatMap((used) => [...used.keys()]))]
+  const parts = programs.map((name) => `${name} ${median(samples.map((used) => used.get(name) ?? 0)).toFixed(2)}`)
+  return `${summary(totals(samples))}: ${parts.join(", ")}`
+}
+
 async function measure(fleets: ReadonlyArray<Fleet>): Promise<void> {
   await Promise.all(fleets.map(deploy))
   await pause(settle_ms)
-  const before = fleets.map(({ engines }) => engines.map(({ namespace }) => ({ namespace, first: sample(namespace) })))
-  await pause(seconds * 1_000)
-  const names = fleets[0]?.cluster.nodes.map(({ name }) => name) ?? []
-  console.log(`ms of CPU time in a second, with ${containers} idle containers on each host, over ${seconds} s`)
-  compare(
-    names,
-    before.map((hosts) => hosts.map(({ namespace, first }) => since(first, namespace))),
+  const measured = await Promise.all(
+    fleets.map(({ engines }) => Promise.all(engines.map(({ namespace }) => measureHost(namespace)))),
   )
-  console.log("MB of memory at the end (PSS, as on a host of its own)")
-  compare(
-    names,
-    before.map((hosts) => hosts.map(({ namespace }) => memory(namespace))),
-  )
-}
 
-function compare(
-  hosts: ReadonlyArray<string>,
-  [swarm = [], drydock = []]: ReadonlyArray<ReadonlyArray<ByProgram>>,
-): void {
-  const total = (used: ReadonlyMap<string, number> = new Map()) => sum([...used.values()])
-  const show = (used: ReadonlyMap<string, number> = new Map()) => {
-    const parts = [...used].filter(([, ms]) => ms >= 0.005).map(([name, ms]) => `${name} ${ms.toFixed(2)}`)
-    return `${total(used).toFixed(2)} (${parts.join(", ")})`
-  }
-  for (const [i, name] of hosts.entries()) {
-    console.log(`${name}: ${(total(drydock[i]) / total(swarm[i])).toFixed(2)} times Docker's swarm`)
-    console.log(`  Swarm    ${show(swarm[i])}\n  Drydock  ${show(drydock[i])}`)
+  for (const figure of ["cpu", "memory"] as const) {
+    console.log(`${units[figure]}, with ${containers} idle containers on each host`)
+    for (const [index, { name }] of fleets[0]?.cluster.nodes.entries() ?? []) {
+      const [swarm = [], drydock = []] = measured.map((hosts) => hosts[index]?.map((round) => round[figure]))
+      console.log(`${name}: ${ratio(totals(drydock), totals(swarm))} times Docker's swarm`)
+      console.log(`  Swarm    ${describe(swarm)}\n  Drydock  ${describe(drydock)}`)
+    }
   }
 }
 
-if (missingDockerd() === undefined) {
-  const fleets: Array<Fleet> = []
-  try {
-    for (const as of ["swarm", "drydock"] as const) fleets.push(await startFleet({ managers: 1, workers, as }))
-    await Promise.race([measure(fleets), interrupted()])
-  } finally {
-    await Promise.all(fleets.map((fleet) => fleet.end()))
-  }
-  process.exit()
+const fleets: Array<Fleet> = []
+try {
+  for (const as of ["swarm", "drydock"] as const) fleets.push(await startFleet({ managers: 1, workers, as }))
+  await Promise.race([measure(fleets), interrupted()])
+} finally {
+  await Promise.all(fleets.map((fleet) => fleet.end()))
 }
+process.exit()

@@ -2,21 +2,17 @@
 // Throughput and new connections per second between two hosts: bare, with VXLAN alone, and between containers on
 // networks of Docker's own swarm and of Drydock. Then how long it takes until a new task gets requests from every node.
 // Hosts are network namespaces of this machine and share its processors, so only the ratios say something.
-import { missingDockerd } from "../../testbed/dockerd.ts"
-import { startFleet } from "../../testbed/fleet.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockPaths, hostPaths, swarmPath } from "../../testbed/network-paths.ts"
 import { timeToFirstRequests } from "./network/news.ts"
 import { connectionRate, throughput } from "./network/rates.ts"
 import { readOptions } from "./options.ts"
+import { ratio, summary } from "../samples.ts"
+import { interrupted } from "./interrupted.ts"
 
 const { rounds, seconds, tasks } = readOptions(process.argv.slice(2), { rounds: 3, seconds: 4, tasks: 9 })
 
-const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0
-
-async function main(): Promise<void> {
-  const fleet = await startFleet({ managers: 1, workers: 1 })
-  const ends: Array<() => Promise<unknown>> = [fleet.end]
-  try {
+async function measure(fleet: Fleet, ends: Array<() => Promise<unknown>>): Promise<void> {
     const swarm = await swarmPath(fleet.lan, ends)
     const paths = [...hostPaths(fleet.lan), swarm, ...(await drydockPaths(fleet))]
     const measured = paths.map((path) => ({ path, bits: [] as Array<number>, connections: [] as Array<number> }))
@@ -28,15 +24,18 @@ async function main(): Promise<void> {
       }
     const ofSwarm = measured.find(({ path }) => path === swarm)
     const compare = (own: ReadonlyArray<number>, swarms: ReadonlyArray<number> = []) =>
-      `${median(own)} | ${(median(own) / median(swarms)).toFixed(2)}`
+      `${summary(own)} | ${ratio(own, swarms)}`
     console.log("\n| | Mbit/s | Swarm = 1 | connections/s | Swarm = 1 |\n|---|---|---|---|---|")
     for (const { path, bits, connections } of measured)
       console.log(`| ${path.name} | ${compare(bits, ofSwarm?.bits)} | ${compare(connections, ofSwarm?.connections)} |`)
     const times = await timeToFirstRequests(fleet, tasks)
-    console.log(`\nfrom "running" to the first request of every node: ${median(times)} ms (${times.join(", ")})`)
-  } finally {
-    for (const end of ends.reverse()) await end()
-  }
+    console.log(`\nfrom "running" to the first request of every node: ${summary(times)} ms`)
 }
 
-if (missingDockerd() === undefined) await main()
+const fleet = await startFleet({ managers: 1, workers: 1 })
+const ends: Array<() => Promise<unknown>> = [fleet.end]
+try {
+  await Promise.race([measure(fleet, ends), interrupted()])
+} finally {
+  for (const end of ends.reverse()) await end()
+}

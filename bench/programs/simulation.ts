@@ -22,8 +22,10 @@ export async function startSimulation(): Promise<Simulation> {
   const args = "sim --managers 0 --workers 1 --port 0 --seed bench --no-screen".split(" ")
   const child = spawn(process.execPath, [main, ...args], { stdio: ["ignore", "pipe", "inherit"] })
   process.on("exit", () => child.kill())
-  const address = await new Promise<string>((resolve, reject) => {
-    child.on("exit", () => reject(new Error("the simulation has ended")))
+  child.on("exit", (code, signal) => {
+    if (!child.killed) throw new Error(`the simulation has died (${signal ?? `exit code ${code}`})`)
+  })
+  const address = await new Promise<string>((resolve) => {
     createInterface(child.stdout).on("line", (line) => /127\.0\.0\.1:\d+/.exec(line)?.map(resolve))
   })
   return {

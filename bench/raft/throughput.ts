@@ -44,9 +44,8 @@ export function run(load: Load, seconds: number): Throughput {
 /** Looking at the clock costs. A multiple of every batch. */
 const entriesBetweenLooks = 1000
 
-/** The best of several runs after a warm-up. Load by other processes only ever makes a run slower. */
-export function best(load: Load, seconds: number, runs: number): Throughput {
+/** Several runs after a warm-up. */
+export function throughputs(load: Load, seconds: number, runs: number): ReadonlyArray<Throughput> {
   run(load, seconds)
-  const results = Array.from({ length: runs }, () => run(load, seconds))
-  return results.reduce((best, result) => (result.perCpuSecond > best.perCpuSecond ? result : best))
+  return Array.from({ length: runs }, () => run(load, seconds))
 }

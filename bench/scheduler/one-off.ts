@@ -1,7 +1,8 @@
 import { complete } from "../../core/files/work.ts"
 import { Random } from "../../core/random.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
-import { now, serviceNumber, show, storeOf, typical } from "./setting.ts"
+import { summary } from "../samples.ts"
+import { now, serviceNumber, storeOf, cpuTimes } from "./setting.ts"
 
 /** Schedules services with one task each, so that every task is ranked separately. */
 export function oneOff(): void {
@@ -10,7 +11,7 @@ export function oneOff(): void {
   for (const nodes of [1_000, 10_000, 100_000]) {
     const services = Array.from({ length: tasks }, (_, i) => serviceNumber(i, {}, 1))
     const store = storeOf(nodes, services)
-    const ms = typical(
+    const ms = cpuTimes(
       3,
       () => {
         const tx = store.begin(now)
@@ -22,6 +23,6 @@ export function oneOff(): void {
         if (complete(scheduler.decide({ tx, now })).placed.length !== tasks) throw new Error("not all were placed")
       },
     )
-    console.log(`| ${nodes} | ${show((tasks * 1_000) / ms)} |`)
+    console.log(`| ${nodes} | ${summary((tasks * 1_000) / ms)} |`)
   }
 }

@@ -3,7 +3,8 @@ import type { TaskSpec } from "../../core/model/task-spec.ts"
 import { Random } from "../../core/random.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
-import { now, serviceNumber, show, storeOf, typical } from "./setting.ts"
+import { summary } from "../samples.ts"
+import { now, serviceNumber, storeOf, cpuTimes } from "./setting.ts"
 
 const sizes: ReadonlyArray<readonly [nodes: number, tasks: number]> = [
   [1_000, 10_000],
@@ -35,14 +36,14 @@ export function placeOneService(): void {
     const runs = tasks > 10_000 ? 5 : 40
     for (const [kind, TaskTemplate] of Object.entries(kinds)) {
       const store = storeOf(nodes, [serviceNumber(0, TaskTemplate, tasks)])
-      const decide = typical(
+      const decide = cpuTimes(
         runs,
         () => begin(store),
         ({ scheduler, tx }) => {
           if (complete(scheduler.decide({ tx, now })).placed.length !== tasks) throw new Error("not all were placed")
         },
       )
-      const write = typical(
+      const write = cpuTimes(
         runs,
         () => begin(storeOf(nodes, [serviceNumber(0, TaskTemplate, tasks)])),
         ({ store, tx, scheduler }) => {
@@ -50,7 +51,7 @@ export function placeOneService(): void {
           if (store.apply(tx.changeSet(), 2).length !== tasks) throw new Error("not all were written")
         },
       )
-      console.log(`| ${nodes} | ${tasks} | ${kind} | ${show(decide)} | ${show(write)} |`)
+      console.log(`| ${nodes} | ${tasks} | ${kind} | ${summary(decide)} | ${summary(write)} |`)
     }
   }
 }

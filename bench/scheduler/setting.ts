@@ -66,10 +66,10 @@ export function storeOf(nodes: number, services: ReadonlyArray<Service>): Cluste
 }
 
 /**
- * Median CPU time in milliseconds of the later half of the runs, each on a new `make`. Includes garbage collection and
+ * CPU times in milliseconds of the later half of the runs, each on a new `make`. Includes garbage collection and
  * compilation.
  */
-export function typical<A>(runs: number, make: () => A, run: (a: A) => void): number {
+export function cpuTimes<A>(runs: number, make: () => A, run: (a: A) => void): ReadonlyArray<number> {
   const took: number[] = []
   for (let i = 0; i < runs; i++) {
     const made = make()
@@ -81,8 +81,7 @@ export function typical<A>(runs: number, make: () => A, run: (a: A) => void): nu
     const { user, system } = process.cpuUsage(started)
     took.push((user + system) / 1_000)
   }
-  const later = took.slice(runs >> 1).sort((a, b) => a - b)
-  return later[later.length >> 1] ?? Number.NaN
+  return took.slice(runs >> 1)
 }
 
 export const show = (ms: number): string => (ms < 10 ? ms.toFixed(1) : Math.round(ms).toLocaleString("en"))

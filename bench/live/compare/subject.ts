@@ -52,10 +52,7 @@ export async function swarm(hosts: ReadonlyArray<Host>): Promise<Subject> {
       socketPath: dockerd.socketPath,
       pid: () => dockerd.pid,
       kill: () => dockerd.kill(),
-      stop: () => {
-        const { pid } = dockerd
-        if (pid !== undefined) process.kill(pid, "SIGTERM")
-      },
+      stop: () => void dockerd.terminate(),
       start: async () => {
         await eventually(`dockerd on ${machine.address} has ended`, async () => {
           if (dockerd.pid !== undefined) throw new Error("it runs")
