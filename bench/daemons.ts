@@ -10,9 +10,9 @@ const options = readOptions(process.argv.slice(2), { ...largeDefaults, only: "" 
 let status = 0
 try {
   if (options.only !== "large") {
-if (missingDockerd() === undefined) await besideDocker()
-else status = 1
-}
+    if (missingDockerd() === undefined) await besideDocker()
+    else status = 1
+  }
   if (options.only !== "api" && !(await largeCluster(options))) status = 1
 } catch (error) {
   console.error(error)

@@ -79,4 +79,6 @@ function perSecond(run: () => void): number {
 const rounds = [1, 2, 3].map((seed) => Object.values(sides).map((side) => perSecond(() => side(seed))))
 const rates = (side: number): ReadonlyArray<number> => rounds.flatMap((round) => round[side] ?? [])
 for (const [side, name] of Object.keys(sides).entries())
-  console.log(`${name.padEnd(18)}${summary(rates(side))} schedules a second of CPU, ${ratio(rates(side), rates(0))} times`)
+  console.log(
+    `${name.padEnd(18)}${summary(rates(side))} schedules a second of CPU, ${ratio(rates(side), rates(0))} times`,
+  )

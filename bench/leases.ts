@@ -3,8 +3,8 @@
 import fc from "fast-check"
 import type * as Chaos from "../sim/chaos/index.ts"
 import { correctElections } from "../testbed/elections.ts"
-import { cpuSeconds, repeat, summary } from "./samples.ts"
 import { readOptions } from "./live/options.ts"
+import { cpuSeconds, repeat, summary } from "./samples.ts"
 
 const { runs, seed, rounds } = readOptions(process.argv.slice(2), { runs: 100, seed: 1, rounds: 3 })
 const { assertElection }: typeof Chaos = await import(new URL("../library/chaos.js", import.meta.url).href)

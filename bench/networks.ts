@@ -149,7 +149,6 @@ function deliver(messages: ReadonlyArray<Dispatch>): number {
 const confirm = (nodeId: string, { session, sequence }: AssignmentMessage) =>
   dispatcher.receive(now, { id: nodeId, role: "worker" }, { type: "assigned", session, sequence })
 
-const show = (n: number): string => (n < 10 ? n.toFixed(1) : Math.round(n).toLocaleString("en"))
 const row = (...cells: ReadonlyArray<string>): void => console.log(`| ${cells.join(" | ")} |`)
 
 const filled = store.begin(now)
@@ -184,7 +183,12 @@ function measure(what: string, times: number, act: () => ReadonlyArray<Dispatch>
     const each = deliver(messages)
     return { leading: leading + encoding, bytes, each }
   })
-  row(what, `${summary(runs.map((run) => run.leading))} ms`, `${summary(runs.map((run) => run.bytes / 1024))} KiB`, `${summary(runs.map((run) => run.each))} ms`)
+  row(
+    what,
+    `${summary(runs.map((run) => run.leading))} ms`,
+    `${summary(runs.map((run) => run.bytes / 1024))} KiB`,
+    `${summary(runs.map((run) => run.each))} ms`,
+  )
 }
 
 // The first time nodes know nothing, and are told everything.

@@ -61,9 +61,7 @@ if (missingDockerd() === undefined) {
       place: (at) => (at === 0 ? manager : worker).place,
     })
     const tried = tryOrders("Drydock", cluster.nodes[0]?.socketPath ?? "", worker.dockerd, cluster.nodes[1])
- await Promise.race([tried, interrupted()]).finally(() =>
-      cluster.end(),
-    )
+    await Promise.race([tried, interrupted()]).finally(() => cluster.end())
   } finally {
     for (const engine of engines) await engine.stop()
     lan.remove()

@@ -79,7 +79,7 @@ async function measure(): Promise<void> {
 }
 
 try {
-await Promise.race([measure(), interrupted()])
+  await Promise.race([measure(), interrupted()])
 } finally {
   isRunning = false
   await fleet.end()

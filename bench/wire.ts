@@ -5,10 +5,10 @@
 import { randomBytes } from "node:crypto"
 import type { Envelope } from "../nodes/protocol/envelope.ts"
 import { encodeEnvelope } from "../nodes/transport/codec/envelope.ts"
+import { median, ratio, repeat, type Samples, summary } from "./samples.ts"
 import { linkedChannel } from "./wire/linked.ts"
 import { perSecond, roundTrips, streamed } from "./wire/measure.ts"
 import { plainChannel } from "./wire/plain.ts"
-import { median, ratio, repeat, type Samples, summary } from "./samples.ts"
 
 function flag(name: string, otherwise: string): number {
   const at = process.argv.indexOf(`--${name}`)
@@ -52,7 +52,8 @@ for (const { what, envelope, window } of cases) {
   const baseline = await repeat(runs, () => perSecond(plain, seconds, window))
   await linked.close()
   await plain.close()
-  const rate = (rates: Samples) => `${summary(rates)}, ${((median(rates) * payload.length) / 1e6).toFixed(1)} MB`.padEnd(42)
+  const rate = (rates: Samples) =>
+    `${summary(rates)}, ${((median(rates) * payload.length) / 1e6).toFixed(1)} MB`.padEnd(42)
   console.log(`  ${what.padEnd(20)}${rate(measured)}${rate(baseline)}${ratio(measured, baseline)}`)
 }
 

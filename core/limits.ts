@@ -37,6 +37,8 @@ export const limits = {
   requestRecord_ms: 60_000,
   /** Removed nodes whose join requests are still recognized, so that a late copy adds no node. */
   removedJoins: 100,
+  /** Removed nodes that are refused by their ID. Beyond that, a manager refuses every node that it does not know. */
+  removedNodes: 1_000,
   /** How long requests wait for a leader before they fail. */
   leaderlessTimeout_ms: 10_000,
   /**

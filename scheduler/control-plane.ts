@@ -18,6 +18,7 @@ import { RestartSupervisor } from "./orchestrator/restart.ts"
 import { DelayedStarts } from "./orchestrator/starts.ts"
 import { Stops } from "./orchestrator/stops.ts"
 import { UpdateSupervisor } from "./orchestrator/update/supervisor.ts"
+import type { IsOverdue } from "./placement/overdue.ts"
 import { Scheduler } from "./placement/scheduler.ts"
 import { HomeGate } from "./volumes/gate.ts"
 import { FirstHomes, HomeRecorder } from "./volumes/homes.ts"
@@ -50,7 +51,7 @@ export class ControlPlane {
   #isPending = false
   #nextWake: Instant | undefined
 
-  constructor(options: { readonly random: Random }) {
+  constructor(options: { readonly random: Random; readonly isOverdue?: IsOverdue }) {
     this.#random = options.random
     const allocator = new Allocator()
     const starts = new DelayedStarts()
@@ -67,7 +68,7 @@ export class ControlPlane {
       new UpdateSupervisor(starts),
       allocator.tasks,
       new HomeGate(),
-      new Scheduler(),
+      new Scheduler(options.isOverdue),
       new FirstHomes(),
       allocator.nodes,
       new ConstraintEnforcer(),

@@ -18,7 +18,10 @@ export const dockerPlugin = (name) =>
 
 /** @type {ReadonlyArray<Requirement>} */
 export const engines = [
-  { what: "root on Linux, to start Docker engines", isMet: () => process.platform === "linux" && process.getuid?.() === 0 },
+  {
+    what: "root on Linux, to start Docker engines",
+    isMet: () => process.platform === "linux" && process.getuid?.() === 0,
+  },
   program("dockerd", "docker.io"),
   program("docker", "docker.io"),
   program("ip", "iproute2"),

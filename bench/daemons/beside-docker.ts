@@ -4,8 +4,8 @@ import { startDockerd } from "../../testbed/dockerd.ts"
 import { Lan } from "../../testbed/lan.ts"
 import { drydock, type Host, hostName, managers, type Subject, swarm, workers } from "../live/compare/subject.ts"
 import { interrupted } from "../live/interrupted.ts"
-import { concurrently, cpuDuring, row, send } from "./measure.ts"
 import { ratio, repeat, type Samples, summary } from "../samples.ts"
+import { concurrently, cpuDuring, row, send } from "./measure.ts"
 
 /** Milliseconds of CPU time, by what was measured. */
 type Figures = Map<string, Samples>
@@ -20,9 +20,9 @@ export const besideDocker = (): Promise<void> =>
     const ours = await measureAll(await drydock(hosts), hosts)
     row("ms of CPU time, engines included", "Docker", "Drydock", "ratio")
     for (const [what, ms] of ours) {
-const reference = theirs.get(what) ?? []
-row(what, summary(reference), summary(ms), ratio(ms, reference))
-}
+      const reference = theirs.get(what) ?? []
+      row(what, summary(reference), summary(ms), ratio(ms, reference))
+    }
   })
 
 export async function onFourEngines(use: (hosts: ReadonlyArray<Host>) => Promise<void>): Promise<void> {
@@ -101,7 +101,10 @@ async function measureRequests(socket: string, pids: ReadonlyArray<number>, figu
     await concurrently(32, count, act)
     for (const clients of [1, 32]) {
       const ms = await repeat(rounds, () => cpuDuring(pids, () => concurrently(clients, count / rounds, act)))
-      figures.set(`${what}, ${clients} ${clients === 1 ? "client" : "clients"}`, ms.map((total) => (total * rounds) / count))
+      figures.set(
+        `${what}, ${clients} ${clients === 1 ? "client" : "clients"}`,
+        ms.map((total) => (total * rounds) / count),
+      )
     }
   }
 }

@@ -122,8 +122,8 @@ async function measure({ title, run, remark }: Phase, setting: Setting, term: nu
   // A step is logged a little after its end.
   await pause(200)
   row(
- title + failure,
- ...longestStep(managers, before.at),
+    title + failure,
+    ...longestStep(managers, before.at),
     leader_s,
     (user + system) / 1e6,
     managers.term - term,

@@ -4,10 +4,10 @@
 
 import { onFourEngines } from "../daemons/beside-docker.ts"
 import { row } from "../daemons/measure.ts"
+import { ratio, summary } from "../samples.ts"
 import { engineAlone, measureAll } from "./compare/measures.ts"
 import { drydock, type Host, type Subject, swarm } from "./compare/subject.ts"
 import { readOptions } from "./options.ts"
-import { ratio, summary } from "../samples.ts"
 
 const options = readOptions(process.argv.slice(2), { rounds: 3, only: "" })
 type Measured = Subject["name"] | "engine"

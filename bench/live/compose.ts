@@ -6,8 +6,8 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { startDockerd } from "../../testbed/dockerd.ts"
-import { summary } from "../samples.ts"
 import { row } from "../daemons/measure.ts"
+import { summary } from "../samples.ts"
 
 const pairs = 5
 const tools = [[process.execPath, fileURLToPath(new URL("../../cli/main.js", import.meta.url))], ["docker"]] as const

@@ -7,9 +7,9 @@ import { promisify } from "node:util"
 import { main } from "../../testbed/node-process.ts"
 import { onFourEngines } from "../daemons/beside-docker.ts"
 import { row } from "../daemons/measure.ts"
+import { ratio, type Samples, summary } from "../samples.ts"
 import { drydock, type Subject, swarm } from "./compare/subject.ts"
 import { readOptions } from "./options.ts"
-import { ratio, type Samples, summary } from "../samples.ts"
 
 const { services, rounds } = readOptions(process.argv.slice(2), { services: 50, rounds: 7 })
 

@@ -10,9 +10,9 @@ import { eventually, hang_ms } from "../../testbed/eventually.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { tasksOf } from "../../testbed/views.ts"
 import { hostMemory_mb, type Memory, readMemory, sum } from "../daemons/measure.ts"
+import { median, ratio, repeat, summary } from "../samples.ts"
 import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
-import { median, ratio, repeat, summary } from "../samples.ts"
 
 const { containers, rounds, seconds, workers } = readOptions(process.argv.slice(2), {
   containers: 20,
@@ -108,7 +108,8 @@ const measureHost = (namespace: string): Promise<ReadonlyArray<Round>> =>
     return { cpu: since(before, namespace), memory: memory(namespace) }
   })
 
-const totals = (samples: ReadonlyArray<ByProgram>): ReadonlyArray<number> => samples.map((used) => sum([...used.values()]))
+const totals = (samples: ReadonlyArray<ByProgram>): ReadonlyArray<number> =>
+  samples.map((used) => sum([...used.values()]))
 
 function describe(samples: ReadonlyArray<ByProgram>): string {
   const programs = [...new Set(samples.flatMap((used) => [...used.keys()]))]

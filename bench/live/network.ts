@@ -4,32 +4,32 @@
 // Hosts are network namespaces of this machine and share its processors, so only the ratios say something.
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { drydockPaths, hostPaths, swarmPath } from "../../testbed/network-paths.ts"
+import { ratio, summary } from "../samples.ts"
+import { interrupted } from "./interrupted.ts"
 import { timeToFirstRequests } from "./network/news.ts"
 import { connectionRate, throughput } from "./network/rates.ts"
 import { readOptions } from "./options.ts"
-import { ratio, summary } from "../samples.ts"
-import { interrupted } from "./interrupted.ts"
 
 const { rounds, seconds, tasks } = readOptions(process.argv.slice(2), { rounds: 3, seconds: 4, tasks: 9 })
 
 async function measure(fleet: Fleet, ends: Array<() => Promise<unknown>>): Promise<void> {
-    const swarm = await swarmPath(fleet.lan, ends)
-    const paths = [...hostPaths(fleet.lan), swarm, ...(await drydockPaths(fleet))]
-    const measured = paths.map((path) => ({ path, bits: [] as Array<number>, connections: [] as Array<number> }))
-    for (let round = 0; round < rounds; round++)
-      for (const { path, bits, connections } of measured) {
-        bits.push(await throughput(path, seconds))
-        connections.push(await connectionRate(path, seconds))
-        console.log(`${path.name}: ${bits.at(-1)} Mbit/s, ${connections.at(-1)} connections/s`)
-      }
-    const ofSwarm = measured.find(({ path }) => path === swarm)
-    const compare = (own: ReadonlyArray<number>, swarms: ReadonlyArray<number> = []) =>
-      `${summary(own)} | ${ratio(own, swarms)}`
-    console.log("\n| | Mbit/s | Swarm = 1 | connections/s | Swarm = 1 |\n|---|---|---|---|---|")
-    for (const { path, bits, connections } of measured)
-      console.log(`| ${path.name} | ${compare(bits, ofSwarm?.bits)} | ${compare(connections, ofSwarm?.connections)} |`)
-    const times = await timeToFirstRequests(fleet, tasks)
-    console.log(`\nfrom "running" to the first request of every node: ${summary(times)} ms`)
+  const swarm = await swarmPath(fleet.lan, ends)
+  const paths = [...hostPaths(fleet.lan), swarm, ...(await drydockPaths(fleet))]
+  const measured = paths.map((path) => ({ path, bits: [] as Array<number>, connections: [] as Array<number> }))
+  for (let round = 0; round < rounds; round++)
+    for (const { path, bits, connections } of measured) {
+      bits.push(await throughput(path, seconds))
+      connections.push(await connectionRate(path, seconds))
+      console.log(`${path.name}: ${bits.at(-1)} Mbit/s, ${connections.at(-1)} connections/s`)
+    }
+  const ofSwarm = measured.find(({ path }) => path === swarm)
+  const compare = (own: ReadonlyArray<number>, swarms: ReadonlyArray<number> = []) =>
+    `${summary(own)} | ${ratio(own, swarms)}`
+  console.log("\n| | Mbit/s | Swarm = 1 | connections/s | Swarm = 1 |\n|---|---|---|---|---|")
+  for (const { path, bits, connections } of measured)
+    console.log(`| ${path.name} | ${compare(bits, ofSwarm?.bits)} | ${compare(connections, ofSwarm?.connections)} |`)
+  const times = await timeToFirstRequests(fleet, tasks)
+  console.log(`\nfrom "running" to the first request of every node: ${summary(times)} ms`)
 }
 
 const fleet = await startFleet({ managers: 1, workers: 1 })

@@ -2,7 +2,7 @@ import { complete } from "../../core/files/work.ts"
 import { Random } from "../../core/random.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
 import { summary } from "../samples.ts"
-import { now, serviceNumber, storeOf, cpuTimes } from "./setting.ts"
+import { cpuTimes, now, serviceNumber, storeOf } from "./setting.ts"
 
 /** Schedules services with one task each, so that every task is ranked separately. */
 export function oneOff(): void {
@@ -23,6 +23,6 @@ export function oneOff(): void {
         if (complete(scheduler.decide({ tx, now })).placed.length !== tasks) throw new Error("not all were placed")
       },
     )
-    console.log(`| ${nodes} | ${summary((tasks * 1_000) / ms)} |`)
+    console.log(`| ${nodes} | ${summary(ms.map((took) => (tasks * 1_000) / took))} |`)
   }
 }

@@ -4,7 +4,7 @@ import { Random } from "../../core/random.ts"
 import type { ClusterStore } from "../../core/store/store.ts"
 import { Scheduler } from "../../scheduler/placement/scheduler.ts"
 import { summary } from "../samples.ts"
-import { now, serviceNumber, storeOf, cpuTimes } from "./setting.ts"
+import { cpuTimes, now, serviceNumber, storeOf } from "./setting.ts"
 
 const sizes: ReadonlyArray<readonly [nodes: number, tasks: number]> = [
   [1_000, 10_000],

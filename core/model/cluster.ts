@@ -70,7 +70,7 @@ export interface Cluster extends Meta {
   readonly SubnetSize: number
   readonly DataPathPort: number
   readonly RootRotationInProgress: boolean
-  /** IDs of removed nodes, which may not return under them (not shown by the Engine API). */
+  /** The IDs of the nodes that were removed last (not shown by the Engine API). */
   readonly RemovedNodes?: ReadonlyArray<string>
   /** The join IDs of the nodes that were removed last (not shown by the Engine API). */
   readonly RemovedJoins?: ReadonlyArray<string>

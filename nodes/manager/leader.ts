@@ -127,7 +127,10 @@ export class Leader {
     this.#portion = new Portion(options.raft.meter)
     this.#notBefore = options.notBefore
     this.#wallOffset = options.wallOffset
-    this.#controlPlane = new ControlPlane({ random: options.random.fork("control plane") })
+    this.#controlPlane = new ControlPlane({
+      random: options.random.fork("control plane"),
+      isOverdue: (now, nodeId) => this.dispatcher.isOverdue(now, nodeId),
+    })
     this.#history = new HistoryRecorder(options.raft.store, options.nodeId, options.raft.status().term)
     this.dispatcher = new Dispatcher({
       random: options.random.fork("dispatcher"),

@@ -130,6 +130,10 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     return this.#state.membership.isManager(this.store, peer)
   }
 
+  isRemoved(nodeId: string, certified?: Peer): boolean {
+    return this.#state.membership.isRemoved(this.store, nodeId, certified)
+  }
+
   /** The delay of this step after its deadline. */
   #lateness(now: Instant): Millis {
     return Math.max(0, now - Math.max(this.#state.now, this.nextWake() ?? now))

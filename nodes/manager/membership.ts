@@ -1,4 +1,5 @@
 import type { Instant } from "../../core/instant.ts"
+import { limits } from "../../core/limits.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { MemberId } from "../../raft/index.ts"
 import type { ManagerAddress } from "../protocol/dispatcher.ts"
@@ -93,6 +94,18 @@ export class Membership {
     // Older certificates have no Raft ID.
     if (present !== undefined && (member ?? present) === present) return true
     return member !== undefined && member > (cluster.LastRaftID ?? 0)
+  }
+
+  /**
+   * Whether a node's links are refused. Once the list of removed nodes is full, any unknown node may have dropped off
+   * it. A new worker then has to dial again until this manager has heard of it. A new manager is told by its Raft ID,
+   * because it may be the leader that this one has to catch up with.
+   */
+  isRemoved(store: Reader, nodeId: string, certified?: Peer): boolean {
+    if (store.get("nodes", nodeId) !== undefined) return false
+    const removed = clusterOf(store)?.RemovedNodes ?? []
+    if (removed.includes(nodeId)) return true
+    return removed.length >= limits.removedNodes && certified !== undefined && !this.isManager(store, certified)
   }
 
   /** Whether it is a node of the cluster. True while the cluster has no objects yet. */

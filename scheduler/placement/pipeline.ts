@@ -8,8 +8,11 @@ export class Pipeline {
   readonly #filters: ReadonlyArray<Filter>
   readonly #fixed: ReadonlyArray<Filter>
   readonly #dynamic: ReadonlyArray<Filter>
+  readonly #skips: ((info: NodeInfo) => boolean) | undefined
 
-  constructor(request: Request) {
+  /** `skips`: nodes that are not eligible, although they pass the filters. */
+  constructor(request: Request, skips?: (info: NodeInfo) => boolean) {
+    this.#skips = skips
     this.request = request
     this.#filters = filters.filter((filter) => filter.applies(request))
     this.#fixed = this.#filters.filter((filter) => !filter.varies)
@@ -28,7 +31,7 @@ export class Pipeline {
   /** Whether the node itself passes, whatever runs on it. */
   isEligible(info: NodeInfo): boolean {
     for (const filter of this.#fixed) if (!filter.check(this.request, info)) return false
-    return true
+    return !this.#skips?.(info)
   }
 
   /** Whether a node that suits has room for one more such task. */

@@ -12,6 +12,7 @@ import { sharedPathsOf } from "../volumes/kept/mounts.ts"
 import { nodeWithFolder } from "./host-folders.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
+import { type IsOverdue, overdueLast } from "./overdue.ts"
 import { Pipeline } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
@@ -69,6 +70,11 @@ export class Placer {
   readonly #delayed = new Set<Group>()
   #placed: Array<Placed> = []
   #unplaced: Array<Unplaced> = []
+  readonly #isOverdue: IsOverdue
+
+  constructor(isOverdue: IsOverdue = () => false) {
+    this.#isOverdue = isOverdue
+  }
 
   /** Explanations count nodes. While those register with a new leader, every cycle would rewrite all pending tasks. */
   get #isProvisional(): boolean {
@@ -227,9 +233,8 @@ export class Placer {
 
   /** Places a group of identical tasks, each on the node that ranks best at that moment. */
   *#place(now: Instant, group: Group): Work<void> {
-    const pipeline = new Pipeline(group.request)
-    if (yield* this.#distribute(group, this.ranking(now, pipeline))) return
-    const verdicts = new Verdicts(pipeline, [], this.nodes.capacity)
+    if (yield* this.#distribute(now, group, (pipeline) => this.ranking(now, pipeline))) return
+    const verdicts = new Verdicts(new Pipeline(group.request), [], this.nodes.capacity)
     yield* each(this.nodes.present(), (info) => verdicts.check(info))
     group.verdicts = verdicts
     yield* this.#explain(group, verdicts)
@@ -242,19 +247,19 @@ export class Placer {
     const passing: Array<NodeInfo> = []
     yield* each(changed, (info) => verdicts.check(info) && passing.push(info))
     if (passing.length > 0) {
-      const pipeline = new Pipeline(group.request)
-      const ranking =
+      const rank = (pipeline: Pipeline): Ranking =>
         group.request.preferences.length > 0
           ? this.ranking(now, pipeline)
           : new AvoidingRanking(this.context(now, pipeline), passing)
-      if (yield* this.#distribute(group, ranking)) return
+      if (yield* this.#distribute(now, group, rank)) return
       for (const info of passing) verdicts.check(info)
     }
     if (!this.#isProvisional) yield* this.#explain(group, verdicts)
   }
 
   /** Whether all tasks of the group have a node now. */
-  *#distribute(group: Group, ranking: Ranking): Work<boolean> {
+  *#distribute(now: Instant, group: Group, rank: (pipeline: Pipeline) => Ranking): Work<boolean> {
+    const ranking = overdueLast(group.request, (info) => this.#isOverdue(now, info.id), rank)
     const given: Array<string> = []
     for (const id of group.ids) {
       const info = ranking.next()

@@ -6,6 +6,7 @@ import { withFields } from "../../core/with-fields.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
 import { withHome } from "../volumes/waiting.ts"
+import type { IsOverdue } from "./overdue.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
 import { Together } from "./together.ts"
 
@@ -15,8 +16,12 @@ import { Together } from "./together.ts"
  */
 export class Scheduler implements ControlLoop {
   readonly name = "schedule"
-  readonly #placer = new Placer()
+  readonly #placer: Placer
   readonly #together = new Together()
+
+  constructor(isOverdue?: IsOverdue) {
+    this.#placer = new Placer(isOverdue)
+  }
 
   nextWake(): Instant | undefined {
     return this.#placer.nextWake()

@@ -9,7 +9,7 @@ import type { Envelope } from "../../protocol/envelope.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import { compressRecords } from "../../transport/codec/assignments.ts"
 import { silentReason } from "../../transport/link/link.ts"
-import type { IsManager, StreamHeader } from "../../transport/links/links.ts"
+import type { IsManager, RemovedPeer, StreamHeader } from "../../transport/links/links.ts"
 import { type LiveLinks, makeLinks } from "../../transport/links/live-links.ts"
 import type { LinksMetrics } from "../../transport/links/metrics.ts"
 import { withRelease } from "../../transport/releases/dialect.ts"
@@ -29,7 +29,7 @@ export interface NodeLinksOptions {
   readonly behind: (waited_ms: number) => void
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
   /** Whether a node was removed from the swarm, as far as this one knows. */
-  readonly removed: (nodeId: string) => boolean
+  readonly removed: RemovedPeer
   readonly isManager: IsManager
   /** The root certificate whose digest is in join tokens; undefined while this node knows none. */
   readonly rootCertificate: () => string | undefined

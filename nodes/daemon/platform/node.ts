@@ -62,12 +62,6 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
     const run = (effect: Effect.Effect<void>) => {
       Effect.runFork(effect).pipe(Fiber.runIn(scope))
     }
-    const removed = (nodeId: string) => {
-      for (const cluster of node.manager?.store.all("clusters") ?? []) {
-        if (cluster.RemovedNodes?.includes(nodeId)) return true
-      }
-      return false
-    }
     const links = new NodeLinks({
       log,
       received: (from, envelope) => guarded(() => node.runtime.receive(from, envelope)),
@@ -75,7 +69,7 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       behind: (waited_ms) => guarded(() => node.runtime.linksBehind(waited_ms)),
       stream: options.stream,
       closed: options.onLeave,
-      removed,
+      removed: (nodeId, certified) => node.manager?.isRemoved(nodeId, certified) ?? false,
       isManager: (peer) => node.manager?.isManager(peer) ?? true,
       rootCertificate: () => {
         const authority = node.authority()

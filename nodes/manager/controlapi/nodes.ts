@@ -110,12 +110,12 @@ export function removeNode(context: ControlContext, name: string, force: boolean
   return Result.succeed(null)
 }
 
-/** Blocks the node ID permanently, because the host may still run and try to reconnect. */
+/** Blocks the node ID, because the host may still run and try to reconnect. See `Membership.isRemoved`. */
 function blockNode(context: ControlContext, { ID, JoinID }: Node): void {
   for (const cluster of context.tx.all("clusters")) {
     context.tx.update("clusters", {
       ...cluster,
-      RemovedNodes: [...(cluster.RemovedNodes ?? []), ID],
+      RemovedNodes: [...(cluster.RemovedNodes ?? []), ID].slice(-limits.removedNodes),
       ...(JoinID && { RemovedJoins: [...(cluster.RemovedJoins ?? []), JoinID].slice(-limits.removedJoins) }),
     })
   }

@@ -117,6 +117,10 @@ export class Dispatcher {
     return this.#sessions.all.has(nodeId)
   }
 
+  isOverdue(now: Instant, nodeId: string): boolean {
+    return this.#liveness.isOverdue(now, nodeId)
+  }
+
   receive(now: Instant, from: Peer, message: SessionMessage): ReadonlyArray<Dispatch> {
     if (message.type === "register") this.#register(now, from, message)
     else if (message.type === "leave") this.#incoming.leaving.add(from.id)

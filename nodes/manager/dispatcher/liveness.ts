@@ -23,6 +23,12 @@ const orphaned_ms = hours(24)
 
 const orphanedAtOnce = 10
 
+/** Nodes that one cycle declares down. It also replaces their tasks, and requests wait for it. */
+const downAtOnce = 50
+
+/** Heartbeat periods after which a heartbeat is overdue. Agents vary theirs by a tenth, and it may have to queue. */
+const overduePeriods = 1.5
+
 /** Why a node is down: Docker's message for its status, and a detail for `drydock why`. */
 export interface Silence {
   readonly message: string
@@ -52,6 +58,8 @@ export class Liveness {
   readonly #orphaned = new Set<string>()
   /** No node is declared silent before this time. */
   #heldUntil: Instant = Number.NEGATIVE_INFINITY
+  /** When the pause began that led to the hold. */
+  #pausedAt: Instant = Number.NEGATIVE_INFINITY
   /** Added to every heartbeat deadline. */
   #slack_ms: Millis = 0
   /** The heartbeat period. */
@@ -116,6 +124,7 @@ export class Liveness {
    * links and are backing off: they need time to reconnect, even those whose links are now reported as broken.
    */
   resumed(now: Instant, paused_ms: Millis): void {
+    if (!this.isHeld(now)) this.#pausedAt = now - paused_ms
     const hold = Math.min(2 * paused_ms, Math.max(gracePeriods * this.period, reconnect_ms))
     this.#heldUntil = Math.max(this.#heldUntil, now + hold)
   }
@@ -133,6 +142,13 @@ export class Liveness {
 
   isHeld(now: Instant): boolean {
     return now < this.#heldUntil
+  }
+
+  /** Whether a node has lost its link or missed a heartbeat. Silence during the leader's own pause does not count. */
+  isOverdue(now: Instant, nodeId: string): boolean {
+    if (this.#unlinked.has(nodeId)) return true
+    const listenedUntil = this.isHeld(now) ? this.#pausedAt : now
+    return listenedUntil - (this.#heardAt.get(nodeId) ?? now) > overduePeriods * this.period + this.#slack_ms
   }
 
   /** A node is down: its tasks are orphaned if it stays so. `elapsed_ms`: how long it was down under earlier leaders. */
@@ -179,10 +195,10 @@ export class Liveness {
     return this.#silent.size > 0 || this.#orphaned.size > 0
   }
 
-  /** The nodes that are down now. */
+  /** Some of the nodes that are down now. */
   takeSilent(): ReadonlyArray<readonly [nodeId: string, silence: Silence]> {
-    const silent = [...this.#silent]
-    this.#silent.clear()
+    const silent = [...this.#silent].slice(0, downAtOnce)
+    for (const [nodeId] of silent) this.#silent.delete(nodeId)
     return silent
   }
 

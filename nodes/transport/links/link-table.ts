@@ -101,7 +101,7 @@ export class LinkTable implements Links {
   /** Disconnects nodes that were removed from the cluster. */
   disconnectRemoved(): void {
     for (const { id, live } of this.#peers.values()) {
-      if (live && this.#options.removed(id, live.link.peer.role)) this.disconnect(id, "removed")
+      if (live && this.#options.removed(id, live.link.peer)) this.disconnect(id, "removed")
     }
   }
 
@@ -207,7 +207,7 @@ export class LinkTable implements Links {
     const self = this.#options.self()
     if (
       this.#closed ||
-      this.#options.removed(identity.id, identity.role) ||
+      this.#options.removed(identity.id, identity) ||
       identity.clusterId !== self.clusterId ||
       identity.id === self.id
     ) {

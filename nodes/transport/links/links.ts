@@ -1,5 +1,4 @@
 import type { Duplex } from "node:stream"
-import type { Role } from "../../../core/model/node.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { LinksMetrics } from "./metrics.ts"
@@ -37,10 +36,10 @@ export interface Links {
 }
 
 /**
- * Whether a node was removed from the cluster, so that no link to it is allowed. `role`: as in its certificate, if
- * known; certificates of a former role may be refused, too.
+ * Whether a node was removed from the cluster, so that no link to it is allowed. `certified`: its identity, if it
+ * asks for a link or has one.
  */
-export type RemovedPeer = (id: string, role?: Role) => boolean
+export type RemovedPeer = (id: string, certified?: Peer) => boolean
 
 /** Whether a peer with a manager's certificate still is a manager. If not, it has the limits of a worker. */
 export type IsManager = (peer: Peer) => boolean

@@ -90,7 +90,7 @@ export const makeTransportServer: (
     const tls = tlsOf(request)
     const peer = tls && identify(tls)
     const theirs = readHello(request.headers)
-    if (!tls || !peer || request.url !== linkPath || !theirs || options.removed(peer.id, peer.role)) {
+    if (!tls || !peer || request.url !== linkPath || !theirs || options.removed(peer.id, peer)) {
       socket.end(refusal("403 Forbidden"))
       return
     }

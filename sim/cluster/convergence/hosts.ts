@@ -41,10 +41,10 @@ export function cutFromLeader(world: World): ReadonlyArray<string> {
 
 /** Everything that the leader believes about nodes and containers and that is not true on the hosts. */
 export function* disagreements(world: World, leader: Host, store: ClusterStore): Generator<Problem> {
-  const removed = new Set([...store.all("clusters")].flatMap(({ RemovedNodes = [] }) => RemovedNodes))
   const members = new Map<string, Host>()
   for (const host of world.hosts) {
-    if (host.identity?.clusterId !== leader.identity?.clusterId || removed.has(host.nodeId)) continue
+    if (host.identity?.clusterId !== leader.identity?.clusterId) continue
+    if (leader.manager?.isRemoved(host.nodeId, { id: host.nodeId, role: "worker" })) continue
     members.set(host.nodeId, host)
     if (host.isStopping) yield { text: `${host.name} is still shutting down` }
     else if (host.running && !store.get("nodes", host.nodeId)) yield { text: `${host.name} has not joined yet` }
