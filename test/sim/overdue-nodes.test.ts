@@ -27,7 +27,7 @@ describe("nodes whose heartbeats are overdue", () => {
 
   it("get no tasks although their zone has fewest", () => {
     const cluster = new Cluster({ seed: 1, managers: 1, workers: 8 })
-    for (const name of workers(4)) cluster.updateNode(name, (spec) => ({ ...spec, Labels: { zone: "a" } }))
+    for (const name of workers(4)) cluster.labelNode(name, { zone: "a" })
     serve(cluster, 16, { Preferences: [{ Spread: { SpreadDescriptor: "node.labels.zone" } }] })
     cluster.converge()
 
@@ -45,7 +45,7 @@ describe("nodes whose heartbeats are overdue", () => {
     cluster.run("8s")
 
     serve(cluster, 4, { MaxReplicas: 3 })
-    const { nodeId } = cluster.world.host("worker1")
+    const nodeId = cluster.world.host("worker1")?.nodeId
     expect(cluster.tasks("web").filter(({ NodeID }) => NodeID === nodeId)).toHaveLength(1)
 
     cluster.heal()

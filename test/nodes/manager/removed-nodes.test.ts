@@ -8,9 +8,9 @@ it("a removed node stays out after its ID has dropped off the list, and a new ma
   vi.spyOn(limits as { removedNodes: number }, "removedNodes", "get").mockReturnValue(2)
   const cluster = new Cluster({ seed: 1, managers: 1, workers: 4 })
   cluster.converge()
-  const { manager } = cluster.world.host("manager1")
+  const manager = cluster.world.host("manager1")?.manager
   const [first = "", second, third, kept = ""] = [1, 2, 3, 4].map(
-    (number) => cluster.world.host(`worker${number}`).nodeId,
+    (number) => cluster.world.host(`worker${number}`)?.nodeId,
   )
   expect(manager?.isRemoved("new", { id: "new", role: "worker" })).toBe(false)
 
