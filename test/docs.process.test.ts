@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { Cluster } from "../sim/index.ts"
+import { bundledDependencies } from "./manifests.ts"
 
 const inFolder = readdirSync("docs").filter((name) => name.endsWith(".md"))
 const besideCode = ["raft/README.md", "test/README.md", "nodes/transport/README.md"]
@@ -62,13 +63,13 @@ describe("the documentation", () => {
   })
 
   it("has a line for every dependency, and no line for what is not one", () => {
-    const manifest: Record<"dependencies" | "peerDependencies" | "devDependencies", object> = JSON.parse(
+    const manifest: Record<"peerDependencies" | "devDependencies", object> = JSON.parse(
       readFileSync("package.json", "utf8"),
     )
     const rows = [...readFileSync("docs/dependencies.md", "utf8").matchAll(/^\| ([^|]+) \|/gm)]
     const named = rows.flatMap((row) => (row[1] ?? "").split(",").map((name) => name.trim()))
-    const { dependencies, peerDependencies, devDependencies } = manifest
-    const declared = Object.keys({ ...dependencies, ...peerDependencies, ...devDependencies })
+    const { peerDependencies, devDependencies } = manifest
+    const declared = Object.keys({ ...bundledDependencies(), ...peerDependencies, ...devDependencies })
     expect(named.filter((name) => name !== "package" && !name.startsWith("---")).sort()).toEqual(declared.sort())
   })
 })

@@ -5,6 +5,7 @@ import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { basename, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
+import { bundledDependencies } from "../manifests.ts"
 import { EmptyProject, outcomeOf, succeeded } from "./project.ts"
 import { lacksTestbed, released, report, root, testbed } from "./testbed.ts"
 
@@ -70,8 +71,7 @@ describe("the package in an empty project", () => {
   it("lists each of the repository's dependencies in its SBOM", () => {
     const { components } = JSON.parse(readFileSync(join(installed, "dist/sbom.cdx.json"), "utf8"))
     const listed = components.map((one: Record<string, string>) => `${one.name}@${one.version}`)
-    const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
-    const declared = Object.entries(dependencies).map((pair) => pair.join("@").replace(/^.*npm:/, ""))
+    const declared = Object.entries(bundledDependencies()).map((pair) => pair.join("@").replace(/^.*npm:/, ""))
     expect(declared.filter((one) => !listed.includes(one))).toEqual([])
   })
 
