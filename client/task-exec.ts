@@ -1,4 +1,5 @@
 import type { Duplex, Readable } from "node:stream"
+import { disconnected, reportUnless } from "../core/unexpected.ts"
 import type { ArchiveStart } from "../nodes/api/task-exec.ts"
 import { type ExecFrame, ExecFrameReader, encodeExecFrame, type TerminalSize } from "../nodes/protocol/exec-session.ts"
 import type { Caller } from "./caller.ts"
@@ -101,8 +102,9 @@ async function* readFrames(stream: Duplex): AsyncGenerator<ExecFrame, void> {
   const reader = new ExecFrameReader()
   try {
     for await (const chunk of stream) yield* reader.push(chunk)
-  } catch {
+  } catch (error) {
     // The caller reports the missing exit code.
+    reportUnless("cannot read the output of the command", error, ...disconnected)
   }
 }
 

@@ -1,4 +1,5 @@
 import { planStop } from "../../compose/engine/plan.ts"
+import { reportUnless } from "../../core/unexpected.ts"
 import type { Caller } from "../caller.ts"
 import { at } from "../engine-client.ts"
 import { CliError, interrupted } from "../errors.ts"
@@ -68,7 +69,11 @@ export async function runInForeground(
   }
   const monitor = new Monitor(caller, { printer, shows, follows, onExit })
   const forget = caller.onInterrupt(() => {
-    if (codes.interrupt !== undefined) return void killAll(caller, created, services).catch(() => monitor.close())
+    if (codes.interrupt !== undefined)
+      return void killAll(caller, created, services).catch((error) => {
+        reportUnless("cannot kill the containers", error)
+        monitor.close()
+      })
     codes.interrupt = interrupted
     caller.out("Gracefully Stopping... press Ctrl+C again to force\n")
     stopping.abort()
@@ -90,7 +95,10 @@ export async function runInForeground(
     ])
     if (signal.aborted) {
       // A start that is under way would come after its stop.
-      await started.catch(() => {})
+      await started.catch(
+        (error) =>
+          error === signal.reason || reportUnless("cannot start the containers", error, "AbortError", "CliError"),
+      )
       const plan = planStop(project, await chosenContainers(caller, created, services))
       await execute(caller, { ...created, progress: undrawn(progress) }, plan, { timeout, onHookOutput })
       await monitor.ended(true)

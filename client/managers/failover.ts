@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises"
+import { reportUnless } from "../../core/unexpected.ts"
 import * as api from "../api/index.ts"
 import type { Engine, RequestOptions } from "../engine-client.ts"
 import { ConnectionError, ResponseError } from "../errors.ts"
@@ -130,7 +131,7 @@ class Requests {
       if (!settled.signal.aborted) abandoned.abort()
     }
     // The delay rejects when the request has settled.
-    watch().catch(() => {})
+    watch().catch((error) => settled.signal.aborted || reportUnless("cannot watch the manager", error))
     try {
       const signal = options.signal ? AbortSignal.any([options.signal, abandoned.signal]) : abandoned.signal
       const answer = await send(managers.client(), { ...options, signal })

@@ -5,6 +5,7 @@ import type { NetworkCreate } from "../../core/model/network.ts"
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { shippedImagesOf } from "../../core/model/shipped-image.ts"
+import { reporting } from "../../core/unexpected.ts"
 import * as api from "../api/index.ts"
 import type { MigrationContext } from "./context.ts"
 import { readInventory, readObjects } from "./inventory.ts"
@@ -76,7 +77,7 @@ export async function planSnapshot(
       .map(({ Name, TaskTemplate }) => `${Name}: no node meets ${TaskTemplate.Placement?.Constraints?.join(", ")}`),
   ]
   // Only a daemon knows this route.
-  const report = await api.inspectHost(target).catch(() => undefined)
+  const report = await api.inspectHost(target).catch(reporting("cannot inspect the host", 404, 501))
   const shared = (spec: ServiceSpec): Mount | undefined =>
     mountsOf(spec).find((mount) => isData(mount) && !mount.ReadOnly && (report?.swarmNodeId || mayBeRemote(mount)))
   const isHeld = (spec: ServiceSpec): boolean => isJobMode(modeOf(spec)) || shared(spec) !== undefined

@@ -1,4 +1,5 @@
 import { shellWord } from "../../core/shell-word.ts"
+import { reporting } from "../../core/unexpected.ts"
 import type { HostReport } from "../../nodes/daemon/api/migration.ts"
 import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
@@ -71,7 +72,9 @@ async function withMemory(
   for (const container of containers) {
     const query = { stream: false, "one-shot": true }
     // It may have ended meanwhile.
-    const used = await api.getStats(engine, container.Id, { query }).catch(() => undefined)
+    const used = await api
+      .getStats(engine, container.Id, { query })
+      .catch(reporting("cannot measure a container", 404, 409))
     const { anon, rss } = used?.memory_stats?.stats ?? {}
     found.push({ ...container, memory_bytes: anon ?? rss ?? 0 })
   }

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
 import { fromRfc3339, type Instant } from "../../core/instant.ts"
+import { orReport } from "../../core/or-report.ts"
 import { hasLabels, unknownFilter, valuesOf } from "../manager/controlapi/filters.ts"
 import type { Filters } from "../manager/controlapi/request.ts"
 import type { Gateway } from "./backend.ts"
@@ -78,7 +79,7 @@ function durationOf(text: string): number | undefined {
 /** Removes unused swarm networks except ingress, and returns their names. A worker removes none. */
 export const pruneSwarmNetworks = Effect.fnUntraced(function* (gateway: Gateway, chosen: Choice) {
   const removed: Array<string> = []
-  const found = yield* Effect.orElseSucceed(ask(gateway, { op: "network.list", filters: {} }), () => [])
+  const found = yield* ask(gateway, { op: "network.list", filters: {} }).pipe(orReport("cannot list the networks", 503))
   for (const network of Array.isArray(found) ? found : []) {
     const { Id, Name, Created, Ingress, Labels } = objectAt(network)
     if (typeof Id !== "string" || typeof Name !== "string" || Ingress === true) continue

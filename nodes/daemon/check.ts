@@ -3,6 +3,7 @@ import { connect, createServer } from "node:net"
 import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import { reporting } from "../../core/unexpected.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { objectAt } from "../api/json.ts"
 import { missingSource } from "../engine/docker/files.ts"
@@ -144,7 +145,9 @@ export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<
   function* ({ engine, dataDir }) {
     if (engine.type === "simulated" || !existsSync(dataDir)) return []
     const folder = `${taskFilesFolder(dataDir)}-check-${process.pid}`
-    yield* Effect.promise(() => mountTmpfs(folder).catch(() => undefined))
+    yield* Effect.promise(() =>
+      mountTmpfs(folder).catch(reporting("cannot mount a tmpfs", "EACCES", /superuser|only root|permission denied/i)),
+    )
     const Source = join(folder, "probe")
     if (Result.isFailure(Result.try(() => mkdirSync(Source)))) return []
     const body = {

@@ -2,6 +2,7 @@ import { hostname } from "node:os"
 import { resolve } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
 import * as Scope from "effect/Scope"
 import { type ApiError, apiError } from "../../core/errors.ts"
 import { routesLabel } from "../../core/model/host-addresses.ts"
@@ -206,7 +207,8 @@ const dockerRunner: (
     volumes,
     command: (nodeId, number, command) => {
       if (current?.nodeId !== nodeId) {
-        if (current) Effect.runFork(Scope.close(current.scope, Exit.void))
+        if (current)
+          Effect.runFork(Effect.uninterruptible(Scope.close(current.scope, Exit.void))).pipe(Fiber.runIn(outer))
         current = open(nodeId)
       }
       const { engine } = current

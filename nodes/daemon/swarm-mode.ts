@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
+import { orReport } from "../../core/or-report.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
 import { listAt, objectAt } from "../api/json.ts"
 import type { UnixAddress } from "../engine/client/client.ts"
@@ -15,7 +16,10 @@ export const swarmModeWarning =
 export const engineInfo = (engine: UnixAddress): Effect.Effect<unknown> => askEngine(engine, "/info")
 
 const askEngine = (engine: UnixAddress, path: string): Effect.Effect<unknown> =>
-  Effect.orElseSucceed(Effect.timeout(callEngine(engine, { path }), "10 seconds"), () => ({}))
+  Effect.timeout(callEngine(engine, { path }), "10 seconds").pipe(
+    orReport("cannot ask the engine", 503, "TimeoutError"),
+    Effect.map((answer) => answer ?? {}),
+  )
 
 /** Ports and a pool beside the engine's own swarm; undefined if it has none. */
 export const addressingBeside = (engine: UnixAddress): Effect.Effect<Addressing | undefined> =>

@@ -1,3 +1,5 @@
+import { jsonOr } from "../../core/unexpected.ts"
+
 /*
  * The protocol of `drydock exec` in a task, between the client and the task's node. Managers only pass the bytes on.
  *
@@ -103,14 +105,10 @@ const isWithin = (value: unknown, max: number): value is number =>
   typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= max
 
 function parseControl(text: string): ExecFrame {
-  try {
-    const { type, request, rows, columns, code }: Readonly<Record<string, unknown>> = JSON.parse(text)
-    if (type === "start") return { type, request }
-    if (type === "started" || type === "stdin-end") return { type }
-    if (type === "resize" && isWithin(rows, 65_535) && isWithin(columns, 65_535)) return { type, rows, columns }
-    // A larger code would wrap around in the client's own exit status, possibly to 0.
-    return type === "exit" && isWithin(code, 255) ? { type, code } : malformed
-  } catch {
-    return malformed
-  }
+  const { type, request, rows, columns, code }: Readonly<Record<string, unknown>> = Object(jsonOr(text))
+  if (type === "start") return { type, request }
+  if (type === "started" || type === "stdin-end") return { type }
+  if (type === "resize" && isWithin(rows, 65_535) && isWithin(columns, 65_535)) return { type, rows, columns }
+  // A larger code would wrap around in the client's own exit status, possibly to 0.
+  return type === "exit" && isWithin(code, 255) ? { type, code } : malformed
 }

@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
 import * as Scope from "effect/Scope"
 import type { TaskAddress } from "../../network/ingress/dial.ts"
 import type { PortHandover } from "../../network/ingress/handover.ts"
@@ -107,6 +108,7 @@ export class NodeIngress {
     const current = this.#current
     this.#current = undefined
     this.#handovers = []
-    if (current) Effect.runFork(Scope.close(current.scope, Exit.void))
+    if (current)
+      Effect.runFork(Effect.uninterruptible(Scope.close(current.scope, Exit.void))).pipe(Fiber.runIn(this.#outer))
   }
 }

@@ -1,7 +1,7 @@
 import { type Duplex, PassThrough } from "node:stream"
 import { setTimeout as delay } from "node:timers/promises"
 import * as Result from "effect/Result"
-import { disconnected, reportUnless } from "../../../core/unexpected.ts"
+import { disconnected, reporting, reportUnless } from "../../../core/unexpected.ts"
 import { taskIdLabel } from "../../agent/container-request.ts"
 import { objectAt } from "../../api/json.ts"
 import {
@@ -141,7 +141,9 @@ class ExecSession {
     if (frame.type === "resize") {
       const query = { h: frame.rows, w: frame.columns }
       // A command that has just exited has no terminal any more.
-      await this.#call({ method: "POST", path: `${path}/resize`, query }).catch(() => undefined)
+      await this.#call({ method: "POST", path: `${path}/resize`, query }).catch(
+        reporting("cannot resize a terminal", 404, 409, /not running|stopped|not found/),
+      )
     } else if (frame.type === "stdin") {
       if (readsInput) await write(socket, frame.data)
     } else if (frame.type === "stdin-end") {

@@ -1,6 +1,7 @@
 import { PassThrough } from "node:stream"
 import { text } from "node:stream/consumers"
 import { repositoryOf } from "../../../core/image-name.ts"
+import { reporting } from "../../../core/unexpected.ts"
 import { open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { type StreamFailure, streamError } from "../../engine/client/stream-error.ts"
 
@@ -74,7 +75,9 @@ export class EngineLoad {
     const error = loadError(await text(response))
     if (error === undefined) return
     // Containerd's store lists an image that it could not unpack, which the next pull would take for a good one.
-    await send(engine, { method: "DELETE", path: `/images/${image}` }).catch(() => {})
+    await send(engine, { method: "DELETE", path: `/images/${image}` }).catch(
+      reporting("cannot remove a damaged image", 404),
+    )
     throw new Error(error)
   }
 }

@@ -35,7 +35,8 @@ export async function mountTmpfs(folder: string): Promise<void> {
 
 /** Removes the folder with its tmpfs and all files. Running containers keep the files that they have mounted. */
 export async function removeFolder(folder: string): Promise<void> {
-  while (await isMountPoint(folder).catch(() => false)) await run("umount", ["-l", folder])
+  while (await isMountPoint(folder).catch(reporting("cannot find the folder of secrets and configs", "ENOENT")))
+    await run("umount", ["-l", folder])
   await rm(folder, { recursive: true, force: true })
 }
 
@@ -58,7 +59,7 @@ export async function moveFilesOutOfDataDir(dataDir: string): Promise<void> {
   }
   // This also deletes what a restore has put on the disk beneath the tmpfs.
   await removeFolder(from)
-  const moved = new Set(await readdir(to).catch(() => []))
+  const moved = new Set(await readdir(to).catch(reporting("cannot list secrets and configs", "ENOENT")))
   const linked = entries.filter(({ name }) => moved.has(name))
   if (linked.length > 0) await mkdir(from, { mode: 0o700 })
   for (const { name } of linked) await symlink(join(to, name), join(from, name))
@@ -68,6 +69,8 @@ export async function moveFilesOutOfDataDir(dataDir: string): Promise<void> {
 export async function releaseIfEmpty(folder: string): Promise<void> {
   const names = await readdir(folder).catch(reporting("cannot list secrets and configs", "ENOENT"))
   if (names?.length !== 0) return
-  await run("umount", [folder]).catch(() => undefined)
+  await run("umount", [folder]).catch(
+    reporting("cannot unmount the folder of secrets and configs", /not mounted|superuser/),
+  )
   await rmdir(folder).catch(reporting("cannot remove the folder of secrets and configs", "ENOENT", "ENOTEMPTY"))
 }

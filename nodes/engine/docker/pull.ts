@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { orReport } from "../../../core/or-report.ts"
 import { paddedAuth } from "../../../core/registry-auth.ts"
 import { streamError } from "../client/stream-error.ts"
 import type { DockerClient } from "./client.ts"
@@ -18,8 +19,9 @@ export function pullImage(
   const fetched = fetchImage(docker, image, auth)
   if (!image.includes("@") && process.env.DOCKER_SERVICE_PREFER_OFFLINE_IMAGE !== "1") return fetched
   return docker.callOnce({ path: `/images/${image}/json` }).pipe(
-    Effect.asVoid,
-    Effect.catch(() => fetched),
+    Effect.as(true),
+    orReport("cannot inspect an image", 404),
+    Effect.flatMap((isPresent) => (isPresent ? Effect.void : fetched)),
   )
 }
 

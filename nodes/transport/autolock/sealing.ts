@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto"
+import { reportUnless } from "../../../core/unexpected.ts"
 
 /**
  * Format of a box: version (1 byte), key ID (4 bytes), nonce (12), text encrypted with AES-256-GCM, tag (16). Random
@@ -41,8 +42,8 @@ export function open(key: Uint8Array, box: Uint8Array, context: string): Uint8Ar
   decipher.setAuthTag(box.subarray(box.length - tag_bytes))
   try {
     return Buffer.concat([decipher.update(box.subarray(head_bytes, box.length - tag_bytes)), decipher.final()])
-  } catch {
-    return undefined
+  } catch (error) {
+    return reportUnless("cannot decrypt", error, /unable to authenticate/)
   }
 }
 

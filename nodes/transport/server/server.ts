@@ -7,6 +7,7 @@ import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { WebSocketServer } from "ws"
+import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import { peerIdentity } from "../ca/identity.ts"
 import type { Credentials, Identity } from "../credentials.ts"
@@ -84,7 +85,10 @@ export const makeTransportServer: (
     const peer = tls && identify(tls)
     if (tls === undefined || peer === false) return void request.socket.destroy()
     const answering = () => limiter.answering(tls, wireLimits.admission_ms + wireLimits.request_ms)
-    certificates.answer(request, response, peer, answering).catch(() => tls.destroy())
+    certificates.answer(request, response, peer, answering).catch((error) => {
+      reportUnless("cannot answer a certificate request", error, ...disconnected)
+      tls.destroy()
+    })
   })
   https.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     const tls = tlsOf(request)

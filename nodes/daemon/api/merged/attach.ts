@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import { type ApiError, apiError } from "../../../../core/errors.ts"
 import type { Network } from "../../../../core/model/network.ts"
+import { orReport } from "../../../../core/or-report.ts"
 import { isOverlay } from "../../../../scheduler/allocator/networks.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { ask } from "../../../api/control-request.ts"
@@ -204,7 +205,7 @@ const checkNotConnected = Effect.fnUntraced(function* (
 ) {
   const { Container } = named(objectAt(body), { Container: {} })
   const path = `/containers/${encodeURIComponent(String(Container))}/json`
-  const found = yield* Effect.orElseSucceed(callEngine(engine, { path }), () => undefined)
+  const found = yield* callEngine(engine, { path }).pipe(orReport("cannot inspect a container", 404))
   if (!(bridge in objectAt(found, "NetworkSettings", "Networks"))) return
   if (objectAt(found, "State").Running === true)
     return yield* Effect.fail(apiError(409, `${Container} is already attached to network ${name}`))

@@ -4,6 +4,7 @@ import * as Result from "effect/Result"
 import { atLeast } from "../../../../core/api-version.ts"
 import { type ApiError, apiError, notFound } from "../../../../core/errors.ts"
 import { NetworkCreate, predefinedNetworks, serviceNetworks } from "../../../../core/model/network.ts"
+import { orReport } from "../../../../core/or-report.ts"
 import type { Gateway } from "../../../api/backend.ts"
 import { ask } from "../../../api/control-request.ts"
 import { type Json, objectAt } from "../../../api/json.ts"
@@ -165,7 +166,10 @@ const withContainers = (engine: UnixAddress, network: unknown): Effect.Effect<un
     }
     if (found.length === 0) return network
     return { ...objectAt(network), Containers: Object.assign({}, objectAt(network, "Containers"), ...found) }
-  }).pipe(Effect.catch(() => Effect.succeed(network)))
+  }).pipe(
+    orReport("cannot list the containers of a network", 404),
+    Effect.map((merged) => merged ?? network),
+  )
 }
 
 /** Neither a bridge for one of this swarm's networks, nor a network of the engine's own swarm mode. */
