@@ -43,6 +43,7 @@ export async function pruneImages(cli: Cli, given: Filters, all: boolean): Promi
 
 export async function pruneVolumes(cli: Cli, given: Filters): Promise<Pruned> {
   const answer = await api.pruneUnused(cli.engine, "volumes", { filters: given })
+  for (const warning of answer.Warnings ?? []) cli.err(`${warning}\n`)
   return { title: "Deleted Volumes", lines: answer.VolumesDeleted ?? [], bytes: answer.SpaceReclaimed ?? 0 }
 }
 

@@ -121,6 +121,8 @@ export interface PruneReport {
   readonly ContainersDeleted?: GoList<string>
   readonly ImagesDeleted?: GoList<RemovedImage>
   readonly VolumesDeleted?: GoList<string>
+  /** From Drydock: the volumes that it has spared, and why. */
+  readonly Warnings?: GoList<string>
   readonly NetworksDeleted?: GoList<string>
   readonly CachesDeleted?: GoList<string>
 }

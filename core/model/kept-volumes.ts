@@ -64,3 +64,6 @@ export const isDisposable = (target: string): boolean =>
 
 /** Whether an engine has made up this name. */
 export const isRandomName = (name: string): boolean => /^[0-9a-f]{64}$/.test(name)
+
+/** An engine gives such volumes this label, and a prune goes by it. */
+export const anonymousLabel = "com.docker.volume.anonymous"

@@ -69,10 +69,10 @@ export const NodeDescription = struct("swarm.NodeDescription", {
 })
 export interface NodeDescription extends TypeOf<typeof NodeDescription> {}
 
-export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded"] as const
+export const nodeProblemTypes = ["port-taken", "overlay-silent", "peer-excluded", "cloned"] as const
 export const nodeProblems_max = 20
 
-/** Something that a node knows to be broken. `Subject` is a port such as "80/tcp", or the ID of another node. */
+/** Something that a node knows to be broken. `Subject` is a port such as "80/tcp", the ID of another node, or a clone's address. */
 const NodeProblem = struct("NodeProblem", {
   Type: always(word("NodeProblemType", nodeProblemTypes)),
   Subject: always(text),
@@ -154,3 +154,7 @@ export const pluginsOf = (type: string): ReadonlyArray<string> =>
 /** A node's name for users: its hostname, or a short ID before it has registered. */
 export const nodeName = ({ ID, Description }: Pick<Node, "ID" | "Description">): string =>
   Description.Hostname || ID.slice(0, 12)
+
+/** Whether the leader has lately refused a second host with this node's ID. */
+export const hasClone = (node: Node | undefined): boolean =>
+  node?.Status.Problems?.some(({ Type }) => Type === "cloned") ?? false

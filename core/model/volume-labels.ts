@@ -7,6 +7,11 @@ import { isVolumePolicy, type VolumePolicy } from "./volume.ts"
 /** The service label with the policy of all its volumes. `drydock.volume./path` has that of one mount. */
 export const volumeLabel = "drydock.volume"
 
+/** The label of a service or a standalone container that may write to a protected volume beside others. */
+export const shareLabel = "drydock.share"
+
+export const hasShareLabel = (labels: Labels | null | undefined): boolean => labels?.[shareLabel] === "true"
+
 const mountPrefix = `${volumeLabel}.`
 
 /** Labels that are reserved for features which do not exist, with what they would ask for. */

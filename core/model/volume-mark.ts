@@ -4,6 +4,8 @@ export interface CopyMark {
   readonly id: string
   /** Grows whenever a copy becomes the home. */
   readonly generation: number
+  /** Grows while tasks write. It is on disk before the managers learn of it, so only an older disk is behind them. */
+  readonly revision?: number
   /** A move has taken the data from here. `digest` shows whether the files have changed since. */
   readonly left?: { readonly at: string; readonly digest: string }
 }
@@ -34,9 +36,30 @@ export type CopyVerdict = "current" | "adoptable" | "superseded" | "other"
 export function judgeCopy(found: FoundMark, { mark, adopts }: ExpectedCopy): CopyVerdict {
   if (found === undefined) return "current"
   if (found === "none" || found.id !== mark.id) return adopts === "any" || adopts === "new" ? "adoptable" : "other"
+  if (isBehind(found, mark)) return "other"
   if (found.generation < mark.generation) return adopts ? "adoptable" : "other"
   return found.generation > mark.generation || found.left ? "superseded" : "current"
 }
+
+/** Whether a copy is from before writes that `mark` counts. */
+export const isBehind = (found: FoundMark, mark: CopyMark): boolean =>
+  leadsTo(found, mark) && (found.revision ?? 0) < (mark.revision ?? 0)
+
+/** The mark that a home writes before it reports on its copy, if any. `advances`: tasks write to the copy. */
+export function markToWrite(found: FoundMark, expected: ExpectedCopy, advances: boolean): CopyMark | undefined {
+  const verdict = judgeCopy(found, expected)
+  const advanced = (mark: CopyMark): CopyMark => ({ ...mark, revision: (mark.revision ?? 0) + 1 })
+  if (verdict === "adoptable") return advances ? advanced(expected.mark) : expected.mark
+  return advances && verdict === "current" && typeof found === "object" ? advanced(found) : undefined
+}
+
+/** A node reports these after each registration. */
+export interface MarkedVolume {
+  readonly name: string
+  readonly mark: CopyMark
+}
+
+export const markedVolumes_max = 1_000
 
 /** Whether a copy has the identity of `mark`, and no later generation. */
 export const leadsTo = (found: FoundMark, mark: CopyMark | undefined): found is CopyMark =>

@@ -15,6 +15,18 @@ export interface ImageToPull {
   readonly auth?: string
 }
 
+/** Who may write to a volume at the same time. Tasks may, and other containers may not, except for these. */
+export interface Sharing {
+  /** Pairs of services that must not. */
+  readonly rivals: ReadonlyArray<readonly [string, string]>
+  /** Services that start beside any container. */
+  readonly open: ReadonlyArray<string>
+  /** See `VolumeRecord.Sharers`. Absent: the node is to report them. */
+  readonly containers?: ReadonlyArray<string>
+}
+
+export const sharers_max = 20
+
 /** What a node has to do about a volume. An order stands until its report is committed; `id` ties the two together. */
 export type VolumeOrder = {
   readonly name: string
@@ -25,9 +37,21 @@ export type VolumeOrder = {
       readonly type: "watch"
       /** No service mounts it. */
       readonly isUnused?: true
+      /** For a former home: the host name of the present one. */
+      readonly home?: string
+      /** A service names the volume, and this copy may be the last. */
+      readonly isNeeded?: true
     }
   /** The node is the home: start tasks of these services only on the expected copy. Without one, start none. */
-  | { readonly type: "guard"; readonly services: ReadonlyArray<string>; readonly expected?: ExpectedCopy }
+  | {
+      readonly type: "guard"
+      readonly services: ReadonlyArray<string>
+      readonly expected?: ExpectedCopy
+      /** Leaders before 0.6.0 do not send it, and do not record revisions either. */
+      readonly sharing?: Sharing
+      /** Another host has a copy of this node's disk. A new revision tells the two apart. */
+      readonly isCloned?: true
+    }
   /** Report whether the volume exists, and its mark. `repeats`: look again while the order stands. */
   | { readonly type: "look"; readonly repeats: boolean }
   | {
@@ -81,6 +105,10 @@ export interface VolumeReport {
   /** With "plain", from a node that can read them. */
   readonly mark?: CopyMark | "none"
   readonly isEmpty?: boolean
+  /** From a guard: the mark is behind the order's. The leader cannot tell that from a report that is only late. */
+  readonly isOlder?: boolean
+  /** From a guard: see `VolumeRecord.Sharers`. */
+  readonly sharers?: ReadonlyArray<string>
   /** With "removed": no service mounted it at that moment. */
   readonly wasUnused?: boolean
   readonly progress?: MoveProgress

@@ -30,6 +30,14 @@ export interface VolumeCopy {
   readonly AsOf: string
   /** Of a former home: its `Since`, by which its node still knows it. */
   readonly Since?: string | undefined
+  /** Absent if it has no mark, or its node has not reported it yet. */
+  readonly Age?: CopyAge | undefined
+}
+
+/** The numbers of a copy's mark. The newer of two copies has the higher ones. */
+export interface CopyAge {
+  readonly Generation: number
+  readonly Revision: number
 }
 
 /** A service that mounts the volume. It is known by name, so that it is the same after `stack rm` and a new deploy. */
@@ -41,6 +49,8 @@ export interface VolumeUser {
   readonly Label?: VolumePolicy | undefined
   /** It has had a task at the home, so it must not go on with another copy. */
   readonly AtHome?: true | undefined
+  /** Another service had the volume first. Leaders before 0.6.0 do not note that, so what they let share goes on. */
+  readonly IsLater?: true | undefined
   /** The slot that keeps the data if the service is scaled up. Further replicas wait. */
   readonly OwnSlot?: number | undefined
   /** The node on which its task last used the volume. */
@@ -128,6 +138,8 @@ export interface HomeIdentity {
   readonly ID: string
   /** The record's epoch when this was set. Leaders of 0.4.0 change homes without marking them, which voids it. */
   readonly Epoch: number
+  /** The highest that the home has reported. */
+  readonly Revision?: number | undefined
   /** Set until the home carries its mark. */
   readonly Adopts?: Exclude<Adoption, "new"> | undefined
 }
@@ -138,6 +150,7 @@ export interface Doubt {
   readonly Found: string
   /** The node with the highest generation among those that have answered. */
   readonly Newest?: string | undefined
+  readonly HomeAge?: CopyAge | undefined
   /** The recorded home has said that it has no files under that name. */
   readonly IsHomeBlank?: true | undefined
   /** Some of the nodes that have not answered. All are asked again when one is back or removed. */
@@ -160,6 +173,10 @@ export interface VolumeRecord extends Meta {
   /** The highest generation that a copy is known to have. */
   readonly Generation?: number | undefined
   readonly Copies: ReadonlyArray<VolumeCopy>
+  /** Former homes whose copies were removed. A script there may still expect the data. */
+  readonly Vacated?: ReadonlyArray<string> | undefined
+  /** The names of standalone containers that wrote beside its tasks before a node first checked. They may go on. */
+  readonly Sharers?: ReadonlyArray<string> | undefined
   readonly Users: ReadonlyArray<VolumeUser>
   /** Who chose a home at which no container has started yet. The volume need not exist there. */
   readonly NewBy?: "scheduler" | "user" | undefined
@@ -171,6 +188,8 @@ export interface VolumeRecord extends Meta {
   readonly Missing?: true | undefined
   /** With `Missing`: the home has another volume of that name. */
   readonly Replaced?: "empty" | "with files" | undefined
+  /** With `Replaced`: that volume is an earlier state of the data, as on a restored disk. */
+  readonly Older?: CopyAge | undefined
   /** The record is from before a recovery, and the data may have moved since. No task starts until that is known. */
   readonly Unconfirmed?: true | undefined
   /** While unconfirmed: a task from before the recovery still runs at the home, so no move has left from there. */
@@ -188,8 +207,8 @@ export interface VolumeRecord extends Meta {
   readonly LastMove?: MoveOutcome | undefined
 }
 
-/** The nodes that have the volume, may have it, or take part in its move. */
-export function nodesOfVolume({ Home, Copies, Move, Doubt }: VolumeRecord): ReadonlyArray<string> {
-  const nodes = [Home, Move?.To, ...Copies.map(({ Node }) => Node), ...(Doubt?.Silent ?? [])]
+/** The nodes that have the volume, may have it, had it, or take part in its move. */
+export function nodesOfVolume({ Home, Copies, Move, Doubt, Vacated = [] }: VolumeRecord): ReadonlyArray<string> {
+  const nodes = [Home, Move?.To, ...Copies.map(({ Node }) => Node), ...(Doubt?.Silent ?? []), ...Vacated]
   return [...new Set(nodes.filter((id) => id !== undefined))]
 }

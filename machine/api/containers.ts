@@ -12,6 +12,7 @@ import { listAt, objectAt } from "../../nodes/api/json.ts"
 import { ApiLevel } from "../../nodes/api/protocol-version.ts"
 import { json, nothing, streamed } from "../../nodes/api/reply.ts"
 import { type Call, fromAnswer, limitOf, type Route, route } from "../../nodes/api/route.ts"
+import { movedVolumeError } from "../../nodes/api/volume-guards.ts"
 import type { ContainerRequest } from "../../nodes/engine/engine.ts"
 import { hostnameOf, isUp, type SimulatedContainer } from "../engine/container.ts"
 import { cpusError } from "../engine/container-error.ts"
@@ -108,6 +109,8 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
     return yield* Effect.fail(
       apiError(400, "container-wide MAC address no longer supported; use endpoint-specific MAC address instead"),
     )
+  const moved = movedVolumeError(gateway.local(), body)
+  if (moved) return yield* Effect.fail(moved)
   const host = objectAt(body, "HostConfig")
   const named = (one: string) => networkOwner(`container:${one}`, engine.containers())
   const refused = hostConfigError(host, { cpus: gateway.local().cpus, find: named }, body)

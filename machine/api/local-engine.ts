@@ -3,6 +3,7 @@ import type * as Stream from "effect/Stream"
 import type { Answer, ApiError } from "../../core/errors.ts"
 import type { Folder } from "../../core/files/entry.ts"
 import type { Work } from "../../core/files/work.ts"
+import type { CopyMark } from "../../core/model/volume-mark.ts"
 import type { EmbeddedEngine, Gateway, HostFolders } from "../../nodes/api/backend.ts"
 import type { ContainerRequest } from "../../nodes/engine/engine.ts"
 import type { LogEntry } from "../../nodes/protocol/log-entry.ts"
@@ -56,6 +57,7 @@ export interface LocalEngine extends EmbeddedEngine {
   readonly layerPieces: (image: SimulatedImage, diffId: string) => Iterable<Buffer>
   readonly hasLayer: (diffId: string) => boolean
   readonly volumes: () => ReadonlyArray<LocalVolume>
+  readonly volumeMark: (name: string) => CopyMark | undefined
   readonly networks: () => ReadonlyArray<LocalNetwork>
   /** Why an image cannot be pulled, in the engine's words. `auth`: X-Registry-Auth. */
   readonly pullError: (image: string, auth?: string) => string | undefined

@@ -1,11 +1,10 @@
 import * as Effect from "effect/Effect"
-import { atLeast } from "../../core/api-version.ts"
 import { predefinedNetworks } from "../../core/model/network.ts"
 import type { Gateway } from "../../nodes/api/backend.ts"
-import { ApiLevel } from "../../nodes/api/protocol-version.ts"
-import { choiceOf, pruneSwarmNetworks, wordOf } from "../../nodes/api/prune.ts"
+import { choiceOf, pruneSwarmNetworks, volumeChoiceOf, wordOf } from "../../nodes/api/prune.ts"
 import { json } from "../../nodes/api/reply.ts"
 import { type Call, fromAnswer, type Route, route } from "../../nodes/api/route.ts"
+import { planPrune } from "../../nodes/api/volume-guards.ts"
 import { isUp } from "../engine/container.ts"
 import { sizeOf } from "../files/layer-archive.ts"
 import { pruneBuildCache } from "./build-cache.ts"
@@ -61,19 +60,19 @@ const pruneImages = Effect.fnUntraced(function* (gateway: Gateway, engine: Local
   return json({ ImagesDeleted: orNull(removed), SpaceReclaimed: before - layersSize(engine.images()) })
 })
 
-/** Removes unused volumes. From API 1.42 on, only anonymous ones unless `all` is set. */
+/** Removes unused volumes, except for the cluster's data. */
 const pruneVolumes = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngine, call: Call) {
-  const filters = yield* fromAnswer(call.filters())
-  const named = atLeast(yield* ApiLevel, "1.42")
-  const chosen = yield* fromAnswer(choiceOf(filters, named ? [...labels, "all"] : labels, gateway.local().now))
-  const all = yield* fromAnswer(wordOf(filters, "all", !named))
+  const { chosen, all } = yield* volumeChoiceOf(call, gateway.local().now)
   const used = new Set(engine.containers().flatMap(({ Volumes }) => Volumes))
-  const removed = engine
+  const unused = engine
     .volumes()
     .filter(({ Name, Driver, Options }) => !used.has(Name) && Driver === "local" && Object.keys(Options).length === 0)
     .filter(({ Name, Labels }) => (all || isAnonymous(Name)) && chosen({ Labels }))
-  for (const { Name } of removed) yield* engine.request({ op: "remove-volume", name: Name })
-  return json({ VolumesDeleted: removed.map(({ Name }) => Name), SpaceReclaimed: 0 })
+    .map(({ Name }) => ({ name: Name, mark: engine.volumeMark(Name) }))
+
+  const { remove, warnings } = planPrune(gateway.local(), unused, all)
+  for (const name of remove) yield* engine.request({ op: "remove-volume", name })
+  return json({ VolumesDeleted: remove, SpaceReclaimed: 0, ...(warnings.length > 0 && { Warnings: warnings }) })
 })
 
 /** The name that an engine gives to what has none. */

@@ -51,6 +51,7 @@ export function simulatedLocalEngine(
     layerPieces: (image, diffId) => engine().layerPieces(image, diffId),
     hasLayer: (diffId) => engine().hasLayer(diffId),
     volumes: () => engine().volumes(),
+    volumeMark: (name) => engine().volumeMarks.get(name),
     networks: () => engine().networks(),
     pullError: (image, auth) => engine().pullError(image, auth),
     isDescribed: (image) => engine().isDescribed(image),

@@ -3,6 +3,7 @@ import { apiError } from "../../core/errors.ts"
 import { always, struct, text, texts } from "../../core/go/json/types.ts"
 import { newHexId } from "../../core/id.ts"
 import { toRfc3339 } from "../../core/instant.ts"
+import { anonymousLabel, isRandomName } from "../../core/model/kept-volumes.ts"
 import { Random } from "../../core/random.ts"
 import type { Gateway } from "../../nodes/api/backend.ts"
 import { json, nothing } from "../../nodes/api/reply.ts"
@@ -27,6 +28,7 @@ const render = ({ Name, Driver, Mountpoint, CreatedAt, Labels, Options, Scope }:
   CreatedAt,
   Driver,
   Labels: Object.keys(Labels).length > 0 ? Labels : null,
+  ...(isRandomName(Name) && { Labels: { ...Labels, [anonymousLabel]: "" } }),
   Mountpoint,
   Name,
   Options: Object.keys(Options).length > 0 ? Options : null,

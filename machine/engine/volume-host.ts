@@ -1,13 +1,15 @@
 import { type Folder, folder } from "../../core/files/entry.ts"
 import { complete } from "../../core/files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
-import { ancestorDigest, type CopyMark, judgeCopy, leadsTo } from "../../core/model/volume-mark.ts"
+import { ancestorDigest, type CopyMark, leadsTo, markToWrite } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import { manifestFile } from "../../nodes/engine/kept/manifest.ts"
 import { mergeStray } from "../../nodes/engine/kept/merge.ts"
 import {
   type Inspected,
+  type MarksListed,
+  mountingContainer,
   type PassProgress,
   receiveError,
   type VolumeCommand,
@@ -51,7 +53,7 @@ export interface SimulatedVolumesOptions {
   readonly onWritten?: () => void
 }
 
-type Emit = (event: VolumeEvent) => void
+type Emit = (event: VolumeEvent | MarksListed) => void
 type Command<Op> = Extract<VolumeCommand, { readonly op: Op }>
 
 /** What a pass takes besides its bytes, and the bytes that a link carries in a millisecond. */
@@ -78,6 +80,11 @@ export class SimulatedVolumes {
   readonly execute = (command: VolumeCommand, emit: Emit): void => {
     if (command.op === "retain") {
       this.#retain(command, emit)
+      return
+    }
+    if (command.op === "list") {
+      const marks = Array.from(this.#options.engine()?.volumeMarks ?? [], ([name, mark]) => ({ name, mark }))
+      if (marks.length > 0) this.#options.after(command_ms, () => emit({ type: "listed", marks }))
       return
     }
     this.#options.after(command_ms, () => {
@@ -129,10 +136,14 @@ export class SimulatedVolumes {
   }
 
   /** Returns why the command fails. */
-  #run(engine: SimulatedEngine, command: Exclude<VolumeCommand, { op: "retain" }>, emit: Emit): string | undefined {
+  #run(
+    engine: SimulatedEngine,
+    command: Exclude<VolumeCommand, { op: "retain" | "list" }>,
+    emit: Emit,
+  ): string | undefined {
     switch (command.op) {
       case "inspect":
-        this.#adopt(engine, command)
+        this.#updateMark(engine, command)
         emit(inspect(engine, command))
         return undefined
       case "merge": {
@@ -150,10 +161,10 @@ export class SimulatedVolumes {
     }
   }
 
-  #adopt(engine: SimulatedEngine, command: Command<"inspect">): void {
-    const { name, expected } = command
-    if (expected?.adopts && judgeCopy(inspect(engine, command).mark, expected) === "adoptable")
-      this.#mark(engine, name, expected.mark)
+  #updateMark(engine: SimulatedEngine, command: Command<"inspect">): void {
+    const { name, expected, advances = false } = command
+    const mark = expected && markToWrite(inspect(engine, command).mark, expected, advances)
+    if (mark) this.#mark(engine, name, mark)
   }
 
   #mark(engine: SimulatedEngine, name: string, mark: CopyMark | undefined): void {
@@ -251,20 +262,20 @@ function inspect(engine: SimulatedEngine, { name, id }: VolumeJob): Inspected {
   const containers = engine
     .containers()
     .filter(({ State, Volumes }) => isUp(State) && Volumes.includes(name))
-    .filter((container) => !isReadingTask(container, name))
-    .map(({ Name, Request }) => {
-      const service = Request.labels["com.docker.swarm.service.name"]
-      return { name: Name, ...(service && { service }) }
-    })
+    .flatMap(
+      (container) => mountingContainer(container.Name, container.Request.labels, writesTo(container, name)) ?? [],
+    )
   if (!isPlain) return { type: "inspected", name, id, found: volume ? "not-local" : "absent", containers }
   const mark = engine.volumeMarks.get(name) ?? "none"
   const isEmpty = engine.volumeFiles(name).entries.size === 0
   return { type: "inspected", name, id, found: "plain", containers, mark, isEmpty }
 }
 
-const isReadingTask = ({ Request: { labels, spec } }: SimulatedContainer, volume: string): boolean =>
-  labels["com.docker.swarm.service.name"] !== undefined &&
-  (spec.ContainerSpec?.Mounts ?? []).every(({ Source, ReadOnly }) => Source !== volume || ReadOnly)
+function writesTo({ Request }: SimulatedContainer, volume: string): boolean {
+  const mounts = (Request.spec.ContainerSpec?.Mounts ?? []).filter(({ Source }) => Source === volume)
+  // No mount names an anonymous volume.
+  return mounts.length === 0 || mounts.some(({ ReadOnly }) => !ReadOnly)
+}
 
 function bytesBetween(before: Folder, after: Folder): number {
   let bytes = 0

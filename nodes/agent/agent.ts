@@ -8,6 +8,7 @@ import { prefetchFeature } from "../../core/model/task.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
 import { volumesFeature } from "../../core/model/volume.ts"
 import { marksFeature } from "../../core/model/volume-mark.ts"
+import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
 import type { EngineCommand, EngineEvent, EngineOp } from "../engine/engine.ts"
 import { NetworkView } from "../network/view.ts"
@@ -81,6 +82,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     })
     if (options.handlesVolumes) {
       this.#volumes = new VolumeController({
+        nodeId: options.nodeId,
         command: (command) => this.#outputs.push({ type: "volume", command }),
         engine: (command) => this.#command(command, undefined),
         isActive: (taskId) => !isTerminal(this.#tasks.controllers.get(taskId)?.status.State ?? "remove"),
@@ -173,6 +175,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     return this.#tasks.controllers.get(taskId)?.isUnhealthy === true
   }
 
+  /** What the leader has last said about a volume. */
+  readonly volumeOrders = (name: string): ReadonlyArray<VolumeOrder> => this.#volumes?.ordersFor(name) ?? []
+
   /** The swarm networks that this node is on: the ingress network, and those of its tasks. */
   networks(): ReadonlyArray<Network> {
     return this.view.networks.flatMap((id) => this.view.network(id) ?? [])
@@ -211,8 +216,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (session !== undefined && before?.id !== session.id)
       this.#outputs.push({ type: "session", manager: session.manager, session: session.id })
     for (const news of this.#news.take(this.#connection)) this.#outputs.push(news)
-    for (const { to, message } of this.#connection.take())
-      this.#send(to, message.type === "register" ? this.#registration(message) : message)
+    for (const { to, message } of this.#connection.take()) this.#send(to, this.#completed(message))
     if (session === undefined) return
     const { id, manager } = session
     this.#send(manager, this.#reports.take(this.#now, id))
@@ -222,6 +226,11 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#send(manager, this.#tasks.drains.take(this.#now, id))
     this.#send(manager, this.#tasks.withdrawals.take(this.#now, id))
     this.#send(manager, this.#volumes?.take(this.#now, id))
+  }
+
+  #completed(message: AgentMessage): AgentMessage {
+    if (message.type === "register") return this.#registration(message)
+    return message.type === "heartbeat" ? { ...message, ...this.#volumes?.marksForHeartbeat() } : message
   }
 
   /** Adds what this node has already, so that the leader need not send it again. */
@@ -255,10 +264,12 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     if (this.#connection.receive(this.#now, from.id, message)) {
       this.#taken = 0
       this.#reports.restart()
+      this.#volumes?.checkDisk(this.#now)
     }
     const session = this.#connection.session
     if (message.type === "assignments" && message.session === session?.id && this.#tasks.isListed)
       this.#take(session.manager, message)
+    if (message.type === "heartbeat-ack" && message.session === session?.id) this.#volumes?.heartbeatAcknowledged()
     if (message.type === "statuses-ack" && message.session === session?.id) this.#reports.confirmed(message.batch)
     if (message.type === "attachments-ack" && message.session === session?.id) {
       this.#attachments.confirmed(message.batch)
@@ -341,6 +352,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       case "away":
       case "back":
         if (!this.#engine.heard(event)) break
+        if (event.type === "back") this.#volumes?.checkDisk(this.#now)
         this.#connection.setEngineError(this.#now, this.#engine.error)
         this.#outputs.push({ type: "engine", error: this.#engine.error })
         break

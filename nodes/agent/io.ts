@@ -4,7 +4,7 @@ import type { NodeDescription, NodeProblem } from "../../core/model/node.ts"
 import type { TaskStatus } from "../../core/model/task.ts"
 import type { Random } from "../../core/random.ts"
 import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
-import type { VolumeCommand, VolumeEvent } from "../engine/volumes.ts"
+import type { MarksListed, VolumeCommand, VolumeEvent } from "../engine/volumes.ts"
 import type { RecordChanges } from "../network/record.ts"
 import type {
   AgentMessage,
@@ -22,7 +22,7 @@ export type AgentInput =
   | ClockChange
   | { readonly type: "message"; readonly from: Peer; readonly message: DispatchMessage }
   | { readonly type: "engine"; readonly event: EngineEvent }
-  | { readonly type: "volume"; readonly event: VolumeEvent }
+  | { readonly type: "volume"; readonly event: VolumeEvent | MarksListed }
   /** A list of managers from a node that may not be a manager itself. */
   | { readonly type: "redirect"; readonly from: string; readonly redirect: ManagerRedirect }
   /** The link to a manager broke. This only speeds up failover: missed heartbeats are detected too. */

@@ -9,7 +9,7 @@ export interface MountingTask {
 
 const slotName = ({ name }: MountingTask): string => name.slice(0, name.lastIndexOf("."))
 
-const writtenSources = ({ mounts = [] }: MountingTask): ReadonlyArray<string> =>
+export const writtenSources = ({ mounts = [] }: MountingTask): ReadonlyArray<string> =>
   mounts.flatMap(({ Source, ReadOnly }) => (Source && !ReadOnly ? [Source] : []))
 
 /**

@@ -397,9 +397,10 @@ export class TaskController {
   #launch(now: Instant, containerId: string): EngineCommand | undefined {
     const { timing, node } = this.#options
     const assignment = this.#needAssignment()
-    if (
-      !this.#mountCheck.passes(now, this.#options, assignment, { name: this.#name, mounts: this.#mounts, containerId })
-    ) {
+    const own = { name: this.#name, mounts: this.#mounts, containerId }
+    const mayStart = this.#mountCheck.passes(now, this.#options, assignment, own)
+    this.#progress.showWait(now, this.#mountCheck.obstacle)
+    if (!mayStart) {
       this.#retryAt = now + timing.engineRetry
       return undefined
     }

@@ -48,6 +48,12 @@ export class TaskProgress {
     this.move(now, state, this.#status.Message ?? "", facts, error)
   }
 
+  /** Says why the container is not started yet, or takes that back. */
+  showWait(now: Instant, reason: string | undefined): void {
+    const { Err, ...status } = this.#status
+    if (Err !== reason) this.#status = { ...status, Timestamp: toRfc3339(now), ...(reason && { Err: reason }) }
+  }
+
   showPrefetch(Prefetched: NonNullable<TaskStatus["Prefetched"]>): void {
     if (this.#status.State === "running") this.#status = { ...this.#status, Prefetched }
   }

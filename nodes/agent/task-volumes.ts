@@ -4,8 +4,9 @@ import { checkoutOwnerLabel, dataFolderLabel, sharedPathOf, type TaskVolume } fr
 import { namespaceLabel } from "../../core/model/stack.ts"
 import type { KeptVolumes } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
-import { type MountingTask, waitsForPredecessor } from "./predecessor.ts"
+import { type MountingTask, waitsForPredecessor, writtenSources } from "./predecessor.ts"
 import type { VolumeController } from "./volumes/controller.ts"
+import type { PendingStart } from "./volumes/guard-job.ts"
 
 /** What the engine needs in order to keep a task's unnamed volumes. Those of jobs are disposable. */
 export function keptVolumes({ task, volumes, serviceName, serviceLabels = {} }: Assignment): KeptVolumes | undefined {
@@ -38,7 +39,9 @@ interface Neighbours {
 
 /** Holds a task's container until its predecessors have stopped, and its volumes are shown to be its data. */
 export class MountCheck {
-  #start: { readonly taskId: string; readonly containerId: string } | undefined
+  #start: (PendingStart & { readonly containerId: string }) | undefined
+  /** Why the task waits, if that is for another writer. */
+  obstacle: string | undefined
 
   passes(
     now: Instant,
@@ -52,8 +55,16 @@ export class MountCheck {
     for (const { ending } of controllers.values())
       if (ending && waitsForPredecessor(own, ending, isTracked)) return false
 
-    if (this.#start?.containerId !== containerId) this.#start = { taskId: task.ID, containerId }
+    const isRetry = this.#start?.obstacle !== undefined
+    if (isRetry) this.obstacle = this.#start?.obstacle
+    if (isRetry || this.#start?.containerId !== containerId) {
+      const written = writtenSources(own)
+      this.#start = { taskId: task.ID, containerId, name: own.name, service: serviceName, written, isRetry }
+    }
+
     const names = mounts.flatMap(({ Source }) => Source ?? [])
-    return volumes?.permits(now, this.#start, serviceName, names) ?? true
+    const isPermitted = volumes?.permits(now, this.#start, names) ?? true
+    if (isPermitted) this.obstacle = undefined
+    return isPermitted
   }
 }

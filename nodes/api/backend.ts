@@ -5,6 +5,7 @@ import type * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
+import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { EventLog } from "../engine/event-log.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
@@ -86,6 +87,8 @@ export interface LocalView {
   readonly joinedNetworks: ReadonlyArray<Network>
   /** The records of these networks. */
   readonly networkView?: NetworkView
+  /** What the leader has last told this node about a volume. */
+  readonly volumeOrders?: ((name: string) => ReadonlyArray<VolumeOrder>) | undefined
   /** The host's clock. */
   readonly now: Instant
 }

@@ -1,5 +1,6 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import { atLeast } from "../../core/api-version.ts"
 import { type Answer, refuse } from "../../core/errors.ts"
 import { fromRfc3339, type Instant } from "../../core/instant.ts"
 import { orReport } from "../../core/or-report.ts"
@@ -8,6 +9,8 @@ import type { Filters } from "../manager/controlapi/request.ts"
 import type { Gateway } from "./backend.ts"
 import { ask } from "./control-request.ts"
 import { objectAt } from "./json.ts"
+import { ApiLevel } from "./protocol-version.ts"
+import { type Call, fromAnswer } from "./route.ts"
 
 /** What can be pruned, as the filters see it. Created: RFC 3339; absent for what has no age, as volumes. */
 export interface Prunable {
@@ -34,6 +37,14 @@ export function choiceOf(filters: Filters, accepted: ReadonlyArray<string>, now:
         !(unwanted.length > 0 && hasLabels(Labels ?? {}, unwanted)),
   )
 }
+
+/** The filters of a prune of volumes. From API 1.42 on, it takes only anonymous ones unless `all` is set. */
+export const volumeChoiceOf = Effect.fnUntraced(function* (call: Call, now: Instant) {
+  const filters = yield* fromAnswer(call.filters())
+  const knowsAll = atLeast(yield* ApiLevel, "1.42")
+  const chosen = yield* fromAnswer(choiceOf(filters, ["label", "label!", ...(knowsAll ? ["all"] : [])], now))
+  return { chosen, all: yield* fromAnswer(wordOf(filters, "all", !knowsAll)) }
+})
 
 /** Parses a boolean filter. Returns `otherwise` if it is not set. */
 export function wordOf(filters: Filters, key: string, otherwise: boolean): Answer<boolean> {

@@ -270,6 +270,7 @@ export const startDaemon: (
       failed: options.failed,
     })
     const hosts = yield* serveApi({
+      warn: (message) => log.warn(message),
       gateway,
       engine,
       routes: [...doctorRoutes(node, doctor), ...migrationRoutes({ config, nodeName, runner, ingress, description })],

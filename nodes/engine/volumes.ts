@@ -1,5 +1,7 @@
+import type { Labels } from "../../core/model/common.ts"
 import type { MoveProgress } from "../../core/model/volume.ts"
-import type { CopyMark, ExpectedCopy, FoundMark } from "../../core/model/volume-mark.ts"
+import { hasShareLabel } from "../../core/model/volume-labels.ts"
+import type { CopyMark, ExpectedCopy, FoundMark, MarkedVolume } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
 
 /** A volume and the order that a command is for. Events repeat both. */
@@ -8,15 +10,17 @@ export interface VolumeJob {
   readonly id: string
 }
 
-/** What an agent asks of its host about volumes. Each command but `retain` is answered by its event, or by `failed`. */
+/** What an agent asks of its host about volumes. Each command for a job is answered by its event, or by `failed`. */
 export type VolumeCommand =
   /**
    * Ends all transfers but these, and deletes the partial copies of other volumes. From now on the host reports volumes
    * that are removed, if `watches`.
    */
   | { readonly op: "retain"; readonly transfers: ReadonlyArray<VolumeJob>; readonly watches: boolean }
-  /** First gives the volume the expected mark, if it may be adopted. */
-  | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy } & VolumeJob)
+  /** Lists the volumes that have marks. There is no answer if none has, or if the engine is down. */
+  | { readonly op: "list" }
+  /** First writes the mark that `markToWrite` returns. */
+  | ({ readonly op: "inspect"; readonly expected?: ExpectedCopy; readonly advances?: boolean } & VolumeJob)
   /** Merges what was written to this copy of a path into another. It may be repeated. */
   | ({ readonly op: "merge"; readonly into: string } & VolumeJob)
   /** Accepts passes from one node. `receiving` answers it, and `sealed` follows the last pass. */
@@ -46,6 +50,17 @@ export interface MountingContainer {
   readonly name: string
   readonly service?: string
   readonly nodeId?: string
+  /** It only reads, or has the label that allows a second writer. */
+  readonly allowsWriters?: boolean
+}
+
+/** Undefined for a task that only reads. */
+export function mountingContainer(name: string, labels: Labels, writes: boolean): MountingContainer | undefined {
+  const service = labels["com.docker.swarm.service.name"]
+  const nodeId = labels["com.docker.swarm.node.id"]
+  if (service && !writes) return undefined
+  const allowsWriters = !writes || hasShareLabel(labels)
+  return { name, ...(service && { service }), ...(nodeId && { nodeId }), ...(allowsWriters && { allowsWriters }) }
 }
 
 export type PassProgress = Pick<MoveProgress, "Bytes" | "DoneBytes" | "Size">
@@ -74,10 +89,15 @@ export type VolumeEvent =
         | { readonly type: "failed"; readonly error: string; readonly isPermanent?: boolean | undefined }
       ))
 
+export interface MarksListed {
+  readonly type: "listed"
+  readonly marks: ReadonlyArray<MarkedVolume>
+}
+
 export type Inspected = Extract<VolumeEvent, { readonly type: "inspected" }>
 
 /** Carries out a command. `emit` is never called before this has returned. */
-export type VolumeHost = (command: VolumeCommand, emit: (event: VolumeEvent) => void) => void
+export type VolumeHost = (command: VolumeCommand, emit: (event: VolumeEvent | MarksListed) => void) => void
 
 /** Why a host cannot take a copy of a volume; undefined if it can. */
 export function receiveError(name: string, { found, containers }: Inspected): string | undefined {

@@ -9,7 +9,7 @@ import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
-import { doubtHomesOnce } from "../../scheduler/volumes/recovery.ts"
+import { unconfirmHomesOnce } from "../../scheduler/volumes/recovery.ts"
 import { bootstrap } from "./bootstrap.ts"
 import { raiseFormat } from "./cluster-format.ts"
 import { type ConsensusGroup, groupOf } from "./consensus-group.ts"
@@ -266,7 +266,7 @@ export class Leader {
     if (this.#clockSteps !== 0) tx.recordClockStep(this.#clockSteps)
     this.#clockSteps = 0
     if (this.#isFirstCycle) {
-      if (recoveredAt !== undefined) doubtHomesOnce(tx, recoveredAt)
+      if (recoveredAt !== undefined) unconfirmHomesOnce(tx, recoveredAt)
       if (founding) bootstrap(tx, founding, random)
       yield* this.dispatcher.begin(tx, now)
       this.#isFirstCycle = false

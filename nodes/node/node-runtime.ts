@@ -13,6 +13,7 @@ import type { Peer } from "../protocol/peer.ts"
 import { type AgentDriver, type AgentEvent, describeNode, EngineCommands, startAgent } from "./agent-driver.ts"
 import { CertificateRenewer } from "./certificate-renewer.ts"
 import { type CertificateProblem, certificateProblem, wallTime } from "./certificate-validity.ts"
+import { CloneRefusals } from "./clone-refusals.ts"
 import type { ControlClient } from "./control-client.ts"
 import { GracefulLeave } from "./graceful-leave.ts"
 import { GracefulStop } from "./graceful-stop.ts"
@@ -51,6 +52,7 @@ export class NodeRuntime {
   #unlockKey: string | undefined
   #hasSession = false
   #halted = false
+  refusals = new CloneRefusals()
   /** Counts how often the manager and the agent were stopped. A save from before a stop must not start them again. */
   #stops = 0
 
@@ -215,6 +217,20 @@ export class NodeRuntime {
     this.#manager?.input({ type: "link-down", nodeId, timedOut })
   }
 
+  /** This host has refused a second one with the ID of a node that still responds. */
+  cloneRefused(nodeId: string, address: string): void {
+    this.#manager?.input({ type: "clone-refused", nodeId, address })
+  }
+
+  refusedAsClone(): void {
+    if (this.#hasSession || this.#agent === undefined) return
+    this.refusals.note(this.#platform.now())
+    if (!this.refusals.hasGivenUp) return
+    this.#stopMachines()
+    this.#renewer.stop()
+    this.#platform.links.shutDown?.()
+  }
+
   /** Messages from other nodes have been waiting this long to be handled. */
   linksBehind(waited_ms: Millis): void {
     this.#manager?.input({ type: "links-behind", waited_ms })
@@ -303,6 +319,7 @@ export class NodeRuntime {
     this.#platform.identity.wipe()
     this.#identity = undefined
     this.#unlockKey = undefined
+    this.refusals = new CloneRefusals()
     this.#hasSession = false
   }
 

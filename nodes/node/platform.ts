@@ -81,6 +81,8 @@ export interface Platform {
 
 /** Links to other nodes. Messages that arrive go to NodeRuntime.receive(). */
 export interface Links {
+  /** Closes all links, although the host stays in its swarm. */
+  shutDown?(): void
   /** Connects as this identity, and listens if it is or was a manager. Called again after a renewal. */
   readonly open: (identity: Identity) => void
   /** Checks, before a host becomes a manager, that it can listen at "ip:port". `done` gets the system's reason why not. Absent where it always can. */

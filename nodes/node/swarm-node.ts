@@ -13,6 +13,7 @@ import { customRoot } from "../transport/ca/custom-root.ts"
 import { addressesOf, withPort } from "./addresses.ts"
 import { prepareRestore, type Restored, type RestoreRequest } from "./backup/restore.ts"
 import { bootstrapSwarm } from "./bootstrap.ts"
+import { cloneError } from "./clone-refusals.ts"
 import { ControlClient } from "./control-client.ts"
 import * as words from "./errors.ts"
 import type { Identity } from "./identity.ts"
@@ -123,6 +124,7 @@ export class SwarmNode {
       ...(error !== "" && { error }),
       managers: (identity?.managers ?? []).map(({ nodeId, addr }) => ({ NodeID: nodeId, Addr: addr })),
       warnings: manager ? [...warnings, ...storeWarnings(manager.store.bytes)] : warnings,
+      ...(this.runtime.refusals.hasGivenUp && { swarm: "error", error: cloneError }),
     }
   }
 

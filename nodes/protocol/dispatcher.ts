@@ -6,6 +6,7 @@ import type { NodeDescription, NodeProblem, Role } from "../../core/model/node.t
 import type { ConfigSpec, SecretSpec } from "../../core/model/secrets-and-configs.ts"
 import type { Task, TaskStatus } from "../../core/model/task.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
+import type { MarkedVolume } from "../../core/model/volume-mark.ts"
 import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
 import type { RecordChanges } from "../network/record.ts"
 import type { LogBatchMessage, LogOrder } from "./log-broker.ts"
@@ -67,6 +68,8 @@ export type AgentMessage =
       readonly engineError?: string
       /** All that the node knows to be broken. Managers before 0.5.0 ignore it. */
       readonly problems?: ReadonlyArray<NodeProblem>
+      /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */
+      readonly marks?: ReadonlyArray<MarkedVolume>
       /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
       readonly stopping?: boolean
     }

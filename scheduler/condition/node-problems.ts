@@ -6,7 +6,7 @@ type FindNode = (id: string) => Node | undefined
 export function problemsOf({ Status }: Node, find: FindNode): ReadonlyArray<NodeProblem> {
   if (Status.State !== "ready") return []
   return (Status.Problems ?? []).filter(
-    ({ Type, Subject }) => Type === "port-taken" || find(Subject)?.Status.State === "ready",
+    ({ Type, Subject }) => Type === "port-taken" || Type === "cloned" || find(Subject)?.Status.State === "ready",
   )
 }
 
@@ -21,6 +21,8 @@ export function describeProblem(node: Node, problem: NodeProblem, find: FindNode
   switch (problem.Type) {
     case "port-taken":
       return `${nodeName(node)} cannot open the published port ${subject}`
+    case "cloned":
+      return `a second host at ${subject} has the node ID of ${nodeName(node)}, and was refused`
     case "overlay-silent":
       return `${nodeName(node)} gets no answer from ${subject} on an overlay network`
     case "peer-excluded":

@@ -118,7 +118,7 @@ export function ownPolicy(record: VolumeRecord, live: ReadonlyArray<LiveUser>): 
   const labelled = strongest(deciding.map(({ claim }) => claim.label))
   if (labelled !== undefined) return labelled
   const isGivenUp = (live.length === 1 ? live : deciding).some(
-    (one) => one.claim.label === "per-node" && one.user.Label !== "per-node" && !looksOnly(record, one),
+    (one) => one.claim.label === "per-node" && one.user.Label !== "per-node" && !isJobOrReader(record, one),
   )
   if (isGivenUp || record.Policy === "per-node") return undefined
   // Records of 0.4.0 have the policy only in their users.
@@ -130,13 +130,13 @@ const strongest = (labels: ReadonlyArray<VolumePolicy | undefined>): VolumePolic
   (["stay", "follow"] as const).find((policy) => labels.includes(policy))
 
 /** Whether it is a job or a reader on the volume of another service. */
-const looksOnly = ({ Users }: VolumeRecord, { user, service, claim }: LiveUser): boolean =>
+const isJobOrReader = ({ Users }: VolumeRecord, { user, service, claim }: LiveUser): boolean =>
   Users.length > 1 && !protects(user.Label) && (claim.mount.ReadOnly || modeOf(service.Spec) !== "replicated")
 
 function isGuest(reader: Reader, record: VolumeRecord, one: LiveUser, bound: ReadonlyArray<LiveUser>): boolean {
   if (isSpread(one)) return true
   if (one.claim.label !== undefined) return false
-  if (looksOnly(record, one)) return true
+  if (isJobOrReader(record, one)) return true
   // A newcomer that is pinned elsewhere does not take the data away from those that use it.
   const home = reader.get("nodes", record.Home ?? "")
   const isNewcomer = !one.user.AtHome && bound.some((other) => other.user.AtHome && !isSpread(other))

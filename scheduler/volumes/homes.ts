@@ -98,7 +98,8 @@ export function noteUser(tx: Transaction, task: Task): ReadonlyArray<string> {
     if (known === undefined) {
       // Only a change to "per-node" ends the protection. That of a service which takes the volume over counts as one.
       const takesOver = record !== undefined && Label === "per-node" && liveUsers(tx, record).length === 0
-      changeVolume(tx, name, { Users: [...users, { Service, Slot, Label: takesOver ? undefined : Label }] })
+      const IsLater = users.length > 0 || undefined
+      changeVolume(tx, name, { Users: [...users, { Service, Slot, Label: takesOver ? undefined : Label, IsLater }] })
     } else if (known.Slot !== Slot)
       changeVolume(tx, name, { Users: users.map((user) => (user === known ? { ...user, Slot } : user)) })
     return name
@@ -145,6 +146,9 @@ const unprotected = {
   Surveyed: undefined,
   Missing: undefined,
   Replaced: undefined,
+  Older: undefined,
+  Sharers: undefined,
+  Vacated: undefined,
 } as const
 
 const taskAtHome = ({ Home }: VolumeRecord, { tasks }: LiveUser): Task | undefined =>
@@ -188,6 +192,7 @@ function forgetRemoved(tx: Transaction, record: VolumeRecord): VolumeRecord {
   return changeVolume(tx, record.ID, {
     ...(isHomeGone && noHome(record)),
     Copies: record.Copies.filter(({ Node }) => exists(Node)),
+    Vacated: record.Vacated?.filter(exists),
     Users: record.Users.filter((user) => !removed.includes(user) || remembered.includes(user)),
   })
 }

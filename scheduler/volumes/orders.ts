@@ -1,4 +1,5 @@
 import { withNewestLogin } from "../../core/model/logins.ts"
+import { hasClone } from "../../core/model/node.ts"
 import type { VolumeMove, VolumeRecord } from "../../core/model/volume.ts"
 import { marksFeature } from "../../core/model/volume-mark.ts"
 import type { ImageToPull, MovePeer, VolumeOrder } from "../../core/model/volume-orders.ts"
@@ -6,7 +7,9 @@ import type { Reader } from "../../core/store/reader.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { mergeOrder } from "./kept/strays.ts"
-import { copyOn, expectedCopy } from "./records.ts"
+import { lacksHome } from "./other-copies.ts"
+import { copyOn, expectedCopy, hostOf } from "./records.ts"
+import { sharingOf } from "./sharing.ts"
 
 /** All that a node has to do about volumes. It follows from the records alone, so every leader orders the same. */
 export function volumeOrders(reader: Reader, nodeId: string): ReadonlyArray<VolumeOrder> {
@@ -20,13 +23,33 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
   const since = heldSince(record, nodeId)
   const isHome = Home === nodeId && record.Fixed
   const isUnused = isHome && liveUsers(reader, record).length === 0
-  if (since !== undefined) orders.push({ type: "watch", name, id: since, ...(isUnused && { isUnused }) })
+  if (Home !== nodeId) orders.push(...copyOrders(reader, record, nodeId))
+  else if (since !== undefined) orders.push({ type: "watch", name, id: since, ...(isUnused && { isUnused }) })
   if (isHome && keepsMarks(reader, nodeId)) orders.push(...guardOrders(reader, record))
   if (Query && (Query.Of === "all" || Home === nodeId))
     orders.push({ type: "look", name, id: Query.ID, repeats: Query.Of === "home" })
   const order = Move ? moveOrder(reader, record, Move, nodeId) : mergeOrder(reader, record, nodeId)
   return order ? [...orders, order] : orders
 }
+
+/** For a node that is not the home. While its copy may be needed, it reports on that, so that the advice is right. */
+function copyOrders(reader: Reader, record: VolumeRecord, nodeId: string): ReadonlyArray<VolumeOrder> {
+  const { ID: name, Home, Fixed, Vacated, Move } = record
+  const copy = copyOn(record, nodeId)
+  const wasHome = Vacated?.includes(nodeId) || (copy !== undefined && copy.Kind !== "foreign")
+  const id = heldSince(record, nodeId) ?? "vacated"
+  const watch = { type: "watch", name, id, ...(Fixed && wasHome && { home: hostOf(reader, Home) }) } as const
+  if (copy === undefined) return watch.home ? [watch] : []
+
+  if (Move?.State === "installing") return [{ ...watch, isNeeded: true }]
+  if (!lacksHome(reader, record) || bindingOf(reader, record).bound.length === 0) return [watch]
+  return [
+    { ...watch, isNeeded: true },
+    { type: "look", name, id: copyLookId(record, nodeId), repeats: true },
+  ]
+}
+
+export const copyLookId = (record: VolumeRecord, nodeId: string): string => `copy ${heldSince(record, nodeId)}`
 
 export const keepsMarks = (reader: Reader, nodeId: string): boolean =>
   reader.get("nodes", nodeId)?.Features?.includes(marksFeature) ?? false
@@ -40,7 +63,10 @@ function guardOrders(reader: Reader, record: VolumeRecord): ReadonlyArray<Volume
   const order = { type: "guard", name: record.ID, id: guardId(record), services } as const
   if (record.Unconfirmed) return [order]
   const expected = expectedCopy(record)
-  return expected && record.Move?.State !== "installing" ? [{ ...order, expected }] : []
+  if (expected === undefined || record.Move?.State === "installing") return []
+
+  const isCloned = hasClone(reader.get("nodes", record.Home ?? ""))
+  return [{ ...order, expected, sharing: sharingOf(reader, record), ...(isCloned && { isCloned }) }]
 }
 
 /** Identifies a node's copy, so that the removal of an earlier one does not count. */

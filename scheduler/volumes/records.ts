@@ -1,6 +1,7 @@
 import { InvariantViolation } from "../../core/errors.ts"
 import { nodeName } from "../../core/model/node.ts"
 import type {
+  CopyAge,
   HomeIdentity,
   MoveOutcome,
   VolumeCopy,
@@ -8,7 +9,7 @@ import type {
   VolumeRecord,
   VolumeUser,
 } from "../../core/model/volume.ts"
-import type { ExpectedCopy } from "../../core/model/volume-mark.ts"
+import type { ExpectedCopy, FoundMark } from "../../core/model/volume-mark.ts"
 import { contradictionIn } from "../../core/model/volume-state.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -46,6 +47,9 @@ export const withoutCopy = (copies: ReadonlyArray<VolumeCopy>, nodeId: string): 
 export const copyOn = ({ Copies }: VolumeRecord, nodeId: string | undefined): VolumeCopy | undefined =>
   Copies.find(({ Node }) => Node === nodeId)
 
+export const ageOf = (mark: FoundMark): CopyAge | undefined =>
+  typeof mark === "object" ? { Generation: mark.generation, Revision: mark.revision ?? 0 } : undefined
+
 /** What a record knows only of its present home. */
 const ofHome = {
   Fixed: undefined,
@@ -58,6 +62,7 @@ const ofHome = {
   Doubt: undefined,
   IsStillInUse: undefined,
   Replaced: undefined,
+  Older: undefined,
   Identity: undefined,
 } as const
 
@@ -68,10 +73,11 @@ export function newHome(
   nodeId: string,
   former: VolumeCopy["Kind"],
 ): Partial<VolumeRecord> {
-  const { Home, Since, Copies, Epoch, Missing } = record
+  const { Home, Since, Copies, Epoch, Missing, Older } = record
   if (Home === nodeId) return ofHome
-  const all =
-    Home === undefined || Missing ? Copies : withCopy(Copies, { Node: Home, Kind: former, AsOf: timestamp, Since })
+  const Age = Missing ? Older : ageOf(expectedCopy(record)?.mark)
+  const leavesCopy = Home !== undefined && (!Missing || Older !== undefined)
+  const all = leavesCopy ? withCopy(Copies, { Node: Home, Kind: former, AsOf: timestamp, Since, Age }) : Copies
   return { ...ofHome, Home: nodeId, Since: timestamp, Epoch: Epoch + 1, Copies: withoutCopy(all, nodeId) }
 }
 
@@ -121,13 +127,14 @@ export function nextGeneration(
   record: VolumeRecord,
   Epoch: number,
   Adopts: HomeIdentity["Adopts"],
+  Revision = record.Identity?.Revision,
 ): Partial<VolumeRecord> {
   const expected = expectedCopy(record)
   if (expected === undefined) return {}
   const { id: ID, generation } = expected.mark
   // A copy that has not been marked yet cannot be recognized as the volume's own.
   const isUnmarked = Adopts === "own" && record.Identity?.Adopts === "any"
-  return { Identity: { ID, Epoch, Adopts: isUnmarked ? "any" : Adopts }, Generation: generation + 1 }
+  return { Identity: { ID, Epoch, Revision, Adopts: isUnmarked ? "any" : Adopts }, Generation: generation + 1 }
 }
 
 /** The copy that the home must have. Undefined while the volume has no identity. */
@@ -140,7 +147,8 @@ export function expectedCopy({
 }: VolumeRecord): ExpectedCopy | undefined {
   if (!Fixed || Identity?.Epoch !== Epoch) return undefined
   const adopts = Identity.Adopts === "any" && NewBy ? "new" : Identity.Adopts
-  return { mark: { id: Identity.ID, generation: Generation }, ...(adopts && { adopts }) }
+  const { ID: id, Revision: revision } = Identity
+  return { mark: { id, generation: Generation, ...(revision && { revision }) }, ...(adopts && { adopts }) }
 }
 
 /** Whether a move lets tasks run at the home. */

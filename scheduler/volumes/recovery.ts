@@ -9,25 +9,25 @@ import { changeVolume, endMove } from "./records.ts"
 /* A backup knows nothing of later moves, and neither may the one manager that goes on after the quorum was lost. */
 
 /** For a store that may have gone back in time. */
-export function doubtHomes(tx: Transaction): void {
+export function unconfirmHomes(tx: Transaction): void {
   // A protected volume without a home may have got one since.
   const mayExist = (record: VolumeRecord) => record.Home !== undefined || bindingOf(tx, record).policy !== "per-node"
   const names = [...tx.all("volumes")].filter(mayExist).map(({ ID }) => ID)
   // All first, because the end of one move writes the volumes that move with it.
   for (const name of names) changeVolume(tx, name, { Unconfirmed: true })
-  for (const name of names) doubtHome(tx, name)
+  for (const name of names) unconfirmHome(tx, name)
 }
 
 /** `--force-new-cluster` has appended the entry at `index`. The first cycle after it doubts the homes. */
-export function doubtHomesOnce(tx: Transaction, index: number): void {
+export function unconfirmHomesOnce(tx: Transaction, index: number): void {
   for (const cluster of [...tx.all("clusters")]) {
     if (cluster.Version.Index > index) continue
-    doubtHomes(tx)
+    unconfirmHomes(tx)
     tx.update("clusters", { ...cluster })
   }
 }
 
-export function doubtHome(tx: Transaction, name: string): void {
+export function unconfirmHome(tx: Transaction, name: string): void {
   const record = changeVolume(tx, name, {
     Unconfirmed: true,
     Doubt: undefined,

@@ -1,13 +1,18 @@
-import type { VolumeMove, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
-import { asideName, judgeCopy, leadsTo } from "../../core/model/volume-mark.ts"
+import type { CopyAge, VolumeMove, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
+import { asideName, type CopyVerdict, isBehind, judgeCopy, leadsTo } from "../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
+import { mayBeAlive } from "../tasks.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { applyMerge, mergeId } from "./kept/strays.ts"
-import { guardId, heldSince } from "./orders.ts"
+import { copyLookId, guardId, heldSince } from "./orders.ts"
+import { noteCopy } from "./other-copies.ts"
 import {
+  ageOf,
   changeMove,
   changeVolume,
+  copies_max,
+  copyOn,
   endMove,
   expectedCopy,
   hostOf,
@@ -15,7 +20,7 @@ import {
   noHome,
   withoutCopy,
 } from "./records.ts"
-import { doubtHome } from "./recovery.ts"
+import { unconfirmHome } from "./recovery.ts"
 
 /** Writes a node's report, if it answers an order that this node still has. Answers to surveys go to `finishSurvey`. */
 export function applyVolumeReport(tx: Transaction, nodeId: string, report: VolumeReport): void {
@@ -27,8 +32,18 @@ export function applyVolumeReport(tx: Transaction, nodeId: string, report: Volum
     if (report.id === heldSince(record, nodeId)) removeCopy(tx, record, nodeId, report.wasUnused === true)
   } else if (Home === nodeId && (isAnswer || report.id === guardId(record))) applyLook(tx, record, report, isAnswer)
   else if (Home === nodeId && report.id === mergeId) applyMerge(tx, record, report)
+  else if (Home !== nodeId && report.id === copyLookId(record, nodeId)) applyCopyLook(tx, record, nodeId, report)
   else if (Move?.ID === report.id && (nodeId === Move.From || nodeId === Move.To))
     applyToMove(tx, record, Move, nodeId, report)
+}
+
+function applyCopyLook(tx: Transaction, record: VolumeRecord, nodeId: string, { state, mark }: VolumeReport): void {
+  // A task that has its node may still create the volume.
+  const isExpected = liveUsers(tx, record).some(({ tasks }) =>
+    tasks.some((task) => task.NodeID === nodeId && mayBeAlive(task)),
+  )
+  if (state === "absent" && !isExpected) removeCopy(tx, record, nodeId, false)
+  else noteCopy(tx, record.ID, nodeId, mark)
 }
 
 /** Somebody has removed the volume there. */
@@ -36,6 +51,8 @@ export function removeCopy(tx: Transaction, record: VolumeRecord, nodeId: string
   const { ID, Home, Copies, Move, Fixed, Missing, Unconfirmed, NewBy } = record
   if (nodeId !== Home) {
     const Users = forgetNode(record.Users, nodeId)
+    if (Fixed && copyOn(record, nodeId)?.Kind !== "foreign")
+      changeVolume(tx, ID, { Vacated: [...new Set(record.Vacated).add(nodeId)].slice(-copies_max) })
     // A doubt is void if it was about this copy, so the nodes are asked again.
     return void changeVolume(tx, ID, { Copies: withoutCopy(Copies, nodeId), Users, Doubt: undefined })
   }
@@ -63,8 +80,8 @@ const forgetNode = (users: ReadonlyArray<VolumeUser>, nodeId: string): ReadonlyA
   }))
 
 /** The home is asked until the data is back. Whatever else appears under its name is not adopted. */
-function setMissing(tx: Transaction, name: string, Replaced: VolumeRecord["Replaced"]): void {
-  const { Identity, Query } = changeVolume(tx, name, { Missing: true, Replaced })
+function setMissing(tx: Transaction, name: string, Replaced: VolumeRecord["Replaced"], Older?: CopyAge): void {
+  const { Identity, Query } = changeVolume(tx, name, { Missing: true, Replaced, Older })
   changeVolume(tx, name, {
     Identity: Identity?.Adopts === "any" ? { ...Identity, Adopts: "own" } : Identity,
     Query: Query ?? { ID: `missing ${tx.timestamp}`, Of: "home" },
@@ -78,19 +95,40 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
   // Marks change in the last steps of a move.
   if (Unconfirmed || (Move && !isBeforeStop(Move))) return
   if (!record.Fixed) return void (isAnswer && noteKind(tx, record, report))
-  const closed = { Query: undefined, Missing: undefined, Replaced: undefined }
+  const closed = { Query: undefined, Missing: undefined, Replaced: undefined, Older: undefined }
   if (state === "not-local") changeVolume(tx, ID, { ...closed, NewBy: undefined, NotLocal: true })
   else if (state === "absent" && NewBy && isAnswer) changeVolume(tx, ID, NewBy === "user" ? closed : { Missing: true })
   else if (state === "absent" && !NewBy) setMissing(tx, ID, undefined)
   if (state !== "plain") return
-  const expected = expectedCopy(record)
-  const verdict = expected ? judgeCopy(mark, expected) : "current"
-  if (verdict === "superseded") return void doubtHome(tx, ID)
+
+  const verdict = judgeReport(record, report)
+  if (verdict === "superseded") return void unconfirmHome(tx, ID)
   changeVolume(tx, ID, { NewBy: undefined })
-  if (verdict === "other") return void setMissing(tx, ID, isEmpty ? "empty" : "with files")
+  // Only the node may have known of the revision that its disk has lost.
+  if (report.isOlder && Identity) {
+    const Revision = Math.max(Identity.Revision ?? 0, (ageOf(mark)?.Revision ?? 0) + 1)
+    changeVolume(tx, ID, { Identity: { ...Identity, Revision } })
+  }
+  if (verdict === "other") return void setMissing(tx, ID, isEmpty ? "empty" : "with files", ageOf(mark))
+
   // A node that cannot read marks adopts its copy once it can.
-  const Adopts = mark === undefined ? "any" : verdict === "current" ? undefined : Identity?.Adopts
-  changeVolume(tx, ID, { ...((isAnswer || NewBy) && closed), Identity: Identity && { ...Identity, Adopts } })
+  let identity = Identity
+  if (Identity && mark === undefined) identity = { ...Identity, Adopts: "any" }
+  else if (Identity && verdict === "current") {
+    const Revision = Math.max(Identity.Revision ?? 0, ageOf(mark)?.Revision ?? 0) || undefined
+    identity = { ...Identity, Adopts: undefined, Revision }
+  }
+  const Sharers = record.Sharers ?? report.sharers
+  changeVolume(tx, ID, { ...((isAnswer || NewBy) && closed), Identity: identity, Sharers })
+}
+
+function judgeReport(record: VolumeRecord, { mark, isOlder }: VolumeReport): CopyVerdict {
+  const expected = expectedCopy(record)
+  if (expected === undefined) return "current"
+  if (isOlder) return "other"
+  // A report may have been overtaken by a later revision. So only the guard raises the alarm, and a query can end it.
+  if (record.Missing) return judgeCopy(mark, expected)
+  return judgeCopy(mark, { ...expected, mark: { ...expected.mark, revision: 0 } })
 }
 
 /** What kind of volume an unprotected home has. The task has not left its data if both nodes see the same one. */
@@ -98,7 +136,7 @@ function noteKind(tx: Transaction, record: VolumeRecord, { state, engine, mark }
   const { ID, Users, Engine, Generation = 0 } = record
   // It was protected and moved away from there, which the managers have forgotten in a recovery.
   const isOutdated = typeof mark === "object" && mark.left !== undefined && mark.generation > Generation
-  if (isOutdated && Users.every(({ Label }) => Label !== "per-node")) return void doubtHome(tx, ID)
+  if (isOutdated && Users.every(({ Label }) => Label !== "per-node")) return void unconfirmHome(tx, ID)
   const NotLocal = state === "not-local" || undefined
   const isSameData = NotLocal || (engine !== undefined && engine === Engine)
   const cleared = isSameData && { Users: Users.map((user) => ({ ...user, DataOn: undefined })) }
@@ -117,7 +155,10 @@ function applyToMove(
   if (move.State === "waiting") return
   if (move.State === "installing" && isSource) {
     const expected = expectedCopy(record)
-    const isOwn = report.mark === undefined || expected === undefined || leadsTo(report.mark, expected.mark)
+    const isOwn =
+      report.mark === undefined ||
+      expected === undefined ||
+      (leadsTo(report.mark, expected.mark) && !isBehind(report.mark, expected.mark))
     changeMove(tx, record, { IsSourceIntact: (state === "plain" && isOwn) || undefined })
   } else if (state === "failed") {
     const ReportedError = `${hostOf(tx, nodeId)}: ${error}`

@@ -12,7 +12,7 @@ export interface SecondWriter {
 const writtenClaims = (spec: ServiceSpec): ReadonlyArray<Claim> =>
   modeOf(spec) === "replicated" && replicasOf(spec) > 0 ? claimsOfSpec(spec).filter(({ mount }) => !mount.ReadOnly) : []
 
-const repository = ({ TaskTemplate }: ServiceSpec): string | undefined =>
+export const repository = ({ TaskTemplate }: ServiceSpec): string | undefined =>
   TaskTemplate.ContainerSpec?.Image?.replace(/(:[^/@]+)?(@.*)?$/, "")
 
 /** `wanted`: the services of a deploy. `present`: those that exist, and that it does not remove. */

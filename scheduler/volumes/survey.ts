@@ -1,11 +1,11 @@
 import type { Doubt, VolumeCopy, VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
-import type { CopyMark } from "../../core/model/volume-mark.ts"
+import { type CopyMark, isBehind } from "../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { bindingOf } from "./binding.ts"
-import { changeVolume, copyOn, expectedCopy, hostOf, newHome, noHome, withCopy, withoutCopy } from "./records.ts"
+import { ageOf, changeVolume, copyOn, expectedCopy, hostOf, newHome, noHome, withCopy, withoutCopy } from "./records.ts"
 
 /** By node. Nodes that are down have not answered, so what is known of them stays. */
 type Answers = ReadonlyMap<string, Pick<VolumeReport, "state" | "engine" | "mark" | "isEmpty">>
@@ -53,8 +53,9 @@ function withFound(
   for (const { nodeId: Node, mark } of found.toReversed()) {
     const known = recorded.find((copy) => copy.Node === Node)
     const isAsRecorded = known !== undefined && !(known.Kind === "kept" && mark !== undefined)
-    if (mark?.left) copies = withCopy(copies, { Node, Kind: "kept", AsOf: mark.left.at })
-    else copies = withCopy(copies, isAsRecorded ? known : { Node, Kind: "foreign", AsOf: timestamp })
+    const Age = ageOf(mark)
+    if (mark?.left) copies = withCopy(copies, { Node, Kind: "kept", AsOf: mark.left.at, Age })
+    else copies = withCopy(copies, isAsRecorded ? { ...known, Age } : { Node, Kind: "foreign", AsOf: timestamp, Age })
   }
   return copies
 }
@@ -68,9 +69,18 @@ function newestCopy(found: ReadonlyArray<Found>): { readonly nodeId: string; rea
 }
 
 /** Makes a marked copy the home. Its generation grows, because it must stay above all that the record has known. */
-function adoptCopy(tx: Transaction, record: VolumeRecord, nodeId: string, { id: ID }: CopyMark): void {
+function adoptCopy(
+  tx: Transaction,
+  record: VolumeRecord,
+  nodeId: string,
+  { id: ID, revision: Revision }: CopyMark,
+): void {
   const { Epoch, Generation = 0 } = changeVolume(tx, record.ID, newHome(tx, record, nodeId, "diverged"))
-  changeVolume(tx, record.ID, { Fixed: true, Identity: { ID, Epoch, Adopts: "own" }, Generation: Generation + 1 })
+  changeVolume(tx, record.ID, {
+    Fixed: true,
+    Identity: { ID, Epoch, Revision, Adopts: "own" },
+    Generation: Generation + 1,
+  })
 }
 
 function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArray<Found>, answers: Answers): void {
@@ -136,7 +146,14 @@ function confirmByAnswers(
     return void changeVolume(tx, ID, confirmed)
   const Silent = silent.slice(0, listed_max).map((node) => node.ID)
   const IsHomeBlank = (answers.has(Home) && !found.some(({ nodeId }) => nodeId === Home)) || undefined
-  const doubt: Doubt = { Found: describeAnswers(tx, found, Silent), Newest: newest?.nodeId, IsHomeBlank, Silent }
+  const HomeAge = ageOf(found.find(({ nodeId }) => nodeId === Home)?.mark)
+  const doubt: Doubt = {
+    Found: describeAnswers(tx, found, Silent),
+    Newest: newest?.nodeId,
+    HomeAge,
+    IsHomeBlank,
+    Silent,
+  }
   changeVolume(tx, ID, { ...answered, ...protection, Generation, Doubt: doubt })
 }
 
@@ -147,11 +164,12 @@ function warnedUsers(record: VolumeRecord, found: ReadonlyArray<Found>): Readonl
 }
 
 /** Whether only moves lead from what the record knows to this mark. Another identity means a choice by hand. */
-function continuesRecord(record: VolumeRecord, { id, generation }: CopyMark, found: ReadonlyArray<Found>): boolean {
+function continuesRecord(record: VolumeRecord, newest: CopyMark, found: ReadonlyArray<Found>): boolean {
+  const { id, generation } = newest
   const expected = expectedCopy(record)
   if (expected === undefined)
     return generation >= (record.Generation ?? 0) && found.every(({ mark }) => mark?.id === id)
-  return id === expected.mark.id && generation >= expected.mark.generation
+  return id === expected.mark.id && generation >= expected.mark.generation && !isBehind(newest, expected.mark)
 }
 
 function describeAnswers(reader: Reader, found: ReadonlyArray<Found>, silent: ReadonlyArray<string>): string {

@@ -12,7 +12,7 @@ import { Pipeline } from "../placement/pipeline.ts"
 import { Placer } from "../placement/placer.ts"
 import { type Request, requestOfSpec } from "../placement/request.ts"
 import { companionsOf } from "../placement/together.ts"
-import { acceptsNode, bindingOf, type LiveUser } from "./binding.ts"
+import { acceptsNode, bindingOf, type LiveUser, recordsOf } from "./binding.ts"
 import { claimsOfService, claimsOfTask } from "./claims.ts"
 import { copyOn, movingTogether } from "./records.ts"
 
@@ -59,6 +59,13 @@ const volumesOfCompanions = (reader: Reader, service: Service): ReadonlyArray<Vo
     .flatMap(({ Spec }) => reader.find("volumes", "service", Spec.Name))
     .filter((record) => record.Fixed && bindingOf(reader, record).owners.length > 0)
 
+/** Where the other volumes of its guests are, or are going. A service that reads two volumes needs them on one node. */
+const placesOfGuestVolumes = (reader: Reader, { volumes, guests }: VolumeGroup): ReadonlyArray<string | undefined> =>
+  guests
+    .flatMap(({ service }) => recordsOf(reader, claimsOfService(reader, service, 1)))
+    .filter((record) => record.Fixed && !volumes.some(({ ID }) => ID === record.ID))
+    .map(({ Move, Home }) => Move?.To ?? Home)
+
 /** Why a node can neither send nor receive volumes. */
 export const copyError = (node: Node): string | undefined =>
   readsThirdFormat(node)
@@ -102,11 +109,13 @@ export class Targets {
     if (source === undefined || unable) return Result.fail(`${source ? nodeName(source) : From}: ${unable}`)
     const placer = yield* this.#ready()
     const companions = group.users.flatMap(({ service }) => companionsOf(this.#reader, service))
+    const readBeside = placesOfGuestVolumes(this.#reader, group)
     const rank = (info: NodeInfo): ReadonlyArray<number> => [
       Avoid.indexOf(info.id),
       Number(info.id !== previous),
       companions.filter((service) => !acceptsNode(service, info.node)).length,
       group.guests.filter(({ service }) => !acceptsNode(service, info.node)).length,
+      readBeside.filter((nodeId) => nodeId !== info.id).length,
       group.users.reduce((sum, { service }) => sum + info.tasksOf(service.ID), 0),
       group.volumes.filter((record) => copyOn(record, info.id)?.Kind !== "kept").length,
       info.tasks,

@@ -10,12 +10,12 @@ import type {
   VolumeRecord,
 } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
+import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers } from "./binding.ts"
 import { originStatus } from "./kept/words.ts"
 import { type WithoutData, withoutData } from "./left-data.ts"
 import { copyOn, hostOf } from "./records.ts"
 import { hasUnknownNodes } from "./targets.ts"
-import { missingAdvice, unconfirmedHome } from "./waiting.ts"
 
 /** A volume as clients see it. Nodes are given by their host names. */
 export interface ShownVolume {

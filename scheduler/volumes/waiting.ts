@@ -1,11 +1,13 @@
 import { nodeName } from "../../core/model/node.ts"
 import type { Task } from "../../core/model/task.ts"
-import type { VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
+import { downAdvice, missingAdvice, unconfirmedHome, useAdvice } from "./advice.ts"
 import { bindingOf, boundVolumes, mayReturnHome, recordsOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
+import { candidatesOf } from "./other-copies.ts"
 import { hostOf, isBeforeStop } from "./records.ts"
 
 /* Why a bound task cannot start, in the words of `docker service ps`. */
@@ -32,7 +34,7 @@ export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeR
     const state = reader.get("nodes", Home ?? "")?.Status.State
     if (state === undefined) return `waiting for volume ${ID} on a removed node${missingAdvice(reader, record)}`
     if (state !== "ready")
-      return `waiting for volume ${ID} on ${hostOf(reader, Home)} (${state})${copies(reader, record)}`
+      return `waiting for volume ${ID} on ${hostOf(reader, Home)} (${state})${downAdvice(reader, record)}`
     if (Move === undefined || isBeforeStop(Move)) continue
     const error = Move.State === "installing" && Move.ReportedError ? `: ${Move.ReportedError}` : ""
     return `waiting for volume ${ID} to move from ${hostOf(reader, Move.From)} to ${hostOf(reader, Move.To)}${error}`
@@ -52,9 +54,11 @@ export function reasonAfterCheck(
     if (Missing && record.NewBy) return `waiting for another task to create volume ${ID} on ${hostOf(reader, Home)}`
     if (Missing) return `waiting for volume ${ID} on ${hostOf(reader, Home)} (missing)${missingAdvice(reader, record)}`
     if (!isChecked || Fixed || Copies.length === 0) continue
-    const hosts = Copies.map(({ Node }) => hostOf(reader, Node)).join(", ")
+    const hosts = candidatesOf(reader, record)
+      .map(({ nodeId }) => hostOf(reader, nodeId))
+      .join(", ")
     const found = Copies.length === 1 ? `only an earlier copy is on ${hosts}` : `it is on ${hosts}`
-    return `waiting for a home of volume ${ID}: ${found}; ${useHint(ID)}`
+    return `waiting for a home of volume ${ID}: ${found}; ${useAdvice(reader, record)}`
   }
   if (!isChecked) return undefined
   const [first, ...others] = volumes.filter(({ Fixed }) => Fixed)
@@ -79,33 +83,8 @@ function closedHome(reader: Reader, task: Task, { ID, Home = "", Stuck, Move }: 
   return nodeMatches(constraintsOf(specOf(reader, task) ?? {}), node) ? undefined : waiting("excluded by constraints")
 }
 
-export function unconfirmedHome(reader: Reader, { ID, Home, Copies, Doubt }: VolumeRecord): string {
-  const hint = useHint(ID, Doubt?.Newest && hostOf(reader, Doubt.Newest))
-  if (Doubt === undefined) return `the managers were recovered, and are asking the nodes; wait for them, or ${hint}`
-  const hasCopy = Copies.length > 0 || (Home !== undefined && !Doubt.IsHomeBlank)
-  return `the managers were recovered, and cannot tell which copy is the newest: ${Doubt.Found}; ${hint}${hasCopy ? "" : orEmpty}`
-}
-
-export function missingAdvice(reader: Reader, record: VolumeRecord): string {
-  const { ID, Replaced } = record
-  const replaced = Replaced ? "; the volume of that name there was created later" : ""
-  return `${replaced}${copies(reader, record)}; ${useHint(ID)}${orEmpty}`
-}
-
 /** The scheduler's reason for a task that does not fit on its home, with the volume that keeps it there. */
 export function withHome(reader: Reader, task: Task, reason: string): string {
   const record = task.NodeID === undefined ? undefined : boundVolumes(reader, task).find(({ Fixed }) => Fixed)
   return record ? `waiting for volume ${record.ID} on ${hostOf(reader, record.Home)} (${reason})` : reason
 }
-
-const orEmpty = ", or add --empty to start without data"
-
-const useHint = (name: string, node = "NODE"): string => `choose a copy with 'drydock volume use ${name} ${node}'`
-
-function copies(reader: Reader, { Copies }: VolumeRecord): string {
-  const newest = Copies.findLast(({ Kind }) => Kind !== "foreign")
-  return newest ? `; ${describeCopy(reader, newest)}` : ""
-}
-
-const describeCopy = (reader: Reader, { Node, Kind, AsOf }: VolumeCopy): string =>
-  `${Kind} copy on ${hostOf(reader, Node)} as of ${AsOf.replace(/\.\d+Z$/, "Z")}`

@@ -308,6 +308,7 @@ export class Host {
       random,
       secrets: this.#options.secrets.fork(`start ${this.#starts}`),
       endpointAt,
+      cloneAddress: (nodeId, endpoint, linked) => this.#cloneAddress(nodeId, endpoint, linked),
       describe: () => describeHost(name, { ...size, ...ofSwarm }, engine.engine.plugins()),
       engine: (number, command) => engine.command(number, command),
       volumes: this.volumes.start().execute,
@@ -323,6 +324,16 @@ export class Host {
         agent: (now, input, outputs) => trace.record(now, `${name}/agent`, input, outputs),
       },
     })
+  }
+
+  #cloneAddress(nodeId: string, endpoint: string, linked: string | undefined): string | undefined {
+    const { hosts, network } = this.#world
+    const twins = hosts().filter((host) => host.nodeId === nodeId)
+    // A real node keeps a link to every manager, also before it has sent anything.
+    const first = twins.find(({ name }) => name === linked) ?? twins[0]
+    if (!first?.running || first.name === endpoint || first.conditions.isFrozen) return undefined
+    const responds = network.connected(this.name, first.name) && network.connected(first.name, this.name)
+    return responds ? twins.find(({ name }) => name === endpoint)?.addr : undefined
   }
 
   #member(): MemberStorage {

@@ -41,6 +41,8 @@ export interface SimulatedPlatformOptions {
   readonly secrets: Random
   /** Which endpoint has this IP address. */
   readonly endpointAt: (ip: string) => string | undefined
+  /** The address of `endpoint`, if another host that responds has the link of that node. `linked`: the last one that had. */
+  readonly cloneAddress?: (nodeId: string, endpoint: string, linked: string | undefined) => string | undefined
   readonly describe: () => NodeDescription
   readonly engine: (number: number, command: EngineCommand) => void
   readonly volumes?: VolumeHost
@@ -165,8 +167,12 @@ export class SimulatedPlatform implements Platform {
       case "envelope":
         if (packet.to !== this.#self?.nodeId) return
         if (packet.from.id !== packet.to && this.#isExpired) return
+        if (this.#refusesClone(node, packet.from.id, from)) return
         this.#book.set(packet.from.id, from)
         node.runtime.receive(packet.from, packet.envelope)
+        break
+      case "clone-refused":
+        node.runtime.refusedAsClone()
         break
       case "ask":
         this.#answer(node, packet, (outcome) =>
@@ -179,6 +185,16 @@ export class SimulatedPlatform implements Platform {
         done?.(packet.outcome)
       }
     }
+  }
+
+  #refusesClone(node: SwarmNode, nodeId: string, from: string): boolean {
+    const { cloneAddress, network, endpoint } = this.#options
+    const linked = this.#book.get(nodeId)
+    const address = linked === from ? undefined : cloneAddress?.(nodeId, from, linked)
+    if (address === undefined) return false
+    node.runtime.cloneRefused(nodeId, address)
+    network.send(endpoint, from, { kind: "clone-refused" })
+    return true
   }
 
   /** Other nodes refuse an expired certificate, as TLS does on real hosts. */

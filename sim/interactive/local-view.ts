@@ -15,6 +15,7 @@ export function localViewOf(world: World, host: Host): LocalView {
   return {
     hostname: host.name,
     ...(host.node?.local() ?? outside(host)),
+    volumeOrders: host.node?.agent?.volumeOrders,
     engineVersion: host.engineVersion,
     ...apiRangeOf(host.engineVersion),
     cpus: host.size.NanoCPUs / 1e9,

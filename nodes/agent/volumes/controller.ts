@@ -1,15 +1,17 @@
-import { earliest, type Instant, seconds } from "../../../core/instant.ts"
+import { earliest, type Instant, minutes, seconds } from "../../../core/instant.ts"
 import { limits } from "../../../core/limits.ts"
+import { type MarkedVolume, markedVolumes_max } from "../../../core/model/volume-mark.ts"
 import { type VolumeOrder, type VolumeReport, volumeError_max } from "../../../core/model/volume-orders.ts"
 import { shortened, shownLine } from "../../../core/shown-text.ts"
 import type { EngineCommand, EngineEvent } from "../../engine/engine.ts"
-import type { VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
+import type { MarksListed, VolumeCommand, VolumeEvent } from "../../engine/volumes.ts"
 import type { AgentMessage } from "../../protocol/dispatcher.ts"
 import { GuardJob, type PendingStart } from "./guard-job.ts"
 import type { Job, JobContext } from "./job.ts"
 import { startJob } from "./jobs.ts"
 
 export interface VolumeControllerOptions {
+  readonly nodeId: string
   readonly command: (command: VolumeCommand) => void
   /** Returns the command's number. */
   readonly engine: (command: EngineCommand) => number
@@ -20,6 +22,9 @@ export interface VolumeControllerOptions {
 /** Reports are repeated this often while their orders stand. Progress waits for it too: each report is a log entry. */
 const repeat_ms = seconds(1)
 const repeatMax_ms = seconds(8)
+
+/** How often a copy that is in use gets a new revision. A disk that is older by less than this may pass. */
+const revision_ms = minutes(10)
 
 const keyOf = ({ type, name, id }: VolumeOrder): string => `${type} ${name} ${id}`
 
@@ -44,6 +49,9 @@ export class VolumeController {
   #session: string | undefined
   #repeatAt: Instant | undefined
   #repeatAfter_ms = repeat_ms
+  #revisedAt: Instant | undefined
+  /** The disk's marks, until the leader has acknowledged a heartbeat with them. */
+  #listing: { marks: ReadonlyArray<MarkedVolume>; isSent: boolean } | undefined
 
   constructor(options: VolumeControllerOptions) {
     this.#options = options
@@ -70,21 +78,51 @@ export class VolumeController {
     this.#retained = JSON.stringify(retain)
   }
 
+  /** The node has registered, or its engine is back. Either may have another disk now. */
+  checkDisk(now: Instant): void {
+    this.#listing = undefined
+    this.#options.command({ op: "list" })
+    for (const guard of this.#wakeGuards()) guard.dueAt = now
+  }
+
+  marksForHeartbeat(): { readonly marks?: ReadonlyArray<MarkedVolume> } {
+    if (this.#listing === undefined) return {}
+    this.#listing.isSent = true
+    return { marks: this.#listing.marks }
+  }
+
+  heartbeatAcknowledged(): void {
+    if (this.#listing?.isSent) this.#listing = undefined
+  }
+
+  ordersFor(name: string): ReadonlyArray<VolumeOrder> {
+    return (this.#byVolume.get(name) ?? []).map(({ order }) => order)
+  }
+
   /** Whether the managers keep track of this node's copy of a volume. */
   isTracked(name: string): boolean {
     return this.#byVolume.has(name)
   }
 
   /** Whether all volumes of a service's container have been shown to be its data. Begins the checks that are missing. */
-  permits(now: Instant, start: PendingStart, service: string, volumes: ReadonlyArray<string>): boolean {
+  permits(now: Instant, start: PendingStart, volumes: ReadonlyArray<string>): boolean {
     const open = volumes
       .flatMap((name) => this.#byVolume.get(name) ?? [])
-      .filter((job) => job instanceof GuardJob && job.order.services.includes(service) && !job.permits(now, start))
+      .filter(
+        (job) => job instanceof GuardJob && job.order.services.includes(start.service) && !job.permits(now, start),
+      )
     for (const job of open) this.#active.add(job)
     return open.length === 0
   }
 
-  handle(now: Instant, event: VolumeEvent): void {
+  handle(now: Instant, event: VolumeEvent | MarksListed): void {
+    if (event.type === "listed") {
+      this.#listing = { marks: event.marks.slice(0, markedVolumes_max), isSent: false }
+      return
+    }
+    if (event.type === "removed" && this.#listing)
+      this.#listing.marks = this.#listing.marks.filter(({ name }) => name !== event.name)
+
     for (const job of this.#byVolume.get(event.name) ?? []) {
       if (event.type !== "removed" && event.id !== job.order.id) continue
       job.handle(now, event)
@@ -101,6 +139,13 @@ export class VolumeController {
   }
 
   wake(now: Instant): void {
+    // This needs no timer, because every heartbeat wakes the agent.
+    this.#revisedAt ??= now
+    if (now - this.#revisedAt >= revision_ms) {
+      this.#revisedAt = now
+      for (const guard of this.#wakeGuards()) guard.advance(now)
+    }
+
     for (const job of this.#active) {
       if (job.dueAt !== undefined && job.dueAt <= now) {
         job.dueAt = undefined
@@ -116,7 +161,7 @@ export class VolumeController {
     this.#session = session
     const jobs = this.#active.size === 0 ? [] : [...this.#active].filter(({ result }) => result !== undefined)
     if (jobs.length === 0) this.#repeatAt = undefined
-    const news = jobs.filter((job) => job.result?.state !== this.#sent.get(job)?.state)
+    const news = jobs.filter((job) => isNews(job, this.#sent.get(job)))
     if (news.length === 0 && (this.#repeatAt === undefined || now < this.#repeatAt)) return undefined
     const isChanging = jobs.some((job) => job.result !== this.#sent.get(job) || job.result?.state === "copying")
     this.#repeatAfter_ms = isChanging ? repeat_ms : Math.min(2 * this.#repeatAfter_ms, repeatMax_ms)
@@ -137,10 +182,17 @@ export class VolumeController {
     return next
   }
 
+  #wakeGuards(): ReadonlyArray<GuardJob> {
+    const guards = [...this.#jobs.values()].filter((job) => job instanceof GuardJob)
+    for (const guard of guards) this.#active.add(guard)
+    return guards
+  }
+
   /** A job whose order was withdrawn may still hear from the engine, and must not act on that. */
   #contextOf(key: string): JobContext {
-    const { command, engine, isActive, resume } = this.#options
+    const { nodeId, command, engine, isActive, resume } = this.#options
     return {
+      nodeId,
       isActive,
       resume,
       command,
@@ -148,6 +200,9 @@ export class VolumeController {
     }
   }
 }
+
+const isNews = (job: Job, sent: Job["result"]): boolean =>
+  job instanceof GuardJob ? job.result !== sent : job.result?.state !== sent?.state
 
 function reportOf({ order: { name, id }, result }: Job): ReadonlyArray<VolumeReport> {
   if (result === undefined) return []

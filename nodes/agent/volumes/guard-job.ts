@@ -1,31 +1,58 @@
 import { type Instant, seconds } from "../../../core/instant.ts"
-import { type ExpectedCopy, judgeCopy } from "../../../core/model/volume-mark.ts"
-import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
-import type { Inspected, VolumeEvent } from "../../engine/volumes.ts"
+import { type ExpectedCopy, isBehind, judgeCopy } from "../../../core/model/volume-mark.ts"
+import { sharers_max, type VolumeOrder } from "../../../core/model/volume-orders.ts"
+import type { Inspected, MountingContainer, VolumeEvent } from "../../engine/volumes.ts"
 import { inspectionResult, Job } from "./job.ts"
+import { describeOtherWriter, findOtherWriter } from "./writers.ts"
 
 type GuardOrder = Extract<VolumeOrder, { readonly type: "guard" }>
 
 /** A task's container that is created and not started. The engine removes no volume that it mounts, so one check lasts. */
 export interface PendingStart {
   readonly taskId: string
+  readonly name: string
+  readonly service: string
+  /** The volumes that it can write to. */
+  readonly written: ReadonlyArray<string>
+  /** An earlier start of this container has met another writer. */
+  readonly isRetry: boolean
+  /** Set by a guard that finds another writer. That voids the checks of all its volumes. */
+  obstacle?: string
 }
 
 const retry_ms = seconds(5)
 
-/** The home's part: it marks its copy, and reads the mark again before each container starts. */
+/** The home's part: it marks its copy, and checks the mark and other writers before each container starts. */
 export class GuardJob extends Job<GuardOrder> {
   /** Starts that wait for the next inspection. One that began earlier may have seen a volume that is gone by now. */
   readonly #waiting = new Set<PendingStart>()
   /** The starts for which an inspection is running. */
   #checking: ReadonlyArray<PendingStart> | undefined
-  readonly #permitted = new WeakSet<PendingStart>()
+  readonly #permitted = new Set<PendingStart>()
   /** A volume is adopted at most once. One that appears later is another volume, whether or not the leader knows yet. */
   #isAdoptionOver = false
+  /** The highest that the disk has had. The leader may not know it yet. */
+  #revision = 0
+  /** Whether tasks may have written since the last revision. */
+  #isWritten = false
+  #isRevisionDue = false
+  /** The result says that the copy is the data, and is withdrawn once the order shows that the leader has it. */
+  #isReportingNews = false
+  #sharers: ReadonlyArray<string> | undefined
 
   override renew(order: GuardOrder, now: Instant): void {
     if (order.expected?.adopts !== this.order.expected?.adopts) this.dueAt = now
+    if (order.sharing && !this.order.sharing) this.dueAt = now
+    if (order.isCloned && !this.order.isCloned) this.advance(now)
     this.order = order
+    if (this.#isReportingNews && !this.#hasNews) this.result = undefined
+  }
+
+  /** Gives a copy that is in use a new revision, so that snapshots from before now are known to be older. */
+  advance(now: Instant): void {
+    if (!this.#isWritten) return
+    this.#isRevisionDue = true
+    this.dueAt = now
   }
 
   /** If not, the task is resumed once the volume is shown to be the data. */
@@ -43,7 +70,12 @@ export class GuardJob extends Job<GuardOrder> {
     if (expected === undefined || this.#checking !== undefined) return
     this.#checking = [...this.#waiting]
     this.#waiting.clear()
-    this.context.command({ op: "inspect", ...this.key, expected })
+
+    const isNewWriter = this.#checking.some((start) => this.#writes(start) && !start.isRetry)
+    const advances = this.order.sharing !== undefined && (isNewWriter || this.#isRevisionDue)
+    if (advances) this.#isWritten = false
+    this.#isRevisionDue = false
+    this.context.command({ op: "inspect", ...this.key, expected, advances })
   }
 
   handle(now: Instant, event: VolumeEvent): void {
@@ -51,18 +83,70 @@ export class GuardJob extends Job<GuardOrder> {
     if (starts === undefined || event.type === "removed") return
     this.#checking = undefined
     if (event.type !== "inspected") this.dueAt = now + retry_ms
-    else if (this.#judge(now, event)) {
-      for (const start of starts) {
-        this.#permitted.add(start)
-        this.context.resume(start.taskId)
-      }
-    }
-    if (this.#waiting.size > 0) this.dueAt = now
+    else if (this.#judge(now, event)) for (const start of starts) this.#admit(start, event.containers)
+    if (this.#waiting.size > 0 || this.#isRevisionDue) this.dueAt = now
+  }
+
+  #writes({ written }: PendingStart): boolean {
+    return written.includes(this.order.name)
+  }
+
+  #admit(start: PendingStart, running: ReadonlyArray<MountingContainer>): void {
+    const other = this.#writes(start) ? this.#otherWriter(start, running) : undefined
+    for (const earlier of this.#permitted) if (!this.#isUnderWay(earlier)) this.#permitted.delete(earlier)
+    if (other) start.obstacle = describeOtherWriter(this.order.name, other)
+    if (start.obstacle !== undefined) return
+
+    this.#isWritten ||= this.#writes(start)
+    this.#permitted.add(start)
+    this.context.resume(start.taskId)
+  }
+
+  #isUnderWay({ taskId, obstacle }: PendingStart): boolean {
+    return obstacle === undefined && this.context.isActive(taskId)
+  }
+
+  #otherWriter({ service }: PendingStart, running: ReadonlyArray<MountingContainer>): MountingContainer | undefined {
+    const { sharing } = this.order
+    if (sharing === undefined) return undefined
+    const { nodeId } = this.context
+    // The engine does not list a container that is about to start.
+    const starting = [...this.#permitted]
+      .filter((start) => this.#isUnderWay(start) && this.#writes(start))
+      .map((start) => ({ name: start.name, service: start.service, nodeId }))
+    return findOtherWriter({ service, nodeId }, [...running, ...starting], {
+      containers: this.#sharers ?? [],
+      ...sharing,
+    })
+  }
+
+  get #hasNews(): boolean {
+    const { expected, sharing } = this.order
+    if (expected?.adopts !== undefined) return true
+    return (
+      sharing !== undefined && (sharing.containers === undefined || this.#revision > (expected?.mark.revision ?? 0))
+    )
+  }
+
+  #noteUse({ mark, containers }: Inspected): void {
+    if (typeof mark === "object" && mark.id === this.order.expected?.mark.id) this.#revision = mark.revision ?? 0
+    const others = containers.filter(({ nodeId }) => nodeId !== this.context.nodeId)
+    const hasTask = others.length < containers.length
+    this.#isWritten ||= hasTask
+    if (this.order.sharing === undefined) return
+
+    // A copy that is marked already was in use before the upgrade, even if a reboot has stopped its task.
+    const isEstablished = hasTask || this.order.expected?.adopts === undefined
+    const writers = others.filter(({ allowsWriters }) => isEstablished && !allowsWriters)
+    this.#sharers ??= writers.slice(0, sharers_max).map(({ name }) => name.slice(0, 255))
   }
 
   get #expected(): ExpectedCopy | undefined {
     const { expected } = this.order
-    return expected && this.#isAdoptionOver ? { mark: expected.mark } : expected
+    if (expected === undefined) return undefined
+    const isAhead = this.#revision > (expected.mark.revision ?? 0)
+    const mark = isAhead ? { ...expected.mark, revision: this.#revision } : expected.mark
+    return this.#isAdoptionOver ? { mark } : { ...expected, mark }
   }
 
   /** Decides what to report. Returns whether containers may start. */
@@ -77,8 +161,13 @@ export class GuardJob extends Job<GuardOrder> {
     const isData = verdict === "current" || verdict === "adoptable"
     if (verdict !== "current") this.dueAt = now + retry_ms
     if (verdict !== "adoptable" && expected.adopts !== "own") this.#isAdoptionOver = true
-    const isNewlyMarked = verdict === "current" && event.mark !== undefined && this.order.expected?.adopts !== undefined
-    if (!isData || isNewlyMarked) this.setResult(inspectionResult(event))
+    if (isData) this.#noteUse(event)
+
+    this.#isReportingNews = verdict === "current" && event.mark !== undefined && this.#hasNews
+    const isOlder = isBehind(event.mark, expected.mark)
+    const sharers = this.#sharers
+    if (!isData || this.#isReportingNews)
+      this.setResult({ ...inspectionResult(event), ...(isOlder && { isOlder }), ...(sharers && { sharers }) })
     else this.result = undefined
     return isData
   }

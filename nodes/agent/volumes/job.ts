@@ -5,6 +5,7 @@ import type { Inspected, VolumeCommand, VolumeEvent } from "../../engine/volumes
 
 /** What a job may ask of its agent. */
 export interface JobContext {
+  readonly nodeId: string
   command(command: VolumeCommand): void
   /** Gives the engine a command, and calls back when it has succeeded or failed. */
   engine(command: EngineCommand, done: (error: string | undefined) => void): void

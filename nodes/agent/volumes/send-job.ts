@@ -1,6 +1,6 @@
 import { type Instant, type Millis, seconds } from "../../../core/instant.ts"
 import type { MoveProgress } from "../../../core/model/volume.ts"
-import { leadsTo } from "../../../core/model/volume-mark.ts"
+import { isBehind, leadsTo } from "../../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
 import type { Inspected, PassProgress, VolumeEvent } from "../../engine/volumes.ts"
 import { failureResult, Job } from "./job.ts"
@@ -63,6 +63,7 @@ export class SendJob extends Job<SendOrder> {
     if (found !== "plain")
       this.#fail(`volume ${name} ${found === "absent" ? "does not exist" : "has a driver or options"}`)
     else if (mark && own && !leadsTo(own, mark)) this.#fail(`volume ${name} was replaced by another of that name`, true)
+    else if (mark && isBehind(own, mark)) this.#fail(`volume ${name} was replaced by an older copy`, true)
     else if (blocking !== undefined) {
       // It may be a task of a global service, which the same drain is stopping.
       this.#blockedSince ??= now

@@ -107,6 +107,7 @@ function localView({ node, engine, describe, now }: DaemonBackendOptions): Local
     images: 0,
     networks,
     joinedNetworks: node.agent?.networks() ?? [],
+    volumeOrders: node.agent?.volumeOrders,
     now: now(),
     ...(node.agent?.view && { networkView: node.agent.view }),
   })

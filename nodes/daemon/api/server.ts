@@ -15,6 +15,7 @@ import { infoRoutes } from "./merged/info.ts"
 import { networkRoutes } from "./merged/networks.ts"
 import { pingRoutes } from "./merged/ping.ts"
 import { versionRoutes } from "./merged/version.ts"
+import { createsContainer, prunesVolumes, refuseMovedVolumes, volumePruneRoute } from "./merged/volumes.ts"
 
 export interface ApiServerOptions {
   readonly gateway: Gateway
@@ -32,6 +33,7 @@ export interface ApiServerOptions {
   /** Further names by which clients may call in their Host header. */
   readonly hosts: ReadonlyArray<string>
   readonly taskExec?: ApiHandlerOptions["taskExec"]
+  readonly warn?: (message: string) => void
   readonly answered?: ApiHandlerOptions["answered"]
 }
 
@@ -48,6 +50,7 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       ...containerRoutes(address),
       ...eventRoutes(engine, gateway),
       ...engineWideRoutes(address, gateway),
+      volumePruneRoute(address, gateway, options.warn),
       ...(options.routes ?? []),
     ]
     const app = yield* makeApp({ gateway, simulation: undefined, hosts, instead })
@@ -58,11 +61,14 @@ export const serveApi: (options: ApiServerOptions) => Effect.Effect<ReadonlyArra
       engine: address,
       own,
       routes: [...ownRoutes({ gateway, simulation: undefined, hosts }), ...(options.routes ?? [])],
-      isMerged: showsNetworks,
+      isMerged: (method, url) => showsNetworks(method, url) || prunesVolumes(method, url),
       hosts,
       hostFolders: options.hostFolders,
       taskExec: options.taskExec,
-      ...(attach && { changed: { when: namesNetworks, change: withEngineNames(attach) } }),
+      changed: {
+        when: attach ? namesNetworks : createsContainer,
+        change: refuseMovedVolumes(gateway, attach && withEngineNames(attach)),
+      },
       ...(answered && { answered }),
     })
     if (options.taskSocket) yield* listen({ type: "unix", path: options.taskSocket }, front)

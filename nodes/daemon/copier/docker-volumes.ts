@@ -1,22 +1,30 @@
 import { createHash, randomUUID } from "node:crypto"
 import fs from "node:fs"
-import { join, resolve } from "node:path"
+import { basename, dirname, join, resolve } from "node:path"
 import type { Duplex } from "node:stream"
-import { judgeCopy, leadsTo } from "../../../core/model/volume-mark.ts"
+import { judgeCopy, leadsTo, markToWrite } from "../../../core/model/volume-mark.ts"
+import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { mergeStray } from "../../engine/kept/merge.ts"
-import { receiveError, type VolumeCommand, type VolumeEvent, type VolumeJob } from "../../engine/volumes.ts"
+import {
+  type MarksListed,
+  receiveError,
+  type VolumeCommand,
+  type VolumeEvent,
+  type VolumeJob,
+} from "../../engine/volumes.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 import { CopierProcess } from "./copier-process.ts"
 import { EngineVolumes, plainFolder } from "./engine-volumes.ts"
 import { HostDisk } from "./host-disk.ts"
 import { IncomingFolder } from "./incoming.ts"
-import { install, proveRename } from "./install.ts"
+import { incomingRoot, install, proveRename } from "./install.ts"
 import { readMark, writeMark } from "./marks.ts"
 import { PermanentError } from "./permanent-error.ts"
 import { copyError, run } from "./programs.ts"
 import type { ReceiverOptions } from "./receiver.ts"
 import type { CopyStreams, DaemonVolumes } from "./streams.ts"
+import { isEmptyFolder } from "./tree.ts"
 
 export interface DockerVolumesOptions {
   readonly address: UnixAddress
@@ -26,7 +34,7 @@ export interface DockerVolumesOptions {
   readonly warn: (message: string) => void
 }
 
-type Emit = (event: VolumeEvent) => void
+type Emit = (event: VolumeEvent | MarksListed) => void
 type Command<Op> = Extract<VolumeCommand, { readonly op: Op }>
 
 /** This node's end of a move. */
@@ -67,6 +75,13 @@ export class DockerVolumes implements DaemonVolumes {
       this.#retain(command, emit)
       return
     }
+    if (command.op === "list") {
+      this.#engine.listMarks().then(
+        (marks) => marks.length > 0 && emit({ type: "listed", marks }),
+        (error: unknown) => reportUnless("cannot list the marks of volumes", error, ...disconnected, "ENOENT"),
+      )
+      return
+    }
     this.#run(command, emit).catch((error: unknown) => emit(failure(command, error)))
   }
 
@@ -105,10 +120,10 @@ export class DockerVolumes implements DaemonVolumes {
     await Promise.all(transfers.map(({ copier }) => copier?.stop()))
   }
 
-  async #run(command: Exclude<VolumeCommand, { op: "retain" }>, emit: Emit): Promise<void> {
+  async #run(command: Exclude<VolumeCommand, { op: "retain" | "list" }>, emit: Emit): Promise<void> {
     const { name, id } = command
     if (command.op === "inspect") {
-      await this.#adopt(command)
+      await this.#updateMark(command)
       return emit(await this.#engine.inspect(command))
     }
     const transfer = this.#transfers.get(name)
@@ -133,17 +148,18 @@ export class DockerVolumes implements DaemonVolumes {
     return note
   }
 
-  async #adopt({ name, expected }: Command<"inspect">): Promise<void> {
-    if (expected?.adopts === undefined) return
+  async #updateMark({ name, expected, advances = false }: Command<"inspect">): Promise<void> {
+    if (expected === undefined || (expected.adopts === undefined && !advances)) return
     const data = plainFolder(await this.#engine.find(name))
     if (data === undefined) return
     const found = readMark(data)
-    if (judgeCopy(found, expected) !== "adoptable") return
+    const mark = markToWrite(found, expected, advances)
+    if (mark === undefined) return
     try {
-      writeMark(data, expected.mark)
+      writeMark(data, mark)
     } catch (error) {
       // A task may write to a copy without a mark, but not to one whose mark says that it is older.
-      if (found !== "none") throw error
+      if (found !== "none" && judgeCopy(found, expected) !== "current") throw error
       this.#options.warn(`cannot mark volume ${name}: ${messageOf(error)}`)
     }
   }
@@ -171,14 +187,26 @@ export class DockerVolumes implements DaemonVolumes {
 
   /** Deletes the incoming folders that no order needs. A large one takes a while, so it is renamed first. */
   async #sweep(): Promise<void> {
-    const { folder, dataRoot } = await this.#places().catch(() => ({ folder: "", dataRoot: "" }))
+    const places = await this.#places().catch((error: unknown) =>
+      reportUnless("cannot find the engine's data folder", error, ...disconnected, "ENOENT"),
+    )
+    if (!places) return
+    const { folder, dataRoot } = places
     if (copyError(dataRoot) !== undefined || !fs.existsSync(folder)) return
     for (const name of fs.readdirSync(folder).filter((one) => !this.#transfers.has(one))) {
       // No volume's name starts with a dot.
       const trash = join(folder, name.startsWith(".") ? name : `.${randomUUID()}`)
       fs.renameSync(join(folder, name), trash)
-      run("rm", "-rf", "--one-file-system", trash).catch((error: unknown) => this.#options.warn(messageOf(error)))
+      run("rm", "-rf", "--one-file-system", trash)
+        .then(() => this.#inTurn(async () => this.#removeIfUnused(folder)))
+        .catch((error: unknown) => this.#options.warn(messageOf(error)))
     }
+  }
+
+  /** An engine that starts takes every folder among its volumes for one. */
+  #removeIfUnused(folder: string): void {
+    const isAmongVolumes = basename(dirname(folder)) === "volumes"
+    if (isAmongVolumes && fs.existsSync(folder) && isEmptyFolder(folder)) fs.rmdirSync(folder)
   }
 
   async #receive(transfer: Transfer, command: Command<"receive">, emit: Emit): Promise<void> {
@@ -227,7 +255,7 @@ export class DockerVolumes implements DaemonVolumes {
   async #places(): Promise<{ readonly folder: string; readonly dataRoot: string; readonly engine: string }> {
     const { id, dataRoot } = await this.#engine.identify()
     const daemon = createHash("sha256").update(resolve(this.#options.dataDir)).digest("hex").slice(0, 12)
-    return { folder: join(dataRoot, "drydock-incoming", daemon), dataRoot, engine: id }
+    return { folder: incomingRoot(dataRoot, daemon), dataRoot, engine: id }
   }
 
   #inTurn<A>(act: () => Promise<A>): Promise<A> {

@@ -5,10 +5,11 @@ import { createInterface } from "node:readline"
 import { setTimeout as pause } from "node:timers/promises"
 import * as Schema from "effect/Schema"
 import { copyErrorLabel, userMappingLabel } from "../../../core/model/volume.ts"
+import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import { disconnected, reportUnless } from "../../../core/unexpected.ts"
 import { objectAt } from "../../api/json.ts"
 import { type ApiRequest, open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
-import type { Inspected, VolumeJob } from "../../engine/volumes.ts"
+import { type Inspected, mountingContainer, type VolumeJob } from "../../engine/volumes.ts"
 import { readMark } from "./marks.ts"
 import { copyError } from "./programs.ts"
 import { isEmptyFolder } from "./tree.ts"
@@ -17,6 +18,9 @@ const Texts = Schema.optionalKey(Schema.NullOr(Schema.Record(Schema.String, Sche
 
 const Volume = Schema.Struct({ Driver: Schema.String, Mountpoint: Schema.String, Labels: Texts, Options: Texts })
 const decodeVolume = Schema.decodeUnknownSync(Volume)
+export const decodeVolumeList = Schema.decodeUnknownSync(
+  Schema.Struct({ Volumes: Schema.NullOr(Schema.Array(Schema.Struct({ ...Volume.fields, Name: Schema.String }))) }),
+)
 const Mounts = Schema.Array(Schema.Struct({ Name: Schema.optionalKey(Schema.String), RW: Schema.Boolean }))
 const decodeContainers = Schema.decodeUnknownSync(
   Schema.Array(Schema.Struct({ Names: Schema.Array(Schema.String), Labels: Texts, Mounts })),
@@ -68,6 +72,15 @@ export class EngineVolumes {
       .Mountpoint
   }
 
+  async listMarks(): Promise<ReadonlyArray<MarkedVolume>> {
+    const { Volumes } = decodeVolumeList(await this.#call({ path: "/volumes" }))
+    return (Volumes ?? []).flatMap((volume) => {
+      const data = plainFolder(volume)
+      const mark = data && readMark(data)
+      return typeof mark === "object" ? { name: volume.Name, mark } : []
+    })
+  }
+
   async hasImage(image: string): Promise<boolean> {
     return (await this.#find(`/images/${encodeURIComponent(image)}/json`)) !== undefined
   }
@@ -79,10 +92,8 @@ export class EngineVolumes {
       this.identify(),
     ])
     const containers = decodeContainers(running).flatMap(({ Names: [first = ""], Labels, Mounts }) => {
-      const service = Labels?.["com.docker.swarm.service.name"]
-      const nodeId = Labels?.["com.docker.swarm.node.id"]
-      if (service && !Mounts.some(({ Name, RW }) => Name === name && RW)) return []
-      return { name: first.replace(/^\//, ""), ...(service && { service }), ...(nodeId && { nodeId }) }
+      const writes = Mounts.some(({ Name, RW }) => Name === name && RW)
+      return mountingContainer(first.replace(/^\//, ""), Labels ?? {}, writes) ?? []
     })
     const data = plainFolder(volume)
     const found = volume === undefined ? "absent" : data ? "plain" : "not-local"

@@ -64,15 +64,29 @@ function moveFolder(from: string, to: string): void {
 }
 
 /**
- * Throws if nothing can be renamed from `incoming` into `folder`. Equal device numbers do not show that, because a
- * bind mount has them too. The kernel compares the mounts before it looks for the file, so the trial needs none.
+ * The code of the error with which a rename between two folders would fail. Equal device numbers prove nothing, because
+ * a bind mount has them too. The kernel compares the mounts before it looks for the file, so the trial needs none.
  */
-export function proveRename(incoming: string, folder: string): void {
+function renameError(from: string, to: string): unknown {
   try {
-    fs.renameSync(join(incoming, ".absent"), join(folder, ".absent"))
+    fs.renameSync(join(from, ".absent"), join(to, ".absent"))
+    return undefined
   } catch (error) {
-    if (errorCode(error) === "ENOENT") return
-    const reason = errorCode(error) === "EXDEV" ? "they are on different mounts" : String(errorCode(error))
-    throw new PermanentError(`a copy cannot be renamed from ${incoming} into ${folder}: ${reason}`)
+    return errorCode(error) === "ENOENT" ? undefined : errorCode(error)
   }
+}
+
+/** Throws if nothing can be renamed from `incoming` into `folder`. */
+export function proveRename(incoming: string, folder: string): void {
+  const code = renameError(incoming, folder)
+  if (code === undefined) return
+  const reason = code === "EXDEV" ? "they are on different mounts" : String(code)
+  throw new PermanentError(`a copy cannot be renamed from ${incoming} into ${folder}: ${reason}`)
+}
+
+/** Where a daemon receives copies: out of the engine's sight, unless the volumes have a mount of their own. */
+export function incomingRoot(dataRoot: string, daemon: string): string {
+  const volumes = join(dataRoot, "volumes")
+  if (renameError(dataRoot, volumes) === "EXDEV") return join(volumes, `.drydock-incoming-${daemon}`)
+  return join(dataRoot, "drydock-incoming", daemon)
 }

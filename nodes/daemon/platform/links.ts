@@ -9,7 +9,7 @@ import type { Envelope } from "../../protocol/envelope.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import { compressRecords } from "../../transport/codec/assignments.ts"
 import { silentReason } from "../../transport/link/link.ts"
-import type { IsManager, RemovedPeer, StreamHeader } from "../../transport/links/links.ts"
+import { cloneReason, type IsManager, type RemovedPeer, type StreamHeader } from "../../transport/links/links.ts"
 import { type LiveLinks, makeLinks } from "../../transport/links/live-links.ts"
 import type { LinksMetrics } from "../../transport/links/metrics.ts"
 import { withRelease } from "../../transport/releases/dialect.ts"
@@ -26,6 +26,8 @@ export interface NodeLinksOptions {
   readonly received: (from: Peer, envelope: Envelope) => void
   /** `timedOut`: the node did not close the connection, and may only be slow. */
   readonly down: (nodeId: string, timedOut: boolean) => void
+  readonly cloneRefused: (nodeId: string, address: string) => void
+  readonly refusedAsClone: () => void
   readonly behind: (waited_ms: number) => void
   readonly stream: (from: Peer, header: StreamHeader, stream: Duplex) => void
   /** Whether a node was removed from the swarm, as far as this one knows. */
@@ -221,6 +223,13 @@ export class NodeLinks implements Links {
         down: ({ id }, reason) => {
           log.debug("link down", { node: id, reason })
           down(id, reason === silentReason)
+          if (reason !== cloneReason) return
+          log.error("refused by a node", { node: id, reason })
+          this.#options.refusedAsClone()
+        },
+        cloned: (id, address) => {
+          this.#tellOnce("refused a second host with the ID of a running node", id, { address })
+          this.#options.cloneRefused(id, address)
         },
         behind,
         stream,

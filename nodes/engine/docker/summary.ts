@@ -6,9 +6,7 @@ import type { ContainerInspect } from "./api-types.ts"
 export function summaryOf(container: ContainerInspect): ContainerSummary {
   const { State, Config } = container
   const state = stateOf(State.Status)
-  // The engine marks every stopped container as unhealthy, even if its last check passed.
-  const stoppedHealthy = !State.Running && State.Health?.FailingStreak === 0
-  const health = stoppedHealthy ? undefined : healthOf(State.Health?.Status)
+  const health = checkedHealth(container)
   const ports = state === "running" ? hostPorts(container) : []
   return {
     containerId: container.Id,
@@ -19,6 +17,14 @@ export function summaryOf(container: ContainerInspect): ContainerSummary {
     ...(health !== undefined && { health }),
     ...(ports.length > 0 && { ports }),
   }
+}
+
+/** The engine calls a container unhealthy when it stops or pauses it, and after a pause until the next check. */
+function checkedHealth({ State }: ContainerInspect): Health | undefined {
+  const health = healthOf(State.Health?.Status)
+  const hasPassed = State.Health?.FailingStreak === 0
+  if (!State.Running) return hasPassed ? undefined : health
+  return health === "unhealthy" && (hasPassed || State.Status === "paused") ? "starting" : health
 }
 
 /** A paused container still runs; one that is being removed does no more. */

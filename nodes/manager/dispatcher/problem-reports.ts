@@ -1,13 +1,27 @@
+import { type Instant, minutes } from "../../../core/instant.ts"
 import type { Node, NodeProblem } from "../../../core/model/node.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
 
+/** A refused clone soon stops trying, so nothing says when it is gone. */
+const cloneReport_ms = minutes(10)
+
 /** Every heartbeat lists all that its node knows to be broken. This writes the lists that differ from the store's. */
 export class ProblemReports {
   readonly #news = new Map<string, ReadonlyArray<NodeProblem>>()
+  readonly #clones = new Map<string, { readonly address: string; readonly until: Instant }>()
 
-  heard(node: Node | undefined, problems: ReadonlyArray<NodeProblem> = []): void {
+  /** It is written with the node's next heartbeat. */
+  cloneRefused(now: Instant, nodeId: string, address: string): void {
+    this.#clones.set(nodeId, { address, until: now + cloneReport_ms })
+  }
+
+  heard(now: Instant, node: Node | undefined, reported: ReadonlyArray<NodeProblem> = []): void {
     if (node === undefined) return
+    for (const [nodeId, { until }] of this.#clones) if (until <= now) this.#clones.delete(nodeId)
+    const clone = this.#clones.get(node.ID)
+    const problems = clone ? [{ Type: "cloned", Subject: clone.address } as const, ...reported] : reported
+
     if (isEqualSpec(node.Status.Problems ?? [], problems)) this.#news.delete(node.ID)
     else this.#news.set(node.ID, problems)
   }

@@ -100,11 +100,12 @@ export class Session {
   }
 
   /**
-   * Replaces the node's orders for volumes. Returns whether they have to be sent now. An order to watch a volume waits
+   * Replaces the node's orders for volumes. Returns whether they have to be sent now. An order only to watch waits
    * for the next message: a volume cannot be removed before its task's container is, which takes a message.
    */
   putVolumes(orders: ReadonlyArray<VolumeOrder>): boolean {
-    const work = (all: ReadonlyArray<VolumeOrder>) => JSON.stringify(all.filter(({ type }) => type !== "watch"))
+    const work = (all: ReadonlyArray<VolumeOrder>) =>
+      JSON.stringify(all.filter((order) => order.type !== "watch" || order.home || order.isNeeded))
     if (work(orders) !== work(this.#volumes)) this.#volumeNews = "urgent"
     else if (JSON.stringify(orders) !== JSON.stringify(this.#volumes)) this.#volumeNews ??= "can wait"
     this.#volumes = orders

@@ -1,11 +1,14 @@
 import type { Work } from "../../../core/files/work.ts"
+import { hasClone, type Node } from "../../../core/model/node.ts"
 import { nodesOfVolume, type VolumeRecord } from "../../../core/model/volume.ts"
+import type { MarkedVolume } from "../../../core/model/volume-mark.ts"
 import type { VolumeReport } from "../../../core/model/volume-orders.ts"
 import type { Applied } from "../../../core/store/change.ts"
 import { readsThirdFormat } from "../../../core/store/cluster-format.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { ordersFor, volumeOrders } from "../../../scheduler/volumes/orders.ts"
+import { noteCopy } from "../../../scheduler/volumes/other-copies.ts"
 import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
 import { finishSurvey } from "../../../scheduler/volumes/survey.ts"
 import type { Sessions } from "./sessions.ts"
@@ -17,6 +20,8 @@ interface Survey {
   readonly answers: Map<string, VolumeReport>
 }
 
+const isLost = (node: Node | undefined): boolean => node === undefined || node.Status.State === "down"
+
 /** The dispatcher's part in volumes: it sends the nodes their orders, and writes their reports. */
 export class VolumeReports {
   readonly #store: Reader
@@ -25,13 +30,15 @@ export class VolumeReports {
   /** By the volume's name. */
   readonly #surveys = new Map<string, Survey>()
   readonly #complete = new Set<string>()
+  /** By node. */
+  readonly #marks = new Map<string, ReadonlyArray<MarkedVolume>>()
 
   constructor(store: Reader) {
     this.#store = store
   }
 
   get needsCycle(): boolean {
-    return this.#reports.size > 0 || this.#complete.size > 0
+    return this.#reports.size > 0 || this.#complete.size > 0 || this.#marks.size > 0
   }
 
   /** A new leader continues the surveys of the last. */
@@ -56,7 +63,14 @@ export class VolumeReports {
     }
   }
 
+  receiveMarks(nodeId: string, marks: ReadonlyArray<MarkedVolume>): void {
+    this.#marks.set(nodeId, marks)
+  }
+
   write(tx: Transaction): void {
+    for (const [nodeId, marks] of this.#marks) for (const { name, mark } of marks) noteCopy(tx, name, nodeId, mark)
+    this.#marks.clear()
+
     for (const { nodeId, report } of this.#reports.values()) applyVolumeReport(tx, nodeId, report)
     if (this.#reports.size > 0) this.#reports = new Map()
     for (const name of this.#complete) {
@@ -71,12 +85,16 @@ export class VolumeReports {
     const nodes = new Set<string>()
     let concernsAll = false
     for (const { table, id, before, after } of changes) {
-      if (table === "nodes" && (after === undefined || after.Status.State === "down"))
+      if (table === "nodes" && isLost(after))
         for (const [name, survey] of this.#surveys) this.#stopWaiting(name, survey, id)
+      // The orders for other copies depend on whether the home is up.
+      if (table === "nodes" && (isLost(before) !== isLost(after) || hasClone(before) !== hasClone(after)))
+        for (const nodeId of this.#store.find("volumes", "node", id).flatMap(nodesOfVolume)) nodes.add(nodeId)
       // A home's orders name the services that mount its volume.
       if (table === "services" && before?.Spec !== after?.Spec) {
         const records = this.#store.find("volumes", "service", (after ?? before)?.Spec.Name ?? "")
-        for (const { Home, Fixed } of records) if (Fixed && Home !== undefined) nodes.add(Home)
+        for (const nodeId of records.filter(({ Fixed, Surveyed }) => Fixed ?? Surveyed).flatMap(nodesOfVolume))
+          nodes.add(nodeId)
       }
       // A stray copy of a path is merged once its last writer has ended.
       if (table === "tasks" && before?.NodeID && before.Status.Volumes?.some(({ Written }) => Written))

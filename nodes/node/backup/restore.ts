@@ -10,7 +10,7 @@ import type { Random } from "../../../core/random.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { checksum, none, type Save } from "../../../raft/index.ts"
-import { doubtHomes } from "../../../scheduler/volumes/recovery.ts"
+import { unconfirmHomes } from "../../../scheduler/volumes/recovery.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import { takeRaftId } from "../../manager/controlapi/raft-ids.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
@@ -101,7 +101,7 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   for (const node of new Set([...members, ...store.find("nodes", "role", "manager")])) demote(tx, node)
   const raftId = takeRaftId(tx, cluster)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
-  doubtHomes(tx)
+  unconfirmHomes(tx)
   const index = store.index + 1
   store.apply(tx.changeSet(), index)
   const data = store.encode()

@@ -2,11 +2,12 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { limits } from "../../../core/limits.ts"
 import { nodeProblems_max, nodeProblemTypes } from "../../../core/model/node.ts"
+import { markedVolumes_max } from "../../../core/model/volume-mark.ts"
 import { type AgentMessage, engineError_max } from "../../protocol/dispatcher.ts"
 import { logEntry_bytes } from "../../protocol/log-entry.ts"
 import { Address } from "./redirect.ts"
 import { Count, Line, Lines, list, Moment, ReportedNode, ReportedStatus, type Shape } from "./reported.ts"
-import { ReportedVolume } from "./volume-report.ts"
+import { ReportedMark, ReportedVolume } from "./volume-report.ts"
 
 /**
  * Schemas of the messages from agents. Workers are not trusted: state machines receive only messages of these shapes.
@@ -63,6 +64,7 @@ const shapes: Shapes = {
     problems: Schema.optionalKey(
       list(Schema.Struct({ Type: Schema.Literals(nodeProblemTypes), Subject: Id }), nodeProblems_max),
     ),
+    marks: Schema.optionalKey(list(Schema.Struct({ name: Line(255), mark: ReportedMark }), markedVolumes_max)),
     stopping: Schema.optionalKey(Schema.Boolean),
   }),
   assigned: Schema.Struct({

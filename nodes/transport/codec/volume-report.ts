@@ -1,8 +1,13 @@
 import * as Schema from "effect/Schema"
 import type { MoveProgress } from "../../../core/model/volume.ts"
 import type { CopyMark } from "../../../core/model/volume-mark.ts"
-import { type VolumeReport, volumeError_max, volumeReportStates } from "../../../core/model/volume-orders.ts"
-import { Count, Line, type Shape, Text } from "./reported.ts"
+import {
+  sharers_max,
+  type VolumeReport,
+  volumeError_max,
+  volumeReportStates,
+} from "../../../core/model/volume-orders.ts"
+import { Count, Line, Lines, type Shape, Text } from "./reported.ts"
 
 const Progress = Schema.Struct({
   Pass: Count,
@@ -15,6 +20,7 @@ const Progress = Schema.Struct({
 export const ReportedMark = Schema.Struct({
   id: Line(64),
   generation: Count,
+  revision: Schema.optionalKey(Count),
   left: Schema.optionalKey(Schema.Struct({ at: Line(64), digest: Line(64) })),
 }) satisfies Shape<CopyMark>
 
@@ -25,6 +31,8 @@ export const ReportedVolume = Schema.Struct({
   engine: Schema.optionalKey(Line(64)),
   mark: Schema.optionalKey(Schema.Union([ReportedMark, Schema.Literal("none")])),
   isEmpty: Schema.optionalKey(Schema.Boolean),
+  isOlder: Schema.optionalKey(Schema.Boolean),
+  sharers: Schema.optionalKey(Lines(255, sharers_max)),
   wasUnused: Schema.optionalKey(Schema.Boolean),
   progress: Schema.optionalKey(Progress),
   digest: Schema.optionalKey(Line(64)),

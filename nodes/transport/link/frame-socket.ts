@@ -3,6 +3,8 @@
  * closes. Events are never emitted within a call.
  */
 export interface FrameSocket {
+  /** The peer's IP address. */
+  readonly remoteAddress?: string | undefined
   /** Sets the event handlers, once. Earlier events are delivered then. */
   attach(events: FrameSocketEvents): void
   send(frame: Uint8Array): void

@@ -79,6 +79,7 @@ export class Link {
   /** Envelopes that wait in the intake. */
   #deferred = 0
   #flushScheduled = false
+  readonly #probes = new Set<(responds: boolean) => void>()
   #closed: string | undefined
 
   constructor(options: LinkOptions) {
@@ -156,6 +157,21 @@ export class Link {
   /** Returns undefined if there are too many streams or the header is too large. */
   openStream(header: StreamHeader): Duplex | undefined {
     return this.#closed === undefined ? this.#streams.open(header) : undefined
+  }
+
+  /** Whether the peer's process still answers a ping. A host that has rebooted resets the connection instead. */
+  responds(): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (responds: boolean): void => {
+        clearTimeout(timeout)
+        this.#probes.delete(end)
+        resolve(responds)
+      }
+      // A paused socket is not read, but its peer has only just sent too much.
+      const timeout = setTimeout(() => end(this.#isPaused), this.#options.timing.silence_ms / 2)
+      this.#probes.add(end)
+      this.#ping()
+    })
   }
 
   /** Closes the link and tells the peer why. */
@@ -277,6 +293,7 @@ export class Link {
   }
 
   #handlePong(): void {
+    for (const end of this.#probes) end(true)
     const now = performance.now()
     this.#lastReceivedAt = now
     if (this.#pingedAt === undefined) return
@@ -318,6 +335,7 @@ export class Link {
   #handleClosed(reason: string): void {
     if (this.#closed !== undefined) return
     this.#closed = reason
+    for (const end of this.#probes) end(false)
     clearInterval(this.#pingTimer)
     clearTimeout(this.#resumeTimer)
     this.#counters.dropped.linkLost += this.#outbox.length

@@ -9,7 +9,14 @@ import { Link, type LinkOptions, type LinkTiming } from "../link/link.ts"
 import { RateLimiter } from "../link/rate-limiter.ts"
 import { withRelease } from "../releases/dialect.ts"
 import type { Connection, Dialer } from "./dialer.ts"
-import type { IsManager, Links, LinksHandlers, RemovedPeer, StreamHeader } from "./links.ts"
+import {
+  cloneReason,
+  type IsManager,
+  type Links,
+  type LinksHandlers,
+  type RemovedPeer,
+  type StreamHeader,
+} from "./links.ts"
 import type { LinksMetrics } from "./metrics.ts"
 import { type CompetingLink, keepsNewLink, PeerLink } from "./peer-link.ts"
 
@@ -146,8 +153,21 @@ export class LinkTable implements Links {
 
   /** Accepts a connection from a peer. */
   accept(connection: Connection): void {
-    const peer = this.#peerLink(connection.peer.id)
-    this.#connected(peer, connection, false)
+    const { id } = connection.peer
+    const present = this.#peers.get(id)?.live
+    if (present === undefined || present.instanceId === connection.instanceId) {
+      this.#connected(this.#peerLink(id), connection, false)
+      return
+    }
+
+    // Another process has this ID: the node has restarted, unless its first process still responds.
+    void present.link.responds().then((responds) => {
+      if (responds) {
+        this.#options.handlers.cloned?.(id, connection.socket.remoteAddress ?? "an unknown address")
+        connection.socket.close(cloneReason)
+      } else if (this.#peers.get(id)?.live === present) this.#connected(this.#peerLink(id), connection, false)
+      else this.accept(connection)
+    })
   }
 
   close(): void {

@@ -3,6 +3,8 @@ import type { Envelope } from "../../protocol/envelope.ts"
 import type { Peer } from "../../protocol/peer.ts"
 import type { LinksMetrics } from "./metrics.ts"
 
+export const cloneReason = "another host has this node ID"
+
 /** Header of a stream, by which the peer decides what to do with it. JSON, at most `wireLimits.streamHeader_bytes`. */
 export type StreamHeader = Readonly<Record<string, unknown>>
 
@@ -53,6 +55,8 @@ export interface LinksHandlers {
   readonly behind?: (waited_ms: number) => void
   /** A peer did not answer when it was dialled, or refused the link. */
   readonly unreached?: (id: string, reason: string) => void
+  /** A second process with the ID of a peer that still responds was refused. Its link ends with `cloneReason`. */
+  readonly cloned?: (id: string, address: string) => void
   /** A peer's release cannot be told something that it would have to know. */
   readonly untold?: (peer: Peer, release: string, reason: string) => void
   /** A peer opened a stream. Destroy it to refuse it. */

@@ -61,6 +61,10 @@ export class WebSocketFrames implements FrameSocket {
     })
   }
 
+  get remoteAddress(): string | undefined {
+    return this.#socket.remoteAddress?.replace(/^::ffff:/, "")
+  }
+
   get buffered(): number {
     return this.#ws.bufferedAmount
   }

@@ -50,6 +50,16 @@ export class Copies {
     return at === write
   }
 
+  /** The last write that two copies share. */
+  lastShared(a: Write, b: Write): Write {
+    let [later, earlier] = [a, b]
+    while (later !== earlier) {
+      if (later < earlier) [later, earlier] = [earlier, later]
+      later = this.#previous[later] ?? noWrite
+    }
+    return later
+  }
+
   write(host: Host, name: string): Write {
     const volume = host.engine.volumes().find(({ Name }) => Name === name)
     if (volume === undefined) throw new Error(`volume ${name} on ${host.name} was removed while a container used it`)

@@ -1,4 +1,4 @@
-import type { Instant, Millis } from "../../../core/instant.ts"
+import { fromRfc3339, type Instant, type Millis } from "../../../core/instant.ts"
 import type { SimulatedContainer } from "../../../machine/engine/container.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
@@ -12,12 +12,16 @@ const writeInterval_ms: Millis = 250
 const taskLabel = "com.docker.swarm.task.id"
 const serviceLabel = "com.docker.swarm.service.id"
 
+const isReader = ({ Request }: Pick<SimulatedContainer, "Request">): boolean =>
+  Request.spec.ContainerSpec?.Mounts?.some(({ ReadOnly }) => ReadOnly) ?? false
+
 /**
  * Makes every running container write to its volumes, and checks the disks and the containers:
  *
  * - "no write lost": every write is in some copy, unless the operator has deleted it.
  * - "runs on its data": a task finds all writes in a protected volume, unless the operator has chosen otherwise.
- * - "one writer": a task does not share its volume with the removed service that it replaces.
+ * - "one writer": a task does not share its volume with the removed service that it replaces, and does not start on
+ *   a protected one beside a standalone writer.
  */
 export class Ledger {
   readonly copies: Copies
@@ -26,6 +30,8 @@ export class Ledger {
   protectedWrites = 0
   readonly #world: World
   #dueAt: Instant = 0
+  /** By the ID of a standalone container. */
+  readonly #isLateWriter = new Map<string, boolean>()
 
   constructor(world: World) {
     this.#world = world
@@ -49,6 +55,7 @@ export class Ledger {
         .filter(({ State, Volumes }) => State.Status === "running" && Volumes.length > 0)
       for (const container of running) {
         this.#checkOverlap(host, container, running)
+        if (container.Request.labels[taskLabel] === undefined) this.#checkStandalone(host, container, running)
         for (const volume of container.Volumes) this.#useVolume(host, container, volume)
       }
     }
@@ -86,6 +93,24 @@ export class Ledger {
     }
   }
 
+  #checkStandalone(host: Host, standalone: SimulatedContainer, running: ReadonlyArray<SimulatedContainer>): void {
+    const [volume = ""] = standalone.Volumes
+    const since = fromRfc3339(standalone.State.StartedAt)
+    // One that ran when the protection began may share on purpose.
+    if (!this.#isLateWriter.has(standalone.Id)) {
+      const isGuarded = (host.engine.volumeMarks.get(volume)?.revision ?? 0) > 0 && this.intent.protections.has(volume)
+      this.#isLateWriter.set(standalone.Id, isGuarded && !isReader(standalone))
+    }
+    if (!this.intent.protections.has(volume)) this.#isLateWriter.set(standalone.Id, false)
+    if (!this.#isLateWriter.get(standalone.Id)) return
+
+    for (const { Name, Volumes, Request, Created } of running) {
+      // A container that was created earlier may have passed its check by then.
+      if (Request.labels[roleLabel] !== undefined && Volumes.includes(volume) && fromRfc3339(Created) > since)
+        this.#fail("one writer", `${Name} has started beside ${standalone.Name} on volume ${volume} on ${host.name}`)
+    }
+  }
+
   #useVolume(host: Host, { Name, Request }: SimulatedContainer, volume: string): void {
     const taskId = Request.labels[taskLabel]
     // A standalone container gets whichever copy its host has.
@@ -99,7 +124,7 @@ export class Ledger {
         `${Name} runs on ${host.name} without write ${protection.required}: volume ${volume} ${state} there`,
       )
     }
-    if (Request.spec.ContainerSpec?.Mounts?.some(({ ReadOnly }) => ReadOnly)) return
+    if (isReader({ Request })) return
     const written = this.copies.write(host, volume)
     protection?.noteWrite(assignedAt, found, written)
     if (protection) this.protectedWrites++

@@ -90,12 +90,12 @@ const move = (target: Host | undefined, { n, m }: Choice): Action => ({
 })
 
 const runContainer =
-  (readOnly: boolean): OnHost =>
+  (readOnly: boolean, duration_s = 1): OnHost =>
   ({ name }, { n }) => ({
     do: "run",
     host: name,
     image: toolImage,
-    command: ["sleep", "1"],
+    command: ["sleep", String(duration_s)],
     volume: pickVolume(n),
     readOnly,
   })
@@ -156,6 +156,13 @@ export const volumeOperations = {
   "write at home": on(findHome, runContainer(false)),
   "write to other copy": on(findOtherCopy, runContainer(false)),
   "write at any host": on(findAnyHost, runContainer(false)),
+  "keep writing at home": on(findHome, runContainer(false, 25)),
+
+  "snapshot home": on(findHome, (host, _, { hosts }) => hosts.snapshot(host)),
+  "restore snapshot": (_, { hosts }) => hosts.restoreSnapshot(),
+  "clone home": on(findHome, (host, _, { hosts }) => hosts.clone(host)),
+  "rejoin home": on(findHome, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
+  "rejoin other copy": on(findOtherCopy, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
 
   "isolate follower": on(findFollower, ({ name }) => ({ do: "isolate", host: name })),
   "force new cluster": on(findStalestManager, (host, _, operator) => operator.forceNewCluster(host)),

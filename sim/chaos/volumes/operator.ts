@@ -8,6 +8,7 @@ import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { Monitor } from "../cluster/monitor.ts"
 import { readLatest } from "./copies.ts"
+import { HostChanges } from "./host-changes.ts"
 import { Ledger } from "./ledger.ts"
 import type { CopyChoice } from "./protection.ts"
 
@@ -20,6 +21,8 @@ interface Backup {
 /** Performs the actions by which an operator gives up data or state, and tells the ledger of them. */
 export class Operator {
   readonly ledger: Ledger
+  readonly hosts: HostChanges
+  followedAdvice = 0
   chosenCopies = 0
   recoveries = 0
   readonly #cluster: Cluster
@@ -30,14 +33,15 @@ export class Operator {
     this.#cluster = cluster
     this.#monitor = monitor
     this.ledger = new Ledger(cluster.world)
+    this.hosts = new HostChanges(cluster, this.ledger)
   }
 
   delete(action: Action): undefined {
     this.ledger.allowDeletion(() => perform(this.#cluster, action))
   }
 
-  /** `drydock volume use`, with `--empty` if the host has no such volume. */
-  useCopy(name: string, host: Host): undefined {
+  /** `drydock volume use`, with `--empty` if the host has no such volume, or with the `printed` arguments. */
+  useCopy(name: string, host: Host, printed?: { readonly node: string; readonly empty: boolean }): undefined {
     const { world } = this.#cluster
     const leader = world.leader()
     if (leader === undefined || host.nodeId === "") return
@@ -46,7 +50,7 @@ export class Operator {
     const choices = this.ledger.intent.protections.get(name)?.choices
     choices?.add(choice)
     this.#cluster.apply(
-      { type: "request", host: leader.name, request: { op: "volume.use", name, node: host.nodeId, empty } },
+      { type: "request", host: leader.name, request: { op: "volume.use", name, node: host.nodeId, empty, ...printed } },
       {
         answer: (answer) => {
           if (Result.isSuccess(answer)) {

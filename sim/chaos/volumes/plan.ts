@@ -52,6 +52,22 @@ const themes = {
     ["back up swarm", "move volume", "restore swarm", "restart writer", "use any copy", "move back"],
     ["move volume", "back up swarm", "rename writer", "move back", "restore swarm", "drain home", "use newest copy"],
   ],
+  "second writers": [
+    ["scale to 0", "keep writing at home", "scale to 1"],
+    ["keep writing at home", "restart writer"],
+    ["remove writer", "keep writing at home", "deploy with label"],
+  ],
+  "older disks": [
+    ["snapshot home", "restart writer", "restore snapshot", "drain home"],
+    ["snapshot home", "move volume", "move back", "restore snapshot"],
+    ["snapshot home", "restart writer", "move volume", "restore snapshot", "use newest copy"],
+  ],
+  identities: [
+    ["clone home", "restart writer"],
+    ["move volume", "clone home", "crash home", "repair host"],
+    ["move volume", "rejoin home"],
+    ["move volume", "rejoin other copy", "rejoin home"],
+  ],
 } satisfies Record<string, ReadonlyArray<ReadonlyArray<Kind>>>
 
 /** The seed's plan for a whole cluster, with steps about volumes between its own. */

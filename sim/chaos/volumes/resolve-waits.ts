@@ -1,16 +1,19 @@
 import { minutes, seconds } from "../../../core/instant.ts"
+import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import { isWanted } from "../cluster/checkers/tasks.ts"
 import type { RunUntil } from "../property/target.ts"
-import { findHolders, noWrite, readLatest } from "./copies.ts"
+import { findHolders, noWrite, readLatest, type Write } from "./copies.ts"
 import type { Operator } from "./operator.ts"
+
+const printedCommand = /'drydock volume use (?<empty>--empty )?(?<volume>\S+) (?<node>\S+)'/
 
 /** What `docker service ps` shows for tasks that ask for `volume use`, by the volume's name. */
 function readQuestions(world: World): ReadonlyMap<string, string> {
   const questions = new Map<string, string>()
   for (const task of world.bestStore()?.all("tasks") ?? []) {
     const { Err = "" } = task.Status
-    const volume = /drydock volume use (\S+)/.exec(Err)?.[1]
+    const volume = printedCommand.exec(Err)?.groups?.volume
     if (volume !== undefined && isWanted(task)) questions.set(volume, Err)
   }
   return questions
@@ -25,9 +28,20 @@ function isFalseAlarm(world: World, { ledger, recoveries }: Operator, volume: st
   return !hasCause || ledger.copies.includes(readLatest(host, volume), protection.required)
 }
 
+/** A node whose copy has more of the service's writes than one that ends with `offered`. */
+function findNewerCopy(world: World, { ledger }: Operator, volume: string, offered: Write): Host | undefined {
+  const protection = ledger.intent.protections.get(volume)
+  // The operator has chosen a copy on which no task has run yet, and so may have given up the latest writes.
+  if (protection === undefined || protection.choices.size > 0) return undefined
+  const shared = (latest: Write): Write => ledger.copies.lastShared(latest, protection.required)
+  return findHolders(world, volume).find(
+    (host) => host.nodeId !== "" && shared(readLatest(host, volume)) > shared(offered),
+  )
+}
+
 /**
  * A cluster that always waited would never lose a write. So in a settled cluster the operator runs the command that
- * each waiting task asks for, and that must end the wait. Returns what is wrong.
+ * each waiting task prints. That must name the newest copy, and end the wait. Returns what is wrong.
  */
 export function resolveWaits(world: World, operator: Operator, runUntil: RunUntil): string | undefined {
   const decided = new Set<string>()
@@ -39,8 +53,15 @@ export function resolveWaits(world: World, operator: Operator, runUntil: RunUnti
     if (isFalseAlarm(world, operator, volume, message))
       return `a task waits although its data was not deleted: ${message}`
     decided.add(volume)
-    const host = [...findHolders(world, volume), ...world.hosts].find(({ nodeId }) => nodeId !== "")
-    if (host) operator.useCopy(volume, host)
+
+    const { node = "", empty } = printedCommand.exec(message)?.groups ?? {}
+    const host = world.host(node)
+    if (host === undefined) return `the advice names no host: ${message}`
+    const newer = findNewerCopy(world, operator, volume, empty ? noWrite : readLatest(host, volume))
+    if (newer) return `the advice passes over the newer copy on ${newer.name}: ${message}`
+    operator.useCopy(volume, host, { node, empty: empty !== undefined })
+    operator.followedAdvice++
+
     const deadline = world.now + minutes(1)
     do runUntil(() => false, seconds(10))
     while (readQuestions(world).has(volume) && world.now < deadline)

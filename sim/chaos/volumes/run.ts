@@ -22,6 +22,10 @@ const counts = {
   installedCopies: "copies moved or set aside",
   chosenCopies: "copies chosen by the operator",
   recoveries: "recoveries",
+  olderDisks: "older disks",
+  clones: "clones",
+  rejoins: "rejoins",
+  followedAdvice: "printed commands run",
 }
 type Count = keyof typeof counts
 
@@ -64,11 +68,24 @@ export function runVolumePlan(plan: ClusterPlan, options: Pick<RunOptions, "log"
       return unsettled ?? (operator && resolveWaits(cluster.world, operator, runUntil))
     },
   })
-  const { ledger, chosenCopies = 0, recoveries = 0 } = operator ?? {}
+  const { ledger, chosenCopies = 0, recoveries = 0, followedAdvice = 0 } = operator ?? {}
   const writes = ledger?.copies.writes ?? 0
   const protectedWrites = ledger?.protectedWrites ?? 0
   const installedCopies = ledger?.copies.installed ?? 0
-  return { failure, figures: { ...figures, writes, protectedWrites, installedCopies, chosenCopies, recoveries } }
+  const ofHosts = operator?.hosts.counts ?? { olderDisks: 0, clones: 0, rejoins: 0 }
+  return {
+    failure,
+    figures: {
+      ...figures,
+      ...ofHosts,
+      followedAdvice,
+      writes,
+      protectedWrites,
+      installedCopies,
+      chosenCopies,
+      recoveries,
+    },
+  }
 }
 
 /** A recovery has ended the first monitor's log, so another one starts from the remaining manager's state. */

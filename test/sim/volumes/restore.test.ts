@@ -56,7 +56,7 @@ describe("after a restore", () => {
   it("a service waits while a node has not answered, and starts when it has", () => {
     const { cluster, waiting, move, seen } = withNewestCopyDown()
     expect(waiting()).toMatch(
-      /worker1 has generation 1 \(moved away at .*\); no answer from worker2; choose a copy with 'drydock volume use data NODE'$/,
+      /worker1 has generation 1 \(moved away at .*\); no answer from worker2; start or remove .*, or choose a copy with 'drydock volume use data NODE'$/,
     )
     expect(() => move("worker2")).toThrow("is in doubt after a recovery")
     cluster.start("worker2")

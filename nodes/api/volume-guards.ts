@@ -1,0 +1,66 @@
+import { type ApiError, apiError } from "../../core/errors.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import type { FoundMark } from "../../core/model/volume-mark.ts"
+import type { LocalView } from "./backend.ts"
+import { listAt, objectAt } from "./json.ts"
+
+/* Protects the cluster's data from plain docker commands. A node decides by its own orders, without asking a manager. */
+
+/** An unused volume that the engine would prune. */
+export interface UnusedVolume {
+  readonly name: string
+  readonly mark: FoundMark
+}
+
+export interface PrunePlan {
+  readonly remove: ReadonlyArray<string>
+  /** One for each volume that is kept. */
+  readonly warnings: ReadonlyArray<string>
+}
+
+/** `all`: the prune is for named volumes too. */
+export function planPrune(local: LocalView, unused: ReadonlyArray<UnusedVolume>, all: boolean): PrunePlan {
+  const remove: Array<string> = []
+  const warnings: Array<string> = []
+  for (const volume of unused) {
+    const reason = reasonToKeep(local, volume, all)
+    if (reason === undefined) remove.push(volume.name)
+    else warnings.push(`volume ${volume.name} was not pruned: ${reason}. To delete it, use 'docker volume rm'`)
+  }
+  return { remove, warnings }
+}
+
+function reasonToKeep({ volumeOrders }: LocalView, { name, mark }: UnusedVolume, all: boolean): string | undefined {
+  const orders = volumeOrders?.(name) ?? []
+  for (const order of orders) {
+    if (order.type === "guard" && order.services.length > 0) return `it has the data of ${order.services.join(", ")}`
+    if (order.type === "watch" && order.isNeeded) return "it may be the last copy of a service's data"
+    if (order.type === "send" || order.type === "install" || order.type === "merge") return "it is being moved"
+  }
+
+  // An adopted volume is anonymous only to its engine.
+  if (orders.length > 0) return all ? undefined : "the cluster keeps it like a named volume"
+  const wasHome = typeof mark === "object" && mark.left === undefined
+  return wasHome ? "it is protected, and no manager has said that it is unused" : undefined
+}
+
+/** Why a container is not created: it would get an old or empty volume in place of data that has moved away. */
+export function movedVolumeError({ volumeOrders }: LocalView, body: unknown): ApiError | undefined {
+  if (objectAt(body, "Labels")[volumeLabel] === "per-node") return undefined
+  const host = objectAt(body, "HostConfig")
+  const sources = [
+    ...listAt(host, "Binds").map((bind) => String(bind).split(":")[0]),
+    ...listAt(host, "Mounts").map((mount) => objectAt(mount).Source),
+  ]
+
+  for (const order of sources.flatMap((source) => volumeOrders?.(String(source)) ?? [])) {
+    if (order.type !== "watch" || order.home === undefined) continue
+    const { name, home } = order
+    return apiError(
+      409,
+      `volume ${name} has moved to ${home}, so here it would be outdated or empty. Run the container there, or use ` +
+        `'drydock volume export ${name}'. To mount this node's copy anyway, add --label ${volumeLabel}=per-node`,
+    )
+  }
+  return undefined
+}

@@ -1,0 +1,70 @@
+import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
+import { anonymousLabel } from "../../../../core/model/kept-volumes.ts"
+import type { Gateway } from "../../../api/backend.ts"
+import { listAt, objectAt } from "../../../api/json.ts"
+import { splitVersion } from "../../../api/protocol-version.ts"
+import { volumeChoiceOf } from "../../../api/prune.ts"
+import { json } from "../../../api/reply.ts"
+import { type Route, route } from "../../../api/route.ts"
+import { movedVolumeError, planPrune } from "../../../api/volume-guards.ts"
+import type { UnixAddress } from "../../../engine/client/client.ts"
+import { decodeVolumeList, plainFolder } from "../../copier/engine-volumes.ts"
+import { readMark } from "../../copier/marks.ts"
+import { callEngine } from "../../engine-client.ts"
+import type { Change } from "../proxy/forward-json.ts"
+
+const pathOf = (url: string): string | undefined => splitVersion(url).url.split("?", 1)[0]
+
+export const prunesVolumes = (method: string, url: string): boolean =>
+  method === "POST" && pathOf(url) === "/volumes/prune"
+
+export const createsContainer = (method: string, url: string): boolean =>
+  method === "POST" && pathOf(url) === "/containers/create"
+
+const unchanged: Change = (asked) => Effect.succeed({ ...asked, release: () => {} })
+
+/** Refuses a container whose volume has moved away, and passes other requests to `next`. */
+export const refuseMovedVolumes =
+  (gateway: Gateway, next: Change = unchanged): Change =>
+  (asked) => {
+    const error = movedVolumeError(gateway.local(), asked.body)
+    return error ? Effect.fail(error) : next(asked)
+  }
+
+/** A prune that spares the cluster's data. `warn` is for users of the docker CLI, which does not print the warnings. */
+export const volumePruneRoute = (engine: UnixAddress, gateway: Gateway, warn?: (message: string) => void): Route =>
+  route("POST", "/volumes/prune", (call) =>
+    Effect.gen(function* () {
+      const { chosen, all } = yield* volumeChoiceOf(call, gateway.local().now)
+      const listed = yield* callEngine(engine, { path: "/volumes", query: { filters: { dangling: ["true"] } } })
+      const unused = (decodeVolumeList(listed).Volumes ?? [])
+        .filter((volume) => plainFolder(volume) !== undefined && chosen(volume))
+        .filter(({ Labels }) => all || Labels?.[anonymousLabel] !== undefined)
+        .map(({ Name, Mountpoint }) => ({ name: Name, mark: readMark(Mountpoint) }))
+
+      // The engine's own prune cannot leave out a name, and would also take what has become unused since the list.
+      const { remove, warnings } = planPrune(gateway.local(), unused, all)
+      for (const warning of warnings) warn?.(warning)
+      return json({ ...(yield* removeVolumes(engine, remove)), ...(warnings.length > 0 && { Warnings: warnings }) })
+    }),
+  )
+
+const removeVolumes = Effect.fnUntraced(function* (engine: UnixAddress, names: ReadonlyArray<string>) {
+  const usage = names.length > 0 ? yield* callEngine(engine, { path: "/system/df", query: { type: "volume" } }) : {}
+  // API 1.52 has moved the list.
+  const measured = [...listAt(objectAt(usage), "Volumes"), ...listAt(objectAt(usage, "VolumeUsage"), "Items")]
+  const sizes = new Map(measured.map((volume) => [objectAt(volume).Name, Number(objectAt(volume, "UsageData").Size)]))
+
+  const VolumesDeleted: Array<string> = []
+  for (const name of names) {
+    const removal = yield* Effect.result(
+      callEngine(engine, { method: "DELETE", path: `/volumes/${encodeURIComponent(name)}` }),
+    )
+    if (Result.isSuccess(removal)) VolumesDeleted.push(name)
+    // It may be gone or in use by now.
+    else if (![404, 409].includes(removal.failure.status)) return yield* Effect.fail(removal.failure)
+  }
+  const SpaceReclaimed = VolumesDeleted.reduce((sum, name) => sum + Math.max(0, sizes.get(name) || 0), 0)
+  return { VolumesDeleted, SpaceReclaimed }
+})

@@ -1,0 +1,76 @@
+import { nodeName } from "../../core/model/node.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { acceptsNode, bindingOf } from "./binding.ts"
+import { type Candidate, candidatesOf, compareAges } from "./other-copies.ts"
+import { ageOf, expectedCopy, hostOf } from "./records.ts"
+
+/* What a user can do about a volume whose data is not at its home. */
+
+/** The command that goes on with the newest copy, or without data if there is none. */
+export function useAdvice(reader: Reader, record: VolumeRecord): string {
+  const { ID, Home } = record
+  const [newest] = candidatesOf(reader, record)
+  if (newest) return `choose a copy with 'drydock volume use ${ID} ${nodeArgument(reader, newest.nodeId)}'`
+
+  const ready = [...reader.all("nodes")].filter(({ Status }) => Status.State === "ready")
+  const { owners } = bindingOf(reader, record)
+  const suitable = ready.filter((node) => owners.every(({ service }) => acceptsNode(service, node)))
+  const node =
+    suitable.find((other) => other.ID === Home) ??
+    suitable.find(({ Spec }) => Spec.Availability === "active") ??
+    ready[0]
+  return `start without data with 'drydock volume use --empty ${ID} ${node ? nodeArgument(reader, node.ID) : "NODE"}'`
+}
+
+/** A host that has joined again shares its name with its former node. */
+function nodeArgument(reader: Reader, nodeId: string): string {
+  const name = hostOf(reader, nodeId)
+  const isAmbiguous = [...reader.all("nodes")].some((node) => node.ID !== nodeId && nodeName(node) === name)
+  return isAmbiguous ? nodeId : name
+}
+
+export function unconfirmedHome(reader: Reader, record: VolumeRecord): string {
+  const { ID, Doubt } = record
+  const anyCopy = `choose a copy with 'drydock volume use ${ID} NODE'`
+  if (Doubt === undefined) return `the managers were recovered, and are asking the nodes; wait for them, or ${anyCopy}`
+
+  // All known copies are outdated, so the newest is probably on a node that has not answered.
+  const advice =
+    Doubt.Newest === undefined && Doubt.Silent.length > 0
+      ? `start or remove the nodes that do not answer, or ${anyCopy}`
+      : useAdvice(reader, record)
+  return `the managers were recovered, and cannot tell which copy is the newest: ${Doubt.Found}; ${advice}`
+}
+
+/** For a home that was removed, or has lost the data. */
+export function missingAdvice(reader: Reader, record: VolumeRecord): string {
+  const [newest] = candidatesOf(reader, record)
+  const orEmpty = newest ? ", or add --empty to start without data" : ""
+  return `${describeReplacement(record)}${describeCopy(reader, record, newest)}; ${useAdvice(reader, record)}${orEmpty}`
+}
+
+/** A home that is down usually comes back, so no command is offered that would give up writes. */
+export function downAdvice(reader: Reader, record: VolumeRecord): string {
+  const [newest] = candidatesOf(reader, record)
+  const command = newest && isLatest(record, newest) ? `; ${useAdvice(reader, record)}` : ""
+  return `${describeCopy(reader, record, newest)}${command}`
+}
+
+function describeReplacement({ Replaced, Older }: VolumeRecord): string {
+  if (!Replaced) return ""
+  if (Older) return "; the copy there is older than the one last used, so check that the right disk is mounted"
+  return "; the volume of that name there was created later"
+}
+
+function isLatest(record: VolumeRecord, { age, copy }: Candidate): boolean {
+  const expected = ageOf(expectedCopy(record)?.mark)
+  return copy !== undefined && expected !== undefined && compareAges(age, expected) >= 0
+}
+
+function describeCopy(reader: Reader, record: VolumeRecord, candidate: Candidate | undefined): string {
+  if (candidate?.copy === undefined) return ""
+  const { Node, Kind, AsOf } = candidate.copy
+  if (isLatest(record, candidate)) return `; ${hostOf(reader, Node)} has the latest known copy`
+  return Kind === "foreign" ? "" : `; ${Kind} copy on ${hostOf(reader, Node)} as of ${AsOf.replace(/\.\d+Z$/, "Z")}`
+}

@@ -1,0 +1,55 @@
+import type { CopyAge, VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
+import type { FoundMark } from "../../core/model/volume-mark.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { ageOf, changeVolume, copyOn, withCopy } from "./records.ts"
+
+/* The copies that could stand in for a home. */
+
+/** Whether a protected volume may now exist only in its other copies. */
+export function lacksHome(reader: Reader, { Home = "", Fixed, Missing, Surveyed, Unconfirmed }: VolumeRecord): boolean {
+  if (Unconfirmed) return true
+  if (!Fixed) return Surveyed === true
+  return Missing === true || (reader.get("nodes", Home)?.Status.State ?? "down") === "down"
+}
+
+/** A node has reported its copy. The record lacks that if the node has joined again, under a new ID. */
+export function noteCopy(tx: Transaction, name: string, Node: string, mark: FoundMark): void {
+  const record = tx.get("volumes", name)
+  if (record === undefined || mark === undefined || !(record.Fixed || lacksHome(tx, record))) return
+  const { Home, Move, Copies } = record
+  if (Node === Home || Node === Move?.From || Node === Move?.To) return
+
+  const Age = ageOf(mark)
+  const known = copyOn(record, Node)
+  if (known) changeVolume(tx, name, { Copies: Copies.map((copy) => (copy === known ? { ...copy, Age } : copy)) })
+  else if (mark !== "none") {
+    const copy: VolumeCopy = { Node, Kind: mark.left ? "kept" : "diverged", AsOf: mark.left?.at ?? tx.timestamp, Age }
+    // The answers that have led to a doubt were incomplete, so the nodes are asked again.
+    changeVolume(tx, name, { Copies: withCopy(Copies, copy), Doubt: undefined })
+  }
+}
+
+/** A copy that `volume use` can choose. `copy` is absent for what the home itself has. */
+export interface Candidate {
+  readonly nodeId: string
+  readonly age: CopyAge | undefined
+  readonly copy?: VolumeCopy
+}
+
+/** The newest first. Copies without marks come last, and former homes are the first among them. */
+export function candidatesOf(reader: Reader, record: VolumeRecord): ReadonlyArray<Candidate> {
+  const { Home, Copies, Doubt, Replaced, Older } = record
+  const all: Array<Candidate> = Copies.toReversed().map((copy) => ({ nodeId: copy.Node, age: copy.Age, copy }))
+  const hasFiles = Doubt ? !Doubt.IsHomeBlank : Replaced === "with files"
+  if (Home !== undefined && hasFiles) all.unshift({ nodeId: Home, age: Doubt ? Doubt.HomeAge : Older })
+
+  const wasHome = ({ copy }: Candidate): number => Number(copy ? copy.Kind !== "foreign" : Doubt !== undefined)
+  const isUp = ({ nodeId }: Candidate): number => Number(reader.get("nodes", nodeId)?.Status.State !== "down")
+  return all
+    .filter(({ nodeId }) => reader.get("nodes", nodeId))
+    .sort((a, b) => compareAges(b.age, a.age) || wasHome(b) - wasHome(a) || isUp(b) - isUp(a))
+}
+
+export const compareAges = (a: CopyAge | undefined, b: CopyAge | undefined): number =>
+  (a?.Generation ?? 0) - (b?.Generation ?? 0) || (a?.Revision ?? 0) - (b?.Revision ?? 0)

@@ -1,0 +1,83 @@
+import { type Millis, seconds } from "../../../core/instant.ts"
+import { perform } from "../../actions/table.ts"
+import type { Cluster } from "../../cluster/cluster.ts"
+import type { Host } from "../../cluster/host.ts"
+import { OrchestrationViolation } from "../cluster/observation.ts"
+import type { Ledger } from "./ledger.ts"
+import { bootClone, bootSnapshot, takeSnapshot, type VolumeSnapshot } from "./snapshots.ts"
+
+/** What operators do to whole hosts: restore their disks, clone them, and let them join again. */
+export class HostChanges {
+  readonly counts = { olderDisks: 0, clones: 0, rejoins: 0 }
+  readonly #cluster: Cluster
+  readonly #ledger: Ledger
+  #snapshot: { readonly host: Host; readonly volumes: ReadonlyArray<VolumeSnapshot> } | undefined
+
+  constructor(cluster: Cluster, ledger: Ledger) {
+    this.#cluster = cluster
+    this.#ledger = ledger
+  }
+
+  snapshot(host: Host): undefined {
+    this.#snapshot = { host, volumes: takeSnapshot(host) }
+  }
+
+  /** Puts back the volumes of which the managers have heard since. Nothing could show that the others are older. */
+  restoreSnapshot(): undefined {
+    const { world } = this.#cluster
+    const { host, volumes = [] } = this.#snapshot ?? {}
+    if (host === undefined || !world.hosts.includes(host)) return
+    const older = volumes.filter(({ volume, mark }) => {
+      const { Identity } = world.bestStore()?.get("volumes", volume.Name) ?? {}
+      return mark !== undefined && mark.id === Identity?.ID && (mark.revision ?? 0) < (Identity.Revision ?? 0)
+    })
+    if (older.length === 0) return
+
+    this.counts.olderDisks++
+    this.#ledger.allowDeletion(() => bootSnapshot(host, older))
+  }
+
+  /** Runs a clone beside a worker that all managers can reach. The clone must get no session. */
+  clone(original: Host): undefined {
+    const { world } = this.#cluster
+    const reaches = ({ name }: Host): boolean =>
+      world.network.connected(name, original.name) && world.network.connected(original.name, name)
+    if (!isActiveWorker(original) || !world.hosts.every(reaches)) return
+
+    this.counts.clones++
+    const clone = bootClone(world, original)
+    const hasSession = (): boolean => clone.node?.agent?.session !== undefined
+    this.#run(seconds(20), hasSession)
+    if (hasSession())
+      throw new OrchestrationViolation(
+        "one host for a node",
+        world.now,
+        `${clone.name} has got the session of ${original.name}`,
+      )
+    this.#cluster.apply({ type: "remove", host: clone.name })
+  }
+
+  /** As after an expired certificate: the host keeps its disk, and gets a new node ID. */
+  rejoin(host: Host, removesNode: boolean): undefined {
+    if (!isActiveWorker(host)) return
+    const { name, nodeId } = host
+    perform(this.#cluster, { do: "leave", host: name })
+    this.#run(seconds(30), () => host.node?.state === "inactive")
+    if (host.node?.state !== "inactive") return
+
+    this.counts.rejoins++
+    perform(this.#cluster, { do: "join", host: name, role: "worker" })
+    if (removesNode) perform(this.#cluster, { do: "remove-node", host: nodeId, force: true, at: "leader" })
+  }
+
+  #run(span: Millis, isDone: () => boolean): void {
+    const end = this.#cluster.now + span
+    this.#cluster.runUntil(() => {
+      this.#ledger.check()
+      return isDone() || this.#cluster.now >= end
+    })
+  }
+}
+
+const isActiveWorker = ({ role, node, conditions, isStopping }: Host): boolean =>
+  role === "worker" && node?.state === "active" && !node.isLeaving && !conditions.isFrozen && !isStopping
