@@ -52,6 +52,8 @@ export async function buildAndShip(cli: Cli, deployment: Deployment, options: Op
   )
   // Another deploy may build under the same names at the same time.
   const ownTags = new Map(built.map((key) => [nameOf(key), `drydock-build:${crypto.randomUUID()}`]))
+  // On other systems, the engine behind a local socket is in a virtual machine.
+  const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
   const upload = uploader(cli, namespace, options)
   const shipped = {
     images: new Map<string, { name: string; hasHealthCheck: boolean }>(),
@@ -78,7 +80,7 @@ export async function buildAndShip(cli: Cli, deployment: Deployment, options: Op
       const sent =
         byId.get(image.Id) ??
         (await upload(titleOf(deployment, key), repositoryFor(deployment, key), (how) =>
-          shipImage(builder.engine, reference, how),
+          shipImage(builder.engine, reference, { ...how, isLocal }),
         ))
       byId.set(image.Id, sent)
       results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))

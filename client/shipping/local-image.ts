@@ -1,11 +1,10 @@
 import type { ShippedImage, ShippedLayer } from "../../core/model/shipped-image.ts"
+import { blobPath } from "../../nodes/shipping/load-archive.ts"
 import { CliError } from "../errors.ts"
 import { describeLayer, describePart, type ImageConfig, imageFingerprint, type OnChunk } from "./describe.ts"
-import type { ImagePlatform, ImageSource } from "./source.ts"
+import type { ImagePlatform, ImageSource, LayerSink } from "./source.ts"
+import type { Spool } from "./spool.ts"
 import { joined } from "./tar-stream.ts"
-
-/** New chunks up to this size are kept from the first reading. For more, the image is read again. */
-const kept_bytes_max = 8 * 2 ** 20
 
 /** An image on the client's side. */
 export interface LocalImage {
@@ -23,37 +22,42 @@ const incomplete = (): CliError =>
 export const knownImage = (source: ImageSource, image: ShippedImage, platform: ImagePlatform): LocalImage => ({
   image,
   platform,
-  read: (hashes, onChunk) => readChunks(source, new Map(), new Set(hashes), onChunk),
+  read: (hashes, onChunk) => readChunks(source, undefined, new Set(hashes), onChunk),
 })
+
+export interface ReadOptions {
+  /** Gets the new chunks. Those that it does not keep are read again for the upload. */
+  readonly spool?: Spool | undefined
+  /** Tried before the source. Returns the config if it has found all layers that were lacking. */
+  readonly readNew?: ((sink: LayerSink) => Promise<Buffer | undefined>) | undefined
+  readonly onRead?: (bytes: number) => void
+}
 
 /** Hashes an image, except for the layers that the cluster knows. */
 export async function readImage(
   source: ImageSource,
   repository: string,
   known: ReadonlyArray<ShippedLayer>,
-  onRead?: (bytes: number) => void,
+  { spool, readNew, onRead }: ReadOptions = {},
 ): Promise<LocalImage> {
   const layers = new Map(known.map((layer) => [layer.Digest, layer]))
-  const knownPaths = new Set(known.flatMap(({ SavedAs }) => SavedAs ?? []))
   const knownChunks = new Set(known.flatMap(({ Chunks }) => Chunks))
-  const kept = new Map<string, Uint8Array>()
   let bytes = 0
   const keep: OnChunk = (hash, content) => {
     if (knownChunks.has(hash)) return
     bytes += content.length
-    if (bytes <= kept_bytes_max) kept.set(hash, Buffer.from(content))
-    else kept.clear()
+    spool?.add(hash, content)
     onRead?.(bytes)
   }
-  let text: Buffer | undefined
-  for await (const part of source()) {
-    if (part.type === "config") text = await joined(part.content)
-    else if (!knownPaths.has(part.savedAs ?? "")) {
-      const layer = await describeLayer(part.content, keep)
-      layers.set(layer.Digest, { ...layer, ...(part.savedAs && { SavedAs: part.savedAs }) })
-    }
+  const sink: LayerSink = {
+    lacks: (diffId) => !layers.has(diffId),
+    add: async (content, savedAs) => {
+      const layer = await describeLayer(content, keep)
+      layers.set(layer.Digest, { ...layer, ...(savedAs && { SavedAs: savedAs }) })
+    },
   }
-  if (text === undefined) throw incomplete()
+
+  const text = (await readNew?.(sink)) ?? (await readAll(source, [...layers.values()], sink))
   const config: ImageConfig = JSON.parse(text.toString())
   const Config = await describePart([text], keep)
   const Layers = (config.rootfs.diff_ids ?? []).map((diffId) => layers.get(diffId))
@@ -62,18 +66,30 @@ export async function readImage(
   return {
     image: { Name, Fingerprint: imageFingerprint(config, Layers), Config, Layers },
     platform: { OS: config.os, Architecture: config.architecture, ...(config.variant && { Variant: config.variant }) },
-    read: (hashes, onChunk) => readChunks(source, kept, new Set(hashes), onChunk),
+    read: (hashes, onChunk) => readChunks(source, spool, new Set(hashes), onChunk),
   }
+}
+
+/** Returns the config. */
+async function readAll(source: ImageSource, known: ReadonlyArray<ShippedLayer>, sink: LayerSink): Promise<Buffer> {
+  const knownPaths = new Set(known.flatMap((layer) => [blobPath(layer), layer.SavedAs ?? []].flat()))
+  let config: Buffer | undefined
+  for await (const part of source()) {
+    if (part.type === "config") config = await joined(part.content)
+    else if (!knownPaths.has(part.savedAs ?? "")) await sink.add(part.content, part.savedAs)
+  }
+  if (config === undefined) throw incomplete()
+  return config
 }
 
 async function readChunks(
   source: ImageSource,
-  kept: ReadonlyMap<string, Uint8Array>,
+  spool: Spool | undefined,
   wanted: Set<string>,
   onChunk: OnChunk,
 ): Promise<void> {
   const offer: OnChunk = (hash, content) => (wanted.delete(hash) ? onChunk(hash, content) : undefined)
-  for (const [hash, content] of kept) await offer(hash, content)
+  for (const [hash, content] of spool?.read(wanted) ?? []) await offer(hash, content)
   if (wanted.size === 0) return
   for await (const { content } of source()) await describePart(content, offer)
   if (wanted.size > 0) throw incomplete()

@@ -5,8 +5,10 @@ import * as api from "../api/index.ts"
 import { findShippedImages } from "../api/shipping.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
-import { knownImage, readImage } from "./local-image.ts"
-import { filesImage, type ImagePlatform, type ImageSource, savedImage } from "./source.ts"
+import { knownImage, type LocalImage, readImage } from "./local-image.ts"
+import { type EngineImage, readNewLayers } from "./new-layers.ts"
+import { filesImage, type ImagePlatform, type ImageSource, type LayerSink, savedImage } from "./source.ts"
+import { Spool } from "./spool.ts"
 import { retrying, Upload, type UploadOptions } from "./upload.ts"
 
 export type { ImagePlatform } from "./source.ts"
@@ -15,6 +17,8 @@ export type { ShipProgress } from "./upload.ts"
 export interface ShipOptions extends UploadOptions {
   readonly stack: string
   readonly name: string
+  /** Whether the engine that has the image runs on this host. */
+  readonly isLocal?: boolean
 }
 
 export interface Shipped {
@@ -36,7 +40,7 @@ export async function checkShipping(manager: Engine): Promise<void> {
 export async function shipImage(source: Engine, reference: string, options: ShipOptions): Promise<Shipped> {
   // By its ID, because another build may move the tag between two readings.
   const inspected = await api.inspectImage(source, reference)
-  return ship(() => savedImage(source, inspected.Id, options.signal), options, inspected)
+  return ship(() => savedImage(source, inspected.Id, options.signal), options, { engine: source, image: inspected })
 }
 
 /** The same for an image whose only layer is this tar archive. */
@@ -48,17 +52,38 @@ export function shipFiles(
   return ship(() => parts, options)
 }
 
-async function ship(source: ImageSource, options: ShipOptions, inspected?: api.InspectedImage): Promise<Shipped> {
+async function ship(
+  source: ImageSource,
+  options: ShipOptions,
+  origin?: Pick<EngineImage, "engine" | "image">,
+): Promise<Shipped> {
+  const { isLocal = false, signal, dryRun } = options
+  const inspected = origin?.image
   const repository = `${shippedPrefix}${pathComponent(options.stack)}/${pathComponent(options.name)}`
   const known = await findKnown(options, repository, inspected?.RootFS?.Layers ?? [])
   const onRead = (bytes: number): void => options.onProgress?.({ phase: "save", bytes, total: 0 })
   onRead(0)
+
   // In the classic image store, an image's ID is the digest of its config, which covers all layers.
   const same = known.Images.find(({ Config }) => Config.Digest === inspected?.Id)
-  const local =
-    inspected && same
-      ? knownImage(source, same, imagePlatform(inspected))
-      : await readImage(source, repository, known.Layers, onRead)
+  if (inspected && same) return uploadImage(knownImage(source, same, imagePlatform(inspected)), known, options)
+
+  // Project files are in memory already.
+  const spool = origin && !dryRun ? new Spool() : undefined
+  const readNew =
+    origin && ((sink: LayerSink) => readNewLayers({ ...origin, known: known.Layers, isLocal, signal }, sink))
+  try {
+    return await uploadImage(
+      await readImage(source, repository, known.Layers, { spool, readNew, onRead }),
+      known,
+      options,
+    )
+  } finally {
+    spool?.close()
+  }
+}
+
+async function uploadImage(local: LocalImage, known: KnownImages, options: ShipOptions): Promise<Shipped> {
   const { image, platform } = local
   const upload = new Upload(local, options)
   for (const kept of known.Images) {

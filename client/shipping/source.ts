@@ -14,6 +14,13 @@ export type SourcePart =
 /** Reads an image from its beginning: uncompressed layers in any order, and then the config. */
 export type ImageSource = () => AsyncIterable<SourcePart> | Iterable<SourcePart>
 
+/** Collects an image's layers. */
+export interface LayerSink {
+  readonly lacks: (diffId: string) => boolean
+  /** Reads an uncompressed layer, and computes its diff ID. Several may be read at once. */
+  readonly add: (content: Bytes, savedAs?: string) => Promise<void>
+}
+
 export interface ImagePlatform {
   readonly OS: string
   readonly Architecture: string

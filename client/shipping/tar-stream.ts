@@ -4,7 +4,7 @@ import { CliError } from "../errors.ts"
 export type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
 /** Reads a stream in parts of given lengths. */
-class ByteReader {
+export class ByteReader {
   readonly #source: AsyncIterator<Uint8Array> | Iterator<Uint8Array>
   #rest: Uint8Array = new Uint8Array()
   /** How many bytes were read. */

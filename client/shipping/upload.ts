@@ -94,6 +94,7 @@ export class Upload {
   async #send(image: ShippedImage, hashes: ReadonlyArray<string>, total: number): Promise<void> {
     const { manager, onProgress } = this.#options
     const sending: Array<Promise<void>> = []
+    const failures: Array<unknown> = []
     let count = 0
     const put = async (hash: string, body: Uint8Array): Promise<void> => {
       await manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image: image.Name }, body })
@@ -102,16 +103,15 @@ export class Upload {
     }
     try {
       await this.#local.read(hashes, async (hash, content) => {
-        const sent = put(hash, packChunk(content))
-        // Its failure is thrown when its turn comes.
-        sent.catch(() => {})
+        const sent = put(hash, packChunk(content)).catch((error: unknown) => void failures.push(error))
         if (sending.push(sent) === parallel_max) await sending.shift()
+        if (failures.length > 0) throw failures[0]
         if (++count % announceEvery === 0) await this.#announce(image)
       })
-      await Promise.all(sending)
     } finally {
-      await Promise.allSettled(sending)
+      await Promise.all(sending)
     }
+    if (failures.length > 0) throw failures[0]
   }
 }
 
@@ -128,7 +128,7 @@ function packChunk(content: Uint8Array): Uint8Array {
 
 function noMajority({ Name }: ShippedImage, { Managers }: UploadStatus): CliError {
   const lacking = Managers.filter(({ Holds }) => !Holds).map(
-    (one) => `  ${one.Name}: ${one.Problem ?? "has not copied it"}`,
+    (manager) => `  ${manager.Name}: ${manager.Problem ?? "has not copied it"}`,
   )
   return new CliError([`could not store ${Name} on a majority of the managers:`, ...lacking.sort()].join("\n"))
 }

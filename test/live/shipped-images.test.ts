@@ -1,6 +1,8 @@
+import { randomBytes } from "node:crypto"
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
+import { ResponseError } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
 import { readImage } from "../../client/shipping/local-image.ts"
 import { type Shipped, shipImage } from "../../client/shipping/ship.ts"
@@ -39,18 +41,24 @@ describe.skipIf(missingDockerd() !== undefined)(
       return engine
     }
 
-    async function ship(store: Store, page: string): Promise<Shipped> {
+    async function ship(
+      store: Store,
+      page: string,
+      { layers = 1, hasGrpc = true, flags = ["--no-cache"] } = {},
+    ): Promise<Shipped & { readonly exports: number }> {
       const engine = engineWith(store)
       const context = join(engine.folder, "web")
+      const more = Array.from({ length: layers - 1 }, (_, index) => `COPY page /${index}\n`)
       mkdirSync(context, { recursive: true })
-      writeFileSync(join(context, "Dockerfile"), 'FROM busybox\nCOPY page /\nCMD ["sleep", "1d"]\n')
+      writeFileSync(join(context, "Dockerfile"), `FROM busybox\nCOPY page /\n${more.join("")}CMD ["sleep", "1d"]\n`)
       writeFileSync(join(context, "page"), page)
-      await engine.docker("build", "-q", "--no-cache", "-t", "web", context)
-      return shipImage(httpEngine(`unix://${engine.socketPath}`, "test"), "web", {
-        manager: manager(),
-        stack: "shop",
-        name: store,
-      })
+      await engine.docker("build", "-q", ...flags, "-t", "web", context)
+
+      const client = httpEngine(`unix://${engine.socketPath}`, "test")
+      const stream = vi.spyOn(client, "stream")
+      if (!hasGrpc) vi.spyOn(client, "hijack").mockRejectedValue(new ResponseError(403, "forbidden by a proxy"))
+      const shipped = await shipImage(client, "web", { manager: manager(), stack: "shop", name: store, isLocal: true })
+      return { ...shipped, exports: stream.mock.calls.filter(([path]) => path.endsWith("/get")).length }
     }
 
     /** Runs the image on both nodes, reads the page in its containers, and removes them. */
@@ -72,10 +80,30 @@ describe.skipIf(missingDockerd() !== undefined)(
     it.each(stores)("a build in the %s store runs on both, and a change sends only its layer", async (store) => {
       const first = await ship(store, "one")
       expect(await pagesOf(first)).toEqual(["one", "one"])
-      expect(await ship(store, "one")).toMatchObject({ image: first.image, bytesSent: 0 })
+      expect(await ship(store, "one")).toMatchObject({ image: first.image, bytesSent: 0, exports: 0 })
       const second = await ship(store, "two")
+      expect(second.exports).toBe(0)
+      expect(await ship(store, "two", { flags: [] })).toMatchObject({ isUnchanged: true, exports: 0 })
       expect(second.bytesSent).toBeLessThan(10_000)
       expect(await pagesOf(second)).toEqual(["two", "two"])
+    })
+
+    it.each(stores)(
+      "the %s store hands out many new layers without an export, and keeps no extra tag",
+      async (store) => {
+        const shipped = await ship(store, `many ${store}`, { layers: 8 })
+        expect(shipped.exports).toBe(0)
+        expect(await pagesOf(shipped)).toEqual([`many ${store}`, `many ${store}`])
+        expect(await engineWith(store).docker("images")).not.toContain("127.0.0.1")
+      },
+    )
+
+    it.each(stores)("a large new layer in the %s store is read once, also without BuildKit's API", async (store) => {
+      const large = () => randomBytes(6e6).toString("hex")
+      expect(await ship(store, large())).toMatchObject({ exports: store === "classic" ? 1 : 0 })
+      const exported = await ship(store, large(), { hasGrpc: false })
+      expect(exported.exports).toBe(1)
+      expect(exported.bytesSent).toBeGreaterThan(12e6)
     })
 
     it.each(stores)("in the %s store, a load may omit only layers that the engine has", async (store) => {

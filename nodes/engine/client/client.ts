@@ -101,7 +101,7 @@ export async function open(address: Address, request: ApiRequest): Promise<Incom
  * const socket = await hijack(address, { method: "POST", path: `/exec/${id}/start`, body: { Tty: false } })
  */
 export async function hijack(address: Address, request: ApiRequest): Promise<Duplex> {
-  const headers = { ...request.headers, Connection: "Upgrade", Upgrade: "tcp" }
+  const headers = { Upgrade: "tcp", ...request.headers, Connection: "Upgrade" }
   const outgoing = await begin(address, { ...request, headers })
   return new Promise((resolve, reject) => {
     outgoing.on("error", reject)
