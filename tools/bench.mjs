@@ -23,8 +23,8 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   daemons: { file: "bench/daemons.js", about: "real managers under load, beside Docker's swarm" },
   project: {
     file: "bench/live/project.js",
-    about: "deploying one changed line, beside a registry and Docker's swarm",
-    requires: [...engines, realImages, dockerPlugin("buildx"), program("docker-registry")],
+    about: "deploying a large image with and without a change, beside a registry and Docker's swarm",
+    requires: [...engines, dockerPlugin("buildx"), program("docker-registry")],
   },
   deploy: { file: "bench/live/deploy.js", about: "submitting a stack, beside Docker's swarm", requires: engines },
   elections: { file: "bench/elections.js", about: "the election property, beside one that is written by hand" },

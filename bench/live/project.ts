@@ -1,5 +1,5 @@
-// Deploying one changed line, beside build, push and `docker stack deploy`: npm run bench -- project [--rounds 5]
-// Needs root, dockerd, docker-registry and tools/real-images.sh. See docs/performance.md.
+// Deploys of a large image, beside build, push and `docker stack deploy`. See docs/performance.md.
+// npm run bench -- project [--rounds 5] [--megabytes 1000] [--stores classic,containerd]
 
 import { execFile } from "node:child_process"
 import { mkdirSync, writeFileSync } from "node:fs"
@@ -8,17 +8,21 @@ import { setTimeout as pause } from "node:timers/promises"
 import { promisify } from "node:util"
 import { listContainers } from "../../client/api/containers.ts"
 import { httpEngine } from "../../client/http.ts"
-import { startDockerd } from "../../testbed/dockerd.ts"
+import { type Dockerd, startDockerd } from "../../testbed/dockerd.ts"
 import { eventually } from "../../testbed/eventually.ts"
-import { startFleet } from "../../testbed/fleet.ts"
+import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { within } from "../../testbed/lan.ts"
 import { main } from "../../testbed/node-process.ts"
-import { importRealImage } from "../../testbed/real-images.ts"
 import { privateRegistry, registryUsers } from "../../testbed/setups/private-registry.ts"
-import { row } from "../daemons/measure.ts"
+import { ratio, type Samples, summary } from "../samples.ts"
+import { interrupted } from "./interrupted.ts"
 import { readOptions } from "./options.ts"
 
-const { rounds } = readOptions(process.argv.slice(2), { rounds: 5 })
+const { rounds, megabytes, stores } = readOptions(process.argv.slice(2), {
+  rounds: 5,
+  megabytes: 1_000,
+  stores: "classic,containerd",
+})
 const run = promisify(execFile)
 
 /** Both get the same order of updates, and run the service on the same node each time. */
@@ -38,69 +42,122 @@ const service = {
   },
 }
 
-const median = (times: ReadonlyArray<number>): number => times.toSorted((a, b) => a - b)[times.length >> 1] ?? 0
+/** Four large layers, and a page on top. They are random text, which compresses a little and has no two equal chunks. */
+const layer_bytes = Math.round((megabytes * 1e6) / 4)
+const dockerfile = [
+  "FROM busybox",
+  ...[1, 2, 3, 4].map(
+    (layer) =>
+      `RUN base64 /dev/urandom | dd of=/data${layer} bs=10000 count=${Math.ceil(layer_bytes / 10_000)} iflag=fullblock`,
+  ),
+  "COPY index.html /site/",
+  'CMD ["httpd", "-f", "-p", "8000", "-h", "/site"]',
+].join("\n")
 
-/** Median milliseconds from the change until the new container is healthy, and until the commands have ended. */
-async function measure(as: "swarm" | "drydock"): Promise<ReadonlyArray<number>> {
-  const fleet = await startFleet({ managers: 3, workers: 0, as, setups: privateRegistry.name })
-  const laptop = await startDockerd({ machine: fleet.outside, flags: privateRegistry.engineFlags ?? [] })
+const titles = {
+  first: "the first deploy, until it is healthy",
+  healthy: "a changed line, until it is healthy",
+  ended: "a changed line, until the commands end",
+  unchanged: "no change, until the commands end",
+  build: "the cached `docker build` alone",
+}
+
+type Subject = "swarm" | "drydock"
+/** Milliseconds by title. */
+type Times = Map<string, Samples>
+
+/** Writes the project on the laptop. Returns what its user does there. */
+function makeProject(as: Subject, fleet: Fleet, laptop: Dockerd) {
+  const { address, socketPath } = fleet.cluster.nodes[0] ?? {}
+  const [manager, local, image] = [`unix://${socketPath}`, `unix://${laptop.socketPath}`, `${address}:5000/app`]
+  const cwd = laptop.folder
+  const at = (DOCKER_HOST: string, program: string, ...args: Array<string>) =>
+    run(...within(fleet.outside.namespace, program, args), {
+      cwd,
+      env: { ...process.env, DOCKER_HOST, DOCKER_CONFIG: cwd },
+    })
+
+  const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text)
+  const auth = btoa([...registryUsers][0]?.join(":") ?? "")
+  mkdirSync(join(cwd, "app"))
+  write("config.json", JSON.stringify({ auths: { [`${address}:5000`]: { auth } } }))
+  write("compose.yaml", JSON.stringify({ services: { app: { ...service, image } } }))
+  write("app/Dockerfile", dockerfile)
+  write("app/index.html", "")
+
+  // With an attestation, each build would be another image, and Swarm would restart an unchanged service.
+  const build = () => at(local, "docker", "build", "--provenance=false", "--tag", image, "app")
+  const deploy = async (): Promise<unknown> => {
+    if (as === "drydock") return at(manager, process.execPath, main, "deploy", "-p", "bench", "--build-on", local)
+    await build()
+    await at(local, "docker", "push", image)
+    return at(manager, "docker", ..."stack deploy --detach=false --with-registry-auth -c compose.yaml bench".split(" "))
+  }
+  return { build, deploy, edit: (page: string) => write("app/index.html", page) }
+}
+
+async function timeDeploys(as: Subject, fleet: Fleet, laptop: Dockerd): Promise<Times> {
+  const { build, deploy, edit } = makeProject(as, fleet, laptop)
+  const node = fleet.engines[1]
+  const client = httpEngine(`unix://${node?.socketPath}`, "bench")
+  const healthy = async () => (await listContainers(client, { filters: [["health", "healthy"]] })).map(({ Id }) => Id)
+  const times: Times = new Map()
+  const time = async (title: string, act: () => Promise<unknown>): Promise<void> => {
+    const start = performance.now()
+    await act()
+    times.set(title, [...(times.get(title) ?? []), performance.now() - start])
+  }
+
+  await build()
+  for (let round = 0; round <= rounds; round++) {
+    edit(`page ${round}`)
+    const old = await healthy()
+    const findNew = async () => (await healthy()).find((id) => !old.includes(id))
+    const isNew = async () => (await findNew()) !== undefined
+    const untilHealthy = () => eventually("a new container is healthy", isNew, { every_ms: 50, timeout_ms: 900_000 })
+    if (round === 0) await Promise.all([time(titles.first, untilHealthy), deploy()])
+    else await Promise.all([time(titles.healthy, untilHealthy), time(titles.ended, deploy)])
+
+    const page = await node?.docker("exec", (await findNew()) ?? "", "cat", "/site/index.html")
+    if (page !== `page ${round}`) throw new Error(`round ${round} has deployed "${page}"`)
+    // The disk is still busy with the base layers.
+    if (round === 0) await run("sync")
+    await pause(1_000)
+  }
+
+  for (let round = 0; round < rounds; round++) {
+    await time(titles.unchanged, deploy)
+    await time(titles.build, build)
+  }
+  return times
+}
+
+/** All engines have the same image store. */
+async function measure(as: Subject, store: string): Promise<Times> {
+  const engineFlags = ["--feature", `containerd-snapshotter=${store === "containerd"}`]
+  const fleet = await startFleet({ managers: 3, workers: 0, as, setups: privateRegistry.name, engineFlags })
+  let laptop: Dockerd | undefined
   try {
-    const { address, socketPath } = fleet.cluster.nodes[0] ?? {}
-    const [manager, local, image] = [`unix://${socketPath}`, `unix://${laptop.socketPath}`, `${address}:5000/app`]
-    const cwd = laptop.folder
-    const at = (DOCKER_HOST: string, program: string, ...args: Array<string>) =>
-      run(...within(fleet.outside.namespace, program, args), {
-        cwd,
-        env: { ...process.env, DOCKER_HOST, DOCKER_CONFIG: cwd },
-      })
-    const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text)
-    await importRealImage(laptop, "node")
-    mkdirSync(join(cwd, "app"))
-    write(
-      "config.json",
-      JSON.stringify({ auths: { [`${address}:5000`]: { auth: btoa([...registryUsers][0]?.join(":") ?? "") } } }),
-    )
-    write("compose.yaml", JSON.stringify({ services: { app: { ...service, image } } }))
-    write("app/Dockerfile", 'FROM real/node\nCOPY server.js /\nCMD ["node", "/server.js"]\n')
-    const deploy = async (): Promise<unknown> => {
-      if (as === "drydock") return at(manager, process.execPath, main, "deploy", "-p", "bench", "--build-on", local)
-      await at(local, "docker", "build", "--tag", image, "app")
-      await at(local, "docker", "push", image)
-      return at(
-        manager,
-        "docker",
-        "stack",
-        "deploy",
-        "--detach=false",
-        "--with-registry-auth",
-        "-c",
-        "compose.yaml",
-        "bench",
-      )
-    }
-    const node = httpEngine(`unix://${fleet.engines[1]?.socketPath}`, "bench")
-    const healthy = async () => (await listContainers(node, { filters: [["health", "healthy"]] })).map(({ Id }) => Id)
-    const times: Array<ReadonlyArray<number>> = []
-    for (let round = 0; round <= rounds; round++) {
-      write("app/server.js", `require("http").createServer((_, response) => response.end("${round}")).listen(8000)`)
-      const old = await healthy()
-      const isNew = async () => (await healthy()).some((id) => !old.includes(id))
-      const start = performance.now()
-      const ends = [eventually("a new container is healthy", isNew, { every_ms: 50 }), deploy()]
-      times.push(await Promise.all(ends.map((end) => end.then(() => performance.now() - start))))
-      await pause(1_000)
-    }
-    // The first round sends the base image.
-    return [0, 1].map((index) => median(times.slice(1).map((round) => round[index] ?? 0)))
+    laptop = await startDockerd({
+      machine: fleet.outside,
+      flags: [...engineFlags, ...(privateRegistry.engineFlags ?? [])],
+    })
+    return await Promise.race([timeDeploys(as, fleet, laptop), interrupted()])
   } finally {
-    await laptop.stop()
+    await laptop?.stop()
     await fleet.end()
   }
 }
 
-const [theirs, ours] = [await measure("swarm"), await measure("drydock")]
-row("ms after a change", "Docker", "Drydock", "ratio")
-for (const [index, what] of ["its container is healthy", "the commands have ended"].entries()) {
-  const [docker = 0, own = 0] = [theirs[index], ours[index]]
-  row(what, docker, own, own / docker)
+const row = (title: string, docker: string, drydock: string, last: string): void =>
+  console.log(title.padEnd(42) + docker.padEnd(28) + drydock.padEnd(28) + last)
+
+for (const store of stores.split(",")) {
+  if (store !== "classic" && store !== "containerd") throw new Error("--stores takes classic and containerd")
+  const [theirs, ours] = [await measure("swarm", store), await measure("drydock", store)]
+  row(`${store} store, ${megabytes} MB; ms`, "Docker", "Drydock", "ratio")
+  for (const title of Object.values(titles)) {
+    const [docker = [], own = []] = [theirs.get(title), ours.get(title)]
+    row(title, summary(docker), summary(own), ratio(own, docker))
+  }
 }
