@@ -14,6 +14,7 @@ import { hasExited, type NetworkLease, type Networks, taskLabel } from "./networ
 
 /** How long the managers may take to give a container its address, as long as Swarm's. */
 const attach_ms = 20_000
+const retry_ms = 1_000
 const inspections_max = 16
 /** A running container that has not got its former address back after this time gets another. */
 const reclaim_ms = 3_000
@@ -30,6 +31,8 @@ export interface AttachmentsOptions {
   readonly networks: Networks
   readonly driver: NetworkDriver
   readonly random: Random
+  /** Starts work that ends with the engine's scope. */
+  readonly fork: (work: Effect.Effect<void>) => void
   /** Whether a container is a task's. */
   readonly isTask: (containerId: string) => boolean
   /** Reports to the agent all addresses that standalone containers need. */
@@ -53,13 +56,16 @@ export class Attachments {
   #existing: ReadonlyArray<AttachmentRequest> | undefined
   /** Running containers that have the rules of their networks, and for which. */
   #started = new Map<string, string>()
+  /** Those of them whose set-up has not succeeded yet. */
+  #unfinished = new Set<string>()
+  #isRetryDue = false
   /** Running containers that wait for their former addresses. */
   readonly #reclaiming = new Set<string>()
   /** The number of endpoints at the last refresh, including those of exited containers. */
   #endpoints = 0
   /** Exited containers that have freed their addresses. There can be thousands, so they are not inspected again. */
   #freed = new Set<string>()
-  readonly #one = Semaphore.makeUnsafe(1)
+  readonly #lock = Semaphore.makeUnsafe(1)
 
   constructor(options: AttachmentsOptions) {
     this.#options = options
@@ -99,7 +105,7 @@ export class Attachments {
         if (lease === undefined) withdraw()
         const release = (): void => {
           lease?.release()
-          Effect.runFork(Effect.andThen(this.refresh, Effect.sync(withdraw)))
+          this.#options.fork(Effect.andThen(this.refresh, Effect.sync(withdraw)))
         }
         return lease && { ...lease, release }
       }),
@@ -109,16 +115,15 @@ export class Attachments {
 
   /** Gives a container the addresses that it lacks, before it starts. They are held until the result is called. */
   reattach(name: string): Effect.Effect<() => void, EngineError> {
-    const { docker, networks } = this.#options
+    const { networks } = this.#options
     const releases: Array<() => void> = []
     const release = (): void => {
       for (const one of releases.splice(0)) one()
     }
     return Effect.gen({ self: this }, function* () {
       // The engine reports a missing container itself.
-      const found = yield* Effect.option(docker.call<ContainerInspect>({ path: `/containers/${name}/json` }))
-      if (found._tag === "None") return release
-      const container = found.value
+      const container = yield* this.#inspect(name)
+      if (container === undefined) return release
       for (const [bridge, endpoint] of Object.entries(container.NetworkSettings.Networks)) {
         if (endpoint.DriverOpts?.[addressOption] === undefined) continue
         // Without the managers, a container that has never freed its address can still start.
@@ -146,7 +151,7 @@ export class Attachments {
     const key = newId(this.#options.random)
     this.#pending.set(key, { request, settle: () => {} })
     return () =>
-      void Effect.runFork(
+      this.#options.fork(
         Effect.andThen(
           this.refresh,
           Effect.sync(() => this.#withdraw(key)),
@@ -186,7 +191,7 @@ export class Attachments {
       Effect.map((release) => release?.()),
       orReport("cannot attach a container again", 404),
       Effect.ensuring(Effect.sync(() => this.#reclaiming.delete(containerId))),
-      Effect.runFork,
+      this.#options.fork,
     )
   }
 
@@ -205,10 +210,10 @@ export class Attachments {
       const [endpoint] = view.networks.flatMap((network) => view.endpointOf(network, request.id) ?? [])
       if (endpoint !== undefined) settle(endpoint)
     }
-    Effect.runFork(this.#options.networks.sweepLeft.pipe(orReport("cannot remove unused networks")))
+    this.#options.fork(this.#options.networks.sweepLeft.pipe(orReport("cannot remove unused networks")))
     if (!complete && this.#reclaiming.size === 0) return
     this.#existing ??= []
-    Effect.runFork(this.refresh)
+    this.#options.fork(this.refresh)
   }
 
   /** Follows the engine's containers for ever. */
@@ -228,10 +233,10 @@ export class Attachments {
         isDue = false
         return this.refresh
       })
-      Effect.runFork(look.pipe(Effect.delay("10 millis")))
+      this.#options.fork(look.pipe(Effect.delay("10 millis")))
     }
     return docker
-      .lines({ path: "/events", query: { filters } }, changed, () => Effect.runFork(this.refresh))
+      .lines({ path: "/events", query: { filters } }, changed, () => this.#options.fork(this.refresh))
       .pipe(
         orReport("cannot follow the events of networks"),
         Effect.andThen(Effect.sleep("200 millis")),
@@ -252,13 +257,11 @@ export class Attachments {
       const isOn = ({ Labels, NetworkSettings }: ContainerListItem): boolean =>
         !(taskLabel in Labels) &&
         Object.entries(NetworkSettings.Networks).some(([name, one]) => bridges.has(one.NetworkID || name))
-      const inspect = ({ Id }: ContainerListItem) =>
-        Effect.option(docker.call<ContainerInspect>({ path: `/containers/${Id}/json` }))
       const attached = all.filter(isOn)
       this.#freed = new Set(attached.flatMap(({ Id, State }) => (hasExited(State) && this.#freed.has(Id) ? [Id] : [])))
       const others = attached.filter(({ Id }) => !this.#freed.has(Id))
-      const found = yield* Effect.forEach(others, inspect, { concurrency: inspections_max })
-      const containers = found.flatMap((one) => (one._tag === "Some" ? [one.value] : []))
+      const found = yield* Effect.forEach(others, ({ Id }) => this.#inspect(Id), { concurrency: inspections_max })
+      const containers = found.filter((container) => container !== undefined)
       const before = this.#endpoints
       this.#endpoints = attached.flatMap(({ NetworkSettings }) => Object.keys(NetworkSettings.Networks)).length
       this.#existing = containers.flatMap((container) => this.#requestsOf(container, bridges))
@@ -272,14 +275,32 @@ export class Attachments {
       yield* this.#start(containers, bridges)
       if (this.#endpoints < before) yield* networks.sweep
     })
-    return look.pipe(this.#one.withPermit, orReport("cannot update the attached containers", 404))
+    return look.pipe(
+      this.#lock.withPermit,
+      Effect.tapError(() => Effect.sync(() => this.#refreshLater())),
+      orReport("cannot update the attached containers"),
+    )
+  }
+
+  #refreshLater(): void {
+    if (this.#isRetryDue) return
+    this.#isRetryDue = true
+    const retry = Effect.suspend(() => {
+      this.#isRetryDue = false
+      return this.refresh
+    })
+    this.#options.fork(Effect.delay(retry, retry_ms))
+  }
+
+  /** Undefined if there is no such container. */
+  #inspect(name: string): Effect.Effect<ContainerInspect | undefined, EngineError> {
+    return this.#options.docker
+      .call<ContainerInspect>({ path: `/containers/${name}/json` })
+      .pipe(Effect.catch((error) => (error.status === 404 ? Effect.succeed(undefined) : Effect.fail(error))))
   }
 
   /** Gives running containers the rules of their networks. */
-  #start(
-    containers: ReadonlyArray<ContainerInspect>,
-    bridges: ReadonlyMap<string, string>,
-  ): Effect.Effect<void, EngineError> {
+  #start(containers: ReadonlyArray<ContainerInspect>, bridges: ReadonlyMap<string, string>): Effect.Effect<void> {
     const { networks, driver } = this.#options
     // The rules depend on the container's address and on the node's, which may be granted after the start.
     const describe = ([name, { IPAddress }]: [string, ContainerEndpoint]): string =>
@@ -291,8 +312,18 @@ export class Attachments {
       ),
     )
     for (const id of before.keys()) if (!this.#started.has(id)) networks.stopped(id)
-    const fresh = containers.filter(({ Id }) => this.#started.has(Id) && this.#started.get(Id) !== before.get(Id))
-    return Effect.forEach(fresh, (container) => networks.started(container), { discard: true })
+
+    const due = containers.filter(
+      ({ Id }) => this.#started.has(Id) && (this.#started.get(Id) !== before.get(Id) || this.#unfinished.has(Id)),
+    )
+    this.#unfinished = new Set(due.map(({ Id }) => Id))
+    const setUp = (container: ContainerInspect): Effect.Effect<void> =>
+      networks.started(container).pipe(
+        Effect.map(() => this.#unfinished.delete(container.Id)),
+        Effect.tapError(() => Effect.sync(() => this.#refreshLater())),
+        orReport("cannot set up a container's networks, and will try again"),
+      )
+    return Effect.forEach(due, setUp, { discard: true })
   }
 
   /** One request for each network. An endpoint without an address from the cluster is on a bridge that is local to this host. */

@@ -131,6 +131,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
         networks,
         driver,
         report,
+        fork: run,
         random: new Random(randomUUID()),
         isTask: (containerId) => tracker.knows(containerId),
       })

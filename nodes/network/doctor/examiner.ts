@@ -2,6 +2,7 @@ import { createSocket } from "node:dgram"
 import * as Effect from "effect/Effect"
 import { contains, parseAddress, parseCidr, withoutPrefix } from "../../../core/ip.ts"
 import { orReport } from "../../../core/or-report.ts"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
 import { directPeers } from "../driver/data-path.ts"
 import type { NetworkDriver } from "../driver/driver.ts"
@@ -122,7 +123,7 @@ export class NetworkExaminer {
     const name = this.#deviceName(networkId)
     return hostCommand("ip", ["-d", "-j", "link", "show", "dev", name]).pipe(
       Effect.map((text): Device | undefined => JSON.parse(text)[0]),
-      Effect.catch(() => Effect.succeed(undefined)),
+      Effect.catch((error) => Effect.succeed(reportUnless("cannot inspect a device", error, /does not exist/))),
     )
   }
 

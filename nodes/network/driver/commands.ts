@@ -1,14 +1,13 @@
-import { execFile } from "node:child_process"
 import * as Data from "effect/Data"
 import * as Effect from "effect/Effect"
+import { reportUnless } from "../../../core/unexpected.ts"
+import { runProgram } from "../host/shells.ts"
 
 /** A command of the host's network tools that failed, with what it said. */
 export class HostNetworkError extends Data.TaggedError("HostNetworkError")<{
   readonly command: string
   readonly message: string
 }> {}
-
-const output_bytes_max = 64 * 1024 * 1024
 
 export interface CommandPlace {
   readonly input?: string
@@ -25,17 +24,18 @@ export const hostCommand = (
   { input = "", pid, namespace = pid === undefined ? undefined : `/proc/${pid}/ns/net` }: CommandPlace = {},
 ): Effect.Effect<string, HostNetworkError> =>
   Effect.callback((resume) => {
-    const [file, words] =
-      namespace === undefined ? [program, args] : ["nsenter", [`--net=${namespace}`, program, ...args]]
-    const child = execFile(file, words, { maxBuffer: output_bytes_max }, (error, stdout, stderr) => {
-      const command = `${program} ${args.join(" ")}`
-      if (error) resume(Effect.fail(new HostNetworkError({ command, message: stderr.trim() || error.message })))
-      else resume(Effect.succeed(stdout))
+    const enter = namespace === undefined ? [] : ["nsenter", `--net=${namespace}`]
+    const stop = runProgram([...enter, program, ...args], input, ({ status, stdout, stderr }) => {
+      if (status === 0) return resume(Effect.succeed(stdout))
+      const message = stderr.trim() || `${program} exited with ${status}`
+      resume(Effect.fail(new HostNetworkError({ command: `${program} ${args.join(" ")}`, message })))
     })
-    child.stdin?.on("error", () => undefined)
-    child.stdin?.end(input)
-    return Effect.sync(() => child.kill())
+    return Effect.sync(stop)
   })
+
+/** A container that has exited meanwhile has no namespace, and needs nothing. */
+export const unlessExited = (error: HostNetworkError): Effect.Effect<void, HostNetworkError> =>
+  error.message.includes("No such file") ? Effect.void : Effect.fail(error)
 
 /** Replaces nftables rules in one transaction: all or nothing. */
 export const applyRules = (rules: string, pid?: number): Effect.Effect<void, HostNetworkError> =>
@@ -47,12 +47,11 @@ const inEach = `rules=$(cat); for pid; do
   n=$((n + 1)); [ $((n % 16)) -gt 0 ] || wait
 done; wait`
 
-/**
- * The same rules in the network namespaces of many processes. This process starts one command for all: each takes longer the larger it is. Succeeds
- * with the processes for which they failed.
- */
+/** The same rules in the network namespaces of many processes. Succeeds with the processes for which they failed. */
 export const applyRulesIn = (rules: string, pids: ReadonlyArray<number>): Effect.Effect<ReadonlySet<number>> =>
   hostCommand("sh", ["-c", inEach, "sh", ...pids.map(String)], { input: rules }).pipe(
     Effect.map((failed) => new Set(failed.split("\n").filter(Boolean).map(Number))),
-    Effect.orElseSucceed(() => new Set(pids)),
+    Effect.catch((error) =>
+      Effect.succeed(reportUnless("cannot change the rules of containers", error) ?? new Set(pids)),
+    ),
   )

@@ -5,17 +5,21 @@ import type { Network } from "../../../core/model/network.ts"
 import type { AttachedContainer } from "../names/names.ts"
 import { askClusterFirst, redirectNames, redirectServers, restoreNames } from "../names/redirect.ts"
 import type { NetworkView } from "../view.ts"
-import type { HostNetworkError } from "./commands.ts"
+import { type HostNetworkError, unlessExited } from "./commands.ts"
+import type { HostWarnings } from "./host-warnings.ts"
 import { ownPeer } from "./wanted-host.ts"
 
 export interface ContainerNamesOptions {
   readonly view: NetworkView
   readonly nodeId: string
-  readonly warn: (message: string) => void
+  readonly warnings: HostWarnings
+  readonly isRunning: (container: AttachedContainer) => boolean
 }
 
 /** A network's DNS server has its gateway address, which is otherwise unused. */
 export const nameServerOf = ({ Allocation }: Network): string | undefined => Allocation?.IPAM.Config?.[0]?.Gateway
+
+const namesOf = (containerId: string): string => `names for container ${containerId.slice(0, 12)}`
 
 /** Redirects the DNS queries of those containers whose engine would not pass them to the cluster's name server. */
 export class ContainerNames {
@@ -23,7 +27,7 @@ export class ContainerNames {
   /** Those that have the rules which they need whatever names there are. */
   readonly #prepared = new WeakSet<AttachedContainer>()
   readonly #askingClusterFirst = new WeakSet<AttachedContainer>()
-  readonly #one = Semaphore.makeUnsafe(1)
+  readonly #lock = Semaphore.makeUnsafe(1)
 
   constructor(options: ContainerNamesOptions) {
     this.#options = options
@@ -31,24 +35,29 @@ export class ContainerNames {
 
   /** Gives these containers, all of this host's, the rules that they lack. */
   update(containers: ReadonlyMap<string, AttachedContainer>): Effect.Effect<void> {
-    return this.#one.withPermit(Effect.suspend(() => this.#updateAll([...containers.values()])))
+    return this.#lock.withPermit(Effect.suspend(() => this.#updateAll([...containers.values()])))
   }
 
   #updateAll(containers: ReadonlyArray<AttachedContainer>): Effect.Effect<void> {
     const shadowed = this.#shadowedNetworks(containers)
-    const update = (container: AttachedContainer): Effect.Effect<void> =>
-      Effect.catch(this.#update(container, shadowed), ({ message }) =>
-        Effect.sync(() => {
-          // One that has exited meanwhile needs none.
-          if (message.includes("No such file")) return
-          this.#options.warn(`names for container ${container.id.slice(0, 12)}: ${message}`)
-        }),
+    const { warnings, isRunning } = this.#options
+    const update = (container: AttachedContainer): Effect.Effect<void> => {
+      const retryLater = Effect.sync(() => {
+        this.#prepared.delete(container)
+        this.#askingClusterFirst.delete(container)
+      })
+      const redirect = this.#update(container, shadowed).pipe(
+        Effect.catch(unlessExited),
+        Effect.tapError(() => retryLater),
       )
+      return warnings.attempt(namesOf(container.id), redirect, () => isRunning(container))
+    }
     return Effect.forEach(containers, update, { concurrency: 4, discard: true })
   }
 
   /** A container that is no task may run on without the cluster's networks. It then asks its engine alone. */
-  restore({ pid, taskId }: AttachedContainer): Effect.Effect<void> {
+  restore({ id, pid, taskId }: AttachedContainer): Effect.Effect<void> {
+    this.#options.warnings.succeeded(namesOf(id))
     return taskId === "" ? restoreNames(pid) : Effect.void
   }
 

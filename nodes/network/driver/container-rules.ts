@@ -2,12 +2,14 @@ import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
 import type { AttachedContainer } from "../names/names.ts"
 import type { NetworkView } from "../view.ts"
-import { applyRules, applyRulesIn } from "./commands.ts"
+import { applyRules, applyRulesIn, unlessExited } from "./commands.ts"
+import type { HostWarnings } from "./host-warnings.ts"
 import { virtualIpChanges, virtualIpRules } from "./virtual-ips.ts"
 
 export interface ContainerRulesOptions {
   readonly view: NetworkView
-  readonly warn: (message: string) => void
+  readonly warnings: HostWarnings
+  readonly isRunning: (container: AttachedContainer) => boolean
 }
 
 /** The rules of virtual IPs in this host's containers. They are changed one after the other, and do not wait for changes of devices. */
@@ -15,7 +17,7 @@ export class ContainerRules {
   readonly #options: ContainerRulesOptions
   /** Those that have the rules of their networks from this process. */
   readonly #ruled = new WeakSet<AttachedContainer>()
-  readonly #one = Semaphore.makeUnsafe(1)
+  readonly #lock = Semaphore.makeUnsafe(1)
 
   constructor(options: ContainerRulesOptions) {
     this.#options = options
@@ -26,9 +28,9 @@ export class ContainerRules {
    * arrive.
    */
   give(container: AttachedContainer): Effect.Effect<void> {
-    if (this.#options.view.revision === 0) return Effect.void
+    if (this.#options.view.revision === 0 || needsNoRules(container)) return Effect.void
     // The rules are written when it is its turn: the view may change meanwhile.
-    return this.#one.withPermit(Effect.suspend(() => this.#give(container)))
+    return this.#lock.withPermit(Effect.suspend(() => this.#give(container)))
   }
 
   /** Those for these virtual IPs, by network, have changed; containers that have none of this process get all. */
@@ -36,7 +38,12 @@ export class ContainerRules {
     containers: ReadonlyArray<AttachedContainer>,
     changed: ReadonlyMap<string, ReadonlySet<string>>,
   ): Effect.Effect<void> {
-    return this.#one.withPermit(Effect.suspend(() => this.#change(containers, changed)))
+    return this.#lock.withPermit(Effect.suspend(() => this.#change(containers, changed)))
+  }
+
+  /** Ends the retries for a container. */
+  forget(containerId: string): void {
+    this.#options.warnings.succeeded(rulesOf(containerId))
   }
 
   #change(
@@ -46,6 +53,7 @@ export class ContainerRules {
     const { view } = this.#options
     const alike = new Map<string, Array<AttachedContainer>>()
     for (const container of containers) {
+      if (needsNoRules(container)) continue
       const { networkIds } = container
       const rules = this.#ruled.has(container)
         ? virtualIpChanges(view, networkIds, changed)
@@ -56,7 +64,11 @@ export class ContainerRules {
       Effect.gen({ self: this }, function* () {
         const pids = group.map(({ pid }) => pid)
         const failed = yield* applyRulesIn(rules, pids)
-        for (const container of group) if (!failed.has(container.pid)) this.#ruled.add(container)
+        for (const container of group) {
+          if (failed.has(container.pid)) continue
+          this.#ruled.add(container)
+          this.forget(container.id)
+        }
         // These containers have exited, or another program changed their rules.
         const rest = group.filter(({ pid }) => failed.has(pid))
         yield* Effect.forEach(rest, (container) => this.#give(container), { concurrency: 4 })
@@ -65,16 +77,18 @@ export class ContainerRules {
   }
 
   #give(container: AttachedContainer): Effect.Effect<void> {
-    const { view, warn } = this.#options
-    return applyRules(virtualIpRules(view, container.networkIds), container.pid).pipe(
-      Effect.catch(({ message }) =>
-        Effect.sync(() => {
-          // One that has ended meanwhile needs none.
-          if (!message.includes("No such file"))
-            warn(`the virtual IPs of container ${container.id.slice(0, 12)}: ${message}`)
-        }),
-      ),
-      Effect.andThen(Effect.sync(() => this.#ruled.add(container))),
+    const { view, warnings, isRunning } = this.#options
+    // After a failure, the next change or repair gives it all its rules.
+    this.#ruled.delete(container)
+    const give = applyRules(virtualIpRules(view, container.networkIds), container.pid).pipe(
+      Effect.catch(unlessExited),
+      Effect.map(() => this.#ruled.add(container)),
     )
+    return warnings.attempt(rulesOf(container.id), give, () => isRunning(container))
   }
 }
+
+const rulesOf = (containerId: string): string => `the virtual IPs of container ${containerId.slice(0, 12)}`
+
+/** A task's networks never change. Another container may still have the rules of a network that it has left. */
+const needsNoRules = ({ taskId, networkIds }: AttachedContainer): boolean => taskId !== "" && networkIds.length === 0

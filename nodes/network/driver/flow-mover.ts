@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises"
 import { networkInterfaces } from "node:os"
 import * as Effect from "effect/Effect"
 import { orReport } from "../../../core/or-report.ts"
+import { reportUnless } from "../../../core/unexpected.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
 import type { AttachedContainer } from "../names/names.ts"
 import type { NetworkView } from "../view.ts"
@@ -130,10 +131,12 @@ const listFlows = (pid: number): Effect.Effect<ReadonlyArray<UdpFlow>> =>
     if (statistics === "" || entries > fileEntries_max) return hostCommand("conntrack", ["-L", "-p", "udp"], { pid })
     return entries === 0
       ? Effect.succeed("")
-      : Effect.tryPromise(() => readFile(`/proc/${pid}/net/nf_conntrack`, "utf8"))
+      : Effect.tryPromise({ try: () => readFile(`/proc/${pid}/net/nf_conntrack`, "utf8"), catch: (error) => error })
   }).pipe(
     Effect.map(parseUdpFlows),
-    Effect.orElseSucceed(() => []),
+    Effect.catch((error) =>
+      Effect.succeed(reportUnless("cannot list UDP flows", error, /no such (file|process)/i) ?? []),
+    ),
   )
 
 const toReceiver = ({ destination, port, receiver }: UdpFlow): string =>
@@ -145,7 +148,7 @@ const deleteFlows = (filters: ReadonlyArray<string>, pid?: number): Effect.Effec
     new Set(filters),
     (filter) =>
       hostCommand("conntrack", `-D -p udp ${filter}`.split(" "), pid === undefined ? {} : { pid }).pipe(
-        orReport("cannot delete UDP flows", /0 flow entries|ENOENT|No such (file|process)/),
+        orReport("cannot delete UDP flows", /0 flow entries|not found|No such (file|process)/),
       ),
     { discard: true },
   )

@@ -51,6 +51,16 @@ export class HostNames {
     })
   }
 
+  /** Starts the server when the node is put on a network, because a container is about to need it. */
+  startEarly(applied: ReadonlyArray<AppliedRecord>): Effect.Effect<void> {
+    const isNeeded = applied.some(({ after }) => {
+      const isOwn = after?.kind === "peer" && after === ownPeer(this.#view, this.#options.nodeId, after.networkId)
+      const network = isOwn ? this.#view.network(after.networkId) : undefined
+      return network !== undefined && !network.Spec.Ingress && nameServerOf(network) !== undefined
+    })
+    return isNeeded ? this.service.start : Effect.void
+  }
+
   /** A container has the rules of its virtual IPs. */
   started(container: AttachedContainer): void {
     this.#containers.set(container.id, container)

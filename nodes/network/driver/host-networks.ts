@@ -1,7 +1,10 @@
 import * as Effect from "effect/Effect"
+import type { Fiber } from "effect/Fiber"
+import * as FiberSet from "effect/FiberSet"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import { orReport } from "../../../core/or-report.ts"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { bridgesWithoutNat, missingNatAdvice } from "../host/engine-nat.ts"
 import { HostKeeper } from "../host/keeper.ts"
 import { type HostKernel, hostKernel } from "../host/kernel.ts"
@@ -21,9 +24,9 @@ import { detectFailures, FailureDetector, type PeerAddresses, type Probe } from 
 import { FlowMover } from "./flow-mover.ts"
 import { HostNames } from "./host-names.ts"
 import { HostWarnings } from "./host-warnings.ts"
-import { type IngressNetwork, makeIngressNetwork } from "./ingress-network.ts"
+import { type IngressNetwork, ingressDevice, makeIngressNetwork } from "./ingress-network.ts"
 import { isMislearnt } from "./learnt-macs.ts"
-import { bridgeName, strayBridges } from "./overlay.ts"
+import { bridgeName, deviceName, strayBridges } from "./overlay.ts"
 import { PendingChanges } from "./pending-changes.ts"
 import { type ProbedPeers, probedPeers } from "./probed-peers.ts"
 import { routingToManagers, type Underlay } from "./underlay.ts"
@@ -37,7 +40,7 @@ const hostItself = "this host"
 export const makeNetworkDriver: (options: NetworkDriverOptions) => Effect.Effect<NetworkDriver, never, Scope.Scope> =
   Effect.fnUntraced(function* (options) {
     const kernel = options.kernel ?? hostKernel(hostPlaces)
-    const networks = new HostNetworks(options, kernel)
+    const networks = new HostNetworks(options, kernel, yield* FiberSet.makeRuntime())
     yield* Effect.addFinalizer(() => Effect.sync(() => networks.close()))
     yield* Effect.forkScoped(keepUp(networks, kernel))
     const avoid = (nodes: ReadonlyArray<string>): void => networks.avoid(nodes)
@@ -47,11 +50,15 @@ export const makeNetworkDriver: (options: NetworkDriverOptions) => Effect.Effect
     return networks
   })
 
+/** Starts work that ends with the driver's scope. */
+type Fork = (work: Effect.Effect<void>) => Fiber<void>
+
 class HostNetworks implements NetworkDriver, KeptHost {
   readonly view = new NetworkView()
   readonly detector = new FailureDetector()
   readonly #options: NetworkDriverOptions
   readonly #kernel: HostKernel
+  readonly #fork: Fork
   readonly #keeper: HostKeeper
   readonly #warnings: HostWarnings
   readonly #rules: ContainerRules
@@ -62,6 +69,8 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly #limits: ConnectionLimits
   /** The engine's bridge of each network that containers here are on, by network ID. */
   readonly #bridges = new Map<string, string>()
+  /** The index that each of those bridges had when it was connected. */
+  readonly #connected = new Map<string, number | undefined>()
   /** Networks that no container here needs any more. */
   readonly #unused = new Set<string>()
   readonly #containers = new Map<string, AttachedContainer>()
@@ -75,6 +84,9 @@ class HostNetworks implements NetworkDriver, KeptHost {
   /** The numbers of the last reconciliation that was requested, and of the last that has finished. */
   #asked = 0
   #kept = 0
+  /** Whether the next reconciliation has to read the host. */
+  #mustRead = false
+  updatedAt = Number.NEGATIVE_INFINITY
   #isOwnHost = false
   #hasLeft = false
   /** The devices and underlay (as JSON) at the last reconciliation. */
@@ -83,18 +95,21 @@ class HostNetworks implements NetworkDriver, KeptHost {
   /** Cached until the view or the devices change. */
   #peers: ProbedPeers | undefined
 
-  constructor(options: NetworkDriverOptions, kernel: HostKernel) {
+  constructor(options: NetworkDriverOptions, kernel: HostKernel, fork: Fork) {
     const { view } = this
     const { nodeId, tunnel, features, warn } = options
     this.#options = options
     this.#kernel = kernel
+    this.#fork = fork
     this.#warnings = new HostWarnings(warn)
     this.#keeper = new HostKeeper({ kernel, restored: (changes) => this.#restored(changes) })
-    this.#rules = new ContainerRules({ view, warn })
+    const warnings = this.#warnings
+    const isRunning = ({ id }: AttachedContainer): boolean => this.#containers.has(id)
+    this.#rules = new ContainerRules({ view, warnings, isRunning })
     const own = (id: string) => ownPeer(view, nodeId, id)
     this.#ingress = makeIngressNetwork({ view, own, tunnel, host: options.publishAddr, hasZones: features.hasZones })
     this.#names = new HostNames(view, options)
-    this.#containerNames = new ContainerNames({ view, nodeId, warn })
+    this.#containerNames = new ContainerNames({ view, nodeId, warnings, isRunning })
     this.#flows = new FlowMover(view, features)
     this.#limits = new ConnectionLimits({ warn })
   }
@@ -113,6 +128,14 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly probe = async ({ address }: Probe): Promise<boolean> =>
     (await this.#probed.probers.get(address)?.mayBeReachable()) ?? false
 
+  /** Resolves when the work has ended, also if the driver was closed meanwhile. */
+  #run(work: Effect.Effect<void>): Promise<void> {
+    const reported = Effect.catchDefect(work, (defect) =>
+      Effect.sync(() => reportUnless("cannot update the networks", defect)),
+    )
+    return new Promise((resolve) => this.#fork(reported).addObserver(() => resolve()))
+  }
+
   /** Whatever removed Drydock's rules may have removed the engine's too, which only the engine can restore. */
   #restored(changes: ReadonlyArray<string>): void {
     this.#warnings.restored(changes)
@@ -121,7 +144,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
       if (bridges.length > 0) this.#options.warn(`containers on ${bridges.join(", ")} ${missingNatAdvice}`)
     }
     // A kernel that was passed in is not the one whose rules this would read.
-    if (this.#options.kernel === undefined) Effect.runFork(Effect.map(bridgesWithoutNat(networks), warn))
+    if (this.#options.kernel === undefined) void this.#run(Effect.map(bridgesWithoutNat(networks), warn))
   }
 
   readonly answers = (nodeId: string): boolean => this.detector.answers(this.peers, nodeId)
@@ -132,7 +155,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
     this.#pending.note(this.view, this.view.setUnreachable(nodes))
     if (this.view.revision !== revision) {
       this.#names.service.send({ type: "unreachable", nodes })
-      Effect.runFork(this.#settle)
+      void this.#run(this.#settle)
     }
     this.#options.unreachable?.(nodes, this.detector.silent(this.peers))
   }
@@ -140,15 +163,18 @@ class HostNetworks implements NetworkDriver, KeptHost {
   readonly apply = (changes: RecordChanges, complete = false): void => {
     const applied = this.view.apply(changes, complete)
     this.#peers = undefined
+    this.#mustRead ||= complete
     this.#pending.note(this.view, applied)
-    this.#names.apply(changes, complete, applied, Effect.runPromise(this.#settle))
+    this.#names.apply(changes, complete, applied, this.#run(this.#settle))
+    // Its start takes longer than that of the first container's network.
+    void this.#run(this.#names.startEarly(applied))
   }
 
   readonly forward = async (routes: ReadonlyArray<IngressRoute>): Promise<void> => {
     this.#forwarded = routes
     const moveFlows = this.#flows.setRoutes(routes)
-    await Effect.runPromise(this.repair)
-    Effect.runFork(moveFlows)
+    await this.#run(Effect.andThen(this.#isWaiting ? this.#reachManagers : this.#keepOrWarn, this.#attachAll))
+    void this.#run(moveFlows)
   }
 
   get applied(): Effect.Effect<void> {
@@ -160,13 +186,24 @@ class HostNetworks implements NetworkDriver, KeptHost {
       this.#unused.delete(networkId)
       this.#bridges.set(networkId, bridge)
       if (ownPeer(this.view, this.#options.nodeId, networkId) === undefined) return Effect.void
-      const missing = new HostNetworkError({ command: "connect", message: `Cannot find device "${bridge}"` })
-      return Effect.flatMap(this.#keep, () => (this.#present.has(bridge) ? Effect.void : Effect.fail(missing)))
+      const index = this.#kernel.indexOf(bridge)
+      const connect = Effect.gen({ self: this }, function* () {
+        const isRecreated = this.#connected.has(networkId) && this.#connected.get(networkId) !== index
+        this.#mustRead ||= index === undefined || this.#connected.get(networkId) !== index
+        yield* this.#reconcile
+        if (!this.#present.has(bridge))
+          return yield* new HostNetworkError({ command: "connect", message: `Cannot find device "${bridge}"` })
+        if (isRecreated) yield* this.#names.service.repair
+        this.#connected.set(networkId, index)
+      })
+      return this.#devices.withPermit(connect)
     })
 
   readonly disconnect = (networkId: string): Effect.Effect<void> =>
     Effect.suspend(() => {
       this.#bridges.delete(networkId)
+      this.#connected.delete(networkId)
+      this.#mustRead = true
       this.#unused.add(networkId)
       this.#options.tunnel.leave(networkId)
       return this.#keepOrWarn
@@ -187,8 +224,9 @@ class HostNetworks implements NetworkDriver, KeptHost {
     // A node that is known to have no place here, as one on a loopback address, leaves another node's devices alone.
     if (this.view.revision > 0 && !this.#isOwnHost) return Effect.void
     this.#hasLeft = true
+    this.#mustRead = true
     this.#bridges.clear()
-    return Effect.forEach([...this.#containers.values()], (one) => this.#containerNames.restore(one)).pipe(
+    return Effect.forEach([...this.#containers.values()], (container) => this.#containerNames.restore(container)).pipe(
       Effect.andThen(this.#devices.withPermit(this.#names.service.stop)),
       Effect.andThen(this.#keepOrWarn),
     )
@@ -199,7 +237,7 @@ class HostNetworks implements NetworkDriver, KeptHost {
       this.#containers.set(container.id, container)
       yield* this.#rules.give(container)
       if (this.#containers.get(container.id) === container) this.#names.started(container)
-      Effect.runFork(this.#flows.cleanContainer(container))
+      void this.#run(this.#flows.cleanContainer(container))
       yield* this.#containerNames.update(this.#containers)
       yield* this.#devices.withPermit(this.#attach(container))
     })
@@ -211,8 +249,9 @@ class HostNetworks implements NetworkDriver, KeptHost {
     const container = this.#containers.get(containerId)
     this.#containers.delete(containerId)
     this.#names.stopped(containerId)
+    this.#rules.forget(containerId)
     this.#warnings.succeeded(portsOf(containerId))
-    if (container) Effect.runFork(this.#containerNames.restore(container))
+    if (container) void this.#run(this.#containerNames.restore(container))
   }
 
   readonly underlay = (): Underlay => {
@@ -244,12 +283,21 @@ class HostNetworks implements NetworkDriver, KeptHost {
 
   readonly isAffectedBy = (event: HostEvent): boolean => event.type === "changed" || isMislearnt(this.view, event)
 
-  /** Undoes external changes to the devices and rules of this host. */
+  /** Undoes external changes to the devices and rules of this host, and retries what has failed. */
   get repair(): Effect.Effect<void> {
-    const attachAll = () => Effect.forEach([...this.#containers.values()], this.#attach, { concurrency: 4 })
-    const rest = Effect.asVoid(Effect.andThen(this.#names.service.repair, attachAll))
-    const keep = Effect.suspend(() => (this.#isWaiting ? this.#reachManagers : this.#keepOrWarn))
-    return Effect.andThen(keep, this.#devices.withPermit(rest))
+    return Effect.gen({ self: this }, function* () {
+      if (this.#isWaiting) return yield* this.#reachManagers
+      this.#mustRead = true
+      yield* this.#keepOrWarn
+      yield* this.#devices.withPermit(this.#names.service.repair)
+      yield* this.#attachAll
+      if (this.#warnings.isFailing) yield* this.#settle
+    })
+  }
+
+  get #attachAll(): Effect.Effect<void> {
+    const attach = () => Effect.forEach([...this.#containers.values()], this.#attach, { concurrency: 4, discard: true })
+    return this.#devices.withPermit(Effect.suspend(attach))
   }
 
   /** Until the first records arrive from the leader, the host keeps its devices and rules. */
@@ -278,17 +326,24 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return Effect.suspend(() => {
       if (this.#isWaiting) return Effect.void
       const asked = ++this.#asked
-      const keep = Effect.gen({ self: this }, function* () {
-        if (this.#kept >= asked) return
-        const last = this.#asked
-        this.#present = (yield* this.#keeper.keep((have) => this.#wanted(have))).devices
-        this.#peers = undefined
-        yield* this.#names.serve({ bridges: this.#bridges, unused: this.#unused, devices: this.#present })
-        for (const id of this.#unused)
-          if (!this.view.network(id) && !this.#present.has(bridgeName(id))) this.#unused.delete(id)
-        this.#kept = last
-      })
-      return this.#devices.withPermit(keep)
+      return this.#devices.withPermit(Effect.suspend(() => (this.#kept >= asked ? Effect.void : this.#reconcile)))
+    })
+  }
+
+  /** The caller holds the lock for devices. If the host is as wanted and need not be read, this starts no program. */
+  get #reconcile(): Effect.Effect<void, HostNetworkError> {
+    return Effect.gen({ self: this }, function* () {
+      const last = this.#asked
+      const apply = this.#mustRead ? this.#keeper.keep : this.#keeper.update
+      if (!this.#mustRead) this.updatedAt = performance.now()
+      this.#mustRead = false
+      this.#present = (yield* apply((have) => this.#wanted(have))).devices
+      this.#peers = undefined
+
+      yield* this.#names.serve({ bridges: this.#bridges, unused: this.#unused, devices: this.#present })
+      for (const id of this.#unused)
+        if (!this.view.network(id) && !this.#present.has(bridgeName(id))) this.#unused.delete(id)
+      this.#kept = last
     })
   }
 
@@ -319,6 +374,22 @@ class HostNetworks implements NetworkDriver, KeptHost {
     return wantedHost(uses, have)
   }
 
+  #deviceOf(networkId: string): string {
+    return this.view.network(networkId)?.Spec.Ingress ? ingressDevice : deviceName(networkId)
+  }
+
+  /** Reconciles after the nodes of these networks have changed. Only a read shows what was learnt behind such a node. */
+  #followPeers(networkIds: ReadonlySet<string>): Effect.Effect<void> {
+    this.#mustRead ||= [...networkIds].some((id) => this.#present.has(this.#deviceOf(id)))
+    return this.#keepOrWarn
+  }
+
+  #distrust(moved: PendingChanges["moved"]): Effect.Effect<void> {
+    return Effect.sync(() => {
+      for (const [id, macs] of moved) this.#keeper.distrust(this.#deviceOf(id), macs)
+    }).pipe(this.#devices.withPermit)
+  }
+
   /** Applies the pending changes of the view. */
   get #settle(): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
@@ -326,10 +397,11 @@ class HostNetworks implements NetworkDriver, KeptHost {
       this.#pending = new PendingChanges()
       const containers = [...this.#containers.values()]
       // New nodes are connected before they get traffic, and old ones lose their traffic before they are disconnected.
-      if (overlays.size > 0) yield* this.#keepOrWarn
+      if (overlays.size > 0) yield* this.#followPeers(overlays)
       yield* this.#rules.change(containers, virtualIps)
       yield* this.#flows.moveInContainers(containers, staleFlows)
-      if (left.size + moved.size > 0) yield* this.#keepOrWarn
+      if (moved.size > 0) yield* this.#distrust(moved)
+      if (left.size + moved.size > 0) yield* this.#followPeers(left)
       yield* this.#containerNames.update(this.#containers)
     }).pipe(this.#settling.withPermit)
   }

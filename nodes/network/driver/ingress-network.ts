@@ -100,8 +100,9 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     const here = place()
     forwards ||= have.settings.get(forwarding) === "1"
     const own = [...have.devices].filter(([, { type, master }]) => type === "veth" && master === bridge)
-    ports = routes.length === 0 || here === undefined ? undefined : new Set(own.map(([name]) => name))
-    if (ports === undefined || here === undefined) {
+    if (!have.isExpected || ports === undefined) ports = new Set(own.map(([name]) => name))
+    if (routes.length === 0 || here === undefined) {
+      ports = undefined
       if (joined !== undefined) tunnel.leave(joined)
       return {
         devices: new Map([...own.map(([name]) => name), ingressDevice, bridge].map((name) => [name, "gone"])),

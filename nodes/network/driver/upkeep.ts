@@ -12,6 +12,8 @@ export interface KeptHost {
   readonly isUsed: boolean
   /** Whether it needs a repair that the kernel does not announce. This is polled, so it must not start a process. */
   readonly isDue: boolean
+  /** When it was last updated without being read, by `performance.now()`. */
+  readonly updatedAt: number
   readonly isAffectedBy: (event: HostEvent) => boolean
   readonly repair: Effect.Effect<void>
 }
@@ -19,6 +21,9 @@ export interface KeptHost {
 const tick_ms = 3_000
 /** Changes come in bursts. */
 const gather_ms = 100
+/** The kernel also reports the driver's own changes. While tasks start, a repair waits for a pause, but not for ever. */
+const quiet_ms = 700
+const postpone_ms_max = 2_000
 /** The least time between two repairs, each of which starts some fifteen programs. */
 const rest_ms = 1_000
 /** A monitor does not say when it has subscribed, so the host is also polled for this long after its start. */
@@ -30,8 +35,16 @@ const recheck_ms = 600_000
 export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never, never, Scope.Scope> =
   Effect.fnUntraced(function* (host, { watch }) {
     const changed = Latch.makeUnsafe(false)
+    /** A MAC address that is learnt at the wrong host loses traffic. */
+    let isUrgent = false
     const onEvent = (event: HostEvent): void => {
-      if (!changed.isOpen() && host.isAffectedBy(event)) changed.openUnsafe()
+      if (isUrgent || !host.isAffectedBy(event)) return
+      isUrgent = event.type === "learnt"
+      changed.openUnsafe()
+    }
+    const forgetEvents = (): void => {
+      isUrgent = false
+      changed.closeUnsafe()
     }
     let watchedSince: number | undefined
     let repairedAt = 0
@@ -41,7 +54,7 @@ export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never
     for (;;) {
       yield* Effect.timeoutOption(changed.await, tick_ms)
       if (!host.isUsed) {
-        changed.closeUnsafe()
+        forgetEvents()
         continue
       }
       const now = performance.now()
@@ -51,8 +64,10 @@ export const keepUp: (host: KeptHost, kernel: HostKernel) => Effect.Effect<never
       }
       const isWatched = watchedSince !== undefined && repairedAt > watchedSince + subscribe_ms && !hasLegacyIptables()
       if (isWatched && !changed.isOpen() && !host.isDue && now < repairedAt + recheck_ms) continue
-      yield* Effect.sleep(gather_ms)
-      changed.closeUnsafe()
+
+      do yield* Effect.sleep(gather_ms)
+      while (!isUrgent && performance.now() < Math.min(host.updatedAt + quiet_ms, now + postpone_ms_max))
+      forgetEvents()
       repairedAt = performance.now()
       yield* host.repair
       yield* Effect.sleep(rest_ms)

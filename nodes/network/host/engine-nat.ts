@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises"
 import * as Effect from "effect/Effect"
 import type { Network } from "../../../core/model/network.ts"
+import { reporting, reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { hostCommand } from "../driver/commands.ts"
 import { bridgeName } from "../driver/overlay.ts"
 
@@ -20,15 +21,17 @@ export const bridgesWithoutNat: (networks: ReadonlyArray<Network>) => Effect.Eff
     function* (networks) {
       const bridges = networks.filter(needsNat).map(({ ID }) => bridgeName(ID))
       if (bridges.length === 0) return []
-      const config = yield* Effect.promise(() => readFile("/etc/docker/daemon.json", "utf8").catch(() => ""))
+      const config = yield* Effect.promise(() =>
+        readFile("/etc/docker/daemon.json", "utf8").catch(reporting("cannot read daemon.json", ...unreadable)),
+      )
       // The administrator writes the rules on such a host.
-      if (/"iptables"\s*:\s*false/.test(config)) return []
+      if (/"iptables"\s*:\s*false/.test(config ?? "")) return []
       const rules = (yield* hostCommand("sh", ["-c", listNatRules]))
         .split("\n")
         .filter((rule) => /masquerade|snat/i.test(rule))
       return bridges.filter((bridge) => !rules.some((rule) => rule.includes(bridge)))
     },
-    Effect.orElseSucceed(() => []),
+    Effect.catch((error) => Effect.succeed(reportUnless("cannot list the NAT rules", error) ?? [])),
   )
 
 const needsNat = ({ Spec }: Network): boolean =>

@@ -2,6 +2,7 @@ import * as Effect from "effect/Effect"
 import { orReport } from "../../../core/or-report.ts"
 import { HostNetworkError } from "../driver/commands.ts"
 import { changesTo, type HostChange } from "./changes.ts"
+import { expectedState } from "./expected.ts"
 import type { HostKernel } from "./kernel.ts"
 import type { HostState, WantedDevice, WantedHost } from "./state.ts"
 
@@ -15,48 +16,104 @@ export interface KeeperOptions {
 export class HostKeeper {
   readonly #options: KeeperOptions
   /** The rules that each table was given, and how the host shows them. */
-  readonly #tables = new Map<string, { readonly rules: string; readonly shown: string | undefined }>()
+  #tables = new Map<string, { readonly rules: string; readonly shown: string }>()
   /** What the host was made to be. */
   #kept: WantedHost | undefined
+  /** What the host is like, unless other programs have changed it. Undefined: it has to be read. */
+  #expected: HostState | undefined
 
   constructor(options: KeeperOptions) {
     this.#options = options
   }
 
-  /** Makes the host what it should be, which may depend on what is there. Succeeds with what was there. */
-  readonly keep = (wanted: (have: HostState) => WantedHost): Effect.Effect<HostState, HostNetworkError> =>
+  /** Reads the host, and makes it what it should be, which may depend on what is there. Succeeds with its new state. */
+  readonly keep = (wanted: Wanted): Effect.Effect<HostState, HostNetworkError> =>
     Effect.gen({ self: this }, function* () {
       const { kernel, restored } = this.#options
+      this.#expected = undefined
       const have = yield* kernel.read
-      const want = yield* Effect.try({
-        try: () => wanted(have),
-        catch: (error) => new HostNetworkError({ command: "", message: String(error) }),
-      })
-      const hasRules =
-        ({ tables, guards }: WantedHost) =>
-        (name: string): boolean => {
-          const given = this.#tables.get(name)
-          const rules = tables.get(name) ?? guards?.get(name)
-          return given !== undefined && given.rules === rules && given.shown === have.tables.get(name)
-        }
-      const kept = this.#kept
-      const lost = kept === undefined ? [] : changesTo(have, kept, hasRules(kept))
-      const changes = changesTo(have, want, hasRules(want))
+      const want = yield* attempt(wanted, have)
+
+      const lost = this.#kept === undefined ? [] : this.#changesTo(have, this.#kept)
+      const state = yield* this.#apply(have, want, this.#changesTo(have, want))
+      if (lost.length > 0) restored(lost.flatMap(describe))
+      return state
+    })
+
+  /** The same without reading the host, if its state is known. What other programs have changed is left to `keep`. */
+  readonly update = (wanted: Wanted): Effect.Effect<HostState, HostNetworkError> =>
+    Effect.gen({ self: this }, function* () {
+      const have = this.#expected
+      if (have === undefined) return yield* this.keep(wanted)
+      const want = yield* attempt(wanted, have)
+
+      const changes = this.#changesTo(have, want)
+      if (changes.some(isUnpredictable)) return yield* this.keep(wanted)
+      // A failure means that the host is not as expected. If it has another cause, `keep` fails with it too.
+      return yield* Effect.catch(this.#apply(have, want, changes), () => this.keep(wanted))
+    })
+
+  /** Assumes that a VXLAN device has learnt these MAC addresses at a wrong host, so that the next update removes them. */
+  distrust(name: string, macs: Iterable<string>): void {
+    const device = this.#expected?.devices.get(name)
+    if (this.#expected === undefined || device === undefined) return
+    const learnt = new Map(device.learnt)
+    for (const mac of macs) learnt.set(mac, "unknown")
+    this.#expected = { ...this.#expected, devices: new Map(this.#expected.devices).set(name, { ...device, learnt }) }
+  }
+
+  #hasRules(have: HostState, { tables, guards }: WantedHost, name: string): boolean {
+    const given = this.#tables.get(name)
+    const rules = tables.get(name) ?? guards?.get(name)
+    return given !== undefined && given.rules === rules && given.shown === have.tables.get(name)
+  }
+
+  #changesTo(have: HostState, want: WantedHost): ReadonlyArray<HostChange> {
+    return changesTo(have, want, (name) => this.#hasRules(have, want, name))
+  }
+
+  #apply(
+    have: HostState,
+    want: WantedHost,
+    changes: ReadonlyArray<HostChange>,
+  ): Effect.Effect<HostState, HostNetworkError> {
+    return Effect.gen({ self: this }, function* () {
+      const { kernel } = this.#options
       // After a failure the kernel's state is unknown, and must be read again.
       this.#kept = undefined
+      this.#expected = undefined
       for (const change of changes)
         yield* change.mayFail
           ? kernel.change(change).pipe(orReport("cannot change the host's network", /No such|Cannot find|File exists/))
           : kernel.change(change)
+
+      // A table that was not written keeps its record, or another program's change to it would count as ours.
       const tables = changes.some(({ program }) => program === "nft") ? yield* kernel.tables : have.tables
-      this.#tables.clear()
-      for (const [name, rules] of [...(want.guards ?? []), ...want.tables])
-        if (rules !== "") this.#tables.set(name, { rules, shown: tables.get(name) })
+      const given = [...(want.guards ?? []), ...want.tables].flatMap(([name, rules]) => {
+        const shown = (this.#hasRules(have, want, name) ? have.tables : tables).get(name)
+        return rules === "" || shown === undefined ? [] : [[name, { rules, shown }] as const]
+      })
+      this.#tables = new Map(given)
+
+      const state = { ...expectedState(have, want), tables }
       this.#kept = withoutLearnt(want)
-      if (lost.length > 0) restored(lost.flatMap(describe))
-      return have
+      if (!changes.some(isUnpredictable)) this.#expected = state
+      return state
     })
+  }
 }
+
+type Wanted = (have: HostState) => WantedHost
+
+const attempt = (wanted: Wanted, have: HostState): Effect.Effect<WantedHost, HostNetworkError> =>
+  Effect.try({
+    try: () => wanted(have),
+    catch: (error) => new HostNetworkError({ command: "", message: String(error) }),
+  })
+
+/** The engine writes to the firewall too, and a device takes its ports, routes and settings with it. */
+const isUnpredictable = ({ program, lines }: HostChange): boolean =>
+  program === "iptables" || lines.some((line) => line.startsWith("link del "))
 
 /** What a device learns is no one's doing, and the MAC addresses of its own bridges the engine's. */
 const withoutLearnt = ({ devices, ...rest }: WantedHost): WantedHost => ({

@@ -1,5 +1,7 @@
+import { readFileSync } from "node:fs"
 import * as Effect from "effect/Effect"
 import { parseAddress } from "../../../core/ip.ts"
+import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import { type HostNetworkError, hostCommand } from "../driver/commands.ts"
 import { type HostChange, unknownMac } from "./changes.ts"
 import { parseRoutes, routesFile, routesFile_bytes_max } from "./routes.ts"
@@ -11,6 +13,8 @@ export interface HostKernel {
   readonly read: Effect.Effect<HostState, HostNetworkError>
   readonly tables: Effect.Effect<HostState["tables"], HostNetworkError>
   readonly change: (change: HostChange) => Effect.Effect<void, HostNetworkError>
+  /** The index of a device that is up, found without starting a program. A recreated device has another. */
+  readonly indexOf: (device: string) => number | undefined
   /** Reports changes as they happen. Succeeds when it cannot any more. Absent: this kernel has to be polled. */
   readonly watch?: (onEvent: (event: HostEvent) => void) => Effect.Effect<void>
 }
@@ -50,7 +54,7 @@ const questions = ({ ingress, routingTables, tables, settings }: KernelOptions):
 const listing = (table: string): string =>
   `case "\${tables=$(nft list tables)\n}" in *"table ${withFamily(table)}\n"*) nft -s -t list table ${withFamily(table)};; esac`
 
-/** The real one. One shell asks it everything: each process that a daemon starts takes longer the larger the daemon is. */
+/** The real one. A read starts some fifteen programs, from one script. */
 export const hostKernel = (options: KernelOptions): HostKernel => {
   const { pid } = options
   const where = pid === undefined ? {} : { pid }
@@ -66,6 +70,7 @@ export const hostKernel = (options: KernelOptions): HostKernel => {
   return {
     read: Effect.map(ask(questions(options)), (answers) => stateOf(answers, options)),
     tables: Effect.map(ask(options.tables.map(listing)), (answers) => tablesOf(answers, options)),
+    indexOf: (device) => deviceIndex(device, pid),
     watch: (onEvent) => watchKernel(onEvent, pid),
     change: ({ program, lines }) => {
       const input = lines.join("\n")
@@ -81,6 +86,17 @@ export const hostKernel = (options: KernelOptions): HostKernel => {
           return Effect.asVoid(hostCommand("sh", ["-ec", lines.map(setting).join("\n")], where))
       }
     },
+  }
+}
+
+/** /sys may show another network namespace. Each device that is up has a multicast address, and so a line in this file. */
+function deviceIndex(device: string, pid = process.pid): number | undefined {
+  try {
+    const lines = readFileSync(`/proc/${pid}/net/dev_mcast`, "utf8").split("\n")
+    const line = lines.find((text) => text.includes(` ${device} `))
+    return line === undefined ? undefined : Number.parseInt(line, 10)
+  } catch (error) {
+    return reportUnless("cannot list the network devices", error, ...unreadable)
   }
 }
 

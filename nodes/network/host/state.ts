@@ -19,6 +19,8 @@ export interface Device {
 
 /** What the driver has made in the network namespace of a host. Texts are as the host's own programs take and print them. */
 export interface HostState {
+  /** It was not read, but follows from an earlier state and the changes since. It lacks the newest containers' interfaces. */
+  readonly isExpected?: true
   /** By name: bridges, VXLAN devices, and the host's ends of containers' interfaces. */
   readonly devices: ReadonlyMap<string, Device>
   /** Policy routing rules into the driver's tables: "pref 30000 fwmark 0xdd01 lookup 56577". */

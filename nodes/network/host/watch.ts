@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process"
 import { createInterface } from "node:readline"
 import * as Effect from "effect/Effect"
+import { reportUnless } from "../../../core/unexpected.ts"
 
 /** What the kernel reports of the things that the driver keeps on a host. */
 export type HostEvent =
@@ -45,7 +46,7 @@ const monitor = (command: string, onEvent: (event: HostEvent) => void, pid?: num
       const event = parseHostEvent(line)
       if (event) onEvent(event)
     })
-    child.on("error", () => resume(Effect.void))
+    child.on("error", (error) => resume(Effect.succeed(reportUnless("cannot watch the host's network", error))))
     child.on("exit", () => resume(Effect.void))
     return Effect.sync(() => child.stdin.destroy())
   })

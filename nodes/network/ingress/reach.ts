@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream"
+import { reportConnectionError } from "../connection-errors.ts"
 import { dial, type TaskAddress } from "./dial.ts"
 import type { IngressLimits } from "./limits.ts"
 import type { IngressTarget } from "./routes.ts"
@@ -39,8 +40,7 @@ function reachOne(reach: TaskDialer, protocol: "tcp" | "udp", target: IngressTar
       stream?.off("close", failed)
       if (reached) resolve(stream)
       else {
-        // Errors of an abandoned stream do not matter.
-        stream?.on("error", () => undefined)
+        stream?.on("error", reportConnectionError)
         stream?.destroy()
         resolve(undefined)
       }

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream"
 import { joinStreams } from "../../transport/join-streams.ts"
+import { reportConnectionError } from "../connection-errors.ts"
 import { dial, type TaskAddress } from "./dial.ts"
 import type { IngressLimits } from "./limits.ts"
 import { accepted, isTunnelHeader, refused, type TunnelHeader } from "./tunnel.ts"
@@ -26,7 +27,7 @@ export class TunnelServer {
   /** A peer opened a stream. False when it is none of ingress, and then it is destroyed, or cannot be served. */
   take(header: Readonly<Record<string, unknown>>, stream: Duplex): boolean {
     const { addressOf, limits } = this.#end
-    stream.on("error", () => undefined)
+    stream.on("error", reportConnectionError)
     if (!isTunnelHeader(header)) {
       stream.destroy()
       return false
@@ -55,7 +56,7 @@ export class TunnelServer {
       refuse(stream)
     }
     const late = setTimeout(failed, limits.dial_ms)
-    connection.on("error", () => undefined)
+    connection.on("error", reportConnectionError)
     connection.once("error", failed)
     stream.once("close", () => {
       clearTimeout(late)

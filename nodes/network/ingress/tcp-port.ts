@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from "node:net"
 import { joinStreams } from "../../transport/join-streams.ts"
+import { reportConnectionError } from "../connection-errors.ts"
 import type { Balancer } from "./balancer.ts"
 import type { PublishedPort } from "./published-port.ts"
 import { reachFirst, type TaskDialer } from "./reach.ts"
@@ -38,11 +39,11 @@ export class TcpPort implements PublishedPort {
 
   async #accept(client: Socket): Promise<void> {
     this.#clients.add(client)
-    client.on("error", () => undefined)
+    client.on("error", reportConnectionError)
     client.once("close", () => this.#clients.delete(client))
     const reached = await reachFirst(this.#reach, "tcp", this.#balancer.order(), () => !client.destroyed)
     if (reached === undefined) client.resetAndDestroy()
-    else if (client.destroyed) reached.stream.on("error", () => undefined).destroy()
+    else if (client.destroyed) reached.stream.on("error", reportConnectionError).destroy()
     else {
       joinStreams(client, reached.stream)
       client.resume()

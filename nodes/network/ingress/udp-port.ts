@@ -1,6 +1,7 @@
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram"
 import type { Duplex } from "node:stream"
 import { reportUnless } from "../../../core/unexpected.ts"
+import { reportConnectionError } from "../connection-errors.ts"
 import type { Balancer } from "./balancer.ts"
 import { Frames, frame } from "./datagram-frames.ts"
 import type { PublishedPort } from "./published-port.ts"
@@ -90,7 +91,7 @@ export class UdpPort implements PublishedPort {
     const wanted = (): boolean => this.#flows.get(key) === flow
     const reached = await reachFirst(this.#reach, "udp", this.#balancer.order(), wanted)
     if (reached === undefined || !wanted()) {
-      reached?.stream.on("error", () => undefined).destroy()
+      reached?.stream.on("error", reportConnectionError).destroy()
       if (wanted()) this.#flows.delete(key)
       return
     }
@@ -100,7 +101,7 @@ export class UdpPort implements PublishedPort {
       flow.last = performance.now()
       for (const message of frames.take(chunk)) this.#socket?.send(message, flow.client.port, flow.client.address)
     })
-    stream.on("error", () => undefined)
+    stream.on("error", reportConnectionError)
     stream.once("close", () => wanted() && this.#flows.delete(key))
     flow.target = target
     flow.stream = stream

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto"
 import { createSocket } from "node:dgram"
 import { connect, isIPv6 } from "node:net"
+import { reportConnectionError } from "../connection-errors.ts"
 import { responseCode } from "./message.ts"
 
 /** A question for name servers outside of the cluster, as it came. */
@@ -54,7 +55,7 @@ const askDatagram: Ask = ({ host, port }, message, hear, failed) => {
   return () => {
     if (isClosed) return
     isClosed = true
-    socket.removeAllListeners().on("error", () => undefined)
+    socket.removeAllListeners().on("error", reportConnectionError)
     socket.close()
   }
 }
@@ -72,10 +73,7 @@ const askStream: Ask = ({ host, port }, message, hear, failed) => {
     if (rest.length >= 2 && rest.length >= 2 + rest.readUInt16BE(0)) hear(rest.subarray(2, 2 + rest.readUInt16BE(0)))
   })
   return () => {
-    socket
-      .removeAllListeners("close")
-      .removeAllListeners("error")
-      .on("error", () => undefined)
+    socket.removeAllListeners("close").removeAllListeners("error").on("error", reportConnectionError)
     socket.destroy()
   }
 }

@@ -6,6 +6,7 @@ import { createServer, type Socket } from "node:net"
 import { createInterface } from "node:readline"
 import { jsonOr } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
+import { reportConnectionError } from "../connection-errors.ts"
 import { serveNames } from "./name-server.ts"
 import { NameState } from "./name-state.ts"
 import { answerNames } from "./names.ts"
@@ -50,13 +51,13 @@ function accept(socket: Socket): void {
   const greeting: Greeting = { release: drydockVersion, namespace, networks: state.networks }
   socket.write(`${JSON.stringify(greeting)}\n`)
   const lines = createInterface({ input: socket })
-  lines.on("error", () => socket.destroy())
+  lines.on("error", reportConnectionError)
   lines.on("line", (line) => {
     const message = parseMessage(line)
     if (message?.type === "exit") exit()
     if (message) state.receive(message)
   })
-  socket.on("error", () => socket.destroy())
+  socket.on("error", reportConnectionError)
   socket.on("close", () => {
     if (daemon !== socket) return
     daemon = undefined
@@ -71,7 +72,7 @@ function parseMessage(line: string): NameServerMessage | undefined {
 
 rmSync(socketPath, { force: true })
 // The daemon stops reading these when it has connected.
-for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined)
+for (const stream of [process.stdout, process.stderr]) stream.on("error", reportConnectionError)
 createServer(accept).listen(socketPath, () => {
   ownSocket = socketIdentity()
   process.stdout.write("ready\n")

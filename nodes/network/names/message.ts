@@ -66,6 +66,7 @@ export function readQuery(message: Buffer): Query | ResponseCode | undefined {
       ...(size !== undefined && { datagram_bytes_max: size }),
     }
   } catch {
+    // The decoder's errors have no names. The client that sent the message is told.
     return responseCode.formatError
   }
 }

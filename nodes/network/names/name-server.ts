@@ -1,6 +1,7 @@
 import type { Socket as DatagramSocket } from "node:dgram"
 import type { Server, Socket } from "node:net"
 import { reportUnless } from "../../../core/unexpected.ts"
+import { reportConnectionError } from "../connection-errors.ts"
 import { ClientLimits } from "./client-limits.ts"
 import {
   type Answer,
@@ -60,12 +61,12 @@ export function serveNames({ udp, tcp }: NameSockets, answerer: Answerer): void 
       limits.close(from)
     }
   }
-  udp.on("error", () => undefined)
+  udp.on("error", reportConnectionError)
   udp.setRecvBufferSize(received_bytes_max)
   udp.on("message", async (message, { address, port }) => {
     const reply = await answer(message, address, false)
     try {
-      if (reply) udp.send(reply, port, address, () => undefined)
+      if (reply) udp.send(reply, port, address)
     } catch (error) {
       // The socket was closed meanwhile.
       reportUnless("cannot send a DNS answer", error, "ERR_SOCKET")
@@ -79,10 +80,10 @@ function serveStreams(
   answer: (message: Buffer, from: string, isStream: boolean) => Promise<Buffer | undefined>,
 ): void {
   const limits = new ClientLimits(connections)
-  tcp.on("error", () => undefined)
+  tcp.on("error", reportConnectionError)
   tcp.on("connection", (socket: Socket) => {
     const from = socket.remoteAddress ?? ""
-    socket.on("error", () => socket.destroy())
+    socket.on("error", reportConnectionError)
     if (!limits.open(from)) {
       socket.destroy()
       return

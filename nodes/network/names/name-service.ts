@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util"
 import * as Effect from "effect/Effect"
+import * as Semaphore from "effect/Semaphore"
 import { orReport } from "../../../core/or-report.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { HostNetworkError } from "../driver/commands.ts"
@@ -20,7 +21,7 @@ const unread_bytes_max = 256 * 1024 ** 2
 
 /**
  * The daemon's end of this host's name server: starts or adopts its process, keeps it informed, and connects it to the
- * networks of this host's containers. One effect at a time.
+ * networks of this host's containers. One effect at a time, except for `start`.
  */
 export class NameService {
   readonly #options: NameServiceOptions
@@ -28,6 +29,8 @@ export class NameService {
   /** Whether it was tried to adopt a server that an earlier process left. */
   #hasLooked = false
   #isClosed = false
+  /** Held while the process is adopted, started or stopped. */
+  readonly #lifecycle = Semaphore.makeUnsafe(1)
   /** The networks that the server is on, and those that it is to be on, by ID. */
   #joined = new Map<string, NamedNetwork>()
   #wanted: ReadonlyArray<NamedNetwork> = []
@@ -49,11 +52,16 @@ export class NameService {
     if (socket && socket.writableLength > unread_bytes_max) socket.destroy()
   }
 
+  /** Starts the server ahead of its first network. */
+  get start(): Effect.Effect<void> {
+    return this.#running.pipe(orReport("cannot start the DNS server"))
+  }
+
   /** Sets the networks to serve. `mayStay` keeps others, whose containers a starting daemon may not have found yet. */
   serve(networks: ReadonlyArray<NamedNetwork>, mayStay: (network: NamedNetwork) => boolean): Effect.Effect<void> {
     return Effect.gen({ self: this }, function* () {
       this.#wanted = networks
-      if (!this.#hasLooked) yield* this.#adopt
+      if (!this.#hasLooked) yield* this.#lifecycle.withPermit(Effect.suspend(() => this.#adopt))
       const isWanted = ({ id }: NamedNetwork): boolean => networks.some((one) => one.id === id)
       for (const network of [...this.#joined.values()]) {
         if (isWanted(network) || mayStay(network)) continue
@@ -88,7 +96,7 @@ export class NameService {
       // The kernel removes the devices of a process that exits, but later.
       for (const { id } of networks) yield* leaveNetwork(id)
       if (server) dismiss(server)
-    })
+    }).pipe(this.#lifecycle.withPermit)
   }
 
   /** Called when the daemon stops. The server keeps answering from its last records. */
@@ -98,7 +106,15 @@ export class NameService {
     this.#server = undefined
   }
 
+  get #running(): Effect.Effect<ServerConnection, HostNetworkError> {
+    return Effect.gen({ self: this }, function* () {
+      yield* this.#adopt
+      return this.#server ?? this.#use(yield* startServer(this.#options.dataDir, this.#options.warn))
+    }).pipe(this.#lifecycle.withPermit)
+  }
+
   get #adopt(): Effect.Effect<void> {
+    if (this.#hasLooked) return Effect.void
     return Effect.map(connectToServer(this.#options.dataDir), (server) => {
       this.#hasLooked = true
       if (server?.release === drydockVersion) this.#use(server)
@@ -122,11 +138,8 @@ export class NameService {
 
   #join(network: NamedNetwork): Effect.Effect<void> {
     if (this.#isClosed) return Effect.void
-    const { dataDir, warn } = this.#options
-    const running: Effect.Effect<ServerConnection, HostNetworkError> = this.#server
-      ? Effect.succeed(this.#server)
-      : Effect.map(startServer(dataDir, warn), (server) => this.#use(server))
-    return running.pipe(
+    const { warn } = this.#options
+    return this.#running.pipe(
       Effect.tap(({ namespace }) => joinNetwork(namespace, network)),
       Effect.match({
         onSuccess: (server) => {

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises"
 import * as Effect from "effect/Effect"
 import { orReport } from "../../../core/or-report.ts"
+import { reporting } from "../../../core/unexpected.ts"
 import { applyRules, type HostNetworkError, hostCommand } from "../driver/commands.ts"
 
 /** Where the engine answers a container's questions for names. */
@@ -80,11 +81,12 @@ const replaceTable = (pid: number, chains: ReadonlyArray<string>): Effect.Effect
 /** Where the engine's resolver listens in a container: another port each time. */
 const resolverPort = (pid: number, protocol: "udp" | "tcp"): Effect.Effect<number | undefined> =>
   Effect.map(
-    Effect.orElseSucceed(
-      Effect.tryPromise(() => readFile(`/proc/${pid}/net/${protocol}`, "utf8")),
-      () => "",
+    Effect.promise(() =>
+      readFile(`/proc/${pid}/net/${protocol}`, "utf8").catch(
+        reporting("cannot list a container's sockets", "ENOENT", "ESRCH"),
+      ),
     ),
-    (sockets) => {
+    (sockets = "") => {
       // 127.0.0.11 as the kernel writes it.
       const [, port] = /: 0B00007F:([0-9A-F]{4}) /.exec(sockets) ?? []
       return port === undefined ? undefined : Number.parseInt(port, 16)

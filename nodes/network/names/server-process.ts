@@ -5,6 +5,7 @@ import { connect, type Socket } from "node:net"
 import { dirname, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import * as Effect from "effect/Effect"
+import { disconnected, reporting } from "../../../core/unexpected.ts"
 import { HostNetworkError } from "../driver/commands.ts"
 import type { Greeting } from "./protocol.ts"
 
@@ -27,7 +28,7 @@ export const connectToServer = (dataDir: string): Effect.Effect<ServerConnection
     let text = ""
     socket.setEncoding("utf8")
     socket.setTimeout(answer_ms, () => socket.destroy())
-    socket.on("error", () => socket.destroy())
+    socket.on("error", reporting("cannot reach the DNS server", "ENOENT", ...disconnected))
     socket.on("close", () => resume(Effect.succeed(undefined)))
     socket.on("data", (chunk) => {
       text += chunk

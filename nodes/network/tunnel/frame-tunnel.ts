@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { openWindow } from "../../transport/link/stream.ts"
+import { reportConnectionError } from "../connection-errors.ts"
 import type { WantedHost } from "../host/state.ts"
 import { Frames } from "../ingress/datagram-frames.ts"
 import { firstPeer, peerAddress, peers_max, socketAddress } from "./addresses.ts"
@@ -77,7 +78,7 @@ class Tunnel implements FrameTunnel {
     this.#incoming.set(nodeId, stream)
     openWindow(stream)
     const frames = new Frames()
-    stream.on("error", () => undefined)
+    stream.on("error", reportConnectionError)
     stream.on("data", (chunk: Buffer) => {
       for (const datagram of frames.take(chunk)) this.#deliver(nodeId, datagram)
     })

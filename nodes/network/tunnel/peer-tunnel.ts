@@ -1,5 +1,6 @@
 import { createSocket, type Socket, type SocketOptions } from "node:dgram"
 import type { Duplex } from "node:stream"
+import { reportConnectionError } from "../connection-errors.ts"
 import { tunnelAddress } from "./addresses.ts"
 
 /** Queue limit for each peer. Further frames are dropped, which makes TCP senders slow down. */
@@ -99,7 +100,7 @@ export class PeerTunnel {
     const opened = performance.now()
     const stream = this.#options.open()
     this.#stream = stream
-    stream.on("error", () => undefined)
+    stream.on("error", reportConnectionError)
     // No data arrives here, but only a stream that is read reports its end.
     stream.resume()
     stream.once("close", () => {

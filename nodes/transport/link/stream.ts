@@ -97,7 +97,7 @@ export class LinkStream extends Duplex {
   /** Ends the stream without telling the peer, which knows or cannot be reached. */
   break(reason: string): void {
     this.#silent = true
-    this.destroy(new Error(reason))
+    this.destroy(Object.assign(new Error(reason), { code: "ECONNABORTED" }))
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, written: Written): void {

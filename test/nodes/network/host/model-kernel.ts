@@ -30,6 +30,15 @@ export class ModelKernel implements HostKernel {
   ])
 
   /** The engine makes a bridge. */
+  readonly #indexes = new Map<Link, number>()
+
+  indexOf(name: string): number | undefined {
+    const link = this.devices.get(name)
+    if (!link?.isUp) return undefined
+    if (!this.#indexes.has(link)) this.#indexes.set(link, this.#indexes.size)
+    return this.#indexes.get(link)
+  }
+
   addBridge(name: string, ...addresses: ReadonlyArray<string>): void {
     this.#change(`link add ${name} type bridge`)
     this.#change(`link set ${name} address 02:42:00:00:00:01 mtu 1500 up`)

@@ -1,0 +1,8 @@
+import { disconnected, reporting } from "../../core/unexpected.ts"
+
+/** For a connection whose "close" event does the cleaning up. Clients, tasks and other nodes may go away at any time. */
+export const reportConnectionError: (error: unknown) => void = reporting(
+  "a connection has failed",
+  ...disconnected,
+  "ETIMEDOUT", "EHOST", "ENET", "ENOTCONN", /^no link$/,
+)
