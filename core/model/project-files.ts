@@ -10,6 +10,13 @@ export const filesLabel = "drydock.files"
 /** The folder of such an image that has the files. */
 export const filesFolder = "files"
 
+/** Files that a task's replacement will mount. */
+export interface UpcomingFiles {
+  readonly Image: string
+  /** The shared path that they are for. Without one, each task has its own copy. */
+  readonly Path?: string
+}
+
 export const filesImageOf = (mount: Mount): string | undefined => mount.VolumeOptions?.Labels?.[filesLabel]
 
 /** A plain local volume that has neither a name nor shipped files. */

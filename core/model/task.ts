@@ -3,6 +3,7 @@ import type { EndpointSpec, PortConfig } from "./endpoint.ts"
 import type { Cause, Incident } from "./history.ts"
 import type { TaskVolume } from "./kept-volumes.ts"
 import type { NetworkAttachment } from "./network.ts"
+import type { UpcomingFiles } from "./project-files.ts"
 import type { GenericResource } from "./resources.ts"
 import type { TaskSpec } from "./task-spec.ts"
 import type { TaskState } from "./task-state.ts"
@@ -62,8 +63,12 @@ export interface Task extends Meta {
   readonly Withdrawn?: true
   /** The scheduler leaves the pending task alone until this is gone (not shown by the Engine API). */
   readonly WaitsFor?: "volume"
-  /** Its node is to pull the image of this revision of the service (not shown by the Engine API). */
-  readonly Prefetch?: { readonly Revision: number; readonly Image: string }
+  /** Its node is to pull the image and unpack the files of this revision of the service (not shown by the Engine API). */
+  readonly Prefetch?: {
+    readonly Revision: number
+    readonly Image: string
+    readonly Files?: ReadonlyArray<UpcomingFiles>
+  }
   /** Why it was created, and why it was told to stop (not shown by the Engine API). */
   readonly Cause?: Cause
   readonly StopCause?: Cause

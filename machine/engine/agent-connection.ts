@@ -136,6 +136,9 @@ export class AgentConnection {
         const reply = requests.execute(now, command)
         return command.orLocal && this.#engine.imageRequests.has(command.image) ? { op: "pull" } : reply
       }
+      case "unpack":
+        // Simulated files take no time to copy.
+        return { op: "unpack" }
       case "start":
         return this.projectFiles.renew(command.containerId, "start") ?? requests.execute(now, command)
       case "stop":

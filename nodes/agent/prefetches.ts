@@ -9,33 +9,52 @@ interface Host {
   readonly answer: (taskId: string, answer: NonNullable<TaskStatus["Prefetched"]>) => void
 }
 
-/** Pulls the images of running tasks' replacements. A task's controller does not, because it must stay free to stop it. */
+/**
+ * Pulls the images and unpacks the files of running tasks' replacements. A task's controller does not, because it must stay
+ * free to stop it.
+ */
 export class Prefetches {
   readonly #host: Host
-  /** By the number of the command. */
-  readonly #pulls = new Map<number, Assignment>()
+  /** By the number of the command in progress: its task, and the commands that follow. */
+  readonly #running = new Map<number, readonly [Assignment, ReadonlyArray<EngineCommand>]>()
 
   constructor(host: Host) {
     this.#host = host
   }
 
   assign(assignment: Assignment): void {
-    const { task, prefetchAuth: auth } = assignment
+    const { task, spec, prefetchAuth: auth } = assignment
     const { Prefetch, Status, DesiredState } = task
     if (!Prefetch || DesiredState !== "running" || Status.Prefetched?.Revision === Prefetch.Revision) return
-    const number = this.#host.command({ op: "pull", image: Prefetch.Image, orLocal: true, ...(auth && { auth }) })
-    this.#pulls.set(number, assignment)
+
+    const { Image, Files = [] } = Prefetch
+    const commands = Files.flatMap(
+      (files): ReadonlyArray<EngineCommand> => [
+        { op: "pull", image: files.Image, orLocal: true },
+        { op: "unpack", taskId: task.ID, files },
+      ],
+    )
+    if (Image !== spec.ContainerSpec?.Image)
+      commands.unshift({ op: "pull", image: Image, orLocal: true, ...(auth && { auth }) })
+    this.#continue(assignment, commands)
   }
 
   /** Returns whether the reply was to one of its commands. */
   engineReplied(event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): boolean {
-    const assignment = this.#pulls.get(event.command)
-    if (assignment?.task.Prefetch === undefined) return false
-    this.#pulls.delete(event.command)
-    this.#host.answer(assignment.task.ID, {
-      Revision: assignment.task.Prefetch.Revision,
-      ...(event.type === "failed" && { Failure: failureWithDetail("pull-failed", event.error, assignment) }),
-    })
+    const running = this.#running.get(event.command)
+    if (running === undefined) return false
+    this.#running.delete(event.command)
+    this.#continue(...running, event.type === "failed" ? event.error : undefined)
     return true
+  }
+
+  #continue(assignment: Assignment, [next, ...rest]: ReadonlyArray<EngineCommand>, error?: string): void {
+    const { ID, Prefetch } = assignment.task
+    if (next && error === undefined) this.#running.set(this.#host.command(next), [assignment, rest])
+    else if (Prefetch)
+      this.#host.answer(ID, {
+        Revision: Prefetch.Revision,
+        ...(error !== undefined && { Failure: failureWithDetail("pull-failed", error, assignment) }),
+      })
   }
 }

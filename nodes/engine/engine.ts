@@ -3,6 +3,7 @@ import type { Hook } from "../../core/model/carried/hooks.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
 import type { TaskVolume } from "../../core/model/kept-volumes.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
+import type { UpcomingFiles } from "../../core/model/project-files.ts"
 import type { TaskSpec } from "../../core/model/task-spec.ts"
 import type { ConfigFile, SecretFile } from "../protocol/dispatcher.ts"
 import type { LogEntry } from "../protocol/log-entry.ts"
@@ -23,6 +24,8 @@ export type EngineCommand =
       /** For a shipped image: load all its layers, even if the engine lists it. */
       readonly reload?: boolean
     }
+  /** Unpacks files for a running task's replacement. This only saves time: `create` unpacks whatever is missing. */
+  | { readonly op: "unpack"; readonly taskId: string; readonly files: UpcomingFiles }
   | { readonly op: "create"; readonly container: ContainerRequest }
   | { readonly op: "start"; readonly containerId: string }
   /** The stop signal (absent: the image's own, or SIGTERM), then KILL after the grace period. Milliseconds. */
@@ -120,6 +123,7 @@ export interface ContainerSummary {
 
 export type EngineReply =
   | { readonly op: "pull" }
+  | { readonly op: "unpack" }
   /** `volumes`: those that the spec does not name. Unless they are kept, they may come only with the start. */
   | { readonly op: "create"; readonly containerId: string; readonly volumes?: ReadonlyArray<TaskVolume> }
   /**

@@ -4,5 +4,9 @@ import { disconnected, reporting } from "../../core/unexpected.ts"
 export const reportConnectionError: (error: unknown) => void = reporting(
   "a connection has failed",
   ...disconnected,
-  "ETIMEDOUT", "EHOST", "ENET", "ENOTCONN", /^no link$/,
+  "ETIMEDOUT",
+  "EHOST",
+  "ENET",
+  "ENOTCONN",
+  /^no link$/,
 )

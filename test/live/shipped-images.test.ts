@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto"
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
-import { ResponseError } from "../../client/errors.ts"
+import { fileURLToPath } from "node:url"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { httpEngine } from "../../client/http.ts"
 import { readImage } from "../../client/shipping/local-image.ts"
-import { type Shipped, shipImage } from "../../client/shipping/ship.ts"
+import type { Shipped } from "../../client/shipping/ship.ts"
 import { filesImage } from "../../client/shipping/source.ts"
 import { file } from "../../core/files/entry.ts"
 import type { ImagePart } from "../../core/model/shipped-image.ts"
@@ -17,6 +17,7 @@ import { type Fleet, startFleet } from "../../testbed/fleet.ts"
 import { eventually } from "../support/eventually.ts"
 import { mustBeBuilt } from "../support/watched-simulation.ts"
 
+const shipper = fileURLToPath(new URL("../../dist/testbed/ship-image.js", import.meta.url))
 const stores = ["classic", "containerd"] as const
 type Store = (typeof stores)[number]
 
@@ -54,11 +55,8 @@ describe.skipIf(missingDockerd() !== undefined)(
       writeFileSync(join(context, "page"), page)
       await engine.docker("build", "-q", ...flags, "-t", "web", context)
 
-      const client = httpEngine(`unix://${engine.socketPath}`, "test")
-      const stream = vi.spyOn(client, "stream")
-      if (!hasGrpc) vi.spyOn(client, "hijack").mockRejectedValue(new ResponseError(403, "forbidden by a proxy"))
-      const shipped = await shipImage(client, "web", { manager: manager(), stack: "shop", name: store, isLocal: true })
-      return { ...shipped, exports: stream.mock.calls.filter(([path]) => path.endsWith("/get")).length }
+      const args = [shipper, engine.socketPath, fleet.cluster.nodes[0]?.socketPath ?? "", store, hasGrpc ? "" : "/grpc"]
+      return JSON.parse(await engine.inNamespace(process.execPath, ...args))
     }
 
     /** Runs the image on both nodes, reads the page in its containers, and removes them. */

@@ -115,6 +115,8 @@ export class Commands {
         return Effect.map(this.#pulls[command.orLocal ? "pullOrFind" : "pull"](command.image, command.auth), () =>
           answer({ op: "pull" }),
         )
+      case "unpack":
+        return Effect.map(this.#projectFiles.unpack(command.taskId, command.files), () => answer({ op: "unpack" }))
       case "create":
         return Effect.map(
           this.#projectFiles.with(command.container, (request) => this.#create(request)),
@@ -127,7 +129,7 @@ export class Commands {
         return Effect.andThen(
           this.#projectFiles.beforeStart(command.containerId),
           this.#start(command.containerId, answer),
-        )
+        ).pipe(Effect.andThen(this.#projectFiles.afterStart))
       case "stop":
         return this.#stop(command, answer)
       case "remove":

@@ -23,10 +23,15 @@ export class Fillers {
     this.#nodeId = nodeId
   }
 
-  /** Fills the mount's volume, unless it exists. Returns the mount with a name. */
-  fill(Image: string, mount: Mount = { Type: "volume" }): Effect.Effect<Mount, EngineError> {
+  /**
+   * Fills the mount's volume, unless it exists. Returns the mount with a name.
+   *
+   * @param spare - For a mount without a name: a volume that was filled from this image earlier. If it has been pruned,
+   * the engine fills it again.
+   */
+  fill(Image: string, mount: Mount = { Type: "volume" }, spare?: string): Effect.Effect<Mount, EngineError> {
     const owner = { [ownerLabel]: this.#nodeId }
-    const Source = mount.Source || `drydock-files-${randomUUID()}`
+    const Source = mount.Source || spare || `drydock-files-${randomUUID()}`
     // A named volume is the user's data, which no sweep may find.
     const Labels = mount.Source ? (mount.VolumeOptions?.Labels ?? {}) : owner
     const Mounts = [{ Type: "volume", Source, Target: `/${filesFolder}`, VolumeOptions: { Labels } }]
@@ -40,10 +45,11 @@ export class Fillers {
         Effect.tapError(() => this.#delete(path).pipe(orReport("cannot remove a half-filled volume"))),
         Effect.map(({ Id }) => this.#held.push(Id)),
       )
-    return this.#docker.call({ path }).pipe(
-      Effect.catch((error) => (error.status === 404 ? fill : Effect.fail(error))),
-      Effect.as({ ...mount, Source, VolumeOptions: { ...mount.VolumeOptions, Labels, NoCopy: true } }),
+    const fillIfMissing = Effect.catch(this.#docker.call({ path }), (error) =>
+      error.status === 404 ? fill : Effect.fail(error),
     )
+    const named = { ...mount, Source, VolumeOptions: { ...mount.VolumeOptions, Labels, NoCopy: true } }
+    return Effect.as(mount.Source ? fillIfMissing : fill, named)
   }
 
   /** Removes the fillers. It fails if one is gone, because its volume may have been pruned too. */

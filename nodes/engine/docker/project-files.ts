@@ -3,12 +3,15 @@ import * as Semaphore from "effect/Semaphore"
 import { cleanPath } from "../../../core/go/path.ts"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { isRandomName, sharedPathOf, type TaskVolume } from "../../../core/model/kept-volumes.ts"
-import { filesImageOf } from "../../../core/model/project-files.ts"
+import { filesImageOf, type UpcomingFiles } from "../../../core/model/project-files.ts"
+import { orReport } from "../../../core/or-report.ts"
 import type { ContainerRequest, EngineEvent } from "../engine.ts"
 import { commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../kept/copies.ts"
-import { applyRelease } from "../kept/merge.ts"
+import { readManifest } from "../kept/manifest.ts"
+import { readRelease, takeRelease } from "../kept/merge.ts"
 import {
   type CopyMount,
+  copiesOf,
   copyLabel,
   copyMounts,
   isOfProject,
@@ -23,6 +26,7 @@ import { containerUser } from "./container-user.ts"
 import { EngineError } from "./error.ts"
 import { Fillers, volumeNames } from "./fillers.ts"
 import { mountSubpath, refuseLinks } from "./single-files.ts"
+import { Spares } from "./spares.ts"
 
 export interface ProjectFilesOptions {
   readonly docker: DockerClient
@@ -70,10 +74,33 @@ export class ProjectFiles {
   readonly #unstarted = new Map<string, ContainerInspect>()
   /** False once a sweep has found nothing, so that a node without such files makes no further requests. */
   #mayHaveCopies = true
+  readonly #spares = new Spares()
+  /** Deleting many files takes long, so it waits until the next container has started. */
+  #isSweepDue = false
 
   constructor(options: ProjectFilesOptions) {
     this.#options = options
     this.#fillers = new Fillers(options.docker, options.nodeId)
+  }
+
+  /** Does the slow part of a replacement's preparation while the task still runs. */
+  unpack(taskId: string, { Image: image, Path }: UpcomingFiles): Effect.Effect<void> {
+    const steps = Effect.gen({ self: this }, function* () {
+      const disk = yield* this.#disk
+      const isShared = disk !== undefined && Path !== undefined
+      if (this.#spares.of(image).some((spare) => isShared || spare.taskId === taskId)) return
+      const hasCopy = () =>
+        isShared && copiesOf(disk.files, Path).some((name) => readManifest(disk.files, name).image === image)
+      if (yield* onDisk(hasCopy)) return
+
+      const { Source: volume = "" } = yield* this.#fillers.fill(image)
+      const entries = isShared ? yield* onDisk(() => disk.run(readRelease(disk.files, volume))) : undefined
+      // The flush after the renewal would otherwise have to write all of them.
+      if (isShared) yield* onDisk(() => disk.flush())
+      yield* this.#fillers.release
+      this.#spares.add({ taskId, image, volume, entries })
+    })
+    return this.#filling(steps).pipe(orReport("cannot unpack a project's files ahead of an update"))
   }
 
   /** Prepares the request's volumes, and creates its container. */
@@ -96,6 +123,10 @@ export class ProjectFiles {
       if (disk) yield* this.#filling(Effect.forEach(copies, (copy) => this.#renew(disk, copy, containerId)))
       this.forget(containerId)
     })
+  }
+
+  get afterStart(): Effect.Effect<void> {
+    return Effect.suspend(() => (this.#isSweepDue ? this.sweep : Effect.void))
   }
 
   forget(containerId: string): void {
@@ -123,7 +154,11 @@ export class ProjectFiles {
 
   /** Removes the unwritten copies whose containers are gone, and what an interrupted fill has left. */
   get sweep(): Effect.Effect<void> {
-    return Effect.suspend(() => (this.#mayHaveCopies ? this.#lock.withPermit(this.#removeUnused) : Effect.void))
+    const sweep = Effect.gen({ self: this }, function* () {
+      this.#isSweepDue = yield* this.#spares.areAwaited(this.#options.docker)
+      if (!this.#isSweepDue) yield* this.#removeUnused
+    })
+    return Effect.suspend(() => (this.#mayHaveCopies ? this.#lock.withPermit(this.#orWarn(sweep)) : Effect.void))
   }
 
   get #disk(): Effect.Effect<VolumeDisk | undefined, EngineError> {
@@ -180,22 +215,25 @@ export class ProjectFiles {
   #filled(mount: Mount, index: number): Effect.Effect<ReadonlyArray<Mount>, EngineError> {
     const image = filesImageOf(mount)
     if (image === undefined) return Effect.succeed([mount])
-    return Effect.flatMap(sharedPathOf(mount) ? Effect.succeed(mount) : this.#fillers.fill(image, mount), (whole) =>
+    const fill = () => this.#fillers.fill(image, mount, mount.Source ? undefined : this.#spares.take(image)?.volume)
+    return Effect.flatMap(sharedPathOf(mount) ? Effect.succeed(mount) : fill(), (whole) =>
       whole.VolumeOptions?.Subpath ? mountSubpath(this.#options.docker, whole, index) : Effect.succeed([whole]),
     )
   }
 
   /** `containerId`: the container that is about to start. Without it, one is about to be created. */
   #renew(disk: VolumeDisk, copy: CopyMount, containerId?: string): Effect.Effect<void, EngineError> {
-    const { docker, emit } = this.#options
+    const { emit } = this.#options
     return Effect.gen({ self: this }, function* () {
       if (!(yield* onDisk(() => enterCopy(disk.files, copy, containerId ? "start" : "create")))) return
       // A watch may be left from a pruned volume of the same name.
       disk.unwatch(copy.volume)
-      const { Source = "" } = yield* this.#fillers.fill(copy.image)
-      const renewal = yield* onDisk(() => disk.run(applyRelease(disk.files, copy.volume, Source, copy.image)))
+      const spare = this.#spares.take(copy.image)
+      const { Source = "" } = yield* this.#fillers.fill(copy.image, undefined, spare?.volume)
+      const entries = spare?.entries ?? (yield* onDisk(() => disk.run(readRelease(disk.files, Source))))
+      const renewal = yield* onDisk(() => disk.run(takeRelease(disk.files, copy.volume, Source, copy.image, entries)))
       yield* this.#fillers.release
-      yield* this.#orWarn(docker.call({ method: "DELETE", path: `/volumes/${Source}` }))
+      this.#isSweepDue = true
 
       yield* onDisk(() => disk.flush().then(() => commitRenewal(disk.files, copy, renewal)))
       if (containerId && renewal.note)
@@ -207,6 +245,7 @@ export class ProjectFiles {
     const { docker, nodeId } = this.#options
     const label = [`${copyLabel}=${nodeId}`]
     const steps = Effect.gen({ self: this }, function* () {
+      this.#spares.clear()
       const hasPrivateCopies = yield* this.#fillers.removeUnused
       for (const name of yield* volumeNames(docker, { label, dangling: ["true"] })) {
         const disk = yield* this.#disk

@@ -114,19 +114,52 @@ export interface Renewal {
 const isSameContent = (a: ShippedEntry | undefined, b: ShippedEntry | undefined): boolean =>
   a?.type === b?.type && a?.digest === b?.digest
 
-/**
- * Applies what differs between the copy's release and that of `image`, whose files are in the volume `source`. If a
- * container has changed the same file, its version is set aside, and comes back with its release. It can be repeated
- * until the caller has written the result to the manifest.
- */
-export function* applyRelease(files: VolumeFiles, volume: string, source: string, image: string): Work<Renewal> {
-  const target = new Target(files, volume)
-  const before = target.manifest.entries
+/** The files of a release, which are in the volume `source`. */
+export function* readRelease(files: VolumeFiles, source: string): Work<Manifest["entries"]> {
   const entries = new Map<string, ShippedEntry>()
   for (const [name, facts] of entriesOf(files, source)) {
     entries.set(name, { ...facts, digest: facts.type === "folder" ? "" : digestOf(files.read(dataOf(source, name))) })
     yield
   }
+  return entries
+}
+
+/** As `applyRelease`, for a source that was read before and is not needed afterwards. A new copy takes its files. */
+export function* takeRelease(
+  files: VolumeFiles,
+  volume: string,
+  source: string,
+  image: string,
+  entries: Manifest["entries"],
+): Work<Renewal> {
+  const manifest = readManifest(files, volume)
+  const isNew = manifest.image === undefined && !manifest.written && files.list(dataOf(volume)).length === 0
+  const root = entries.get("")
+  if (!isNew || root === undefined) return yield* applyRelease(files, volume, source, image, entries)
+
+  for (const name of files.list(dataOf(source))) {
+    files.rename(dataOf(source, name), dataOf(volume, name))
+    yield
+  }
+  files.setAttributes(dataOf(volume), root)
+  return { entries, note: undefined }
+}
+
+/**
+ * Applies what differs between the copy's release and that of `image`, whose files are in the volume `source`. If a
+ * container has changed the same file, its version is set aside, and comes back with its release. It can be repeated
+ * until the caller has written the result to the manifest.
+ */
+export function* applyRelease(
+  files: VolumeFiles,
+  volume: string,
+  source: string,
+  image: string,
+  known?: Manifest["entries"],
+): Work<Renewal> {
+  const target = new Target(files, volume)
+  const before = target.manifest.entries
+  const entries = known ?? (yield* readRelease(files, source))
 
   for (const [name, { type }] of [...before].reverse()) {
     if (entries.get(name)?.type === type) continue

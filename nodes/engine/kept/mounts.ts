@@ -63,9 +63,12 @@ export function namedMounts(
   })
 }
 
+export const copiesOf = (files: VolumeFiles, path: string): ReadonlyArray<string> =>
+  files.list("").filter((name) => name.replace(/_[0-9a-f]{8}$/, "") === path && name !== path)
+
 /** Each release has its own copy on each node, until one is written. The leader may not know of that write yet. */
 function copyFor(files: VolumeFiles, path: string, release: string): string {
-  const copies = files.list("").filter((name) => name.replace(/_[0-9a-f]{8}$/, "") === path && name !== path)
+  const copies = copiesOf(files, path)
   const outdated = copies.filter((name) => files.hasLeft(name) || readManifest(files, name).isMerged)
   const written = copies.find((name) => !outdated.includes(name) && readManifest(files, name).written)
   if (written !== undefined) return written

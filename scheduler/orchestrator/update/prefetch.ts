@@ -1,4 +1,7 @@
+import type { Mount } from "../../../core/model/container-spec.ts"
 import type { Incident } from "../../../core/model/history.ts"
+import { sharedPathOf } from "../../../core/model/kept-volumes.ts"
+import { filesImageOf, type UpcomingFiles } from "../../../core/model/project-files.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { prefetchFeature, type Task } from "../../../core/model/task.ts"
 import { policyOf } from "../../../core/store/policy.ts"
@@ -10,23 +13,41 @@ import { isEqualSpec } from "../../spec-equality.ts"
 import { type NewTaskContext, newTask, slotOrNodeOf } from "../../tasks.ts"
 
 /**
- * Has the node of a running task pull the image of its replacement, before the task is stopped. The replacement cannot
- * do that itself: it may get no node until the old task frees its host ports and reservations. Request and answer are
- * stored in the old task, so a new leader continues. Each revision asks again.
+ * Has the node of a running task pull the image of its replacement and unpack its files, before the task is stopped. The
+ * replacement cannot do that itself: it may get no node until the old task frees its host ports and reservations. Request
+ * and answer are stored in the old task, so a new leader continues. Each revision asks again.
  */
 export function prefetch(tx: Transaction, service: Service, old: Task): "ready" | "pulling" | Incident {
   const { TaskTemplate } = service.Spec
   const Image = TaskTemplate.ContainerSpec?.Image
   const Revision = service.Deploy?.Revision
-  if (Image === undefined || Revision === undefined || Image === specOf(tx, old)?.ContainerSpec?.Image) return "ready"
+  if (Image === undefined || Revision === undefined) return "ready"
+  const before = specOf(tx, old)?.ContainerSpec
+  const Files = upcomingFiles(before?.Mounts, TaskTemplate.ContainerSpec?.Mounts)
+  if (Image === before?.Image && Files.length === 0) return "ready"
+
   const node = tx.get("nodes", old.NodeID ?? "")
   if (!policyOf(tx).pullsBeforeStop || !node?.Features?.includes(prefetchFeature) || node.Status.State === "down")
     return "ready"
   // The image may be only on the nodes to which the service is moving.
   if (!nodeMatches(constraintsOf(TaskTemplate), node)) return "ready"
-  if (old.Prefetch?.Revision !== Revision) tx.update("tasks", { ...old, Prefetch: { Revision, Image } })
+  if (old.Prefetch?.Revision !== Revision)
+    tx.update("tasks", { ...old, Prefetch: { Revision, Image, ...(Files.length > 0 && { Files }) } })
   const answer = old.Status.Prefetched
   return answer?.Revision === Revision ? (answer.Failure ?? "ready") : "pulling"
+}
+
+/** A named volume is filled only once, and a shared path once for each release. */
+function upcomingFiles(
+  before: ReadonlyArray<Mount> = [],
+  after: ReadonlyArray<Mount> = [],
+): ReadonlyArray<UpcomingFiles> {
+  return after.flatMap((mount) => {
+    const [Image, Path] = [filesImageOf(mount), sharedPathOf(mount)]
+    if (Image === undefined) return []
+    if (Path === undefined) return mount.Source ? [] : { Image }
+    return before.map(filesImageOf).includes(Image) ? [] : { Image, Path }
+  })
 }
 
 /** Records the replacement as rejected, which is where users and Docker's clients look for a failed pull. */

@@ -1,5 +1,8 @@
+import { randomBytes } from "node:crypto"
+import { Spool } from "../../../client/shipping/spool.ts"
+import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 import fc from "fast-check"
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { describeLayer } from "../../../client/shipping/describe.ts"
 import { readImage } from "../../../client/shipping/local-image.ts"
 import { filesImage } from "../../../client/shipping/source.ts"
@@ -41,4 +44,19 @@ it("an image that was saved without a layer, or cut short, is refused", async ()
   const parts = filesImage(plain, { OS: "linux", Architecture: "amd64" })
   await expect(readImage(() => parts.slice(1), "a", [])).rejects.toThrow("without all its layers")
   await expect(layerOf(plain.subarray(0, 512))).rejects.toThrow("incomplete")
+})
+
+it.each([["once", false, 1], ["again for the chunks that its spool has lost", true, 2]])("a large image is read %s", async (_, isLost, reads) => {
+  const layer = Buffer.concat(filePieces("large", [randomBytes(10 * 2 ** 20)]))
+  const source = vi.fn(() => filesImage(layer, { OS: "linux", Architecture: "amd64" }))
+  const spool = new Spool()
+  onTestFinished(() => spool.close())
+  const { image, read } = await readImage(source, "a", [], { spool })
+  if (isLost) spool.close()
+
+  const wanted = image.Layers.flatMap(({ Chunks }) => Chunks)
+  const got: Array<string> = []
+  await read(wanted, (_, content) => void got.push(hashOf(content)))
+  expect(got.sort()).toEqual(wanted.sort())
+  expect(source).toHaveBeenCalledTimes(reads)
 })

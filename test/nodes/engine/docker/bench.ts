@@ -1,3 +1,4 @@
+import type { OpenDisk } from "../../../../nodes/engine/kept/volume-disk.ts"
 import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -33,7 +34,7 @@ export class Bench implements EngineUnderTest {
     this.warnings = warnings
   }
 
-  static async open(dockerd: Dockerd, nodeId = "node1", daemon = nodeId): Promise<Bench> {
+  static async open(dockerd: Dockerd, nodeId = "node1", daemon = nodeId, disk?: OpenDisk): Promise<Bench> {
     const scope = Effect.runSync(Scope.make())
     const events: Array<EngineEvent> = []
     const warnings: Array<string> = []
@@ -43,6 +44,7 @@ export class Bench implements EngineUnderTest {
         socketPath: dockerd.socketPath,
         nodeId,
         daemon,
+        ...(disk && { disk }),
         filesFolder: join(dockerd.folder, "files", nodeId),
         event: (event) => {
           events.push(event)

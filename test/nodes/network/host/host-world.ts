@@ -150,8 +150,8 @@ export class TestedHost {
     this.#keeper = new HostKeeper({ kernel, restored: (changes) => this.restored.push(...changes) })
   }
 
-  /** The daemon is told this, in place of all before. */
-  async become(all: Told): Promise<void> {
+  /** The daemon is told this, in place of all before. With "update", it reads the host only for a new bridge. */
+  async become(all: Told, how: "keep" | "update" = "keep"): Promise<void> {
     this.#view.apply({ leave: [], drop: [], put: recordsOf(all) }, true)
     const present = (await Effect.runPromise(this.#kernel.read)).devices
     for (const name of ["front", "vault"] as const) {
@@ -161,17 +161,18 @@ export class TestedHost {
       if (!present.has(bridgeOf(name))) await this.#addBridge(bridgeOf(name), `${subnets[name]}.${own.host}/24`)
       this.#bridges.set(idOf(name), bridgeOf(name))
     }
-    await this.look()
+    const hasNewBridge = [...this.#bridges.values()].some((name) => !present.has(name))
+    await this.look(hasNewBridge ? "keep" : how)
   }
 
   /** As it does every few seconds. */
-  async look(): Promise<void> {
+  async look(how: "keep" | "update" = "keep"): Promise<void> {
     this.#isOwnHost ||= this.#view.networks.some((id) => ownPeer(this.#view, "own", id) !== undefined)
     const node = { view: this.#view, nodeId: "own", isOwnHost: this.#isOwnHost, tunnel: this.#tunnel }
     const underlay = { nodeAddresses: ["10.0.2.3"], joinPort: 2377 }
     const uses = { ...node, bridges: this.#bridges, unused: new Set<string>(), underlay, flowRules: "" }
     const wanted = { ...uses, ingress: this.#ingress, routes: ingressRoutes(this.#view) }
-    await Effect.runPromise(this.#keeper.keep((have) => wantedHost(wanted, have)))
+    await Effect.runPromise(this.#keeper[how]((have) => wantedHost(wanted, have)))
   }
 
   /** What is there in the end, but for bridges that do nothing, and settings that only the ingress network needs. */

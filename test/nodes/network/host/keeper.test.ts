@@ -40,7 +40,7 @@ it("a host reaches the last desired state, whatever came before and whatever oth
       const { kernel, host } = modelled()
       for (const one of steps) {
         if (typeof one === "string") hands[one]?.(kernel)
-        else await host.become(one)
+        else await host.become(one, "update")
       }
       await host.become(last)
       const fresh = modelled()
@@ -51,6 +51,20 @@ it("a host reaches the last desired state, whatever came before and whatever oth
       expect(firewall.filter((rule) => rule.includes("dd-ingress")).length).toBe(
         state.devices.has("dd-ingress") ? 2 : 0,
       )
+    }),
+    { numRuns: randomRuns(200) },
+  )
+})
+
+it("a host that is updated without being read ends like one that is read each time", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(told, { minLength: 2, maxLength: 8 }), async (steps) => {
+      const [updated, read] = [modelled().host, modelled().host]
+      for (const step of steps) {
+        await updated.become(step, "update")
+        await read.become(step)
+        expect(await updated.state()).toEqual(await read.state())
+      }
     }),
     { numRuns: randomRuns(200) },
   )

@@ -1,0 +1,37 @@
+import fc from "fast-check"
+import { expect, it, vi } from "vitest"
+import { type ProgramResult, runProgram } from "../../../../nodes/network/host/shells.ts"
+import { eventually } from "../../../support/eventually.ts"
+
+const run = (words: ReadonlyArray<string>, input = ""): Promise<ProgramResult> =>
+  new Promise((resolve) => runProgram(words, input, resolve))
+const shellPid = async (): Promise<number> => Number((await run(["sh", "-c", "echo $PPID"])).stdout)
+
+it("arguments, input, both outputs and the status pass unchanged", async () => {
+  const text = fc.string({ unit: fc.constantFrom(..."'\"\\\n$`%}; -é🐳a") })
+  const passes = fc.asyncProperty(text, text, fc.nat(255), async (stdout, stderr, status) => {
+    const result = await run(["sh", "-c", `cat; printf %s "$1" >&2; exit ${status}`, "sh", stderr], stdout)
+    expect(result).toEqual({ status, stdout, stderr })
+  })
+  await fc.assert(passes, { numRuns: 30 })
+})
+
+it("one shell runs one program after another, also if they are missing or leave their input unread", async () => {
+  const first = await shellPid()
+  expect(await run(["/no/such/program"])).toMatchObject({ status: 127 })
+  expect(await run(["true"], "exit\n".repeat(100_000))).toEqual({ status: 0, stdout: "", stderr: "" })
+  expect(await shellPid()).toBe(first)
+})
+
+it("a program fails if its shell is killed, and the next gets another", async () => {
+  expect(await run(["sh", "-c", "kill $PPID"])).toMatchObject({ stderr: "its shell exited with SIGTERM" })
+  expect(await run(["true"])).toMatchObject({ status: 0 })
+})
+
+it("a cancelled program ends with its shell, and has no result", async () => {
+  const pid = await shellPid()
+  const done = vi.fn()
+  runProgram(["sleep", "200"], "", done)()
+  await eventually("the shell has exited", () => expect(() => process.kill(pid, 0)).toThrow("ESRCH"))
+  expect(done).not.toHaveBeenCalled()
+})
