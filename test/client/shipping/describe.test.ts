@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto"
-import { Spool } from "../../../client/shipping/spool.ts"
-import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 import fc from "fast-check"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { describeLayer } from "../../../client/shipping/describe.ts"
 import { readImage } from "../../../client/shipping/local-image.ts"
 import { filesImage } from "../../../client/shipping/source.ts"
+import { Spool } from "../../../client/shipping/spool.ts"
 import { file, symlink } from "../../../core/files/entry.ts"
 import { filePieces, pack } from "../../../core/tar/tar.ts"
+import { hashOf } from "../../../nodes/shipping/chunk-store.ts"
 
 const layerOf = (...pieces: ReadonlyArray<Uint8Array>) => describeLayer(pieces, () => {})
 const plain = pack([["a", file("x")]])
@@ -46,7 +46,10 @@ it("an image that was saved without a layer, or cut short, is refused", async ()
   await expect(layerOf(plain.subarray(0, 512))).rejects.toThrow("incomplete")
 })
 
-it.each([["once", false, 1], ["again for the chunks that its spool has lost", true, 2]])("a large image is read %s", async (_, isLost, reads) => {
+it.each([
+  ["once", false, 1],
+  ["again for the chunks that its spool has lost", true, 2],
+])("a large image is read %s", async (_, isLost, reads) => {
   const layer = Buffer.concat(filePieces("large", [randomBytes(10 * 2 ** 20)]))
   const source = vi.fn(() => filesImage(layer, { OS: "linux", Architecture: "amd64" }))
   const spool = new Spool()

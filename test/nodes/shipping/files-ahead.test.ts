@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from "vitest"
+import { shipFiles } from "../../../client/shipping/ship.ts"
 import { file } from "../../../core/files/entry.ts"
 import { filesLabel } from "../../../core/model/project-files.ts"
 import { pack } from "../../../core/tar/tar.ts"
-import { shipFiles } from "../../../client/shipping/ship.ts"
 import { AgentConnection } from "../../../machine/engine/agent-connection.ts"
 import { Shop, webSpec } from "./shop.ts"
 

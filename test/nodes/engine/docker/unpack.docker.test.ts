@@ -13,7 +13,9 @@ describe.skipIf(missingDockerd() !== undefined)("files that are unpacked while t
   const real = useDockerd()
   const volumes = (): string => join(real.dockerd.folder, "data/volumes")
   const copiesWith = (file: string): ReadonlyArray<string> =>
-    readdirSync(volumes()).map((name) => join(volumes(), name, "_data", file)).filter(existsSync)
+    readdirSync(volumes())
+      .map((name) => join(volumes(), name, "_data", file))
+      .filter(existsSync)
 
   /** An image with one file, which has the image's name. */
   async function filesImage(name: string): Promise<string> {
@@ -47,7 +49,10 @@ describe.skipIf(missingDockerd() !== undefined)("files that are unpacked while t
     return { bench, old, replace: () => bench.run(mounting(name)) }
   }
 
-  test.each([["private", undefined], ["shared", "site"]])("become a %s copy without being copied again", async (name, path) => {
+  test.each([
+    ["private", undefined],
+    ["shared", "site"],
+  ])("become a %s copy without being copied again", async (name, path) => {
     const { replace } = await beginUpdate(name, path)
     const { ino } = statSync(copiesWith(name)[0] ?? "")
     expect(await real.exec(await replace(), "stat", "-c", "%i", `/site/${name}`)).toBe(String(ino))

@@ -4,6 +4,7 @@ import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import { expect, it, onTestFinished } from "vitest"
 import { macOf } from "../../../../core/ip.ts"
+import { HostNetworkError } from "../../../../nodes/network/driver/commands.ts"
 import { makeNetworkDriver } from "../../../../nodes/network/driver/host-networks.ts"
 import { ingressRoutes } from "../../../../nodes/network/ingress/routes.ts"
 import { bridgeOf, type Membership, recordsOf, steadyTunnel } from "../host/host-world.ts"
@@ -11,7 +12,14 @@ import { ModelKernel } from "../host/model-kernel.ts"
 
 const nodes = ["own", "second", "third"].map((nodeId, index) => ({ nodeId, host: index + 2 }))
 const records = (tasks: Membership["tasks"]) =>
-  recordsOf({ front: { nodes, tasks }, vault: undefined, ingress: { nodes, tasks }, ports: [8000], dataPathAddr: "192.0.2.1" })
+  recordsOf({
+    front: { nodes, tasks },
+    vault: undefined,
+    ingress: { nodes, tasks },
+    ports: [8000],
+    dataPathAddr: "192.0.2.1",
+  })
+const refusal = (error: unknown) => Effect.fail(new HostNetworkError({ command: "", message: String(error) }))
 const vxlan = "dv-front0000000"
 
 /** A host with one overlay and a published port. Its clock stands still, so no periodic check helps. */
@@ -25,7 +33,7 @@ async function connectedHost() {
     nodeId: "own",
     kernel: {
       read: Effect.andThen(count("reads"), kernel.read),
-      change: (change) => Effect.andThen(count("changes"), kernel.change(change)),
+      change: (change) => Effect.andThen(count("changes"), Effect.catchDefect(kernel.change(change), refusal)),
       tables: kernel.tables,
       indexOf: (name) => kernel.indexOf(name),
     },
@@ -71,7 +79,10 @@ it("an event that changes nothing starts no program", async () => {
   expect(counts).toEqual({ reads: 0, changes: 0 })
 })
 
-it.each([["moves to another host", 9], ["is used again on another host", 10]])("an address that %s is forgotten where it was learnt", async (_, host) => {
+it.each([
+  ["moves to another host", 9],
+  ["is used again on another host", 10],
+])("an address that %s is forgotten where it was learnt", async (_, host) => {
   const { kernel, place } = await connectedHost()
   const learnt = kernel.devices.get(vxlan)?.learnt.set(macOf(`10.0.1.${host}`), "192.0.2.60")
   await place("third", host)
