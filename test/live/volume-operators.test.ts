@@ -151,6 +151,44 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("Postgr
     expect(await readRows("unlabelled")).toBe("1,2")
   })
 
+  const atWorker1 = (line: string) => drydockOn(fleet.cluster.nodes[1] ?? expect.unreachable(), ...words(line))
+
+  async function stopDatabase(name: string): Promise<void> {
+    await swarm("service", "scale", "--detach", `${name}=0`)
+    await eventually(
+      "its container is removed",
+      async () => (await worker(1).docker("ps", "-aq", "-f", `volume=${name}`)) === "",
+      slowly,
+    )
+  }
+
+  it("when it is stopped during a prune, and then finds another Postgres on its volume", async () => {
+    await startDatabase("busy")
+    await stopDatabase("busy")
+    await worker(1).docker("volume", "create", "scratch")
+    expect(await atWorker1("volume prune --all --force")).toContain("scratch")
+
+    await worker(1).docker(
+      ...words("run -d --rm --name other --network none -u postgres -v busy:/data real/postgres postgres -D /data"),
+    )
+    await eventually(
+      "the other responds",
+      () => worker(1).docker("exec", "other", "psql", "-c", "insert into ledger values (2)"),
+      slowly,
+    )
+    await swarm("service", "scale", "--detach", "busy=1")
+    await eventually(
+      "the task names it",
+      async () => (await swarm("service", "ps", "--no-trunc", "busy")).includes("docker stop other"),
+      slowly,
+    )
+    await worker(1).docker("stop", "other")
+    expect(await readRows("busy")).toBe("1,2")
+
+    await drydock("volume move busy worker2")
+    await expect(atWorker1("run --rm -v busy:/data real/postgres true")).rejects.toThrow("has moved to worker2")
+  })
+
   it("when --force-new-cluster starts from a copy of the manager's data from before a move", async () => {
     await startDatabase("recovered")
     const data = dirname(manager().databasePath)

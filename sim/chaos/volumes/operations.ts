@@ -27,6 +27,13 @@ const findCopies = ({ world, n }: Choice): ReadonlyArray<Host> => findHolders(wo
 const findHome = ({ world, n }: Choice): Host | undefined =>
   world.host(world.bestStore()?.get("volumes", pickVolume(n))?.Home ?? "")
 
+/** If the volume's home is a manager, that of another volume. */
+function findWorkerHome(choice: Choice): Host | undefined {
+  const { world } = choice
+  const homes = [...(world.bestStore()?.all("volumes") ?? [])].map(({ Home = "" }) => world.host(Home))
+  return [findHome(choice), ...homes].find((host) => host?.role === "worker")
+}
+
 const findOtherCopy = (choice: Choice): Host | undefined => findCopies(choice).find((host) => host !== findHome(choice))
 
 const findMoving = (world: World): VolumeRecord | undefined => world.bestStore()?.find("volumes", "state", "moving")[0]
@@ -160,8 +167,8 @@ export const volumeOperations = {
 
   "snapshot home": on(findHome, (host, _, { hosts }) => hosts.snapshot(host)),
   "restore snapshot": (_, { hosts }) => hosts.restoreSnapshot(),
-  "clone home": on(findHome, (host, _, { hosts }) => hosts.clone(host)),
-  "rejoin home": on(findHome, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
+  "clone home": on(findWorkerHome, (host, _, { hosts }) => hosts.clone(host)),
+  "rejoin home": on(findWorkerHome, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
   "rejoin other copy": on(findOtherCopy, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
 
   "isolate follower": on(findFollower, ({ name }) => ({ do: "isolate", host: name })),

@@ -63,8 +63,8 @@ const themes = {
     ["snapshot home", "restart writer", "move volume", "restore snapshot", "use newest copy"],
   ],
   identities: [
-    ["clone home", "restart writer"],
-    ["move volume", "clone home", "crash home", "repair host"],
+    ["heal", "clone home", "restart writer"],
+    ["move volume", "heal", "clone home", "crash home", "repair host"],
     ["move volume", "rejoin home"],
     ["move volume", "rejoin other copy", "rejoin home"],
   ],

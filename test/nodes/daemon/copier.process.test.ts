@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest"
 import { large_bytes } from "../../../nodes/daemon/copier/blocks.ts"
 import { Channel } from "../../../nodes/daemon/copier/channel.ts"
 import { IncomingFolder } from "../../../nodes/daemon/copier/incoming.ts"
-import { install, proveRename } from "../../../nodes/daemon/copier/install.ts"
+import { incomingRoot, install, proveRename } from "../../../nodes/daemon/copier/install.ts"
 import { readMark, writeMark } from "../../../nodes/daemon/copier/marks.ts"
 import { copyError } from "../../../nodes/daemon/copier/programs.ts"
 import { Receiver } from "../../../nodes/daemon/copier/receiver.ts"
@@ -141,6 +141,18 @@ describe.skipIf(missing !== undefined)("the copier", () => {
     proveRename(source, target)
     shell("/", `mount --bind ${target} ${target}`)
     expect(() => proveRename(source, target)).toThrow("they are on different mounts")
+  })
+
+  it("receives on the disk of the volumes, if they have their own", () => {
+    const volumes = join(target, "volumes")
+    shell("/", `mkdir ${volumes} && mount -t tmpfs -o size=1m copier ${volumes}`)
+    try {
+      const incoming = incomingRoot(target, "daemon")
+      fs.mkdirSync(incoming, { recursive: true })
+      expect(() => proveRename(incoming, volumes)).not.toThrow()
+    } finally {
+      shell("/", `umount ${volumes}`)
+    }
   })
 
   it("can rewrite a mark on a full disk", () => {

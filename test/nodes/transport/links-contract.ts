@@ -5,7 +5,7 @@ import type { Role } from "../../../core/model/node.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { joinStreams } from "../../../nodes/transport/join-streams.ts"
 import { openWindow } from "../../../nodes/transport/link/stream.ts"
-import type { Links } from "../../../nodes/transport/links/links.ts"
+import { cloneReason, type Links } from "../../../nodes/transport/links/links.ts"
 import { eventually } from "../../support/eventually.ts"
 import type { Recorder } from "./recorder.ts"
 
@@ -90,6 +90,22 @@ export function linksContract(name: string, begin: () => Promise<Setting>): void
       expect(a.seen.envelopes[0]?.from).toEqual({ id: "n2", role: "manager" })
       expect([a.seen.changes, b.seen.changes]).toEqual([["up n2 manager"], ["up n1 worker"]])
       expect(a.links.peers()).toEqual([{ id: "n2", role: "manager" }])
+    })
+
+    it("refuse a second process with a node's ID while the first responds, and accept it afterwards", async () => {
+      const [first, manager] = await linked("worker", "manager")
+      const second = (await setting?.node(first.id, "worker")) ?? expect.unreachable()
+      second.links.setAddress(manager.id, manager.address)
+      second.links.send(manager.id, report(1))
+      await eventually("it is told why", () => second.seen.downReasons.includes(cloneReason))
+      expect(manager.seen.changes).toEqual(["up n1 worker"])
+      expect(manager.seen.envelopes).toHaveLength(1)
+
+      await first.stop()
+      await eventually(
+        "it has the link",
+        () => second.links.send(manager.id, report(2)) && manager.seen.envelopes.length > 1,
+      )
     })
 
     it("drop and count what is for nobody they can reach", async () => {

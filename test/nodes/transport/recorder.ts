@@ -17,7 +17,9 @@ export class Recorder implements LinksHandlers {
   readonly up = (peer: Peer): void => {
     this.changes.push(`up ${peer.id} ${peer.role}`)
   }
-  readonly down = (peer: Peer): void => {
+  readonly downReasons: string[] = []
+  readonly down = (peer: Peer, reason: string): void => {
+    this.downReasons.push(reason)
     this.changes.push(`down ${peer.id}`)
   }
   /** Why peers could not be reached. */

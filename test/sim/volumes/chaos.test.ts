@@ -3,6 +3,7 @@ import type { VolumeOperation } from "../../../sim/chaos/volumes/operations.ts"
 import { drawVolumePlan } from "../../../sim/chaos/volumes/plan.ts"
 import { runVolumePlan } from "../../../sim/chaos/volumes/run.ts"
 import { randomRuns } from "../../support/runs.ts"
+import { runSteps } from "./chaos-steps.ts"
 
 it("volumes lose no write under faults and operators' actions", () => {
   const first = Number(process.env.DRYDOCK_SEED ?? 1)
@@ -21,18 +22,11 @@ it.each<[string, ReadonlyArray<VolumeOperation>]>([
   ["the volume of a stopped service is pruned", ["scale to 0", "prune home", "look at home", "scale to 1"]],
   ["a service that is slow to stop is renamed", ["rename writer"]],
   ["a service loses its label before a drain", ["remove label", "drain home"]],
+  ["a task restarts beside a standalone writer", ["keep writing at home", "restart writer"]],
+  ["a home gets an older disk", ["snapshot home", "restart writer", "restore snapshot"]],
+  ["a home is cloned, and joins again", ["move volume", "clone home", "rejoin home"]],
 ])("no write is lost or missed when %s", (_, kinds) => {
-  // These numbers select a writer that follows its volume, is slow to stop, and runs on workers.
-  const steps = ["deploy with label", ...kinds].map((kind) => ({ act: { kind, n: 3, m: 41 }, run_ms: 15_000 }))
-  const { failure, figures } = runVolumePlan({
-    seed: 1,
-    managers: 3,
-    workers: 2,
-    spares: 0,
-    raftLimits: {},
-    network: {},
-    steps,
-  })
+  const { failure, figures } = runSteps(kinds)
   expect(failure).toBeUndefined()
   expect(figures.protectedWrites).toBeGreaterThan(0)
 })

@@ -148,3 +148,21 @@ describe("a volume that follows", () => {
     expect(shell("cat /data/log")).toBe("first\n")
   })
 })
+
+it("a drain takes two volumes that one service reads to the same node", () => {
+  const { cluster, seen } = database("follow")
+  cluster.pause("worker2")
+  cluster.createService(withVolume("web", "follow", "uploads"))
+  seen("web")
+  const Mounts = ["data", "uploads"].map(
+    (Source) => ({ Type: "volume", Source, Target: `/${Source}`, ReadOnly: true }) as const,
+  )
+  cluster.createService(withTask(withVolume("backup", undefined), { ContainerSpec: { Mounts } }))
+  expect(seen("backup")).toEqual(["worker1: first"])
+
+  cluster.activate("worker2")
+  cluster.apply({ type: "create", host: "worker3", size: {} })
+  cluster.join("worker3", "worker")
+  cluster.drain("worker1")
+  expect(seen("backup")).toEqual([expect.stringMatching(/worker[23]: first/)])
+})

@@ -11,3 +11,13 @@ test("a container that a reboot has stopped is unhealthy only if its checks were
   expect(health(0)).toBeUndefined()
   expect(health(3)).toBe("unhealthy")
 })
+
+test.each([
+  ["paused", 1, "starting"],
+  ["running", 0, "starting"],
+  ["running", 3, "unhealthy"],
+])("a %s container that the engine calls unhealthy after %d failed checks is %s", (Status, FailingStreak, health) => {
+  const State = { Status, Running: true, Health: { Status: "unhealthy", FailingStreak } }
+  const container = { Id: "c1", State, Config: { Labels: {} }, HostConfig: {}, NetworkSettings: { Networks: {} } }
+  expect(summaryOf(container as unknown as ContainerInspect).health).toBe(health)
+})

@@ -3,16 +3,21 @@ import * as marks from "../../../../core/model/volume-mark.ts"
 import { SimulatedEngine } from "../../../../machine/engine/simulated-engine.ts"
 import { SimulatedVolumes } from "../../../../machine/engine/volume-host.ts"
 import * as predecessor from "../../../../nodes/agent/predecessor.ts"
+import * as writers from "../../../../nodes/agent/volumes/writers.ts"
 import { HomeGate } from "../../../../scheduler/volumes/gate.ts"
 import * as moveSteps from "../../../../scheduler/volumes/move-steps.ts"
+import * as otherCopies from "../../../../scheduler/volumes/other-copies.ts"
 import * as records from "../../../../scheduler/volumes/records.ts"
 import { drawVolumePlan } from "../../../../sim/chaos/volumes/plan.ts"
 import { runVolumePlan } from "../../../../sim/chaos/volumes/run.ts"
 import { findSeed } from "../../../support/likely-seeds.ts"
+import { runSteps } from "../../volumes/chaos-steps.ts"
 
 vi.mock("../../../../scheduler/volumes/move-steps.ts", { spy: true })
 vi.mock("../../../../core/model/volume-mark.ts", { spy: true })
 vi.mock("../../../../nodes/agent/predecessor.ts", { spy: true })
+vi.mock("../../../../nodes/agent/volumes/writers.ts", { spy: true })
+vi.mock("../../../../scheduler/volumes/other-copies.ts", { spy: true })
 afterEach(() => {
   vi.restoreAllMocks()
   vi.resetAllMocks()
@@ -77,4 +82,23 @@ it("a home that changes without its data is found", () => {
 it("a failed move that is never tried again is found", () => {
   vi.mocked(moveSteps.retryDelay).mockImplementation(({ Failures }) => Failures * 1e9)
   isFoundBy("eventually")
+})
+
+it("a task that starts beside a standalone writer is found", () => {
+  vi.mocked(writers.findOtherWriter).mockReturnValue(undefined)
+  expect(runSteps(["keep writing at home", "restart writer"]).failure?.kind).toBe("one writer")
+})
+
+it("a home that takes an older disk for its data is found", async () => {
+  const { judgeCopy } = await vi.importActual<typeof marks>("../../../../core/model/volume-mark.ts")
+  vi.mocked(marks.isBehind).mockReturnValue(false)
+  vi.mocked(marks.judgeCopy).mockImplementation((found, expected) =>
+    judgeCopy(found, { ...expected, mark: { ...expected.mark, revision: 0 } }),
+  )
+  expect(runSteps(["snapshot home", "restart writer", "restore snapshot"]).failure?.kind).toBe("runs on its data")
+})
+
+it("advice that overlooks the copy of a host that has joined again is found", () => {
+  vi.mocked(otherCopies.noteCopy).mockReturnValue(undefined)
+  expect(runSteps(["move volume", "rejoin home"]).failure?.what).toContain("the advice passes over the newer copy")
 })
