@@ -99,6 +99,8 @@ export const volume: Group = {
       summary: "Show or set the policy of volumes without a label",
       load: () => import("./volume/default.ts"),
     },
+    export: { summary: "Write a volume's data to a tar archive", load: () => import("./volume/archive/export.ts") },
+    import: { summary: "Replace a volume's data with a tar archive", load: () => import("./volume/archive/import.ts") },
     inspect: {
       summary: "Display detailed information on one or more volumes",
       load: () => import("./volume/inspect.ts"),

@@ -75,6 +75,11 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   },
   snapshots: { file: "bench/snapshots.js", about: "Raft snapshots" },
   startup: { file: "bench/startup.js", about: "starting the command" },
+  export: {
+    file: "bench/live/export.js",
+    about: "export and import of a volume, beside tar in a container",
+    requires: [...engines, realImages],
+  },
   volumes: {
     file: "bench/live/volumes.js",
     about: "time away while a volume moves, beside a cold copy",

@@ -21,7 +21,16 @@ done
 [ -d dockerode/node_modules ] ||
   npm install --silent --ignore-scripts --prefix "$folder/dockerode" dockerode@5.0.1 @types/dockerode@4.0.2 @types/node@20.19.43
 
-[ ! -d host ] || exit 0
+# For the manual's backups. An earlier version of this script has made the host without them.
+cache_backup_tools() {
+  compgen -G 'host/var/cache/apt/archives/restic_*' >/dev/null ||
+    chroot host apt-get -qq -y --no-install-recommends install --download-only rsync restic >/dev/null
+}
+
+if [ -d host ]; then
+  cache_backup_tools
+  exit 0
+fi
 apt_() { DEBIAN_FRONTEND=noninteractive chroot unfinished apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 "$@" >/dev/null; }
 rm -rf unfinished
 mirror=$(apt-get indextargets --format '$(SITE) $(ORIGIN) $(LABEL)' | awk '$2 == "Debian" && $3 == "Debian" && !found++ { print $1 }')
@@ -41,3 +50,4 @@ rm unfinished/usr/sbin/policy-rc.d
 apt_ clean
 apt_ install --download-only iproute2 nftables
 mv unfinished host
+cache_backup_tools

@@ -14,6 +14,7 @@ import { jobOptions, releaseFlags, timeoutOf } from "../stack/wait.ts"
 import { withParts } from "../written.ts"
 import { showAddresses } from "./addresses.ts"
 import { prepareDeployment, submitOptions } from "./deployment.ts"
+import { importNewSeeds } from "./new-seeds.ts"
 import { waitForProject } from "./outcome.ts"
 import { previewFor, projectPlanLines } from "./plan.ts"
 import { showSetAside } from "./set-aside.ts"
@@ -60,6 +61,7 @@ export const command = define({
       cli.out(linesOf(projectPlanLines(built, plan, dryRun)))
     }
 
+    if (!dryRun) await importNewSeeds(cli, deployment)
     await Deadline.within(cli, timeout_ms, async (deadline) => {
       const deployed = await submitStack(deadline, specs, {
         ...jobOptions(flags),

@@ -31,6 +31,7 @@ interface Facts {
   readonly selected: ReadonlyArray<string>
   readonly deployed: ReadonlyArray<ServiceSpec>
   readonly volumes: ReadonlyArray<ShownVolume>
+  readonly nodes: ReadonlyArray<{ readonly ID: string }>
   readonly umasks: Umasks
   readonly flagged: Answers
 }
@@ -43,6 +44,8 @@ export interface PlannedPaths {
   readonly contents: ReadonlyMap<string, Contents>
   /** Volumes that an earlier deploy has seeded. They keep their image, so their services do not restart. */
   readonly seeds: ReadonlyMap<string, ShippedFiles>
+  /** Volumes whose data is lost, and that get a new seed, by the name of the path. */
+  readonly lostVolumes: ReadonlyMap<string, string>
 }
 
 /** The values of --path. Like those in the file, their paths begin at the project's folder. */
@@ -82,9 +85,10 @@ export async function planPaths(cli: Cli, facts: Facts, refusals: Array<PathRefu
 
   const seeds = seedsIn(deployed, decided)
   const uploads = decided.filter((path) => !seeds.has(path.name) && needsUpload(loaded, path))
+  const lostVolumes = lostSeedVolumes(uploads, stack, facts)
   const contents = new Map(
     mapPaths(loaded, uploads, refusals, (path) => {
-      if (path.treatment === "seed") checkSeed(path, stack, volumes)
+      if (path.treatment === "seed" && !lostVolumes.has(path.name)) checkSeed(path, stack, volumes)
       return [path.name, contentsOf(loaded, path, all, umasks)] as const
     }),
   )
@@ -94,7 +98,7 @@ export async function planPaths(cli: Cli, facts: Facts, refusals: Array<PathRefu
     const question = incompleteCheckout(path) ?? hiddenWrites(stack, path, all, written)
     if (question && !(await isDeployed(cli, stack, path, contents))) refusals.push(pathRefusal(loaded, path, question))
   }
-  return { paths, otherPaths: all.filter((path) => !decided.includes(path)), contents, seeds }
+  return { paths, otherPaths: all.filter((path) => !decided.includes(path)), contents, seeds, lostVolumes }
 }
 
 function checkAnswers(flagged: Answers, { binds, directory }: DeployableProject): void {
@@ -132,12 +136,26 @@ function seedsIn(deployed: ReadonlyArray<ServiceSpec>, paths: ReadonlyArray<Proj
   return seeds
 }
 
+/** A home that is only down may come back, so its volume is not lost. */
+function lostSeedVolumes(
+  paths: ReadonlyArray<ProjectPath>,
+  namespace: string, { volumes, nodes }: Facts,
+): PlannedPaths["lostVolumes"] {
+  const lost = new Map<string, string>()
+  for (const { name, treatment, by } of paths) {
+    const volume = volumes.find(({ Name }) => Name === scope(namespace, pathKey(name)))
+    if (treatment !== "seed" || by !== "flag" || volume?.HomeID === undefined) continue
+    if (volume.IsMissing || !nodes.some(({ ID }) => ID === volume.HomeID)) lost.set(name, volume.Name)
+  }
+  return lost
+}
+
 /** Only a new volume is seeded. One may be left from an earlier deploy, also of a stack that was removed. */
 function checkSeed({ name }: ProjectPath, stack: string, volumes: ReadonlyArray<string>): void {
   const volume = scope(stack, pathKey(name))
   if (!volumes.includes(volume)) return
   throw new PathError(
     `cannot seed the volume ${volume}, which exists`,
-    `to keep its content, pass ${pathFlag(name, "empty")}. To replace it, remove its services, and then the volume on its node`,
+    `to keep its content, pass ${pathFlag(name, "empty")}. To replace it, use 'drydock volume import'`,
   )
 }

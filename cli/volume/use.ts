@@ -10,12 +10,13 @@ import { command as define, exactly } from "../command.ts"
 import { confirmed } from "../confirm.ts"
 import { ago } from "../format/human.ts"
 import { findVolume } from "./cluster.ts"
+import { awaitImport, describeAside } from "./imports.ts"
 
 export const command = define({
   usage: "[OPTIONS] VOLUME NODE",
   arity: exactly(2),
   flags: {
-    empty: bool("Start with an empty volume on that node"),
+    empty: bool("Start with an empty volume on that node, and set its copy aside"),
     force: bool("Do not prompt for confirmation", { short: "f" }),
   },
   examples: [
@@ -30,7 +31,12 @@ export const command = define({
     if (warning && !flags.force && !(await confirmed(cli, warning))) throw new CliError("Nothing was changed.")
     const query = { node: node.ID, empty: flags.empty ? 1 : undefined }
     await cli.engine.post(at("drydock/volumes", name, "/use"), { query })
-    cli.out(`${shownLine(`The home of ${name} is now ${host}`)}\n`)
+
+    // The node may have a copy to set aside first.
+    const after = flags.empty ? await findVolume(cli, name) : undefined
+    const id = (after?.Import ?? after?.LastImport)?.ID
+    const aside = id && id !== volume?.LastImport?.ID ? describeAside(await awaitImport(cli, name, id)) : []
+    for (const line of [`The home of ${name} is now ${host}`, ...aside]) cli.out(`${shownLine(line)}\n`)
     if (warning && flags.force) cli.err(`${warning}\n`)
   },
 })

@@ -102,3 +102,11 @@ export const createMachine = (engine: Engine, options?: RequestOptions): Promise
 
 export const listNodeVolumes = (engine: Engine, nodeId: string): Promise<List<NodeVolume>> =>
   getList(engine, at("drydock/nodes", nodeId, "/volumes"))
+
+/** `body`: a tar archive. Query: `node`; `dryRun`, to choose the node only. The outcome is the volume's `LastImport`. */
+export const importVolume = (
+  engine: Engine,
+  name: string,
+  options: RequestOptions,
+): Promise<{ readonly ID: string; readonly NodeID: string; readonly Node: string }> =>
+  postObject(engine, at("drydock/volumes", name, "/import"), options)

@@ -34,6 +34,7 @@ export interface Incident {
     | "rebalance"
     | "service-removed"
     | "volume-moved"
+    | "volume-imported"
     | "volume-unproven"
     | "volume-left"
   /** The host name of the node on which it happened. */
@@ -51,7 +52,7 @@ export type Cause = Incident | number
 
 /** Whether the managers have replaced a task for the sake of its volume, which is no failure of the task. */
 export const isForVolume = (cause: Cause | undefined): boolean =>
-  typeof cause === "object" && (cause.Type === "volume-moved" || cause.Type === "volume-unproven")
+  typeof cause === "object" && ["volume-moved", "volume-imported", "volume-unproven"].includes(cause.Type)
 
 /** A task whose failure made an update pause or roll back. */
 export interface FailedTask {

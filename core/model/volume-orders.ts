@@ -73,6 +73,13 @@ export type VolumeOrder = {
     }
   /** Merge what was written to this copy of a path into another. "installed" answers it, with a note as `error`. */
   | { readonly type: "merge"; readonly into: string }
+  /** Once these tasks have ended, set the files aside, and put an unpacked archive or nothing in their place. */
+  | {
+      readonly type: "import"
+      readonly tasks: ReadonlyArray<string>
+      readonly labels: Readonly<Record<string, string>>
+      readonly isEmpty: boolean
+    }
   /** Keep the partial copy for the next attempt. */
   | { readonly type: "hold" }
   /** Give the complete copy the volume's name, and this mark. `aside`: see `VolumeMove.Aside`. */

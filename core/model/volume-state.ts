@@ -13,18 +13,20 @@ export type VolumeState =
   /** Its home has lost it. */
   | "missing"
   | "moving"
+  | "importing"
   | "settled"
 
-export function volumeState({ Unconfirmed, Home, Fixed, NewBy, Missing, Move }: VolumeRecord): VolumeState {
+export function volumeState({ Unconfirmed, Home, Fixed, NewBy, Missing, Move, Import }: VolumeRecord): VolumeState {
   if (Unconfirmed) return "unconfirmed"
   if (Home === undefined) return "homeless"
   if (!Fixed) return "unprotected"
   if (NewBy) return "new"
   if (Missing) return "missing"
+  if (Import) return "importing"
   return Move ? "moving" : "settled"
 }
 
-const withFixedHome: ReadonlyArray<VolumeState> = ["unconfirmed", "new", "missing", "moving", "settled"]
+const withFixedHome: ReadonlyArray<VolumeState> = ["unconfirmed", "new", "missing", "moving", "importing", "settled"]
 
 /** The only states in which a record may have each of these fields. */
 const statesWith: ReadonlyArray<readonly [keyof VolumeRecord, ReadonlyArray<VolumeState>]> = [

@@ -1,6 +1,7 @@
 import type { Millis } from "../instant.ts"
 import type { Meta } from "./common.ts"
 import type { VolumeOrigin } from "./kept-volumes.ts"
+import type { ImportOutcome, VolumeImport } from "./volume-import.ts"
 import type { Adoption } from "./volume-mark.ts"
 
 export const volumePolicies = ["follow", "stay", "per-node"] as const
@@ -205,10 +206,20 @@ export interface VolumeRecord extends Meta {
   readonly Stuck?: string | undefined
   readonly Move?: VolumeMove | undefined
   readonly LastMove?: MoveOutcome | undefined
+  /** No task runs meanwhile. */
+  readonly Import?: VolumeImport | undefined
+  readonly LastImport?: ImportOutcome | undefined
 }
 
 /** The nodes that have the volume, may have it, had it, or take part in its move. */
-export function nodesOfVolume({ Home, Copies, Move, Doubt, Vacated = [] }: VolumeRecord): ReadonlyArray<string> {
-  const nodes = [Home, Move?.To, ...Copies.map(({ Node }) => Node), ...(Doubt?.Silent ?? []), ...Vacated]
+export function nodesOfVolume({
+  Home,
+  Copies,
+  Move,
+  Import,
+  Doubt,
+  Vacated = [],
+}: VolumeRecord): ReadonlyArray<string> {
+  const nodes = [Home, Move?.To, Import?.To, ...Copies.map(({ Node }) => Node), ...(Doubt?.Silent ?? []), ...Vacated]
   return [...new Set(nodes.filter((id) => id !== undefined))]
 }

@@ -1,6 +1,7 @@
 import { type Entry, file, folder, symlink } from "../files/entry.ts"
 import { copied_min, joinedFile } from "../files/large-file.ts"
 import { lengthOf } from "../files/work.ts"
+import { hasRightChecksum, headerNumber, headerPath, headerText } from "./tar-header.ts"
 
 export const block = 512
 
@@ -8,7 +9,7 @@ export const block = 512
 const unpacked_max = 256 * 2 ** 20
 
 /** Linux's PATH_MAX. It also bounds how deep folders can nest. */
-const path_max = 4_096
+export const path_max = 4_096
 
 const cutShort = "unexpected EOF"
 
@@ -38,6 +39,7 @@ export class TarReader {
   #long: { path?: string | undefined; linkpath?: string | undefined } = {}
   /** What has arrived of a large file. It is copied as it comes, and not all at once. */
   #begun: Array<string> = []
+  #header: Buffer = Buffer.alloc(0)
   #at = 0
   #total = 0
   /** Why reading stopped before the end of the archive, in the words of Go's archive/tar. */
@@ -51,8 +53,9 @@ export class TarReader {
   *read(filled: number = this.#archive.length): Generator<Member> {
     if (this.error !== undefined) return
     while (this.#at + block <= filled) {
+      this.#header = this.#archive.subarray(this.#at, this.#at + block)
       const size = this.#number(124, 12)
-      if (this.#archive.subarray(this.#at, this.#at + block).every((byte) => byte === 0)) return
+      if (this.#header.every((byte) => byte === 0)) return
       this.error = this.#headerError(size)
       if (this.error !== undefined) return
       const from = this.#at + block
@@ -78,23 +81,11 @@ export class TarReader {
 
   #headerError(size: number): string | undefined {
     const numbers = [size, this.#number(100, 8), this.#number(108, 8), this.#number(116, 8), this.#number(136, 12)]
-    if (!numbers.every(Number.isInteger) || !this.#hasRightChecksum()) return "archive/tar: invalid tar header"
+    if (!numbers.every(Number.isInteger) || !hasRightChecksum(this.#header)) return "archive/tar: invalid tar header"
     if (this.#at + block + size > this.#archive.length) return cutShort
     return this.#total + size > unpacked_max
       ? `archive too large: the limit is ${unpacked_max / 2 ** 20} MiB`
       : undefined
-  }
-
-  /** The sum of the header's bytes, with spaces for the checksum itself. Old programs summed them as signed. */
-  #hasRightChecksum(): boolean {
-    let unsigned = 0
-    let high = 0
-    for (let offset = 0; offset < block; offset++) {
-      const byte = offset >= 148 && offset < 156 ? 0x20 : (this.#archive[this.#at + offset] ?? 0)
-      unsigned += byte
-      if (byte > 127) high++
-    }
-    return [unsigned, unsigned - 256 * high].includes(this.#number(148, 8))
   }
 
   #member(bytes: Buffer): Member | undefined {
@@ -107,9 +98,7 @@ export class TarReader {
         long[key === "path" ? "path" : "linkpath"] = value
     if ("LKx".includes(kind)) return undefined
     this.#long = {}
-    // GNU tar's magic ends in a space, and it keeps times where POSIX has the prefix.
-    const above = this.#text(257, 6) === "ustar" ? this.#text(345, 155) : ""
-    const path = long.path ?? `${above && `${above}/`}${this.#text(0, 100)}`
+    const path = long.path ?? headerPath(this.#header)
     const target = long.linkpath ?? this.#text(157, 100)
     const given = {
       mode: this.#number(100, 8) & 0o7777,
@@ -124,22 +113,11 @@ export class TarReader {
     return linked && { ...linked, path }
   }
 
-  /** A field of the present header. */
   #text(offset: number, length: number): string {
-    const from = this.#at + offset
-    let end = from
-    while (end < from + length && this.#archive[end] !== 0) end++
-    return this.#archive.toString("latin1", from, end)
+    return headerText(this.#header, offset, length)
   }
 
   #number(offset: number, length: number): number {
-    const from = this.#at + offset
-    // GNU tar writes in base 256 what octal digits have no room for. Negative times are taken as 1970.
-    if (this.#archive[from] === 0xff) return offset === 136 ? 0 : Number.NaN
-    if (this.#archive[from] === 0x80) {
-      return this.#archive.subarray(from + 1, from + length).reduce((sum, byte) => sum * 256 + byte, 0)
-    }
-    const digits = this.#text(offset, length).trim()
-    return /^[0-7]*$/.test(digits) ? Number.parseInt(digits || "0", 8) : Number.NaN
+    return headerNumber(this.#header, offset, length)
   }
 }

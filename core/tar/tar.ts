@@ -33,6 +33,9 @@ export function filePieces(name: string, data: ReadonlyArray<Buffer>): ReadonlyA
 export const fileHeader = (name: string, length: number): Buffer => header(name, "0", length, {})
 export const padding = (length: number): Buffer => Buffer.alloc(-length & (block - 1))
 
+/** The header of pax records that apply to the whole archive. */
+export const globalHeader = (length: number): Buffer => header("pax_global_header", "g", length, {})
+
 /** The header of a folder. */
 export const folderPiece = (name: string): Buffer => header(`${name}/`, "5", 0, folder())
 

@@ -1,11 +1,16 @@
 import type { Duplex } from "node:stream"
-import { text } from "node:stream/consumers"
+import { buffer, text } from "node:stream/consumers"
+import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { folder } from "../../core/files/entry.ts"
 import type { Instant } from "../../core/instant.ts"
+import { archiveError } from "../../core/tar/tar.ts"
 import type { CopyStreams, DaemonVolumes } from "../../nodes/daemon/copier/streams.ts"
+import { plainVolume } from "../engine/mounts.ts"
 import type { SimulatedEngine } from "../engine/simulated-engine.ts"
-import { type Parcel, type Receipt, SimulatedVolumes } from "../engine/volume-host.ts"
+import { packVolume } from "../engine/volume-archives.ts"
+import { inspect, type Parcel, type Receipt, SimulatedVolumes } from "../engine/volume-host.ts"
+import { filesOfArchive } from "../files/unpacked.ts"
 import { changesOf, merged } from "./engine-file.ts"
 import { Files } from "./engine-record.ts"
 
@@ -49,6 +54,23 @@ export function daemonVolumes(
         .then(done, () => done({ error: "the connection to the target broke" })),
   })
   return {
+    archives: {
+      async export(request, sink) {
+        const archive = Result.getOrThrowWith(
+          packVolume(engine, request, inspect(engine, { ...request, id: "" })),
+          ({ message }) => new Error(message),
+        )
+        sink.begin({ size: archive.length, paused_ms: 0 })
+        await sink.write(archive)
+      },
+      async stage(volume, content) {
+        const archive = await buffer(content)
+        const error = archiveError(archive)
+        if (error !== undefined) throw new Error(error)
+        engine.putVolume(plainVolume(volume, now()), filesOfArchive(archive))
+        onWritten()
+      },
+    },
     removed: (name) => volumes.removed(name),
     execute: (command, emit) => {
       if (command.op === "receive") streams.invite(command.from)

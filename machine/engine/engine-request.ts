@@ -79,7 +79,8 @@ export type EngineRequest =
   | ImageRequest
   /** Replaces the list of installed plugins. */
   | { readonly op: "plugins"; readonly plugins: ReadonlyArray<InstalledPlugin> }
-  | { readonly op: "create-volume"; readonly volume: LocalVolume }
+  /** `archive`: its files, as tar in base 64. */
+  | { readonly op: "create-volume"; readonly volume: LocalVolume; readonly archive?: string }
   | { readonly op: "remove-volume"; readonly name: string }
   | { readonly op: "create-network"; readonly network: LocalNetwork }
   | { readonly op: "remove-network"; readonly id: string }

@@ -1,5 +1,6 @@
 import { cleanPath } from "../../core/go/path.ts"
 import { newHexId } from "../../core/id.ts"
+import { type Instant, toRfc3339 } from "../../core/instant.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { Random } from "../../core/random.ts"
 
@@ -55,4 +56,9 @@ export function volumeOf(mount: Mount, created: string, random: Random): LocalVo
     Labels: mount.VolumeOptions?.Labels ?? {},
     Options: mount.VolumeOptions?.DriverConfig?.Options ?? {},
   }
+}
+
+export function plainVolume(Name: string, now: Instant, Labels: LocalVolume["Labels"] = {}): LocalVolume {
+  const Mountpoint = `/var/lib/docker/volumes/${Name}/_data`
+  return { Name, Driver: "local", Mountpoint, CreatedAt: toRfc3339(now), Scope: "local", Labels, Options: {} }
 }

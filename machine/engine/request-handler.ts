@@ -5,6 +5,7 @@ import type { Disks } from "../files/disks.ts"
 import { extract } from "../files/extract.ts"
 import { FileSystem } from "../files/file-system.ts"
 import { dirname } from "../files/paths.ts"
+import { filesOfArchive } from "../files/unpacked.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
 import { makePlace } from "./container-kernel.ts"
 import type { ContainerLifecycle } from "./container-lifecycle.ts"
@@ -89,6 +90,8 @@ export class RequestHandler {
         break
       case "create-volume":
         lifecycle.volumes.set(request.volume.Name, request.volume)
+        if (request.archive)
+          this.#engine.disks.volume(request.volume.Name).set("", filesOfArchive(Buffer.from(request.archive, "base64")))
         break
       case "remove-volume":
         lifecycle.removeVolume(request.name)

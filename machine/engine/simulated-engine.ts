@@ -424,6 +424,10 @@ export class SimulatedEngine implements StateMachine<EngineInput, EngineOutput> 
     this.#disks.volume(volume.Name).set("", files)
   }
 
+  removeVolume(name: string): void {
+    this.#lifecycle.removeVolume(name)
+  }
+
   networks(): ReadonlyArray<LocalNetwork> {
     return this.#lifecycle.networks
   }

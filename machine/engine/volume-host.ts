@@ -1,7 +1,7 @@
 import { type Folder, folder } from "../../core/files/entry.ts"
 import { complete } from "../../core/files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
-import { ancestorDigest, type CopyMark, leadsTo, markToWrite } from "../../core/model/volume-mark.ts"
+import { ancestorDigest, asideName, type CopyMark, leadsTo, markToWrite } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
 import { createHash } from "../../core/platform/crypto.ts"
 import { manifestFile } from "../../nodes/engine/kept/manifest.ts"
@@ -18,8 +18,9 @@ import {
 } from "../../nodes/engine/volumes.ts"
 import { layerBetween } from "../files/layer.ts"
 import { isUp, type SimulatedContainer } from "./container.ts"
-import type { LocalVolume } from "./mounts.ts"
+import { type LocalVolume, plainVolume } from "./mounts.ts"
 import type { SimulatedEngine } from "./simulated-engine.ts"
+import { installImport } from "./volume-archives.ts"
 
 /** What one pass gives the target: the files as they were when it began. */
 export interface Parcel extends VolumeJob {
@@ -152,6 +153,19 @@ export class SimulatedVolumes {
         this.#options.onWritten?.()
         return undefined
       }
+      case "import": {
+        const { name, id } = command
+        const error = installImport(engine, command, inspect(engine, command), this.#options.now())
+        if (error !== undefined) return error
+        this.#options.onWritten?.()
+        emit({
+          type: "installed",
+          name,
+          id,
+          isSetAside: engine.volumes().some(({ Name }) => Name === asideName(name, id)),
+        })
+        return undefined
+      }
       case "receive":
         return this.#receive(engine, command, emit)
       case "pass":
@@ -236,16 +250,12 @@ export class SimulatedVolumes {
     if (installed === undefined) {
       const error = receiveError(name, inspect(engine, command))
       if (error !== undefined) return error
-      const volumeNamed = (Name: string, Labels: LocalVolume["Labels"]): LocalVolume => {
-        const Mountpoint = `/var/lib/docker/volumes/${Name}/_data`
-        return { Name, Driver: "local", Mountpoint, CreatedAt: toRfc3339(now()), Scope: "local", Labels, Options: {} }
-      }
       const old = engine.volumes().find(({ Name }) => Name === name)
       const files = engine.volumeFiles(name)
       const isSetAside =
         files.entries.size > 0 && ancestorDigest(engine.volumeMarks.get(name), mark) !== digestOf(files)
-      if (isSetAside) engine.putVolume(volumeNamed(aside, {}), files)
-      engine.putVolume(old ?? volumeNamed(name, copy.labels), copy.files)
+      if (isSetAside) engine.putVolume(plainVolume(aside, now()), files)
+      engine.putVolume(old ?? plainVolume(name, now(), copy.labels), copy.files)
       if (copy.manifest) engine.volumeFolder.write(`${name}/${manifestFile}`, "file", copy.manifest)
       this.#mark(engine, name, mark)
       installed = { isSetAside }
@@ -256,7 +266,7 @@ export class SimulatedVolumes {
   }
 }
 
-function inspect(engine: SimulatedEngine, { name, id }: VolumeJob): Inspected {
+export function inspect(engine: SimulatedEngine, { name, id }: VolumeJob): Inspected {
   const volume = engine.volumes().find(({ Name }) => Name === name)
   const isPlain = volume?.Driver === "local" && Object.keys(volume.Options).length === 0
   const containers = engine

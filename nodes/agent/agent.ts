@@ -7,6 +7,7 @@ import type { TaskStatus } from "../../core/model/task.ts"
 import { prefetchFeature } from "../../core/model/task.ts"
 import { isTerminal } from "../../core/model/task-state.ts"
 import { volumesFeature } from "../../core/model/volume.ts"
+import { archivesFeature } from "../../core/model/volume-import.ts"
 import { marksFeature } from "../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
 import type { StateMachine, Wake } from "../../core/state-machine.ts"
@@ -245,7 +246,9 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       ...withDigests(message, this.view),
       ...(hasDigest && { tasks: tasksDigest(tasks) }),
       ...(this.#offersTasks && this.#tasks.offer()),
-      ...(this.#volumes && { features: [volumesFeature, marksFeature, releasesFeature, prefetchFeature, keepFeature] }),
+      ...(this.#volumes && {
+        features: [volumesFeature, marksFeature, releasesFeature, prefetchFeature, keepFeature, archivesFeature],
+      }),
     }
   }
 

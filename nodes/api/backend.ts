@@ -1,11 +1,14 @@
 import * as Context from "effect/Context"
 import type * as Effect from "effect/Effect"
 import type { HttpServerResponse } from "effect/http/HttpServerResponse"
+import type { Scope } from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
 import type { Instant, Millis } from "../../core/instant.ts"
 import type { Ipam, Network, NetworkCreate } from "../../core/model/network.ts"
 import type { VolumeOrder } from "../../core/model/volume-orders.ts"
+import type { ExportFacts } from "../../core/tar/volume-archive.ts"
+import type { ExportRequest } from "../engine/archives.ts"
 import type { EventLog } from "../engine/event-log.ts"
 import type { ListRequest } from "../manager/controlapi/lists.ts"
 import type { ControlRequest } from "../manager/controlapi/request.ts"
@@ -104,6 +107,18 @@ export interface HostFolders {
 /** Marks requests of clients that may not mount host folders. A client that sends it only restricts itself. */
 export const guestHeader = "x-drydock-guest"
 
+export interface ExportedVolume {
+  readonly facts: ExportFacts
+  /** A tar archive. It holds one instant, unless the stream fails. */
+  readonly content: Stream.Stream<Uint8Array, ApiError>
+}
+
+/** A tar archive on its way into a new volume, which exists only after `finish`. */
+export interface ArchiveUpload {
+  readonly write: (bytes: Uint8Array) => Effect.Effect<unknown, ApiError>
+  readonly finish: Effect.Effect<unknown, ApiError>
+}
+
 /** A manager's access to the engines of all nodes. Nothing of it goes through the Raft log. */
 export interface NodeAccess {
   /**
@@ -114,6 +129,8 @@ export interface NodeAccess {
   readonly volumes: (nodeId: string) => Effect.Effect<ReadonlyArray<NodeVolume>, ApiError>
   /** Succeeds if the node has no such volume, and fails if a container uses it. */
   readonly removeVolume: (nodeId: string, name: string) => Effect.Effect<unknown, ApiError>
+  readonly exportVolume: (nodeId: string, request: ExportRequest) => Effect.Effect<ExportedVolume, ApiError>
+  readonly stageVolume: (nodeId: string, volume: string) => Effect.Effect<ArchiveUpload, ApiError, Scope>
   /** Measures the running tasks of a node for about a second. `serviceIds`: only those of these services, if any. */
   readonly taskStats: (
     nodeId: string,
@@ -125,6 +142,8 @@ export interface NodeAccess {
 export interface Uploads {
   /** Returns an UploadStatus. */
   readonly status: (query: UploadQuery) => Effect.Effect<unknown, ApiError>
+  /** Returns a gzipped chunk, or null if no reachable manager has it. */
+  readonly get: (image: string, hash: string) => Effect.Effect<unknown, ApiError>
   readonly put: (image: string, hash: string, packed: Uint8Array) => Effect.Effect<unknown, ApiError>
 }
 

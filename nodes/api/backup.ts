@@ -4,9 +4,10 @@ import { type ApiError, apiError } from "../../core/errors.ts"
 import type { Work } from "../../core/files/work.ts"
 import { limits } from "../../core/limits.ts"
 import { createBackup } from "../node/backup/create.ts"
-import { encodeHeader } from "../node/backup/format.ts"
+import { backupFormat, encodeHeader } from "../node/backup/format.ts"
 import type { RestoreRequest } from "../node/backup/restore.ts"
 import type { Gateway } from "./backend.ts"
+import { layersOf } from "./backup-layers.ts"
 import { ask, noManager } from "./control-request.ts"
 import { json, streamed } from "./reply.ts"
 import { type Call, fromAnswer, type Route, route } from "./route.ts"
@@ -19,9 +20,18 @@ export const backupRoutes = (gateway: Gateway): ReadonlyArray<Route> => [
       if (error) return yield* Effect.fail(error)
       // Once a read is answered, this manager's store has every write that was acknowledged before.
       if (!call.flag("force")) yield* ask(gateway, { op: "swarm.inspect" })
-      const work = createBackup(gateway.swarm.store?.(), gateway.local().now)
-      const { header, snapshot } = yield* Effect.flatMap(inPortions(work), fromAnswer)
-      return streamed(Stream.make(encodeHeader(header), snapshot), "application/octet-stream")
+
+      const { uploads } = gateway
+      const store = gateway.swarm.store?.()
+      // Clients before 0.6.0 do not ask for layers, and could not read them.
+      const images = call.flag("layers") ? [...(store?.all("images") ?? [])] : []
+      const { header, snapshot } = yield* Effect.flatMap(
+        inPortions(createBackup(store, gateway.local().now)),
+        fromAnswer,
+      )
+      const layers = uploads && images.length > 0 ? layersOf(images, uploads) : undefined
+      const state = Stream.make(encodeHeader(layers ? { ...header, Format: backupFormat } : header), snapshot)
+      return streamed(Stream.concat(state, layers ?? Stream.empty), "application/octet-stream")
     }),
   ),
   route("POST", "/drydock/restore", (call) =>

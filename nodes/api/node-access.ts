@@ -5,11 +5,12 @@ import { ask, noManager } from "./control-request.ts"
 import { objectAt } from "./json.ts"
 import { json } from "./reply.ts"
 import { type Route, route } from "./route.ts"
+import { exportVolume, importVolume } from "./volume-archives.ts"
 
 /** Their IDs must fit into the header of a stream. */
 const services_max = 100
 
-/** What a manager reports of the engines of all nodes. Only a removal needs a quorum. */
+/** What a manager reports of the engines of all nodes. Its GET routes need no quorum. */
 export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyArray<Route> {
   const onManager = <A>(answer: () => Effect.Effect<A, ApiError>) =>
     Effect.suspend(() => {
@@ -38,6 +39,9 @@ export function nodeAccessRoutes(gateway: Gateway, nodes: NodeAccess): ReadonlyA
         return json({})
       }),
     ),
+    // An export has all the data, and pauses containers, so proxies that allow only reads must not pass it.
+    route("POST", "/drydock/volumes/:name/export", (call) => exportVolume(gateway, nodes, call)),
+    route("POST", "/drydock/volumes/:name/import", (call) => importVolume(gateway, nodes, call)),
     route("POST", "/drydock/tasks/:id/exec", () =>
       Effect.fail(apiError(400, "this request needs the headers Connection: Upgrade and Upgrade: tcp")),
     ),

@@ -39,6 +39,12 @@ export type VolumeCommand =
       /** Before the last pass is answered, the copy with this mark is marked as left. */
       readonly mark?: CopyMark | undefined
     } & VolumeJob)
+  /** Replaces the volume's files by those of its unpacked archive. It may be repeated, and `installed` answers it. */
+  | ({
+      readonly op: "import"
+      readonly labels: Readonly<Record<string, string>>
+      readonly isEmpty: boolean
+    } & VolumeJob)
   /** Gives the sealed copy the volume's name. It may be repeated. Only an unchanged ancestor is replaced. */
   | ({ readonly op: "install"; readonly aside: string; readonly mark?: CopyMark | undefined } & VolumeJob)
 

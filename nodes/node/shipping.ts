@@ -110,6 +110,11 @@ export class NodeShipping {
     else done(Result.fail(noManager))
   }
 
+  get(image: string, hash: string, done: Done<Uint8Array | null>): void {
+    if (this.#server) this.#server.get(image, hash, done)
+    else done(Result.fail(noManager))
+  }
+
   put(image: string, hash: string, packed: Uint8Array, done: Done<null>): void {
     if (this.#server) this.#server.put(image, hash, packed, done)
     else done(Result.fail(noManager))

@@ -17,10 +17,11 @@ export class ChunkStore {
   readonly #host: ShippingHost
   readonly #onLoss: () => void
   readonly #held = new Set<string>()
+  readonly #unreadable = new Set<string>()
   readonly #removing = new Set<string>()
   #isIndexed = false
 
-  /** `onLoss` is called when a chunk turns out to be missing or damaged. */
+  /** `onLoss` is called when a chunk turns out to be missing, damaged or unreadable. */
   constructor(host: ShippingHost, onLoss: () => void) {
     this.#host = host
     this.#onLoss = onLoss
@@ -28,6 +29,11 @@ export class ChunkStore {
 
   get hashes(): ReadonlySet<string> {
     return this.#held
+  }
+
+  /** Chunks that are not held until a read or a write of them succeeds. Their files stay. */
+  get unreadable(): ReadonlySet<string> {
+    return this.#unreadable
   }
 
   /** Reads the index from the disk. Later calls only notice files that somebody has deleted. */
@@ -42,12 +48,15 @@ export class ChunkStore {
 
   /** Undefined if it is not here. A chunk whose file is lost, or fails the check, counts as missing from then on. */
   *read(hash: string, verify: boolean): Routine<Uint8Array | undefined> {
-    if (!this.#held.has(hash)) return undefined
+    if (!this.#held.has(hash) && !this.#unreadable.has(hash)) return undefined
     const read = yield* attempt(call<Uint8Array>((done) => this.#host.disk.read(hash, done)))
-    if (Result.isSuccess(read)) {
-      if (!verify || (yield* unpackChunk(this.#host, hash, read.success))) return read.success
-    } else if (read.failure.status !== 404) return undefined
-    yield* this.remove(hash)
+    if (Result.isSuccess(read) && (!verify || (yield* unpackChunk(this.#host, hash, read.success)))) {
+      if (this.#unreadable.delete(hash)) this.#held.add(hash)
+      return read.success
+    }
+
+    if (Result.isSuccess(read) || read.failure.status === 404) yield* this.remove(hash)
+    else if (this.#held.delete(hash)) this.#unreadable.add(hash)
     this.#onLoss()
     return undefined
   }
@@ -58,10 +67,11 @@ export class ChunkStore {
     if (this.#removing.has(hash)) throw new Failure(apiError(503, `chunk ${hash} is being deleted: try again`))
     yield* call((done) => this.#host.disk.write(hash, packed, done))
     this.#held.add(hash)
+    this.#unreadable.delete(hash)
   }
 
   *remove(hash: string): Routine<void> {
-    if (!this.#held.delete(hash)) return
+    if (!this.#held.delete(hash) && !this.#unreadable.delete(hash)) return
     this.#removing.add(hash)
     yield* attempt(call((done) => this.#host.disk.remove(hash, done)))
     this.#removing.delete(hash)

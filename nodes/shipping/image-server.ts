@@ -60,6 +60,10 @@ export class ImageServer {
     this.#answer(this.#put(image, hash, packed), done)
   }
 
+  get(image: string, hash: string, done: Done<Uint8Array | null>): void {
+    this.#answer(this.replica.find(image, hash), done)
+  }
+
   serve(from: Peer, request: Fetch): void {
     this.#routines.run(this.#serve(from, request))
   }

@@ -49,6 +49,7 @@ export class Replica {
   #needsSweep = true
   #isTending = false
   #isCopying = false
+  #isRetrying = false
 
   constructor(context: ShippingContext, manager: LocalManager) {
     this.#context = context
@@ -59,6 +60,7 @@ export class Replica {
     this.chunks = new ChunkStore(context, () => {
       this.#complete.clear()
       this.wake()
+      if (!this.#isRetrying) this.#routines.run(this.#retryUnreadable())
     })
   }
 
@@ -97,6 +99,31 @@ export class Replica {
   /** If the manager reads locally, its store afterwards has every write that was committed before. */
   catchUp(): Routine<unknown> {
     return call((done) => this.#manager.request({ op: "swarm.inspect" }, done))
+  }
+
+  /** A gzipped and checked chunk from this manager, or else from another. Null if none that responds has it. */
+  *find(image: string, chunk: string): Routine<Uint8Array | null> {
+    if (this.#needsScan) yield* this.chunks.scan()
+    const own = yield* this.chunks.read(chunk, true)
+    if (own !== undefined || this.#holdersOf(image).length === 0) return own ?? null
+    const sources = { managers: () => this.#holdersOf(image), retry_ms: retry_ms_min }
+    const fetched = yield* attempt(this.fetcher.fetch({ image, chunk }, sources))
+    return Result.isSuccess(fetched) ? fetched.success.packed : null
+  }
+
+  /** An error of the disk may pass, and no other manager may have the chunk. */
+  *#retryUnreadable(): Routine<void> {
+    this.#isRetrying = true
+    for (
+      let delay_ms = retry_ms_min;
+      this.chunks.unreadable.size > 0;
+      delay_ms = Math.min(2 * delay_ms, retry_ms_max)
+    ) {
+      yield* this.#routines.sleep(delay_ms)
+      for (const hash of [...this.chunks.unreadable]) yield* this.chunks.read(hash, true)
+      this.wake()
+    }
+    this.#isRetrying = false
   }
 
   *#tend(): Routine<void> {
@@ -145,7 +172,7 @@ export class Replica {
       return
     }
     this.#needsSweep = false
-    const unused = new Set(this.chunks.hashes)
+    const unused = new Set([...this.chunks.hashes, ...this.chunks.unreadable])
     for (const { Image } of this.#manager.store().all("images")) for (const hash of chunksOf(Image)) unused.delete(hash)
     for (const hash of unused) {
       yield* this.chunks.remove(hash)

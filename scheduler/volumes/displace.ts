@@ -17,9 +17,10 @@ import { changeVolume, copyOn, isBeforeStop } from "./records.ts"
 /** Replaces the tasks of a volume that may not go on where they are. The replacements wait at the gate. */
 export function displaceTasks(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   if (record.Users.some(({ Returns }) => Returns)) returnTasks(turn, starts, record)
-  if (!record.Fixed) return
-  if (record.LastMove?.Result === "moved" && record.LastMove.EndedAt === turn.tx.timestamp)
-    remount(turn, starts, record)
+  const { Fixed, Import, LastImport, LastMove } = record
+  if (!Fixed && !Import) return
+  const hasMoved = LastMove?.Result === "moved" && LastMove.EndedAt === turn.tx.timestamp
+  if (hasMoved || (LastImport?.EndedAt === turn.tx.timestamp && !LastImport.Error)) remount(turn, starts, record)
   for (const user of bindingOf(turn.tx, record).bound) {
     for (const task of user.tasks) {
       const cause = hasNode(task) && isDesiredRunning(task) && causeToStop(turn, record, user, task)
@@ -40,7 +41,10 @@ export const leaving = (reader: Reader, { ID }: VolumeRecord, task: Task): Incid
 /** Readers that say "per-node" keep running during a move. At the target, they still see the folder that was replaced. */
 function remount(turn: CycleInput, starts: DelayedStarts, record: VolumeRecord): void {
   const { tx } = turn
-  const cause = { ...onNode("volume-moved", tx.get("nodes", record.LastMove?.From ?? "")), Detail: record.ID }
+  const cause = {
+    ...onNode("volume-moved", tx.get("nodes", record.LastMove?.From ?? record.Home ?? "")),
+    Detail: record.ID,
+  }
   for (const { service, claim, tasks } of liveUsers(tx, record)) {
     if (claim.label !== "per-node") continue
     const stale = tasks.filter((task) => task.NodeID === record.Home && task.CreatedAt !== tx.timestamp)
@@ -70,6 +74,7 @@ function causeToStop({ tx }: CycleInput, record: VolumeRecord, user: LiveUser, t
   const { Home, Move, Stuck, LastMove } = record
   const node = tx.get("nodes", task.NodeID ?? "")
   const moved = leaving(tx, record, task)
+  if (record.Import) return { ...moved, Type: "volume-imported" }
   if (task.NodeID !== Home) return mayStayAway(record, user, task) ? undefined : moved
   if (Move !== undefined && !isBeforeStop(Move)) return moved
   if ((record.Doubt?.Newest ?? Home) !== Home) return { ...moved, Type: "volume-unproven" }

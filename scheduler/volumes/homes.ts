@@ -135,7 +135,7 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
     return record.Fixed && present.AtHome && present.Node ? { ...present, Node: Home } : present
   })
   const isUnknown = Home === undefined && Copies.length === 0 && Query === undefined && !record.Unconfirmed
-  if (live.length === 0 && (isUnknown || NotLocal)) tx.delete("volumes", name)
+  if (live.length === 0 && !record.Import && (isUnknown || NotLocal)) tx.delete("volumes", name)
   else changeVolume(tx, name, { Users })
 }
 

@@ -13,6 +13,7 @@ import type { DelayedStarts } from "../orchestrator/starts.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { bindingOf } from "./binding.ts"
 import { displaceTasks } from "./displace.ts"
+import { superviseImport } from "./imports.ts"
 import {
   attemptError,
   beginAttempt,
@@ -89,7 +90,8 @@ export class VolumeMover implements ControlLoop {
     for (let before: VolumeRecord | undefined; before !== tx.get("volumes", name); ) {
       const record = tx.get("volumes", name)
       before = record
-      if (record?.Move) yield* this.#step(turn, record, record.Move)
+      if (record?.Import) superviseImport(tx, record, record.Import)
+      else if (record?.Move) yield* this.#step(turn, record, record.Move)
       else yield* this.#consider(turn, record, name)
     }
   }

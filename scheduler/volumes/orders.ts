@@ -6,6 +6,7 @@ import type { ImageToPull, MovePeer, VolumeOrder } from "../../core/model/volume
 import type { Reader } from "../../core/store/reader.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
+import { importOrder } from "./imports.ts"
 import { mergeOrder } from "./kept/strays.ts"
 import { lacksHome } from "./other-copies.ts"
 import { copyOn, expectedCopy, hostOf } from "./records.ts"
@@ -25,7 +26,8 @@ export function ordersFor(reader: Reader, record: VolumeRecord, nodeId: string):
   const isUnused = isHome && liveUsers(reader, record).length === 0
   if (Home !== nodeId) orders.push(...copyOrders(reader, record, nodeId))
   else if (since !== undefined) orders.push({ type: "watch", name, id: since, ...(isUnused && { isUnused }) })
-  if (isHome && keepsMarks(reader, nodeId)) orders.push(...guardOrders(reader, record))
+  if (record.Import?.To === nodeId) orders.push(importOrder(reader, record, record.Import))
+  else if (isHome && keepsMarks(reader, nodeId)) orders.push(...guardOrders(reader, record))
   if (Query && (Query.Of === "all" || Home === nodeId))
     orders.push({ type: "look", name, id: Query.ID, repeats: Query.Of === "home" })
   const order = Move ? moveOrder(reader, record, Move, nodeId) : mergeOrder(reader, record, nodeId)

@@ -4,12 +4,14 @@ import { readsThirdFormat } from "../../core/store/cluster-format.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import type { CycleInput } from "../loop.ts"
 import { type Binding, bindingOf, liveUsers } from "./binding.ts"
+import { endImport } from "./imports.ts"
 import { changeVolume, endMove } from "./records.ts"
 
 /* A backup knows nothing of later moves, and neither may the one manager that goes on after the quorum was lost. */
 
 /** For a store that may have gone back in time. */
 export function unconfirmHomes(tx: Transaction): void {
+  for (const record of [...tx.all("volumes")]) endImport(tx, record, { Error: "the managers were recovered" })
   // A protected volume without a home may have got one since.
   const mayExist = (record: VolumeRecord) => record.Home !== undefined || bindingOf(tx, record).policy !== "per-node"
   const names = [...tx.all("volumes")].filter(mayExist).map(({ ID }) => ID)

@@ -4,6 +4,7 @@ import type { VolumeReport } from "../../core/model/volume-orders.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
 import { mayBeAlive } from "../tasks.ts"
 import { bindingOf, liveUsers } from "./binding.ts"
+import { applyImportReport } from "./imports.ts"
 import { applyMerge, mergeId } from "./kept/strays.ts"
 import { copyLookId, guardId, heldSince } from "./orders.ts"
 import { noteCopy } from "./other-copies.ts"
@@ -30,6 +31,9 @@ export function applyVolumeReport(tx: Transaction, nodeId: string, report: Volum
   const isAnswer = Query?.ID === report.id && Query.Of === "home"
   if (report.state === "removed") {
     if (report.id === heldSince(record, nodeId)) removeCopy(tx, record, nodeId, report.wasUnused === true)
+  } else if (record.Import?.To === nodeId) {
+    // Its other reports may be about either copy.
+    if (report.id === record.Import.ID) applyImportReport(tx, record, nodeId, report)
   } else if (Home === nodeId && (isAnswer || report.id === guardId(record))) applyLook(tx, record, report, isAnswer)
   else if (Home === nodeId && report.id === mergeId) applyMerge(tx, record, report)
   else if (Home !== nodeId && report.id === copyLookId(record, nodeId)) applyCopyLook(tx, record, nodeId, report)

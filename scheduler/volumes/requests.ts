@@ -1,12 +1,19 @@
 import * as Result from "effect/Result"
 import { type Answer, refuse } from "../../core/errors.ts"
 import type { Work } from "../../core/files/work.ts"
+import { newId } from "../../core/id.ts"
+import type { Mount } from "../../core/model/container-spec.ts"
+import { sharedPathOf } from "../../core/model/kept-volumes.ts"
 import { type Node, nodeName } from "../../core/model/node.ts"
+import { filesImageOf } from "../../core/model/project-files.ts"
 import type { VolumeRecord, VolumeUser } from "../../core/model/volume.ts"
+import type { VolumeImport } from "../../core/model/volume-import.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import type { Random } from "../../core/random.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import { acceptsNode, bindingOf, boundVolumes, liveUsers } from "./binding.ts"
+import { importTarget } from "./archives.ts"
+import { acceptsNode, bindingOf, boundVolumes, liveUsers, protects } from "./binding.ts"
+import { endImport } from "./imports.ts"
 import { beginAttempt, reasonToLeave } from "./move-steps.ts"
 import { changeVolume, copyOn, endMove, hostOf, movingTogether, newHome } from "./records.ts"
 import { isSingle } from "./starts.ts"
@@ -38,7 +45,8 @@ export function* requestMove(
   const home = tx.get("nodes", Home)
   if (home?.Status.State !== "ready") return refuse(409, `volume ${ID} cannot be read: its home is ${closed(home)}`)
   const group = groupOf(tx, record)
-  for (const { ID: name, Move, Missing, NewBy, Unconfirmed } of group.volumes) {
+  for (const { ID: name, Move, Missing, NewBy, Unconfirmed, Import } of group.volumes) {
+    if (Import) return refuse(409, `volume ${name} is being imported`)
     if (Unconfirmed)
       return refuse(
         409,
@@ -70,11 +78,19 @@ export function cancelMove(tx: Transaction, record: VolumeRecord): Answer<null> 
   return done
 }
 
-/** Makes a node's copy the home, whatever the present home has. `isEmpty`: the node need not have one. */
-export function useCopy(tx: Transaction, record: VolumeRecord, node: Node, isEmpty: boolean): Answer<null> {
+/** Makes a node's copy the home, whatever the present home has. `isEmpty`: an empty volume takes its place. */
+export function useCopy(
+  { tx, random }: { readonly tx: Transaction; readonly random: Random },
+  record: VolumeRecord,
+  node: Node,
+  isEmpty: boolean,
+): Answer<null> {
   const { ID, Home, Fixed, Missing, Replaced, Unconfirmed } = record
   const name = nodeName(node)
   const { policy, bound } = bindingOf(tx, record)
+  const importing = tx.get("nodes", record.Import?.To ?? "")
+  if (importing && (importing === node || importing.Status.State !== "down"))
+    return refuse(409, `volume ${ID} is being imported`)
   if (policy === "per-node") return isEmpty || record.NotLocal ? unbound(record) : preferCopy(tx, record, node)
   const isHome = Home === node.ID
   const Users = record.Users.map((user) => ({ ...user, DataOn: undefined }))
@@ -84,9 +100,14 @@ export function useCopy(tx: Transaction, record: VolumeRecord, node: Node, isEmp
     changeVolume(tx, ID, { Users })
     return done
   }
+
   const hasFiles = Unconfirmed ? record.Doubt?.IsHomeBlank !== true : !Missing || Replaced === "with files"
-  if (isEmpty && (copyOn(record, node.ID) || (isHome && hasFiles)))
-    return refuse(409, `${name} has a copy of volume ${ID}: omit --empty, or first remove the copy there`)
+  // The node has to set its copy aside, or to create the volume before a container fills it from an old seed.
+  const isSeeded = bound.some(({ claim }) => seedsFolder(claim.mount))
+  if (isEmpty && (copyOn(record, node.ID) || (isHome && hasFiles) || isSeeded))
+    return beginImport(tx, ID, node, { ID: newId(random), IsEmpty: true })
+
+  endImport(tx, record, { Error: `${name} was made its home` })
   // The other volumes of an install have their new home already, so they must still be installed or taken back.
   const members = record.Move?.State === "installing" ? [record] : movingTogether(tx, record)
   endMove(tx, record, { Result: "cancelled", Error: `${name} was made its home` }, members)
@@ -102,6 +123,10 @@ export function useCopy(tx: Transaction, record: VolumeRecord, node: Node, isEmp
   })
   return done
 }
+
+/** A mounted file has to exist, and a shared path has the files of its release. */
+const seedsFolder = (mount: Mount): boolean =>
+  filesImageOf(mount) !== undefined && !sharedPathOf(mount) && !mount.VolumeOptions?.Subpath
 
 /** Without protection: brings the tasks back to a copy, or dismisses the warning if they use it already. */
 function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<null> {
@@ -130,4 +155,15 @@ function preferCopy(tx: Transaction, record: VolumeRecord, node: Node): Answer<n
     ...(record.Home !== node.ID && { Engine: undefined }),
   })
   return done
+}
+
+/** The node has the unpacked archive. From now on the volume is protected, or its tasks might start elsewhere. */
+export function beginImport(tx: Transaction, name: string, node: Node, what: Omit<VolumeImport, "To">): Answer<null> {
+  return Result.map(importTarget(tx, name, node), () => {
+    const record = changeVolume(tx, name, {})
+    const { policy } = bindingOf(tx, record)
+    endMove(tx, record, { Result: "cancelled", Error: `${name} is being imported` })
+    changeVolume(tx, name, { Import: { ...what, To: node.ID }, ...(!protects(policy) && { Policy: "stay" }) })
+    return null
+  })
 }

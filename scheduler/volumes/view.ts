@@ -9,6 +9,7 @@ import type {
   VolumePolicy,
   VolumeRecord,
 } from "../../core/model/volume.ts"
+import type { ImportOutcome } from "../../core/model/volume-import.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { missingAdvice, unconfirmedHome } from "./advice.ts"
 import { acceptsNode, bindingOf, liveUsers } from "./binding.ts"
@@ -44,6 +45,9 @@ export interface ShownVolume {
   readonly WithoutData?: ReadonlyArray<WithoutData>
   readonly Move?: ShownMove
   readonly LastMove?: MoveOutcome
+  /** `IsStuck`: its node is down. */
+  readonly Import?: { readonly ID: string; readonly To: string; readonly IsStuck: boolean }
+  readonly LastImport?: ImportOutcome
 }
 
 export interface ShownMove {
@@ -68,7 +72,7 @@ export interface ClusterVolumes {
 }
 
 export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
-  const { ID, Home, Epoch, Copies, Move, LastMove } = record
+  const { ID, Home, Epoch, Copies, Move, LastMove, Import, LastImport } = record
   const host = (nodeId: string | undefined): string => hostOf(reader, nodeId)
   const error = Move?.ReportedError ?? Move?.Error
   const move: ShownMove | undefined = Move && {
@@ -100,6 +104,10 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     ...(record.Missing && { IsMissing: true }),
     ...(Home && users.every(({ tasks }) => tasks.length === 0) && { IsIdle: true }),
     ...(left.length > 0 && { WithoutData: left }),
+    ...(Import && {
+      Import: { ID: Import.ID, To: host(Import.To), IsStuck: reader.get("nodes", Import.To)?.Status.State === "down" },
+    }),
+    ...(LastImport && { LastImport }),
     ...(move && { Move: move }),
     ...(LastMove && { LastMove: { ...LastMove, From: host(LastMove.From), To: LastMove.To && host(LastMove.To) } }),
   }
@@ -119,8 +127,8 @@ function isStuck(reader: Reader, record: VolumeRecord): boolean {
 }
 
 /** Whether a record is worth showing: that of a service whose tasks have never started is not. */
-export const isKnownSomewhere = ({ Home, Copies, Doubt }: VolumeRecord): boolean =>
-  Doubt !== undefined || Home !== undefined || Copies.length > 0
+export const isKnownSomewhere = ({ Home, Copies, Doubt, Import }: VolumeRecord): boolean =>
+  Import !== undefined || Doubt !== undefined || Home !== undefined || Copies.length > 0
 
 /** For the screen, which cannot show more. Volumes with something to report come first. */
 const forStatus_max = 200
@@ -167,6 +175,7 @@ function describeRest(reader: Reader, record: VolumeRecord): string {
   const { Home, Fixed, Copies, Missing, NotLocal, Stuck, LastMove } = record
   const { policy, bound } = bindingOf(reader, record)
   const state = reader.get("nodes", Home ?? "")?.Status.State
+  if (record.Import) return `being imported on ${hostOf(reader, record.Import.To)}`
   if (NotLocal) return "it has a driver or options, so tasks are not bound to it"
   if (!Fixed && policy !== "per-node" && Copies.length > 0) return "no home: choose a copy with 'drydock volume use'"
   if (record.Unconfirmed) return unconfirmedHome(reader, record)
@@ -177,7 +186,7 @@ function describeRest(reader: Reader, record: VolumeRecord): string {
   if (apart.length > 0)
     return `out of reach for ${apart.map(({ user }) => user.Service).join(", ")}, whose constraints exclude the home`
   if (record.AsideOf && record.Users.length === 0)
-    return `set aside by a move of ${record.AsideOf}; remove it there when you no longer need it`
+    return `set aside by a move or import of ${record.AsideOf}; remove it there when you no longer need it`
   if (LastMove?.Result === "failed") return `the last move failed: ${LastMove.Error}`
   return LastMove?.SetAside
     ? `the volume that was on its home before is now ${LastMove.SetAside}`

@@ -29,6 +29,7 @@ export function reasonOfSurplus(reader: Reader, task: Task): string | undefined 
 export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeRecord>): string | undefined {
   for (const record of volumes) {
     const { ID, Fixed, Home, Move } = record
+    if (record.Import) return `waiting for the import of volume ${ID} on ${hostOf(reader, record.Import.To)}`
     if (record.Unconfirmed) return `waiting for a home of volume ${ID}: ${unconfirmedHome(reader, record)}`
     if (!Fixed) continue
     const state = reader.get("nodes", Home ?? "")?.Status.State

@@ -109,6 +109,7 @@ export function describeInput(input: Input): string | undefined {
     case "logs-taken":
     case "logs-stop":
     case "attach":
+    case "download":
     case "upload":
     case "upload-status":
       return undefined

@@ -17,6 +17,7 @@ interface SimulatedHost {
   readonly node: object | undefined
   readonly hasEngine: boolean
   readonly engine: SimulatedEngine
+  readonly unreadableChunks: ReadonlySet<string>
   readonly engineRequest: (request: EngineRequest, done: Done<unknown>) => void
 }
 
@@ -45,6 +46,7 @@ function chunkDisk(host: SimulatedHost, queue: EventQueue): ChunkDisk {
   return {
     list: (done) => done(Result.succeed([...chunks.keys()])),
     read: (hash, done) => {
+      if (host.unreadableChunks.has(hash)) return done(refuse(500, "input/output error"))
       const packed = chunks.get(hash)
       done(packed ? Result.succeed(packed) : refuse(404, "no such file"))
     },

@@ -98,6 +98,8 @@ export class Host {
   readonly volumes: HostVolumes
   /** The gzipped chunks of shipped images on its disk, by hash. */
   readonly chunks = new Map<string, Uint8Array>()
+  /** The hashes of those whose reads fail. */
+  readonly unreadableChunks = new Set<string>()
   readonly #options: HostOptions
   readonly #world: HostEnvironment
   readonly #identity: IdentityDisk

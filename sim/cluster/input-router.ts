@@ -44,11 +44,13 @@ export class InputRouter {
       case "update":
         this.#nodeOf(input.host).update(input.update, answer)
         break
+      case "download":
       case "upload-status":
       case "upload": {
         const { shipping } = this.#nodeOf(input.host).runtime
         hostNamed(this.#world, input.host).conditions.deliver(() => {
           if (input.type === "upload-status") shipping.status(input.query, answer)
+          else if (input.type === "download") shipping.get(input.image, input.hash, answer)
           else shipping.put(input.image, input.hash, Buffer.from(input.data, "base64"), answer)
         })
         break

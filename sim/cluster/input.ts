@@ -26,6 +26,8 @@ export type Input =
   | { readonly type: "unlock"; readonly host: string; readonly key: string }
   | { readonly type: "update"; readonly host: string; readonly update: SwarmUpdate }
   | { readonly type: "upload-status"; readonly host: string; readonly query: UploadQuery }
+  /** A backup reads a chunk of a shipped image. */
+  | { readonly type: "download"; readonly host: string; readonly image: string; readonly hash: string }
   /** A gzipped chunk of a shipped image, in base 64. */
   | {
       readonly type: "upload"
@@ -103,6 +105,7 @@ const shapes: Readonly<Record<Input["type"], Readonly<Record<string, Kind>>>> = 
   join: { ...onHost, request: "object" },
   restore: { ...onHost, request: "object", backup: "string" },
   "upload-status": { ...onHost, query: "object" },
+  download: { ...onHost, image: "string", hash: "string" },
   upload: { ...onHost, image: "string", hash: "string", data: "string" },
   leave: { ...onHost, force: "boolean" },
   unlock: { ...onHost, key: "string" },

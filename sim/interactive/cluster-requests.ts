@@ -63,6 +63,7 @@ export abstract class ClusterRequests {
   uploads(host: Host): Uploads {
     return {
       status: (query) => this.#ask(host, { type: "upload-status", host: host.name, query }),
+      get: (image, hash) => this.#ask(host, { type: "download", host: host.name, image, hash }),
       put: (image, hash, packed) =>
         this.#ask(host, { type: "upload", host: host.name, image, hash, data: Buffer.from(packed).toString("base64") }),
     }

@@ -1,11 +1,15 @@
 import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
+import * as Stream from "effect/Stream"
 import { type Answer, type ApiError, apiError, notFound } from "../../core/errors.ts"
 import type { LinkedEngine, SimulatedGateway } from "../../machine/api/local-engine.ts"
 import { measureTasks } from "../../machine/api/stats.ts"
 import { removeVolume } from "../../machine/api/volumes.ts"
+import { plainVolume } from "../../machine/engine/mounts.ts"
 import { UsageMeter } from "../../machine/engine/usage-meter.ts"
-import type { NodeAccess } from "../../nodes/api/backend.ts"
+import { packVolume } from "../../machine/engine/volume-archives.ts"
+import { inspect } from "../../machine/engine/volume-host.ts"
+import type { ArchiveUpload, NodeAccess } from "../../nodes/api/backend.ts"
 import { fromAnswer } from "../../nodes/api/route.ts"
 import { nodeVolume } from "../../nodes/protocol/node-volumes.ts"
 import { type ClusterUsage, type NodeUsage, notMeasuredYet } from "../../nodes/protocol/usage.ts"
@@ -14,6 +18,8 @@ import type { World } from "../cluster/world.ts"
 
 /** The hosts that a request passes, from the manager to the node. */
 type Path = ReadonlyArray<Host>
+
+const archive_bytes_max = 64 * 2 ** 20
 
 /** Simulated time until a host is measured again. */
 const measureEvery_ms = 1_000
@@ -40,6 +46,14 @@ export class SimulatedNodes {
     return {
       volumes: (nodeId) => Effect.map(linkTo(nodeId), ({ engine }) => engine.volumes().map(nodeVolume)),
       removeVolume: (nodeId, name) => Effect.flatMap(linkTo(nodeId), ({ engine }) => removeVolume(engine, name, true)),
+      exportVolume: (nodeId, request) =>
+        Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
+          Effect.flatMap(({ host: { engine } }) =>
+            fromAnswer(packVolume(engine, request, inspect(engine, { ...request, id: "" }))),
+          ),
+          Effect.map((archive) => ({ facts: { size: archive.length, paused_ms: 0 }, content: Stream.make(archive) })),
+        ),
+      stageVolume: (nodeId, volume) => Effect.sync(() => this.#upload(linkTo(nodeId), volume)),
       usage: () => this.#usage(manager),
       taskStats: (nodeId, serviceIds) =>
         Effect.suspend(() => fromAnswer(this.#route(manager, nodeId))).pipe(
@@ -58,6 +72,29 @@ export class SimulatedNodes {
           : apiError(503, `lost the connection to node ${host.name}: the command may still be running`)
       return { engine: this.#gateway(host).engine, failure }
     })
+  }
+
+  /** The archive becomes one input, so that a recording has it. */
+  #upload(link: Effect.Effect<LinkedEngine, ApiError>, name: string): ArchiveUpload {
+    const chunks: Array<Uint8Array> = []
+    let size = 0
+    return {
+      write: (bytes) =>
+        Effect.suspend(() => {
+          chunks.push(bytes)
+          size += bytes.length
+          return size > archive_bytes_max
+            ? Effect.fail(apiError(413, `a simulation imports at most ${archive_bytes_max / 2 ** 20} MiB`))
+            : Effect.void
+        }),
+      finish: Effect.flatMap(link, ({ engine }) => {
+        const archive = Buffer.concat(chunks).toString("base64")
+        return Effect.flatMap(
+          engine.request({ op: "create-volume", volume: plainVolume(name, this.#world.now), archive }),
+          fromAnswer,
+        )
+      }),
+    }
   }
 
   #route(manager: Host, nodeId: string): Answer<{ readonly host: Host; readonly path: Path }> {

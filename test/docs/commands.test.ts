@@ -30,6 +30,8 @@ const guides: Readonly<Record<string, string>> = {
   task: "",
   up: "daemon.md#try-it-on-one-host",
   "volume default": "maintenance.md",
+  "volume export": "backup.md#export-and-import-a-volume",
+  "volume import": "backup.md#export-and-import-a-volume",
   "volume move": "maintenance.md",
   "volume use": "maintenance.md",
   watch: "terminal.md#the-live-screen",

@@ -38,6 +38,7 @@ const steadyLines = (output: string): ReadonlyArray<string> =>
   output
     .replace(/\d\d:\d\d:\d\d(\.\d+)?|\b\d+(\.\d+)? ?(ms|s|seconds?)\b|less than a second/gi, "TIME")
     .replace(/\b([a-z\d]{64}|[a-z\d]{25}|[a-z\d]{12})\b/g, "ID")
+    .replace(/aside-\w{8}/g, "aside-ID")
     .replace(/\b(manager|worker)\d\b/g, "NODE")
     .replace(/(shop_\w+)\.\d/g, "$1.SLOT")
     .split("\n")
@@ -93,6 +94,7 @@ const preparations: Readonly<Record<string, (shop: Checkout) => Promise<void>>> 
 
 it.each([
   ...exactGuides,
+  "backup",
   "daemon",
   "history",
   "maintenance",

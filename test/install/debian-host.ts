@@ -69,7 +69,12 @@ export class DebianHost {
 
   /** Copies a file into /tmp. */
   put(file: string, name: string): void {
-    copyFileSync(file, `/proc/${this.#pid}/root/tmp/${name}`)
+    copyFileSync(file, this.pathOf(name))
+  }
+
+  /** Where this machine finds a file of the host's /tmp. */
+  pathOf(name: string): string {
+    return `/proc/${this.#pid}/root/tmp/${name}`
   }
 
   /** systemd stops all units in their order. */

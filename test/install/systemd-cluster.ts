@@ -71,10 +71,11 @@ export class SystemdCluster {
   }
 }
 
-async function prepare(host: DebianHost, name: string, deb: string): Promise<void> {
+export async function prepare(host: DebianHost, name: string, deb: string): Promise<void> {
   await host.boot()
   await install(host, deb)
   await host.run(`
+    apt install --yes --no-install-recommends rsync
     mkdir -p box/bin; cp /bin/busybox box/bin; chroot box /bin/busybox --install -s /bin
     tar -c -C box . | docker import - box
     printf '%s\\n' DRYDOCK_NODE_NAME=${name} DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 >>/etc/default/drydock

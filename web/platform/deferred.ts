@@ -19,6 +19,7 @@ export const giveToUser: Later["giveToUser"] = (...args) => later().giveToUser(.
 export const isDisposableCopy: Later["isDisposableCopy"] = (...args) => later().isDisposableCopy(...args)
 export const withPlaceholders: Later["withPlaceholders"] = (...args) => later().withPlaceholders(...args)
 export const withProjectKeys: Later["withProjectKeys"] = (...args) => later().withProjectKeys(...args)
+export const beginImport: Later["beginImport"] = (...args) => later().beginImport(...args)
 export const cancelMove: Later["cancelMove"] = (...args) => later().cancelMove(...args)
 export const requestMove: Later["requestMove"] = (...args) => later().requestMove(...args)
 export const useCopy: Later["useCopy"] = (...args) => later().useCopy(...args)

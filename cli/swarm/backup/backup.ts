@@ -1,14 +1,17 @@
-import { closeSync, lstatSync, openSync, readSync, rmSync } from "node:fs"
+import { closeSync, lstatSync, openSync, readSync } from "node:fs"
 import { resolve } from "node:path"
 import * as Result from "effect/Result"
 import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
-import { writePrivateFile } from "../../../nodes/daemon/private-file.ts"
-import { parseBackup } from "../../../nodes/node/backup/format.ts"
+import { interruptible } from "../../../client/interruptible.ts"
+import { shownLine } from "../../../core/shown-text.ts"
+import { type BackupHeader, stateFormat } from "../../../nodes/node/backup/format.ts"
 import { bool } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { command as define, exactly } from "../../command.ts"
 import { isUnknownRoute } from "../../history/supported.ts"
+import { replaceFile } from "../../replace-file.ts"
 import { counted } from "../../watch/words.ts"
+import { type BackupPart, bytesOf, partsOf } from "./contents.ts"
 import { packBackup, startsLikeBackup } from "./file.ts"
 import { passphraseFlag, passphraseIn, randomPassphrase } from "./passphrase.ts"
 
@@ -35,15 +38,14 @@ export const command = define({
     const passphrase = flags["no-encrypt"]
       ? undefined
       : { text: own ?? randomPassphrase(), isRandom: own === undefined }
-    const backup = await download(cli, flags.force)
-    const { header } = Result.getOrThrowWith(parseBackup(backup), ({ message }) => new CliError(message))
-    write(cli, path, await packBackup(backup, passphrase))
-    cli.out(`Backed up ${counted(header.Nodes, "node")} and ${counted(header.Services, "service")} to ${path}.\n`)
-    cli.out("The backup has the swarm's state, secrets and root key. It does not contain the data in volumes.\n")
-    if (header.Images) {
-      const images = counted(header.Images, "shipped image")
-      cli.out(`Nor does it contain the layers of ${images}: after a restore, run 'drydock deploy' again.\n`)
-    }
+
+    const summary: Summary = { lacking: [] }
+    await interruptible(cli, (signal) => {
+      const backup = summarized(partsOf("the backup", download(cli, flags.force, signal)), summary)
+      return replaceFile(cli, path, packBackup(backup, passphrase))
+    })
+
+    report(cli, path, summary)
     if (passphrase === undefined)
       cli.err("Warning: the file is not encrypted. Whoever reads it can take over the swarm.\n")
     else if (passphrase.isRandom)
@@ -72,30 +74,40 @@ function readHead(path: string): Buffer {
   }
 }
 
-async function download(cli: Cli, force: boolean): Promise<Buffer> {
-  const chunks: Array<Buffer> = []
-  const options = {
-    method: "POST",
-    query: { force: force ? "1" : undefined },
-    signal: new AbortController().signal,
-  } as const
+async function* download(cli: Cli, force: boolean, signal: AbortSignal): AsyncGenerator<Buffer> {
+  const query = { force: force ? 1 : undefined, layers: 1 }
   try {
-    for await (const chunk of cli.engine.stream("/drydock/backup", options)) chunks.push(chunk)
+    yield* cli.engine.stream("/drydock/backup", { method: "POST", query, signal })
   } catch (error) {
     if (isUnknownRoute(error)) throw new CliError("this manager cannot make backups: that needs Drydock 0.4.0 or later")
     if (!(error instanceof ResponseError && /does not have a leader|deadline exceeded/.test(error.message))) throw error
     throw new CliError(`${error.message}\nWith --force, this manager's state is backed up as it is.`)
   }
-  return Buffer.concat(chunks)
 }
 
-function write(cli: Cli, path: string, content: Uint8Array): void {
-  const target = resolve(cli.cwd, path)
-  try {
-    writePrivateFile(target, content)
-  } catch (error) {
-    // A full disk leaves half a file.
-    Result.try(() => rmSync(`${target}.next`))
-    throw new CliError(`cannot write ${path}: ${messageOf(error)}`)
+interface Summary {
+  header?: BackupHeader
+  lacking: ReadonlyArray<string>
+}
+
+async function* summarized(parts: AsyncIterable<BackupPart>, summary: Summary): AsyncGenerator<Uint8Array> {
+  for await (const part of parts) {
+    if (part.type === "state") summary.header = part.header
+    if (part.type === "end") summary.lacking = part.header.Lacking
+    yield* bytesOf(part)
   }
+}
+
+function report(cli: Cli, path: string, { header, lacking }: Summary): void {
+  const { Nodes = 0, Services = 0, Images = 0, Format } = header ?? {}
+  cli.out(`Backed up ${counted(Nodes, "node")} and ${counted(Services, "service")} to ${path}.\n`)
+  cli.out("The backup has the swarm's state, secrets and root key. It does not contain the data in volumes.\n")
+  if (Images === 0) return
+
+  const images = counted(Images - lacking.length, "shipped image")
+  if (Format === stateFormat)
+    cli.err(`Warning: it lacks the layers of ${images}. Upgrade this manager to include them.\n`)
+  else cli.out(`It includes the layers of ${images}.\n`)
+  for (const image of lacking)
+    cli.err(`Warning: it lacks ${shownLine(image)}: no reachable manager has all its layers.\n`)
 }

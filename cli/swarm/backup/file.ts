@@ -1,10 +1,15 @@
-import { promisify } from "node:util"
-import { constants, gunzip, gunzipSync, gzip } from "node:zlib"
+import { createReadStream, statSync } from "node:fs"
+import { resolve } from "node:path"
+import { pipeline, Readable, type Transform } from "node:stream"
+import { buffer } from "node:stream/consumers"
+import { ReadableStream } from "node:stream/web"
+import { constants, createGunzip, createGzip, gunzipSync } from "node:zlib"
 import { Decrypter, Encrypter } from "age-encryption"
 import * as Result from "effect/Result"
 import { CliError, messageOf } from "../../../client/errors.ts"
-import { limits } from "../../../core/limits.ts"
 import { backupKind } from "../../../nodes/node/backup/format.ts"
+import type { Cli } from "../../cli.ts"
+import { readUserFile } from "./passphrase.ts"
 
 /*
  * A backup file is the backup, compressed with gzip and, unless the user says otherwise, encrypted with a passphrase in
@@ -19,13 +24,20 @@ export interface Passphrase {
   readonly isRandom: boolean
 }
 
-export async function packBackup(backup: Uint8Array, passphrase: Passphrase | undefined): Promise<Uint8Array> {
-  const compressed = await promisify(gzip)(backup)
-  if (passphrase === undefined) return compressed
+type Bytes = AsyncIterable<Uint8Array>
+
+/** An error of the source reaches whoever reads the result. */
+const through = (source: Bytes, transform: Transform): Bytes =>
+  pipeline(Readable.from(source, { objectMode: false }), transform, () => {})
+
+export async function* packBackup(backup: Bytes, passphrase: Passphrase | undefined): Bytes {
+  // Layers are compressed already.
+  const compressed = through(backup, createGzip({ level: 1, chunkSize: 2 ** 16 }))
+  if (passphrase === undefined) return yield* compressed
   const encrypter = new Encrypter()
   encrypter.setPassphrase(passphrase.text)
   if (passphrase.isRandom) encrypter.setScryptWorkFactor(10)
-  return encrypter.encrypt(compressed)
+  yield* await encrypter.encrypt(ReadableStream.from(compressed))
 }
 
 /** Whether a file that starts with these bytes may be a backup. Of an encrypted file, no more can be known. */
@@ -35,26 +47,39 @@ export function startsLikeBackup(head: Buffer): boolean {
   return Result.isSuccess(content) && content.success.includes(`"Kind":"${backupKind}"`)
 }
 
-/** `passphrase` is called only if the file is encrypted. */
-export async function unpackBackup(name: string, file: Buffer, passphrase: () => Promise<string>): Promise<Buffer> {
-  const isEncrypted = file.subarray(0, ageHead.length).equals(ageHead)
-  const compressed = isEncrypted ? await decrypt(name, file, await passphrase()) : file
-  if (compressed[0] !== 0x1f || compressed[1] !== 0x8b) throw new CliError(`${name} is not a backup of a Drydock swarm`)
+/** Returns a function that reads the backup from its start. `askPassphrase` is called only if the file is encrypted. */
+export async function openBackup(cli: Cli, name: string, askPassphrase: () => Promise<string>): Promise<() => Bytes> {
+  const path = resolve(cli.cwd, name)
+  const isFile = Result.getOrUndefined(Result.try(() => statSync(path).isFile()))
+  // A pipe can be read only once.
+  const piped = isFile ? undefined : readUserFile(cli, name)
+  const read = (): Bytes => (piped ? Readable.from([piped]) : createReadStream(path))
+  const head =
+    piped ??
+    (await buffer(createReadStream(path, { end: ageHead.length })).catch((error: unknown) => {
+      throw new CliError(`cannot read ${name}: ${messageOf(error)}`)
+    }))
+
+  const passphrase = head.subarray(0, ageHead.length).equals(ageHead) ? await askPassphrase() : undefined
+  if (passphrase === "") throw new CliError(`${name} is encrypted: give its passphrase with --passphrase-file`)
+  if (passphrase === undefined && (head[0] !== 0x1f || head[1] !== 0x8b))
+    throw new CliError(`${name} is not a backup of a Drydock swarm`)
+  return () => unpackBackup(name, read(), passphrase)
+}
+
+async function* unpackBackup(name: string, file: Bytes, passphrase: string | undefined): Bytes {
   try {
-    return await promisify(gunzip)(compressed, { maxOutputLength: limits.backupBytes })
+    yield* through(passphrase === undefined ? file : await decrypt(file, passphrase), createGunzip())
   } catch (error) {
-    throw new CliError(`${name} is incomplete or damaged: ${messageOf(error)}`)
+    const isWrong = messageOf(error).includes("no identity matched")
+    throw new CliError(
+      isWrong ? `wrong passphrase for ${name}` : `${name} is incomplete or damaged: ${messageOf(error)}`,
+    )
   }
 }
 
-async function decrypt(name: string, file: Uint8Array, passphrase: string): Promise<Uint8Array> {
-  if (passphrase === "") throw new CliError(`${name} is encrypted: give its passphrase with --passphrase-file`)
+function decrypt(file: Bytes, passphrase: string): Promise<Bytes> {
   const decrypter = new Decrypter()
   decrypter.addPassphrase(passphrase)
-  try {
-    return await decrypter.decrypt(file)
-  } catch (error) {
-    const isWrong = messageOf(error).includes("no identity matched")
-    throw new CliError(isWrong ? `wrong passphrase for ${name}` : `${name} is incomplete or damaged`)
-  }
+  return decrypter.decrypt(ReadableStream.from(file))
 }

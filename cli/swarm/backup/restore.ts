@@ -1,8 +1,8 @@
-import * as Result from "effect/Result"
 import * as api from "../../../client/api/index.ts"
-import { CliError } from "../../../client/errors.ts"
+import { CliError, messageOf, ResponseError } from "../../../client/errors.ts"
+import { retrying } from "../../../client/shipping/upload.ts"
 import { shownLine } from "../../../core/shown-text.ts"
-import { parseBackup } from "../../../nodes/node/backup/format.ts"
+import type { ChunkHeader } from "../../../nodes/node/backup/format.ts"
 import type { Restored } from "../../../nodes/node/backup/restore.ts"
 import { text } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
@@ -12,8 +12,9 @@ import { volumesIfKnown } from "../../volume/cluster.ts"
 import { addressFlags, availabilityOf, listenAddress } from "../address.ts"
 import { printJoinCommand, printUnlockCommand, unlockKey } from "../join-instructions.ts"
 import { readHidden } from "../unlock.ts"
-import { unpackBackup } from "./file.ts"
-import { passphraseFlag, passphraseIn, readUserFile } from "./passphrase.ts"
+import { type BackupPart, bytesOf, partsOf } from "./contents.ts"
+import { openBackup } from "./file.ts"
+import { passphraseFlag, passphraseIn } from "./passphrase.ts"
 
 export const command = define({
   usage: "[OPTIONS] FILE",
@@ -31,17 +32,47 @@ export const command = define({
       dataPathAddr: flags["data-path-addr"],
       availability: availabilityOf(flags.availability, changed).Availability,
     }
-    const file = readUserFile(cli, path)
     const own = await passphraseIn(cli, flags["passphrase-file"], changed.has("passphrase-file"))
-    const body = await unpackBackup(path, file, async () => own ?? readHidden(cli, "Enter the backup's passphrase: "))
-    Result.getOrThrowWith(parseBackup(body), ({ message }) => new CliError(`${path}: ${shownLine(message)}`))
+    const read = await openBackup(cli, path, async () => own ?? readHidden(cli, "Enter the backup's passphrase: "))
+
+    // The whole file is checked before anything changes.
+    let body: Buffer | undefined
+    let hasLayers = false
+    for await (const part of partsOf(path, read())) {
+      if (part.type === "state") body = Buffer.concat(bytesOf(part))
+      hasLayers ||= part.type === "chunk"
+    }
+
     const restored = await api.restoreSwarm(cli.engine, { query, body }).catch((error: unknown) => {
       if (!isUnknownRoute(error)) throw error
       throw new CliError("this host cannot restore backups: that needs Drydock 0.4.0 or later")
     })
+    if (hasLayers) await uploadLayers(cli, partsOf(path, read()))
     await report(cli, restored)
   },
 })
+
+async function uploadLayers(cli: Cli, parts: AsyncIterable<BackupPart>): Promise<void> {
+  try {
+    for await (const part of parts) if (part.type === "chunk") await uploadChunk(cli, part.header, part.packed)
+  } catch (error) {
+    const advice = "Run `drydock swarm leave --force` and restore again, or run `drydock deploy` for each project"
+    throw new CliError(`the swarm is restored, but not all its shipped images: ${messageOf(error)}\n${advice}`)
+  }
+}
+
+async function uploadChunk(cli: Cli, { Hash, Images }: ChunkHeader, body: Uint8Array): Promise<void> {
+  for (const image of Images) {
+    try {
+      return await retrying(undefined, () =>
+        cli.engine.put(`/drydock/images/chunks/${Hash}`, { query: { image }, body }),
+      )
+    } catch (error) {
+      // The manager has dropped an image that no release names.
+      if (!(error instanceof ResponseError && error.status === 404)) throw error
+    }
+  }
+}
 
 async function report(cli: Cli, restored: Restored): Promise<void> {
   const { NodeID, CreatedAt, Replaces, ManagerAddrs, Addr, OtherNodes, AutoLock } = restored
@@ -70,4 +101,5 @@ async function report(cli: Cli, restored: Restored): Promise<void> {
 
 const outdatedHomes = `Warning: volumes may have moved since the backup. Unless its task still runs, a volume's service waits until you
 say where the data is: check \`drydock volume ls --cluster\`, then run \`drydock volume use VOLUME NODE\`.
+If the data is lost, run \`drydock volume import VOLUME\`.
 `

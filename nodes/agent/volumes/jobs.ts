@@ -3,6 +3,7 @@ import { asideName } from "../../../core/model/volume-mark.ts"
 import type { VolumeOrder } from "../../../core/model/volume-orders.ts"
 import type { VolumeEvent } from "../../engine/volumes.ts"
 import { GuardJob } from "./guard-job.ts"
+import { ImportJob } from "./import-job.ts"
 import { failureResult, inspectionResult, Job, type JobContext } from "./job.ts"
 import { SendJob } from "./send-job.ts"
 
@@ -23,6 +24,8 @@ export function startJob(order: VolumeOrder, context: JobContext, now: Instant):
       return new SendJob(order, context, now)
     case "receive":
       return new ReceiveJob(order, context, now)
+    case "import":
+      return new ImportJob(order, context, now)
     case "merge":
       return new MergeJob(order, context, now)
     case "install":

@@ -63,6 +63,8 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
     uploads: {
       status: (query) =>
         Effect.callback((resume) => node.runtime.shipping.status(query, (answer) => resume(fromAnswer(answer)))),
+      get: (image, hash) =>
+        Effect.callback((resume) => node.runtime.shipping.get(image, hash, (answer) => resume(fromAnswer(answer)))),
       put: (image, hash, packed) =>
         Effect.callback((resume) =>
           node.runtime.shipping.put(image, hash, packed, (answer) => resume(fromAnswer(answer))),

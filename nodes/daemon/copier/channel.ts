@@ -125,7 +125,7 @@ export class Channel {
 }
 
 /** Resolves when the stream has taken the bytes; with false if it is closed. */
-export const write = (stream: NodeJS.WritableStream, bytes: Buffer): Promise<boolean> =>
+export const write = (stream: NodeJS.WritableStream, bytes: Uint8Array): Promise<boolean> =>
   new Promise((resolve) => stream.write(bytes, (error) => resolve(!error)))
 
 const packed_bytes = 256 * 1024

@@ -14,6 +14,9 @@ import {
   type VolumeJob,
 } from "../../engine/volumes.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
+import { DockerArchives } from "../archives/docker-archives.ts"
+import { installImport } from "../archives/install-import.ts"
+import { Pauses } from "../archives/pauses.ts"
 import { CopierProcess } from "./copier-process.ts"
 import { EngineVolumes, plainFolder } from "./engine-volumes.ts"
 import { HostDisk } from "./host-disk.ts"
@@ -55,10 +58,13 @@ const failure = ({ name, id }: VolumeJob, error: unknown): VolumeEvent => ({
 
 /** Inspects, copies and installs the volumes of a Docker engine on this host. */
 export class DockerVolumes implements DaemonVolumes {
+  readonly archives: DockerArchives
   readonly #options: DockerVolumesOptions
   readonly #engine: EngineVolumes
   /** By the volume's name. */
   readonly #transfers = new Map<string, Transfer>()
+  /** The names of the incoming folders that exports and uploads are using. */
+  readonly #scratch = new Set<string>()
   /** All that touches the incoming folders happens one after the other. */
   #queue: Promise<unknown> = Promise.resolve()
   #watch: AbortController | undefined
@@ -68,6 +74,8 @@ export class DockerVolumes implements DaemonVolumes {
   constructor(options: DockerVolumesOptions) {
     this.#options = options
     this.#engine = new EngineVolumes(options.address)
+    const pauses = new Pauses(options.address, options.dataDir)
+    this.archives = new DockerArchives(this.#engine, pauses, (act) => this.#withScratch(act))
   }
 
   readonly execute = (command: VolumeCommand, emit: Emit): void => {
@@ -117,6 +125,7 @@ export class DockerVolumes implements DaemonVolumes {
     this.#disk?.close()
     const transfers = [...this.#transfers.values()]
     this.#transfers.clear()
+    await this.archives.close()
     await Promise.all(transfers.map(({ copier }) => copier?.stop()))
   }
 
@@ -129,6 +138,10 @@ export class DockerVolumes implements DaemonVolumes {
     const transfer = this.#transfers.get(name)
     if (transfer?.id !== id) return
     if (command.op === "merge") return emit({ type: "merged", name, id, note: await this.#merge(command) })
+    if (command.op === "import") {
+      const isSetAside = await this.#inTurn(() => installImport(this.#engine, command))
+      return emit({ type: "installed", name, id, isSetAside })
+    }
     if (command.op === "pass") return this.#pass(transfer, command, emit)
     if (command.op === "receive") return this.#inTurn(() => this.#receive(transfer, command, emit))
     await this.#inTurn(async () => {
@@ -193,7 +206,9 @@ export class DockerVolumes implements DaemonVolumes {
     if (!places) return
     const { folder, dataRoot } = places
     if (copyError(dataRoot) !== undefined || !fs.existsSync(folder)) return
-    for (const name of fs.readdirSync(folder).filter((one) => !this.#transfers.has(one))) {
+    for (const name of fs
+      .readdirSync(folder)
+      .filter((entry) => !this.#transfers.has(entry) && !this.#scratch.has(entry))) {
       // No volume's name starts with a dot.
       const trash = join(folder, name.startsWith(".") ? name : `.${randomUUID()}`)
       fs.renameSync(join(folder, name), trash)
@@ -207,6 +222,19 @@ export class DockerVolumes implements DaemonVolumes {
   #removeIfUnused(folder: string): void {
     const isAmongVolumes = basename(dirname(folder)) === "volumes"
     if (isAmongVolumes && fs.existsSync(folder) && isEmptyFolder(folder)) fs.rmdirSync(folder)
+  }
+
+  async #withScratch(act: (folder: string) => Promise<void>): Promise<void> {
+    const name = `.${randomUUID()}`
+    const folder = join((await this.#places()).folder, name)
+    this.#scratch.add(name)
+    try {
+      fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
+      await act(folder)
+    } finally {
+      this.#scratch.delete(name)
+      await this.#inTurn(() => this.#sweep())
+    }
   }
 
   async #receive(transfer: Transfer, command: Command<"receive">, emit: Emit): Promise<void> {

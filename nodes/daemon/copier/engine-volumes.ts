@@ -81,6 +81,11 @@ export class EngineVolumes {
     })
   }
 
+  /** A volume that does not exist is no error. */
+  async remove(name: string): Promise<void> {
+    await this.#call({ method: "DELETE", path: `/volumes/${encodeURIComponent(name)}`, query: { force: 1 } })
+  }
+
   async hasImage(image: string): Promise<boolean> {
     return (await this.#find(`/images/${encodeURIComponent(image)}/json`)) !== undefined
   }

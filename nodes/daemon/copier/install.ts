@@ -58,7 +58,7 @@ async function placeForOldFiles(engine: Engine, copy: IncomingFolder, data: stri
   return isAncestor ? fs.mkdtempSync(join(copy.path, "replaced-")) : engine.create(command.aside, {})
 }
 
-function moveFolder(from: string, to: string): void {
+export function moveFolder(from: string, to: string): void {
   fs.renameSync(from, to)
   flushFolder(dirname(to))
 }

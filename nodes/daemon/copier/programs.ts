@@ -37,8 +37,9 @@ export const flush = (folder: string): Promise<void> => run("sync", "--file-syst
  * the mode of a socket, so the umask must not take anything from the mode with which it creates one.
  */
 const enterJail = `set -e
-access=$1 folder=$2 rsync=$3 capabilities=$4
+access=$1 folder=$2 program=$3 capabilities=$4
 shift 4
+binary=$(basename "$program")
 mount -t tmpfs -o size=1m,mode=755 jail /sys
 cd /sys
 mkdir volume dev
@@ -47,12 +48,12 @@ for name in usr bin lib lib64; do
   elif [ -d /$name ]; then mkdir $name; mount -o bind,ro /$name $name
   fi
 done
-touch rsync dev/null
-mount -o bind,ro "$rsync" rsync
+touch "$binary" dev/null
+mount -o bind,ro "$program" "$binary"
 mount -o bind /dev/null dev/null
 mount -o "bind,$access,nosuid,nodev,noexec" "$folder" volume
 umask 0
-exec chroot . env -i PATH=/usr/bin:/bin LC_ALL=C setpriv --no-new-privs --inh-caps=-all --bounding-set="$capabilities" /rsync "$@"`
+exec chroot . env -i PATH=/usr/bin:/bin LC_ALL=C setpriv --no-new-privs --inh-caps=-all --bounding-set="$capabilities" "/$binary" "$@"`
 
 /** What it takes to read any file, and to recreate owners, modes and file capabilities. */
 const capabilities = { ro: "-all,+dac_override", rw: "-all,+dac_override,+chown,+fowner,+fsetid,+setfcap" } as const
@@ -64,19 +65,20 @@ export interface Exit {
 }
 
 /**
- * Runs rsync where it sees one folder, as /volume, and has no network. It follows paths that another host or a running
+ * Runs a program where it sees one folder, as /volume, and has no network. It follows paths that another host or a running
  * container has chosen, and runs as root.
  */
-export function jailedRsync(
+export function jailed(
+  name: "rsync" | "tar",
   access: "ro" | "rw",
   folder: string,
   args: ReadonlyArray<string>,
   stdio: StdioOptions,
 ): { readonly child: ChildProcess; readonly exit: Promise<Exit> } {
-  const rsync = findProgram("rsync")
-  if (rsync === undefined) throw new Error("rsync is not installed")
+  const program = findProgram(name)
+  if (program === undefined) throw new Error(`${name} is not installed`)
   const namespaces = ["unshare", "--mount", "--net", "--ipc", "--pid", "--fork", "--kill-child"]
-  const script = ["sh", "-c", enterJail, "jail", access, folder, rsync, capabilities[access]]
+  const script = ["sh", "-c", enterJail, "jail", access, folder, program, capabilities[access]]
   const child = spawn("setpriv", ["--pdeathsig", "KILL", ...namespaces, ...script, ...args], { stdio })
   let said = ""
   child.stderr?.on("data", (text: Buffer) => {

@@ -10,6 +10,8 @@ export type CopierRequest =
   | { readonly type: "receive"; readonly options: ReceiverOptions }
   /** `options` are the same in every pass. */
   | { readonly type: "pass"; readonly options: SenderOptions; readonly pass: PassOptions }
+  /** The process is both ends, and does not use its stream. `to` is an incoming folder. */
+  | { readonly type: "local pass"; readonly from: string; readonly to: string; readonly pass: PassOptions }
 
 export type CopierReply =
   | { readonly type: "progress"; readonly progress: PassProgress }

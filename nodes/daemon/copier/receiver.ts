@@ -18,6 +18,8 @@ export interface ReceiverOptions {
   readonly engine: string
   /** The data of a kept copy to start from. It is only read, so that it is still there if the move fails. */
   readonly seed?: string
+  /** The copy need not survive a power cut. */
+  readonly isTemporary?: boolean
 }
 
 /** What a copy leaves free, so that the target's own containers can go on. */
@@ -76,7 +78,7 @@ export class Receiver {
     if (!pass.isLast) return undefined
     const { digest: theirs, labels } = await this.#next("seal")
     const digest = own ?? theirs
-    if (sealed === undefined) {
+    if (sealed === undefined && !this.#options.isTemporary) {
       this.#folder.unseal()
       this.#folder.seal({ id, digest, labels, isShared })
     }
@@ -134,7 +136,7 @@ export class Receiver {
         await channel.send({ type: "exit", ...exit })
       }
     }
-    const flushed = flush(path)
+    const flushed = this.#options.isTemporary ? Promise.resolve() : flush(path)
     // If the listing throws, nobody would wait for the flush.
     flushed.catch(() => undefined)
     const digest = isLast ? digestOfShapes(listTree(data)) : ""

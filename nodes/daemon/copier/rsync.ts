@@ -2,7 +2,7 @@ import { Duplex, type Readable, type Writable } from "node:stream"
 import { large_bytes } from "./blocks.ts"
 import { type Channel, write } from "./channel.ts"
 import { PermanentError } from "./permanent-error.ts"
-import { type Exit, jailedRsync } from "./programs.ts"
+import { type Exit, jailed } from "./programs.ts"
 
 /** Both ends use their own copy of these: the target takes no option from the source. */
 const optionsFor = (isLast: boolean): ReadonlyArray<string> => [
@@ -53,7 +53,7 @@ async function runClient(
   onSent: (bytes: number) => void,
 ): Promise<ReadonlyArray<Exit>> {
   const args = [...optionsFor(isLast), "--blocking-io", "--rsh", remoteShell, "/volume/", "target:/volume/"]
-  const { child, exit } = jailedRsync("ro", folder, args, ["ignore", "ignore", "pipe", "pipe"])
+  const { child, exit } = jailed("rsync", "ro", folder, args, ["ignore", "ignore", "pipe", "pipe"])
   try {
     const socket = child.stdio[3]
     const abilities = socket instanceof Duplex ? /e\d*\.[a-zA-Z]*(?= )/.exec(await readLine(socket))?.[0] : undefined
@@ -75,7 +75,7 @@ export async function receiveWithRsync(
   abilities: string,
 ): Promise<Exit> {
   const args = ["--server", ...optionsFor(isLast), `-${abilities}`, ".", "/volume/"]
-  const { child, exit } = jailedRsync("rw", folder, args, "pipe")
+  const { child, exit } = jailed("rsync", "rw", folder, args, "pipe")
   try {
     if (child.stdout && child.stdin) await relay(channel, child.stdout, child.stdin, () => undefined)
     return await exit

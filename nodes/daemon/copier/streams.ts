@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream"
 import { setTimeout as pause } from "node:timers/promises"
 import type { MovePeer } from "../../../core/model/volume-orders.ts"
+import type { VolumeArchives } from "../../engine/archives.ts"
 import type { VolumeHost, VolumeJob } from "../../engine/volumes.ts"
 import type { StreamHeader } from "../../transport/links/links.ts"
 import { showHostPort } from "../config.ts"
@@ -13,6 +14,7 @@ export const copyType = "volume-copy"
 /** The volumes of a daemon's engine. */
 export interface DaemonVolumes {
   readonly execute: VolumeHost
+  readonly archives: VolumeArchives
   /** The node `from` has opened a stream for a copy. It is destroyed unless an order names that node and that move. */
   readonly take: (from: string, header: StreamHeader, stream: Duplex) => void
 }

@@ -51,7 +51,7 @@ export const hasVanished = (error: unknown): boolean =>
 export const listTree = (root: string): ReadonlyArray<Entry> =>
   [...walkTree(root)].sort((a, b) => (a.path < b.path ? -1 : 1))
 
-function* walkTree(root: string): Generator<Entry> {
+export function* walkTree(root: string): Generator<Entry> {
   yield entryOf("", fs.statSync(root, { bigint: true }), "")
   yield* walkFolder(`${root}/.`, "")
 }

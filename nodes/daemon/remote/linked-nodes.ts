@@ -8,6 +8,7 @@ import { acceptTaskExec, endSession, errorFrame, type TaskPlace } from "../../ap
 import type { NodeUsage } from "../../protocol/usage.ts"
 import { releaseLabel } from "../../transport/releases/dialect.ts"
 import type { TaskExecHandler } from "../api/handlers.ts"
+import { type ArchiveRequest, loopback, receiveExport, uploadTo } from "./archive-streams.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { listVolumes } from "./engine-volumes.ts"
 import { NodeServer, type NodeServerOptions } from "./node-server.ts"
@@ -68,6 +69,16 @@ export class LinkedNodes implements NodeAccess {
       ? this.server.removeVolume(name)
       : this.#ask(nodeId, { op: "remove-volume", name }, removalAnswer)
 
+  readonly exportVolume: NodeAccess["exportVolume"] = (nodeId, request) =>
+    Effect.flatMap(this.#openArchive(nodeId, { op: "export-volume", ...request }), ({ stream, name }) =>
+      receiveExport(stream, name),
+    )
+
+  readonly stageVolume: NodeAccess["stageVolume"] = (nodeId, volume) =>
+    Effect.acquireRelease(this.#openArchive(nodeId, { op: "stage-volume", name: volume }), ({ stream }) =>
+      Effect.sync(() => stream.destroy()),
+    ).pipe(Effect.map(({ stream, name }) => uploadTo(stream, name)))
+
   /** Serves POST /drydock/tasks/ID/exec. */
   taskExec(gateway: Gateway): TaskExecHandler {
     return (request, socket, head) => {
@@ -83,6 +94,15 @@ export class LinkedNodes implements NodeAccess {
     if (this.#isSelf(nodeId)) return Effect.succeed(() => this.server.exec(request, client))
     return Effect.map(this.#open(nodeId, request), ({ stream, name }) => {
       return () => relaySession(client, stream, name)
+    })
+  }
+
+  #openArchive(nodeId: string, request: ArchiveRequest) {
+    if (!this.#isSelf(nodeId)) return this.#open(nodeId, request)
+    return Effect.map(this.#checkRelease(nodeId), (name) => {
+      const [stream, own] = loopback()
+      this.server.archive(request, own)
+      return { stream, name }
     })
   }
 

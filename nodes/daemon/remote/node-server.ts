@@ -10,6 +10,7 @@ import type { StreamHeader } from "../../transport/links/links.ts"
 import type { EngineRunner } from "../engine-runner.ts"
 import type { Log } from "../log.ts"
 import type { NodeStreamOptions } from "../platform/node-streams.ts"
+import { type ArchiveRequest, serveArchive } from "./archive-streams.ts"
 import { serveExecSession } from "./engine-exec.ts"
 import { measureTasks } from "./engine-stats.ts"
 import { listVolumes, removeVolume } from "./engine-volumes.ts"
@@ -20,7 +21,7 @@ export interface NodeServerOptions {
   /** Undefined while the daemon starts. */
   readonly node: () => SwarmNode | undefined
   readonly streams: () => NodeStreamOptions
-  readonly runner: Pick<EngineRunner, "address" | "usage">
+  readonly runner: Pick<EngineRunner, "address" | "usage" | "volumes">
   readonly log: Log
   /** Runs work in the background until the daemon stops. */
   readonly fork: (work: Effect.Effect<void>) => void
@@ -57,6 +58,10 @@ export class NodeServer {
     void serveExecSession(this.#options.runner.address, { taskId, containerId }, stream)
   }
 
+  archive(request: ArchiveRequest, stream: Duplex): void {
+    void serveArchive(this.#options.runner.volumes.archives, request, stream, this.#options.log)
+  }
+
   removeVolume(name: string): Effect.Effect<null, ApiError> {
     const { runner, log } = this.#options
     return Effect.tap(removeVolume(runner.address, name), () =>
@@ -78,6 +83,7 @@ export class NodeServer {
 
   #answer(request: NodeRequest, stream: Duplex): void {
     if (request.op === "exec") this.exec(request, stream)
+    else if (request.op === "export-volume" || request.op === "stage-volume") this.archive(request, stream)
     else if (request.op === "usage") sendAnswer(stream, this.usage)
     else if (request.op === "cluster-usage") sendAnswer(stream, Effect.sync(this.#clusterUsage))
     else if (request.op === "volumes") sendAnswer(stream, listVolumes(this.#options.runner.address))

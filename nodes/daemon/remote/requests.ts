@@ -4,6 +4,7 @@ import * as Result from "effect/Result"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import { type ApiError, apiError } from "../../../core/errors.ts"
+import { ReportedMark } from "../../transport/codec/volume-report.ts"
 
 /* What a manager asks of another node, each on a stream of its own. */
 
@@ -12,6 +13,11 @@ export const requestType = "node-request"
 
 const Id = Schema.String.check(Schema.isPattern(/^\w{1,64}$/))
 
+const ExpectedCopy = Schema.Struct({
+  mark: ReportedMark,
+  adopts: Schema.optional(Schema.Literals(["any", "new", "own"])),
+})
+
 const NodeRequest = Schema.Union([
   /** The stream then carries an exec session. `by`: the manager whose client asked, for the log. */
   Schema.Struct({ op: Schema.Literal("exec"), taskId: Id, containerId: Schema.optional(Id), by: Id }),
@@ -19,6 +25,14 @@ const NodeRequest = Schema.Union([
   Schema.Struct({ op: Schema.Literal("usage") }),
   Schema.Struct({ op: Schema.Literal("volumes") }),
   Schema.Struct({ op: Schema.Literal("remove-volume"), name: Schema.String }),
+  /** The stream then carries an archive: see archive-streams.ts. */
+  Schema.Struct({
+    op: Schema.Literal("export-volume"),
+    name: Schema.String,
+    expected: Schema.optional(ExpectedCopy),
+    pause_ms_max: Schema.Finite,
+  }),
+  Schema.Struct({ op: Schema.Literal("stage-volume"), name: Schema.String }),
   /** To the leader, which measures the nodes for all managers. */
   Schema.Struct({ op: Schema.Literal("cluster-usage") }),
 ])

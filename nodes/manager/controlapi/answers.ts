@@ -56,6 +56,7 @@ export interface ControlAnswers {
   "volume.use": null
   "volume.move": null
   "volume.forget": null
+  "volume.import": null
   "volume.cancel": null
   "swarm.inspect": ApiSwarm
   "swarm.unlockkey": { readonly UnlockKey: string }

@@ -26,7 +26,15 @@ import {
 import { inspectSwarm, swarmInfo } from "./swarm.ts"
 import { unlockKey, updateSwarm } from "./swarm-update.ts"
 import { inspectTask, listTasks } from "./tasks.ts"
-import { cancelVolumeMove, forgetVolume, listVolumes, moveVolume, setDefaultPolicy, useVolume } from "./volumes.ts"
+import {
+  cancelVolumeMove,
+  forgetVolume,
+  importVolume,
+  listVolumes,
+  moveVolume,
+  setDefaultPolicy,
+  useVolume,
+} from "./volumes.ts"
 
 type Op = ControlRequest["op"]
 type Requests = { [O in Op]: Extract<ControlRequest, { readonly op: O }> }
@@ -81,6 +89,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "volume.use": (context, request) => useVolume(context, request),
   "volume.move": (context, request) => moveVolume(context, request),
   "volume.forget": (context, request) => forgetVolume(context, request.name),
+  "volume.import": (context, request) => importVolume(context, request),
   "volume.cancel": (context, request) => cancelVolumeMove(context, request.name),
   explain: (context, request) => explain(context, request.name),
   capacity: (context, request) => showCapacity(context, request.service),

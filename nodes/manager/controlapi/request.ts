@@ -98,6 +98,8 @@ export type ControlRequest =
   | { readonly op: "volume.use"; readonly name: string; readonly node: string; readonly empty: boolean }
   | { readonly op: "volume.move"; readonly name: string; readonly node?: string; readonly verify: boolean }
   | { readonly op: "volume.forget"; readonly name: string }
+  /** The node has unpacked the archive of the import `id`. */
+  | { readonly op: "volume.import"; readonly name: string; readonly node: string; readonly id: string }
   | { readonly op: "volume.cancel"; readonly name: string }
   | { readonly op: "swarm.inspect" }
   | { readonly op: "swarm.unlockkey" }

@@ -23,7 +23,7 @@ import { claimsOfService, claimsOfSpec } from "../../../scheduler/volumes/claims
 import { returningWriter } from "../../../scheduler/volumes/preference.ts"
 import { hostOf } from "../../../scheduler/volumes/records.ts"
 import { removeCopy } from "../../../scheduler/volumes/reports.ts"
-import { cancelMove, requestMove, useCopy } from "../../../scheduler/volumes/requests.ts"
+import { beginImport, cancelMove, requestMove, useCopy } from "../../../scheduler/volumes/requests.ts"
 import { secondWriters } from "../../../scheduler/volumes/second-writers.ts"
 import {
   type ClusterVolumes,
@@ -63,11 +63,15 @@ export function setDefaultPolicy({ tx }: ControlContext, policy: VolumePolicy): 
   return Result.succeed(null)
 }
 
-export function useVolume({ tx }: ControlContext, { name, node, empty }: Request<"volume.use">): Answer<null> {
+export function useVolume(context: ControlContext, { name, node, empty }: Request<"volume.use">): Answer<null> {
+  const { tx } = context
   return Result.flatMap(findVolume(tx, name), (record) =>
-    Result.flatMap(resolve(tx, "nodes", node), (found) => useCopy(tx, record, found, empty)),
+    Result.flatMap(resolve(tx, "nodes", node), (found) => useCopy(context, record, found, empty)),
   )
 }
+
+export const importVolume = ({ tx }: ControlContext, { name, node, id }: Request<"volume.import">): Answer<null> =>
+  Result.flatMap(resolve(tx, "nodes", node), (found) => beginImport(tx, name, found, { ID: id }))
 
 export function* moveVolume(context: ControlContext, request: Request<"volume.move">): Work<Answer<null>> {
   const { tx } = context

@@ -53,6 +53,8 @@ export function describeIncident({ Type, Node, ExitCode, Detail }: Incident, tas
       return "the cluster was rebalanced"
     case "volume-moved":
       return `its volume ${Detail} had to leave ${node}`
+    case "volume-imported":
+      return `its volume ${Detail} was being imported`
     case "volume-unproven":
       return `its volume ${Detail}${on} was not shown to be its data`
     case "volume-left":
@@ -74,6 +76,7 @@ const harmless: ReadonlySet<Incident["Type"]> = new Set([
   "rebalance",
   "service-removed",
   "volume-moved",
+  "volume-imported",
 ])
 
 /** The part of a statement that gives a task's cause. */

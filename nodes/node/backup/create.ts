@@ -5,7 +5,7 @@ import { type Instant, toRfc3339 } from "../../../core/instant.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
-import { type Backup, backupFormat, backupKind } from "./format.ts"
+import { type Backup, backupKind, stateFormat } from "./format.ts"
 
 /** Bytes that are encoded between two yields, which takes about 10 ms. */
 const portion_bytes = 512 * 1024
@@ -31,7 +31,7 @@ export function* createBackup(store: ClusterStore | undefined, now: Instant): Wo
     yield
     const snapshot = writer.write(portion_bytes)
     if (snapshot === undefined) continue
-    const origin = { Kind: backupKind, Format: backupFormat, Release: drydockVersion } as const
+    const origin = { Kind: backupKind, Format: stateFormat, Release: drydockVersion } as const
     const header = { ...origin, CreatedAt: toRfc3339(now), ...contents, Bytes: snapshot.length }
     return Result.succeed({ header, snapshot })
   }

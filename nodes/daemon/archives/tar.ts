@@ -1,0 +1,64 @@
+import { disconnected, reporting } from "../../../core/unexpected.ts"
+import { write } from "../copier/channel.ts"
+import { type Exit, jailed } from "../copier/programs.ts"
+
+/** Access control lists and file capabilities are extended attributes too. */
+const options = [
+  "--directory=/volume",
+  "--file=-",
+  "--numeric-owner",
+  "--xattrs",
+  "--xattrs-include=*",
+  "--xattrs-exclude=security.selinux",
+]
+
+const creating = [
+  "--create",
+  "--format=posix",
+  "--sparse",
+  "--blocking-factor=128",
+  // Unchanged files then give the same bytes every night, which backup programs store once.
+  "--sort=name",
+  "--pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime",
+  // A socket is of no use without its server.
+  "--warning=no-file-ignored",
+]
+
+function check({ code, said }: Exit): void {
+  if (code !== 0) throw new Error(said.split("\n")[0] || `tar exited with code ${code}`)
+}
+
+export async function packFolder(folder: string, emit: (bytes: Uint8Array) => Promise<void>): Promise<void> {
+  const { child, exit } = jailed("tar", "ro", folder, [...creating, ...options, "."], ["ignore", "pipe", "pipe"])
+  try {
+    for await (const bytes of child.stdout ?? []) await emit(bytes)
+    check(await exit)
+  } finally {
+    child.kill("SIGKILL")
+    await exit
+  }
+}
+
+/** Whatever the archive names, tar sees nothing of the host that it could change, except for the folder. */
+export async function unpackInto(folder: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+  const args = [
+    "--extract",
+    "--blocking-factor=128",
+    "--warning=no-timestamp",
+    "--warning=no-unknown-keyword",
+    ...options,
+  ]
+  const { child, exit } = jailed("tar", "rw", folder, args, ["pipe", "ignore", "pipe"])
+  const { stdin } = child
+  try {
+    if (stdin === null) throw new Error("tar has no input")
+    stdin.on("error", reporting("cannot write to tar", ...disconnected))
+    // Tar exits at the archive's end. What follows still decides whether the archive is whole.
+    for await (const bytes of archive) if (!(await write(stdin, bytes))) check(await exit)
+    stdin.end()
+    check(await exit)
+  } finally {
+    child.kill("SIGKILL")
+    await exit
+  }
+}

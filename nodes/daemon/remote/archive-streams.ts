@@ -1,0 +1,119 @@
+/*
+ * Both ends of an export or import between a manager and a node. They use the frames of exec sessions, so that a lost
+ * connection never looks like the end of an archive.
+ */
+import { type Duplex, duplexPair } from "node:stream"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
+import { type ApiError, apiError } from "../../../core/errors.ts"
+import { disconnected, reporting } from "../../../core/unexpected.ts"
+import type { ArchiveUpload, ExportedVolume } from "../../api/backend.ts"
+import { endSession } from "../../api/task-exec.ts"
+import type { ExportSink, VolumeArchives } from "../../engine/archives.ts"
+import { type ExecFrame, ExecFrameReader, encodeExecFrame } from "../../protocol/exec-session.ts"
+import { openWindow } from "../../transport/link/stream.ts"
+import { ConnectionLost, write } from "../copier/channel.ts"
+import type { Log } from "../log.ts"
+import type { NodeRequest } from "./requests.ts"
+
+export type ArchiveRequest = Extract<NodeRequest, { readonly op: "export-volume" | "stage-volume" }>
+
+const decodeFacts = Schema.decodeUnknownSync(Schema.Struct({ size: Schema.Int, paused_ms: Schema.Int }))
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+
+/** The frames before "exit". Throws if the stream ends in any other way. */
+async function* framesOf(stream: Duplex): AsyncGenerator<ExecFrame, void> {
+  const reader = new ExecFrameReader()
+  for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
+    for (const frame of reader.push(chunk)) {
+      if (frame.type === "exit") return
+      if (frame.type === "error") throw new Error(frame.message)
+      yield frame
+    }
+  }
+  throw new ConnectionLost()
+}
+
+async function* dataOf(frames: AsyncIterable<ExecFrame>): AsyncGenerator<Uint8Array, void> {
+  for await (const frame of frames) if ("data" in frame) yield frame.data
+}
+
+/** A stream that is destroyed may never call back for the write that it was doing. */
+function send(stream: Duplex, frame: ExecFrame): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const onClose = (): void => reject(new ConnectionLost())
+    stream.once("close", onClose)
+    void write(stream, encodeExecFrame(frame)).then((isWritten) => {
+      stream.off("close", onClose)
+      if (isWritten) resolve()
+      else onClose()
+    })
+  })
+}
+
+/** A connection of a manager to itself. */
+export function loopback(): readonly [Duplex, Duplex] {
+  const [near, far] = duplexPair()
+  near.once("close", () => far.destroy())
+  for (const end of [near, far]) end.on("error", reporting("a volume's archive has broken off", ...disconnected))
+  return [near, far]
+}
+
+/** The node's end. Never rejects. */
+export async function serveArchive(
+  archives: VolumeArchives,
+  request: ArchiveRequest,
+  stream: Duplex,
+  log: Log,
+): Promise<void> {
+  const gone = new AbortController()
+  stream.once("close", () => gone.abort())
+  openWindow(stream)
+  const sink: ExportSink = {
+    begin: (facts) => void stream.write(encodeExecFrame({ type: "start", request: facts })),
+    write: (data) => send(stream, { type: "stdout", data }),
+  }
+
+  const what = request.op === "export-volume" ? "export of a volume" : "upload of a volume"
+  try {
+    if (request.op === "export-volume") await archives.export(request, sink, gone.signal)
+    else await archives.stage(request.name, dataOf(framesOf(stream)))
+    log.info(what, { volume: request.name })
+    endSession(stream, { type: "exit", code: 0 })
+  } catch (error) {
+    log.warn(`the ${what} failed`, { volume: request.name, reason: messageOf(error) })
+    endSession(stream, { type: "error", message: messageOf(error) })
+  }
+}
+
+const failureOf =
+  (node: string) =>
+  (error: unknown): ApiError =>
+    apiError(502, `node ${node}: ${messageOf(error)}`)
+
+export function receiveExport(stream: Duplex, node: string): Effect.Effect<ExportedVolume, ApiError> {
+  openWindow(stream)
+  const frames = framesOf(stream)
+  const close = Effect.sync(() => stream.destroy())
+  async function begin(): Promise<ExportedVolume> {
+    const { value } = await frames.next()
+    const facts = decodeFacts(value?.type === "start" ? value.request : undefined)
+    return { facts, content: Stream.ensuring(Stream.fromAsyncIterable(dataOf(frames), failureOf(node)), close) }
+  }
+  return Effect.onError(Effect.tryPromise({ try: begin, catch: failureOf(node) }), () => close)
+}
+
+/** The caller destroys the stream. */
+export function uploadTo(stream: Duplex, node: string): ArchiveUpload {
+  // The node's only frame is its outcome. It stops reading when it fails, as on a full disk.
+  const outcome = framesOf(stream).next()
+  outcome.catch(() => stream.destroy())
+  const attempt = (act: () => Promise<unknown>) =>
+    Effect.tryPromise({ try: () => act().catch(() => outcome), catch: failureOf(node) })
+  return {
+    write: (data) => attempt(() => send(stream, { type: "stdin", data })),
+    finish: attempt(() => send(stream, { type: "exit", code: 0 }).then(() => outcome)),
+  }
+}

@@ -1,0 +1,104 @@
+// Decides from which node a volume is exported, and to which it is imported.
+import * as Result from "effect/Result"
+import { type Answer, refuse } from "../../core/errors.ts"
+import { type Node, nodeName } from "../../core/model/node.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import { archivesFeature } from "../../core/model/volume-import.ts"
+import { volumeLabel } from "../../core/model/volume-labels.ts"
+import type { ExpectedCopy } from "../../core/model/volume-mark.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import { companionsOf } from "../placement/together.ts"
+import { acceptsNode, bindingOf, liveUsers, protects } from "./binding.ts"
+import { expectedCopy, hostOf, isBeforeStop } from "./records.ts"
+import { closed, copyError } from "./targets.ts"
+import { showVolume } from "./view.ts"
+
+export interface ExportSource {
+  readonly nodeId: string
+  readonly expected: ExpectedCopy | undefined
+}
+
+/** Only the home is ever exported: any other copy would be a backup of old data. */
+export function exportSource(reader: Reader, name: string): Answer<ExportSource> {
+  const record = reader.get("volumes", name)
+  if (record === undefined) return refuse(404, `the cluster has no volume ${name}: see 'drydock volume ls --cluster'`)
+  const { Home = "", Unconfirmed, Missing, NotLocal, Import, Move, Users } = record
+  const cannot = (reason: string) => refuse(409, `volume ${name} cannot be exported: ${reason}`)
+
+  const home = reader.get("nodes", Home)
+  const isInDoubt = Unconfirmed || Missing || Users.some(({ DataOn }) => DataOn !== undefined)
+  const isChanging = Import !== undefined || (Move !== undefined && !isBeforeStop(Move))
+  if (home === undefined || NotLocal || isInDoubt || isChanging)
+    return cannot(showVolume(reader, record).Status || "no single node has its data")
+
+  const error = nodeError(home)
+  return error ? cannot(error) : Result.succeed({ nodeId: Home, expected: expectedCopy(record) })
+}
+
+function nodeError(node: Node): string | undefined {
+  if (node.Status.State !== "ready") return `${nodeName(node)} is ${closed(node)}`
+  const error = copyError(node)
+  return releaseError(node) ?? (error && `${nodeName(node)}: ${error}`)
+}
+
+const releaseError = (node: Node): string | undefined =>
+  node.Features?.includes(archivesFeature) ? undefined : `${nodeName(node)} needs Drydock 0.6.0 or later`
+
+/** Without `chosen`: the home, or else the node with the other volumes of its services, or the one with fewest tasks. */
+export function importTarget(reader: Reader, name: string, chosen: Node | undefined): Answer<Node> {
+  if (!/^[a-zA-Z0-9][\w.-]{1,254}$/.test(name)) return refuse(400, `${JSON.stringify(name)} is not a valid volume name`)
+  const cannot = (reason: string) => refuse(409, `the data of volume ${name} cannot be replaced: ${reason}`)
+  const record = reader.get("volumes", name)
+  // An older leader would start the tasks in the middle of it.
+  const older = reader.find("nodes", "group", "member").map(releaseError).find(Boolean)
+  const error = older ?? (record && recordError(reader, record))
+  if (error) return cannot(error)
+
+  const owners = record ? bindingOf(reader, { ...record, Policy: "stay" }).owners : []
+  function refusalOf(node: Node): string | undefined {
+    const excluding = owners.find(({ service }) => !acceptsNode(service, node))
+    if (excluding) return `the constraints of ${excluding.user.Service} exclude ${nodeName(node)}`
+    return nodeError(node)
+  }
+  const nodes = chosen ? [chosen] : candidates(reader, record)
+  const target = nodes.find((node) => refusalOf(node) === undefined)
+  return target ? Result.succeed(target) : cannot(nodes.slice(0, 3).map(refusalOf).join("; ") || "no node is active")
+}
+
+function recordError(reader: Reader, record: VolumeRecord): string | undefined {
+  const { NotLocal, Import, Move } = record
+  if (NotLocal) return "it has a driver or options"
+  if (Move?.State === "installing") return `it is being moved to ${hostOf(reader, Move.To)}`
+  if (Import && reader.get("nodes", Import.To)?.Status.State !== "down") return "another import is running"
+  if (protects(bindingOf(reader, record).policy)) return undefined
+  const spread = liveUsers(reader, record).find(({ claim }) => claim.isShared || claim.label === "per-node")
+  return (
+    spread &&
+    `${spread.user.Service} has a copy on each node. Give it one replica and the label ${volumeLabel}=follow or stay`
+  )
+}
+
+function candidates(reader: Reader, record: VolumeRecord | undefined): ReadonlyArray<Node> {
+  const related = record ? relatedVolumes(reader, record) : []
+  const settled = related.filter(({ Unconfirmed, Missing }) => !Unconfirmed && !Missing)
+  const homes = [...settled, ...related].flatMap(
+    ({ Home = "", Import }) => reader.get("nodes", Import?.To ?? Home) ?? [],
+  )
+
+  const load = ({ ID }: Node): number => reader.find("tasks", "node", ID).length
+  const active = [...reader.all("nodes")].filter(({ Spec }) => Spec.Availability === "active")
+  return [...new Set([...homes, ...active.sort((a, b) => load(a) - load(b))])]
+}
+
+/** The volume, and then all that have to be on the same node. */
+function relatedVolumes(reader: Reader, first: VolumeRecord): ReadonlyArray<VolumeRecord> {
+  const volumes = new Map([[first.ID, first]])
+  for (const record of volumes.values()) {
+    for (const { service, user } of bindingOf(reader, record).bound) {
+      const services = [service, ...companionsOf(reader, service)]
+      for (const other of services.flatMap(({ Spec }) => reader.find("volumes", "service", Spec.Name)))
+        if (other.Fixed && other.Users.some(({ Slot }) => Slot === user.Slot)) volumes.set(other.ID, other)
+    }
+  }
+  return [...volumes.values()]
+}

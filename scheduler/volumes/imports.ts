@@ -1,0 +1,62 @@
+// An import replaces a volume's data: its tasks stop, a node installs the new copy, and that node becomes the home.
+import { sharedPathOf } from "../../core/model/kept-volumes.ts"
+import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { ImportOutcome, VolumeImport } from "../../core/model/volume-import.ts"
+import { asideName } from "../../core/model/volume-mark.ts"
+import type { VolumeOrder, VolumeReport } from "../../core/model/volume-orders.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import { bindingOf } from "./binding.ts"
+import { changeVolume, endMove, hostOf, newHome } from "./records.ts"
+
+export function importOrder(reader: Reader, record: VolumeRecord, { ID, To, IsEmpty }: VolumeImport): VolumeOrder {
+  const { bound } = bindingOf(reader, record)
+  const tasks = bound.flatMap((user) => user.tasks).filter(({ NodeID }) => NodeID === To)
+  // A volume that exists does not get the labels of its first mount, by which its stack is known.
+  const labels = bound.find(({ claim }) => !sharedPathOf(claim.mount))?.claim.mount.VolumeOptions?.Labels ?? {}
+  return {
+    type: "import",
+    name: record.ID,
+    id: ID,
+    tasks: tasks.map((task) => task.ID),
+    labels,
+    isEmpty: IsEmpty === true,
+  }
+}
+
+export function endImport(
+  tx: Transaction,
+  { ID, Import }: VolumeRecord,
+  outcome: Pick<ImportOutcome, "Error" | "SetAside">,
+): void {
+  if (Import)
+    changeVolume(tx, ID, { Import: undefined, LastImport: { ID: Import.ID, EndedAt: tx.timestamp, ...outcome } })
+}
+
+/** Gives up an import whose node is lost. A home that is only down may have begun, and its tasks wait for it anyway. */
+export function superviseImport(tx: Transaction, record: VolumeRecord, { To }: VolumeImport): void {
+  endMove(tx, record, { Result: "cancelled", Error: `${record.ID} is being imported` })
+  const state = tx.get("nodes", To)?.Status.State
+  if (state === undefined || (state === "down" && To !== record.Home))
+    endImport(tx, record, { Error: `${hostOf(tx, To)} is down` })
+}
+
+/** The new copy has generation 0 until it is the home, so one that was given up never looks like the newest. */
+export function applyImportReport(tx: Transaction, record: VolumeRecord, nodeId: string, report: VolumeReport): void {
+  const { ID, Users, Generation = 0 } = record
+  if (report.state === "failed") endImport(tx, record, { Error: `${hostOf(tx, nodeId)}: ${report.error}` })
+  if (report.state !== "installed") return
+
+  const { Epoch } = changeVolume(tx, ID, newHome(tx, record, nodeId, "diverged"))
+  changeVolume(tx, ID, {
+    Fixed: true,
+    Since: tx.timestamp,
+    Identity: { ID: report.id, Epoch, Adopts: "own" },
+    Generation: Generation + 1,
+    Users: Users.map((user) => ({ ...user, DataOn: undefined })),
+  })
+
+  const SetAside = report.isSetAside ? asideName(ID, report.id) : undefined
+  if (SetAside) changeVolume(tx, SetAside, { Home: nodeId, Since: tx.timestamp, AsideOf: ID })
+  endImport(tx, record, { SetAside })
+}

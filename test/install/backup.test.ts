@@ -1,0 +1,110 @@
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it, onTestFinished } from "vitest"
+import { Lan } from "../../testbed/lan.ts"
+import { missingRealImages } from "../../testbed/real-images.ts"
+import { DebianHost } from "./debian-host.ts"
+import { prepare } from "./systemd-cluster.ts"
+import { lacksTestbed, released, root, testbed } from "./testbed.ts"
+
+const page = readFileSync(join(root, "docs/backup.md"), "utf8")
+const [repository = "", timer = "", restore = "", imports = ""] = [...page.matchAll(/^```sh\n(.*?)^```/gms)].map(
+  ([, script]) => script,
+)
+
+const postgres = `if [ ! -f /data/PG_VERSION ]; then
+  initdb --no-sync --auth trust --wal-segsize 1 /data && echo 'host all all all trust' >>/data/pg_hba.conf
+fi
+exec postgres -D /data -c listen_addresses='*' -c jit=off`
+
+/** Both images are built, so new hosts can get them only from the backup. */
+const project = {
+  name: "shop",
+  services: {
+    db: {
+      build: ".",
+      user: "postgres",
+      command: ["sh", "-c", postgres],
+      volumes: ["data:/data"],
+      healthcheck: { test: "psql -c ''", interval: "1s", start_period: "5m" },
+      deploy: { placement: { constraints: ["node.role==worker"] } },
+    },
+    app: { build: ".", command: "httpd -f -h /site", volumes: ["./site:/site:ro"], ports: ["8080:80"] },
+  },
+  volumes: { data: {} },
+}
+
+const sql = "psql -h db -U postgres --quiet --no-align --tuples-only -c"
+const scripts = {
+  create: `${sql} 'create table if not exists ledger (id serial)' && echo created`,
+  add: `${sql} 'insert into ledger default values returning id'`,
+  list: `${sql} 'select id from ledger'`,
+}
+const request = ({ machine }: DebianHost, script: keyof typeof scripts): string =>
+  `timeout 40 busybox wget -qO- http://${machine?.address}:8080/cgi-bin/${script}`
+
+async function startHost(lan: Lan, name: string): Promise<DebianHost> {
+  const host = new DebianHost(lan)
+  onTestFinished(() => host.remove())
+  await prepare(host, name, released(".deb"))
+  return host
+}
+
+async function joinAsWorker(manager: DebianHost, worker: DebianHost): Promise<void> {
+  const token = await manager.run("drydock swarm join-token --quiet worker")
+  await worker.run(`drydock swarm join --token ${token} ${manager.machine?.address}`)
+}
+
+async function deploy(manager: DebianHost): Promise<void> {
+  manager.put(join(testbed, "images/postgres.tar"), "postgres.tar")
+  await manager.run("docker import postgres.tar base; mkdir -p shop/site/cgi-bin; echo 'FROM base' >shop/Dockerfile")
+  for (const [name, script] of Object.entries(scripts))
+    await manager.run(
+      `install /dev/stdin shop/site/cgi-bin/${name} <<'END'\n#!/bin/sh\nprintf 'Content-Type: text/plain\\r\\n\\r\\n'\n${script}\nEND`,
+    )
+  await manager.run(`cd shop; cat >compose.yaml <<'END'\n${JSON.stringify(project)}\nEND\ndrydock deploy`)
+}
+
+it.skipIf(lacksTestbed() || missingRealImages())(
+  "the manual's nightly backup brings a project back on new hosts, with every acknowledged row",
+  async () => {
+    const lan = new Lan()
+    onTestFinished(() => lan.remove())
+    const [manager, worker] = await Promise.all([startHost(lan, "old1"), startHost(lan, "old2")])
+    await manager.run("drydock swarm init")
+    await joinAsWorker(manager, worker)
+    await deploy(manager)
+    await manager.until(`${request(manager, "create")} | grep created`)
+    await manager.run(
+      `systemd-run bash -c 'while ((SECONDS < 600)); do ${request(manager, "add")} >>/tmp/rows; sleep 0.1; done'`,
+    )
+    await manager.run(repository)
+    await manager.until("(($(wc -l <rows) > 10))")
+    const acknowledged = (await manager.run("cat rows")).split("\n")
+
+    // The timer has missed a night, so it fires when it starts.
+    await manager.run(
+      "mkdir -p /var/lib/systemd/timers; touch -d '2 days ago' /var/lib/systemd/timers/stamp-drydock-backup.timer",
+    )
+    await manager.run(timer)
+    await manager.until("journalctl --unit drydock-backup | grep -E 'Finished|Failed'")
+    expect(await manager.run("journalctl --unit drydock-backup")).toMatch(/were paused.*Finished/s)
+
+    await worker.remove()
+    const [first, second] = await Promise.all([startHost(lan, "new1"), startHost(lan, "new2")])
+    await manager.run("tar -cf offsite.tar -C / mnt/backup etc/drydock-backup")
+    first.put(manager.pathOf("offsite.tar"), "offsite.tar")
+    await manager.remove()
+
+    await first.run("tar -xf offsite.tar -C /")
+    await first.run(restore)
+    await joinAsWorker(first, second)
+    await first.until("drydock node ls | grep 'new2 *Ready'")
+    expect(await second.run("docker ps --all --quiet --filter name=shop_db")).toBe("")
+    await first.run(imports)
+
+    await first.until(`${request(first, "list")} | grep .`)
+    expect((await first.run(request(first, "list"))).split("\n")).toEqual(expect.arrayContaining(acknowledged))
+    expect(Number(await first.run(request(first, "add")))).toBeGreaterThan(acknowledged.length)
+  },
+)
