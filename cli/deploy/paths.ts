@@ -139,7 +139,8 @@ function seedsIn(deployed: ReadonlyArray<ServiceSpec>, paths: ReadonlyArray<Proj
 /** A home that is only down may come back, so its volume is not lost. */
 function lostSeedVolumes(
   paths: ReadonlyArray<ProjectPath>,
-  namespace: string, { volumes, nodes }: Facts,
+  namespace: string,
+  { volumes, nodes }: Facts,
 ): PlannedPaths["lostVolumes"] {
   const lost = new Map<string, string>()
   for (const { name, treatment, by } of paths) {
