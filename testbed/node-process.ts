@@ -86,7 +86,8 @@ export class NodeProcess {
       ? within(machine.namespace, process.execPath, args)
       : ([process.execPath, args] as const)
     const env = { ...process.env, ...this.#options.env, ...this.clock?.environment }
-    const started = spawn(command, all, { env, stdio: ["ignore", log, log] })
+    // Linux shares CPU time equally among sessions. Each dockerd and each container has its own, so a host's daemon needs one too.
+    const started = spawn(command, all, { env, detached: machine !== undefined, stdio: ["ignore", log, log] })
     const orphan = () => started.kill("SIGKILL")
     process.once("exit", orphan)
     started.once("exit", () => process.off("exit", orphan))
