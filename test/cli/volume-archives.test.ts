@@ -114,6 +114,12 @@ describe("volume export and import", () => {
     expect(shop.sees()).toBe("second")
   })
 
+  it("read the archive that 0.6.0 wrote", async () => {
+    const shop = await exported()
+    await shop.run("volume", "import", "-i", join(process.cwd(), "test/releases/0.6.0/volume.tar"), "shop_data")
+    expect(shop.sees()).toBe("first")
+  })
+
   it("leave no file of an export that breaks off", async () => {
     const shop = await exported()
     const before = readdirSync(shop.folder)
