@@ -171,6 +171,10 @@ export const volumeOperations = {
   "rejoin home": on(findWorkerHome, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
   "rejoin other copy": on(findOtherCopy, (host, { m }, { hosts }) => hosts.rejoin(host, m % 2 === 0)),
 
+  "export volume": ({ n }, { archives }) => archives.export(pickVolume(n)),
+  "import volume": ({ n }, { archives }) => archives.import(pickVolume(n)),
+  "import at any host": on(findAnyHost, (host, { n }, { archives }) => archives.import(pickVolume(n), host)),
+
   "isolate follower": on(findFollower, ({ name }) => ({ do: "isolate", host: name })),
   "force new cluster": on(findStalestManager, (host, _, operator) => operator.forceNewCluster(host)),
   "back up swarm": (_, operator) => operator.backUp(),

@@ -7,6 +7,7 @@ import { type Action, perform } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { Monitor } from "../cluster/monitor.ts"
+import { Archives } from "./archives.ts"
 import { readLatest } from "./copies.ts"
 import { HostChanges } from "./host-changes.ts"
 import { Ledger } from "./ledger.ts"
@@ -22,6 +23,7 @@ interface Backup {
 export class Operator {
   readonly ledger: Ledger
   readonly hosts: HostChanges
+  readonly archives: Archives
   followedAdvice = 0
   chosenCopies = 0
   recoveries = 0
@@ -34,6 +36,7 @@ export class Operator {
     this.#monitor = monitor
     this.ledger = new Ledger(cluster.world)
     this.hosts = new HostChanges(cluster, this.ledger)
+    this.archives = new Archives(cluster, this.ledger)
   }
 
   delete(action: Action): undefined {

@@ -1,6 +1,7 @@
 import { Random } from "../../../core/random.ts"
 import { operationsIn, type TimedOperation } from "../cluster/operation.ts"
 import { type ClusterPlan, drawPlan } from "../cluster/plan.ts"
+import { archiveSequences } from "./archives.ts"
 import type { VolumeOperation } from "./operations.ts"
 import { writerVolumes } from "./services.ts"
 
@@ -75,9 +76,8 @@ export function drawVolumePlan(seed: number): ClusterPlan {
   const { load: _, steps: clusterSteps, ...plan } = drawPlan(seed)
   const random = new Random(`volumes ${seed}`)
   // With all themes in every seed, most volumes would soon be waiting for the operator.
-  const chosen: ReadonlyArray<ReadonlyArray<ReadonlyArray<Kind>>> = Object.values(themes).filter(() =>
-    random.chance(0.3),
-  )
+  const chosen: Array<ReadonlyArray<ReadonlyArray<Kind>>> = Object.values(themes).filter(() => random.chance(0.3))
+  if (seed % 3 === 0) chosen.push(archiveSequences)
   const step = (kind: Kind, n: number, run_ms: number): TimedOperation => ({
     act: { kind, n, m: random.int(1_000) },
     run_ms,

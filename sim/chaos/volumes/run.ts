@@ -25,6 +25,8 @@ const counts = {
   olderDisks: "older disks",
   clones: "clones",
   rejoins: "rejoins",
+  exports: "exports",
+  imports: "imports",
   followedAdvice: "printed commands run",
 }
 type Count = keyof typeof counts
@@ -78,6 +80,7 @@ export function runVolumePlan(plan: ClusterPlan, options: Pick<RunOptions, "log"
     figures: {
       ...figures,
       ...ofHosts,
+      ...(operator?.archives.counts ?? { exports: 0, imports: 0 }),
       followedAdvice,
       writes,
       protectedWrites,
