@@ -5,6 +5,7 @@ export { compile } from "../../core/go/template/template.ts"
 export { installImport, packVolume } from "../../machine/engine/volume-archives.ts"
 export { filesOfArchive } from "../../machine/files/unpacked.ts"
 export { cgroupMount, systemMounts } from "../../machine/kernel/system-files.ts"
+export { describeOtherWriter, findOtherWriter } from "../../nodes/agent/volumes/writers.ts"
 export { layersOf } from "../../nodes/api/backup-layers.ts"
 export { exportVolume, importVolume } from "../../nodes/api/volume-archives.ts"
 export { checkCopy, commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../nodes/engine/kept/copies.ts"
@@ -15,6 +16,20 @@ export { prepareRestore } from "../../nodes/node/backup/restore.ts"
 export { explainTask } from "../../scheduler/explain/explain.ts"
 export { planOf } from "../../scheduler/plan/plan.ts"
 export { execute, rebalancing } from "../../scheduler/rebalance.ts"
+export { downAdvice, missingAdvice, unconfirmedHome, useAdvice } from "../../scheduler/volumes/advice.ts"
 export { applyImportReport, endImport, importOrder, superviseImport } from "../../scheduler/volumes/imports.ts"
+export {
+  attemptError,
+  beginAttempt,
+  commitMove,
+  failAttempt,
+  finishInstall,
+  reasonToLeave,
+  retryDelay,
+  setMoveState,
+  timeLimit,
+} from "../../scheduler/volumes/move-steps.ts"
 export { beginImport, cancelMove, requestMove, useCopy } from "../../scheduler/volumes/requests.ts"
+export { sharingOf } from "../../scheduler/volumes/sharing.ts"
+export { finishSurvey } from "../../scheduler/volumes/survey.ts"
 export { withPlaceholders } from "../../sim/interactive/why-placeholders.ts"
