@@ -12,7 +12,8 @@ interface TerminalProps {
 
 /** A terminal of ordinary text and an ordinary text field: wrapping, selecting, pasting, input methods and screen readers are the browser's. */
 export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
-  const [, redraw] = useState(0)
+  const [, setDrawings] = useState(0)
+  const redraw = (): void => setDrawings((count) => count + 1)
   const element = useRef<HTMLDivElement>(null)
   const field = useRef<HTMLTextAreaElement>(null)
   const view = useRef({ frame: 0, isAtEnd: true, id: 0 }).current
@@ -20,7 +21,9 @@ export const Terminal = memo(({ commandLine, isPaused }: TerminalProps) => {
   const last = exchanges.at(-1)
   commandLine.onChange = () => {
     cancelAnimationFrame(view.frame)
-    view.frame = requestAnimationFrame(redraw)
+    // Output waits for the next frame, but the prompt must not stay while a command runs.
+    if (commandLine.isBusy === isBusy) view.frame = requestAnimationFrame(redraw)
+    else redraw()
   }
   useLayoutEffect(() => {
     const box = element.current

@@ -2,6 +2,7 @@ import { hours, type Millis } from "../../../core/instant.ts"
 import { defaultTiming, type MemberId } from "../../../raft/index.ts"
 import { clusterEnding, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
+import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
@@ -190,7 +191,8 @@ export class ClusterTarget implements Target, ClusterRun {
     const lost = losses.map(({ type, host }) => `${host} ${type === "crash" ? "down" : "cut off"}`)
     this.#note(`the cluster has to go on with ${lost.join(" and ")}, and no other fault`)
     const missing = checkFailover(cluster, losses, runUntil)
-    this.#failovers++
+    // Without a quorum there was no verdict.
+    if (quorumProblem(cluster.world) === undefined) this.#failovers++
     if (missing === undefined && this.isHealed) this.#endFaults("all faults end", runUntil)
     return missing
   }
