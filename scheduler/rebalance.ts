@@ -10,7 +10,6 @@ import { localVolumes } from "./explain/volumes.ts"
 import { isPaused, isUnderWay } from "./orchestrator/update/status.ts"
 import { writesToHost } from "./placement/host-folders.ts"
 import type { NodeInfo } from "./placement/node-info.ts"
-import { Pipeline } from "./placement/pipeline.ts"
 import { Placer } from "./placement/placer.ts"
 import type { Ranking } from "./placement/ranking.ts"
 import type { Request } from "./placement/request.ts"
@@ -66,7 +65,7 @@ function* movesOf(
     let to = places?.request === request ? places.ranking.next() : undefined
     // A ranking does not see that nodes lose tasks. That matters only where what is left differs by one, or is counted by branches of a tree.
     if (!to || to.tasksOf(service.ID) + 1 >= before.service || request.preferences.length > 0) {
-      places = { request, ranking: placer.ranking(now, new Pipeline(request)) }
+      places = { request, ranking: placer.ranking(now, request) }
       to = places.ranking.next()
     }
     if (!to || !isBetter(to, service.ID, before)) {

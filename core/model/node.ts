@@ -158,3 +158,6 @@ export const nodeName = ({ ID, Description }: Pick<Node, "ID" | "Description">):
 /** Whether the leader has lately refused a second host with this node's ID. */
 export const hasClone = (node: Node | undefined): boolean =>
   node?.Status.Problems?.some(({ Type }) => Type === "cloned") ?? false
+
+/** The engine label of nodes whose networks end at their host: "host". */
+export const networksLabel = "drydock.networks"

@@ -13,6 +13,7 @@ export interface Container {
   readonly exitCode: number
   readonly error?: string | undefined
   readonly isUnsafe?: true | undefined
+  readonly hasDeadSocket?: true | undefined
   /** Undefined without a health check. */
   readonly health?: Health | undefined
   /** The host ports that it was given, if the engine reports them. */
@@ -27,8 +28,16 @@ export const containerFrom = (found: ContainerSummary): Container => ({
   exitCode: found.exitCode ?? 0,
   health: found.health,
   isUnsafe: found.isUnsafe,
+  hasDeadSocket: found.hasDeadSocket,
   ports: found.ports,
 })
+
+/** Why a running container has to be replaced. One with a dead socket is still better than none. */
+export function replacementReason(container: Container, { RestartPolicy }: TaskSpec): string | undefined {
+  if (container.isUnsafe) return "an earlier release has mounted its files unsafely"
+  const isRestarted = RestartPolicy?.Condition !== "none" && !RestartPolicy?.MaxAttempts
+  return container.hasDeadSocket && isRestarted ? "it lost its Docker socket when the daemon restarted" : undefined
+}
 
 /** Swarm's error for a container that has exited with a code other than 0. */
 export function exitError({ exitCode, health, error }: Container): string {

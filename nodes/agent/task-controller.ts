@@ -21,7 +21,7 @@ import {
   isSubnetTaken,
 } from "../engine/engine.ts"
 import type { Assignment } from "../protocol/dispatcher.ts"
-import { type Container, containerFrom, exitError, ownerOf, stopCommand } from "./container.ts"
+import { type Container, containerFrom, exitError, ownerOf, replacementReason, stopCommand } from "./container.ts"
 import { containerName, containerRequest, filesError, taskMounts } from "./container-request.ts"
 import { failureWithDetail, withoutDriverSecrets } from "./failure.ts"
 import { TaskHooks } from "./hooks/task-hooks.ts"
@@ -418,11 +418,12 @@ export class TaskController {
   #watch(now: Instant): EngineCommand | undefined {
     if (this.#container?.state !== "running") return this.#ended(now)
     if (this.#container.health === "unhealthy") return this.#stop(now)
-    if (!this.#container.isUnsafe) return undefined
+    const reason = replacementReason(this.#container, this.#needAssignment().spec)
+    if (reason === undefined) return undefined
 
     // Its replacement would lose the anonymous volumes that the managers do not keep yet.
     if ((this.status.Volumes ?? []).every(({ Name }) => this.#options.volumes?.isTracked(Name)))
-      return this.#fail(now, "replaced, because an earlier release has mounted its files unsafely")
+      return this.#fail(now, `replaced, because ${reason}`)
     this.#retryAt = now + this.#options.timing.engineRetry
     return undefined
   }

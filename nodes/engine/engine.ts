@@ -116,6 +116,8 @@ export interface ContainerSummary {
   readonly lacksFiles?: true
   /** An earlier release has given it a mount through which it can reach the node's files. */
   readonly isUnsafe?: true
+  /** Its Docker socket is that of an earlier daemon. */
+  readonly hasDeadSocket?: true
   readonly volumes?: ReadonlyArray<TaskVolume>
   /** As `ports` of the answer to `start`. */
   readonly ports?: ReadonlyArray<PortConfig>

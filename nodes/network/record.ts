@@ -16,9 +16,6 @@ export interface AttachedNetwork {
 /** The usual UDP port of the data path (IANA). */
 export const vxlanPort = 4789
 
-/** The engine label of nodes whose networks end at their host: "host". */
-export const networksLabel = "drydock.networks"
-
 /** The engine label of nodes that others reach through the links between nodes alone: "tunnel". */
 export const dataPathLabel = "drydock.data-path"
 

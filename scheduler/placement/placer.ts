@@ -10,9 +10,9 @@ import { mayReturnHome } from "../volumes/binding.ts"
 import { claimsOfTask } from "../volumes/claims.ts"
 import { sharedPathsOf } from "../volumes/kept/mounts.ts"
 import { nodeWithFolder } from "./host-folders.ts"
+import { type IsOverdue, withLastResorts } from "./last-resort.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
-import { type IsOverdue, overdueLast } from "./overdue.ts"
 import { Pipeline } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
@@ -183,12 +183,14 @@ export class Placer {
     return { pipeline, spread: this.nodes.spreadOf(serviceId), avoided: this.#failures.avoided(specId, now) }
   }
 
-  /** All nodes for tasks of one kind. */
-  ranking(now: Instant, pipeline: Pipeline): Ranking {
-    const context = this.context(now, pipeline)
-    return pipeline.request.preferences.length > 0
-      ? new SpreadRanking(context, this.nodes.present())
-      : new ClusterRanking(context, this.nodes.order)
+  /** The nodes for tasks of one kind. `passing`: the only nodes that may have room, if that is known. */
+  ranking(now: Instant, request: Request, passing?: ReadonlyArray<NodeInfo>): Ranking {
+    const isOverdue = (info: NodeInfo): boolean => this.#isOverdue(now, info.id)
+    return withLastResorts(request, isOverdue, (pipeline) => {
+      const context = this.context(now, pipeline)
+      if (request.preferences.length > 0) return new SpreadRanking(context, this.nodes.present())
+      return passing ? new AvoidingRanking(context, passing) : new ClusterRanking(context, this.nodes.order)
+    })
   }
 
   /** Counts a task's failure against its node. Preassigned tasks do not count, because they have no other node. */
@@ -233,7 +235,7 @@ export class Placer {
 
   /** Places a group of identical tasks, each on the node that ranks best at that moment. */
   *#place(now: Instant, group: Group): Work<void> {
-    if (yield* this.#distribute(now, group, (pipeline) => this.ranking(now, pipeline))) return
+    if (yield* this.#distribute(group, this.ranking(now, group.request))) return
     const verdicts = new Verdicts(new Pipeline(group.request), [], this.nodes.capacity)
     yield* each(this.nodes.present(), (info) => verdicts.check(info))
     group.verdicts = verdicts
@@ -247,19 +249,14 @@ export class Placer {
     const passing: Array<NodeInfo> = []
     yield* each(changed, (info) => verdicts.check(info) && passing.push(info))
     if (passing.length > 0) {
-      const rank = (pipeline: Pipeline): Ranking =>
-        group.request.preferences.length > 0
-          ? this.ranking(now, pipeline)
-          : new AvoidingRanking(this.context(now, pipeline), passing)
-      if (yield* this.#distribute(now, group, rank)) return
+      if (yield* this.#distribute(group, this.ranking(now, group.request, passing))) return
       for (const info of passing) verdicts.check(info)
     }
     if (!this.#isProvisional) yield* this.#explain(group, verdicts)
   }
 
   /** Whether all tasks of the group have a node now. */
-  *#distribute(now: Instant, group: Group, rank: (pipeline: Pipeline) => Ranking): Work<boolean> {
-    const ranking = overdueLast(group.request, (info) => this.#isOverdue(now, info.id), rank)
+  *#distribute(group: Group, ranking: Ranking): Work<boolean> {
     const given: Array<string> = []
     for (const id of group.ids) {
       const info = ranking.next()

@@ -38,6 +38,8 @@ export interface Request {
   readonly hasLocalVolumes: boolean
   /** Whether it can write to a folder of its host. */
   readonly writesToHost: boolean
+  /** Whether it is on an overlay network other than ingress. */
+  readonly needsOverlay: boolean
   /** Spread descriptors, the first the coarsest. */
   readonly preferences: ReadonlyArray<string>
   /** Of one task: its node may be drained or paused, because the move of its volumes is not over. */
@@ -78,6 +80,10 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
     volumes: mounts?.flatMap((mount) => (mount.Type === "cluster" ? (mount.Source ?? "") : [])) ?? none,
     hasLocalVolumes: (hasPlainVolume(spec) || sharedPathsOf(spec).length > 0) && policyOf(reader).knowsVolumes,
     writesToHost: writesToHost(spec),
+    needsOverlay: (NetworksAttachments ?? none).some(({ NetworkID }) => {
+      const network = reader.get("networks", NetworkID)
+      return network?.DriverState?.Name === "overlay" && !network.Spec.Ingress
+    }),
     preferences: placement?.Preferences?.flatMap(({ Spread }) => Spread?.SpreadDescriptor ?? []) ?? none,
   }
 }

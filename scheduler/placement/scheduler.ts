@@ -6,7 +6,7 @@ import { withFields } from "../../core/with-fields.ts"
 import type { ControlLoop, CycleInput } from "../loop.ts"
 import { shutDownUnassigned } from "../tasks.ts"
 import { withHome } from "../volumes/waiting.ts"
-import type { IsOverdue } from "./overdue.ts"
+import type { IsOverdue } from "./last-resort.ts"
 import { type Decisions, type Placed, Placer } from "./placer.ts"
 import { Together } from "./together.ts"
 

@@ -60,6 +60,18 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("real p
     await eventually("the new task answers too", async () => expect(await servers()).toEqual(all), slowly)
   })
 
+  it("a read-only Traefik still follows the service after its daemon has restarted", async () => {
+    await swarm("service", "update", "--read-only", "--no-resolve-image", "--restart-delay", "1s", "shop_proxy")
+    const manager = fleet.cluster.nodes[0] ?? expect.unreachable("there is no manager")
+    await manager.end("SIGTERM")
+    manager.start()
+    await answering(manager)
+
+    await eventually("the service is scaled", () => swarm("service", "scale", "--detach", "shop_web=4"), slowly)
+    await eventually("the new task answers", async () => expect(await servers()).toContain("web-4"), slowly)
+    expect(await swarm("service", "ps", "--no-trunc", "shop_proxy")).toContain("lost its Docker socket")
+  })
+
   it("Postgres and the pool's connection survive a daemon that is stopped until its node is down", async () => {
     const before = await eventually("the pool reaches the database", connection, slowly)
     await worker().end("SIGKILL")

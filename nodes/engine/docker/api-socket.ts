@@ -4,6 +4,7 @@ import { buffer } from "node:stream/consumers"
 import type { Mount } from "../../../core/model/container-spec.ts"
 import { reportUnless, unreadable } from "../../../core/unexpected.ts"
 import type { ContainerRequest } from "../engine.ts"
+import type { ContainerInspect } from "./api-types.ts"
 
 /** The engine's socket, and the daemon's that tasks get in its place, which is alone in its folder. */
 export interface ApiSockets {
@@ -41,6 +42,13 @@ export function withApiSocket(
     links: canLink ? asked.map(({ Target = "" }) => Target) : [],
   }
 }
+
+/** Whether a container still has the socket of an earlier daemon, because it has mounted the socket itself. */
+export const hasDeadSocket = ({ State, Mounts }: ContainerInspect, sockets: ApiSockets | undefined): boolean =>
+  sockets !== undefined &&
+  State.Status === "running" &&
+  Date.parse(State.StartedAt ?? "") < performance.timeOrigin &&
+  (Mounts ?? []).some(({ Source }) => Source === sockets.daemon)
 
 /** The links as a tar archive, to be unpacked at the container's root. */
 export async function linkArchive(links: ReadonlyArray<string>, { daemon }: ApiSockets): Promise<Buffer> {

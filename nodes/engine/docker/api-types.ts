@@ -17,6 +17,7 @@ export interface ContainerInspect {
   readonly State: {
     readonly Status: string
     readonly Running: boolean
+    readonly StartedAt?: string
     readonly Pid: number
     readonly ExitCode: number
     readonly Health?: {

@@ -3,7 +3,7 @@ import { orReport } from "../../../core/or-report.ts"
 import type { LogEntry } from "../../protocol/log-entry.ts"
 import type { ContainerRequest, ContainerSummary, EngineCommand, EngineEvent, EngineReply } from "../engine.ts"
 import { mountsError } from "../mounts-error.ts"
-import { type ApiSockets, linkArchive, withApiSocket } from "./api-socket.ts"
+import { type ApiSockets, hasDeadSocket, linkArchive, withApiSocket } from "./api-socket.ts"
 import type { ContainerInspect, ContainerListItem } from "./api-types.ts"
 import type { ContainerObservation, ContainerTracker } from "./container-tracker.ts"
 import { type Attachment, createBody } from "./create-body.ts"
@@ -337,7 +337,11 @@ export class Commands {
   }
 
   #summarize(container: ContainerInspect): ContainerSummary {
-    const summary: ContainerSummary = { ...summaryOf(container), ...(canReplaceFiles(container) && { isUnsafe: true }) }
+    const summary: ContainerSummary = {
+      ...summaryOf(container),
+      ...(canReplaceFiles(container) && { isUnsafe: true }),
+      ...(hasDeadSocket(container, this.#options.sockets) && { hasDeadSocket: true }),
+    }
     return summary.state === "created" && this.#options.files.areLost(container)
       ? { ...summary, lacksFiles: true }
       : summary

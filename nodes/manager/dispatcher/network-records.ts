@@ -3,6 +3,7 @@ import { complete, each, scan, type Work } from "../../../core/files/work.ts"
 import { isUnicast, withoutPrefix } from "../../../core/ip.ts"
 import type { ContainerAttachment, Network, NetworkAttachment } from "../../../core/model/network.ts"
 import type { Node } from "../../../core/model/node.ts"
+import { networksLabel } from "../../../core/model/node.ts"
 import { earlyNamesLabel } from "../../../core/model/project-labels.ts"
 import type { Service } from "../../../core/model/service.ts"
 import { isOnNode, type Task } from "../../../core/model/task.ts"
@@ -17,7 +18,6 @@ import {
   isSameRecord,
   keyOf,
   type NetworkRecord,
-  networksLabel,
   type PublishedPort,
   type RecordChanges,
   sourcePortsLabel,

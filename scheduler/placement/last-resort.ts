@@ -1,0 +1,43 @@
+import type { Instant } from "../../core/instant.ts"
+import { networksLabel } from "../../core/model/node.ts"
+import type { NodeInfo } from "./node-info.ts"
+import { Pipeline } from "./pipeline.ts"
+import type { Ranking } from "./ranking.ts"
+import type { Request } from "./request.ts"
+
+/** Whether a node's heartbeat is overdue. Only the leader knows: the store shows such a node as ready. */
+export type IsOverdue = (now: Instant, nodeId: string) => boolean
+
+/** Whether a task on this node could not reach its peers on other hosts. */
+const lacksOverlay = ({ needsOverlay }: Request, { node }: NodeInfo): boolean =>
+  needsOverlay && node?.Description.Engine.Labels?.[networksLabel] === "host"
+
+/**
+ * Ranks two kinds of nodes only once no other has room, whatever the placement preferences say: first those that are
+ * overdue, and then those without overlay networks. Nodes that fail together are declared down over several seconds,
+ * and the tasks of the first would otherwise go to the rest.
+ */
+export function withLastResorts(
+  request: Request,
+  isOverdue: (info: NodeInfo) => boolean,
+  rank: (pipeline: Pipeline) => Ranking,
+): Ranking {
+  let allowed = 0
+  let hasSkipped = false
+  const pipeline = new Pipeline(request, (info) => {
+    const penalty = Number(isOverdue(info)) + 2 * Number(lacksOverlay(request, info))
+    hasSkipped ||= penalty > allowed
+    return penalty > allowed
+  })
+  let ranking = rank(pipeline)
+
+  const next = (): NodeInfo | undefined => {
+    const info = ranking.next()
+    if (info !== undefined || !hasSkipped) return info
+    allowed++
+    hasSkipped = false
+    ranking = rank(pipeline)
+    return next()
+  }
+  return { next }
+}
