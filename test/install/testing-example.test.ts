@@ -28,7 +28,15 @@ describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () 
   })
 
   it("passes, and finds each planted bug", async () => {
-    expect(succeeded(await run(join(root, "node_modules/.bin/vitest"), ["run"]))).toMatch(/Test Files +7 passed/)
+    // Users get a new seed in each run. Here the seed is that of all other properties, so that a failure repeats.
+    cpSync(join(root, "test/support/property-seed.ts"), join(project.folder, "seed.mjs"))
+    project.write(
+      "seeded.config.mjs",
+      'import base from "./vitest.config.ts"\nexport default { test: { ...base.test, setupFiles: ["seed.mjs"] } }',
+    )
+
+    const outcome = await run(join(root, "node_modules/.bin/vitest"), ["run", "--config", "seeded.config.mjs"])
+    expect(succeeded(outcome)).toMatch(/Test Files +7 passed/)
   })
 
   const failing = `test("survives", () => {
