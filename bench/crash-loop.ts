@@ -1,4 +1,4 @@
-// npm run bench -- crash-loop [--rounds 3 --seconds 60]
+// npm run bench -- crash-loop [--seconds 120]
 // What a real manager writes to its disk while one task exits again and again, with the default restart delay.
 // The task runs on a worker with a simulated engine.
 import { readFileSync } from "node:fs"
@@ -8,9 +8,8 @@ import type { NodeProcess } from "../testbed/node-process.ts"
 import { row } from "./daemons/measure.ts"
 import { interrupted } from "./live/interrupted.ts"
 import { readOptions } from "./live/options.ts"
-import { repeat, summary } from "./samples.ts"
 
-const { rounds, seconds } = readOptions(process.argv.slice(2), { rounds: 3, seconds: 60 })
+const { seconds } = readOptions(process.argv.slice(2), { seconds: 120 })
 
 /** Until the service has as many finished tasks as are kept. */
 const settle_ms = 30_000
@@ -28,14 +27,13 @@ async function measure(manager: NodeProcess): Promise<void> {
   }
   await post(manager, "/services/create", { Name: "crashing", TaskTemplate })
   await pause(settle_ms)
-
-  const samples = await repeat(rounds, async () => {
-    const before = written(manager)
-    await pause(seconds * 1_000)
-    return written(manager).map((bytes, i) => (((bytes - (before[i] ?? 0)) / seconds) * 86_400) / 1e9)
-  })
+  const before = written(manager)
+  await pause(seconds * 1_000)
   row("", "by the daemon", "to the disk")
-  row("GB written in a day", ...[0, 1].map((counter) => summary(samples.flatMap((sample) => sample[counter] ?? []))))
+  row(
+    "GB written in a day",
+    ...written(manager).map((bytes, i) => (((bytes - (before[i] ?? 0)) / seconds) * 86_400) / 1e9),
+  )
 }
 
 const cluster = await LiveCluster.start({ managers: 1, workers: 1, place: () => ({ engine: "sim:" }) })

@@ -3,7 +3,6 @@
 import { minutes } from "../core/instant.ts"
 import { Cluster } from "../sim/cluster/cluster.ts"
 import { EventQueue } from "../sim/time/event-queue.ts"
-import { median, summary } from "./samples.ts"
 
 const flag = process.argv.indexOf("--minutes")
 const span = minutes(Number(flag < 0 ? 60 : process.argv[flag + 1]))
@@ -20,13 +19,10 @@ cluster.converge()
 
 const before = cluster.world.queue.processed
 const heap = process.memoryUsage().heapUsed
-const times = Array.from({ length: 3 }, () => {
-  const started = performance.now()
-  cluster.run(span)
-  return performance.now() - started
-})
-const took = median(times)
-const events = Math.round((cluster.world.queue.processed - before) / times.length)
+const started = performance.now()
+cluster.run(span)
+const took = performance.now() - started
+const events = cluster.world.queue.processed - before
 if (!cluster.converged() || cluster.running().length !== 100) throw new Error("the cluster did not stay as it was")
 
 const queue = new EventQueue()
@@ -42,7 +38,7 @@ const bare = performance.now() - bareStarted
 
 console.log(`quiet life, 3 managers, 20 workers, 100 tasks: ${span / 60_000} virtual minutes`)
 console.log(
-  `  ${events} events in ${summary(times)} ms: ${((took * 1000) / events).toFixed(2)} us each, ${(span / took).toFixed(0)} times as fast as life`,
+  `  ${events} events in ${took.toFixed(0)} ms: ${((took * 1000) / events).toFixed(2)} us each, ${(span / took).toFixed(0)} times as fast as life`,
 )
 console.log(`  the bare queue does as many in ${bare.toFixed(0)} ms: ratio ${(took / bare).toFixed(1)}`)
 console.log(

@@ -26,11 +26,3 @@ export async function repeat<A>(rounds: number, measure: () => Promise<A>): Prom
   for (let round = 0; round < rounds; round++) samples.push(await measure())
   return samples
 }
-
-/** The CPU time of this process while `act` runs, in seconds. */
-export async function cpuSeconds(act: () => unknown): Promise<number> {
-  const before = process.cpuUsage()
-  await act()
-  const { user, system } = process.cpuUsage(before)
-  return (user + system) / 1e6
-}

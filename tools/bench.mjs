@@ -3,12 +3,19 @@ import { dockerPlugin, engines, program, realImages } from "./requirements.mjs"
 import { runBuilt } from "./run-built.mjs"
 
 const gc = "--expose-gc"
+/** For benchmarks that take one sample in a run. */
+const inRounds = "bench/in-rounds.js"
 
 runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
-  aged: { file: "bench/aged.js", about: "a manager's memory and database after many stacks have come and gone" },
+  aged: {
+    file: "bench/aged.js",
+    about: "a manager's memory and database after many stacks have come and gone",
+    through: inRounds,
+  },
   causes: {
     file: "bench/causes.js",
     about: "what causes and the history cost",
+    through: inRounds,
     node: [gc, "--max-old-space-size=3500"],
   },
   clients: { file: "bench/clients/main.js", about: "the test suites of Docker's client libraries", requires: engines },
@@ -19,8 +26,12 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
     about: "compose up and down, beside docker compose",
     requires: [...engines, dockerPlugin("compose")],
   },
-  "crash-loop": { file: "bench/crash-loop.js", about: "what a manager writes to disk while a task keeps failing" },
-  daemons: { file: "bench/daemons.js", about: "real managers under load, beside Docker's swarm" },
+  "crash-loop": {
+    file: "bench/crash-loop.js",
+    about: "what a manager writes to disk while a task keeps failing",
+    through: inRounds,
+  },
+  daemons: { file: "bench/daemons.js", about: "real managers under load, beside Docker's swarm", through: inRounds },
   project: {
     file: "bench/live/project.js",
     about: "deploying a large image with and without a change, beside a registry and Docker's swarm",
@@ -28,18 +39,23 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   },
   deploy: { file: "bench/live/deploy.js", about: "submitting a stack, beside Docker's swarm", requires: engines },
   elections: { file: "bench/elections.js", about: "the election property, beside one that is written by hand" },
-  "first-start": { file: "bench/first-start.js", about: "npm start in a fresh clone, beside an earlier commit" },
+  "first-start": {
+    file: "bench/first-start.js",
+    about: "npm start in a fresh clone, beside an earlier commit",
+    through: inRounds,
+  },
   idle: {
     file: "bench/live/idle.js",
     about: "the CPU time and memory of an idle node, beside Docker's swarm",
     requires: engines,
   },
-  install: { file: "bench/install.js", about: "installing the package" },
-  leases: { file: "bench/leases.js", about: "elections on the real clients of Redis and Postgres" },
+  install: { file: "bench/install.js", about: "installing the package", through: inRounds },
+  leases: { file: "bench/leases.js", about: "elections on the real clients of Redis and Postgres", through: inRounds },
   live: { file: "bench/live/compare.js", about: "real daemons, beside Docker's swarm", requires: engines },
   load: {
     file: "bench/programs/load.js",
     about: "a simulated engine's latency under load",
+    through: inRounds,
     requires: [program("docker", "docker.io")],
   },
   migration: { file: "bench/live/migration.js", about: "migrating a real swarm under load", requires: engines },
@@ -60,17 +76,19 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   projects: {
     file: "bench/programs/projects.js",
     about: "compose projects on a simulated engine",
+    through: inRounds,
     requires: [program("docker", "docker.io")],
   },
-  quiet: { file: "bench/quiet-hour.js", about: "simulating an hour in which nothing happens" },
+  quiet: { file: "bench/quiet-hour.js", about: "simulating an hour in which nothing happens", through: inRounds },
   raft: { file: "bench/raft.js", about: "Raft's throughput" },
   reboot: { file: "bench/reboot.js", about: "how tasks exit when a real host reboots", requires: engines },
   rehearsal: { file: "bench/rehearsal.js", about: "rehearsals, beside real clusters" },
-  "rehearsal-speed": { file: "bench/rehearsal-speed.js", about: "the CPU time of rehearsals" },
+  "rehearsal-speed": { file: "bench/rehearsal-speed.js", about: "the CPU time of rehearsals", through: inRounds },
   scheduler: { file: "bench/scheduler.js", about: "placing tasks", node: [gc] },
   "shipping-memory": {
     file: "bench/shipping-memory.js",
     about: "memory while a large image is shipped to real engines",
+    through: inRounds,
     requires: engines,
   },
   snapshots: { file: "bench/snapshots.js", about: "Raft snapshots" },
@@ -83,9 +101,10 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   volumes: {
     file: "bench/live/volumes.js",
     about: "time away while a volume moves, beside a cold copy",
+    through: inRounds,
     requires: [...engines, realImages],
   },
-  watch: { file: "bench/watch.js", about: "the live screen's CPU use" },
+  watch: { file: "bench/watch.js", about: "the live screen's CPU use", through: inRounds },
   wire: { file: "bench/wire.js", about: "links between nodes" },
-  year: { file: "bench/year.js", about: "simulating a year of operation" },
+  year: { file: "bench/year.js", about: "simulating a year of operation", through: inRounds },
 })

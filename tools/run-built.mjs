@@ -27,7 +27,7 @@ export async function runBuilt(usage, [name = "", ...given], programs) {
     console.error(`Usage: ${usage}\n\n${rows.join("\n")}`)
     process.exit(name === "" || name === "--help" ? 0 : 2)
   }
-  const { file, node = [], args = [], needs, requires = [] } = programs[name]
+  const { file, through, node = [], args = [], needs, requires = [] } = programs[name]
   const missing = requires.filter(({ isMet }) => !isMet()).map(({ what }) => `  ${what}`)
   if (missing.length > 0) {
     console.error(`"${name}" cannot run on this machine. It needs:\n${missing.join("\n")}`)
@@ -35,5 +35,6 @@ export async function runBuilt(usage, [name = "", ...given], programs) {
   }
 
   ensure(needs)
-  process.exitCode = await runNode([...node, `${root}dist/${file}`, ...args, ...given])
+  const paths = (through ? [through, file] : [file]).map((path) => `${root}dist/${path}`)
+  process.exitCode = await runNode([...node, ...paths, ...args, ...given])
 }

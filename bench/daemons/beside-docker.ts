@@ -4,13 +4,10 @@ import { startDockerd } from "../../testbed/dockerd.ts"
 import { Lan } from "../../testbed/lan.ts"
 import { drydock, type Host, hostName, managers, type Subject, swarm, workers } from "../live/compare/subject.ts"
 import { interrupted } from "../live/interrupted.ts"
-import { ratio, repeat, type Samples, summary } from "../samples.ts"
 import { concurrently, cpuDuring, row, send } from "./measure.ts"
 
 /** Milliseconds of CPU time, by what was measured. */
-type Figures = Map<string, Samples>
-
-const rounds = 3
+type Figures = Map<string, number>
 
 /** Docker's swarm, then Drydock, on the same four engines. */
 export const besideDocker = (): Promise<void> =>
@@ -19,10 +16,7 @@ export const besideDocker = (): Promise<void> =>
     const theirs = await measureAll(await swarm(hosts), hosts)
     const ours = await measureAll(await drydock(hosts), hosts)
     row("ms of CPU time, engines included", "Docker", "Drydock", "ratio")
-    for (const [what, ms] of ours) {
-      const reference = theirs.get(what) ?? []
-      row(what, summary(reference), summary(ms), ratio(ms, reference))
-    }
+    for (const [what, ms] of ours) row(what, theirs.get(what) ?? 0, ms, ms / (theirs.get(what) ?? 0))
   })
 
 export async function onFourEngines(use: (hosts: ReadonlyArray<Host>) => Promise<void>): Promise<void> {
@@ -100,11 +94,8 @@ async function measureRequests(socket: string, pids: ReadonlyArray<number>, figu
   for (const [what, count, act] of operations) {
     await concurrently(32, count, act)
     for (const clients of [1, 32]) {
-      const ms = await repeat(rounds, () => cpuDuring(pids, () => concurrently(clients, count / rounds, act)))
-      figures.set(
-        `${what}, ${clients} ${clients === 1 ? "client" : "clients"}`,
-        ms.map((total) => (total * rounds) / count),
-      )
+      const ms = await cpuDuring(pids, () => concurrently(clients, count, act))
+      figures.set(`${what}, ${clients} ${clients === 1 ? "client" : "clients"}`, ms / count)
     }
   }
 }
@@ -128,6 +119,6 @@ async function measureCopies(socket: string, pids: ReadonlyArray<number>, figure
   ] as const
   for (const [what, act] of copies) {
     await act()
-    figures.set(`${what}, ${image_mb} MB`, await repeat(rounds, () => cpuDuring(pids, act)))
+    figures.set(`${what}, ${image_mb} MB`, (await cpuDuring(pids, () => concurrently(1, 3, act))) / 3)
   }
 }

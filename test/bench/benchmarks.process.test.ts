@@ -3,6 +3,7 @@ import { once } from "node:events"
 import { readFileSync } from "node:fs"
 import { text } from "node:stream/consumers"
 import { describe, expect, it } from "vitest"
+import { mergeReports } from "../../bench/merged-reports.ts"
 import { ratio, summary } from "../../bench/samples.ts"
 import { eventually } from "../../testbed/eventually.ts"
 
@@ -12,6 +13,16 @@ describe("a benchmark", () => {
     expect(summary([7])).toBe("7 (one sample)")
     expect(summary([])).toBe("not measured")
     expect(ratio([], [1])).toBe("NaN")
+  })
+
+  it("merges the figures of several runs, and keeps a line that only one has", () => {
+    const run = (first: string, second: string) =>
+      `manager1: 50 tasks in ${first} ms\nmanager1: 99 tasks in ${second} ms\n`
+    expect(mergeReports([run("1,200", "3"), run("800", "1.5"), `${run("900", "2")}too slow\n`]).split("\n")).toEqual([
+      "manager1: 50 tasks in 900 (800 to 1,200) ms",
+      "manager1: 99 tasks in 2 (1.5 to 3) ms",
+      "too slow [in 1 of 3 runs]",
+    ])
   })
 
   it("names what it needs on a machine without it", () => {
