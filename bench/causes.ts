@@ -15,6 +15,7 @@ import { HistoryRecorder } from "../nodes/manager/history/recorder.ts"
 import { ControlPlane } from "../scheduler/control-plane.ts"
 import { nextStatus, report } from "../scheduler/plan/plan.ts"
 import { now as start, storeOf } from "./scheduler/setting.ts"
+import { ratio, type Samples, summary } from "./samples.ts"
 
 const { values } = parseArgs({
   options: { services: { type: "string", default: "100" }, runs: { type: "string", default: "3" } },
@@ -114,19 +115,17 @@ function bytesWithoutCauses(store: ClusterStore): number {
   return JSON.stringify(snapshot, (key, value: unknown) => (causes.has(key) ? undefined : value)).length
 }
 
-const cpu = { with: Number.POSITIVE_INFINITY, without: Number.POSITIVE_INFINITY }
+const cpu: Record<"with" | "without", Array<number>> = { with: [], without: [] }
 const bytes = { with: 0, without: 0 }
 for (let i = 0; i < Number(values.runs); i++) {
   for (const side of ["without", "with"] as const) {
     const { cpu_ms, store } = run(side === "with")
-    cpu[side] = Math.min(cpu[side], cpu_ms)
+    cpu[side].push(cpu_ms / 1_000)
     bytes[side] ||= side === "with" ? store.encode().length : bytesWithoutCauses(store)
   }
 }
-const row = (what: string, { with: more, without }: typeof cpu, unit: number): void =>
-  console.log(
-    `| ${what} | ${(without / unit).toFixed(1)} | ${(more / unit).toFixed(1)} | ${(more / without).toFixed(3)} |`,
-  )
+const row = (what: string, without: Samples, more: Samples): void =>
+  console.log(`| ${what} | ${summary(without)} | ${summary(more)} | ${ratio(more, without)} |`)
 console.log(`| ${services * replicas} tasks | without | with | ratio |\n|---|---|---|---|`)
-row(`CPU in s, best of ${values.runs}`, cpu, 1_000)
-row("snapshot in MB", bytes, 1e6)
+row("CPU in s", cpu.without, cpu.with)
+row("snapshot in MB", [bytes.without / 1e6], [bytes.with / 1e6])

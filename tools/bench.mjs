@@ -15,7 +15,6 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
   causes: {
     file: "bench/causes.js",
     about: "what causes and the history cost",
-    through: inRounds,
     node: [gc, "--max-old-space-size=3500"],
   },
   clients: { file: "bench/clients/main.js", about: "the test suites of Docker's client libraries", requires: engines },
