@@ -12,6 +12,7 @@ import { PermanentError } from "../copier/permanent-error.ts"
 import { isEmptyFolder } from "../copier/tree.ts"
 
 type Import = Extract<VolumeCommand, { readonly op: "import" }>
+type Engine = Pick<EngineVolumes, "create" | "find" | "inspect" | "remove">
 
 const hasIdentity = (mark: ReturnType<typeof readMark>, id: string): boolean =>
   typeof mark === "object" && mark.id === id
@@ -20,7 +21,7 @@ const hasIdentity = (mark: ReturnType<typeof readMark>, id: string): boolean =>
  * Gives a volume the files of an unpacked archive. After a crash at any step it can be repeated. Returns whether other
  * files were set aside.
  */
-export async function installImport(engine: EngineVolumes, command: Import): Promise<boolean> {
+export async function installImport(engine: Engine, command: Import): Promise<boolean> {
   const { name, id, isEmpty } = command
   const staged = stagedName(name, id)
   const found = await engine.inspect(command)
@@ -35,7 +36,7 @@ export async function installImport(engine: EngineVolumes, command: Import): Pro
   return (await engine.find(asideName(name, id))) !== undefined
 }
 
-async function replaceFiles(engine: EngineVolumes, { name, id, labels }: Import, source: string): Promise<void> {
+async function replaceFiles(engine: Engine, { name, id, labels }: Import, source: string): Promise<void> {
   const data = await engine.create(name, labels)
   // This mark says that the old files have left, so any that are there are the new ones.
   const cleared = { id: `${id}-cleared`, generation: 0 }

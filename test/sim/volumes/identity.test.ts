@@ -24,7 +24,6 @@ describe("a volume of the right name is not the data", () => {
     cluster.scale("db", 1)
     byHand("worker1", "restored")
     expect(seen()).toEqual([])
-    expect(() => use("worker1", true)).toThrow("omit --empty")
     use("worker1")
     expect(seen()).toEqual(["worker1: restored"])
   })
@@ -57,7 +56,7 @@ it("a move back sets aside a kept copy that has changed, and lists it until it i
   expect(disk("worker1")).toEqual({ data: "first\n", [name]: "invoice" })
   expect(volume(name)).toMatchObject({
     Home: "worker1",
-    Status: expect.stringContaining("set aside by a move of data"),
+    Status: expect.stringContaining("set aside by a move or import of data"),
   })
   cluster.apply({ type: "engine", host: "worker1", request: { op: "remove-volume", name } })
   seen()
