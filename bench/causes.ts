@@ -14,8 +14,8 @@ import { createService, updateService } from "../nodes/manager/controlapi/servic
 import { HistoryRecorder } from "../nodes/manager/history/recorder.ts"
 import { ControlPlane } from "../scheduler/control-plane.ts"
 import { nextStatus, report } from "../scheduler/plan/plan.ts"
-import { now as start, storeOf } from "./scheduler/setting.ts"
 import { ratio, type Samples, summary } from "./samples.ts"
+import { now as start, storeOf } from "./scheduler/setting.ts"
 
 const { values } = parseArgs({
   options: { services: { type: "string", default: "100" }, runs: { type: "string", default: "3" } },
