@@ -5,7 +5,7 @@ import type { Applied } from "../../../core/store/change.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
 import type { World } from "../../cluster/world.ts"
 import { isAlive, isAssignment, isWanted } from "../cluster/checkers/tasks.ts"
-import { type Copies, readLatest, type Write } from "./copies.ts"
+import { type Copies, findHolders, noWrite, readLatest, type Write } from "./copies.ts"
 import { Protection } from "./protection.ts"
 import { isWriter, mountedVolumes, policyLabel, volumeNames } from "./services.ts"
 
@@ -45,10 +45,13 @@ export class Intent {
     for (const [volume, { since }] of this.protections) if (since > asOf) this.protections.delete(volume)
   }
 
-  /** Ends the protection of volumes that the operator has deleted and that no service uses. */
+  /** Ends the protection of volumes that no service uses, if the operator has deleted them or no host ever created them. */
   releaseDeleted(): void {
-    for (const [volume, { isDeleted }] of this.protections)
-      if (isDeleted && this.#findUsers(volume).length === 0) this.protections.delete(volume)
+    for (const [volume, { isDeleted, required }] of this.protections) {
+      if (this.#findUsers(volume).length > 0) continue
+      const wasNeverCreated = required === noWrite && findHolders(this.#world, volume).length === 0
+      if (isDeleted || wasNeverCreated) this.protections.delete(volume)
+    }
   }
 
   #findUsers(volume: string): ReadonlyArray<Service> {
