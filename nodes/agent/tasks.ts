@@ -40,6 +40,8 @@ export class Tasks {
   readonly #controllerOptions: ControllerOptions
   /** The status that was last reported for each task. */
   readonly #noted = new Map<string, TaskStatus>()
+  /** Tasks that a restored leader has assigned again during their removal. They start anew after it. */
+  readonly #returned = new Map<string, Assignment>()
   readonly #byContainer = new Map<string, TaskController>()
   readonly #timers = new TimerQueue<TaskController>()
   /** Undefined until the engine has listed its containers. */
@@ -125,6 +127,10 @@ export class Tasks {
     const { ID, Status } = assignment.task
     this.prefetches.assign(assignment)
     const known = this.controllers.get(ID)
+    if (known?.isRemoving) {
+      this.#returned.set(ID, assignment)
+      return
+    }
     if (known !== undefined) {
       // A leader that was restored from a backup has forgotten statuses that were confirmed, so they are sent again.
       const lacksVolumes = factsIn(Status.Volumes) < factsIn(known.status.Volumes)
@@ -140,6 +146,7 @@ export class Tasks {
   }
 
   remove(taskId: string): void {
+    this.#returned.delete(taskId)
     const controller = this.controllers.get(taskId)
     if (controller === undefined) return
     controller.remove()
@@ -189,6 +196,10 @@ export class Tasks {
     this.#options.reports.forget(taskId)
     // The leader confirms nothing for a task that it has deleted.
     this.drained([taskId])
+
+    const returned = this.#returned.get(taskId)
+    this.#returned.delete(taskId)
+    if (returned) this.assign(returned, false)
   }
 
   /** The engine has replied to a controller's command. */

@@ -7,6 +7,7 @@ import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
 import { type Checker, type CommittedEntry, OrchestrationViolation, type RunningContainer } from "./observation.ts"
+import { OverdueNodes } from "./overdue-nodes.ts"
 
 /** How often the engines are looked at. Virtual time, milliseconds. */
 const enginesEvery_ms = 250
@@ -26,6 +27,7 @@ export class Monitor {
   #violation: OrchestrationViolation | undefined
   /** When each member last did something. */
   readonly #lastHeard = new Map<MemberId, Instant>()
+  readonly #overdue: OverdueNodes
   #term = 0
   #enginesAt = 0
   #withoutQuorum_ms = 0
@@ -35,9 +37,11 @@ export class Monitor {
     this.store = store
     this.#world = world
     this.#checkers = checkers
+    this.#overdue = new OverdueNodes(world)
     this.#stopObserving = world.observe((host, output) => {
       const member = host.manager?.raftId
       if (member !== undefined) this.#lastHeard.set(member, world.now)
+      if (output.type === "save" && host.node?.isLeader) this.#overdue.observe(host, output.entries)
       this.#observe(output)
       // A leader that makes itself a minority does not lead for long.
       if (output.type === "save" && output.entries.some(({ kind }) => kind === "configuration"))
@@ -76,7 +80,9 @@ export class Monitor {
       store: this.store,
     }
     for (const checker of this.#checkers) this.#report(checker, checker.engines?.(engines))
-    this.#observeRaftGroup(this.#world.leader())
+    const leader = this.#world.leader()
+    this.#observeRaftGroup(leader)
+    this.#overdue.observe(leader)
     if (this.#violation) throw this.#violation
   }
 
@@ -100,7 +106,13 @@ export class Monitor {
       ({ table, id, after }) => (after ? { op: "put", table, object: after } : { op: "delete", table, id }) as Change,
     )
     const applied = this.store.apply(changes, output.index)
-    const entry: CommittedEntry = { at: this.#world.now, index: output.index, changes: applied, after: this.store }
+    const entry: CommittedEntry = {
+      at: this.#world.now,
+      index: output.index,
+      changes: applied,
+      after: this.store,
+      overdue: this.#overdue.take(output.index),
+    }
     for (const checker of this.#checkers) this.#report(checker, checker.committed?.(entry))
   }
 

@@ -14,6 +14,8 @@ export interface CommittedEntry {
    * before the loops.
    */
   readonly after: ClusterStore
+  /** Nodes whose heartbeat was overdue shortly before the leader proposed the entry. */
+  readonly overdue?: ReadonlyArray<string> | undefined
 }
 
 /** A container that runs at this moment, wherever its host may be cut off to. */

@@ -1,4 +1,4 @@
-import { type Instant, seconds } from "../../../../core/instant.ts"
+import type { Instant } from "../../../../core/instant.ts"
 import type { Node } from "../../../../core/model/node.ts"
 import { isTerminal, type Task } from "../../../../core/model/task.ts"
 import { type Reader, specOf } from "../../../../core/store/reader.ts"
@@ -6,10 +6,8 @@ import { companionsOf } from "../../../../scheduler/placement/together.ts"
 import { hostOf } from "../../../../scheduler/volumes/records.ts"
 import { nodeWithRoom } from "../../liveness/room.ts"
 import type { Checker, CommittedEntry, ObservedEngines } from "../observation.ts"
+import { cycle_ms_max } from "../overdue-nodes.ts"
 import { isAlive, isAssignment, isWanted } from "./tasks.ts"
-
-/** Within this time the rest of a cycle is committed, or another leader has begun. */
-const cycle_ms_max = seconds(5)
 
 /** A replica does not join another while a node without any could take it. */
 export class ReplicasSpread implements Checker {
@@ -25,7 +23,7 @@ export class ReplicasSpread implements Checker {
     return quorumTime - this.#suspicion.since > cycle_ms_max ? this.#suspicion.what : undefined
   }
 
-  committed({ changes, after: store }: CommittedEntry): undefined {
+  committed({ changes, after: store, overdue = [] }: CommittedEntry): undefined {
     const isFilled = changes.filter(isAssignment).some(({ after }) => after.NodeID === this.#suspicion?.empty)
     const hasNewLeader = changes.some(({ table, after }) => table === "nodes" && after?.Status.State === "unknown")
     if (isFilled || hasNewLeader) this.#suspicion = undefined
@@ -47,7 +45,7 @@ export class ReplicasSpread implements Checker {
       if (!joinsAnother(store, task) || !mayRunAnywhere(store, task)) continue
 
       const empty = [...store.all("nodes")]
-        .filter(({ ID }) => !changed.has(ID) && !this.#failed.has(`${task.ServiceID} ${ID}`))
+        .filter(({ ID }) => !changed.has(ID) && !overdue.includes(ID) && !this.#failed.has(`${task.ServiceID} ${ID}`))
         .filter((node) => isFreeFor(store, node, task) && kindOf(node) === kindOf(store.get("nodes", NodeID)))
       const better = nodeWithRoom({ store, alive: new Set(empty.map(({ ID }) => ID)) }, unplaced)
       // A task that still waits may have a claim to that node.
