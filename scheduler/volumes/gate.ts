@@ -20,6 +20,9 @@ type Verdict =
   | { readonly type: "wait"; readonly reason: string | undefined }
   | { readonly type: "place"; readonly nodeId: string | undefined }
 
+/** For each volume and home that was queried, how many nodes with a copy were down at the last check. */
+type Queried = Map<string, number>
+
 /**
  * Holds bound tasks in state PENDING until their home can run them, and has confirmed that it has the volume. An
  * assigned task would create its container, and with it an empty volume.
@@ -27,7 +30,7 @@ type Verdict =
 export class HomeGate implements ControlLoop {
   readonly name = "wait for volumes"
   /** Pending tasks with plain volumes and no node, each with the volumes and homes that were queried for it. */
-  readonly #pending = new Map<string, Set<string>>()
+  readonly #pending = new Map<string, Queried>()
   /** For each volume without a home, the one task for which the scheduler may choose. The others follow it. */
   readonly #choosing = new Map<string, string>()
 
@@ -41,7 +44,7 @@ export class HomeGate implements ControlLoop {
     const due = new Set<string>()
     const names = new Set<string>()
     for (const task of yield* touchedTasks(turn)) {
-      if (isWaiting(task) && !this.#pending.has(task.ID)) this.#pending.set(task.ID, new Set())
+      if (isWaiting(task) && !this.#pending.has(task.ID)) this.#pending.set(task.ID, new Map())
       if (this.#pending.has(task.ID)) due.add(task.ID)
       if (isWaiting(task)) for (const name of noteUser(tx, task)) names.add(name)
       yield
@@ -71,7 +74,7 @@ export class HomeGate implements ControlLoop {
     const { tx } = turn
     for (const [name, taskId] of this.#choosing) if (taskId === task.ID) this.#choosing.delete(name)
     const volumes = boundVolumes(tx, task)
-    const queried = this.#pending.get(task.ID) ?? new Set()
+    const queried = this.#pending.get(task.ID) ?? new Map()
     const early = reasonOfSurplus(tx, task) ?? reasonBeforeCheck(tx, volumes) ?? reasonOfStrays(tx, task)
     if (early !== undefined) {
       // A node that comes back may have lost its disk.
@@ -100,14 +103,19 @@ const isWaiting = (task: Task): boolean =>
   task.Status.State === "pending" && (task.NodeID === undefined || task.Slot === undefined) && isDesiredRunning(task)
 
 /** Whether the nodes have said where the volume is since the task began to wait. Asks them if not. */
-function check({ tx, random }: CycleInput, record: VolumeRecord, queried: Set<string>): boolean {
+function check({ tx, random }: CycleInput, record: VolumeRecord, queried: Queried): boolean {
   const { ID, Home, Epoch, Fixed, Surveyed, Query } = record
   const home = Fixed ? tx.get("nodes", Home ?? "") : undefined
   // A node of an earlier release would never answer.
   if (home !== undefined && !readsThirdFormat(home)) return true
+
+  // A survey is repeated when a node with a copy returns, because its answer may settle which copy is the newest.
+  const silent = Fixed ? [] : record.Copies.filter(({ Node }) => tx.get("nodes", Node)?.Status.State === "down")
   const key = `${ID} ${Epoch} ${Fixed}`
-  if (queried.has(key) && (Query !== undefined || Fixed || Surveyed)) return Query === undefined
-  queried.add(key)
+  const wasAsked = silent.length >= (queried.get(key) ?? Number.POSITIVE_INFINITY)
+  queried.set(key, silent.length)
+  if (wasAsked && (Query !== undefined || Fixed || Surveyed)) return Query === undefined
+
   changeVolume(tx, ID, { Query: { ID: newId(random), Of: Fixed ? "home" : "all" }, Surveyed: undefined })
   return false
 }

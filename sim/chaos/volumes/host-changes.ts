@@ -1,4 +1,5 @@
 import { type Millis, seconds } from "../../../core/instant.ts"
+import type { CopyMark } from "../../../core/model/volume-mark.ts"
 import { perform } from "../../actions/table.ts"
 import type { Cluster } from "../../cluster/cluster.ts"
 import type { Host } from "../../cluster/host.ts"
@@ -11,6 +12,7 @@ export class HostChanges {
   readonly counts = { olderDisks: 0, clones: 0, rejoins: 0 }
   readonly #cluster: Cluster
   readonly #ledger: Ledger
+  readonly #restoredMarks = new Set<CopyMark | undefined>()
   #snapshot: { readonly host: Host; readonly volumes: ReadonlyArray<VolumeSnapshot> } | undefined
 
   constructor(cluster: Cluster, ledger: Ledger) {
@@ -34,7 +36,13 @@ export class HostChanges {
     if (older.length === 0) return
 
     this.counts.olderDisks++
+    for (const { mark } of older) this.#restoredMarks.add(mark)
     this.#ledger.allowDeletion(() => bootSnapshot(host, older))
+  }
+
+  /** Whether the host's copy is still one that was put back from a snapshot. */
+  isRestored(host: Host, volume: string): boolean {
+    return this.#restoredMarks.has(host.engine.volumeMarks.get(volume))
   }
 
   /** Runs a clone beside a worker that all managers can reach. The clone must get no session. */

@@ -20,10 +20,12 @@ function readQuestions(world: World): ReadonlyMap<string, string> {
 }
 
 /** Whether the message calls a volume missing although its host has all writes, or the operator gave no cause. */
-function isFalseAlarm(world: World, { ledger, recoveries }: Operator, volume: string, message: string): boolean {
+function isFalseAlarm(world: World, { ledger, recoveries, hosts }: Operator, volume: string, message: string): boolean {
   const host = world.host(/ on (\S+) \(missing\)/.exec(message)?.[1] ?? "")
   const protection = ledger.intent.protections.get(volume)
   if (host === undefined || protection === undefined || protection.required === noWrite) return false
+  // The disk is older, and no node can know that nothing was written since its snapshot.
+  if (hosts.isRestored(host, volume)) return false
   const hasCause = protection.isDeleted || protection.choices.size > 0 || recoveries > 0
   return !hasCause || ledger.copies.includes(readLatest(host, volume), protection.required)
 }

@@ -68,6 +68,20 @@ describe("a node that registers with a new leader", () => {
     expect([world.state(id), world.differences()]).toEqual([actual, []])
   })
 
+  test("runs a task that a restored leader assigns again while its container is being removed", () => {
+    const world = busyWorld()
+    const ignoresSignals = runs("busybox", ["sleep", "1000"])
+    world.addTask("t3", "w1", ignoresSignals)
+    world.runUntil(() => world.state("t3") === "running")
+    world.deleteTask("t3")
+    world.runFor(1_000)
+    expect(world.container("w1", "t3")).toBeDefined()
+
+    world.addTask("t3", "w1", ignoresSignals)
+    world.runFor(60_000)
+    expect([world.state("t3"), world.container("w1", "t3")?.State.Status]).toEqual(["running", "running"])
+  })
+
   test("learns of whatever changed while it had no session", () => {
     const changes = {
       stop: (world: SmallWorld) => world.desire("t1", "shutdown"),

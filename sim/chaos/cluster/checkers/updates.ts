@@ -202,6 +202,9 @@ function judge(before: Service, after: Service, lacksImage: boolean): string | u
   // Nodes that come back may have slots left to update; rebalancing moves some.
   const again = to === "updating" && sameSpec && (from === "completed" || from === "rollback_completed")
   if (!byItself || again) return undefined
+  // A rollback to an equal spec has no task to replace, so it begins and ends in one entry.
+  const isEmptyRollback = from === "updating" && JSON.stringify(before.PreviousSpec) === JSON.stringify(before.Spec)
+  if (isEmptyRollback && to === "rollback_completed") return undefined
   if (!goesTo[from].includes(to)) return `went from ${from} to ${to}`
   if (to === "paused" && before.Spec.UpdateConfig?.FailureAction === "continue" && !lacksImage)
     return "paused, although its failure action is continue"
