@@ -37,6 +37,7 @@ export class NodeProcess {
   readonly machine: Machine | undefined
   readonly socketPath: string
   readonly logFile: string
+  readonly dataDir: string
   /** A manager's. */
   readonly databasePath: string
   readonly clock: FakeClock | undefined
@@ -50,6 +51,7 @@ export class NodeProcess {
     this.address = options.address
     this.machine = options.machine
     this.socketPath = options.swarm ?? join(options.folder, "drydock.sock")
+    this.dataDir = join(options.folder, "data")
     this.logFile = join(options.folder, "log")
     this.databasePath = join(options.folder, "data", "manager.db")
     this.#options = options
@@ -77,16 +79,17 @@ export class NodeProcess {
 
   start(): void {
     if (this.runs || this.#retired) return
-    const { folder, engine, address, machine, name, flags = [] } = this.#options
-    const args = [main, "daemon", "--data-dir", join(folder, "data"), "--host", `unix://${this.socketPath}`]
+    const { engine, address, machine, name, flags = [] } = this.#options
+    const args = [main, "daemon", "--data-dir", this.dataDir, "--host", `unix://${this.socketPath}`]
     args.push("--engine", engine, "--listen-addr", `${address}:2377`, "--advertise-addr", address)
     args.push("--publish-addr", address, "--node-name", name, ...flags)
     const log = openSync(this.logFile, "a")
     const [command, all] = machine
-      ? within(machine.namespace, process.execPath, args)
+      ? within(machine.namespace, "setpriv", ["--pdeathsig", "KILL", process.execPath, ...args])
       : ([process.execPath, args] as const)
     const env = { ...process.env, ...this.#options.env, ...this.clock?.environment }
     // Linux shares CPU time equally among sessions. Each dockerd and each container has its own, so a host's daemon needs one too.
+    // Ctrl-C does not reach that session, so the kernel ends the daemon with its parent.
     const started = spawn(command, all, { env, detached: machine !== undefined, stdio: ["ignore", log, log] })
     const orphan = () => started.kill("SIGKILL")
     process.once("exit", orphan)

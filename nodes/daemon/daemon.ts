@@ -1,13 +1,16 @@
 import { readFileSync } from "node:fs"
 import { hostname } from "node:os"
+import { join } from "node:path"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
+import { reporting } from "../../core/unexpected.ts"
 import { missingSqlite } from "../../raft/storage/sqlite/driver.ts"
 import { isInSwarmMode } from "../engine/docker/describe.ts"
 import { EventLog } from "../engine/event-log.ts"
+import { clusterOf } from "../manager/controlapi/swarm.ts"
 import { ingressRoutes } from "../network/ingress/routes.ts"
 import { dataPathAddrLabel } from "../network/record.ts"
 import { framesHeader } from "../network/tunnel/frame-tunnel.ts"
@@ -40,11 +43,13 @@ import { doctorHeader, mayExamine, NetworkDoctor } from "./network-doctor.ts"
 import { logNodeEvents } from "./node-events.ts"
 import { ingressSamples, nodeSamples } from "./node-metrics.ts"
 import { nodeProblems, type PeerFindings } from "./node-problems.ts"
+import { credentialsOf } from "./platform/credentials.ts"
 import { makeLiveIngress, NodeIngress } from "./platform/ingress.ts"
 import { type LiveNode, makeLiveNode } from "./platform/node.ts"
 import { openDirectly, openToNode, senderOf } from "./platform/node-streams.ts"
 import { LinkedNodes } from "./remote/linked-nodes.ts"
 import { requestType } from "./remote/requests.ts"
+import { ChunkFolder } from "./shipping/chunk-folder.ts"
 import { liveShipping } from "./shipping/host.ts"
 import { StoreWatch } from "./store-watch.ts"
 import { engineInfo, swarmModeWarning } from "./swarm-mode.ts"
@@ -184,6 +189,10 @@ export const startDaemon: (
       changed: (next) => guarded(() => live?.node.runtime.setAddresses(next)),
       log,
     })
+    const chunks = new ChunkFolder(join(config.dataDir, "shipped"), {
+      dataKey: () => live?.node.identity && credentialsOf(live.node.identity)?.dataKey,
+      hasAutolock: () => Boolean(live?.node.manager && clusterOf(live.node.manager.store)?.UnlockKey),
+    })
     live = yield* makeLiveNode({
       dataDir: config.dataDir,
       clock,
@@ -192,7 +201,7 @@ export const startDaemon: (
       describe: description,
       engine: runner.command,
       volumes: runner.volumes.execute,
-      shipping: liveShipping({ dataDir: config.dataDir, engine: runner.address, log, failed: options.failed }),
+      shipping: liveShipping({ folder: chunks, engine: runner.address, log, failed: options.failed }),
       stream: (from, header, stream) => {
         if (header.type === requestType) return nodes.server.take(from, header, stream)
         const hasSender = [framesHeader.type, doctorHeader.type, copyType].some((type) => type === header.type)
@@ -221,6 +230,7 @@ export const startDaemon: (
         }
         if (output.type === "applied") clusterMetrics.observe(output.changes, live?.node.isLeader === true)
         if (output.type === "applied" && manager) storeWatch.observe(manager.store.bytes)
+        if (output.type === "applied") chunks.encryptRest().catch(reporting("cannot encrypt shipped images"))
       },
       observeMessage: (from, envelope) => status.hear(from, envelope),
       observeAgent: (output) => {
@@ -246,8 +256,8 @@ export const startDaemon: (
     yield* Effect.addFinalizer(() => Effect.sync(stopWatching))
     const report = (): void => guarded(() => node.runtime.setProblems(nodeProblems(ingress.ports(), peers)))
     // Started together with the clock's timer, so that an idle process wakes once for both.
-    const reporting = setInterval(report, 1_000)
-    yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reporting)))
+    const reportTimer = setInterval(report, 1_000)
+    yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(reportTimer)))
     const metrics = new Metrics()
     metrics.read(processSamples)
     const started = live

@@ -1,14 +1,15 @@
 import { randomBytes } from "node:crypto"
-import { mkdirSync, writeFileSync } from "node:fs"
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { inspectSwarm } from "../../client/api/index.ts"
 import { httpEngine } from "../../client/http.ts"
 import { readImage } from "../../client/shipping/local-image.ts"
 import type { Shipped } from "../../client/shipping/ship.ts"
 import { filesImage } from "../../client/shipping/source.ts"
 import { file } from "../../core/files/entry.ts"
-import type { ImagePart } from "../../core/model/shipped-image.ts"
+import { type ImagePart, isChunkHash } from "../../core/model/shipped-image.ts"
 import { filePieces, pack } from "../../core/tar/tar.ts"
 import { EngineLoad, layersOf } from "../../nodes/daemon/shipping/engine-images.ts"
 import { archiveEnd, blobPath } from "../../nodes/shipping/load-archive.ts"
@@ -125,6 +126,20 @@ describe.skipIf(missingDockerd() !== undefined)(
       await load(image.Name, image.Config, ...image.Layers)
       await load("drydock.invalid/shop/files:again", image.Config)
       await engine.docker("rm", await engine.docker("create", "--pull", "never", "drydock.invalid/shop/files:again"))
+    })
+
+    it("autolock encrypts the manager's chunks, and nodes still get the image", async () => {
+      const shipped = await ship("classic", "locked")
+      const folder = join(fleet.cluster.nodes[0]?.dataDir ?? "", "shipped")
+      const gzipped = () =>
+        readdirSync(folder).filter((name) => isChunkHash(name) && readFileSync(join(folder, name))[0] === 0x1f)
+      expect(gzipped()).not.toEqual([])
+
+      const { Version, Spec } = await inspectSwarm(manager())
+      const body = { ...Spec, EncryptionConfig: { AutoLockManagers: true } }
+      await manager().post("/swarm/update", { query: { version: Version.Index }, body })
+      await eventually("all chunks are encrypted", () => gzipped().length === 0)
+      expect(await pagesOf(shipped)).toEqual(["locked", "locked"])
     })
 
     // The last test, because it removes the base image.

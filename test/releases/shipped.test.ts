@@ -19,7 +19,10 @@ const start = (dataDir: string) => Effect.runPromise(Effect.scoped(holdDataDir(d
 
 async function expectWhole(dataDir: string): Promise<void> {
   await start(dataDir)
-  const chunks = new ChunkFolder(join(dataDir, "shipped"))
+  const chunks = new ChunkFolder(join(dataDir, "shipped"), {
+    dataKey: () => Buffer.alloc(32, 1),
+    hasAutolock: () => false,
+  })
   const hashes = await chunks.list()
   expect(hashes).not.toEqual([])
   for (const hash of hashes)
@@ -37,9 +40,12 @@ it("the shipped layers of 0.5.0 are read as format 1, and get that number with t
   expect(JSON.parse(readFileSync(join(folder, "manager1/shipped/version.json"), "utf8"))).toMatchObject({ format: 1 })
 })
 
-it("shipped layers of format 1 are read, and a daemon does not start on those of a later format", async () => {
-  cpSync("test/releases/0.6.0/shipped", join(folder, "shipped"), { recursive: true })
+it.each([
+  [1, "shipped"],
+  [2, "shipped-encrypted"],
+])("shipped layers of format %i are read, and a daemon does not start on those of a later format", async (_, name) => {
+  cpSync(`test/releases/0.6.0/${name}`, join(folder, "shipped"), { recursive: true })
   await expectWhole(folder)
-  writeFileSync(join(folder, "shipped/version.json"), '{"format":2,"release":"9.1.0"}')
-  await expect(start(folder)).rejects.toThrow("has format 2, written by Drydock 9.1.0")
+  writeFileSync(join(folder, "shipped/version.json"), '{"format":3,"release":"9.1.0"}')
+  await expect(start(folder)).rejects.toThrow("has format 3, written by Drydock 9.1.0")
 })

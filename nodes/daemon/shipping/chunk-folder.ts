@@ -4,18 +4,33 @@ import { dirname, join } from "node:path"
 import * as Schema from "effect/Schema"
 import { limits } from "../../../core/limits.ts"
 import { isChunkHash } from "../../../core/model/shipped-image.ts"
+import { reporting } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
+import * as sealing from "../../transport/autolock/sealing.ts"
 import { readPrivateFile } from "../private-file.ts"
 
 /** The folder has a format of its own, because it may be on another disk or come from a backup. Without the file, it is 1. */
-const format = 1
+const plainFormat = 1
+/** Chunks may be encrypted. A folder gets this format with the first such chunk. */
+const format = 2
 const versionFile = "version.json"
 
-/** Throws if the folder has the format of a later release. */
-export function checkChunkFormat(path: string): void {
+/** Returns the folder's format if it names one. Throws if that is of a later release. */
+export function checkChunkFormat(path: string): number | undefined {
   const schema = Schema.Struct({ format: Schema.Number })
-  readPrivateFile(join(path, versionFile), { format, schema }, "Remove it: each chunk is checked against its hash")
+  const advice = "Remove it: each chunk is checked against its hash"
+  return readPrivateFile(join(path, versionFile), { format, schema }, advice)?.format
 }
+
+export interface ChunkKeys {
+  /** The key of the node's storage, which autolock encrypts. */
+  readonly dataKey: () => Uint8Array | undefined
+  readonly hasAutolock: () => boolean
+}
+
+const noKeys: ChunkKeys = { dataKey: () => undefined, hasAutolock: () => false }
+
+const sealedFor = (hash: string): string => `drydock chunk ${hash}`
 
 /** Chunks as files that are named by their hashes. All I/O is off the main thread, which has heartbeats to send. */
 export class ChunkFolder {
@@ -23,12 +38,16 @@ export class ChunkFolder {
   /** The names of the temporary files that this process writes begin with this. Others are left from a crash. */
   readonly #temporary = `partial-${randomUUID()}`
   #writes = 0
-  #hasVersion = false
+  readonly #keys: ChunkKeys
+  /** As in the version file. 0: not read or written yet. */
+  #format = 0
+  #mayHavePlainChunks = true
   readonly #writing = new Set<Promise<void>>()
   #wiped: Promise<unknown> = Promise.resolve()
 
-  constructor(path: string) {
+  constructor(path: string, keys: ChunkKeys = noKeys) {
     this.#path = path
+    this.#keys = keys
   }
 
   async list(): Promise<ReadonlyArray<string>> {
@@ -46,24 +65,58 @@ export class ChunkFolder {
     return names.filter(isChunkHash)
   }
 
-  read(hash: string): Promise<Uint8Array> {
-    return readFile(join(this.#path, hash))
+  async read(hash: string): Promise<Uint8Array> {
+    const stored = await readFile(join(this.#path, hash))
+    if (!sealing.isBox(stored)) return stored
+
+    const key = this.#keys.dataKey()
+    const packed = key && sealing.open(key, stored, sealedFor(hash))
+    if (packed === undefined) throw new Error(`chunk ${hash} is damaged, or was encrypted by another node`)
+    return packed
   }
 
   write(hash: string, packed: Uint8Array): Promise<void> {
-    const writing = this.#write(hash, packed).finally(() => this.#writing.delete(writing))
+    return this.#betweenWipes(async () => {
+      if (await mkdir(this.#path, { recursive: true, mode: 0o700 })) await sync(dirname(this.#path))
+      await this.#checkSpace(packed.length)
+      await this.#store(hash, packed)
+    })
+  }
+
+  /** With autolock, encrypts the chunks that were written without it. Costs nothing once that is done. */
+  async encryptRest(): Promise<void> {
+    if (!this.#mayHavePlainChunks || !this.#keys.hasAutolock()) return
+    this.#mayHavePlainChunks = false
+    await Promise.allSettled(this.#writing)
+
+    const encrypt = async (hash: string): Promise<void> => {
+      if (!sealing.isBox(await readHead(join(this.#path, hash)))) await this.#store(hash, await this.read(hash))
+    }
+    for (const hash of await this.list()) {
+      await this.#betweenWipes(() => encrypt(hash)).catch(
+        reporting("a chunk stays unencrypted until the next start", "ENOENT"),
+      )
+    }
+  }
+
+  #betweenWipes(write: () => Promise<void>): Promise<void> {
+    const writing = this.#wiped.then(write).finally(() => this.#writing.delete(writing))
     this.#writing.add(writing)
     return writing
   }
 
-  async #write(hash: string, packed: Uint8Array): Promise<void> {
-    await this.#wiped
-    if (await mkdir(this.#path, { recursive: true, mode: 0o700 })) await sync(dirname(this.#path))
-    await this.#checkSpace(packed.length)
+  async #store(hash: string, packed: Uint8Array): Promise<void> {
+    const key = this.#keys.hasAutolock() ? this.#keys.dataKey() : undefined
+    this.#mayHavePlainChunks ||= key === undefined
 
-    if (!this.#hasVersion) await this.#put(versionFile, `${JSON.stringify({ format, release: drydockVersion })}\n`)
-    this.#hasVersion = true
-    await this.#put(hash, packed)
+    const needed = key ? format : plainFormat
+    this.#format ||= checkChunkFormat(this.#path) ?? 0
+    if (this.#format < needed) {
+      await this.#put(versionFile, `${JSON.stringify({ format: needed, release: drydockVersion })}\n`)
+      this.#format = needed
+    }
+
+    await this.#put(hash, key ? sealing.seal(key, packed, sealedFor(hash)) : packed)
   }
 
   async #put(name: string, content: Uint8Array | string): Promise<void> {
@@ -91,7 +144,7 @@ export class ChunkFolder {
     const wiping = Promise.allSettled([this.#wiped, ...this.#writing]).then(async () => {
       for (const hash of await this.#list()) await this.remove(hash)
       await this.remove(versionFile)
-      this.#hasVersion = false
+      this.#format = 0
     })
     this.#wiped = Promise.allSettled([wiping])
     return wiping
@@ -110,4 +163,11 @@ export class ChunkFolder {
 async function sync(folder: string): Promise<void> {
   const handle = await open(folder, "r")
   await handle.sync().finally(() => handle.close())
+}
+
+async function readHead(path: string): Promise<Uint8Array> {
+  const file = await open(path, "r")
+  const read = file.read(Buffer.alloc(sealing.box_overhead_bytes))
+  const { buffer, bytesRead } = await read.finally(() => file.close())
+  return buffer.subarray(0, bytesRead)
 }

@@ -1,4 +1,3 @@
-import { join } from "node:path"
 import { promisify } from "node:util"
 import { gunzip } from "node:zlib"
 import * as Result from "effect/Result"
@@ -7,11 +6,11 @@ import { limits } from "../../../core/limits.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import type { Done, ShippingHost } from "../../shipping/host.ts"
 import type { Log } from "../log.ts"
-import { ChunkFolder } from "./chunk-folder.ts"
+import type { ChunkFolder } from "./chunk-folder.ts"
 import { EngineLoad, layersOf, similarLayers } from "./engine-images.ts"
 
 export interface LiveShippingOptions {
-  readonly dataDir: string
+  readonly folder: ChunkFolder
   readonly engine: UnixAddress
   readonly log: Pick<Log, "warn">
   /** Gets what a callback throws. */
@@ -22,8 +21,7 @@ export interface LiveShippingOptions {
 const gunzipOptions = { maxOutputLength: limits.chunkBytes, chunkSize: limits.chunkBytes + 1 }
 
 /** Shipping on a real disk, and on an engine behind a socket. */
-export function liveShipping({ dataDir, engine, log, failed }: LiveShippingOptions): ShippingHost {
-  const folder = new ChunkFolder(join(dataDir, "shipped"))
+export function liveShipping({ folder, engine, log, failed }: LiveShippingOptions): ShippingHost {
   const settle = <A>(result: Promise<A>, done: Done<A>, status = 500): void => {
     const refusal = ({ code, message }: NodeJS.ErrnoException) => refuse(code === "ENOENT" ? 404 : status, message)
     result.then(Result.succeed, refusal).then(done).catch(failed)

@@ -33,9 +33,12 @@ export function seal(key: Uint8Array, content: Uint8Array, context: string): Uin
   return Buffer.concat([head, text, cipher.getAuthTag()])
 }
 
+/** Whether the bytes begin as a box does. Gzip never does. */
+export const isBox = (bytes: Uint8Array): boolean => bytes.length >= box_overhead_bytes && bytes[0] === version
+
 /** Decrypts a box. Returns undefined if the key or the context is wrong, or the box was changed. */
 export function open(key: Uint8Array, box: Uint8Array, context: string): Uint8Array | undefined {
-  if (box.length < box_overhead_bytes || box[0] !== version || !isFor(key, box)) return undefined
+  if (!isBox(box) || !isFor(key, box)) return undefined
   const head = box.subarray(0, head_bytes)
   const decipher = createDecipheriv("aes-256-gcm", key, head.subarray(1 + keyId_bytes), { authTagLength: tag_bytes })
   decipher.setAAD(authenticated(head, context))

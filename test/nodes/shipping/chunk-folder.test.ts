@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
@@ -32,4 +32,28 @@ it("a chunk that would reach into the reserve is refused before it is written", 
   const huge = Object.defineProperty(Buffer.of(1), "length", { value: Number.MAX_SAFE_INTEGER })
   await expect(new ChunkFolder(path).write(hash, huge)).rejects.toThrow("reserved for the Raft log")
   expect(readdirSync(path)).toEqual([])
+})
+
+it("autolock encrypts earlier and later chunks, which stay readable without it, but not with another key", async () => {
+  const path = emptyFolder()
+  const [later, content] = ["b".repeat(64), Buffer.from("the content of a project's private file")]
+  let hasAutolock = false
+  const withKey = (byte: number) =>
+    new ChunkFolder(path, { dataKey: () => Buffer.alloc(32, byte), hasAutolock: () => hasAutolock })
+  const inClear = () => readdirSync(path).filter((name) => readFileSync(join(path, name)).includes(content))
+
+  const folder = withKey(1)
+  await folder.write(hash, content)
+  await folder.encryptRest()
+  expect(inClear()).toEqual([hash])
+
+  hasAutolock = true
+  await Promise.all([folder.write(later, content), folder.encryptRest()])
+  expect(inClear()).toEqual([])
+
+  hasAutolock = false
+  expect([await withKey(1).read(hash), await withKey(1).read(later)]).toEqual([content, content])
+  await expect(withKey(2).read(hash)).rejects.toThrow("encrypted by another node")
+  await withKey(1).write("c".repeat(64), content)
+  expect(readFileSync(join(path, "version.json"), "utf8")).toContain('"format":2')
 })
