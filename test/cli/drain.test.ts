@@ -87,6 +87,13 @@ describe("drydock node drain", () => {
     expect([code, text.split("\n").at(-2)]).toEqual([0, `Warning: ${missing}`])
   })
 
+  it("starts no task without its data in a script, unless it is forced", async () => {
+    const { drain, availability } = await started({ db: { TaskTemplate: withData } })
+    expect(await drain("worker1")).toEqual({ code: 1, text: expect.stringContaining("or pass --force") })
+    expect(availability()).toBe("active")
+    expect((await drain("--force worker1")).code).toBe(0)
+  })
+
   it("fails when a task finds no node, also when it is run again", async () => {
     const { drain } = await started({ web: pinned, api: {} })
     for (const { code, text } of [await drain("worker1"), await drain("worker1")]) {

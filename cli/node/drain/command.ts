@@ -5,6 +5,7 @@ import { nodeReference } from "../../../client/node-reference.ts"
 import type { Node } from "../../../client/types.ts"
 import { minutes, nanosToMillis } from "../../../core/instant.ts"
 import { nodeName } from "../../../core/model/node.ts"
+import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import type { Plan } from "../../../scheduler/plan/plan.ts"
 import { bool, duration } from "../../args/flag.ts"
@@ -20,6 +21,9 @@ import { beforeDrain, followDrain } from "./follow.ts"
 import type { Progress } from "./progress.ts"
 
 const defaultTimeout_ms = minutes(30)
+
+const withoutData = `Nothing was changed, because a task would start without its data.
+Give its service the label ${volumeLabel}=follow to take the data along, or pass --force.`
 
 export const command = define({
   usage: "[OPTIONS] self|NODE",
@@ -43,9 +47,12 @@ export const command = define({
     const unplanned = ["This is Docker's swarm, which shows no plan and stops all of the node's tasks at once."]
     print(cli, plan ? [...planLines(plan), ...idle] : [...unplanned, ...leftBehind])
     if (flags["dry-run"]) return
+
     const isHarmful = leftBehind.length > 0 || (plan?.Unplaced.length ?? 0) > 0
     if (isHarmful && !flags.force && cli.console?.isTerminal && !(await confirmed(cli, "")))
       throw new CliError("Nothing was changed.")
+    if (plan?.LeftBehind?.length && !flags.force && !cli.console?.isTerminal) throw new CliError(withoutData)
+
     // The node may have been written while the question was open.
     const current = await api.inspectNode(cli.engine, node.ID)
     const drain = await beforeDrain(cli, current)
