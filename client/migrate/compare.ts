@@ -58,10 +58,13 @@ export function lostChanges(records: MoveRecords, old: Inventory, now: Inventory
     const recorded = records.digests[key]
     // Dates decide where nothing else can: without a record, and for a secret that somebody has replaced in both swarms.
     const isCopyNewer = Date.parse(copy.createdAt) >= Date.parse(original.changedAt ?? "")
-    if (isCopyNewer && (recorded === undefined || original.kind === "secret")) return []
+    if (isCopyNewer && recorded === undefined) return []
+    const settled = isCopyNewer && original.kind === "secret" ? "Data" : undefined
+
     const digests = digestFields(original, old)
     const fields = [...new Set([...Object.keys(original.fields), ...Object.keys(copy.fields)])].filter(
       (field) =>
+        field !== settled &&
         (recorded === undefined || recorded[field] !== digests[field]) &&
         canonicalText(original.fields, field) !== canonicalText(copy.fields, field),
     )
@@ -86,7 +89,7 @@ function comparables(inventory: Inventory): ReadonlyMap<string, Comparable> {
       kind: "secret" as const,
       name: Spec.Name,
       // The contents of a secret cannot change while it has the same ID.
-      fields: { Data: ID },
+      fields: { Data: ID, Labels: Spec.Labels },
       createdAt: CreatedAt,
       changedAt: CreatedAt,
     })),

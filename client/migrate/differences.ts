@@ -68,7 +68,7 @@ function* settingChanges({ swarm: { Spec }, networks }: Inventory): Generator<st
     yield "Raft's settings are copied, but a failed leader is replaced in about a second, not after 10 s or more"
   if (Spec.Raft.KeepOldSnapshots) yield "Drydock stores these Raft settings, but does not use them: KeepOldSnapshots"
   if (Spec.EncryptionConfig.AutoLockManagers)
-    yield "autolock is not carried over: afterwards, docker swarm update --autolock=true"
+    yield "autolock is not carried over: before --finish, docker swarm update --autolock=true"
   if (Spec.CAConfig.ExternalCAs?.length)
     yield "the external CA is not carried over: the new swarm has a root of its own"
   const ingress = networks.find(({ Ingress }) => Ingress)

@@ -115,6 +115,12 @@ async function verifyMoved({ drydock, plan, journal }: SwarmContext, old: Invent
     )
   const objects = await readInventory(drydock.engine)
   refuseChanges(lostChanges(journal.records, old, objects))
+  // The migration does not turn it on, because only an operator who does so is sure to have the new key.
+  if (old.swarm.Spec.EncryptionConfig.AutoLockManagers && !objects.swarm.Spec.EncryptionConfig.AutoLockManagers)
+    throw new CliError(
+      `only the old swarm has autolock: run 'docker swarm update --autolock=true' at ${plan.hosts[0]?.daemon} and keep its key, or turn it off in the old swarm`,
+    )
+
   // Those that services have were copied with them, and somebody has removed them since.
   const used = old.services.flatMap(({ Spec }) => Spec.TaskTemplate.ContainerSpec?.Secrets ?? [])
   const secret = lacking(old.secrets, objects.secrets).find(({ ID }) => !used.some(({ SecretID }) => SecretID === ID))

@@ -38,6 +38,18 @@ const changes: ReadonlyArray<readonly [string, Change]> = [
   ["service app_web (Mode)", (swarm) => swarm.act({ do: "scale", service: "app_web", replicas: 2 })],
   ["service app_off (Args)", container("app_off", { Args: ["1d", "sleep"] })],
   ["service app_job (User)", container("app_job", { User: "nobody" })],
+  [
+    "secret spare (Labels)",
+    (swarm) => {
+      const { Version, Spec } = swarm.request({ op: "secret.inspect", name: "spare" })
+      swarm.request({
+        op: "secret.update",
+        name: "spare",
+        version: Version.Index,
+        spec: { ...Spec, Labels: { team: "b" } },
+      })
+    },
+  ],
   ["secret spare (Data)", replace("secret")],
   ["config spare (Data)", replace("config")],
   [
@@ -101,6 +113,24 @@ describe("--finish", () => {
     const { output } = await site.migrate("--finish")
     expect(output.match(/^ - [^:]+/gm)).toEqual([" - service app_web (Image)"])
     site.old.act({ do: "remove-service", service: "app_web" })
+    expect(await site.migrate("--finish")).toEqual(succeeded)
+  })
+
+  it("waits until the new swarm has autolock, if the old one has", async () => {
+    const site = new TwoSwarms({ app })
+    const lock: Change = (swarm) => {
+      const { Version, Spec, JoinTokens } = swarm.request({ op: "swarm.inspect" })
+      const spec = { ...Spec, EncryptionConfig: { AutoLockManagers: true } }
+      const rotations = { rotateWorkerToken: false, rotateManagerToken: false, rotateUnlockKey: false }
+      const secrets = { tokens: JoinTokens, unlockKey: `SWMKEY-1-${"A".repeat(43)}` }
+      swarm.request({ op: "swarm.update", version: Version.Index, spec, secrets, ...rotations })
+    }
+    lock(site.old)
+    expect(await site.migrate("--finish")).toEqual({
+      exitCode: 1,
+      output: expect.stringContaining("only the old swarm has autolock"),
+    })
+    lock(site.new)
     expect(await site.migrate("--finish")).toEqual(succeeded)
   })
 

@@ -42,6 +42,20 @@ const places = (cluster: Simulation): ReadonlyArray<string> =>
     .sort()
 
 describe("replicas that have an identity and something on their hosts", () => {
+  it("return to their own hosts when all fail at once after the move", async () => {
+    const site = grownOn(["node3", "node1", "node2"])
+    const before = places(site.old)
+    expect(await site.migrate()).toEqual(succeeded)
+    for (let round = 0; round < 3; round++) {
+      for (const { name, engine } of site.new.world.hosts)
+        for (const { Id } of engine.containers().filter(({ State }) => State.Status === "running"))
+          site.new.act({ do: "exit", host: name, container: Id, exitCode: 1 })
+      site.new.run(30_000)
+      expect(places(site.new)).toEqual(before)
+    }
+    expect(site.new.tasks("s_zk")).toHaveLength(12)
+  })
+
   it("never run on each other's hosts, there and back, wherever the command is killed", async () => {
     const order = fc.shuffledSubarray(hosts, { minLength: hosts.length })
     const kills = fc.tuple(fc.integer({ min: 10, max: 30 }), fc.integer({ min: 5, max: 30 }))
