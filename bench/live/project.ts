@@ -93,11 +93,13 @@ function makeProject(as: Subject, fleet: Fleet, laptop: Dockerd) {
     await at(local, "docker", "push", image)
     return at(manager, "docker", ..."stack deploy --detach=false --with-registry-auth -c compose.yaml bench".split(" "))
   }
-  return { build, deploy, edit: (page: string) => write("app/index.html", page) }
+  /** The containerd store may collect the base layers while a build moves their only tag, which fails that build. */
+  const keepBase = () => at(local, "docker", "tag", image, "base")
+  return { build, keepBase, deploy, edit: (page: string) => write("app/index.html", page) }
 }
 
 async function timeDeploys(as: Subject, fleet: Fleet, laptop: Dockerd): Promise<Times> {
-  const { build, deploy, edit } = makeProject(as, fleet, laptop)
+  const { build, keepBase, deploy, edit } = makeProject(as, fleet, laptop)
   const node = fleet.engines[1]
   const client = httpEngine(`unix://${node?.socketPath}`, "bench")
   const healthy = async () => (await listContainers(client, { filters: [["health", "healthy"]] })).map(({ Id }) => Id)
@@ -109,6 +111,7 @@ async function timeDeploys(as: Subject, fleet: Fleet, laptop: Dockerd): Promise<
   }
 
   await build()
+  await keepBase()
   for (let round = 0; round <= rounds; round++) {
     edit(`page ${round}`)
     const old = await healthy()
