@@ -92,19 +92,30 @@ export function unheldImageError(
   return undefined
 }
 
-/** Refuses a demotion that would delete the only copy of an image. An unreachable manager can always be demoted. */
+/** Refuses a demotion that would delete a copy of an image that is still needed. An unreachable manager can always be demoted. */
 export function lastHolderError({ tx, managers }: ControlContext, node: Node, spec: NodeSpec): ApiError | undefined {
   if (node.Spec.Role !== "manager" || spec.Role === "manager" || !managers.reachable.has(node.ID)) return undefined
-  return onlyCopyError(tx, node.ID)
+  return onlyCopyError(tx, node.ID, managers.reachable)
 }
 
-/** Names an image that would be lost with this manager. Without other managers, the whole swarm goes with it. */
-export function onlyCopyError(reader: Reader, nodeId: string): ApiError | undefined {
+/**
+ * Names an image that would be lost with this manager, or be left with one copy while a `reachable` manager is still
+ * making another. Without other managers, the whole swarm goes with it.
+ */
+export function onlyCopyError(reader: Reader, nodeId: string, reachable?: ReadonlySet<string>): ApiError | undefined {
   const node = reader.get("nodes", nodeId)
   const others = lastingManagers(reader).filter(({ ID }) => ID !== nodeId)
   if (node === undefined || others.length === 0) return undefined
   for (const record of reader.all("images")) {
-    if (!isHolder(record, node) || others.some((other) => isHolder(record, other))) continue
+    const holders = others.filter((other) => isHolder(record, other)).length
+    if (!isHolder(record, node) || holders > 1) continue
+
+    const isCopying = (other: Node) => reachable?.has(other.ID) && !isHolder(record, other)
+    const copier = record.Problems.length === 0 ? others.find(isCopying) : undefined
+    if (holders === 1 && copier)
+      return apiError(409, `${nodeName(copier)} is still copying ${record.ID}: try again soon`)
+    if (holders === 1) continue
+
     const why = record.Problems[0]?.Message ?? "try again when another manager has copied them"
     return apiError(409, `${nodeName(node)} is the only manager with the layers of ${record.ID}: ${why}`)
   }

@@ -131,6 +131,19 @@ describe("without the laptop", () => {
     expect(shop.host("manager1").chunks.size).toBe(0)
   })
 
+  it("a manager is not demoted while that leaves one copy of an image and its successor still copies", async () => {
+    const shop = new Shop(2)
+    const { cluster } = shop
+    await shop.shipFiles(filler(30))
+    for (const manager of ["manager1", "manager2"]) cluster.setLink(manager, "worker1", { latency: 100 })
+    cluster.promote("worker1")
+    await cluster.until(() => cluster.node("worker1").ManagerStatus?.Reachability === "reachable")
+    expect(() => cluster.demote("manager2")).toThrow("worker1 is still copying")
+    await cluster.run("20s")
+    cluster.demote("manager2")
+    expect(shop.host("worker1").chunks.size).toBe(32)
+  })
+
   it("the only manager with an image can leave a swarm that has no quorum", async () => {
     const shop = new Shop(1)
     const { cluster } = shop
