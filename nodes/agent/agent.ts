@@ -118,11 +118,14 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     else if (input.type === "describe") this.#connection.describe(now, input.description, input.managers)
     else if (input.type === "attachments") this.#attachments.set(input.attachments)
     else if (input.type === "unreachable") this.#avoid(input.nodes)
+    else if (input.type === "clone-refused") this.#connection.reportClone(input.clone)
     else if (input.type === "problems") this.#connection.problems = input.problems
     else if (input.type === "applied") this.#applied()
     else if (input.type === "leave") this.#leave()
-    else if (input.type === "withdraw") this.#tasks.withdraw()
-    else if (input.type === "address") this.#connection.address = input
+    else if (input.type === "withdraw") {
+      this.#tasks.withdraw()
+      this.#volumes?.revise(this.#now)
+    } else if (input.type === "address") this.#connection.address = input
     else if (input.type === "clock") {
       this.#wallOffset = input.wallOffset
       this.#connection.heartbeatSlack_ms = input.heartbeatSlack_ms ?? 0

@@ -14,6 +14,7 @@ import type {
   ManagerAddress,
   ManagerRedirect,
   RefusedAttachment,
+  RefusedClone,
 } from "../protocol/dispatcher.ts"
 import type { Peer } from "../protocol/peer.ts"
 import type { AgentTiming } from "./timing.ts"
@@ -39,6 +40,7 @@ export type AgentInput =
   | { readonly type: "unreachable"; readonly nodes: ReadonlyArray<string> }
   /** All that the host knows to be broken. */
   | { readonly type: "problems"; readonly problems: ReadonlyArray<NodeProblem> }
+  | { readonly type: "clone-refused"; readonly clone: RefusedClone }
   /** The host has applied the oldest unconfirmed `networks` output. */
   | { readonly type: "applied" }
   /** The node leaves its swarm: the agent removes its tasks, notifies the managers, and then outputs `left`. */

@@ -7,6 +7,7 @@ import type {
   DispatchMessage,
   ManagerAddress,
   ManagerRedirect,
+  RefusedClone,
 } from "../protocol/dispatcher.ts"
 import type { AgentOptions } from "./io.ts"
 import type { AgentTiming } from "./timing.ts"
@@ -126,6 +127,11 @@ export class Session {
   setEngineError(now: Instant, error: string | undefined): void {
     this.#engineError = error
     this.#tellEngineError(now)
+  }
+
+  /** Only other managers meet a clone of the leader. It is refused repeatedly, so a report may be lost. */
+  reportClone(clone: RefusedClone): void {
+    if (this.#phase.kind === "connected") this.#sendHeartbeat(this.#phase, clone)
   }
 
   nextWake(): Instant {
@@ -299,13 +305,14 @@ export class Session {
     this.#phase = { ...phase, answerBy: phase.answerBy ?? now + this.#timeout }
   }
 
-  #sendHeartbeat({ manager, session }: Extract<Phase, { readonly kind: "connected" }>): void {
+  #sendHeartbeat({ manager, session }: Extract<Phase, { readonly kind: "connected" }>, clone?: RefusedClone): void {
     const { problems } = this
     this.#send(manager, {
       type: "heartbeat",
       session,
       ...this.#engineState(),
       ...(problems.length > 0 && { problems }),
+      ...(clone && { clone }),
     })
   }
 

@@ -6,6 +6,8 @@ import { listAt, objectAt } from "./json.ts"
 
 /* Protects the cluster's data from plain docker commands. A node decides by its own orders, without asking a manager. */
 
+type NodeOrders = Pick<LocalView, "volumeOrders">
+
 /** An unused volume that the engine would prune. */
 export interface UnusedVolume {
   readonly name: string
@@ -19,7 +21,7 @@ export interface PrunePlan {
 }
 
 /** `all`: the prune is for named volumes too. */
-export function planPrune(local: LocalView, unused: ReadonlyArray<UnusedVolume>, all: boolean): PrunePlan {
+export function planPrune(local: NodeOrders, unused: ReadonlyArray<UnusedVolume>, all: boolean): PrunePlan {
   const remove: Array<string> = []
   const warnings: Array<string> = []
   for (const volume of unused) {
@@ -30,11 +32,12 @@ export function planPrune(local: LocalView, unused: ReadonlyArray<UnusedVolume>,
   return { remove, warnings }
 }
 
-function reasonToKeep({ volumeOrders }: LocalView, { name, mark }: UnusedVolume, all: boolean): string | undefined {
+function reasonToKeep({ volumeOrders }: NodeOrders, { name, mark }: UnusedVolume, all: boolean): string | undefined {
   const orders = volumeOrders?.(name) ?? []
   for (const order of orders) {
     if (order.type === "guard" && order.services.length > 0) return `it has the data of ${order.services.join(", ")}`
     if (order.type === "watch" && order.isNeeded) return "it may be the last copy of a service's data"
+    if (order.type === "import") return "an import has yet to set it aside"
     if (order.type === "send" || order.type === "install" || order.type === "merge") return "it is being moved"
   }
 
@@ -45,7 +48,7 @@ function reasonToKeep({ volumeOrders }: LocalView, { name, mark }: UnusedVolume,
 }
 
 /** Why a container is not created: it would get an old or empty volume in place of data that has moved away. */
-export function movedVolumeError({ volumeOrders }: LocalView, body: unknown): ApiError | undefined {
+export function movedVolumeError({ volumeOrders }: NodeOrders, body: unknown): ApiError | undefined {
   if (objectAt(body, "Labels")[volumeLabel] === "per-node") return undefined
   const host = objectAt(body, "HostConfig")
   const sources = [

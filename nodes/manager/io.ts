@@ -26,8 +26,6 @@ export type ManagerInput =
   | { readonly type: "managers"; readonly managers: ReadonlyArray<ManagerAddress> }
   /** The link to another node broke; it may come back. */
   | { readonly type: "link-down"; readonly nodeId: string; readonly timedOut?: boolean }
-  /** The links have refused a second host with this node's ID. */
-  | { readonly type: "clone-refused"; readonly nodeId: string; readonly address: string }
   /** Nodes' messages have been waiting this long, so their heartbeats may be among them. */
   | { readonly type: "links-behind"; readonly waited_ms: number }
   /** This manager is about to stop: if it leads, it transfers leadership. */

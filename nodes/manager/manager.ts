@@ -171,9 +171,6 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
         if (this.store.get("nodes", input.nodeId)) this.#leadership.unlinked.add(input.nodeId)
         state.leader?.dispatcher.linkDown(now, input.nodeId)
         break
-      case "clone-refused":
-        state.leader?.dispatcher.cloneRefused(now, input.nodeId, input.address)
-        break
       case "links-behind":
         state.leader?.dispatcher.resumed(now, input.waited_ms)
         break

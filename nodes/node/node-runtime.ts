@@ -219,7 +219,7 @@ export class NodeRuntime {
 
   /** This host has refused a second one with the ID of a node that still responds. */
   cloneRefused(nodeId: string, address: string): void {
-    this.#manager?.input({ type: "clone-refused", nodeId, address })
+    this.#agent?.input({ type: "clone-refused", clone: { nodeId, address } })
   }
 
   refusedAsClone(): void {

@@ -70,6 +70,7 @@ export type AgentMessage =
       readonly problems?: ReadonlyArray<NodeProblem>
       /** The marks on its disk, after each registration and until acknowledged. Managers before 0.6.0 ignore them. */
       readonly marks?: ReadonlyArray<MarkedVolume>
+      readonly clone?: RefusedClone
       /** The daemon stops, and its containers keep running. It is acknowledged once that is committed. */
       readonly stopping?: boolean
     }
@@ -211,4 +212,10 @@ export interface SecretFile {
 export interface ConfigFile {
   readonly id: string
   readonly spec: ConfigSpec
+}
+
+/** A second host with the ID of a running node, which the sender's links have refused. */
+export interface RefusedClone {
+  readonly nodeId: string
+  readonly address: string
 }

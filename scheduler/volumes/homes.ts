@@ -221,8 +221,15 @@ function fixHome(
   const hasData = place === undefined || running.some(hasStarted) || record.Home === home || copyOn(record, home)
   // A task that has not started may be about to create an empty volume. The other copies may be the real ones.
   if (!hasData && !isNew) return record
+
+  // Services that run on it together already may go on.
+  const sharers = bound.filter((user) => user.tasks.some((task) => task.NodeID === home && hasStarted(task)))
+  const Users = record.Users.map((user) =>
+    sharers.slice(1).some((sharer) => sharer.user === user) ? { ...user, IsLater: undefined } : user,
+  )
   return changeVolume(tx, record.ID, {
     ...newHome(tx, record, home, "diverged"),
+    Users,
     Fixed: true,
     NewBy: hasData ? undefined : "scheduler",
     // Only the node knows whether an external volume is a plain local one.

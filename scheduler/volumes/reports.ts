@@ -122,7 +122,10 @@ function applyLook(tx: Transaction, record: VolumeRecord, report: VolumeReport, 
     const Revision = Math.max(Identity.Revision ?? 0, ageOf(mark)?.Revision ?? 0) || undefined
     identity = { ...Identity, Adopts: undefined, Revision }
   }
-  const Sharers = record.Sharers ?? report.sharers
+
+  // A container that has the volume of a stopped service to itself does not share it.
+  const isInUse = liveUsers(tx, record).some(({ tasks }) => tasks.length > 0)
+  const Sharers = record.Sharers ?? report.sharers?.filter(() => isInUse)
   changeVolume(tx, ID, { ...((isAnswer || NewBy) && closed), Identity: identity, Sharers })
 }
 

@@ -1,3 +1,4 @@
+import { fromRfc3339, seconds } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
@@ -6,37 +7,50 @@ import { hasShareLabel } from "../../core/model/volume-labels.ts"
 import type { Sharing } from "../../core/model/volume-orders.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { isEqualSpec } from "../spec-equality.ts"
-import { type LiveUser, liveUsers } from "./binding.ts"
+import { isSpread, type LiveUser, liveUsers } from "./binding.ts"
 import { repository } from "./second-writers.ts"
+
+/** `docker stack deploy` does not say what its file has, but creates its services within this time. */
+const oneDeploy_ms = seconds(30)
 
 /** Who may write to a protected volume together. Its home enforces this before each start. */
 export function sharingOf(reader: Reader, record: VolumeRecord): Sharing {
   const writers = liveUsers(reader, record).filter(({ claim }) => !claim.mount.ReadOnly)
-  const open = writers.filter(({ service }) => hasShareLabel(service.Spec.Labels))
-  const servers = writers.filter((writer) => !open.includes(writer) && modeOf(writer.service.Spec) === "replicated")
+  const open = writers.filter(({ service }) => sharesOnPurpose(service.Spec))
+  const others = writers.filter((writer) => !open.includes(writer))
 
-  const rivals = servers.flatMap((later, index) =>
-    servers
+  const rivals = others.flatMap((later, index) =>
+    others
       .slice(0, later.user.IsLater ? index : 0)
-      .filter((earlier) => isRenamed(reader, earlier, later))
+      .filter((earlier) => areRivals(reader, earlier, later))
       .map((earlier) => [earlier.user.Service, later.user.Service] as const),
   )
   return { rivals, open: open.map(({ user }) => user.Service), ...(record.Sharers && { containers: record.Sharers }) }
 }
 
-/** Whether two services look like one under two names, as after a service or its stack was renamed. */
-function isRenamed(reader: Reader, earlier: LiveUser, later: LiveUser): boolean {
+const sharesOnPurpose = ({ Labels, TaskTemplate }: ServiceSpec): boolean =>
+  hasShareLabel(Labels) || hasShareLabel(TaskTemplate.ContainerSpec?.Labels)
+
+/** Whether two services look like one program under two names, as after a service or its stack was renamed. */
+function areRivals(reader: Reader, earlier: LiveUser, later: LiveUser): boolean {
+  if (earlier.claim.mount.Target !== later.claim.mount.Target) return false
   const [a, b] = [earlier.service.Spec, later.service.Spec]
   const isSameImage = repository(a) === repository(b)
-  const isSameTarget = earlier.claim.mount.Target === later.claim.mount.Target
+  const servers = [earlier, later].filter(({ service }) => !modeOf(service.Spec).endsWith("job"))
   const stack = stackNameOf(a)
+  const areReplicated = [a, b].every((spec) => modeOf(spec) === "replicated")
   // The name of an image that a project builds changes with the project's.
-  if (stack !== stackNameOf(b)) return isSameTarget && (isSameImage || nameInStack(a) === nameInStack(b))
+  if (areReplicated && stack !== stackNameOf(b)) return isSameImage || nameInStack(a) === nameInStack(b)
 
-  // Whoever creates two services by hand, or has both in one file, has named the volume twice.
-  if (stack === undefined || areReleasedTogether(reader, stack, [a.Name, b.Name])) return false
-  // `docker stack deploy` does not say what its file has.
-  return isSameImage && isSameTarget && isEqualSpec(invocation(a), invocation(b))
+  if (servers.length === 0 || !isSameImage || !isEqualSpec(commandOf(a), commandOf(b))) return false
+  // A program whose replicas share the folder expects other writers.
+  if (servers.some((server) => modeOf(server.service.Spec) === "replicated" && isSpread(server))) return false
+  if (stack !== undefined && areReleasedTogether(reader, stack, [a.Name, b.Name])) return false
+  if (isEqualSpec(variablesOf(a), variablesOf(b))) return true
+
+  // A variable may choose another role, such as a worker's, or may have changed along with the name.
+  const apart_ms = Math.abs(fromRfc3339(later.service.CreatedAt) - fromRfc3339(earlier.service.CreatedAt))
+  return servers.length === 2 && apart_ms > oneDeploy_ms
 }
 
 function nameInStack(spec: ServiceSpec): string {
@@ -44,10 +58,13 @@ function nameInStack(spec: ServiceSpec): string {
   return stack === undefined ? spec.Name : spec.Name.slice(stack.length + 1)
 }
 
-function invocation({ TaskTemplate }: ServiceSpec): object {
-  const { Command, Args, Env } = TaskTemplate.ContainerSpec ?? {}
-  return { Command, Args, Env }
+function commandOf({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> {
+  const { Command, Args } = TaskTemplate.ContainerSpec ?? {}
+  return [...(Command ?? []), ...(Args ?? [])]
 }
+
+const variablesOf = ({ TaskTemplate }: ServiceSpec): ReadonlyArray<string> =>
+  (TaskTemplate.ContainerSpec?.Env ?? []).toSorted()
 
 const areReleasedTogether = (reader: Reader, stack: string, names: ReadonlyArray<string>): boolean =>
   reader

@@ -138,13 +138,16 @@ export class VolumeController {
     return done !== undefined
   }
 
+  /** Gives the copies that are in use new revisions. A shutdown does too, since a restored snapshot may follow it. */
+  revise(now: Instant): void {
+    this.#revisedAt = now
+    for (const guard of this.#wakeGuards()) guard.advance(now)
+  }
+
   wake(now: Instant): void {
     // This needs no timer, because every heartbeat wakes the agent.
     this.#revisedAt ??= now
-    if (now - this.#revisedAt >= revision_ms) {
-      this.#revisedAt = now
-      for (const guard of this.#wakeGuards()) guard.advance(now)
-    }
+    if (now - this.#revisedAt >= revision_ms) this.revise(now)
 
     for (const job of this.#active) {
       if (job.dueAt !== undefined && job.dueAt <= now) {

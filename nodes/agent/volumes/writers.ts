@@ -21,6 +21,8 @@ export function findOtherWriter(
 /** As `docker service ps` shows it. */
 export function describeOtherWriter(volume: string, { name, service }: MountingContainer): string {
   const remedy =
-    service === undefined ? `stop it with 'docker stop ${name}' on that node` : `remove the service ${service}`
+    service === undefined
+      ? `stop it with 'docker stop ${name}' on that node`
+      : `remove the service ${service} if this one replaces it`
   return `waiting for volume ${volume}, which the container ${name} writes to; ${remedy}, or set the label ${shareLabel}=true if both may write`
 }

@@ -27,9 +27,9 @@ export function readMark(data: string): FoundMark {
   try {
     fs.accessSync(dirname(data), fs.constants.W_OK)
   } catch (error) {
-    // The daemon is not root, or the engine runs in a virtual machine.
+    // The daemon is not root, or the engine runs in a virtual machine. A read-only disk still has its mark.
     reportUnless("cannot reach a volume's folder", error, ...unreadable, "EROFS")
-    return undefined
+    if ((error as NodeJS.ErrnoException).code !== "EROFS") return undefined
   }
   if (!fs.existsSync(markPath(data))) return "none"
   return Option.getOrUndefined(decodeFile(fs.readFileSync(markPath(data), "utf8")))?.mark ?? "none"

@@ -138,11 +138,6 @@ export class Dispatcher {
     this.#liveness.shorten(now, nodeId)
   }
 
-  /** The links have refused a second host with this node's ID. */
-  cloneRefused(now: Instant, nodeId: string, address: string): void {
-    this.#problems.cloneRefused(now, nodeId, address)
-  }
-
   /** This process was paused, so missed heartbeats are not the nodes' fault. */
   resumed(now: Instant, paused_ms: Millis): void {
     this.#liveness.resumed(now, paused_ms)
@@ -287,7 +282,7 @@ export class Dispatcher {
         this.#liveness.heartbeat(now, session.nodeId)
         this.#engines.heard(session, message.engineError)
         if (message.marks) this.#volumes.receiveMarks(session.nodeId, message.marks)
-        this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message.problems)
+        this.#problems.heard(now, this.#options.store.get("nodes", session.nodeId), message.problems, message.clone)
         this.#sessions.acknowledgeHeartbeat(session.nodeId)
         break
       case "assigned":

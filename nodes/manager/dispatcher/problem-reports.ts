@@ -2,6 +2,7 @@ import { type Instant, minutes } from "../../../core/instant.ts"
 import type { Node, NodeProblem } from "../../../core/model/node.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { isEqualSpec } from "../../../scheduler/spec-equality.ts"
+import type { RefusedClone } from "../../protocol/dispatcher.ts"
 
 /** A refused clone soon stops trying, so nothing says when it is gone. */
 const cloneReport_ms = minutes(10)
@@ -11,13 +12,11 @@ export class ProblemReports {
   readonly #news = new Map<string, ReadonlyArray<NodeProblem>>()
   readonly #clones = new Map<string, { readonly address: string; readonly until: Instant }>()
 
-  /** It is written with the node's next heartbeat. */
-  cloneRefused(now: Instant, nodeId: string, address: string): void {
-    this.#clones.set(nodeId, { address, until: now + cloneReport_ms })
-  }
-
-  heard(now: Instant, node: Node | undefined, reported: ReadonlyArray<NodeProblem> = []): void {
+  /** `refused` counts only from a manager, and is written with the next heartbeat of the cloned node. */
+  heard(now: Instant, node: Node | undefined, reported: ReadonlyArray<NodeProblem> = [], refused?: RefusedClone): void {
     if (node === undefined) return
+    if (refused && node.ManagerStatus)
+      this.#clones.set(refused.nodeId, { address: refused.address, until: now + cloneReport_ms })
     for (const [nodeId, { until }] of this.#clones) if (until <= now) this.#clones.delete(nodeId)
     const clone = this.#clones.get(node.ID)
     const problems = clone ? [{ Type: "cloned", Subject: clone.address } as const, ...reported] : reported

@@ -65,6 +65,7 @@ const shapes: Shapes = {
       list(Schema.Struct({ Type: Schema.Literals(nodeProblemTypes), Subject: Id }), nodeProblems_max),
     ),
     marks: Schema.optionalKey(list(Schema.Struct({ name: Line(255), mark: ReportedMark }), markedVolumes_max)),
+    clone: Schema.optionalKey(Schema.Struct({ nodeId: Id, address: Line(64) })),
     stopping: Schema.optionalKey(Schema.Boolean),
   }),
   assigned: Schema.Struct({

@@ -68,7 +68,8 @@ export function writerSpec(n: number, m: number): ServiceSpec {
         ...TaskTemplate.ContainerSpec,
         ...(m % 5 < 2 && slowToStop),
         Labels: { [roleLabel]: roleName(n) },
-        Mounts: sources.map((Source, i) => ({ Type: "volume", Source, Target: `/data${i}` })),
+        // With the same mount point, the second user would look like the first under another name.
+        Mounts: sources.map((Source, i) => ({ Type: "volume", Source, Target: isSecondUser ? "/share" : `/data${i}` })),
       },
       RestartPolicy: { Delay: millisToNanos((m % 3) * 500) },
       ...(!isSecondUser && { Placement: TaskTemplate.Placement }),

@@ -165,6 +165,13 @@ describe.skipIf(missing !== undefined)("the copier", () => {
     expect(readMark(folder)).toEqual(left)
   })
 
+  it("reads a mark on a read-only disk", () => {
+    shell("/", `mount -t tmpfs -o size=1m copier ${target}`)
+    writeMark(join(target, "_data"), { id: "a", generation: 1 })
+    shell("/", `mount -o remount,ro ${target}`)
+    expect(readMark(join(target, "_data"))).toEqual({ id: "a", generation: 1 })
+  })
+
   it("reads a mark of format 1, and takes a torn one for none", () => {
     fs.writeFileSync(join(target, "drydock.json"), '{"format":1,"mark":{"id":"abc","generation":3}}   \n')
     expect(readMark(join(target, "_data"))).toEqual({ id: "abc", generation: 3 })

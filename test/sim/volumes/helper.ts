@@ -92,3 +92,7 @@ export const withTask = (spec: ServiceSpec, more: Partial<ServiceSpec["TaskTempl
 })
 
 export const pinnedTo = (host: string) => ({ Placement: { Constraints: [`node.hostname==${host}`] } })
+
+/** Another program that writes to the volume "data". */
+export const sidecar = (name: string): ServiceSpec =>
+  withTask(withVolume(name, undefined), { ContainerSpec: { Image: "busybox:1", Command: ["sleep", "86400"] } })

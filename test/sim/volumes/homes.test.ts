@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import { sentence } from "../../../nodes/protocol/history.ts"
 import { Cluster } from "../../../sim/index.ts"
-import { database, withVolume } from "./helper.ts"
+import { database, sidecar, withVolume } from "./helper.ts"
 
 describe("the home of a volume", () => {
   it.each([undefined, "per-node"])("is only recorded with the label %s: the task leaves its data", (policy) => {
@@ -45,7 +45,7 @@ describe("the home of a volume", () => {
 
   it("binds a service without the label that shares the volume", () => {
     const { cluster, runsOn, shell } = database("stay")
-    cluster.createService(withVolume("backup", undefined))
+    cluster.createService(sidecar("backup"))
     runsOn("worker1", "backup")
     expect(shell("cat /data/log", "backup")).toBe("first\n")
   })

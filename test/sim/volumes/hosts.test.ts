@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest"
+import { hasClone } from "../../../core/model/node.ts"
 import { bootClone, bootSnapshot, takeSnapshot } from "../../../sim/chaos/volumes/snapshots.ts"
 import { database } from "./helper.ts"
 
@@ -33,6 +34,16 @@ describe("an older disk", () => {
     expect(seen()).toEqual([])
     followAdvice()
     expect(seen()).toEqual(["worker1: first"])
+  })
+
+  it("is noticed however recent it is, if the host was shut down since", () => {
+    const { cluster, home, seen, shell } = started()
+    const older = takeSnapshot(home)
+    shell("echo second >> /data/log")
+    home.shutDown(5_000)
+    cluster.run("30s")
+    bootSnapshot(home, older)
+    expect(seen()).toEqual([])
   })
 
   it("is not offered if another node has a newer copy", () => {
@@ -74,6 +85,19 @@ describe("a clone of a running host", () => {
     cluster.start("worker1")
     expect(seen()).toEqual(["worker1: first"])
     expect(clone.engine.containers()).toEqual([])
+  })
+
+  it.each([
+    ["is reported if only a follower meets it, as with a clone of the leader", "manager", true],
+    ["is not reported on a worker's word", "worker", false],
+  ])("%s", (_, role, isReported) => {
+    const { cluster } = database("follow", { managers: 3 })
+    const { hosts } = cluster.world
+    const leader = hosts.find(({ node }) => node?.runtime.isLeader) ?? expect.unreachable()
+    const witness = hosts.find((host) => host !== leader && host.name.startsWith(role))
+    witness?.node?.runtime.cloneRefused(leader.nodeId, "10.0.0.99")
+    cluster.run("15s")
+    expect(hasClone(cluster.node(leader.name))).toBe(isReported)
   })
 
   it("has an older disk from then on", () => {

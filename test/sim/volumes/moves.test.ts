@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { seconds } from "../../../core/instant.ts"
 import { sentence } from "../../../nodes/protocol/history.ts"
-import { database, withTask, withVolume } from "./helper.ts"
+import { database, sidecar, withTask, withVolume } from "./helper.ts"
 
 describe("a volume that follows", () => {
   it("is copied while its task runs on the drained node, with what is written meanwhile", () => {
@@ -18,7 +18,7 @@ describe("a volume that follows", () => {
 
   it("moves with all services that share it, and back onto its kept copy", () => {
     const { cluster, runsOn, shell, volume, reaches, move } = database("follow")
-    cluster.createService(withVolume("backup", undefined))
+    cluster.createService(sidecar("backup"))
     runsOn("worker1", "backup")
     for (const host of ["worker2", "worker1"]) {
       move(host)

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "vitest"
+import { planPrune } from "../../../nodes/api/volume-guards.ts"
 import { drydockAt } from "../../cli/container/session.ts"
 import { eventually } from "../../support/eventually.ts"
 import { type ServedSimulation, serveSimulation } from "../../support/served-simulation.ts"
@@ -41,6 +42,11 @@ it("a prune spares the data of a stopped service, and takes that of a removed on
   expect(volumes()).toEqual([adopted])
   await on("worker1", "volume prune -af")
   expect(volumes()).toEqual([])
+})
+
+it("a prune spares the data that an import is about to replace", () => {
+  const order = { type: "import", name: "data", id: "1", tasks: [], labels: {}, isEmpty: false } as const
+  expect(planPrune({ volumeOrders: () => [order] }, [{ name: "data", mark: "none" }], true).remove).toEqual([])
 })
 
 it("run -v on a former home fails and names the home, also once the old copy is gone", async () => {

@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { guardId } from "../../../scheduler/volumes/orders.ts"
+import { changeVolume } from "../../../scheduler/volumes/records.ts"
+import { applyVolumeReport } from "../../../scheduler/volumes/reports.ts"
 import { sharingOf } from "../../../scheduler/volumes/sharing.ts"
 import type { Cluster } from "../../../sim/index.ts"
 import { database, withTask, withVolume } from "./helper.ts"
@@ -65,6 +68,27 @@ describe("beside a standalone container", () => {
     expect(seen()).toEqual(["worker1: first"])
   })
 
+  it("a task starts if its container has that label, as with `labels` in a compose file", () => {
+    const { cluster, seen } = database("follow")
+    runStandalone(cluster)
+    cluster.updateService("db", (spec) => withTask(spec, { ContainerSpec: { Labels: { "drydock.share": "true" } } }))
+    expect(seen()).toEqual(["worker1: first"])
+  })
+
+  it.each([
+    [1, ["other"]],
+    [0, []],
+  ])("a service with %d replicas at the upgrade from 0.5.0 goes on sharing with %j", (Replicas, expected) => {
+    const { cluster, seen } = database("follow")
+    cluster.updateService("db", (spec) => ({ ...spec, Mode: { Replicated: { Replicas } } }))
+    seen()
+
+    const tx = cluster.world.bestStore()?.begin(0) ?? expect.unreachable()
+    const record = changeVolume(tx, "data", { Sharers: undefined })
+    applyVolumeReport(tx, record.Home ?? "", { name: "data", id: guardId(record), state: "plain", sharers: ["other"] })
+    expect(tx.get("volumes", "data")?.Sharers).toEqual(expected)
+  })
+
   it("a task starts if the two shared the volume before it was guarded", () => {
     const { cluster, seen } = database(undefined)
     runStandalone(cluster)
@@ -94,6 +118,45 @@ describe("beside another service", () => {
     expect(errorsOf(cluster, spec.Name)).toContain("remove the service shop_db")
     cluster.removeService("shop_db")
     expect(seen(spec.Name)).toEqual(["worker1: first"])
+  })
+
+  const withVariable = (spec: ServiceSpec): ServiceSpec => withTask(spec, { ContainerSpec: { Env: ["ROLE=other"] } })
+  const twin = withVolume("twin", undefined)
+  const job: ServiceSpec = { ...twin, Mode: { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } } }
+
+  it.each([
+    ["a service made by hand", twin],
+    ["a later service with another variable", withVariable(twin)],
+    ["a global service", { ...twin, Mode: { Global: {} } }],
+    ["a job, as of `compose run db`", job],
+  ])("the same program waits as %s", (_, spec) => {
+    const { cluster, seen } = database("follow")
+    cluster.run("1m")
+    cluster.createService(spec)
+    expect([seen("twin"), seen()]).toEqual([[], ["worker1: first"]])
+    expect(errorsOf(cluster, "twin")).toContain("remove the service db")
+  })
+
+  it.each([
+    ["a service of the same deploy with another variable", "0s", withVariable(twin)],
+    ["a job with another variable", "1m", withVariable(job)],
+    ["a service with another command", "1m", withTask(twin, { ContainerSpec: { Command: ["sleep", "999"] } })],
+  ] as const)("the same image starts as %s", (_, delay, spec) => {
+    const { cluster, runsOn } = database("follow")
+    cluster.run(delay)
+    cluster.createService(spec)
+    runsOn("worker1", "twin")
+    expect(cluster.running("db")).toHaveLength(1)
+  })
+
+  it("services that ran together before the volume was protected go on sharing it", () => {
+    const { cluster, seen } = database(undefined)
+    cluster.createService(labelled(twin, { "com.docker.stack.namespace": "tools" }))
+    seen("twin")
+    cluster.updateService("db", (spec) => labelled(spec, { "drydock.volume": "stay" }))
+    cluster.run("5s")
+    restart(cluster)
+    expect([seen(), seen("twin")]).toEqual([["worker1: first"], ["worker1: first"]])
   })
 
   it("only one of two such services starts after a reboot", () => {
