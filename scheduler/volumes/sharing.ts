@@ -1,6 +1,7 @@
 import { fromRfc3339, seconds } from "../../core/instant.ts"
 import { modeOf } from "../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
 import { stackNameOf } from "../../core/model/stack.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { hasShareLabel } from "../../core/model/volume-labels.ts"
@@ -42,7 +43,10 @@ function areRivals(reader: Reader, earlier: LiveUser, later: LiveUser): boolean 
   // The name of an image that a project builds changes with the project's.
   if (areReplicated && stack !== stackNameOf(b)) return isSameImage || nameInStack(a) === nameInStack(b)
 
-  if (servers.length === 0 || !isSameImage || !isEqualSpec(commandOf(a), commandOf(b))) return false
+  // A shipped image is named after its service, so another name proves nothing.
+  const hasShipped = [a, b].some((spec) => isShipped(repository(spec) ?? ""))
+  const mayBeSameImage = isSameImage || (hasShipped && stack === stackNameOf(b))
+  if (servers.length === 0 || !mayBeSameImage || !isEqualSpec(commandOf(a), commandOf(b))) return false
   // A program whose replicas share the folder expects other writers.
   if (servers.some((server) => modeOf(server.service.Spec) === "replicated" && isSpread(server))) return false
   if (stack !== undefined && areReleasedTogether(reader, stack, [a.Name, b.Name])) return false

@@ -142,11 +142,11 @@ describe("beside another service", () => {
     ["a job with another variable", "1m", withVariable(job)],
     ["a service with another command", "1m", withTask(twin, { ContainerSpec: { Command: ["sleep", "999"] } })],
   ] as const)("the same image starts as %s", (_, delay, spec) => {
-    const { cluster, runsOn } = database("follow")
+    const { cluster, seen } = database("follow")
     cluster.run(delay)
     cluster.createService(spec)
-    runsOn("worker1", "twin")
-    expect(cluster.running("db")).toHaveLength(1)
+    expect(seen()).toEqual(["worker1: first"])
+    expect(cluster.tasks("twin").map(({ Status }) => Status.State)).toEqual(["running"])
   })
 
   it("services that ran together before the volume was protected go on sharing it", () => {
@@ -157,6 +157,18 @@ describe("beside another service", () => {
     cluster.run("5s")
     restart(cluster)
     expect([seen(), seen("twin")]).toEqual([["worker1: first"], ["worker1: first"]])
+  })
+
+  it("a renamed service is recognized although a shipped image has another name", () => {
+    const { cluster } = withShop()
+    const { ID } = cluster.request({ op: "service.create", spec: inStack("shop", "postgres") })
+    cluster.run("5s")
+
+    const tx = cluster.world.bestStore()?.begin(0) ?? expect.unreachable()
+    const service = tx.get("services", ID) ?? expect.unreachable()
+    const Spec = withTask(service.Spec, { ContainerSpec: { Image: "drydock.invalid/shop/postgres:1" } })
+    tx.update("services", { ...service, Spec })
+    expect(sharingOf(tx, tx.get("volumes", "data") ?? expect.unreachable()).rivals).toHaveLength(1)
   })
 
   it("only one of two such services starts after a reboot", () => {
