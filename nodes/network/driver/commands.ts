@@ -33,9 +33,9 @@ export const hostCommand = (
     return Effect.sync(stop)
   })
 
-/** A container that has exited meanwhile has no namespace, and needs nothing. */
+/** A container that has exited meanwhile has no namespace, and needs nothing. nft says "No such file" for other reasons. */
 export const unlessExited = (error: HostNetworkError): Effect.Effect<void, HostNetworkError> =>
-  error.message.includes("No such file") ? Effect.void : Effect.fail(error)
+  /\/proc\/\d+\/.*No such (file|process)/.test(error.message) ? Effect.void : Effect.fail(error)
 
 /** Replaces nftables rules in one transaction: all or nothing. */
 export const applyRules = (rules: string, pid?: number): Effect.Effect<void, HostNetworkError> =>

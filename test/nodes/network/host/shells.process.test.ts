@@ -1,5 +1,7 @@
+import * as Effect from "effect/Effect"
 import fc from "fast-check"
 import { expect, it, vi } from "vitest"
+import { hostCommand, unlessExited } from "../../../../nodes/network/driver/commands.ts"
 import { type ProgramResult, runProgram } from "../../../../nodes/network/host/shells.ts"
 import { eventually } from "../../../support/eventually.ts"
 
@@ -27,6 +29,17 @@ it("a program fails if its shell is killed, and the next gets another", async ()
   expect(await run(["sh", "-c", "kill $PPID"])).toMatchObject({ stderr: "its shell exited with SIGTERM" })
   expect(await run(["true"])).toMatchObject({ status: 0 })
 })
+
+it.runIf(process.platform === "linux")(
+  "rules that the kernel refuses are not taken for an exited container",
+  async () => {
+    const refusal = "echo 'Error: Could not process rule: No such file or directory' >&2; exit 1"
+    const apply = (place = {}) =>
+      Effect.runPromise(Effect.catch(hostCommand("sh", ["-c", refusal], place), unlessExited))
+    await expect(apply()).rejects.toThrow("Could not process rule")
+    await expect(apply({ pid: 2 ** 30 })).resolves.toBeUndefined()
+  },
+)
 
 it("a cancelled program ends with its shell, and has no result", async () => {
   const pid = await shellPid()
