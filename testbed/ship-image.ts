@@ -19,5 +19,5 @@ const watched: Engine = {
   hijack: (path, options) =>
     path === refusedPath ? Promise.reject(new ResponseError(403, "forbidden")) : engine.hijack(path, options),
 }
-const shipped = await shipImage(watched, "web", { manager, stack: "shop", name, isLocal: true })
+const shipped = await shipImage(watched, "web", { manager, stack: "shop", name, isLocal: true, usesThreads: true })
 console.log(JSON.stringify({ ...shipped, exports: saves }))

@@ -41,7 +41,21 @@ export interface BuiltDeployment extends Deployment {
   readonly specs: StackSpecs
 }
 
-export async function buildAndShip(cli: Cli, deployment: Deployment, options: Options): Promise<BuiltDeployment> {
+/** A cancelled CI job must remove its temporary tags too: they would keep their images from being pruned. */
+function interruptedByTermination(cli: Cli): Cli {
+  const { signals } = cli
+  if (signals === undefined) return cli
+  const onInterrupt: Cli["onInterrupt"] = (act) => {
+    const listeners = [cli.onInterrupt(act), signals.on(["SIGTERM"], act)]
+    return () => {
+      for (const forget of listeners) forget()
+    }
+  }
+  return withParts(cli, { onInterrupt })
+}
+
+export async function buildAndShip(caller: Cli, deployment: Deployment, options: Options): Promise<BuiltDeployment> {
+  const cli = interruptedByTermination(caller)
   const { loaded, images, contents, paths, namespace } = deployment
   const builder = withParts(cli, { ...images.builder, confirm: async () => false })
   const nameOf = (key: string): string => taggedImage(imageOf(loaded.project, key))
@@ -54,6 +68,8 @@ export async function buildAndShip(cli: Cli, deployment: Deployment, options: Op
   const ownTags = new Map(built.map((key) => [nameOf(key), `drydock-build:${crypto.randomUUID()}`]))
   // On other systems, the engine behind a local socket is in a virtual machine.
   const isLocal = process.platform === "linux" && images.builder?.host.startsWith("unix://") === true
+  // A simulated cluster builds on its manager.
+  const usesThreads = images.builder !== undefined
   const upload = uploader(cli, namespace, options)
   const shipped = {
     images: new Map<string, { name: string; hasHealthCheck: boolean }>(),
@@ -80,7 +96,7 @@ export async function buildAndShip(cli: Cli, deployment: Deployment, options: Op
       const sent =
         byId.get(image.Id) ??
         (await upload(titleOf(deployment, key), repositoryFor(deployment, key), (how) =>
-          shipImage(builder.engine, reference, { ...how, isLocal }),
+          shipImage(builder.engine, reference, { ...how, isLocal, usesThreads }),
         ))
       byId.set(image.Id, sent)
       results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))

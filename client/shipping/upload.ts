@@ -1,6 +1,7 @@
+import { promisify } from "node:util"
+import { gzip, gzipSync } from "node:zlib"
 import { limits } from "../../core/limits.ts"
 import { chunksOf, type ShippedImage } from "../../core/model/shipped-image.ts"
-import { gzipSync } from "../../core/platform/zlib.ts"
 import type { UploadStatus } from "../../nodes/protocol/shipping.ts"
 import { getUploadStatus } from "../api/shipping.ts"
 import type { Engine, RequestOptions } from "../engine-client.ts"
@@ -18,6 +19,8 @@ export interface UploadOptions {
   readonly manager: Engine
   /** Only counts the bytes. The cluster is not changed. */
   readonly dryRun?: boolean
+  /** Compresses chunks in other threads. They end in any order, so a simulation would not repeat. */
+  readonly usesThreads?: boolean
   readonly signal?: AbortSignal
   readonly onProgress?: (progress: ShipProgress) => void
 }
@@ -92,18 +95,19 @@ export class Upload {
   }
 
   async #send(image: ShippedImage, hashes: ReadonlyArray<string>, total: number): Promise<void> {
-    const { manager, onProgress } = this.#options
+    const { manager, onProgress, usesThreads = false } = this.#options
     const sending: Array<Promise<void>> = []
     const failures: Array<unknown> = []
     let count = 0
-    const put = async (hash: string, body: Uint8Array): Promise<void> => {
+    const put = async (hash: string, content: Uint8Array): Promise<void> => {
+      const body = await packChunk(content, usesThreads)
       await manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image: image.Name }, body })
       this.bytesSent += this.#sizes.get(hash) ?? 0
       onProgress?.({ phase: "upload", bytes: this.bytesSent, total })
     }
     try {
       await this.#local.read(hashes, async (hash, content) => {
-        const sent = put(hash, packChunk(content)).catch((error: unknown) => void failures.push(error))
+        const sent = put(hash, content).catch((error: unknown) => void failures.push(error))
         if (sending.push(sent) === parallel_max) await sending.shift()
         if (failures.length > 0) throw failures[0]
         if (++count % announceEvery === 0) await this.#announce(image)
@@ -118,12 +122,16 @@ export class Upload {
 const sample_bytes = 4_096
 
 /** Data that is compressed already is the slowest to deflate, and gains nothing. Samples from all over the chunk tell. */
-function packChunk(content: Uint8Array): Uint8Array {
+function packChunk(content: Uint8Array, usesThreads: boolean): Uint8Array | Promise<Uint8Array> {
   const starts = Array.from({ length: 8 }, (_, at) => (at * limits.chunkBytes) / 8)
   const sample = Buffer.concat(starts.map((start) => content.subarray(start, start + sample_bytes)))
   const level = gzipSync(sample, { level: 1 }).length < sample.length ? 1 : 0
   // One output buffer has room for all of it, so nothing is copied.
-  return gzipSync(content, { level, chunkSize: limits.packedChunkBytes })
+  const options = { level, chunkSize: limits.packedChunkBytes }
+  if (level === 0 || !usesThreads) return gzipSync(content, options)
+
+  // Deflating is the slowest step of a large upload, so other cores do it. The caller reuses its buffer meanwhile.
+  return promisify(gzip)(Buffer.from(content), options)
 }
 
 function noMajority({ Name }: ShippedImage, { Managers }: UploadStatus): CliError {

@@ -1,8 +1,11 @@
+import { spawn } from "node:child_process"
 import { randomBytes } from "node:crypto"
+import { once } from "node:events"
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
+import { connect, createServer } from "node:net"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { inspectSwarm } from "../../client/api/index.ts"
 import { httpEngine } from "../../client/http.ts"
 import { readImage } from "../../client/shipping/local-image.ts"
@@ -15,6 +18,7 @@ import { EngineLoad, layersOf } from "../../nodes/daemon/shipping/engine-images.
 import { archiveEnd, blobPath } from "../../nodes/shipping/load-archive.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { main } from "../../testbed/node-process.ts"
 import { eventually } from "../support/eventually.ts"
 import { mustBeBuilt } from "../support/watched-simulation.ts"
 
@@ -94,6 +98,32 @@ describe.skipIf(missingDockerd() !== undefined)(
         expect(shipped.exports).toBe(0)
         expect(await pagesOf(shipped)).toEqual([`many ${store}`, `many ${store}`])
         expect(await engineWith(store).docker("images")).not.toContain("127.0.0.1")
+      },
+    )
+
+    it.each(["SIGINT", "SIGTERM"] as const)(
+      "a deploy that gets %s while it reads layers leaves no tag",
+      async (signal) => {
+        const { folder, socketPath, docker } = engineWith("classic")
+        await ship("classic", "base")
+        writeFileSync(join(folder, "web/page"), signal)
+        writeFileSync(join(folder, "compose.yaml"), "services: { web: { build: web } }")
+
+        const proxyPath = join(folder, `${signal}.sock`)
+        const proxy = createServer((client) => {
+          const engine = connect(socketPath).on("error", () => client.destroy())
+          engine.pipe(client)
+          client.on("data", (bytes) => (bytes.includes("/push?") ? deploy.kill(signal) : engine.write(bytes)))
+          for (const event of ["error", "close"]) client.on(event, () => engine.destroy())
+        }).listen(proxyPath)
+        onTestFinished(() => void proxy.close())
+
+        const env = { ...process.env, DOCKER_HOST: `unix://${fleet.cluster.nodes[0]?.socketPath}` }
+        const args = [main, "deploy", "-p", "shop", "--build-on", `unix://${proxyPath}`]
+        const deploy = spawn(process.execPath, args, { cwd: folder, env, stdio: "ignore" })
+        await once(deploy, "exit")
+        expect(await docker("images")).not.toMatch(/127.0.0.1|drydock-build/)
+        expect(deploy.exitCode).toBe(130)
       },
     )
 
