@@ -1,4 +1,4 @@
-import { writeSync } from "node:fs"
+import { fstatSync, writeSync } from "node:fs"
 import { setTimeout as delay } from "node:timers/promises"
 import { parseHost } from "../client/address.ts"
 import type { Endpoint } from "../client/context.ts"
@@ -108,7 +108,7 @@ export function endWithNpm(): void {
 export function endWithOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "EPIPE" || error.code === "EIO") process.exit(0)
+      if (error.code === "EPIPE" || (error.code === "EIO" && !fstatSync(stream.fd).isFile())) process.exit(0)
       writeError(`cannot write the output: ${error.message}\n`)
       process.exit(1)
     })

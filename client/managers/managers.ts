@@ -1,7 +1,9 @@
+import { reportUnless } from "../../core/unexpected.ts"
 import type { ClusterStatus } from "../../nodes/protocol/status.ts"
 import { isLoopback } from "../address.ts"
 import * as api from "../api/index.ts"
 import type { Engine } from "../engine-client.ts"
+import { CliError } from "../errors.ts"
 import { branchOf } from "../interruptible.ts"
 import { otherManagers, usableHost } from "./addresses.ts"
 import { quorumOf } from "./quorum.ts"
@@ -110,7 +112,9 @@ export class Managers {
 
   /** A simulated host serves the status even after its crash. In the demo it also passes a probe, but has no engine. */
   async #askSimulation(signal: AbortSignal): Promise<void> {
-    const status = await api.getUnknown(this.client(), "/drydock/status", { signal }).catch(() => undefined)
+    const status = await api.getUnknown(this.client(), "/drydock/status", { signal }).catch((error: unknown) => {
+      if (!(error instanceof CliError || signal.aborted)) reportUnless("cannot ask the host for its status", error)
+    })
     if (isStatus(status) && status.simulation) this.observe(status)
     if (!signal.aborted) this.#maySimulate = false
   }

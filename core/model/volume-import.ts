@@ -21,3 +21,6 @@ export interface ImportOutcome {
 /** The volume in which an unpacked archive waits for the tasks to stop. */
 export const stagedName = (name: string, importId: string): string =>
   `${name.slice(0, 239)}.import-${importId.slice(0, 8)}`
+
+/** The volume whose files a staged one will replace. */
+export const replacedName = (staged: string): string => staged.slice(0, staged.lastIndexOf(".import-"))

@@ -1,6 +1,7 @@
 import { type Folder, folder } from "../../core/files/entry.ts"
 import { complete } from "../../core/files/work.ts"
 import { type Instant, type Millis, toRfc3339 } from "../../core/instant.ts"
+import { stagedName } from "../../core/model/volume-import.ts"
 import { ancestorDigest, asideName, type CopyMark, leadsTo, markToWrite } from "../../core/model/volume-mark.ts"
 import type { MovePeer } from "../../core/model/volume-orders.ts"
 import { createHash } from "../../core/platform/crypto.ts"
@@ -128,7 +129,10 @@ export class SimulatedVolumes {
   }
 
   #retain({ transfers, watches }: Command<"retain">, emit: Emit): void {
+    const before = this.#transfers
     this.#transfers = transfers
+    for (const job of before)
+      if (!this.#isWanted(job)) this.#options.engine()?.removeVolume(stagedName(job.name, job.id))
     this.#watcher = watches ? emit : undefined
     for (const [name, { command }] of this.#receivers) if (!this.#isWanted(command)) this.#receivers.delete(name)
     for (const [name, parcel] of this.#sent) if (!this.#isWanted(parcel)) this.#sent.delete(name)

@@ -1,9 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process"
+import { type ChildProcess, spawn, spawnSync } from "node:child_process"
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync } from "node:fs"
 import { request } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { until } from "../support/eventually.ts"
 import { main, mustBeBuilt } from "../support/watched-simulation.ts"
 
@@ -24,6 +24,21 @@ const answers = (socketPath: string): Promise<boolean> =>
     const asked = request({ socketPath, path: "/_ping" }, (response) => resolve(response.resume().statusCode === 200))
     asked.on("error", () => resolve(false)).end()
   })
+
+it("a command fails if the disk of its output file has an I/O error", () => {
+  mustBeBuilt()
+  const folder = mkdtempSync(join(tmpdir(), "drydock-output-"))
+  const output = openSync(join(folder, "output"), "w")
+  onTestFinished(() => {
+    closeSync(output)
+    rmSync(folder, { recursive: true })
+  })
+
+  const brokenDisk = "process.stdout._write = (_, __, done) => done(Object.assign(new Error('EIO'), { code: 'EIO' }))"
+  const args = ["--import", `data:text/javascript,${brokenDisk}`, main, "completion", "bash"]
+  const { status, stderr } = spawnSync(process.execPath, args, { stdio: ["ignore", output, "pipe"], encoding: "utf8" })
+  expect([status, stderr]).toEqual([1, "cannot write the output: EIO\n"])
+})
 
 describe.skipIf(!existsSync("/dev/full"))("on a full disk", () => {
   it("a command says that it cannot write its output", async () => {

@@ -111,7 +111,7 @@ describe("volume export and import", () => {
     expect(await shop.does("volume import --node manager1 -i data.tar shop_data", 1)).toContain(
       "in use by the container other",
     )
-    expect(shop.sees()).toBe("second")
+    expect([shop.sees(), shop.logs()]).toEqual(["second", ["second"]])
   })
 
   it("read the archive that 0.6.0 wrote", async () => {

@@ -29,9 +29,15 @@ const project = {
       healthcheck: { test: "psql -c ''", interval: "1s", start_period: "5m" },
       deploy: { placement: { constraints: ["node.role==worker"] } },
     },
-    app: { build: ".", command: "httpd -f -h /site", volumes: ["./site:/site:ro"], ports: ["8080:80"] },
+    app: {
+      build: ".",
+      command: "httpd -f -h /site",
+      volumes: ["./site:/site:ro", "cache:/cache"],
+      ports: ["8080:80"],
+      deploy: { placement: { constraints: ["node.role==manager"] } },
+    },
   },
-  volumes: { data: {} },
+  volumes: { data: {}, cache: {} },
 }
 
 const sql = "psql -h db -U postgres --quiet --no-align --tuples-only -c"
@@ -80,7 +86,6 @@ it.skipIf(lacksTestbed() || missingRealImages())(
     )
     await manager.run(repository)
     await manager.until("(($(wc -l <rows) > 10))")
-    const acknowledged = (await manager.run("cat rows")).split("\n")
 
     // The timer has missed a night, so it fires when it starts.
     await manager.run(
@@ -89,6 +94,11 @@ it.skipIf(lacksTestbed() || missingRealImages())(
     await manager.run(timer)
     await manager.until("journalctl --unit drydock-backup | grep -E 'Finished|Failed'")
     expect(await manager.run("journalctl --unit drydock-backup")).toMatch(/were paused.*Finished/s)
+
+    // On the next night, another volume cannot be exported.
+    await manager.run('mknod "$(docker volume inspect --format {{.Mountpoint}} shop_cache)/null" c 1 3')
+    const acknowledged = (await manager.run("cat rows")).split("\n")
+    await expect(manager.run("systemctl start drydock-backup")).rejects.toThrow()
 
     await worker.remove()
     const [first, second] = await Promise.all([startHost(lan, "new1"), startHost(lan, "new2")])

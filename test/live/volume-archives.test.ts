@@ -59,6 +59,22 @@ describe.skipIf((missingDockerd() ?? missingRealImages()) !== undefined)("volume
     )
   })
 
+  it("keep the root's owner, and let nobody else write to folders that an archive does not list", async () => {
+    shell("mkdir -p unlisted/folder; touch unlisted/folder/file; tar -cf unlisted.tar -C unlisted folder/file")
+    await drydock(`volume import --node manager1 -i ${folder}/tree.tar unlisted`)
+    await drydock(`volume import -i ${folder}/unlisted.tar unlisted`)
+    expect(shell("stat -c '%u %a' . folder", await dataOf(0, "unlisted"))).toBe("70 700\n0 755\n")
+  })
+
+  it("remove the unpacked files of an import that cannot be installed", async () => {
+    await engine(0).docker("volume", "create", "--opt=type=tmpfs", "--opt=device=tmpfs", "memory")
+    await expect(drydock(`volume import --node manager1 -i ${folder}/tree.tar memory`)).rejects.toThrow(
+      "was not replaced",
+    )
+    const left = () => engine(0).docker("volume", "ls", "--quiet", "--filter=name=memory")
+    await eventually("they are gone", async () => (await left()) === "memory", slowly)
+  })
+
   it("bring Postgres back with every row from before the export, which does not restart it", async () => {
     const { audit, sql, end } = await startDatabase(fleet, node(0), 2_000)
     onTestFinished(end)

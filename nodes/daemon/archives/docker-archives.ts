@@ -1,5 +1,6 @@
 import fs from "node:fs"
 import { join } from "node:path"
+import { replacedName } from "../../../core/model/volume-import.ts"
 import { reportUnless } from "../../../core/unexpected.ts"
 import { type ExportRequest, type ExportSink, exportError, type VolumeArchives } from "../../engine/archives.ts"
 import { type EngineVolumes, plainFolder } from "../copier/engine-volumes.ts"
@@ -62,12 +63,20 @@ export class DockerArchives implements VolumeArchives {
   stage(volume: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
     return this.#withScratch(async (folder) => {
       const data = join(folder, "data")
-      fs.mkdirSync(data)
-      fs.chmodSync(data, 0o755)
+      await this.#makeRoot(data, replacedName(volume))
       await unpackInto(data, whileThereIsRoom(folder, archive))
       await flush(data)
       moveFolder(data, await this.#engine.create(volume, {}))
     })
+  }
+
+  /** The archive of `tar -c *` has no entry for the root, to which the service must still be able to write. */
+  async #makeRoot(root: string, replaced: string): Promise<void> {
+    const present = plainFolder(await this.#engine.find(replaced))
+    const stats = present === undefined ? undefined : fs.statSync(present, { throwIfNoEntry: false })
+    fs.mkdirSync(root)
+    if (stats) fs.chownSync(root, stats.uid, stats.gid)
+    fs.chmodSync(root, stats?.mode ?? 0o755)
   }
 
   /** Without writers no copy is needed, as long as nothing has changed at the end. */

@@ -2,8 +2,9 @@ import { createHash, randomUUID } from "node:crypto"
 import fs from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import type { Duplex } from "node:stream"
+import { stagedName } from "../../../core/model/volume-import.ts"
 import { judgeCopy, leadsTo, markToWrite } from "../../../core/model/volume-mark.ts"
-import { disconnected, reportUnless } from "../../../core/unexpected.ts"
+import { disconnected, reporting, reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import { mergeStray } from "../../engine/kept/merge.ts"
 import {
@@ -40,9 +41,10 @@ export interface DockerVolumesOptions {
 type Emit = (event: VolumeEvent | MarksListed) => void
 type Command<Op> = Extract<VolumeCommand, { readonly op: Op }>
 
-/** This node's end of a move. */
+/** This node's end of a move, or an import. */
 interface Transfer extends VolumeJob {
   copier?: CopierProcess | undefined
+  isImport?: true
   receiver?: { readonly from: string; readonly options: ReceiverOptions; readonly emit: Emit }
 }
 
@@ -139,6 +141,7 @@ export class DockerVolumes implements DaemonVolumes {
     if (transfer?.id !== id) return
     if (command.op === "merge") return emit({ type: "merged", name, id, note: await this.#merge(command) })
     if (command.op === "import") {
+      transfer.isImport = true
       const isSetAside = await this.#inTurn(() => installImport(this.#engine, command))
       return emit({ type: "installed", name, id, isSetAside })
     }
@@ -179,10 +182,14 @@ export class DockerVolumes implements DaemonVolumes {
 
   #retain({ transfers, watches }: Command<"retain">, emit: Emit): void {
     const stopped: Array<Promise<void> | undefined> = []
-    for (const [name, { id, copier }] of this.#transfers) {
-      if (transfers.some((one) => one.name === name && one.id === id)) continue
+    for (const [name, { id, copier, isImport }] of this.#transfers) {
+      if (transfers.some((job) => job.name === name && job.id === id)) continue
       this.#transfers.delete(name)
       stopped.push(copier?.stop())
+      if (isImport)
+        this.#inTurn(() => this.#engine.remove(stagedName(name, id))).catch(
+          reporting("cannot remove the files of a failed import"),
+        )
     }
     for (const job of transfers) if (!this.#transfers.has(job.name)) this.#transfers.set(job.name, { ...job })
     this.#inTurn(() => Promise.all(stopped).then(() => this.#sweep())).catch((error: unknown) =>

@@ -34,7 +34,8 @@ export const flush = (folder: string): Promise<void> => run("sync", "--file-syst
 /**
  * Builds a root folder with the host's programs and the volume, and nothing else. It is mounted over /sys, which every
  * host has and nothing here needs, in a mount namespace that ends with the command. Without /proc, rsync cannot change
- * the mode of a socket, so the umask must not take anything from the mode with which it creates one.
+ * the mode of a socket, so the umask must not take anything from the mode with which it creates one. Tar needs a
+ * umask for the folders that an archive does not list.
  */
 const enterJail = `set -e
 access=$1 folder=$2 program=$3 capabilities=$4
@@ -52,7 +53,7 @@ touch "$binary" dev/null
 mount -o bind,ro "$program" "$binary"
 mount -o bind /dev/null dev/null
 mount -o "bind,$access,nosuid,nodev,noexec" "$folder" volume
-umask 0
+if [ "$binary" = rsync ]; then umask 0; else umask 022; fi
 exec chroot . env -i PATH=/usr/bin:/bin LC_ALL=C setpriv --no-new-privs --inh-caps=-all --bounding-set="$capabilities" "/$binary" "$@"`
 
 /** What it takes to read any file, and to recreate owners, modes and file capabilities. */

@@ -1,5 +1,6 @@
 import fs from "node:fs"
 import { humanSize } from "../../../core/go/units.ts"
+import { reporting, reportUnless } from "../../../core/unexpected.ts"
 import { type Channel, ConnectionLost, packTexts, type Received, unpackTexts } from "./channel.ts"
 import { IncomingFolder } from "./incoming.ts"
 import { LargeFiles } from "./large-files.ts"
@@ -59,7 +60,9 @@ export class Receiver {
       const reason = isFull && !(error instanceof NoRoom) ? new NoRoom("no space left on its disk") : error
       const text = reason instanceof Error ? reason.message : String(reason)
       const isPermanent = reason instanceof PermanentError
-      await this.#channel.send({ type: "error", error: text, isPermanent }).catch(() => undefined)
+      await this.#channel
+        .send({ type: "error", error: text, isPermanent })
+        .catch(reporting("cannot tell the source why a copy has failed", "ConnectionLost"))
       throw reason
     }
   }
@@ -113,7 +116,10 @@ export class Receiver {
     const { seed } = this.#options
     // Without a seed more is sent, and that is all.
     if (seed !== undefined)
-      await run("cp", "-a", "--reflink=auto", "-T", seed, data).catch(() => remove(Buffer.from(data)))
+      await run("cp", "-a", "--reflink=auto", "-T", seed, data).catch((error: unknown) => {
+        reportUnless("cannot start from the kept copy of a volume", error)
+        remove(Buffer.from(data))
+      })
     fs.mkdirSync(data, { recursive: true })
   }
 
@@ -138,7 +144,7 @@ export class Receiver {
     }
     const flushed = this.#options.isTemporary ? Promise.resolve() : flush(path)
     // If the listing throws, nobody would wait for the flush.
-    flushed.catch(() => undefined)
+    flushed.catch(reporting("cannot flush the copy of a volume"))
     const digest = isLast ? digestOfShapes(listTree(data)) : ""
     await flushed
     await channel.send({ type: "digest", digest })

@@ -1,4 +1,5 @@
 import { Duplex, type Readable, type Writable } from "node:stream"
+import { disconnected, reporting } from "../../../core/unexpected.ts"
 import { large_bytes } from "./blocks.ts"
 import { type Channel, write } from "./channel.ts"
 import { PermanentError } from "./permanent-error.ts"
@@ -24,6 +25,9 @@ const remoteShell = `sh -c 'echo "$*" >&3; exec 4<&0; cat <&4 >&3 & cat <&3' she
 const partial = 23
 const vanished = 24
 const attempts_max = 3
+
+/** A program that has exited explains itself with its exit code. */
+const unlessExited = reporting("the pipe to rsync has failed", ...disconnected)
 
 /** Brings the target's small files, folders and metadata in line with the source. `onSent`: so many more bytes. */
 export async function sendWithRsync(
@@ -92,12 +96,11 @@ async function relay(
   input: Writable,
   onSent: (bytes: number) => void,
 ): Promise<void> {
-  // A program that has exited explains itself with its exit code.
-  input.on("error", () => undefined)
+  input.on("error", unlessExited)
   const send = async (): Promise<void> => {
     const chunks = output.iterator({ destroyOnReturn: false })
     for (;;) {
-      const { done, value } = await chunks.next().catch(() => ({ done: true, value: undefined }))
+      const { done, value } = (await chunks.next().catch(unlessExited)) ?? { done: true }
       if (done) return channel.send({ type: "rsync-end" })
       await channel.send({ type: "rsync-data" }, value)
       onSent(value.length)
@@ -134,6 +137,6 @@ function readLine(stream: Readable): Promise<string> {
       .on("readable", read)
       .once("close", () => finish(""))
       .once("end", () => finish(""))
-    stream.on("error", () => undefined)
+    stream.on("error", unlessExited)
   })
 }

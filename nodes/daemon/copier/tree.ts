@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto"
 import fs, { type BigIntStats } from "node:fs"
 import { setImmediate as nextTurn } from "node:timers/promises"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { PermanentError } from "./permanent-error.ts"
 
 /*
@@ -127,7 +128,7 @@ export async function digestOfStamps(entries: Iterable<Entry>): Promise<string> 
 export const isUnchanged = (root: string, digest: string): Promise<boolean> =>
   digestOfStamps(walkTree(root)).then(
     (present) => present === digest,
-    () => false,
+    (error: unknown) => reportUnless("cannot check a volume for changes", error, "ENOENT") ?? false,
   )
 
 /** Equal for a tree and its copy. A hard link counts as the first path of its file. */
