@@ -54,7 +54,11 @@ export async function awaitImport(cli: Cli, name: string, id: string): Promise<S
       throw new CliError(shownLine(`${Import.To} is down. The data of ${name} is replaced when it is back`))
     if (Import?.ID === id) continue
     if (volume && LastImport?.ID === id && LastImport.Error === undefined) return volume
-    const reason = LastImport?.ID === id ? LastImport.Error : "see 'drydock volume ls --cluster'"
+    // The cluster forgets a volume that has never had a home, and the error with it.
+    const advice = volume
+      ? "see 'drydock volume ls --cluster'"
+      : "check that its node is up, and that the volume there has no running container, driver or options"
+    const reason = LastImport?.ID === id ? LastImport.Error : advice
     throw new CliError(shownLine(`The data of ${name} was not replaced: ${reason}`))
   }
 }

@@ -114,6 +114,12 @@ describe("volume export and import", () => {
     expect([shop.sees(), shop.logs()]).toEqual(["second", ["second"]])
   })
 
+  it("say what to check if a container is in the way of a volume that no service has", async () => {
+    const shop = await exported()
+    await shop.does("run --detach -v other:/data alpine sleep 1d")
+    expect(await shop.does("volume import --node manager1 -i data.tar other", 1)).toContain("no running container")
+  })
+
   it("read the archive that 0.6.0 wrote", async () => {
     const shop = await exported()
     await shop.run("volume", "import", "-i", join(process.cwd(), "test/releases/0.6.0/volume.tar"), "shop_data")
