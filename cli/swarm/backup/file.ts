@@ -37,7 +37,7 @@ export async function* packBackup(backup: Bytes, passphrase: Passphrase | undefi
   const encrypter = new Encrypter()
   encrypter.setPassphrase(passphrase.text)
   if (passphrase.isRandom) encrypter.setScryptWorkFactor(10)
-  yield* await encrypter.encrypt(ReadableStream.from(compressed))
+  yield* await encrypter.encrypt(webStream(compressed))
 }
 
 /** Whether a file that starts with these bytes may be a backup. Of an encrypted file, no more can be known. */
@@ -81,5 +81,10 @@ async function* unpackBackup(name: string, file: Bytes, passphrase: string | und
 function decrypt(file: Bytes, passphrase: string): Promise<Bytes> {
   const decrypter = new Decrypter()
   decrypter.addPassphrase(passphrase)
-  return decrypter.decrypt(ReadableStream.from(file))
+  return decrypter.decrypt(webStream(file))
+}
+
+/** The web page's type check reads this file too, and there the global class has the DOM's type. */
+function webStream(chunks: AsyncIterable<Uint8Array>): globalThis.ReadableStream<Uint8Array> {
+  return ReadableStream.from(chunks) as globalThis.ReadableStream<Uint8Array>
 }
