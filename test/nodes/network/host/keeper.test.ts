@@ -39,9 +39,11 @@ it("a host reaches the last desired state, whatever came before and whatever oth
     fc.asyncProperty(fc.array(step, { maxLength: 8 }), told, async (steps, last) => {
       const { kernel, host } = modelled()
       for (const one of steps) {
+        kernel.hasUnreadChanges ||= typeof one === "string"
         if (typeof one === "string") hands[one]?.(kernel)
         else await host.become(one, "update")
       }
+      kernel.hasUnreadChanges = false
       await host.become(last)
       const fresh = modelled()
       await fresh.host.become(last)

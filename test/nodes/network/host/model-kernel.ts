@@ -1,4 +1,5 @@
 import * as Effect from "effect/Effect"
+import { HostNetworkError } from "../../../../nodes/network/driver/commands.ts"
 import type { HostChange } from "../../../../nodes/network/host/changes.ts"
 import type { HostKernel } from "../../../../nodes/network/host/kernel.ts"
 import type { Device, HostState } from "../../../../nodes/network/host/state.ts"
@@ -65,14 +66,23 @@ export class ModelKernel implements HostKernel {
     }
   }
 
+  /** Another program has changed the host. A refusal is then no fault of the driver, and is an ordinary failure. */
+  hasUnreadChanges = false
+
   readonly read = Effect.sync(() => this.state)
   readonly tables = Effect.sync(() => this.state.tables)
 
-  readonly change = ({ program, lines }: HostChange): Effect.Effect<void> =>
+  readonly change = ({ program, lines }: HostChange): Effect.Effect<void, HostNetworkError> =>
     Effect.sync(() => {
       if (program === "nft") for (const rules of lines) this.#load(rules)
       else for (const line of lines) this.#change(program === "ip" ? line : `${program} ${line}`)
-    })
+    }).pipe(
+      Effect.catchDefect((refusal) =>
+        this.hasUnreadChanges
+          ? Effect.fail(new HostNetworkError({ command: program, message: String(refusal) }))
+          : Effect.die(refusal),
+      ),
+    )
 
   #load(rules: string): void {
     const [, removed] = /^delete table (?:ip )?(.+)$/.exec(rules) ?? []
