@@ -75,7 +75,7 @@ export function backupContract(make: (machines: number) => Promise<TestCluster>)
     expect(await refusal(1, new Uint8Array())).toBe("this is not a backup of a Drydock swarm")
     expect(await refusal(1, backup.subarray(0, -1))).toBe("the backup is incomplete or damaged")
     expect(await refusal(1, changed('"op":', '"op";'))).toBe("the backup is damaged")
-    expect(await refusal(1, changed('"Format":2', '"Format":3'))).toMatch(/^the backup was made by Drydock /)
+    expect(await refusal(1, changed('"Format":1', '"Format":3'))).toMatch(/^the backup was made by Drydock /)
     expect(cluster.node(1).state).toBe("inactive")
   })
 }
