@@ -40,7 +40,7 @@ export class Tasks {
   readonly #controllerOptions: ControllerOptions
   /** The status that was last reported for each task. */
   readonly #noted = new Map<string, TaskStatus>()
-  /** Tasks that a restored leader has assigned again during their removal. They start anew after it. */
+  /** Tasks that a restored leader has assigned again during their removal. They start once it is done. */
   readonly #returned = new Map<string, Assignment>()
   readonly #byContainer = new Map<string, TaskController>()
   readonly #timers = new TimerQueue<TaskController>()
