@@ -20,10 +20,12 @@ export function lazyAddress(host: string, tls?: TlsOptions): (signal?: AbortSign
 /** The same host, but never its daemon in place of its engine. */
 export const exactHost = (host: string): string => (/^ssh:\/\/[^/]+$/.test(host) ? `${host}/` : host)
 
-/** Parses unix:///path, tcp://host:port, http://host:port and host:port. */
+/** Parses unix:///path, npipe:////./pipe/name, tcp://host:port, http://host:port and host:port. */
 export function parseHost(host: string, tls?: TlsOptions): Address {
   const [scheme, rest] = split(host)
   if (scheme === "unix") return { socketPath: rest === "" ? "/var/run/docker.sock" : rest }
+  if (scheme === "npipe" && process.platform === "win32")
+    return { socketPath: (rest || "//./pipe/docker_engine").replaceAll("/", "\\") }
   if (scheme !== "tcp" && scheme !== "http") {
     throw new CliError(`cannot use ${host}: only unix://, tcp:// and ssh:// addresses are supported`)
   }
@@ -50,6 +52,9 @@ export const splitHosts = (list: string): ReadonlyArray<string> =>
     .flatMap((part) => (/:\/\/.*\//.test(part) ? part : part.split(",")))
     .map((host) => host.trim())
     .filter((host) => host !== "")
+
+/** Whether this is a Unix socket or a named pipe of Windows. */
+export const isSocket = (host: string): boolean => /^(unix|npipe):\/\//.test(host)
 
 /** Whether a simulated cluster could listen at this address. */
 export const isLoopback = (host: string): boolean =>

@@ -18,7 +18,8 @@ export interface ConnectionOptions {
 }
 
 const simulatedCluster = "tcp://127.0.0.1:2375"
-export const dockerSocket = "unix:///var/run/docker.sock"
+export const dockerSocket =
+  process.platform === "win32" ? "npipe:////./pipe/docker_engine" : "unix:///var/run/docker.sock"
 
 /** The environment with --config and --context in it, so that they hold for registry passwords and child processes too. */
 export function withOptions(env: Env, host: string, { config, context }: ConnectionOptions): Env {

@@ -9,7 +9,7 @@ import {
   send,
   type TlsOptions,
 } from "../nodes/engine/client/client.ts"
-import { isLoopback, lazyAddress } from "./address.ts"
+import { isLoopback, isSocket, lazyAddress } from "./address.ts"
 import { type Engine, encodeFilters, type RequestOptions, type StreamOptions } from "./engine-client.ts"
 import { CliError, ConnectionError, ResponseError } from "./errors.ts"
 
@@ -106,7 +106,7 @@ const refused = new Set([
 function unreachable(host: string, error: unknown): CliError {
   const code = error instanceof Error && "code" in error ? String(error.code) : ""
   if (refused.has(code)) {
-    const isLocal = isLoopback(host) || host.startsWith("unix://")
+    const isLocal = isLoopback(host) || isSocket(host)
     return new ConnectionError(`cannot reach ${host}: ${isLocal ? "is a cluster running? try: drydock sim" : code}`)
   }
   if (code === "ECONNRESET")

@@ -1,5 +1,6 @@
 // Decides which images are shipped, for which platform, and which engine has or builds them.
 
+import { isSocket } from "../../client/address.ts"
 import * as api from "../../client/api/index.ts"
 import { isSimulated } from "../../client/compose/state.ts"
 import type { Endpoint } from "../../client/context.ts"
@@ -116,7 +117,7 @@ async function chooseBuilder(
     return named
   }
   const current = chooseEndpoint("", env, {}, dockerSocket)
-  const local = connect(current.host.startsWith("unix://") ? current : { host: dockerSocket, tls: undefined })
+  const local = connect(isSocket(current.host) ? current : { host: dockerSocket, tls: undefined })
   const info = await ifAnswered(api.getInfo(local.engine, { signal: AbortSignal.timeout(probe_ms) }))
   const has = (engine: typeof info): boolean =>
     platforms.every((one) => architecture(one) === architecture({ Architecture: engine?.Architecture ?? "" }))
