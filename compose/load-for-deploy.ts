@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { absolutePath } from "../core/go/path.ts"
+import { absolutePath } from "../core/client-path.ts"
 import { restrictingKeys } from "./convert/stack-restrictions.ts"
 import type { ComposeError } from "./errors.ts"
 import { withHint } from "./hints.ts"

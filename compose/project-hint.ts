@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { absolutePath } from "../core/go/path.ts"
+import { absolutePath, withSlashes } from "../core/client-path.ts"
 import type { ComposeError } from "./errors.ts"
 import { withHint } from "./hints.ts"
 import type { LoadInput } from "./load.ts"
@@ -16,7 +16,7 @@ export const withProjectHint = (errors: Errors, input: LoadInput): Errors =>
 /** Whether the Compose Specification allows what `docker stack` has refused. */
 function isProject({ files, workingDir: directory, env, readFile }: LoadInput, errors: Errors): boolean {
   if (files.length === 0 || errors.every(({ kind }) => kind === "file")) return false
-  const paths = files.map(({ path }) => absolutePath(directory, path.replace(/.*\//, "")))
+  const paths = files.map(({ path }) => absolutePath(directory, withSlashes(path).replace(/.*\//, "")))
   const input: ProjectInput = { files, paths, directory, env, readFile, name: "project", profiles: [], forSwarm: true }
   if (Result.isSuccess(loadModel(input))) return true
   // A project is still one while a variable that it requires is unset.

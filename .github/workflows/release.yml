@@ -18,7 +18,7 @@ jobs:
           package-manager-cache: false
       - name: Check the tag
         run: test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
-      - run: npm run release -- package page
+      - run: npm run release -- package windows page
       - run: tar -tzf release/drydock-*.tgz | grep better_sqlite3.node
       - uses: actions/upload-artifact@v4
         with:

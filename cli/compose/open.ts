@@ -15,6 +15,7 @@ import { loadProject, type ProjectInput } from "../../compose/index.ts"
 import type { Service } from "../../compose/spec/types.ts"
 import type { Cli } from "../cli.ts"
 import { findDeployed } from "./deployed/find.ts"
+import { checkFormerName } from "./former-name.ts"
 import { progressFor } from "./progress.ts"
 import { choiceOf, type ProjectFlags } from "./project.ts"
 import { failWith } from "./report.ts"
@@ -41,6 +42,7 @@ export async function openProject(
   const loaded = await readProject(cli, choice, choices, load, early)
   if (Result.isFailure(loaded)) return failWith(cli, loaded.failure, "config", false)
   const { project, whole, disabled, root, env, variables, input } = loaded.success
+  await checkFormerName(cli, input, project.name)
   const separator = separatorOf(flags, env)
   // A container's hash covers the paths of its label files, though that of `config --hash` does not.
   const withLabelFiles = (service: Service, key: string): Service => {

@@ -32,6 +32,7 @@ import { scope } from "../../core/model/stack.ts"
 import { versionOfLabel } from "../../nodes/protocol/release.ts"
 import type { ShownVolume } from "../../scheduler/volumes/view.ts"
 import type { Cli } from "../cli.ts"
+import { checkFormerName } from "../compose/former-name.ts"
 import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
 import { failWith } from "../compose/report.ts"
 import { Deadline } from "../stack/deadline.ts"
@@ -84,16 +85,19 @@ export async function prepareDeployment(caller: Cli, request: Request): Promise<
     if (!/^read [^,;]*$/.test(String(text))) caller.err(text)
   }
   const read = await readProject(withParts(caller, { err }), choiceOf(request), { forSwarm: true }, (input) =>
-    loadWith(request.services, input),
+    Result.map(loadWith(request.services, input), (loaded) => ({ ...loaded, input })),
   )
-  const loaded = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
+  const { input, ...loaded } = Result.getOrElse(read, (errors) => failWith(caller, errors, "config", false))
   if (loaded.project.services.size === 0) throw new CliError("no service selected")
   const unknown = request.services.find((key) => !loaded.project.services.has(key))
   if (unknown !== undefined) throw new CliError(`no such service: ${unknown}`)
 
   // The time that the user takes to answer does not count.
   return withAnswers(caller, answersIn(request.path, loaded.directory), (flagged) =>
-    Deadline.within(caller, request.timeout_ms, (deadline) => prepare(deadline, loaded, request, flagged)),
+    Deadline.within(caller, request.timeout_ms, async (deadline) => {
+      await checkFormerName(deadline.cli, input, loaded.project.name)
+      return prepare(deadline, loaded, request, flagged)
+    }),
   )
 }
 

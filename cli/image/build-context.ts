@@ -2,6 +2,7 @@ import { isRemote } from "../../client/compose/images/bake.ts"
 import { CliError } from "../../client/errors.ts"
 import { addedDockerfile } from "../../client/files/added-dockerfile.ts"
 import { isFolder, packContext } from "../../client/files/archive.ts"
+import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { file as fileEntry } from "../../core/files/entry.ts"
 import { existsSync, readFileSync, realpathSync } from "../../core/platform/files.ts"
@@ -43,8 +44,8 @@ export async function buildContext(cli: Cli, path: string, file: string): Promis
       `unable to evaluate symlinks in Dockerfile path: lstat ${candidates[0]}: no such file or directory`,
     )
   if (isFolder(found)) throw cannotPrepare(`${found} is a directory, not a Dockerfile`)
-  const name = relative(folder, String(realpathSync(found)))
-  if (name.startsWith("../")) return add(String(readFileSync(found, "utf8")))
+  const name = withSlashes(relative(folder, String(realpathSync(found))))
+  if (name.startsWith("../") || isOnDrive(name)) return add(String(readFileSync(found, "utf8")))
   return { body: await packContext(folder, { name }), dockerfile: name }
 }
 

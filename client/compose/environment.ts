@@ -1,4 +1,5 @@
 import * as Result from "effect/Result"
+import { homeVariable } from "../../core/client-path.ts"
 import { readFileSync } from "../../core/platform/files.ts"
 import { join } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
@@ -21,7 +22,7 @@ export const withValues = (all: Iterable<readonly [string, string | null]>): Env
   Object.fromEntries([...all].flatMap(([name, value]) => (value === null ? [] : [[name, value]])))
 
 export const dockerConfigFolder = ({ env }: Pick<Caller, "env">): string =>
-  env.DOCKER_CONFIG || join(env.HOME ?? "/", ".docker")
+  env.DOCKER_CONFIG || join(env[homeVariable] ?? "/", ".docker")
 
 interface DockerSettings {
   readonly proxies?: Readonly<Record<string, Environment>>

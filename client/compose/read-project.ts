@@ -7,8 +7,9 @@ import {
   type ProjectInput,
   type SourceFile,
 } from "../../compose/index.ts"
+import { homeVariable, withSlashes } from "../../core/client-path.ts"
 import { existsSync, statSync } from "../../core/platform/files.ts"
-import { dirname, join, relative, resolve } from "../../core/platform/path.ts"
+import { dirname, isWindows, join, relative, resolve } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
 import { processEnvironment } from "../environment.ts"
 import { CliError } from "../errors.ts"
@@ -56,7 +57,7 @@ export const namedEnvFiles = (caller: ProjectReader, { envFiles }: ProjectChoice
     (path) =>
       resolve(
         caller.cwd,
-        path.replace(/^~(?=\/)/, (tilde) => caller.env.HOME ?? tilde),
+        withSlashes(path).replace(/^~(?=\/)/, (tilde) => caller.env[homeVariable] ?? tilde),
       ),
   )
 
@@ -210,7 +211,7 @@ const discover = (
   if (given.length > 0) return { paths: given.map(absolute), warnings: [] }
   const listed = env.COMPOSE_FILE
   if (listed !== undefined && listed !== "") {
-    return { paths: listed.split(env.COMPOSE_PATH_SEPARATOR || ":").map(absolute), warnings: [] }
+    return { paths: listed.split(env.COMPOSE_PATH_SEPARATOR || (isWindows ? ";" : ":")).map(absolute), warnings: [] }
   }
   return searchUpwards(projectDirectory === "" ? caller.cwd : resolve(caller.cwd, projectDirectory))
 }

@@ -2,6 +2,8 @@ import { imageOf, mountSources, withDependents, withOnly } from "../../compose/e
 import { goText } from "../../compose/scalar-text.ts"
 import { child, itemsOf } from "../../compose/spec/nodes.ts"
 import type { Service } from "../../compose/spec/types.ts"
+import { isOnDrive, withSlashes } from "../../core/client-path.ts"
+import { containerPath } from "../../core/container-path.ts"
 import { existsSync, realpathSync, statSync } from "../../core/platform/files.ts"
 import { relative, resolve } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
@@ -43,7 +45,10 @@ export interface WatchOptions {
 const scratch =
   /(^|\/)(\.git|\.idea)(\/|$)|(^|\/)(4913|\.#[^/]*|#[^/]*#|\.[^/]*\.(sw[pxon]|kate-swp))$|(~|___jb_(old|tmp)___|-go-tmp-umask)$/
 
-const isWithin = (folder: string, path: string): boolean => !/^\.\.(\/|$)/.test(relative(folder, path))
+const isWithin = (folder: string, path: string): boolean => {
+  const rest = withSlashes(relative(folder, path))
+  return !/^\.\.(\/|$)/.test(rest) && !isOnDrive(rest)
+}
 const syncs = ({ action = "" }: Trigger): boolean => action.startsWith("sync")
 const real = (path: string): string => (existsSync(path) ? String(realpathSync(path)) : path)
 
@@ -70,7 +75,9 @@ function ruleOf(key: string, service: Service, trigger: Trigger): WatchRule {
   // To copy into a bind mount would change the source again.
   const bound = syncs(trigger) ? mountSources(service, "bind").map(real) : []
   const isOwn = (one: string) =>
-    isWithin(path, one) && !scratch.test(relative(path, one)) && !bound.some((source) => isWithin(source, one))
+    isWithin(path, one) &&
+    !scratch.test(withSlashes(relative(path, one))) &&
+    !bound.some((source) => isWithin(source, one))
   return {
     ...trigger,
     service: key,
@@ -206,7 +213,7 @@ async function sync(
   { service, path: root, target = "/" }: WatchRule,
   paths: ReadonlyArray<string>,
 ): Promise<void> {
-  const there = (path: string) => resolve("/", target, relative(root, path))
+  const there = (path: string) => containerPath(target, withSlashes(relative(root, path)))
   const gone = paths
     .filter((path) => !existsSync(path))
     .map(there)

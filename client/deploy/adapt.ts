@@ -2,6 +2,7 @@
 import { mapServices } from "../../compose/engine/project.ts"
 import type { ComposeError } from "../../compose/errors.ts"
 import type { Network, Project, Service } from "../../compose/spec/types.ts"
+import { isOnDrive } from "../../core/client-path.ts"
 import { type DeployableProject, type KeyPath, refusalAt } from "./load.ts"
 import { pathVolumes, type ShippedFiles, withPathMounts } from "./mounts.ts"
 import { withPathLabels } from "./path-labels.ts"
@@ -77,6 +78,13 @@ export function impossibleKeys(loaded: DeployableProject): ReadonlyArray<Compose
     for (const [network, own] of service.networks ?? [])
       for (const key of ["ipv4_address", "ipv6_address"] as const)
         if (own?.[key]) refuse(["networks", network, key], `remove it, and let others connect to the name ${name}`)
+  }
+
+  for (const { service, index, source, isOfProject } of loaded.binds) {
+    if (isOfProject || !isOnDrive(source)) continue
+    const message = `service ${service}: ${source} is a Windows path, which no node has`
+    const hint = "write it relative to the project, or write the path that it has on the nodes"
+    refusals.push(refusalAt(loaded, ["services", service, "volumes", index], message, hint))
   }
   return refusals
 }

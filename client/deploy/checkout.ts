@@ -4,6 +4,7 @@ import { execFile, spawnSync } from "node:child_process"
 import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, type Stats, statSync } from "node:fs"
 import { userInfo } from "node:os"
 import { basename, dirname, join } from "node:path"
+import { withSlashes } from "../../core/client-path.ts"
 import { bytesOf } from "../../core/files/bytes.ts"
 import { type Entry, file, folder, symlink } from "../../core/files/entry.ts"
 import { reportUnless, unreadable } from "../../core/unexpected.ts"
@@ -135,6 +136,6 @@ function entryOf(path: string, stats: Stats): Entry | undefined {
   // Web servers answer "not modified" by these times.
   const attributes = { mode, uid: stats.uid, gid: stats.gid, time: Math.floor(stats.mtimeMs) }
   if (stats.isDirectory()) return folder(attributes)
-  if (stats.isSymbolicLink()) return symlink(bytesOf(readlinkSync(path)), attributes)
+  if (stats.isSymbolicLink()) return symlink(bytesOf(withSlashes(readlinkSync(path))), attributes)
   return stats.isFile() ? file(readFileSync(path, "latin1"), attributes) : undefined
 }

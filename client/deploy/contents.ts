@@ -1,7 +1,9 @@
 // Collects the files of a path that is shipped, or that seeds a volume.
 
+import { belowInContainer, containerPath } from "../../core/container-path.ts"
 import { bytesOf, textOf } from "../../core/files/bytes.ts"
 import { type Entry, file, folder } from "../../core/files/entry.ts"
+import type { ContainerPath } from "../../core/go/path.ts"
 import { humanSize } from "../../core/go/units.ts"
 import { filesFolder } from "../../core/model/project-files.ts"
 import { statSync } from "../../core/platform/files.ts"
@@ -199,15 +201,15 @@ function checkEntry(
 function mountPointsIn({ project }: DeployableProject, { service, mount }: Bind): ReadonlyMap<string, Entry> {
   const { volumes = [], tmpfs = [], configs = [], secrets = [] } = project.services.get(service) ?? {}
   const points = new Map<string, Entry>()
-  const add = (target: string, isFile: boolean): void => {
-    const name = below(mount.target ?? "", target)
+  const add = (target: ContainerPath, isFile: boolean): void => {
+    const name = belowInContainer(mount.target ?? "", target)
     if (name) points.set(name, isFile ? file("") : folder())
   }
   for (const { type, source = "", target = "/" } of volumes)
     add(target, type === "bind" && ["file", "special"].includes(kindOf(source)))
   for (const one of tmpfs) add(one.replace(/:.*/, ""), false)
-  for (const { source = "", target = source } of configs) add(resolve("/", target), true)
-  for (const { source = "", target = source } of secrets) add(resolve("/run/secrets", target), true)
+  for (const { source = "", target = source } of configs) add(containerPath("/", target), true)
+  for (const { source = "", target = source } of secrets) add(containerPath("/run/secrets", target), true)
   return points
 }
 

@@ -16,6 +16,7 @@ import {
 import { tmpdir } from "node:os"
 import { dirname, join, relative, resolve } from "node:path"
 import type { Build } from "../../compose/spec/types.ts"
+import { withSlashes } from "../../core/client-path.ts"
 import { contextFiles } from "../files/archive.ts"
 import { kindOf } from "./checkout.ts"
 import { below } from "./paths.ts"
@@ -36,7 +37,7 @@ export class ContextCopies {
     if (this.#umasks.checkout === this.#umasks.stack || kindOf(given) !== "folder") return build
     const context = realpathSync(given)
     const recipe = resolve(context, dockerfile)
-    const name = relative(context, recipe)
+    const name = withSlashes(relative(context, recipe))
 
     const key = JSON.stringify([context, name])
     const known = this.#folders.get(key)

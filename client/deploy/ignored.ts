@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join } from "node:path"
+import { withSlashes } from "../../core/client-path.ts"
 import { excludesFile, ignoredByGit, isPlaceholder, kindOf, trackedIn } from "./checkout.ts"
 import { type IgnoreRule, isIgnored, parseIgnoreRules } from "./gitignore.ts"
 
@@ -57,8 +58,6 @@ export function hasUnignoredFiles(source: string): boolean {
     throw error
   }
 }
-
-const withSlashes = (path: string): string => (process.platform === "win32" ? path.replaceAll("\\", "/") : path)
 
 /** From the root of the repository, or else of the file system, down to the path itself. */
 const foldersAbove = (path: string): ReadonlyArray<string> =>

@@ -5,7 +5,7 @@ import { mapServices } from "../../compose/engine/project.ts"
 import type { ComposeError, SourceLocation } from "../../compose/errors.ts"
 import { type LoadedProject, loadProject, type ProjectInput } from "../../compose/spec/load.ts"
 import type { Mount } from "../../compose/spec/types.ts"
-import { isAbsolute, resolve } from "../../core/platform/path.ts"
+import { type ClientPath, isAbsolute, resolve } from "../../core/platform/path.ts"
 
 /** A bind mount, with its place in the project. */
 export interface Bind {
@@ -13,7 +13,7 @@ export interface Bind {
   readonly index: number
   readonly mount: Mount
   /** Absolute. */
-  readonly source: string
+  readonly source: ClientPath
   /** The file names it relative to the project. Any other path means that of the node. */
   readonly isOfProject: boolean
 }

@@ -2,7 +2,7 @@
 import { pathKey } from "../../core/model/project-files.ts"
 import { scope } from "../../core/model/stack.ts"
 import { realpathSync } from "../../core/platform/files.ts"
-import { isAbsolute, relative } from "../../core/platform/path.ts"
+import { type ClientPath, isAbsolute, relative } from "../../core/platform/path.ts"
 import { kindOf, type PathKind, trackedIn } from "./checkout.ts"
 import { hasUnignoredFiles } from "./ignored.ts"
 import { type Bind, type DeployableProject, refusalAt } from "./load.ts"
@@ -15,7 +15,7 @@ export type Treatment = (typeof treatments)[number]
 export interface ProjectPath {
   /** Such as "./data", from the project's folder. */
   readonly name: string
-  readonly source: string
+  readonly source: ClientPath
   readonly binds: ReadonlyArray<Bind>
   readonly kind: PathKind
   readonly treatment: Treatment
@@ -63,12 +63,12 @@ export interface PathFacts {
 type FoundPath = Omit<ProjectPath, "treatment" | "by" | "withIgnored">
 
 /** A path from a folder, with slashes; undefined if it is not within that folder. */
-export function below(folder: string, path: string): string | undefined {
+export function below(folder: ClientPath, path: ClientPath): string | undefined {
   const rest = relative(folder, path).replaceAll("\\", "/")
   return /^\.\.(\/|$)/.test(rest) || isAbsolute(rest) ? undefined : rest
 }
 
-export function pathName(directory: string, source: string): string {
+export function pathName(directory: ClientPath, source: ClientPath): string {
   const inner = below(directory, source)
   if (inner === undefined) return relative(directory, source).replaceAll("\\", "/")
   return inner === "" ? "." : `./${inner}`
@@ -148,7 +148,7 @@ function isChosen({ by, treatment }: EarlierPath, kind: PathKind): boolean {
   return treatment !== "empty" || kind === "file" || kind === "folder"
 }
 
-function byRule(path: FoundPath, isWritable: boolean, directory: string): Treatment {
+function byRule(path: FoundPath, isWritable: boolean, directory: ClientPath): Treatment {
   const { name, source, kind, binds, earlier } = path
   const isOutside = (): boolean => below(realpathSync(directory), realpathSync(source)) === undefined
   if (earlier?.treatment === "empty") {

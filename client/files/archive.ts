@@ -4,6 +4,8 @@ import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import dockerignore, { type Ignore } from "@balena/dockerignore"
 import tar from "tar-stream"
+import { withSlashes } from "../../core/client-path.ts"
+import { isWindows } from "../../core/platform/path.ts"
 import { CliError } from "../errors.ts"
 import { addedDockerfile } from "./added-dockerfile.ts"
 
@@ -87,9 +89,12 @@ export function packFiles(
 async function add(archive: tar.Pack, { path, name }: Packed, keepOwners: boolean): Promise<void> {
   const stat = lstatSync(path)
   const owner = keepOwners ? { uid: stat.uid, gid: stat.gid } : { uid: 0, gid: 0 }
-  const header = { name, mode: stat.mode & 0o7777, mtime: stat.mtime, ...owner }
+  // Windows has no permission to execute. Docker grants it for everything, and lets only the owner write.
+  const mode = isWindows ? (stat.mode & 0o755) | 0o111 : stat.mode & 0o7777
+  const header = { name, mode, mtime: stat.mtime, ...owner }
   if (stat.isDirectory()) archive.entry({ ...header, type: "directory" })
-  else if (stat.isSymbolicLink()) archive.entry({ ...header, type: "symlink", linkname: readlinkSync(path) })
+  else if (stat.isSymbolicLink())
+    archive.entry({ ...header, type: "symlink", linkname: withSlashes(readlinkSync(path)) })
   else if (stat.isFile()) {
     const { size } = stat
     if (size === 0) archive.entry({ ...header, size }, "")

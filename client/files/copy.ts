@@ -1,4 +1,5 @@
 import type { Readable } from "node:stream"
+import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, resolve } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
@@ -22,10 +23,10 @@ export interface CopyOptions {
   readonly onBytes?: (count: number) => void
 }
 
-/** Splits "web:/path" into a container or service and a path. A local path begins with a dot or a slash, or has no colon. */
+/** Splits "web:/path" into a container or service and a path. A local path begins with a dot, a slash or a drive, or has no colon. */
 export function parsePlace(text: string): { readonly owner?: string; readonly path: string } {
   const [, owner, path = ""] = /^([^./:][^:]*):(.*)$/s.exec(text) ?? []
-  return owner === undefined ? { path: text } : { owner, path }
+  return owner === undefined || isOnDrive(text) ? { path: text } : { owner, path }
 }
 
 interface PathStat {
@@ -71,7 +72,8 @@ export async function copyInto(
 ): Promise<void> {
   const named = resolve(caller.cwd, from)
   // As for a shell, LINK/ and LINK/. are the folder.
-  const path = (followLink || /\/\.?$/.test(from)) && existsSync(named) ? String(realpathSync(named)) : named
+  const path =
+    (followLink || /\/\.?$/.test(withSlashes(from))) && existsSync(named) ? String(realpathSync(named)) : named
   const isFolderHere = isFolder(path)
   let target = to.startsWith("/") ? to : `/${to}`
   let stat = await statIn(caller, container, target)
@@ -82,7 +84,7 @@ export async function copyInto(
   const isInto = stat !== undefined && isDirectory(stat)
   if (stat === undefined && target.endsWith("/") && !isFolderHere) throw new CliError("no such directory")
   if (stat !== undefined && !isInto && isFolderHere) throw new CliError("cannot copy directory")
-  const isContent = isFolderHere && /(^|\/)\.$/.test(from)
+  const isContent = isFolderHere && /(^|\/)\.$/.test(withSlashes(from))
   const [folder, name] = isInto ? [target, isContent ? "" : basename(named)] : [dirname(target), basename(target)]
   const body: Readable | Uint8Array = packPath(path, name, sendOwners === true)
   if (body instanceof Uint8Array) onBytes?.(body.length)
@@ -122,7 +124,7 @@ export async function copyFrom(
   const archive = onBytes ? counted(chunks, onBytes) : chunks
   if (to === "-") await printStream(caller, archive, true)
   else {
-    const target = `${resolve(caller.cwd, to)}${to.endsWith("/") ? "/" : ""}`
+    const target = `${resolve(caller.cwd, to)}${withSlashes(to).endsWith("/") ? "/" : ""}`
     const leftOut = await unpackTo(archive, target, { name: basename(from), isContent: /(^|\/)\.$/.test(from) })
     for (const name of leftOut) caller.err(`${JSON.stringify(name)} was skipped: it is a device or a pipe\n`)
   }

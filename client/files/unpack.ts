@@ -16,6 +16,7 @@ import { basename, dirname, join, posix, resolve, sep } from "node:path"
 import { Readable } from "node:stream"
 import { pipeline } from "node:stream/promises"
 import tar from "tar-stream"
+import { isWindows } from "../../core/platform/path.ts"
 import { CliError } from "../errors.ts"
 
 export interface UnpackOptions {
@@ -147,6 +148,8 @@ function placeIn(root: string, inner: ReadonlyArray<string>, name: string): stri
   const outside = () => new CliError(`${JSON.stringify(name)} is outside of ${JSON.stringify(root)}`)
   let at = root
   for (const part of inner) {
+    // Windows would read these as a separator, a drive or a stream of another file.
+    if (isWindows && /[\\:]/.test(part)) throw new CliError(`${JSON.stringify(name)} cannot be a file name on Windows`)
     const stat = statOf(at)
     if (stat === undefined) mkdirSync(at)
     else if (stat.isSymbolicLink()) {

@@ -1,4 +1,4 @@
-import { absolutePath } from "../../core/go/path.ts"
+import { absolutePath, withSlashes } from "../../core/client-path.ts"
 import { type ConvertContext, placeOf } from "./context.ts"
 
 /** Names the bind mounts of files that lie with the compose file. Nodes do not report their files, so these are notes. */
@@ -6,7 +6,7 @@ export function projectFileNotes({ config, documents }: ConvertContext, director
   return [...config.services].flatMap(([name, { volumes = [] }]) => {
     const own = volumes.filter(({ type, source = "" }, index) => {
       if (type !== "bind") return false
-      if (`${source}/`.startsWith(`${directory}/`)) return true
+      if (`${withSlashes(source)}/`.startsWith(`${withSlashes(directory)}/`)) return true
       // The loaders have made the path absolute. Only its line shows that it was ../shared.
       const line = placeOf(documents, ["services", name, "volumes", index, "source"]).source
       return line.match(/\.\.?(\/[^\s:"',}\]]*|(?=:))/g)?.some((path) => absolutePath(directory, path) === source)

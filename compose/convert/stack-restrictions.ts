@@ -1,4 +1,4 @@
-import { absolutePath } from "../../core/go/path.ts"
+import { absolutePath } from "../../core/client-path.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import type { ServiceConfig, StackConfig } from "../config.ts"
 import type { Project, Service } from "../spec/types.ts"

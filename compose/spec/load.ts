@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { absolutePath } from "../../core/go/path.ts"
+import { absolutePath, homeVariable, isOnDrive, withSlashes } from "../../core/client-path.ts"
 import type { Extensions, LoadContext } from "../decoder.ts"
 import { defined, extensionsOf } from "../decoder.ts"
 import { isNull, type MappingNode, positionOf } from "../document.ts"
@@ -90,7 +90,8 @@ export const projectNameError = (name: string): string | undefined =>
 const plainFailure = (message: string): LoadFailure =>
   new LoadFailure([{ kind: "file", message, location: noLocation }])
 
-const projectName = (input: ProjectInput): string => {
+/** The name that the user or the files give; "" if there is none. */
+const givenName = (input: ProjectInput): string => {
   if (input.name !== undefined && input.name !== "") {
     const bad = projectNameError(input.name)
     if (bad !== undefined) throw plainFailure(bad)
@@ -103,8 +104,15 @@ const projectName = (input: ProjectInput): string => {
   const written = nameIn(documents) ?? ""
   const expanded =
     input.interpolate === false ? Result.succeed(written) : expandNested(written, lookupIn(input.env), () => {})
-  const own = normaliseProjectName(Result.getOrElse(expanded, () => ""))
-  const name = own !== "" ? own : normaliseProjectName(input.directory.split("/").at(-1) ?? "")
+  return normaliseProjectName(Result.getOrElse(expanded, () => ""))
+}
+
+/** The name that release 0.5.0 made from a whole Windows path. Undefined if it gave the project today's name. */
+export const formerProjectName = (input: ProjectInput): string | undefined =>
+  isOnDrive(input.directory) && givenName(input) === "" ? normaliseProjectName(input.directory) : undefined
+
+const projectName = (input: ProjectInput): string => {
+  const name = givenName(input) || normaliseProjectName(withSlashes(input.directory).split("/").at(-1) ?? "")
   if (name === "") throw plainFailure("project name must not be empty")
   return name
 }
@@ -269,7 +277,7 @@ const withReplicas = (decoded: Decoded): Decoded => {
 
 const readContextOf = (input: ProjectInput, env: Environment): ReadContext => ({
   readFile: input.readFile,
-  home: env.HOME,
+  home: env[homeVariable],
   interpolate: input.interpolate !== false,
   resolvePaths: input.resolvePaths !== false,
   warnings: [],

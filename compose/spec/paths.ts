@@ -1,19 +1,21 @@
-import { absolutePath, cleanPath, isWindowsAbsolute } from "../../core/go/path.ts"
+import { absolutePath, isOnDrive } from "../../core/client-path.ts"
+import { isWindowsAbsolute } from "../../core/go/path.ts"
+import type { ClientPath } from "../../core/platform/path.ts"
 import type { Node } from "../document.ts"
 import type { Notes } from "./canonical.ts"
 import { changeField, child, has, scalarNode, textOf } from "./nodes.ts"
 
 export interface Base {
   /** absolute: where relative paths begin */
-  readonly directory: string
-  readonly home: string | undefined
+  readonly directory: ClientPath
+  readonly home: ClientPath | undefined
 }
 
 /** Makes the paths in a value absolute. */
 export type Resolve = (node: Node, base: Base, notes: Notes) => Node
 
 const withHome = (path: string, { home }: Base): string =>
-  path.startsWith("~") && home !== undefined ? cleanPath(`${home}/${path.slice(1)}`) : path
+  path.startsWith("~") && home !== undefined ? absolutePath(home, `./${path.slice(1)}`) : path
 
 const isRemote = (path: string): boolean =>
   path.includes("://") ||
@@ -36,7 +38,7 @@ export const context = onText((path, base) =>
 
 export const unixPath = onText((given, base) => {
   const path = withHome(given, base)
-  return isWindowsAbsolute(path) ? path : absolutePath(base.directory, path)
+  return isWindowsAbsolute(path) && !isOnDrive(base.directory) ? path : absolutePath(base.directory, path)
 })
 
 /** Keeps what the file says. The paths of included and extended files are resolved more than once. */

@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { absolutePath } from "../../core/go/path.ts"
+import { absolutePath } from "../../core/client-path.ts"
 import { dirname } from "../../core/platform/path.ts"
 import type { Document, MappingNode, Node } from "../document.ts"
 import { isNull } from "../document.ts"

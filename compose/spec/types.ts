@@ -1,3 +1,4 @@
+import type { ContainerPath } from "../../core/go/path.ts"
 import type { Extensions } from "../decoder.ts"
 import type { dependency, mount, port, reference } from "../keys/attachments.ts"
 import type { build, hook } from "../keys/build.ts"
@@ -15,7 +16,9 @@ export interface Service extends InProject<typeof service> {}
 export interface Build extends InProject<typeof build> {}
 export interface Hook extends InProject<typeof hook> {}
 export interface Dependency extends InProject<typeof dependency> {}
-export interface Mount extends InProject<typeof mount> {}
+export interface Mount extends InProject<typeof mount> {
+  readonly target?: ContainerPath
+}
 export interface Port extends InProject<typeof port> {}
 export interface Reference extends InProject<typeof reference> {}
 export interface Deploy extends InProject<typeof deploy> {}

@@ -1,4 +1,4 @@
-import { absolutePath } from "../../core/go/path.ts"
+import { absolutePath } from "../../core/client-path.ts"
 import { quote } from "../../core/go/quote.ts"
 import type { FileObjectConfig, NetworkConfig, ServiceConfig, StackConfig, VolumeConfig } from "../config.ts"
 import { type Cursor, extensionsOf, fail, fieldOf, type LoadContext } from "../decoder.ts"

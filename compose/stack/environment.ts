@@ -1,5 +1,5 @@
 import * as Result from "effect/Result"
-import { absolutePath } from "../../core/go/path.ts"
+import { absolutePath } from "../../core/client-path.ts"
 import type { OptionalTexts } from "../decoder.ts"
 import { type Cursor, fail } from "../decoder.ts"
 import type { Lookup } from "../interpolate/lookup.ts"

@@ -1,5 +1,6 @@
 import * as Result from "effect/Result"
-import { absolutePath, isWindowsAbsolute } from "../../core/go/path.ts"
+import { absolutePath, homeVariable } from "../../core/client-path.ts"
+import { isWindowsAbsolute } from "../../core/go/path.ts"
 import { type Cursor, type Decoder, fail, failDecoding, item } from "../decoder.ts"
 import { textOf } from "./values.ts"
 
@@ -66,9 +67,9 @@ export const parseVolume = (spec: string, variables = false): Result.Result<Shor
 
 const expandHome = (cursor: Cursor, source: string): string => {
   if (!source.startsWith("~")) return source
-  const home = cursor.load.lookup("HOME")
+  const home = cursor.load.lookup(homeVariable)
   if (home !== undefined) return home + source.slice(1)
-  cursor.load.warnings.push("cannot expand '~', because the environment lacks HOME")
+  cursor.load.warnings.push(`cannot expand '~', because the environment lacks ${homeVariable}`)
   return source
 }
 

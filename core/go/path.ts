@@ -1,5 +1,8 @@
+/** A Unix path in a container or on a node. A plain string converts to it, and a `ClientPath` does not. */
+export type ContainerPath = string & { readonly pathOf?: "container" }
+
 /** Go's path.Clean for Unix paths: no `.`, no inner `..`, no doubled or trailing slash. */
-export const cleanPath = (path: string): string => {
+export const cleanPath = (path: ContainerPath): ContainerPath => {
   const rooted = path.startsWith("/")
   const kept: Array<string> = []
   for (const segment of path.split("/")) {
@@ -12,10 +15,6 @@ export const cleanPath = (path: string): string => {
   if (rooted) return `/${joined}`
   return joined === "" ? "." : joined
 }
-
-/** An absolute path stays exactly as written; a relative one is joined to the directory and cleaned. */
-export const absolutePath = (directory: string, path: string): string =>
-  path.startsWith("/") ? path : cleanPath(path === "" ? directory : `${directory}/${path}`)
 
 /** `C:\x`, `C:/x`, `\\host\share\x` or `\\.\pipe\x`: paths of a Windows client, left alone. */
 export const isWindowsAbsolute = (path: string): boolean =>

@@ -5,6 +5,7 @@
 
 import type { Caller } from "../../client/caller.ts"
 import type { SourceFile } from "../../compose/index.ts"
+import { withSlashes } from "../../core/client-path.ts"
 import { existsSync, realpathSync } from "../../core/platform/files.ts"
 import { basename, dirname, isAbsolute, join, resolve } from "../../core/platform/path.ts"
 import type { OpenedRehearsal } from "../open.ts"
@@ -32,7 +33,7 @@ export class OwnFiles {
     const file = this.#real(path)
     if (!existsSync(file)) return true
     const isSource = this.#named.includes(file) || /\.ya?ml$/i.test(file)
-    return isSource && !file.includes("/.git/") && this.#isBelowRoot(file)
+    return isSource && !withSlashes(file).includes("/.git/") && this.#isBelowRoot(file)
   }
 
   /** Whether a file of a Git repository has led out of it. Without Git, nothing tells where a project ends. */

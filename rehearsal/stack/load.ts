@@ -20,6 +20,7 @@ import {
 import type { Runner } from "../../compose/keys/key.ts"
 import { loadForDeploy, readDotEnv } from "../../compose/load-for-deploy.ts"
 import { parse } from "../../compose/parse.ts"
+import { withSlashes } from "../../core/client-path.ts"
 import { readAs } from "../../core/go/json/types.ts"
 import { ServiceSpec } from "../../core/model/service.ts"
 import { dirname, join, relative, resolve } from "../../core/platform/path.ts"
@@ -198,7 +199,9 @@ const withImages = (loaded: LoadedProject): LoadedProject => ({
 
 function fileName({ config, workingDir }: Loaded, path: string): string {
   const isIn = (kind: "secrets" | "configs"): boolean => [...config[kind].values()].some(({ file }) => file === path)
-  const shown = path.startsWith(`${workingDir}/`) ? `./${relative(workingDir, path)}` : path
+  const shown = withSlashes(path).startsWith(`${withSlashes(workingDir)}/`)
+    ? `./${withSlashes(relative(workingDir, path))}`
+    : path
   return `${isIn("secrets") ? "secret" : isIn("configs") ? "config" : "environment"} file ${shown}`
 }
 

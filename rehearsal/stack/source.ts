@@ -9,9 +9,10 @@ import type { AnyKey, Runner } from "../../compose/keys/key.ts"
 import { service as serviceKey } from "../../compose/keys/service.ts"
 import { itemsOf } from "../../compose/spec/nodes.ts"
 import { addressOfPort } from "../../compose/stack/ports.ts"
+import { withSlashes } from "../../core/client-path.ts"
+import { cleanPath } from "../../core/go/path.ts"
 import type { ContainerSpec } from "../../core/model/container-spec.ts"
 import { readdirSync } from "../../core/platform/files.ts"
-import { join } from "../../core/platform/path.ts"
 import { type Address, addressesOf, type ContainerFile } from "./addresses.ts"
 import { hostNamesOf } from "./calls.ts"
 import { type Template, templatesIn } from "./variables.ts"
@@ -186,11 +187,11 @@ function filesOf(
     return File ? [{ path: File.Name, key: "configs", text: Buffer.from(Data, "base64").toString() }] : []
   })
   const mounted = (container.Mounts ?? [])
-    .filter(({ Type, Source = "" }) => Type === "bind" && Source.startsWith(`${workingDir}/`))
+    .filter(({ Type, Source = "" }) => Type === "bind" && withSlashes(Source).startsWith(`${withSlashes(workingDir)}/`))
     .flatMap(({ Source = "", Target = "" }) =>
       configPaths(Source, Target).flatMap((below): ReadonlyArray<ContainerFile> => {
         const bytes = Result.getOrUndefined(read(Source + below))
-        return bytes ? [{ path: join(Target, below), key: "volumes", text: Buffer.from(bytes).toString() }] : []
+        return bytes ? [{ path: cleanPath(Target + below), key: "volumes", text: Buffer.from(bytes).toString() }] : []
       }),
     )
   return [...configs, ...mounted].filter(({ text }) => text.length > 2 && text.length <= fileBytes_max)

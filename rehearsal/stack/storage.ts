@@ -1,4 +1,5 @@
 import { descope, namespaceLabel } from "../../compose/index.ts"
+import { isOnDrive, withSlashes } from "../../core/client-path.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
 import { localVolumes } from "../../scheduler/explain/volumes.ts"
 import { knownOf, savesNothing, settingsOf } from "./known-images.ts"
@@ -119,11 +120,13 @@ export const pathName = (path: string): string => path.replace(unsetFolder, () =
 
 /** The same, and relative if it is in the folder of the stack's files. */
 export const shownPath = (path: string, workingDir: string | undefined): string =>
-  workingDir && isIn(path, workingDir) ? `.${path.slice(workingDir.length)}` : pathName(path)
+  workingDir && isIn(withSlashes(path), withSlashes(workingDir))
+    ? `.${withSlashes(path).slice(workingDir.length)}`
+    : pathName(path)
 
 /** "volume uploads", "folder /srv/db". */
 export const mountName = (source: string): string =>
-  `${/^[/.$]/.test(source) ? "folder" : "volume"} ${pathName(source)}`
+  `${/^[/.$]/.test(source) || isOnDrive(source) ? "folder" : "volume"} ${pathName(source)}`
 
 /** Whether files from outside the image may change what its server does. */
 export const hasOwnSettings = ({ Configs = [], Secrets = [], Mounts = [] }: ContainerSpec): boolean =>

@@ -4,13 +4,14 @@ import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
+import { unixLauncher, windowsLauncher } from "../package/launcher.mjs"
 import { readArchitecture } from "./architecture.mjs"
 import { hostTree, makeArchive } from "./archive.mjs"
 import { makeDeb } from "./deb.mjs"
 import { copy, ReleaseError, run, tarball, write } from "./files.mjs"
 import { makeImage } from "./image.mjs"
 
-const usage = `Usage: npm run release -- [OPTIONS] [package] [page] [archive] [deb] [image]
+const usage = `Usage: npm run release -- [OPTIONS] [package] [windows] [page] [archive] [deb] [image]
 
 Makes the parts that are named, or all, and SHA256SUMS. The image needs a Docker engine.
 
@@ -22,10 +23,20 @@ Makes the parts that are named, or all, and SHA256SUMS. The image needs a Docker
 
 const parts = {
   package: (release) => tarball(release.package, `${release.prefix}.tgz`, release),
+  windows: makeWindowsPackage,
   page: makePage,
   archive: makeArchive,
   deb: makeDeb,
   image: makeImage,
+}
+
+/** The npm package, with a command that starts without sh. */
+function makeWindowsPackage(release) {
+  const folder = join(release.work, "windows/package")
+  copy(release.package, folder)
+  const command = join(folder, "dist/cli/main.js")
+  write(command, readFileSync(command, "utf8").replace(unixLauncher, windowsLauncher))
+  tarball(folder, join(release.out, `drydock_${release.version}_windows.tgz`), release)
 }
 
 function makePage(release) {
@@ -52,7 +63,7 @@ async function makeRelease(names, options, work) {
   const { version, description } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"))
   const prefix = join(out, `drydock-${version}`)
   const release = { ...options, out, node, work, epoch, version, description, prefix, package: folder }
-  if (names.some((name) => name !== "package" && name !== "page")) {
+  if (names.some((name) => !["package", "windows", "page"].includes(name))) {
     release.architecture = readArchitecture(node)
     release.tree = await hostTree(release)
   }

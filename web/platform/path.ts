@@ -2,6 +2,8 @@ import { resolve as resolveFrom } from "pathe"
 
 export { basename, dirname, isAbsolute, join, relative } from "pathe"
 
+export const isWindows = false
+
 /** The folder in which the terminal begins, and whose files the editor shows. */
 export const home = "/project"
 

@@ -14,6 +14,7 @@ import { scopedName } from "../../../compose/engine/project.ts"
 import { parseDotEnv } from "../../../compose/spec/dotenv.ts"
 import type { Mount, Service } from "../../../compose/spec/types.ts"
 import { parseVolume } from "../../../compose/stack/volumes.ts"
+import { cleanPath } from "../../../core/go/path.ts"
 import { parsePorts } from "../../../core/go/ports.ts"
 import { splitWords } from "../../../core/go/words.ts"
 import { randomBytes } from "../../../core/platform/crypto.ts"
@@ -83,7 +84,7 @@ function mountOf(cli: Cli, spec: string): Mount {
     target,
     read_only,
     bind: { ...bind, create_host_path: true, ...(selinux && { selinux }) },
-    ...(source && { source: type === "bind" ? resolve(cli.cwd, source) : source }),
+    ...(source && { source: type === "bind" ? bindSource(cli, source) : source }),
     ...(volume && { volume }),
   }
 }
@@ -215,3 +216,7 @@ export const run = composeCommand({
     cli.out(`${id}\n`)
   },
 })
+
+/** A path that begins with a slash is the engine's, and gets no drive on Windows. */
+const bindSource = ({ cwd }: Cli, source: string): string =>
+  source.startsWith("/") ? cleanPath(source) : resolve(cwd, source)

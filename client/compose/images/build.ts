@@ -3,6 +3,7 @@ import { withBases } from "../../../compose/engine/images.ts"
 import { labels } from "../../../compose/engine/labels.ts"
 import { type EngineProject, imageOf, selectedServices, topologicalOrder } from "../../../compose/engine/project.ts"
 import type { Build, Project, Service } from "../../../compose/spec/types.ts"
+import { isOnDrive, withSlashes } from "../../../core/client-path.ts"
 import { existsSync } from "../../../core/platform/files.ts"
 import { relative, resolve } from "../../../core/platform/path.ts"
 import { drydockVersion } from "../../../core/version.ts"
@@ -213,9 +214,9 @@ async function buildOnEngine(
   const remote = isRemote(context) ? context : undefined
   if (!remote && !existsSync(context))
     throw new CliError(`unable to prepare context: path ${JSON.stringify(context)} not found`)
-  const inside = remote ? path : relative(context, resolve(context, path))
+  const inside = remote ? path : withSlashes(relative(context, resolve(context, path)))
   const dockerfile =
-    build.dockerfile_inline !== undefined || inside.startsWith("..")
+    build.dockerfile_inline !== undefined || inside.startsWith("..") || isOnDrive(inside)
       ? { name: ".dockerfile.compose", content }
       : { name: inside }
   const request = {

@@ -1,4 +1,4 @@
-import { absolutePath } from "../../../core/go/path.ts"
+import { absolutePath } from "../../../core/client-path.ts"
 import { isRunOnce } from "../../../core/model/carried/dependencies.ts"
 import { modeOf } from "../../../core/model/defaults.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"

@@ -1,0 +1,13 @@
+// Paths in containers. They follow Unix's rules on any client.
+import { type ContainerPath, cleanPath } from "./go/path.ts"
+
+/** An absolute, clean path. A relative `path` begins at `folder`. */
+export const containerPath = (folder: ContainerPath, path: ContainerPath = ""): ContainerPath =>
+  cleanPath(path.startsWith("/") ? path : `/${folder}/${path}`)
+
+/** A path from a folder; undefined if it is not within that folder. */
+export function belowInContainer(folder: ContainerPath, path: ContainerPath): string | undefined {
+  const prefix = containerPath(folder).replace(/\/?$/, "/")
+  const whole = containerPath(path)
+  return `${whole}/`.startsWith(prefix) ? whole.slice(prefix.length) : undefined
+}

@@ -1,0 +1,105 @@
+import { type ChildProcess, spawn } from "node:child_process"
+import { readFileSync } from "node:fs"
+import { basename } from "node:path"
+import { createInterface } from "node:readline"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { outcomeOf, succeeded } from "./project.ts"
+import { released, root } from "./testbed.ts"
+import { hasWine, Wine } from "./wine.ts"
+
+const sleeper = { image: "alpine:3.20", command: "sleep 1d", stop_signal: "SIGKILL" }
+const project = (app: object, more: object = {}): string => JSON.stringify({ services: { app }, ...more }, undefined, 2)
+const main = "npm/node_modules/drydock/dist/cli/main.js"
+
+describe.skipIf(!hasWine())("Node for Windows, with a simulated cluster on Linux", () => {
+  let windows: Wine
+  let cluster: ChildProcess | undefined
+  const onLinux = async (folder: string, ...args: ReadonlyArray<string>): Promise<string> => {
+    const options = { cwd: windows.path(folder), env: windows.env }
+    return succeeded(await outcomeOf(process.execPath, [windows.path(main), ...args], options))
+  }
+  const inTask = (service: string, script: string): Promise<string> =>
+    onLinux("", "exec", "-u", "1000", service, "sh", "-ec", script)
+
+  beforeAll(async () => {
+    windows = new Wine()
+    await windows.boot()
+
+    const out = windows.path("downloads")
+    const release = ["tools/release/main.mjs", "windows", "--fast", "--package", released(".tgz"), "--out", out]
+    succeeded(await outcomeOf(process.execPath, release, { cwd: root }))
+    const install = "npm install --global --offline --no-audit --no-update-notifier --prefix C:\\npm"
+    await windows.run("downloads", `${install} ${basename(released("_windows.tgz", out))}`)
+
+    const args = [windows.path(main), ..."sim --no-screen --port 0 --managers 1 --workers 0 --speed 10".split(" ")]
+    const child = spawn(process.execPath, args, { env: windows.env, stdio: ["ignore", "pipe", "inherit"] })
+    cluster = child
+    for await (const line of createInterface(child.stdout)) {
+      windows.env.DOCKER_HOST = /DOCKER_HOST=(\S+)/.exec(line)?.[1]
+      if (windows.env.DOCKER_HOST) break
+    }
+    child.stdout.resume()
+    expect(windows.env.DOCKER_HOST).toBeDefined()
+  })
+  afterAll(() => {
+    cluster?.kill("SIGKILL")
+    windows?.remove()
+  })
+
+  it("deploys a project under its folder's name, with its files and runnable scripts, and copies files", async () => {
+    windows.write({
+      "My Work/app.env": "STAGE=production\r\n",
+      "My Work/Shop/app.env": "STAGE=local\r\n",
+      "My Work/Shop/site/css/main.css": "styles\n",
+      "My Work/Shop/app/bin/start.sh": "#!/bin/sh\necho started\n",
+      "My Work/Shop/app/bin/private.key": "",
+      "My Work/Shop/app/.dockerignore": "docker\r\nbin/*.key\r\n",
+      "My Work/Shop/app/docker/Dockerfile": 'FROM alpine:3.20\nCOPY . /app\nCMD ["sleep", "1d"]\n',
+      "My Work/Shop/compose.yaml": project({
+        build: { context: "app", dockerfile: "docker/Dockerfile" },
+        env_file: "../app.env",
+        volumes: [".\\site:/site:ro"],
+      }),
+    })
+    await windows.run("My Work", "drydock deploy -f Shop\\compose.yaml")
+    const script = "echo $STAGE; /app/bin/start.sh; stat -c %a /app/bin/*; cat /site/css/main.css"
+    expect(await inTask("shop_app", script)).toBe("production\nstarted\n755\nstyles\n")
+
+    await windows.run("My Work/Shop", "drydock compose cp app:/site C:\\saved")
+    expect(readFileSync(windows.path("saved/css/main.css"), "utf8")).toBe("styles\n")
+    await inTask("shop_app", "mkdir /tmp/odd; touch '/tmp/odd/a\\b'")
+    const refusal = await windows.run("My Work/Shop", "drydock compose cp app:/tmp/odd C:\\saved", 1)
+    expect(refusal).toContain("cannot be a file name on Windows")
+  })
+
+  it("reads COMPOSE_FILE, --env-file and ~, and refuses to mount a Windows path on a node", async () => {
+    windows.write({
+      "paths/own.env": "COMPOSE_FILE=a.yml;C:/paths/b.yml\nNODE_OPTIONS=--require=tracer\n",
+      "paths/a.yml": project({ ...sleeper, volumes: ["/var/log:/logs"] }),
+      "paths/b.yml": project({ volumes: ["~/data:/data"] }),
+    })
+    const refusals = await windows.run("paths", "drydock deploy --env-file own.env", 1)
+    expect(refusals.match(/\S+(?= is a Windows path)/g)).toEqual([expect.stringMatching(/^C:\\users\\.+\\data$/)])
+  })
+
+  it("starts no second copy of a project that was named after its path, also if only its data is left", async () => {
+    windows.write({ "old/blog/compose.yaml": project({ ...sleeper, volumes: ["db:/db"] }, { volumes: { db: {} } }) })
+    await onLinux("old/blog", "deploy", "-p", "coldblog")
+    for (const command of ["deploy", "compose up -d"])
+      expect(await windows.run("old/blog", `drydock ${command}`, 1)).toContain("add 'name: coldblog'")
+    expect(await windows.run("old/blog", "drydock deploy -p coldblog")).toContain("is at release 1")
+
+    await onLinux("", "stack", "rm", "coldblog")
+    expect(await windows.run("old/blog", "drydock deploy", 1)).toContain("add 'name: coldblog'")
+  })
+
+  it("talks to an engine on a named pipe", async () => {
+    const engine = String.raw`
+      const answer = (_, response) => response.end('{"Volumes":[{"Name":"piped","Driver":"local"}]}')
+      const args = ["C:/${main}", "-H", "npipe:////./pipe/test_engine", "volume", "ls", "-q"]
+      require("http").createServer(answer).listen("\\\\.\\pipe\\test_engine", () =>
+        require("child_process").spawn(process.execPath, args, { stdio: "inherit" }).on("exit", process.exit))`
+    windows.write({ "engine.cjs": engine })
+    expect(await windows.run("", "node engine.cjs")).toContain("piped")
+  })
+})
