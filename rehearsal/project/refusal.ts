@@ -7,6 +7,7 @@ import { hostConfigError } from "../../machine/api/host-config-error.ts"
 import { containerError, startError } from "../../machine/engine/container-error.ts"
 import { mountError } from "../../machine/engine/mounts.ts"
 import { objectAt } from "../../nodes/api/json.ts"
+import { onSimulatedHost } from "../stack/windows-paths.ts"
 
 /** Whether an engine accepts these depends on its host, or on other containers. */
 const hostKeys = /^(Runtime|Device.*|StorageOpt|CpusetCpus|NanoCpus|Isolation|VolumesFrom|Links|(Ipc|Pid)Mode)$/
@@ -27,7 +28,15 @@ export function engineRefusal(project: Project, madeUp: Iterable<string> = []): 
 }
 
 function engineErrors(project: Project, name: string, service: Service): ReadonlyArray<string | undefined> {
-  const body = containerBody(project, name, service, { name, image: "", labels: {}, containersOf: () => [] })
+  const volumes = (service.volumes ?? []).map((mount) =>
+    mount.source ? { ...mount, source: onSimulatedHost(mount.source) } : mount,
+  )
+  const body = containerBody(
+    project,
+    name,
+    { ...service, volumes },
+    { name, image: "", labels: {}, containersOf: () => [] },
+  )
   const HostConfig = Object.fromEntries(Object.entries(body.HostConfig).filter(([key]) => !hostKeys.test(key)))
   const { ContainerSpec = {}, LogDriver } = readCreateBody(name, { ...body, HostConfig }, []).container.spec
   const Sysctls = Object.fromEntries(Object.keys(objectAt(HostConfig, "Sysctls")).map((key) => [key, ""]))
@@ -37,6 +46,6 @@ function engineErrors(project: Project, name: string, service: Service): Readonl
     // The host may have a plugin for another log driver, or another default.
     containerError({ ContainerSpec, ...(LogDriver && service.logging?.driver === "json-file" && { LogDriver }) }, {}),
     startError({ Sysctls }, service.hostname ?? ""),
-    ...mounts.map((mount) => mountError(mount, () => true)),
+    ...mounts.map((mount) => mountError({ ...mount, Source: onSimulatedHost(mount.Source ?? "") }, () => true)),
   ]
 }

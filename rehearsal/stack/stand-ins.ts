@@ -12,6 +12,7 @@ import { wellKnownImages } from "../../machine/images/configs.ts"
 import type { Release } from "../action.ts"
 import { commandOf, knownOf } from "./known-images.ts"
 import { isJob, type ServiceProfile } from "./profile.ts"
+import { onSimulatedHost } from "./windows-paths.ts"
 
 /** Defaults for a server's startup and a job's duration. */
 const startup: Millis = seconds(1)
@@ -110,8 +111,12 @@ export function withStandIns(
     const isChecked = kind === "NONE" || isKnowable(check.join(" "), others)
     const { [hooksLabel.name]: hooks, ...labels } = rest.Labels ?? {}
     const isKept = isKnowable(commandOf(ContainerSpec), others)
+    const Mounts = rest.Mounts?.map((mount) =>
+      mount.Source ? { ...mount, Source: onSimulatedHost(mount.Source) } : mount,
+    )
     const container = {
       ...rest,
+      ...(Mounts && { Mounts }),
       Labels: {
         ...labels,
         // A change to what is left out must still replace the tasks.

@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process"
-import { readFileSync } from "node:fs"
-import { basename } from "node:path"
+import { mkdirSync, readFileSync } from "node:fs"
 import { createInterface } from "node:readline"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { outcomeOf, succeeded } from "./project.ts"
@@ -28,8 +27,15 @@ describe.skipIf(!hasWine())("Node for Windows, with a simulated cluster on Linux
     const out = windows.path("downloads")
     const release = ["tools/release/main.mjs", "windows", "--fast", "--package", released(".tgz"), "--out", out]
     succeeded(await outcomeOf(process.execPath, release, { cwd: root }))
-    const install = "npm install --global --offline --no-audit --no-update-notifier --prefix C:\\npm"
-    await windows.run("downloads", `${install} ${basename(released("_windows.tgz", out))}`)
+
+    // npm takes minutes to unpack under wine, so it only writes the command's shim.
+    const folder = windows.path("npm/node_modules/drydock")
+    mkdirSync(folder, { recursive: true })
+    succeeded(await outcomeOf("tar", ["-xf", released("_windows.tgz", out), "--strip-components=1", "-C", folder]))
+    await windows.run("", "npm rebuild --global --offline --no-update-notifier --prefix C:\\npm")
+    // Every shim of npm has this jump, which hides a question after ctrl-C. Wine's cmd.exe exits there.
+    const shim = readFileSync(windows.path("npm/drydock.cmd"), "utf8")
+    windows.write({ "npm/drydock.cmd": shim.replace("goto #_undefined_# 2>NUL || title %COMSPEC% & ", "") })
 
     const args = [windows.path(main), ..."sim --no-screen --port 0 --managers 1 --workers 0 --speed 10".split(" ")]
     const child = spawn(process.execPath, args, { env: windows.env, stdio: ["ignore", "pipe", "inherit"] })
@@ -91,6 +97,14 @@ describe.skipIf(!hasWine())("Node for Windows, with a simulated cluster on Linux
 
     await onLinux("", "stack", "rm", "coldblog")
     expect(await windows.run("old/blog", "drydock deploy", 1)).toContain("add 'name: coldblog'")
+  })
+
+  it.each(["stack.yml", "compose.yaml"])("rehearses a %s that mounts a folder as Linux does", async (file) => {
+    windows.write({ "web/site/a": "", [`web/${file}`]: project({ image: "nginx:1.27", volumes: ["./site:/site:ro"] }) })
+    const command = `rehearse --offline --fail-on cannot-work ${file}`
+    const findings = (report: string): string => report.slice(report.indexOf("\n"))
+    const expected = await onLinux("web", ...command.split(" "))
+    expect(findings(await windows.run("web", `drydock ${command}`))).toBe(findings(expected))
   })
 
   it("talks to an engine on a named pipe", async () => {
