@@ -3,7 +3,7 @@ import { CliError } from "./errors.ts"
 
 /** The way to an engine at any of docker's addresses. */
 export const addressOf = async (host: string, tls?: TlsOptions, signal?: AbortSignal): Promise<Address> =>
-  host.startsWith("ssh://") ? (await import("./ssh.ts")).sshAddress(host, signal) : parseHost(host, tls)
+  host.startsWith("ssh://") ? (await import("./ssh/address.ts")).sshAddress(host, signal) : parseHost(host, tls)
 
 /** Finds an address when it is first needed, and keeps it. Over SSH that takes a login, so a failure is not kept. */
 export function lazyAddress(host: string, tls?: TlsOptions): (signal?: AbortSignal) => Promise<Address> {

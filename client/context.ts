@@ -30,15 +30,20 @@ export function currentContext(env: Env): string | undefined {
  * Throws CliError if the context does not exist.
  */
 export function contextEndpoint(env: Env): Endpoint | undefined {
-  const folder = dockerConfig(env)
   const name = currentContext(env)
   if (name === undefined) return undefined
+  const endpoint = findContext(env, name)
+  if (endpoint) return endpoint
+  throw new CliError(`context ${JSON.stringify(name)}: context not found. try: docker context ls`)
+}
+
+export function findContext(env: Env, name: string): Endpoint | undefined {
+  const folder = dockerConfig(env)
   // Docker files a context under the hash of its name.
   const hash = createHash("sha256").update(name).digest("hex")
   const endpoint = valueAt(readJson(join(folder, "contexts", "meta", hash, "meta.json")), "Endpoints", "docker")
   const host = valueAt(endpoint, "Host")
-  if (typeof host !== "string" || host === "")
-    throw new CliError(`context ${JSON.stringify(name)}: context not found. try: docker context ls`)
+  if (typeof host !== "string" || host === "") return undefined
   const files = readCertificates(join(folder, "contexts", "tls", hash, "docker"))
   const rejectUnauthorized = valueAt(endpoint, "SkipTLSVerify") !== true
   const hasTls = Object.keys(files).length > 0 || !rejectUnauthorized
@@ -63,7 +68,7 @@ export function readCertificates(
 }
 
 /** undefined for what is not there or no JSON. */
-function readJson(path: string): unknown {
+export function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, "utf8"))
   } catch (error) {
@@ -72,7 +77,7 @@ function readJson(path: string): unknown {
   }
 }
 
-function valueAt(value: unknown, ...path: ReadonlyArray<string>): unknown {
+export function valueAt(value: unknown, ...path: ReadonlyArray<string>): unknown {
   let inner = value
   for (const key of path) {
     if (typeof inner !== "object" || inner === null) return undefined

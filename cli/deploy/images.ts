@@ -1,16 +1,17 @@
 // Decides which images are shipped, for which platform, and which engine has or builds them.
 
-import { isSocket } from "../../client/address.ts"
 import * as api from "../../client/api/index.ts"
 import { isSimulated } from "../../client/compose/state.ts"
-import type { Endpoint } from "../../client/context.ts"
+import type { Endpoint, Env } from "../../client/context.ts"
 import { type DeployableProject, refusalAt } from "../../client/deploy/load.ts"
 import type { PresentService } from "../../client/deploy/present.ts"
-import { chooseEndpoint, dockerSocket, namedEndpoint } from "../../client/endpoint.ts"
+import { namedEndpoint } from "../../client/endpoint.ts"
 import type { Engine } from "../../client/engine-client.ts"
 import { ifAnswered } from "../../client/errors.ts"
 import { httpEngine } from "../../client/http.ts"
+import { localEngines } from "../../client/local-engines.ts"
 import { credentialsFor } from "../../client/registry-auth.ts"
+import { inspectForPlatform } from "../../client/shipping/platform.ts"
 import type { Node } from "../../client/types.ts"
 import { imageOf } from "../../compose/engine/project.ts"
 import type { ComposeError } from "../../compose/errors.ts"
@@ -26,6 +27,8 @@ import { lookUpImage } from "../service/distribution.ts"
 
 export interface Builder extends Endpoint {
   readonly engine: Engine
+  /** Names its docker context, if it has one. */
+  readonly env: Env
 }
 
 export interface ImageSources {
@@ -108,21 +111,29 @@ async function chooseBuilder(
 ): Promise<Builder | undefined> {
   // A simulated cluster runs only the images that it has built itself.
   if (buildOn === "manager" || (buildOn === "" && (await isSimulated(cli)))) return undefined
-  const connect = ({ host, tls }: Endpoint): Builder => ({ host, tls, engine: httpEngine(host, "drydock", tls) })
   // These describe the way to the manager.
   const env = { ...cli.env, DOCKER_HOST: "", DOCKER_CONTEXT: "", DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
   if (buildOn !== "") {
-    const named = connect(namedEndpoint(buildOn, buildOn.startsWith("tcp://") ? cli.env : env))
+    const own = buildOn.startsWith("tcp://") ? cli.env : env
+    const named = connect(namedEndpoint(buildOn, own), { ...own, DOCKER_CONTEXT: buildOn.includes(":") ? "" : buildOn })
     await api.getInfo(named.engine)
     return named
   }
-  const current = chooseEndpoint("", env, {}, dockerSocket)
-  const local = connect(isSocket(current.host) ? current : { host: dockerSocket, tls: undefined })
-  const info = await ifAnswered(api.getInfo(local.engine, { signal: AbortSignal.timeout(probe_ms) }))
-  const has = (engine: typeof info): boolean =>
-    platforms.every((one) => architecture(one) === architecture({ Architecture: engine?.Architecture ?? "" }))
-  // If neither has the platform, the local engine is more likely to emulate it.
-  return info && (has(info) || !has(await api.getInfo(cli.engine))) ? local : undefined
+
+  for (const host of localEngines(cli.env, [cli.host, ...(cli.others ?? [])])) {
+    const local = connect({ host, tls: undefined }, env)
+    const info = await ifAnswered(api.getInfo(local.engine, { signal: AbortSignal.timeout(probe_ms) }))
+    if (info === undefined) continue
+    const fits = ({ Architecture = "" }: typeof info): boolean =>
+      platforms.every((platform) => architecture(platform) === architecture({ Architecture }))
+    // If neither has the platform, the local engine is more likely to emulate it.
+    return fits(info) || !fits(await api.getInfo(cli.engine)) ? local : undefined
+  }
+  return undefined
+}
+
+function connect({ host, tls }: Endpoint, env: Env): Builder {
+  return { host, tls, env, engine: httpEngine(host, "drydock", tls) }
 }
 
 /** The platform of an image that the builder has, and that nodes could not pull. Undefined for any other. */
@@ -132,14 +143,15 @@ async function platformIfUnpublished(
   key: string,
   facts: Facts,
 ): Promise<Platform | undefined> {
-  const { image = "", pull_policy } = facts.loaded.project.services.get(key) ?? {}
+  const { image = "", pull_policy, platform } = facts.loaded.project.services.get(key) ?? {}
   const mayPull = pull_policy !== "never"
   // A registry that is down for a moment must not restart a service.
   const wasPulled = ({ spec, hasStarted, wasRejected }: PresentService): boolean =>
     spec.Labels?.[imageLabel] === image &&
     (spec.TaskTemplate.ContainerSpec?.Image?.includes("@") || (hasStarted && !wasRejected))
   if (mayPull && facts.present.some(wasPulled)) return undefined
-  const local = await ifAnswered(api.inspectImage(builder, image))
+  const wanted = parsePlatform(platform || platformsFor(key, facts)[0] || "amd64")
+  const local = await ifAnswered(inspectForPlatform(builder, image, wanted))
   if (local === undefined) return undefined
   const login = credentialsFor(cli, image)
   if (mayPull && (await lookUpImage(cli, taggedImage(image), login ? { "X-Registry-Auth": encodeAuth(login) } : {})))

@@ -8,6 +8,7 @@ import type { Shipments } from "../../client/deploy/adapt.ts"
 import { ContextCopies } from "../../client/deploy/context-copies.ts"
 import { CliError, ifAnswered, interrupted } from "../../client/errors.ts"
 import { interruptible } from "../../client/interruptible.ts"
+import { inspectForPlatform } from "../../client/shipping/platform.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../client/shipping/ship.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
 import { withBases } from "../../compose/engine/images.ts"
@@ -83,7 +84,7 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
     for (const key of deployment.selected.toSorted()) {
       const platform = images.platforms.get(key)
       const reference = ownTags.get(nameOf(key)) ?? nameOf(key)
-      const asked = api.inspectImage(builder.engine, reference)
+      const asked = inspectForPlatform(builder.engine, reference, platform)
       const image = await (platform ? asked : ifAnswered(asked))
       if (image) inspected.set(key, image)
       if (!image || !platform) continue
@@ -94,11 +95,11 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
           `the image of ${key} was built for ${actual}, not ${platformName(platform)}. Choose another engine with --build-on`,
         )
       const sent =
-        byId.get(image.Id) ??
+        byId.get(`${image.Id} ${actual}`) ??
         (await upload(titleOf(deployment, key), repositoryFor(deployment, key), (how) =>
-          shipImage(builder.engine, reference, { ...how, isLocal, usesThreads }),
+          shipImage(builder.engine, reference, { ...how, isLocal, usesThreads, platform }),
         ))
-      byId.set(image.Id, sent)
+      byId.set(`${image.Id} ${actual}`, sent)
       results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))
       const [check = "NONE"] = image.Config?.Healthcheck?.Test ?? []
       shipped.images.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })

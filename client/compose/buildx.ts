@@ -1,12 +1,13 @@
-import { spawn } from "node:child_process"
+import { execFile, spawn } from "node:child_process"
 import { delimiter } from "node:path"
 import { existsSync } from "../../core/platform/files.ts"
 import { join } from "../../core/platform/path.ts"
 import type { Caller } from "../caller.ts"
-import { contextEndpoint } from "../context.ts"
+import { readJson, valueAt } from "../context.ts"
 import { CliError } from "../errors.ts"
 import { interruptible } from "../interruptible.ts"
 import { lineWriter } from "../output.ts"
+import { type DockerEnvironment, openDockerEnvironment } from "./docker-environment.ts"
 import { dockerConfigFolder, type Environment } from "./environment.ts"
 
 type BuildxCaller = Pick<Caller, "engine" | "env" | "host" | "tls" | "cwd" | "onInterrupt">
@@ -16,30 +17,48 @@ export const canRunBuildx: boolean = true
 
 /** Whether docker and its buildx plugin are installed, in the places where docker looks. */
 export function hasBuildx(caller: BuildxCaller): boolean {
-  const system = ["/usr/local/lib", "/usr/local/libexec", "/usr/lib", "/usr/libexec", "/opt/homebrew/lib"].map(
-    (folder) => `${folder}/docker`,
-  )
+  const { env } = caller
+  const isWindows = process.platform === "win32"
+  const system = isWindows
+    ? [env.ProgramData ?? [], env.ProgramFiles ?? []].flat()
+    : ["/usr/local/lib", "/usr/local/libexec", "/usr/lib", "/usr/libexec", "/opt/homebrew/lib"]
+  const config = dockerConfigFolder(caller)
+  const extra = valueAt(readJson(join(config, "config.json")), "cliPluginsExtraDirs")
+  const plugins = [
+    ...(Array.isArray(extra) ? extra.map(String) : []),
+    join(config, "cli-plugins"),
+    ...system.map((folder) => join(folder, "docker/cli-plugins")),
+  ]
+
   const isIn = (folders: ReadonlyArray<string>, name: string) =>
-    folders.some((folder) => existsSync(join(folder, name)))
-  return (
-    isIn(caller.env.PATH?.split(delimiter) ?? [], "docker") &&
-    isIn([dockerConfigFolder(caller), ...system], "cli-plugins/docker-buildx")
-  )
+    folders.some((folder) => existsSync(join(folder, isWindows ? `${name}.exe` : name)))
+  return isIn((env.PATH ?? env.Path)?.split(delimiter) ?? [], "docker") && isIn(plugins, "docker-buildx")
 }
 
-/** Points the docker command at the caller's engine. */
-function dockerEnvironment(caller: BuildxCaller, env: Environment = {}): Environment {
-  const host = caller.engine.host ?? caller.host
-  // DOCKER_HOST would hide the certificates of a context.
-  const isContext = caller.tls && contextEndpoint(caller.env)?.host === host
-  return { ...caller.env, ...env, ...(!isContext && { DOCKER_HOST: host }) }
+/** Whether buildx is older than 0.17. If it cannot be run, the build reports that. */
+export const hasOldBuildx = (caller: BuildxCaller): Promise<boolean> =>
+  new Promise((resolve) => {
+    // This needs no engine, so docker must not log in to one, or look for its certificates.
+    const env = { ...caller.env, DOCKER_HOST: "", DOCKER_CONTEXT: "default", DOCKER_TLS: "", DOCKER_TLS_VERIFY: "" }
+    execFile("docker", ["buildx", "version"], { env }, (_, text) =>
+      // A build from source calls itself 0.0.0.
+      resolve(Number(/ v?0\.([1-9]\d*)\./.exec(text)?.[1]) < 17),
+    )
+  })
+
+/** Runs a docker command against the caller's engine, until it exits or the user interrupts. */
+async function withDocker(
+  caller: BuildxCaller,
+  run: (docker: DockerEnvironment, signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const docker = await openDockerEnvironment({ host: caller.engine.host ?? caller.host, tls: caller.tls }, caller.env)
+  await interruptible(caller, (signal) => run(docker, signal)).finally(docker.close)
 }
 
 /** Runs `docker build`, which uses buildx, with this process's own streams. Returns its exit code. */
 export async function runDockerBuild(caller: BuildxCaller, args: ReadonlyArray<string>): Promise<number> {
   let exitCode = 1
-  await interruptible(caller, async (signal) => {
-    const env = dockerEnvironment(caller)
+  await withDocker(caller, async ({ env }, signal) => {
     const child = spawn("docker", ["build", ...args], { cwd: caller.cwd, env, stdio: "inherit" })
     signal.addEventListener("abort", () => child.kill("SIGTERM"))
     exitCode = await new Promise<number>((resolve, reject) => {
@@ -60,10 +79,10 @@ interface BuildxCall {
 
 /** Runs `docker buildx`, with its progress on standard output. Throws CliError if it fails, or is not there. */
 export const runBuildx = (caller: Caller, { args, input, env, isDrawn }: BuildxCall): Promise<void> =>
-  interruptible(caller, (signal) => {
+  withDocker(caller, (docker, signal) => {
     const child = spawn("docker", ["buildx", ...args], {
       cwd: caller.cwd,
-      env: dockerEnvironment(caller, env),
+      env: { ...docker.env, ...env, BUILDX_BUILDER: docker.builder },
       stdio: ["pipe", "pipe", isDrawn ? "inherit" : "pipe"],
     })
     signal.addEventListener("abort", () => child.kill("SIGTERM"))

@@ -1,12 +1,14 @@
+import type { Platform } from "../../core/model/node.ts"
 import { shippedPrefix } from "../../core/model/shipped-image.ts"
 import type { KnownImages } from "../../nodes/protocol/shipping.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
-import * as api from "../api/index.ts"
+import type * as api from "../api/index.ts"
 import { findShippedImages } from "../api/shipping.ts"
 import type { Engine } from "../engine-client.ts"
 import { CliError, isNotFound } from "../errors.ts"
 import { knownImage, type LocalImage, readImage } from "./local-image.ts"
 import { type EngineImage, readNewLayers } from "./new-layers.ts"
+import { inspectForPlatform } from "./platform.ts"
 import { filesImage, type ImagePlatform, type ImageSource, type LayerSink, savedImage } from "./source.ts"
 import { Spool } from "./spool.ts"
 import { retrying, Upload, type UploadOptions } from "./upload.ts"
@@ -37,10 +39,17 @@ export async function checkShipping(manager: Engine): Promise<void> {
 }
 
 /** Uploads what the cluster lacks of an engine's image, and returns once a majority of the managers holds all of it. */
-export async function shipImage(source: Engine, reference: string, options: ShipOptions): Promise<Shipped> {
+export async function shipImage(
+  source: Engine,
+  reference: string,
+  options: ShipOptions & { readonly platform?: Platform },
+): Promise<Shipped> {
   // By its ID, because another build may move the tag between two readings.
-  const inspected = await api.inspectImage(source, reference)
-  return ship(() => savedImage(source, inspected.Id, options.signal), options, { engine: source, image: inspected })
+  const inspected = await inspectForPlatform(source, reference, options.platform)
+  return ship(() => savedImage(source, inspected.Id, options.signal, inspected.selector), options, {
+    engine: source,
+    image: inspected,
+  })
 }
 
 /** The same for an image whose only layer is this tar archive. */

@@ -1,7 +1,7 @@
 import { gunzipStream } from "../../core/platform/zlib.ts"
 import { block } from "../../core/tar/tar-reader.ts"
 import { hashOf } from "../../nodes/shipping/chunk-store.ts"
-import { at, type Engine } from "../engine-client.ts"
+import { at, type Engine, type Query } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import type { ImageConfig } from "./describe.ts"
 import { type Bytes, joined, tarEntries } from "./tar-stream.ts"
@@ -50,11 +50,12 @@ export async function* savedImage(
   engine: Engine,
   reference: string,
   signal: AbortSignal | undefined,
+  query: Query = {},
 ): AsyncGenerator<SourcePart> {
   const ended = new AbortController()
   const texts = new Map<string, Buffer>()
   try {
-    const options = { signal: signal ? AbortSignal.any([signal, ended.signal]) : ended.signal }
+    const options = { query, signal: signal ? AbortSignal.any([signal, ended.signal]) : ended.signal }
     for await (const { name, type, size, read } of tarEntries(
       engine.stream(at("images", reference, "/get"), options),
     )) {

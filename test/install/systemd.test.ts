@@ -20,11 +20,12 @@ describe.skipIf(lacksTestbed())("two hosts with systemd", () => {
   it("drydock finds the daemon without DOCKER_HOST, also over SSH, and --check passes beside it", async () => {
     expect(await manager.run("drydock node ls")).toContain("Leader")
     // A stand-in for ssh, which runs the remote command on this host.
-    await manager.run(`printf '#!/bin/sh\\nshift 5; exec sh -c "$*"' | install /dev/stdin /usr/bin/ssh`)
+    const start = '#!/bin/sh\\nwhile [ "$1" != -- ]; do shift; done; shift 2'
+    await manager.run(`printf '${start}; exec sh -c "$*"' | install /dev/stdin /usr/bin/ssh`)
     expect(await manager.run("drydock -H ssh://host1 node ls")).toContain("Leader")
     expect((await manager.try("drydock -H ssh://host1/ node ls")).stderr).toContain("not a swarm manager")
     // A key that may run only docker's own command.
-    await manager.run(`printf '#!/bin/sh\\nshift 5; [ "$*" = "docker system dial-stdio" ] && exec "$@"' >/usr/bin/ssh`)
+    await manager.run(`printf '${start}; [ "$*" = "docker system dial-stdio" ] && exec "$@"' >/usr/bin/ssh`)
     expect(await manager.run("drydock -H ssh://host1 ps")).toContain("CONTAINER ID")
     expect(await manager.run("drydock daemon --check")).toContain("All requirements are met")
   })

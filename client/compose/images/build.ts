@@ -15,7 +15,7 @@ import { interruptible } from "../../interruptible.ts"
 import { tagImage } from "../../push.ts"
 import { registryConfig } from "../../registry-auth.ts"
 import { progressOf } from "../../stream.ts"
-import { canRunBuildx, hasBuildx, runBuildx } from "../buildx.ts"
+import { canRunBuildx, hasBuildx, hasOldBuildx, runBuildx } from "../buildx.ts"
 import { assignments, type Environment, isTrue, proxyVariables, withValues } from "../environment.ts"
 import type { OpenProject } from "../open.ts"
 import { isSimulated } from "../state.ts"
@@ -159,9 +159,7 @@ async function buildWithBake(
   await runBuildx(caller, {
     args: [
       ...["bake", "--file", "-", "--progress", mode],
-      // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
-      ...["--allow=fs=*", "--allow=ssh"],
-      ...new Set(targets.flatMap(({ build }) => entitlementsOf(build).map((name) => `--allow=${name}`))),
+      ...(await permissionsFor(caller, targets, options)),
       ...(options.builder ? [`--builder=${options.builder}`] : []),
     ],
     // On standard input, build arguments are not there for every user of the host to read.
@@ -173,6 +171,30 @@ async function buildWithBake(
     },
     isDrawn: mode === "auto",
   })
+}
+
+/** Bake's --allow flags. An old buildx has none, and would silently ignore some keys, so those are refused. */
+async function permissionsFor(
+  caller: Caller,
+  targets: ReadonlyArray<BuildTarget>,
+  { check }: BuildOptions,
+): Promise<ReadonlyArray<string>> {
+  if (!(await hasOldBuildx(caller))) {
+    // Bake would ask before it uses files outside this folder, or the SSH agent, which the compose file has named.
+    const names = new Set(["fs=*", "ssh", ...targets.flatMap(({ build }) => entitlementsOf(build))])
+    return [...names].map((name) => `--allow=${name}`)
+  }
+
+  if (check) throw new CliError("--check needs a newer buildx: upgrade it")
+  for (const { key, build } of targets) {
+    const refusal = (name: string, other = ""): CliError =>
+      new CliError(`service ${key}: build.${name} needs a newer buildx: upgrade it${other}`)
+    if (build.privileged) throw refusal("privileged")
+    if (build.entitlements?.length) throw refusal("entitlements")
+    if (build.network && build.network !== "default") throw refusal("network", ", or set DOCKER_BUILDKIT=0")
+    if (build.extra_hosts?.length) throw refusal("extra_hosts", ", or set DOCKER_BUILDKIT=0")
+  }
+  return []
 }
 
 /** Each after those that it depends on, or is built from. */

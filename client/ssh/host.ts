@@ -1,0 +1,126 @@
+import { spawn } from "node:child_process"
+import { existsSync } from "node:fs"
+import { setTimeout as delay } from "node:timers/promises"
+import { shellWord } from "../../core/shell-word.ts"
+import { connect } from "../../nodes/engine/client/client.ts"
+import { CliError } from "../errors.ts"
+import { createSocketFolder } from "../socket-folder.ts"
+import { Master } from "./master.ts"
+import { errorOf, exitOf, timeouts } from "./process.ts"
+import { type Channel, SshStream } from "./stream.ts"
+
+/** Below sshd's default MaxSessions of 10, which also counts those that are closing. */
+const sessions_max = 8
+/** Below sshd's default MaxStartups of 10: ssh logs in for each command that cannot share a connection. */
+const starting_max = 8
+/** A command without output counts as started after this time. */
+const start_ms_max = 10_000
+
+const hosts = new Map<string, SshHost>()
+
+/** Parses ssh://[user@]host[:port][/socket]. Addresses that differ only in the socket get the same host. */
+export function parseSshAddress(address: string): { readonly host: SshHost; readonly socket: string | undefined } {
+  const match = /^ssh:\/\/(?:([^:/\s]+)@)?(?:\[([\da-fA-F:.]+)\]|(\w[\w.-]*))(?::(\d+))?(\/[^?#]*)?$/.exec(address)
+  if (match === null) throw new CliError("an SSH address is ssh://[USER@]HOST[:PORT][/SOCKET], without a password")
+  const [, user, ipv6, name = ipv6 ?? "", port, socket] = match
+  const destination = [...(user ? ["-l", user] : []), ...(port ? ["-p", port] : []), "--", name]
+
+  const key = destination.join(" ")
+  const host = hosts.get(key) ?? new SshHost(destination)
+  hosts.set(key, host)
+  return { host, socket: socket === "/" ? undefined : socket }
+}
+
+/** A host that the system's ssh reaches. It logs in when first used, and again after the connection is lost. */
+export class SshHost {
+  readonly #destination: ReadonlyArray<string>
+  readonly #starting = new Set<Promise<unknown>>()
+  #masters: ReadonlyArray<Master> = []
+  #needsMaster: Promise<boolean> | undefined
+
+  constructor(destination: ReadonlyArray<string>) {
+    this.#destination = destination
+  }
+
+  /** A command's standard input and output. Unless it exits with 0, the stream fails with its standard error. */
+  run(command: ReadonlyArray<string>): SshStream {
+    return new SshStream(() => this.#openSession(command))
+  }
+
+  /** A connection to the Engine API at a socket, or else to the one that docker uses on that host. */
+  dial(socket: string | undefined): SshStream {
+    if (socket === undefined) return this.run(["docker", "system", "dial-stdio"])
+    const command = ["docker", "--host", `unix://${socket}`, "system", "dial-stdio"]
+    return new SshStream(async () => (await this.#openForward(socket)) ?? this.#openSession(command))
+  }
+
+  /** A forwarded connection needs no process, and does not count towards MaxSessions. */
+  async #openForward(remote: string): Promise<Channel | undefined> {
+    // ssh -L interprets other characters.
+    if (!/^[\w./@-]+$/.test(remote)) return undefined
+    const master = await this.#reserve(0)
+    const socketPath = await master?.forward(remote)
+    if (master === undefined || socketPath === undefined || !existsSync(socketPath)) return undefined
+
+    const socket = connect({ socketPath }).unref()
+    return { input: socket, output: socket, failure: () => master.failure(), close: () => socket.destroy() }
+  }
+
+  async #openSession(command: ReadonlyArray<string>): Promise<Channel> {
+    const master = await this.#reserve(1)
+    while (this.#starting.size >= starting_max) await Promise.race(this.#starting)
+
+    const shared = master ? ["-o", "ControlMaster=no", "-o", "ClearAllForwardings=yes", "-S", master.controlPath] : []
+    // The other host's shell reads the command.
+    const ssh = spawn("ssh", [...timeouts, ...shared, "-T", ...this.#destination, ...command.map(shellWord)])
+    const exited = exitOf(ssh).finally(() => master && master.sessions--)
+    const started: Promise<unknown> = Promise.race([
+      new Promise((resolve) => ssh.stdout.once("data", resolve)),
+      exited,
+      delay(start_ms_max, undefined, { ref: false }),
+    ]).then(() => this.#starting.delete(started))
+    this.#starting.add(started)
+
+    return {
+      input: ssh.stdin,
+      output: ssh.stdout,
+      async failure() {
+        const exit = await exited
+        return exit.code === 0 ? undefined : ((await master?.failure()) ?? errorOf(exit))
+      },
+      close() {
+        ssh.kill()
+        ssh.stdout.destroy()
+      },
+    }
+  }
+
+  /** A login with room for so many more sessions. Undefined: each ssh connects as the user has configured it. */
+  async #reserve(sessions: number): Promise<Master | undefined> {
+    this.#needsMaster ??= this.#lacksUsersMaster()
+    if (!(await this.#needsMaster)) return undefined
+
+    this.#masters = this.#masters.filter(({ hasExited }) => !hasExited)
+    const master = this.#masters.find((master) => master.sessions + sessions <= sessions_max) ?? this.#logIn()
+    if (master) master.sessions += sessions
+    if (await master?.ready) return master
+    this.#needsMaster = Promise.resolve(false)
+    return undefined
+  }
+
+  #logIn(): Master | undefined {
+    const folder = createSocketFolder()
+    if (folder === undefined) return undefined
+    const master = new Master(this.#destination, folder)
+    this.#masters = [...this.#masters, master]
+    return master
+  }
+
+  /** A user who keeps a connection open does not want to type a password or touch a key again. */
+  async #lacksUsersMaster(): Promise<boolean> {
+    const check = spawn("ssh", ["-O", "check", ...this.#destination])
+    const exited = exitOf(check)
+    check.stdin.end()
+    return (await exited).code !== 0
+  }
+}

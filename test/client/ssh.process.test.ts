@@ -1,0 +1,117 @@
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:http"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { text } from "node:stream/consumers"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
+import type { Engine } from "../../client/engine-client.ts"
+import { httpEngine } from "../../client/http.ts"
+import { parseSshAddress } from "../../client/ssh/host.ts"
+import { eventually } from "../support/eventually.ts"
+import { hasSshd, startSshd } from "../support/sshd.ts"
+import { main } from "../support/watched-simulation.ts"
+
+describe.skipIf(!hasSshd())("with a real sshd", () => {
+  const folder = mkdtempSync(join(tmpdir(), "ssh-"))
+  const socket = join(folder, "engine.sock")
+  const api = createServer({ keepAliveTimeout: 0 }, ({ url = "" }, response) => {
+    if (url.includes("/events")) response.write('{"Type":"volume","Action":"create","Actor":{"ID":"x"},"time":1}\n')
+    else response.end("{}")
+  })
+  api.on("upgrade", (_, stream) => {
+    stream.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n")
+    stream.on("error", () => stream.destroy()).pipe(stream)
+  })
+  beforeAll(() => void api.listen(socket))
+  afterAll(() => {
+    api.close().closeAllConnections()
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  async function start(settings = "") {
+    const sshd = await startSshd(socket, settings)
+    vi.stubEnv("PATH", sshd.env.PATH)
+    onTestFinished(() => {
+      vi.unstubAllEnvs()
+      sshd.stop()
+    })
+    // A process keeps one connection for each name.
+    const host = `ssh://${crypto.randomUUID()}.invalid`
+    return { sshd, host, engine: httpEngine(host + socket, "test") }
+  }
+
+  async function follow(engine: Engine) {
+    const events = engine.stream("/events", { signal: new AbortController().signal })
+    expect(String((await events.next()).value)).toContain("volume")
+    return events
+  }
+
+  it.each([
+    [40, 1, ""],
+    [40, 1, "MaxSessions 1"],
+    [16, 2, "DisableForwarding yes"],
+    [3, 3, "DisableForwarding yes\nMaxSessions 1"],
+    [3, 1, "DisableForwarding yes\nForceCommand docker system dial-stdio"],
+  ])("%i streams take %i logins with the settings %j", async (length, logins, settings) => {
+    const { sshd, engine } = await start(settings)
+    await Promise.all(Array.from({ length }, () => follow(engine)))
+    expect(sshd.logins()).toBe(logins)
+  })
+
+  it("commands, the engine and a socket share a login", async () => {
+    const { sshd, host, engine } = await start()
+    const remote = parseSshAddress(host).host
+    await Promise.all([engine.get("/info"), httpEngine(`${host}/`, "test").get("/info")])
+    for (let count = 0; count < 12; count++)
+      expect(await text(remote.run(["sed", "s/a b/$c/"]).end("a b\n"))).toBe("$c\n")
+    await expect(text(remote.run(["sh", "-c", "echo why >&2; exit 3"]))).rejects.toThrow("why")
+    expect(sshd.logins()).toBe(1)
+  })
+
+  it.each(["", "DisableForwarding yes"])("output arrives whole after the end of input, with %j", async (settings) => {
+    const { engine } = await start(settings)
+    const stream = await engine.hijack("/attach")
+    expect((await text(stream.end("x".repeat(8e6)))).length).toBe(8e6)
+  })
+
+  it("a dead link fails all streams, and the next request logs in again", async () => {
+    const { sshd, host, engine } = await start()
+    const streams = [await follow(engine), await follow(httpEngine(`${host}/`, "test"))]
+    const attached = await engine.hijack("/attach")
+    sshd.silence()
+    await Promise.all([
+      ...streams.map((events) => expect(events.next()).rejects.toThrow("ended the stream")),
+      expect(text(attached)).rejects.toThrow("not responding"),
+      expect(engine.get("/info")).rejects.toThrow("not responding"),
+    ])
+    await follow(engine)
+    expect(sshd.logins()).toBe(2)
+  })
+
+  it("an unknown host key is refused in ssh's words", async () => {
+    const { sshd, engine } = await start()
+    writeFileSync(join(sshd.folder, "known_hosts"), "")
+    await expect(engine.get("/info")).rejects.toThrow("Host key verification failed")
+  })
+
+  it("a connection that the user keeps open is used", async () => {
+    const { sshd, engine } = await start()
+    spawn("ssh", ["-M", "-N", "server"], { stdio: "ignore" })
+    await eventually("the user's login", () => existsSync(join(sshd.folder, "users-master")))
+    await follow(engine)
+    expect(sshd.logins()).toBe(1)
+  })
+
+  it("a killed command leaves no login and no file behind", async () => {
+    const { sshd, host } = await start()
+    const TMPDIR = mkdtempSync(join(folder, "tmp"))
+    const command = spawn(process.execPath, [main, "-H", host + socket, "events"], { env: { ...sshd.env, TMPDIR } })
+    await once(command.stdout, "data")
+    expect(sshd.connections()).toBe(1)
+    command.kill("SIGKILL")
+    await eventually("the logout", () => sshd.connections() === 0)
+    await eventually("the removal", () => !readdirSync(TMPDIR).some((name) => /^drydock-\w{6}$/.test(name)))
+  })
+})
