@@ -1,8 +1,7 @@
-import { Agent } from "node:http"
 import { type Address, send } from "../../nodes/engine/client/client.ts"
 import { daemonSocket } from "../local-daemon.ts"
+import { SshAgent } from "./agent.ts"
 import { parseSshAddress } from "./host.ts"
-import type { SshStream } from "./stream.ts"
 
 /**
  * The API at ssh://[user@]host[:port][/socket].
@@ -27,24 +26,5 @@ export async function sshAddress(host: string, signal?: AbortSignal): Promise<Ad
 
 function dial(address: string): Address {
   const { host, socket } = parseSshAddress(address)
-  return { hostname: "localhost", port: 80, agent: new SshAgent(() => host.dial(socket)) }
-}
-
-/** Keeps connections between requests. Idle ones do not keep the command from ending. */
-class SshAgent extends Agent {
-  readonly #dial: () => SshStream
-
-  constructor(dial: () => SshStream) {
-    super({ keepAlive: true })
-    this.#dial = dial
-  }
-
-  override createConnection(): SshStream {
-    return this.#dial()
-  }
-
-  override keepSocketAlive(stream: SshStream): boolean {
-    stream.unref()
-    return true
-  }
+  return { hostname: "localhost", port: 80, agent: new SshAgent(host, socket) }
 }

@@ -5,9 +5,10 @@ import { shellWord } from "../../core/shell-word.ts"
 import { connect } from "../../nodes/engine/client/client.ts"
 import { CliError } from "../errors.ts"
 import { createSocketFolder } from "../socket-folder.ts"
-import { Master } from "./master.ts"
+import { type Login, Master } from "./master.ts"
 import { errorOf, exitOf, timeouts } from "./process.ts"
 import { type Channel, SshStream } from "./stream.ts"
+import { findUsersMaster } from "./users-master.ts"
 
 /** Below sshd's default MaxSessions of 10, which also counts those that are closing. */
 const sessions_max = 8
@@ -35,11 +36,17 @@ export function parseSshAddress(address: string): { readonly host: SshHost; read
 export class SshHost {
   readonly #destination: ReadonlyArray<string>
   readonly #starting = new Set<Promise<unknown>>()
-  #masters: ReadonlyArray<Master> = []
-  #needsMaster: Promise<boolean> | undefined
+  #masters: ReadonlyArray<Login> = []
+  #searched: Promise<void> | undefined
+  #canShareLogin = process.platform !== "win32"
 
   constructor(destination: ReadonlyArray<string>) {
     this.#destination = destination
+  }
+
+  /** If not, as with OpenSSH for Windows, each stream logs in. */
+  get canShareLogin(): boolean {
+    return this.#canShareLogin
   }
 
   /** A command's standard input and output. Unless it exits with 0, the stream fails with its standard error. */
@@ -70,10 +77,17 @@ export class SshHost {
     const master = await this.#reserve(1)
     while (this.#starting.size >= starting_max) await Promise.race(this.#starting)
 
-    const shared = master ? ["-o", "ControlMaster=no", "-o", "ClearAllForwardings=yes", "-S", master.controlPath] : []
+    const shared = master?.options ?? []
     // The other host's shell reads the command.
     const ssh = spawn("ssh", [...timeouts, ...shared, "-T", ...this.#destination, ...command.map(shellWord)])
-    const exited = exitOf(ssh).finally(() => master && master.sessions--)
+    const stopListening = master?.onSilence?.((error) => {
+      ssh.kill()
+      ssh.stdout.destroy(error)
+    })
+    const exited = exitOf(ssh).finally(() => {
+      stopListening?.()
+      if (master) master.sessions--
+    })
     const started: Promise<unknown> = Promise.race([
       new Promise((resolve) => ssh.stdout.once("data", resolve)),
       exited,
@@ -96,15 +110,16 @@ export class SshHost {
   }
 
   /** A login with room for so many more sessions. Undefined: each ssh connects as the user has configured it. */
-  async #reserve(sessions: number): Promise<Master | undefined> {
-    this.#needsMaster ??= this.#lacksUsersMaster()
-    if (!(await this.#needsMaster)) return undefined
+  async #reserve(sessions: number): Promise<Login | undefined> {
+    if (!this.#canShareLogin) return undefined
+    this.#searched ??= this.#addUsersMaster()
+    await this.#searched
 
-    this.#masters = this.#masters.filter(({ hasExited }) => !hasExited)
+    this.#masters = this.#masters.filter(({ isLost }) => !isLost)
     const master = this.#masters.find((master) => master.sessions + sessions <= sessions_max) ?? this.#logIn()
     if (master) master.sessions += sessions
     if (await master?.ready) return master
-    this.#needsMaster = Promise.resolve(false)
+    this.#canShareLogin = false
     return undefined
   }
 
@@ -112,15 +127,17 @@ export class SshHost {
     const folder = createSocketFolder()
     if (folder === undefined) return undefined
     const master = new Master(this.#destination, folder)
-    this.#masters = [...this.#masters, master]
+    this.#masters = [master, ...this.#masters]
     return master
   }
 
-  /** A user who keeps a connection open does not want to type a password or touch a key again. */
-  async #lacksUsersMaster(): Promise<boolean> {
-    const check = spawn("ssh", ["-O", "check", ...this.#destination])
-    const exited = exitOf(check)
-    check.stdin.end()
-    return (await exited).code !== 0
+  async #addUsersMaster(): Promise<void> {
+    try {
+      const master = await findUsersMaster(this.#destination)
+      if (master) this.#masters = [master]
+    } catch (error) {
+      this.#searched = undefined
+      throw error
+    }
   }
 }

@@ -16,11 +16,27 @@ exec ssh "$@" </dev/null 3<&-`
 const poll_ms = 10
 
 /** One login that many streams share: OpenSSH's ControlMaster. It does not keep this process alive. */
-export class Master {
-  readonly controlPath: string
+export interface Login {
+  /** With these, ssh uses it. */
+  readonly options: ReadonlyArray<string>
   /** Resolves after the login, or to false if this ssh cannot share one. Rejects if the login fails. */
   readonly ready: Promise<boolean>
+  readonly isLost: boolean
   /** The number of commands that run over it. */
+  sessions: number
+  /** Why the connection was lost; undefined while it is up. */
+  failure(): Promise<Error | undefined>
+  /** A local socket that forwards to an Engine API's socket on the host. Undefined if sshd refuses that. */
+  forward(remote: string): Promise<string | undefined>
+  /** Reports a dead link that ssh does not notice. Returns a function that removes the listener. */
+  onSilence?(listener: (error: Error) => void): () => void
+}
+
+/** A login that ends with this process. */
+export class Master implements Login {
+  readonly controlPath: string
+  readonly options: ReadonlyArray<string>
+  readonly ready: Promise<boolean>
   sessions = 0
   readonly #exited: Promise<Exit>
   readonly #forwards = new Map<string, Promise<string | undefined>>()
@@ -29,6 +45,7 @@ export class Master {
   /** It removes `folder` when it exits. */
   constructor(destination: ReadonlyArray<string>, folder: string) {
     this.controlPath = join(folder, "ssh")
+    this.options = ["-o", "ControlMaster=no", "-o", "ClearAllForwardings=yes", "-S", this.controlPath]
     const options = ["ControlMaster=yes", "ControlPersist=no", "ClearAllForwardings=yes"].flatMap((text) => [
       "-o",
       text,
@@ -41,20 +58,18 @@ export class Master {
     this.ready = this.#waitForLogin()
   }
 
-  get hasExited(): boolean {
+  get isLost(): boolean {
     return this.#exit !== undefined
   }
 
-  /** Why the connection was lost; undefined while it is up. */
   async failure(): Promise<Error | undefined> {
-    if (!this.hasExited && existsSync(this.controlPath)) return undefined
+    if (!this.isLost && existsSync(this.controlPath)) return undefined
     // If it does not exit, something has only cleaned the temporary folder.
     const exit = await Promise.race([this.#exited, delay(2_000, undefined, { ref: false })])
     // Earlier lines are banners, and errors of single streams.
     return exit && errorOf({ ...exit, message: exit.message.split("\n").at(-1) ?? "" })
   }
 
-  /** A local socket that forwards to an Engine API's socket on the host. Undefined if sshd refuses that. */
   forward(remote: string): Promise<string | undefined> {
     const local = this.#forwards.get(remote) ?? this.#addForward(`${this.controlPath}${this.#forwards.size}`, remote)
     this.#forwards.set(remote, local)

@@ -2,11 +2,14 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process"
 import type { Socket } from "node:net"
 import { disconnected, reporting } from "../../core/unexpected.ts"
 
+export const keepAlive_s = 15
+export const keepAlivesMissed_max = 2
+
 /** With these, ssh exits after 45 seconds of silence. */
 export const timeouts: ReadonlyArray<string> = [
   ...["-o", "ConnectTimeout=30"],
-  ...["-o", "ServerAliveInterval=15"],
-  ...["-o", "ServerAliveCountMax=2"],
+  ...["-o", `ServerAliveInterval=${keepAlive_s}`],
+  ...["-o", `ServerAliveCountMax=${keepAlivesMissed_max}`],
 ]
 
 /** The exit code for ssh's own errors. Others are those of the remote command. */

@@ -101,7 +101,7 @@ describe.skipIf(lacksDocker)("beside the docker command", () => {
     await sh(`docker context create far --docker host=ssh://me@far.invalid:2222${socket}`)
     expect(await sh("drydock -c far volume rm a b c")).toBe("a\nb\nc\n")
     expect(await sh("grep dial-stdio logins")).toBe(
-      `-o ConnectTimeout=30 -o ServerAliveInterval=15 -o ServerAliveCountMax=2 -T -l me -p 2222 -- far.invalid docker --host unix://${socket} system dial-stdio\n`,
+      `-o ConnectTimeout=30 -o ServerAliveInterval=15 -o ServerAliveCountMax=2 -o ControlMaster=no -T -l me -p 2222 -- far.invalid docker --host unix://${socket} system dial-stdio\n`,
     )
     await expect(sh("drydock -H ssh://locked.invalid volume ls")).rejects.toThrow("Permission denied (publickey).")
   })

@@ -1,16 +1,17 @@
-import { spawn } from "node:child_process"
+import { execFile, spawn, spawnSync } from "node:child_process"
 import { once } from "node:events"
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
+import { appendFileSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs"
 import { createServer } from "node:http"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { text } from "node:stream/consumers"
+import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import type { Engine } from "../../client/engine-client.ts"
 import { httpEngine } from "../../client/http.ts"
 import { parseSshAddress } from "../../client/ssh/host.ts"
 import { eventually } from "../support/eventually.ts"
-import { hasSshd, startSshd } from "../support/sshd.ts"
+import { hasSshd, type Sshd, startSshd } from "../support/sshd.ts"
 import { main } from "../support/watched-simulation.ts"
 
 describe.skipIf(!hasSshd())("with a real sshd", () => {
@@ -48,6 +49,12 @@ describe.skipIf(!hasSshd())("with a real sshd", () => {
     return events
   }
 
+  /** It has no keepalives. */
+  async function openUsersMaster(sshd: Sshd): Promise<void> {
+    spawn("ssh", ["-M", "-N", "-o", "ServerAliveInterval=0", "server"], { stdio: "ignore" })
+    await eventually("the user's login", () => existsSync(join(sshd.folder, "users-master")))
+  }
+
   it.each([
     [40, 1, ""],
     [40, 1, "MaxSessions 1"],
@@ -76,18 +83,24 @@ describe.skipIf(!hasSshd())("with a real sshd", () => {
     expect((await text(stream.end("x".repeat(8e6)))).length).toBe(8e6)
   })
 
-  it("a dead link fails all streams, and the next request logs in again", async () => {
+  it("a dead link fails all streams, also on the user's own connection, and the next request logs in again", async () => {
     const { sshd, host, engine } = await start()
     const streams = [await follow(engine), await follow(httpEngine(`${host}/`, "test"))]
     const attached = await engine.hijack("/attach")
+    await openUsersMaster(sshd)
+    const borrowed = httpEngine(`${host}.invalid${socket}`, "test")
+    streams.push(await follow(borrowed))
+    expect(sshd.logins()).toBe(2)
+
     sshd.silence()
     await Promise.all([
       ...streams.map((events) => expect(events.next()).rejects.toThrow("ended the stream")),
       expect(text(attached)).rejects.toThrow("not responding"),
       expect(engine.get("/info")).rejects.toThrow("not responding"),
+      expect(borrowed.get("/info")).rejects.toThrow("not responding"),
     ])
-    await follow(engine)
-    expect(sshd.logins()).toBe(2)
+    await Promise.all([follow(engine), follow(borrowed)])
+    expect(sshd.logins()).toBe(4)
   })
 
   it("an unknown host key is refused in ssh's words", async () => {
@@ -96,12 +109,33 @@ describe.skipIf(!hasSshd())("with a real sshd", () => {
     await expect(engine.get("/info")).rejects.toThrow("Host key verification failed")
   })
 
-  it("a connection that the user keeps open is used", async () => {
+  it("streams that do not fit on the user's own connection share another", async () => {
     const { sshd, engine } = await start()
-    spawn("ssh", ["-M", "-N", "server"], { stdio: "ignore" })
-    await eventually("the user's login", () => existsSync(join(sshd.folder, "users-master")))
-    await follow(engine)
+    await openUsersMaster(sshd)
+    await Promise.all(Array.from({ length: 16 }, () => follow(engine)))
+    expect(sshd.logins()).toBe(2)
+  })
+
+  it("with ControlPersist in the user's configuration, the second command does not log in", async () => {
+    const { sshd, host } = await start()
+    appendFileSync(join(sshd.folder, "config"), "ControlMaster auto\nControlPersist 10m\n")
+    onTestFinished(() => void spawnSync("ssh", ["-O", "exit", "server"], { env: sshd.env }))
+    for (const name of ["first", "second"])
+      await promisify(execFile)(process.execPath, [main, "-H", host + socket, "volume", "rm", name], { env: sshd.env })
     expect(sshd.logins()).toBe(1)
+  })
+
+  it("if ssh cannot share a login, requests take turns, and streams do not hold them up", async () => {
+    const { sshd, engine } = await start()
+    const script = `#!/bin/sh\ncase "$*" in *ControlMaster=yes*) exit 1; esac\nexec /usr/bin/ssh -F ${sshd.folder}/config "$@"`
+    writeFileSync(join(sshd.folder, "ssh"), script)
+    await engine.get("/info")
+
+    const streams = Array.from({ length: 5 }, () => follow(engine))
+    const aborted = expect(engine.get("/info", { signal: AbortSignal.timeout(1) })).rejects.toThrow("aborted")
+    await Promise.all([...streams, aborted, ...Array.from({ length: 60 }, () => engine.get("/info"))])
+    // Nine, unless the machine is so busy that requests count as streams.
+    expect(sshd.logins()).toBeLessThan(20)
   })
 
   it("a killed command leaves no login and no file behind", async () => {

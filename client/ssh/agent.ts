@@ -1,0 +1,64 @@
+import { Agent, type ClientRequest, type RequestOptions } from "node:http"
+import type { SshHost } from "./host.ts"
+import type { SshStream } from "./stream.ts"
+
+// Node has these for agents, but its types lack them.
+declare module "http" {
+  interface Agent {
+    addRequest(request: ClientRequest, options: RequestOptions): void
+  }
+  interface ClientRequest {
+    onSocket(socket: undefined, error: Error): void
+  }
+}
+
+const turns_max = 4
+/** A request without a response may be waiting for a later one, as `wait` does for `start`. */
+const turn_ms_max = 5_000
+/** A response that takes longer counts as a stream, and keeps its connection. */
+const body_ms_max = 200
+
+/** Keeps connections between requests. Idle ones do not keep the command from ending. */
+export class SshAgent extends Agent {
+  readonly #host: SshHost
+  readonly #socket: string | undefined
+  readonly #turns = new Set<Promise<unknown>>()
+
+  constructor(host: SshHost, socket: string | undefined) {
+    super({ keepAlive: true })
+    this.#host = host
+    this.#socket = socket
+  }
+
+  override createConnection(): SshStream {
+    return this.#host.dial(this.#socket)
+  }
+
+  override keepSocketAlive(stream: SshStream): boolean {
+    stream.unref()
+    return true
+  }
+
+  override addRequest(request: ClientRequest, options: RequestOptions): void {
+    if (this.#host.canShareLogin) super.addRequest(request, options)
+    else void this.#addInTurn(request, options)
+  }
+
+  /** Where each connection is a login, a burst of requests takes turns on a few. */
+  async #addInTurn(request: ClientRequest, options: RequestOptions): Promise<void> {
+    while (this.#turns.size >= turns_max && !request.destroyed) await Promise.race(this.#turns)
+    if (request.destroyed) return request.onSocket(undefined, new Error("the request was aborted"))
+
+    const turn: Promise<unknown> = endOfTurn(request).then(() => this.#turns.delete(turn))
+    this.#turns.add(turn)
+    super.addRequest(request, options)
+  }
+}
+
+const endOfTurn = (request: ClientRequest): Promise<void> =>
+  new Promise((resolve) => {
+    setTimeout(resolve, turn_ms_max).unref()
+    request.once("response", () => setTimeout(resolve, body_ms_max).unref())
+    // The connection is free only after this event.
+    request.once("close", () => setImmediate(resolve))
+  })
