@@ -11,7 +11,7 @@ const watchedTables: ReadonlySet<TableName> = new Set(["images", "services", "sp
 /** A scan reads every spec, so changes are gathered for this long. */
 const scanDelay_ms = 60_000
 
-/** Deletes the records of shipped images that nothing names any more. Each manager then deletes their chunks. */
+/** Deletes the records of shipped images that nothing names any more. Each manager then deletes their chunks, and each node its copy. */
 export class ImageReaper implements ControlLoop {
   readonly name = "image reaper"
   #scanAt: Instant | undefined;
@@ -36,7 +36,7 @@ export class ImageReaper implements ControlLoop {
 }
 
 /** The shipped images of services, of tasks, and of all that a rollback can return to. */
-function* namedImages(reader: Reader): Work<ReadonlySet<string>> {
+export function* namedImages(reader: Reader): Work<ReadonlySet<string>> {
   const named = new Set<string>()
   const add = (spec: TaskSpec | undefined): void => {
     for (const name of shippedImagesOf(spec)) named.add(name)

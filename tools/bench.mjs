@@ -37,6 +37,7 @@ runBuilt("npm run bench -- NAME [OPTIONS]", process.argv.slice(2), {
     requires: [...engines, dockerPlugin("buildx"), program("docker-registry")],
   },
   deploy: { file: "bench/live/deploy.js", about: "submitting a stack, beside Docker's swarm", requires: engines },
+  disk: { file: "bench/disk.js", about: "the disks after 10 and 100 deploys", requires: engines },
   elections: { file: "bench/elections.js", about: "the election property, beside one that is written by hand" },
   "first-start": {
     file: "bench/first-start.js",

@@ -8,6 +8,7 @@ import type { Shipments } from "../../client/deploy/adapt.ts"
 import { ContextCopies } from "../../client/deploy/context-copies.ts"
 import { CliError, ifAnswered, interrupted } from "../../client/errors.ts"
 import { interruptible } from "../../client/interruptible.ts"
+import { removeOldBuilds } from "../../client/shipping/old-builds.ts"
 import { inspectForPlatform } from "../../client/shipping/platform.ts"
 import { type ShipOptions, type Shipped, shipFiles, shipImage } from "../../client/shipping/ship.ts"
 import type { StackSpecs } from "../../compose/convert.ts"
@@ -18,6 +19,7 @@ import { taggedImage } from "../../core/image-name.ts"
 import { pathKey } from "../../core/model/project-files.ts"
 import { isShipped } from "../../core/model/shipped-image.ts"
 import { scope } from "../../core/model/stack.ts"
+import { reporting } from "../../core/unexpected.ts"
 import type { Cli } from "../cli.ts"
 import { progressFor } from "../compose/progress.ts"
 import { Deadline } from "../stack/deadline.ts"
@@ -109,6 +111,9 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
   }
   for (const key of built) if (!results.has(titleOf(deployment, key))) options.lines.remove(titleOf(deployment, key))
   for (const [title, sent] of results) options.lines.set(title, describeUploads([...sent], options), "done")
+
+  const replaced = options.dryRun ? [] : built.flatMap((key) => shipped.images.get(key)?.name ?? [])
+  await removeOldBuilds(builder.engine, cli.engine, replaced).catch(reporting("cannot remove old builds"))
 
   for (const path of paths) {
     const { tar } = contents.get(path.name) ?? {}

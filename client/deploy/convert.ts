@@ -7,7 +7,7 @@ import { stackOf } from "../../compose/spec/stack.ts"
 import type { Labels } from "../../core/model/common.ts"
 import type { Platform } from "../../core/model/node.ts"
 import { pathKey } from "../../core/model/project-files.ts"
-import { earlyNamesLabel } from "../../core/model/project-labels.ts"
+import { earlyNamesLabel, rotateLogsLabel } from "../../core/model/project-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
@@ -97,7 +97,10 @@ export function convertProject(loaded: DeployableProject, options: ProjectOption
 function withComposeMeanings(spec: ServiceSpec, loaded: DeployableProject, options: ProjectOptions): ServiceSpec {
   const { namespace, present = [], labels } = options
   const own = present.find((service) => service.spec.Name === spec.Name)
-  const labelled = { ...spec, Labels: { [earlyNamesLabel]: "true", ...labels, ...spec.Labels } }
+  const labelled = {
+    ...spec,
+    Labels: { [earlyNamesLabel]: "true", [rotateLogsLabel]: "true", ...labels, ...spec.Labels },
+  }
   const literal = withLiteralVariables(
     labelled,
     present.map((service) => service.spec),

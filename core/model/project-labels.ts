@@ -20,3 +20,8 @@ export function withCreatedPaths(spec: ContainerSpec, labels: Labels | undefined
 
 /** The order `start-first` is only a default: an old task stops first if there is no room for both. */
 export const mayStopFirstLabel = "drydock.may-stop-first"
+
+/** New containers get `rotatedLog`, unless the service, the cluster or the node's engine has its own setting. */
+export const rotateLogsLabel = "drydock.rotate-logs"
+
+export const rotatedLog = { Name: "json-file", Options: { "max-size": "10m", "max-file": "3" } } as const

@@ -1,5 +1,6 @@
 import { atLeast } from "../../core/api-version.ts"
 import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
+import { rotatedLog } from "../../core/model/project-labels.ts"
 import type { LocalNetwork } from "../../nodes/api/backend.ts"
 import { objectAt, withoutEmpty } from "../../nodes/api/json.ts"
 import { taskHostConfig } from "../../nodes/engine/docker/create-body.ts"
@@ -116,7 +117,7 @@ const unset = {
 }
 
 function hostConfig({ Request, Settings }: SimulatedContainer): object {
-  const { LogDriver } = Request.spec
+  const LogDriver = Request.rotatesLog ? rotatedLog : Request.spec.LogDriver
   return {
     ...unset,
     ...taskHostConfig(Request.spec),

@@ -49,10 +49,12 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
   const networks = containerNetworks(assignment)
   const lost = assignment.spec.Networks?.find(({ Target }) => !networks.some(({ id }) => id === Target))
   if (lost) return Result.fail(`network ${lost.Target} not found`)
+  const rotatesLog = !LogDriver && assignment.rotatesLog
   const kept = keptVolumes(assignment)
   return Result.succeed({
     name,
     ...(kept && { kept }),
+    ...(rotatesLog && { rotatesLog }),
     spec: { ...assignment.spec, ContainerSpec: containerSpec, ...(LogDriver && { LogDriver }) },
     labels: {
       ...containerSpec.Labels,

@@ -201,7 +201,13 @@ export const startDaemon: (
       describe: description,
       engine: runner.command,
       volumes: runner.volumes.execute,
-      shipping: liveShipping({ folder: chunks, engine: runner.address, log, failed: options.failed }),
+      shipping: liveShipping({
+        dataDir: config.dataDir,
+        folder: chunks,
+        engine: runner.address,
+        log,
+        failed: options.failed,
+      }),
       stream: (from, header, stream) => {
         if (header.type === requestType) return nodes.server.take(from, header, stream)
         const hasSender = [framesHeader.type, doctorHeader.type, copyType].some((type) => type === header.type)

@@ -71,6 +71,8 @@ export interface ContainerRequest {
   readonly volumesFrom?: string
   /** Present if the volumes that the spec does not name outlast the container. */
   readonly kept?: KeptVolumes
+  /** Its log is rotated, unless the engine has its own setting. */
+  readonly rotatesLog?: true
 }
 
 export interface KeptVolumes {

@@ -151,6 +151,7 @@ export class NodeRuntime {
     else this.shipping.runsAsWorker(identity)
     this.#agent = startAgent(this.#platform, identity, this.#commands, (event) => this.#agentEvent(event))
     this.#agent.wake()
+    this.shipping.agentStarted()
     this.#renewer.start()
   }
 

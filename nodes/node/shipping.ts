@@ -10,6 +10,7 @@ import type { UploadQuery, UploadStatus } from "../protocol/shipping.ts"
 import type { Done, ShippingContext } from "../shipping/host.ts"
 import { ImageLoader } from "../shipping/image-loader.ts"
 import { ImageServer } from "../shipping/image-server.ts"
+import { type ImageSweeper, startSweeper } from "../shipping/image-sweeper.ts"
 import type { ControlClient } from "./control-client.ts"
 import { noManager } from "./errors.ts"
 import type { Identity } from "./identity.ts"
@@ -27,6 +28,7 @@ export class NodeShipping {
   readonly #node: LocalNode
   #server: ImageServer | undefined
   #loader: ImageLoader | undefined
+  #sweeper: ImageSweeper | undefined
   #setWipeAlarm: ReturnType<Platform["alarm"]> | undefined
 
   constructor(platform: Platform, node: LocalNode) {
@@ -78,7 +80,21 @@ export class NodeShipping {
     this.#server = undefined
   }
 
+  /** A node without shipped images needs no sweeper until it pulls one. */
+  agentStarted(): void {
+    this.#platform.shipping.images.shipped((found) => {
+      if (Result.isFailure(found) || found.success.length > 0) this.#startSweeper()
+    })
+  }
+
+  #startSweeper(): void {
+    const { identity, agent } = this.#node
+    if (identity && agent) this.#sweeper ??= startSweeper(this.#context, identity.nodeId, () => this.#managers())
+  }
+
   agentStopped(): void {
+    this.#sweeper?.stop()
+    this.#sweeper = undefined
     this.#cancelWipe()
     this.#loader?.stop()
     this.#loader = undefined
@@ -90,6 +106,9 @@ export class NodeShipping {
       this.#platform.engine(number, command)
       return
     }
+
+    this.#startSweeper()
+    this.#sweeper?.pulling(command.image)
     this.#loader ??= new ImageLoader(this.#context, () => this.#managers())
     this.#loader.pull(command.image, command.reload ?? false, (answer) =>
       this.#node.engineEvent(
@@ -102,7 +121,9 @@ export class NodeShipping {
 
   receive(from: Peer, envelope: Extract<Envelope, { readonly kind: "fetch" | "fetched" }>): void {
     if (envelope.kind === "fetch") this.#server?.serve(from, envelope.request)
-    else for (const part of [this.#loader, this.#server?.replica]) part?.fetcher.received(from.id, envelope.answer)
+    else
+      for (const part of [this.#loader, this.#sweeper, this.#server?.replica])
+        part?.fetcher.received(from.id, envelope.answer)
   }
 
   status(query: UploadQuery, done: Done<UploadStatus>): void {

@@ -196,6 +196,8 @@ export interface Assignment {
   /** Shown in container names and labels. */
   readonly serviceName: string
   readonly serviceLabels?: Labels
+  /** From the service's present labels. `serviceLabels` change only when its tasks are replaced. */
+  readonly rotatesLog?: true
   /** Those published in host mode, on the node's own address. */
   readonly ports?: ReadonlyArray<PortConfig>
   readonly secrets?: ReadonlyArray<SecretFile>

@@ -6,6 +6,17 @@ export interface Fetch {
   readonly chunk?: string
   /** The chunk arrived damaged, so the manager is to check its copy. */
   readonly verify?: boolean
+  /** Asks for an ImageReview of these, and `image` is only the answer's key. Release 0.5.0 finds no such image. */
+  readonly review?: ReadonlyArray<string>
+}
+
+/** Images in one request for a review. */
+export const reviewed_max = 100
+
+/** An image that is in neither list stays for now. */
+export interface ImageReview {
+  readonly kept: ReadonlyArray<string>
+  readonly removable: ReadonlyArray<string>
 }
 
 export const fetchOutcomes = ["found", "missing", "forbidden", "busy"] as const
@@ -14,7 +25,7 @@ export interface Fetched {
   /** The chunk's hash, or the image's name. */
   readonly key: string
   readonly outcome: (typeof fetchOutcomes)[number]
-  /** A gzipped chunk, or a ShippedImage as JSON. Empty unless it was found. */
+  /** A gzipped chunk, or a ShippedImage or an ImageReview as JSON. Empty unless it was found. */
   readonly data: Uint8Array
 }
 

@@ -29,12 +29,29 @@ export interface EngineImages {
   /** The diff IDs of the images that may share layers with this one. */
   readonly layers: (image: string, done: Done<ReadonlyArray<ReadonlyArray<string>>>) => void
   readonly load: (image: string) => ImageLoad
+  /** The names of its shipped images, whichever cluster they are from. */
+  readonly shipped: (done: Done<ReadonlyArray<string>>) => void
+  /** Removes the name, and the image if it has no other. False: it stays, because a container uses it. */
+  readonly remove: (image: string, done: Done<boolean>) => void
+}
+
+/** The shipped images that a node has to remove some day. */
+export interface OwnImages {
+  readonly nodeId: string
+  readonly images: ReadonlyArray<string>
+}
+
+export interface OwnImagesStorage {
+  readonly read: () => OwnImages | undefined
+  /** Returns whether it has succeeded. */
+  readonly write: (own: OwnImages) => boolean
 }
 
 /** What shipping needs from a real or simulated host. */
 export interface ShippingHost {
   readonly disk: ChunkDisk
   readonly images: EngineImages
+  readonly ownImages: OwnImagesStorage
   /** Fails if the result would be larger than a chunk. */
   readonly gunzip: (packed: Uint8Array, done: Done<Uint8Array>) => void
 }

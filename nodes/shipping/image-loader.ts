@@ -39,7 +39,7 @@ export class ImageLoader {
     if (waiting.push(done) > 1) return
     this.#routines.run(this.#pull(name, reload && !this.#whole.has(name)), (answer) => {
       this.#pulls.delete(key)
-      for (const one of waiting) one(answer)
+      for (const waiter of waiting) waiter(answer)
     })
   }
 

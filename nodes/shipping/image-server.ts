@@ -10,6 +10,7 @@ import { needsImage } from "./access.ts"
 import { unpackChunk } from "./chunk-store.ts"
 import type { Done, ShippingContext } from "./host.ts"
 import { type LocalManager, Replica } from "./replica.ts"
+import { reviewImages } from "./review.ts"
 import { Failure, type Routine, Routines } from "./routine.ts"
 
 const statusWait_ms = 1_000
@@ -111,13 +112,19 @@ export class ImageServer {
   }
 
   *#serve(from: Peer, request: Fetch): Routine<void> {
-    const found = yield* this.#find(from, request)
+    const found = yield* request.review ? this.#review(from, request.review) : this.#find(from, request)
     const key = request.chunk ?? request.image
     const answer: Fetched =
       typeof found === "string"
         ? { key, outcome: found, data: new Uint8Array() }
         : { key, outcome: "found", data: found }
     this.#context.send(from.id, { kind: "fetched", answer })
+  }
+
+  *#review(from: Peer, images: ReadonlyArray<string>): Routine<Uint8Array | Fetched["outcome"]> {
+    if (this.#manager.store().get("nodes", from.id) === undefined) return "forbidden"
+    const review = yield* reviewImages(this.#manager, this.replica, images)
+    return review ? Buffer.from(JSON.stringify(review)) : "missing"
   }
 
   *#find(from: Peer, { image, chunk, verify = false }: Fetch): Routine<Uint8Array | Fetched["outcome"]> {

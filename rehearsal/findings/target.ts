@@ -1,6 +1,7 @@
 // Findings about what the target does differently from what the file says, or from what its author is likely to expect.
 
 import { isJobMode, modeOf } from "../../core/model/index.ts"
+import { rotateLogsLabel } from "../../core/model/project-labels.ts"
 import { noQuorum } from "../outcome.ts"
 import { settingsOf } from "../stack/known-images.ts"
 import { bindingOf, startsFirst } from "../stack/profile.ts"
@@ -211,10 +212,12 @@ export const unboundedLogs = faultRule(
         name,
         mode,
         spec: {
+          Labels,
           TaskTemplate: { LogDriver },
         },
       }) =>
         mode !== "job" &&
+        (LogDriver || Labels?.[rotateLogsLabel] !== "true") &&
         (LogDriver?.Name || "json-file") === "json-file" &&
         LogDriver?.Options?.["max-size"] === undefined
           ? name

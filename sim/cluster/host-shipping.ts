@@ -1,17 +1,19 @@
 import * as Result from "effect/Result"
 import { type Answer, apiError, refuse } from "../../core/errors.ts"
 import { limits } from "../../core/limits.ts"
+import { isShipped } from "../../core/model/shipped-image.ts"
 import { gunzipSync } from "../../core/platform/zlib.ts"
 import { TarReader } from "../../core/tar/tar-reader.ts"
 import { engineDown } from "../../machine/engine/clients.ts"
 import type { EngineRequest } from "../../machine/engine/engine-request.ts"
 import type { SimulatedEngine } from "../../machine/engine/simulated-engine.ts"
-import type { ChunkDisk, Done, EngineImages, ShippingHost } from "../../nodes/shipping/host.ts"
+import type { ChunkDisk, Done, EngineImages, OwnImages, ShippingHost } from "../../nodes/shipping/host.ts"
 import type { EventQueue } from "../time/event-queue.ts"
 import type { HostConditions } from "./host-conditions.ts"
 
 interface SimulatedHost {
   readonly chunks: Map<string, Uint8Array>
+  ownImages: OwnImages | undefined
   readonly conditions: HostConditions
   /** Another one after each restart. */
   readonly node: object | undefined
@@ -25,6 +27,13 @@ interface SimulatedHost {
 export const simulatedShipping = (host: SimulatedHost, queue: EventQueue): ShippingHost => ({
   disk: chunkDisk(host, queue),
   images: engineImages(host),
+  ownImages: {
+    read: () => host.ownImages,
+    write: (own) => {
+      if (!host.conditions.disk.full) host.ownImages = own
+      return host.ownImages === own
+    },
+  },
   gunzip: (packed, done) =>
     done(
       Result.try({
@@ -64,6 +73,16 @@ function engineImages(host: SimulatedHost): EngineImages {
   return {
     has: (image, done) => done(ifUp(host.engine.image(image) !== undefined)),
     layers: (_, done) => done(ifUp(host.engine.images().map(({ Layers }) => Layers.map(({ DiffID }) => DiffID)))),
+    shipped: (done) =>
+      done(Result.succeed(host.engine.images().flatMap(({ References }) => References.filter(isShipped)))),
+    remove: (reference, done) => {
+      const id = host.engine.image(reference)?.Id
+      if (id === undefined) return done(ifUp(true))
+      if (host.engine.containers().some(({ ImageID }) => ImageID === id)) return done(ifUp(false))
+      host.engineRequest({ op: "remove-image", id, reference }, (answer) =>
+        host.conditions.deliver(() => done(Result.map(answer, () => true))),
+      )
+    },
     load: () => {
       const pieces: Array<Uint8Array> = []
       return {

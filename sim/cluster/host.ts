@@ -26,6 +26,7 @@ import { withdraw_ms } from "../../nodes/node/graceful-stop.ts"
 import type { Identity } from "../../nodes/node/identity.ts"
 import type { MemberStorage } from "../../nodes/node/platform.ts"
 import { SwarmNode } from "../../nodes/node/swarm-node.ts"
+import type { OwnImages } from "../../nodes/shipping/host.ts"
 import { type Limits, MemoryLogStorage, type Timing } from "../../raft/index.ts"
 import { RaftDisk } from "../disk/disk.ts"
 import type { SharedEntries } from "../disk/shared-entries.ts"
@@ -100,6 +101,7 @@ export class Host {
   readonly chunks = new Map<string, Uint8Array>()
   /** The hashes of those whose reads fail. */
   readonly unreadableChunks = new Set<string>()
+  ownImages: OwnImages | undefined
   readonly #options: HostOptions
   readonly #world: HostEnvironment
   readonly #identity: IdentityDisk

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto"
 import { once } from "node:events"
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { connect, createServer } from "node:net"
-import { join } from "node:path"
+import { dirname, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { inspectSwarm } from "../../client/api/index.ts"
@@ -14,10 +14,11 @@ import { filesImage } from "../../client/shipping/source.ts"
 import { file } from "../../core/files/entry.ts"
 import { type ImagePart, isChunkHash } from "../../core/model/shipped-image.ts"
 import { filePieces, pack } from "../../core/tar/tar.ts"
-import { EngineLoad, layersOf } from "../../nodes/daemon/shipping/engine-images.ts"
+import { EngineLoad, layersOf, removeUnused, shippedNames } from "../../nodes/daemon/shipping/engine-images.ts"
 import { archiveEnd, blobPath } from "../../nodes/shipping/load-archive.ts"
 import { type Dockerd, missingDockerd } from "../../testbed/dockerd.ts"
 import { type Fleet, startFleet } from "../../testbed/fleet.ts"
+import { drydockIn } from "../../testbed/guestbook.ts"
 import { main } from "../../testbed/node-process.ts"
 import { eventually } from "../support/eventually.ts"
 import { mustBeBuilt } from "../support/watched-simulation.ts"
@@ -34,7 +35,12 @@ describe.skipIf(missingDockerd() !== undefined)(
 
     beforeAll(async () => {
       mustBeBuilt()
-      const engineFlagsAt = (index: number) => ["--feature", `containerd-snapshotter=${index === 1}`]
+      const engineFlagsAt = (index: number) => [
+        "--feature",
+        `containerd-snapshotter=${index === 1}`,
+        "--log-opt",
+        index === 1 ? "max-size=1g" : "labels=team",
+      ]
       fleet = await startFleet({ managers: 1, workers: 1, engineFlagsAt })
     })
     afterAll(() => fleet?.end())
@@ -156,6 +162,86 @@ describe.skipIf(missingDockerd() !== undefined)(
       await load(image.Name, image.Config, ...image.Layers)
       await load("drydock.invalid/shop/files:again", image.Config)
       await engine.docker("rm", await engine.docker("create", "--pull", "never", "drydock.invalid/shop/files:again"))
+    })
+
+    it("removing an old image spares containers, other names, and the layers that newer images share", async () => {
+      const [old, next] = [await ship("classic", "old"), await ship("classic", "next")]
+      await pagesOf(old)
+      for (const engine of fleet.engines) {
+        await engine.docker("tag", old.image, "mine")
+        const container = await engine.docker("create", old.image)
+        expect(await removeUnused(engine, old.image)).toBe(false)
+        await engine.docker("rm", container)
+
+        const names = await shippedNames(engine)
+        expect(names).toContain(old.image)
+        for (const name of [...names, old.image]) expect(await removeUnused(engine, name)).toBe(true)
+        expect(await shippedNames(engine)).toEqual([])
+        expect(await engine.docker("run", "--rm", "--network", "none", "mine", "cat", "/page")).toBe("old")
+      }
+      expect(await pagesOf(next)).toEqual(["next", "next"])
+    })
+
+    it("deploys leave no old build, and logs rotate unless the engine has its own limit", async () => {
+      const { folder, socketPath, docker } = engineWith("classic")
+      const drydock = async (...args: ReadonlyArray<string>): Promise<string> => {
+        const { code, text } = await drydockIn(
+          folder,
+          { DOCKER_HOST: `unix://${fleet.cluster.nodes[0]?.socketPath}` },
+          ...args,
+        )
+        expect(code, text).toBe(0)
+        return text
+      }
+      const deploy = async (page: string, mode: object): Promise<string> => {
+        const web = {
+          build: "web",
+          stop_signal: "SIGKILL",
+          deploy: { ...mode, update_config: { monitor: "1s" } },
+        }
+        writeFileSync(join(folder, "web/page"), page)
+        writeFileSync(join(folder, "compose.yaml"), JSON.stringify({ name: "logs", services: { web } }))
+        await drydock("deploy", "--build-on", `unix://${socketPath}`)
+        return docker("images", "-q", "logs-web")
+      }
+
+      await ship("classic", "the user's")
+      const users = await docker("build", "-q", "--label", "by=user", "-t", "logs-web", join(folder, "web"))
+      const first = await deploy("first", { replicas: 0 })
+      await deploy("second", { replicas: 2 })
+      expect(await docker("images", "-q")).not.toContain(first)
+      expect(await docker("images", "-q", "--no-trunc")).toContain(users)
+
+      const options = fleet.engines.map(async ({ docker }) =>
+        JSON.parse(await docker("inspect", "-f", "{{json .HostConfig.LogConfig.Config}}", await docker("ps", "-aq"))),
+      )
+      expect(await Promise.all(options)).toEqual([
+        { labels: "team", "max-size": "10m", "max-file": "3" },
+        { "max-size": "1g" },
+      ])
+
+      // A control character takes six bytes in the log's file.
+      const container = await docker("ps", "-q")
+      await docker(
+        "exec",
+        container,
+        "sh",
+        "-c",
+        'seq 200 | sed "s/.*/line&:$(printf %9000s | tr " " "\\001")/" >/proc/1/fd/1',
+      )
+      const logPath = await docker("inspect", "-f", "{{.LogPath}}", container)
+      await eventually("the log is rotated", () =>
+        readdirSync(dirname(logPath)).some((name) => name.endsWith(".log.1")),
+      )
+      const lines = async () =>
+        (await drydock("service", "logs", "--raw", "--tail", "18", "logs_web")).match(/line\d+/g)
+      await eventually("all is logged", async () => (await lines())?.includes("line200"))
+      expect(readFileSync(logPath, "utf8")).not.toContain("line183")
+      expect(await lines()).toEqual(Array.from({ length: 18 }, (_, at) => `line${183 + at}`))
+
+      await drydock("stack", "rm", "logs")
+      for (const { docker } of fleet.engines)
+        await eventually("the stack is removed", async () => (await docker("ps", "-aq")) === "")
     })
 
     it("autolock encrypts the manager's chunks, and nodes still get the image", async () => {

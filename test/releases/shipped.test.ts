@@ -7,6 +7,7 @@ import * as Effect from "effect/Effect"
 import { afterEach, beforeEach, expect, it } from "vitest"
 import { holdDataDir } from "../../nodes/daemon/data-dir.ts"
 import { ChunkFolder } from "../../nodes/daemon/shipping/chunk-folder.ts"
+import { ownImagesFile } from "../../nodes/daemon/shipping/own-images.ts"
 import { unpack } from "./stored-cluster.ts"
 
 let folder = ""
@@ -48,4 +49,11 @@ it.each([
   await expectWhole(folder)
   writeFileSync(join(folder, "shipped/version.json"), '{"format":3,"release":"9.1.0"}')
   await expect(start(folder)).rejects.toThrow("has format 3, written by Drydock 9.1.0")
+})
+
+it("a node's list of shipped images of format 1 is read, and written again", () => {
+  const own = ownImagesFile("test/releases/0.6.0").read() ?? expect.unreachable()
+  expect(own.images).toEqual(["drydock.invalid/shop/app:918f"])
+  ownImagesFile(folder).write(own)
+  expect(ownImagesFile(folder).read()).toEqual(own)
 })

@@ -39,7 +39,8 @@ export function describeChanges(step: ShownStep, isRollback: boolean): ReadonlyA
   return [...new Set(labels)]
 }
 
-const bookkeeping = /^Labels\.drydock\.(checkout-owner|early-names|ignored|keep|may-stop-first|run-once|umask)$/
+const bookkeeping =
+  /^Labels\.drydock\.(checkout-owner|early-names|ignored|keep|may-stop-first|rotate-logs|run-once|umask)$/
 
 function verbOf({ before, after }: Change): string {
   if (before === undefined) return "added"

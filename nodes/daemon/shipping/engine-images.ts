@@ -1,6 +1,7 @@
 import { PassThrough } from "node:stream"
 import { text } from "node:stream/consumers"
 import { repositoryOf } from "../../../core/image-name.ts"
+import { isShipped, shippedPrefix } from "../../../core/model/shipped-image.ts"
 import { reporting } from "../../../core/unexpected.ts"
 import { open, StatusError, send, type UnixAddress } from "../../engine/client/client.ts"
 import { type StreamFailure, streamError } from "../../engine/client/stream-error.ts"
@@ -27,6 +28,30 @@ export async function similarLayers(engine: UnixAddress, image: string): Promise
   const relatives = await list({ reference: [repositoryOf(image)] })
   const similar = relatives.length > 0 ? relatives.slice(0, relatives_max) : (await list()).slice(0, strangers_max)
   return Promise.all(similar.map(async ({ Id }) => (await layersOf(engine, Id)) ?? []))
+}
+
+export async function shippedNames(engine: UnixAddress): Promise<ReadonlyArray<string>> {
+  const { body } = await send(engine, {
+    path: "/images/json",
+    query: { filters: { reference: [`${shippedPrefix}*/*`] } },
+  })
+  const images = body as ReadonlyArray<{ readonly RepoTags?: ReadonlyArray<string> | null }>
+  return images.flatMap(({ RepoTags }) => RepoTags ?? []).filter(isShipped)
+}
+
+/** Removes an image by its name and without force, so it stays under any other name. Returns whether the name is gone. */
+export async function removeUnused(engine: UnixAddress, image: string): Promise<boolean> {
+  try {
+    // The engine itself protects only an image's last name.
+    const users = await send(engine, { path: "/containers/json", query: { all: true, filters: { ancestor: [image] } } })
+    if ((users.body as ReadonlyArray<unknown>).length > 0) return false
+
+    await send(engine, { method: "DELETE", path: `/images/${image}` })
+    return true
+  } catch (error) {
+    if (error instanceof StatusError && [404, 409].includes(error.status)) return error.status === 404
+    throw error
+  }
 }
 
 /** A `docker load` whose archive is written piece by piece. */
@@ -84,7 +109,7 @@ export class EngineLoad {
 
 /** A failed load has status 200. Containerd's store even prints "Loaded image", and then its error as ordinary output. */
 function loadError(output: string): string | undefined {
-  for (const line of output.split("\n").filter((one) => one.trim() !== "")) {
+  for (const line of output.split("\n").filter((part) => part.trim() !== "")) {
     const message: StreamFailure & { readonly stream?: string } = line.startsWith("{")
       ? JSON.parse(line)
       : { stream: line }

@@ -7,9 +7,11 @@ import type { UnixAddress } from "../../engine/client/client.ts"
 import type { Done, ShippingHost } from "../../shipping/host.ts"
 import type { Log } from "../log.ts"
 import type { ChunkFolder } from "./chunk-folder.ts"
-import { EngineLoad, layersOf, similarLayers } from "./engine-images.ts"
+import { EngineLoad, layersOf, removeUnused, shippedNames, similarLayers } from "./engine-images.ts"
+import { ownImagesFile } from "./own-images.ts"
 
 export interface LiveShippingOptions {
+  readonly dataDir: string
   readonly folder: ChunkFolder
   readonly engine: UnixAddress
   readonly log: Pick<Log, "warn">
@@ -21,7 +23,7 @@ export interface LiveShippingOptions {
 const gunzipOptions = { maxOutputLength: limits.chunkBytes, chunkSize: limits.chunkBytes + 1 }
 
 /** Shipping on a real disk, and on an engine behind a socket. */
-export function liveShipping({ folder, engine, log, failed }: LiveShippingOptions): ShippingHost {
+export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShippingOptions): ShippingHost {
   const settle = <A>(result: Promise<A>, done: Done<A>, status = 500): void => {
     const refusal = ({ code, message }: NodeJS.ErrnoException) => refuse(code === "ENOENT" ? 404 : status, message)
     result.then(Result.succeed, refusal).then(done).catch(failed)
@@ -39,7 +41,10 @@ export function liveShipping({ folder, engine, log, failed }: LiveShippingOption
       remove: (hash, done) => settle(logged(folder.remove(hash)), done),
       wipe: () => void logged(folder.wipe()),
     },
+    ownImages: ownImagesFile(dataDir),
     images: {
+      shipped: (done) => settle(shippedNames(engine), done),
+      remove: (image, done) => settle(logged(removeUnused(engine, image)), done),
       has: (image, done) => settle(layersOf(engine, image).then(Boolean), done),
       layers: (image, done) => settle(similarLayers(engine, image), done),
       load: (image) => {

@@ -34,6 +34,7 @@ export interface ContainerInspect {
   readonly HostConfig: {
     readonly NetworkMode?: string
     readonly Mounts?: ReadonlyArray<Mount> | null
+    readonly LogConfig?: { readonly Type?: string; readonly Config?: Readonly<Record<string, string>> | null }
     readonly Dns?: ReadonlyArray<string>
     readonly RestartPolicy?: { readonly Name?: string }
   }

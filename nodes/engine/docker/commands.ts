@@ -11,6 +11,7 @@ import { EngineError } from "./error.ts"
 import type { TaskFiles } from "./files.ts"
 import { runHook } from "./hook.ts"
 import { LogReaders } from "./log-readers.ts"
+import { LogRotation } from "./log-rotation.ts"
 import type { Networks } from "./networks.ts"
 import { Processes } from "./processes.ts"
 import { hasAdoptedVolume, ProjectFiles, type ProjectFilesOptions } from "./project-files.ts"
@@ -42,6 +43,7 @@ interface Place {
 export class Commands {
   readonly #options: CommandsOptions
   readonly #logs: LogReaders
+  readonly #rotation: LogRotation
   readonly #pulls: Pulls
   readonly #projectFiles: ProjectFiles
   readonly #places = new Map<string, Place>()
@@ -55,6 +57,7 @@ export class Commands {
   constructor(options: CommandsOptions) {
     this.#options = options
     this.#logs = new LogReaders(options.docker)
+    this.#rotation = new LogRotation(options.docker, options.nodeId)
     this.#pulls = new Pulls(options.docker)
     this.#projectFiles = new ProjectFiles(options)
   }
@@ -92,6 +95,7 @@ export class Commands {
   get catchUp(): Effect.Effect<void, EngineError> {
     const { tracker, emit } = this.#options
     return Effect.suspend(() => {
+      this.#rotation.forget()
       const asked = tracker.running()
       return Effect.forEach(asked, (id) => this.#observe(id), { concurrency: inspections_max }).pipe(
         thenDo((found) => {
@@ -119,7 +123,9 @@ export class Commands {
         return Effect.map(this.#projectFiles.unpack(command.taskId, command.files), () => answer({ op: "unpack" }))
       case "create":
         return Effect.map(
-          this.#projectFiles.with(command.container, (request) => this.#create(request)),
+          Effect.flatMap(this.#rotation.apply(command.container), (container) =>
+            this.#projectFiles.with(container, (request) => this.#create(request)),
+          ),
           (created) => {
             this.#options.tracker.created(created.containerId)
             answer({ op: "create", ...created })

@@ -7,7 +7,7 @@ import type { DockerClient } from "./client.ts"
 import { EngineError } from "./error.ts"
 
 /** On fillers and on the copies of tasks. Its value is the node's ID, because nodes can share an engine. */
-const ownerLabel = "drydock.files-of"
+export const ownerLabel = "drydock.files-of"
 
 /**
  * Fills volumes from images. An engine copies an image's folder into an empty volume when it creates a container, so

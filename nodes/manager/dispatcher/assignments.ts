@@ -1,5 +1,6 @@
 import { withNewestLogin } from "../../../core/model/logins.ts"
 import type { Network } from "../../../core/model/network.ts"
+import { rotateLogsLabel } from "../../../core/model/project-labels.ts"
 import { isTerminal, stateRank, type Task } from "../../../core/model/task.ts"
 import { type Reader, specRecordOf } from "../../../core/store/reader.ts"
 import { volumesToMount } from "../../../scheduler/volumes/kept/mounts.ts"
@@ -41,6 +42,7 @@ export function assignmentOf(store: Reader, task: Task): Assignment | undefined 
     spec: serviceNetworks?.length ? { ...spec, Networks: serviceNetworks } : spec,
     serviceName: record.ServiceName,
     ...(record.ServiceLabels && { serviceLabels: record.ServiceLabels }),
+    ...(service?.Spec.Labels?.[rotateLogsLabel] === "true" && { rotatesLog: true }),
     ...(ports.length === 0 ? {} : { ports }),
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(configs.length === 0 ? {} : { configs }),

@@ -1,12 +1,17 @@
 import { isChunkHash } from "../../../core/model/shipped-image.ts"
-import { type Fetch, type Fetched, fetchOutcomes } from "../../protocol/shipping.ts"
+import { type Fetch, type Fetched, fetchOutcomes, reviewed_max } from "../../protocol/shipping.ts"
 
 const name_max = 512
 
+const isName = (value: unknown): value is string => typeof value === "string" && value.length <= name_max
+
 /** Validates a request, which may come from a worker. */
-export function decodeFetch({ image, chunk, verify }: Readonly<Record<string, unknown>>): Fetch | undefined {
-  if (typeof image !== "string" || image.length > name_max || (chunk !== undefined && !isChunkHash(chunk)))
-    return undefined
+export function decodeFetch({ image, chunk, verify, review }: Readonly<Record<string, unknown>>): Fetch | undefined {
+  if (!isName(image) || (chunk !== undefined && !isChunkHash(chunk))) return undefined
+  if (review !== undefined)
+    return Array.isArray(review) && review.length <= reviewed_max && review.every(isName)
+      ? { image, review }
+      : undefined
   return { image, ...(chunk !== undefined && { chunk }), ...(verify === true && { verify }) }
 }
 

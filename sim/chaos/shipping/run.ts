@@ -99,7 +99,7 @@ const releasesHaveLayers = (uploader: Uploader, kept: LayersKept): Check<Cluster
   },
 })
 
-/** Without faults, all managers catch up and a new image runs everywhere. After the stack's removal, no chunk is left. */
+/** Without faults, all managers catch up and a new image runs everywhere. After the stack's removal, no chunk is left, nor that image. */
 function settle(cluster: Cluster, uploader: Uploader, kept: LayersKept, runUntil: RunUntil): void {
   const { world } = cluster
   const expect = (checker: string, holds: (host: Host) => boolean, within = minutes(5)): void => {
@@ -120,4 +120,5 @@ function settle(cluster: Cluster, uploader: Uploader, kept: LayersKept, runUntil
   )
   uploader.request({ op: "service.remove", name: "shop_web" })
   expect("unused layers are deleted", ({ chunks }) => chunks.size === 0, limits.uploadKept_ms + minutes(5))
+  expect("unused images are removed", ({ engine }) => engine.image(image) === undefined)
 }

@@ -24,6 +24,15 @@ it("a request names a chunk by its hash, or is invalid", () => {
   expect(decoded({ kind: "fetch", request: { image: "a", chunk: "../other" } })).toBeUndefined()
 })
 
+it("a request for a review has a limited number of names", () => {
+  const asking = (count: number): Envelope => ({
+    kind: "fetch",
+    request: { image: "key", review: Array(count).fill("a") },
+  })
+  expect(decoded(asking(100))).toEqual(asking(100))
+  expect(decoded(asking(101))).toBeUndefined()
+})
+
 it("a heartbeat waits for at most one frame of the chunks before it", () => {
   const outbox = new Outbox({ next: () => undefined })
   const chunk: Envelope = { kind: "fetched", answer: { key: "a", outcome: "found", data: Buffer.alloc(2 ** 20) } }

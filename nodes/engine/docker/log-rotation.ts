@@ -1,0 +1,54 @@
+import * as Effect from "effect/Effect"
+import * as Semaphore from "effect/Semaphore"
+import { rotatedLog } from "../../../core/model/project-labels.ts"
+import { orReport } from "../../../core/or-report.ts"
+import { type ContainerRequest, isNoSuchContainer } from "../engine.ts"
+import type { ContainerInspect } from "./api-types.ts"
+import type { DockerClient } from "./client.ts"
+import type { EngineError } from "./error.ts"
+import { ownerLabel } from "./fillers.ts"
+
+/** Limits the logs of a project's containers, unless the engine has another log driver or a limit of its own. */
+export class LogRotation {
+  readonly #docker: DockerClient
+  readonly #nodeId: string
+  readonly #turn = Semaphore.makeUnsafe(1)
+  #isUnlimited: boolean | undefined
+
+  constructor(docker: DockerClient, nodeId: string) {
+    this.#docker = docker
+    this.#nodeId = nodeId
+  }
+
+  apply(request: ContainerRequest): Effect.Effect<ContainerRequest, EngineError> {
+    if (!request.rotatesLog) return Effect.succeed(request)
+    return Effect.gen({ self: this }, function* () {
+      this.#isUnlimited ??= yield* this.#probe(request.spec.ContainerSpec?.Image)
+      return this.#isUnlimited ? { ...request, spec: { ...request.spec, LogDriver: rotatedLog } } : request
+    }).pipe(this.#turn.withPermits(1))
+  }
+
+  /** The engine may have restarted with other settings. */
+  forget(): void {
+    this.#isUnlimited = undefined
+  }
+
+  /**
+   * The API shows an engine's log options only in its containers, so this creates one and never starts it. It is
+   * labelled as a filler: a sweep removes it after a crash, but may also do so too early.
+   */
+  #probe(Image: string | undefined): Effect.Effect<boolean, EngineError> {
+    const docker = this.#docker
+    const body = { Image, Cmd: ["none"], Labels: { [ownerLabel]: this.#nodeId }, HostConfig: { NetworkMode: "none" } }
+    return Effect.gen(function* () {
+      const { Id } = yield* docker.call<{ readonly Id: string }>({ method: "POST", path: "/containers/create", body })
+      const { HostConfig } = yield* docker.call<ContainerInspect>({ path: `/containers/${Id}/json` })
+      yield* docker
+        .call({ method: "DELETE", path: `/containers/${Id}`, query: { v: true } })
+        .pipe(orReport("cannot remove a temporary container", 404, 409))
+
+      const { Type, Config } = HostConfig.LogConfig ?? {}
+      return Type === "json-file" && Config?.["max-size"] === undefined
+    }).pipe(Effect.retry({ while: ({ message }) => isNoSuchContainer(message), times: 3 }))
+  }
+}

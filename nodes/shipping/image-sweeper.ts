@@ -1,0 +1,102 @@
+import * as Result from "effect/Result"
+import { type ImageReview, reviewed_max } from "../protocol/shipping.ts"
+import { Fetcher, type Sources } from "./fetcher.ts"
+import type { ShippingContext } from "./host.ts"
+import { attempt, call, type Routine, Routines } from "./routine.ts"
+
+const interval_ms = 60_000
+
+/**
+ * Removes shipped images from a node's engine once the managers have stopped keeping them. Another cluster may share the
+ * engine, so it removes only its own: those that the node has pulled, or that it has found while its managers kept them.
+ */
+export class ImageSweeper {
+  readonly fetcher: Fetcher
+  readonly #context: ShippingContext
+  readonly #routines: Routines
+  readonly #sources: Sources
+  readonly #nodeId: string
+  readonly #own: Set<string>
+  /** Pulled since the sweep began, so the manager's answer may be outdated. */
+  readonly #justPulled = new Set<string>()
+  #hasAdopted = false
+  #isSaved = true
+  #isRunning = false
+
+  constructor(context: ShippingContext, nodeId: string, managers: Sources["managers"]) {
+    this.#context = context
+    this.#routines = new Routines(context)
+    this.fetcher = new Fetcher(context, this.#routines)
+    this.#sources = { managers: () => managers().slice(0, 1), retry_ms: 0 }
+    this.#nodeId = nodeId
+
+    const stored = context.ownImages.read()
+    this.#own = new Set(stored?.nodeId === nodeId ? stored.images : [])
+    this.#routines.run(this.#run())
+  }
+
+  /** Called before the image is loaded, so that a crash cannot leave it without an owner. */
+  pulling(image: string): void {
+    this.#justPulled.add(image)
+    this.#add([image])
+    if (!this.#isRunning) this.#routines.run(this.#run())
+  }
+
+  stop(): void {
+    this.#routines.stop()
+  }
+
+  *#run(): Routine<void> {
+    this.#isRunning = true
+    while (!this.#hasAdopted || this.#own.size > 0) {
+      yield* this.#routines.sleep(interval_ms)
+      // It fails while the engine or the manager is away, or if the manager is too old to know the question.
+      yield* attempt(this.#sweep())
+      this.#save()
+    }
+    this.#isRunning = false
+  }
+
+  *#sweep(): Routine<void> {
+    const { images } = this.#context
+    if (!this.#hasAdopted) {
+      const { kept } = yield* this.#review(yield* call(images.shipped))
+      this.#add(kept)
+      this.#hasAdopted = true
+    }
+
+    this.#justPulled.clear()
+    const { removable } = yield* this.#review([...this.#own])
+    for (const image of removable) {
+      if (this.#justPulled.has(image) || !this.#own.has(image)) continue
+      const isGone = yield* attempt(call<boolean>((done) => images.remove(image, done)))
+      if (!Result.getOrUndefined(isGone) || this.#justPulled.has(image)) continue
+      this.#own.delete(image)
+      this.#isSaved = false
+    }
+  }
+
+  *#review(images: ReadonlyArray<string>): Routine<ImageReview> {
+    const parts: Array<ImageReview> = []
+    for (let at = 0; at < images.length; at += reviewed_max) {
+      const request = { image: `review ${this.#context.now()} ${at}`, review: images.slice(at, at + reviewed_max) }
+      const { content } = yield* this.fetcher.fetch(request, this.#sources)
+      parts.push(JSON.parse(Buffer.from(content).toString()))
+    }
+    return { kept: parts.flatMap(({ kept }) => kept), removable: parts.flatMap(({ removable }) => removable) }
+  }
+
+  #add(images: ReadonlyArray<string>): void {
+    this.#isSaved &&= images.every((image) => this.#own.has(image))
+    for (const image of images) this.#own.add(image)
+    this.#save()
+  }
+
+  #save(): void {
+    this.#isSaved ||= this.#context.ownImages.write({ nodeId: this.#nodeId, images: [...this.#own] })
+  }
+}
+
+/** A function, so that the web page can load this module later. */
+export const startSweeper = (...args: ConstructorParameters<typeof ImageSweeper>): ImageSweeper =>
+  new ImageSweeper(...args)
