@@ -2,6 +2,7 @@ import { createHash } from "node:crypto"
 import { existsSync, readFileSync } from "node:fs"
 import { homedir } from "node:os"
 import { join } from "node:path"
+import { homeVariable } from "../core/client-path.ts"
 import { reportUnless, unreadable } from "../core/unexpected.ts"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import { CliError, messageOf } from "./errors.ts"
@@ -17,7 +18,7 @@ export interface Endpoint {
 }
 
 /** The folder with the docker CLI's configuration. */
-export const dockerConfig = (env: Env): string => env.DOCKER_CONFIG || join(env.HOME || homedir(), ".docker")
+export const dockerConfig = (env: Env): string => env.DOCKER_CONFIG || join(env[homeVariable] || homedir(), ".docker")
 
 /** Its name; undefined for the default context. */
 export function currentContext(env: Env): string | undefined {

@@ -26,6 +26,8 @@ export const separatorOf = ({ compatibility }: ProjectFlags, env: Environment): 
 interface OpenOptions {
   /** false: services' env_files are not read, and not missed. For commands that create no container. */
   readonly resolveEnvironment?: boolean
+  /** false: the command works without one. */
+  readonly usesEngine?: boolean
   readonly early?: EarlyEnvironment
 }
 
@@ -34,7 +36,7 @@ export async function openProject(
   cli: Cli,
   flags: ProjectFlags,
   services: ReadonlyArray<string> = [],
-  { resolveEnvironment = true, early }: OpenOptions = {},
+  { resolveEnvironment = true, usesEngine = true, early }: OpenOptions = {},
 ): Promise<OpenProject> {
   const choice = choiceOf(flags)
   const load = (input: ProjectInput) => Result.map(loadProject(input), (loaded) => ({ ...loaded, input }))
@@ -42,7 +44,7 @@ export async function openProject(
   const loaded = await readProject(cli, choice, choices, load, early)
   if (Result.isFailure(loaded)) return failWith(cli, loaded.failure, "config", false)
   const { project, whole, disabled, root, env, variables, input } = loaded.success
-  await checkFormerName(cli, input, project.name)
+  if (usesEngine) await checkFormerName(cli, input, project.name)
   const separator = separatorOf(flags, env)
   // A container's hash covers the paths of its label files, though that of `config --hash` does not.
   const withLabelFiles = (service: Service, key: string): Service => {

@@ -1,6 +1,7 @@
 import { existsSync, type FSWatcher, lstatSync, readdirSync, watch } from "node:fs"
 import { dirname, join } from "node:path"
 import { setTimeout as pause } from "node:timers/promises"
+import { isWindows } from "../../core/platform/path.ts"
 import { CliError, messageOf } from "../errors.ts"
 
 /** Editors write a file in several steps. */
@@ -41,8 +42,11 @@ export function changesIn(
     if (signal.aborted || !(enters(folder) || roots.some((root) => root.startsWith(join(folder, "/"))))) return false
     const before = watchers.get(folder)
     try {
-      const watcher = watch(folder, (_, name) => {
-        changed.add(join(folder, name ?? ""))
+      const watcher = watch(folder, (event, name) => {
+        const path = join(folder, name ?? "")
+        // Windows reports a folder whenever something in it changes, even an ignored file.
+        if (isWindows && event === "change" && name && watchers.has(path)) return
+        changed.add(path)
         events++
         wake()
       })

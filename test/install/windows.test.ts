@@ -2,6 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process"
 import { mkdirSync, readFileSync } from "node:fs"
 import { createInterface } from "node:readline"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { httpEngine } from "../../client/http.ts"
+import { eventually } from "../support/eventually.ts"
 import { outcomeOf, succeeded } from "./project.ts"
 import { released, root } from "./testbed.ts"
 import { hasWine, Wine } from "./wine.ts"
@@ -107,13 +109,50 @@ describe.skipIf(!hasWine())("Node for Windows, with a simulated cluster on Linux
     expect(findings(await windows.run("web", `drydock ${command}`))).toBe(findings(expected))
   })
 
-  it("talks to an engine on a named pipe", async () => {
+  it("talks to an engine on a named pipe, and still reads output after the end of input", async () => {
     const engine = String.raw`
-      const answer = (_, response) => response.end('{"Volumes":[{"Name":"piped","Driver":"local"}]}')
-      const args = ["C:/${main}", "-H", "npipe:////./pipe/test_engine", "volume", "ls", "-q"]
-      require("http").createServer(answer).listen("\\\\.\\pipe\\test_engine", () =>
-        require("child_process").spawn(process.execPath, args, { stdio: "inherit" }).on("exit", process.exit))`
+      const args = ["C:/${main}", "-H", "npipe:////./pipe/test_engine", "exec", "-i", "db", "psql"]
+      require("http")
+        .createServer((_, response) => response.end('{"Id":"db","Name":"/db","Config":{},"State":{"Running":true}}'))
+        .on("upgrade", (_, pipe) => {
+          pipe.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n")
+          setTimeout(() => pipe.end("\x01\0\0\0\0\0\0\x06" + "3 rows"), 1000)
+        })
+        .listen("\\\\.\\pipe\\test_engine", () =>
+          require("child_process").spawn(process.execPath, args, { stdio: "inherit" }).on("exit", process.exit))`
     windows.write({ "engine.cjs": engine })
-    expect(await windows.run("", "node engine.cjs")).toContain("piped")
+    expect(await windows.run("", "node engine.cjs")).toContain("3 rows")
+  })
+
+  it("compose watch copies changed files, and neither ignored ones nor their neighbours", async () => {
+    const watch = [{ action: "sync", path: "src", target: "/app", ignore: ["lib/*.log"] }]
+    windows.write({
+      "dev/compose.yaml": project({ ...sleeper, image: undefined, build: ".", develop: { watch } }),
+      "dev/Dockerfile": "FROM alpine:3.20\n",
+      "dev/src/lib/unchanged.js": "",
+      "dev/edit.cjs": `
+        const { existsSync, utimesSync, writeFileSync } = require("fs")
+        const watch = require("child_process").spawn(process.execPath, ["C:/${main}", "compose", "watch"])
+        const edit = () => {
+          writeFileSync("src/lib/ignored.log", "")
+          // Windows does this by itself.
+          utimesSync("src/lib", new Date(), new Date())
+          writeFileSync("src/lib/new.js", "")
+        }
+        for (const output of [watch.stdout, watch.stderr]) output.on("data", (text) => /Watch enabled/.test(text) && edit())
+        setInterval(() => existsSync("C:/done") && watch.kill(), 100).unref()`,
+    })
+    const watching = windows.run("dev", "node edit.cjs")
+    const engine = httpEngine(windows.env.DOCKER_HOST ?? "", "test")
+    const query = { path: "/app/lib/new.js" }
+    await eventually("the copy", () => engine.head("/containers/dev-app-1/archive", { query }), { every_ms: 200 })
+    windows.write({ done: "" })
+    await watching
+    expect(await inTask("dev-app-1", "ls /app/lib")).toBe("new.js\n")
+  })
+
+  it("prints a bake file without an engine", async () => {
+    windows.write({ "bake/compose.yaml": project({ build: "." }) })
+    expect(await windows.run("bake", "drydock -H npipe:////./pipe/none compose build --print")).toContain("bake-app")
   })
 })

@@ -7,12 +7,11 @@ import { expect } from "vitest"
 import { hasRequirement } from "../support/requirement.ts"
 
 const nodeFolder = "/opt/node-windows"
+const wine = "/opt/node-wine/lib/wine/wine64"
+const wineServer = "/opt/node-wine/lib/wine/wineserver"
 
 export const hasWine = (): boolean =>
-  hasRequirement(
-    "wine and tools/windows-node.sh",
-    existsSync(join(nodeFolder, "node.exe")) && spawnSync("wine", ["--version"]).status === 0,
-  )
+  hasRequirement("tools/windows-node.sh", existsSync(join(nodeFolder, "node.exe")) && existsSync(wine))
 
 /** A fresh Windows with Node and npm. Programs in C:\npm are on its PATH. */
 export class Wine {
@@ -23,12 +22,16 @@ export class Wine {
     LANG: "C.UTF-8",
     WINEPREFIX: join(this.#home, "wine"),
     WINEPATH: `Z:${nodeFolder.replaceAll("/", "\\")};C:\\npm`,
+    LD_LIBRARY_PATH: "/opt/node-wine/lib/x86_64-linux-gnu",
     WINEDEBUG: "-all",
     WINEDLLOVERRIDES: "mscoree,mshtml,winemenubuilder.exe=",
   }
 
   async boot(): Promise<void> {
-    await this.#wine(["winecfg", "-v", "win10"], this.#home, 0)
+    mkdirSync(join(this.#home, "wine"))
+    // Otherwise Windows would boot again for each command.
+    spawnSync(wineServer, ["--persistent=60"], { env: this.env, stdio: "ignore" })
+    await this.#wine(["reg", "add", "HKCU\\Software\\Wine", "/v", "Version", "/d", "win10", "/f"], this.#home, 0)
   }
 
   /** Where Linux has a path of drive C. */
@@ -49,7 +52,7 @@ export class Wine {
   }
 
   remove(): void {
-    for (const option of ["--kill", "--wait"]) spawnSync("wineserver", [option], { env: this.env })
+    for (const option of ["--kill", "--wait"]) spawnSync(wineServer, [option], { env: this.env })
     rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 })
   }
 
@@ -57,7 +60,7 @@ export class Wine {
     // Under wine, Node cannot write to a Unix pipe.
     const log = join(mkdtempSync(join(this.#home, "run-")), "log")
     const output = openSync(log, "a")
-    const [status] = await once(spawn("wine", args, { cwd, env: this.env, stdio: ["ignore", output, output] }), "exit")
+    const [status] = await once(spawn(wine, args, { cwd, env: this.env, stdio: ["ignore", output, output] }), "exit")
     closeSync(output)
 
     const text = readFileSync(log, "utf8")

@@ -26,6 +26,7 @@ async function openForImages(
   return [
     await openProject(cli, limit ? { ...flags, parallel: Number(limit) } : flags, services, {
       resolveEnvironment: false,
+      usesEngine: !changed.has("print"),
     }),
     services,
   ]

@@ -23,6 +23,16 @@ export class ListeningSocket extends Socket {
     else super._writev?.(chunks, this.#forgiving(done))
   }
 
+  /**
+   * A named pipe cannot be half closed: Node would close all of it after 50 ms of silence, and lose later output.
+   * Docker's pipes take an empty message for the end of input.
+   */
+  override _final(done: Written): void {
+    // The write fails if the engine has closed the pipe first, which the reading side reports.
+    if (process.platform === "win32") this._write("", "utf8", () => done())
+    else super._final(done)
+  }
+
   #forgiving(done: Written): Written {
     return (error) => {
       if (!isDeaf(error)) return done(error)
