@@ -210,9 +210,12 @@ const config: Group = {
 }
 
 const machine: Group = {
-  summary: "Manage simulated machines and their network",
+  summary: "Manage real servers and simulated machines",
   commands: {
-    create: { summary: "Create a machine", load: () => import("./machine/commands.ts").then(named("create")) },
+    create: {
+      summary: "Set up a server over ssh, or create a simulated machine",
+      load: () => import("./machine/commands.ts").then(named("create")),
+    },
     env: {
       summary: "Display the commands to set up the environment for the Docker client",
       load: () => import("./machine/commands.ts").then(named("env")),
@@ -240,6 +243,10 @@ const machine: Group = {
     stop: {
       summary: "Shut down one or more machines",
       load: () => import("./machine/commands.ts").then(named("stop")),
+    },
+    upgrade: {
+      summary: "Upgrade Drydock on real servers, one at a time",
+      load: () => import("./machine/commands.ts").then(named("upgrade")),
     },
   },
 }

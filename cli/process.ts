@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises"
 import { parseHost } from "../client/address.ts"
 import type { Endpoint } from "../client/context.ts"
 import type { ConnectionOptions } from "../client/endpoint.ts"
-import { chooseEndpoint, withOptions } from "../client/endpoint.ts"
+import { chooseEndpoint, defaultServers, withOptions } from "../client/endpoint.ts"
 import type { Engine } from "../client/engine-client.ts"
 import { httpEngine } from "../client/http.ts"
 import { findLocalDaemon } from "../client/local-daemon.ts"
@@ -40,6 +40,7 @@ export const processContext: ProcessContext = {
     let engine: Engine | undefined
     const { err } = this
     const chosen = () => {
+      if (this.defaultHost === undefined) endpoint ??= defaultServers(flag, env)
       endpoint ??= chooseEndpoint(flag, env, options, this.defaultHost ?? (() => findLocalDaemon(env)))
       return endpoint
     }

@@ -6,6 +6,7 @@ import { homeVariable } from "../core/client-path.ts"
 import { reportUnless, unreadable } from "../core/unexpected.ts"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import { CliError, messageOf } from "./errors.ts"
+import { apiAddress, serversIn } from "./servers/metadata.ts"
 
 export type Env = Readonly<Record<string, string | undefined>>
 
@@ -38,17 +39,23 @@ export function contextEndpoint(env: Env): Endpoint | undefined {
   throw new CliError(`context ${JSON.stringify(name)}: context not found. try: docker context ls`)
 }
 
+/** Docker files a context under the hash of its name. */
+const contextFolder = (env: Env, part: "meta" | "tls", name: string): string =>
+  join(dockerConfig(env), "contexts", part, createHash("sha256").update(name).digest("hex"))
+
+export const contextFile = (env: Env, name: string): string => join(contextFolder(env, "meta", name), "meta.json")
+
 export function findContext(env: Env, name: string): Endpoint | undefined {
-  const folder = dockerConfig(env)
-  // Docker files a context under the hash of its name.
-  const hash = createHash("sha256").update(name).digest("hex")
-  const endpoint = valueAt(readJson(join(folder, "contexts", "meta", hash, "meta.json")), "Endpoints", "docker")
+  const content = readJson(contextFile(env, name))
+  const endpoint = valueAt(content, "Endpoints", "docker")
   const host = valueAt(endpoint, "Host")
   if (typeof host !== "string" || host === "") return undefined
-  const files = readCertificates(join(folder, "contexts", "tls", hash, "docker"))
+  const files = readCertificates(join(contextFolder(env, "tls", name), "docker"))
   const rejectUnauthorized = valueAt(endpoint, "SkipTLSVerify") !== true
   const hasTls = Object.keys(files).length > 0 || !rejectUnauthorized
-  return { host, tls: hasTls ? { ...files, rejectUnauthorized } : undefined }
+  const managers = serversIn(content).filter(({ role }) => role === "manager")
+  const others = managers.map(apiAddress).filter((other) => other !== host)
+  return { host, ...(others.length > 0 && { others }), tls: hasTls ? { ...files, rejectUnauthorized } : undefined }
 }
 
 /** Those of ca.pem, cert.pem and key.pem that a folder has. Files in `required` take their place, and must exist. */

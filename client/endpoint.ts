@@ -1,8 +1,19 @@
 import { join } from "node:path"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import { splitHosts } from "./address.ts"
-import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificates } from "./context.ts"
+import {
+  contextEndpoint,
+  contextFile,
+  dockerConfig,
+  type Endpoint,
+  type Env,
+  findContext,
+  readCertificates,
+  readJson,
+} from "./context.ts"
 import { CliError } from "./errors.ts"
+import { mayRunSimulation } from "./local-daemon.ts"
+import { defaultContext, serversIn } from "./servers/metadata.ts"
 
 /** What a command line says about the way to the cluster, besides --host. Options that were not given are absent. */
 export interface ConnectionOptions {
@@ -43,9 +54,21 @@ export function chooseEndpoint(
   const named = flag || env.DOCKER_HOST
   const context = named ? undefined : contextEndpoint(env)
   const list = named || context?.host || (typeof fallback === "function" ? fallback() : fallback) || simulatedCluster
-  const [host, ...others] = splitHosts(list)
+  const [host, ...others] = [...splitHosts(list), ...(context?.others ?? [])]
   if (host === undefined) throw new CliError(`unable to parse docker host \`${list}\``)
   return { host, ...(others.length > 0 && { others }), tls: context?.tls ?? tlsFiles(env, options) }
+}
+
+/**
+ * The servers of `drydock machine create`, unless the user has chosen a cluster. They are not made docker's current
+ * context, which would send `docker compose down` on the laptop to them.
+ */
+export function defaultServers(flag: string, env: Env): Endpoint | undefined {
+  if (flag || env.DOCKER_HOST || env.DOCKER_CONTEXT) return undefined
+  if (serversIn(readJson(contextFile(env, defaultContext))).length === 0 || mayRunSimulation()) return undefined
+  // Docker Desktop, Colima and rootless Docker select their own context, which is no choice of a cluster.
+  const isOwnEngine = /^(npipe:|unix:.*\/docker\.sock$)/.test(contextEndpoint(env)?.host ?? dockerSocket)
+  return isOwnEngine ? findContext(env, defaultContext) : undefined
 }
 
 /** The engine that a word names: an address, or a docker context. */

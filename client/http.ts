@@ -19,8 +19,12 @@ import { CliError, ConnectionError, ResponseError } from "./errors.ts"
  * @example
  * const nodes = await api.listNodes(httpEngine("unix:///var/run/docker.sock", "my-tool"))
  */
-export function httpEngine(host: string, userAgent: string, tls?: TlsOptions): Engine {
-  const address = lazyAddress(host, tls)
+export function httpEngine(
+  host: string,
+  userAgent: string,
+  tls?: TlsOptions,
+  address = lazyAddress(host, tls),
+): Engine {
   let headers: IncomingHttpHeaders = {}
   let clockOffset_ms = 0
   const run = async <A>(

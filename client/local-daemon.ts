@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from "node:fs"
-import type { Env } from "./context.ts"
 import { CliError } from "./errors.ts"
 
 /** Where a daemon of root listens by default. */
@@ -9,17 +8,29 @@ export const daemonSocket = "/run/drydock.sock"
  * The address of this host's daemon, if it has one. A simulation that the user runs at the default address comes first:
  * commands that are meant for it must not reach a real cluster.
  */
-export function findLocalDaemon(env: Env): string | undefined {
+export function findLocalDaemon(env: { readonly [name: string]: string | undefined }): string | undefined {
   const own = env.XDG_RUNTIME_DIR ? [`${env.XDG_RUNTIME_DIR}/drydock.sock`] : []
   const path = [...own, daemonSocket].find((one) => existsSync(one))
   if (path === undefined) return undefined
-  const sockets = existsSync("/proc/net/tcp") ? readFileSync("/proc/net/tcp", "utf8") : ""
-  return daemonUnlessSimulated(`unix://${path}`, sockets, process.getuid?.())
+  return daemonUnlessSimulated(`unix://${path}`, tcpSockets(), process.getuid?.())
 }
 
-/** `sockets`: the text of /proc/net/tcp, in which state 0A is a listener, and port 0947 is 2375. */
+const tcpSockets = (): string => (existsSync("/proc/net/tcp") ? readFileSync("/proc/net/tcp", "utf8") : "")
+
+/** State 0A is a listener, and port 0947 is 2375. */
+const simulationOwner = (sockets: string): string | undefined =>
+  /: (?:0100007F|00000000):0947 \S+ 0A \S+ \S+ \S+ +(\d+) /.exec(sockets)?.[1]
+
+/** Whether the user listens at the simulation's default address. Only Linux shows who a listener is. */
+export function mayRunSimulation(): boolean {
+  if (process.platform === "linux") return Number(simulationOwner(tcpSockets())) === process.getuid?.()
+  const { stdout } = process.getBuiltinModule("node:child_process").spawnSync("netstat", ["-an", "-p", "tcp"])
+  return /127\.0\.0\.1[.:]2375 +(\*\.\*|0\.0\.0\.0:0) /.test(String(stdout))
+}
+
+/** `sockets`: the text of /proc/net/tcp. */
 export function daemonUnlessSimulated(daemon: string, sockets: string, uid: number | undefined): string | undefined {
-  const owner = /: (?:0100007F|00000000):0947 \S+ 0A \S+ \S+ \S+ +(\d+) /.exec(sockets)?.[1]
+  const owner = simulationOwner(sockets)
   if (owner === undefined) return daemon
   if (Number(owner) === uid) return undefined
   // It may be the simulation of someone who has typed sudo, or a stranger who must not get the user's secrets.

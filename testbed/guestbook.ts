@@ -34,7 +34,7 @@ const images = {
 } as const
 
 /** Gives an engine the project's images, and returns the folder with a copy of the project. */
-export async function prepareGuestbook(engine: Dockerd): Promise<string> {
+export async function prepareGuestbook(engine: Pick<Dockerd, "folder" | "docker">): Promise<string> {
   const context = join(engine.folder, "bases")
   mkdirSync(context)
   for (const name of readdirSync(join(root, "node_modules")).filter((one) => /^(pg|postgres-|split2|xtend)/.test(one)))

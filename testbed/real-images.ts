@@ -15,5 +15,5 @@ export function missingRealImages(): string | undefined {
 }
 
 /** Gives an engine the image `real/NAME`. */
-export const importRealImage = (engine: Dockerd, name: (typeof names)[number]): Promise<string> =>
+export const importRealImage = (engine: Pick<Dockerd, "docker">, name: (typeof names)[number]): Promise<string> =>
   engine.docker("import", archive(name), `real/${name}`)

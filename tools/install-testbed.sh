@@ -27,8 +27,31 @@ cache_backup_tools() {
     chroot host apt-get -qq -y --no-install-recommends install --download-only rsync restic >/dev/null
 }
 
+# For `drydock machine`: sshd, sudo, and a repository that stands in for Debian's mirror.
+prepare_server() {
+  [ ! -f host/opt/mirror/Packages ] || return 0
+  DEBIAN_FRONTEND=noninteractive chroot host bash -e >/dev/null <<'END'
+printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
+chmod +x /usr/sbin/policy-rc.d
+trap 'rm /usr/sbin/policy-rc.d' EXIT
+apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 install openssh-server sudo </dev/null
+apt-get -qq -y --no-install-recommends install --download-only conntrack ca-certificates
+mkdir -p /opt/mirror
+cd /opt/mirror
+apt-get -qq -o APT::Sandbox::User=root download docker.io containerd runc
+cp /var/cache/apt/archives/*.deb .
+for file in *%*; do mv "$file" "${file//%/}"; done
+for file in *.deb; do
+  dpkg-deb --field "$file"
+  printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' "$file" "$(stat -c %s "$file")" "$(sha256sum "$file")"
+done >unfinished
+mv unfinished Packages
+END
+}
+
 if [ -d host ]; then
   cache_backup_tools
+  prepare_server
   exit 0
 fi
 apt_() { DEBIAN_FRONTEND=noninteractive chroot unfinished apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 "$@" >/dev/null; }
@@ -51,3 +74,4 @@ apt_ clean
 apt_ install --download-only iproute2 nftables
 mv unfinished host
 cache_backup_tools
+prepare_server

@@ -35,6 +35,7 @@ import type { Cli } from "../cli.ts"
 import { checkFormerName } from "../compose/former-name.ts"
 import { type ChoiceFlags, choiceOf } from "../compose/project.ts"
 import { failWith } from "../compose/report.ts"
+import { checkNotInDockerSwarm } from "../stack/convert.ts"
 import { Deadline } from "../stack/deadline.ts"
 import { stackFilter } from "../stack/namespace.ts"
 import { type SubmitOptions, submitStack } from "../stack/submit.ts"
@@ -109,7 +110,9 @@ async function prepare(
 ): Promise<Deployment> {
   const { cli } = deadline
   const namespace = given.project.name
-  if (!(await api.getInfo(cli.engine)).Swarm?.ControlAvailable)
+  const info = await api.getInfo(cli.engine)
+  checkNotInDockerSwarm(info)
+  if (!info.Swarm?.ControlAvailable)
     throw new CliError(
       `${cli.host} is not a swarm manager. Name one with -H or DOCKER_HOST, such as ssh://root@HOST/run/drydock.sock`,
     )

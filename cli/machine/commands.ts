@@ -1,27 +1,68 @@
+import * as Result from "effect/Result"
 import type { Machine } from "../../client/api/index.ts"
 import { CliError, forEach } from "../../client/errors.ts"
 import { byName } from "../../core/go/natural-order.ts"
+import { shellWord } from "../../core/shell-word.ts"
 import { failWords } from "../../sim/actions/fail-words.ts"
-import { bool, bytes, cpus, format, labels } from "../args/flag.ts"
+import { bool, bytes, cpus, format, labels, one, text } from "../args/flag.ts"
+import type { Cli } from "../cli.ts"
 import { atLeast, type Command, command as define, exactly, noArgs } from "../command.ts"
 import { capitalize } from "../format/human.ts"
 import { type Listing, type Row, renderList } from "../format/listing.ts"
 import { toMap } from "../service/options/key-value.ts"
 import { machines } from "./api.ts"
+import { realMachines } from "./real/list.ts"
+
+const installFlags = {
+  package: text("Drydock's Debian package (default: built from this clone)"),
+  yes: bool("Do not ask", { short: "y" }),
+}
+
+const realFlags = {
+  ...installFlags,
+  ssh: text("Set up the real server at [USER@]HOST[:PORT]"),
+  role: one<"manager" | "worker">(
+    "string",
+    'The server\'s role, "manager" or "worker" (default: manager, until there are three)',
+    (role) =>
+      role === "manager" || role === "worker" ? Result.succeed(role) : Result.fail("must be manager or worker"),
+  ),
+  "advertise-addr": text("IPv4 address at which other nodes reach the server"),
+  tunnel: bool("Use the encrypted tunnel even between private addresses"),
+}
+
+const simulatedFlags = {
+  cpus: cpus("Number of CPUs (default 4.00)"),
+  memory: bytes("Amount of memory (default 8GiB)"),
+  label: labels("Set metadata on the machine's engine"),
+}
+
+/** The machines for a command that only a simulation can carry out. */
+function simulated(cli: Cli): ReturnType<typeof machines> {
+  if (realMachines(cli))
+    throw new CliError("these machines are real servers, and this command is only for simulated ones. try: drydock sim")
+  return machines(cli.engine, cli.host)
+}
 
 export const create = define({
   usage: "[OPTIONS] MACHINE",
   arity: exactly(1),
-  flags: {
-    cpus: cpus("Number of CPUs (default 4.00)"),
-    memory: bytes("Amount of memory (default 8GiB)"),
-    label: labels("Set metadata on the machine's engine"),
-  },
+  flags: { ...realFlags, ...simulatedFlags },
   examples: [
-    ["drydock machine create node9", "Create a machine, which can join the swarm with 'docker swarm join'"],
+    [
+      "drydock machine create --ssh root@203.0.113.7 host1",
+      "Install Drydock on a server, and create or join the cluster",
+    ],
+    ["drydock machine create node9", "Create a simulated machine, which can join the swarm with 'docker swarm join'"],
     ["drydock machine create --cpus 16 --memory 64G --label disk=ssd big1", "Create a machine with more resources"],
   ],
-  async run(cli, { flags, args: [name = ""] }) {
+  async run(cli, { flags, changed, args: [name = ""] }) {
+    const isReal = changed.has("ssh")
+    const misplaced = Object.keys(isReal ? simulatedFlags : realFlags).find((flag) => changed.has(flag))
+    if (misplaced) throw new CliError(`--${misplaced} ${isReal ? "is only for simulated machines" : "needs --ssh"}`)
+    if (isReal) return (await import("./real/create.ts")).createServer(cli, name, flags)
+    if (realMachines(cli)) throw new CliError("these machines are real servers: name the new one with --ssh USER@HOST")
+
     const machine = await machines(cli.engine, cli.host).create({
       Name: name,
       ...(flags.cpus !== undefined && { NanoCPUs: flags.cpus }),
@@ -39,21 +80,40 @@ export const env = define({
   flags: {},
   examples: [['eval "$(drydock machine env manager2)"', "Use a machine with docker and drydock in this shell"]],
   async run(cli, { args: [name = ""] }) {
-    const list = await machines(cli.engine, cli.host).list()
-    const machine = list.find(({ Name }) => Name === name)
-    if (machine === undefined) {
-      throw new CliError(`no such machine: ${name} (there are ${list.map(({ Name }) => Name).join(", ")})`)
-    }
-    if (machine.Port === undefined) throw new CliError(`${name} has no API address`)
-    cli.out(`export DOCKER_HOST=tcp://127.0.0.1:${machine.Port}\n`)
+    const address = realMachines(cli)?.address(name) ?? (await simulatedAddress(cli, name))
+    cli.out(`export DOCKER_HOST=${shellWord(address)}\n`)
     cli.out(`# Run this command to configure your shell:\n# eval "$(drydock machine env ${name})"\n`)
   },
+})
+
+async function simulatedAddress(cli: Cli, name: string): Promise<string> {
+  const list = await simulated(cli).list()
+  const machine = list.find(({ Name }) => Name === name)
+  if (machine === undefined) {
+    throw new CliError(`no such machine: ${name} (there are ${list.map(({ Name }) => Name).join(", ")})`)
+  }
+  if (machine.Port === undefined) throw new CliError(`${name} has no API address`)
+  return `tcp://127.0.0.1:${machine.Port}`
+}
+
+export const upgrade = define({
+  usage: "[OPTIONS] [MACHINE...]",
+  arity: atLeast(0),
+  flags: installFlags,
+  examples: [["drydock machine upgrade --package drydock.deb", "Save the managers' data, and upgrade all servers"]],
+  run: async (cli, { flags, args }) => (await import("./real/upgrade.ts")).upgradeServers(cli, args, flags),
 })
 
 const listing: Listing = {
   type: "*machine.machineContext",
   headers: { ID: "NAME", Name: "NAME", Role: "ROLE", State: "STATE", Leader: "LEADER", IP: "IP", Address: "ADDRESS" },
   columns: ["Name", "Role", "State", "Leader", "IP", "Address"],
+}
+
+const realListing: Listing = {
+  ...listing,
+  headers: { ...listing.headers, Version: "VERSION" },
+  columns: [...listing.columns, "Version"],
 }
 
 export const ls = define({
@@ -64,7 +124,10 @@ export const ls = define({
     ["drydock machine ls", "List all machines with their state, IP address (for --advertise-addr) and API address"],
   ],
   async run(cli, { flags }) {
-    const list = await machines(cli.engine, cli.host).list()
+    const real = realMachines(cli)
+    if (real) return cli.out(await renderList(realListing, await real.rows(), flags))
+
+    const list = await simulated(cli).list()
     const rows = [...list].sort(byName((machine) => machine.Name)).map(machineRow)
     cli.out(await renderList(listing, rows, flags))
   },
@@ -89,14 +152,16 @@ const onEach = (verb: "remove" | "crash" | "stop" | "start", example: readonly [
     examples: [example],
     run: (cli, { args }) =>
       forEach(args, async (name) => {
-        await machines(cli.engine, cli.host)[verb](name)
+        const real = realMachines(cli)
+        if (real && verb === "remove") real.forget(name)
+        else await simulated(cli)[verb](name)
         cli.out(`${name}\n`)
       }),
   })
 
 export const rm = onEach("remove", [
   "drydock machine rm node9",
-  "Remove a machine; remove its node with 'drydock node rm'",
+  "Remove a simulated machine, or forget a real one; remove its node with 'drydock node rm'",
 ])
 
 export const crash = onEach("crash", ["drydock machine crash manager1", "Cut a machine's power, losing unwritten data"])
@@ -117,7 +182,7 @@ export const cut = define({
     ["drydock machine cut manager1", "Disconnect a machine from all others"],
   ],
   async run(cli, { args: [a = "", b] }) {
-    await machines(cli.engine, cli.host).cut(a, b)
+    await simulated(cli).cut(a, b)
   },
 })
 
@@ -127,7 +192,7 @@ export const heal = define({
   flags: {},
   examples: [["drydock machine heal", "Reconnect all machines"]],
   async run(cli) {
-    await machines(cli.engine, cli.host).heal()
+    await simulated(cli).heal()
     cli.out("healed\n")
   },
 })
@@ -142,7 +207,7 @@ export const fail = define({
     ["drydock machine fail worker1 engine-down", "Stop the machine's Docker engine, but not its node"],
   ],
   run: async (cli, { args: [machine = "", fault = "", container] }) => {
-    await machines(cli.engine, cli.host).fail(machine, fault, container)
+    await simulated(cli).fail(machine, fault, container)
     cli.out(`${machine}\n`)
   },
 })

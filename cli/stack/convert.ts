@@ -36,6 +36,7 @@ export async function convertForCluster(cli: Cli, loaded: LoadedStack, namespace
 export async function checkManager(cli: Cli): Promise<void> {
   const info = await api.getInfo(cli.engine)
   if (info.Swarm?.ControlAvailable === true) return
+  checkNotInDockerSwarm(info)
   throw new CliError(
     'this node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again',
   )
@@ -53,3 +54,11 @@ const simulationNotes = ({ namespace, services }: StackSpecs): ReadonlyArray<str
     if (idle.length === 0) return []
     return `${descope(namespace, Name)} has settings that simulated engines show but do not apply: ${idle.join(", ")}`
   })
+
+/** sudo drops DOCKER_HOST, so `sudo docker swarm init` reaches the engine instead of the daemon. */
+export function checkNotInDockerSwarm(info: api.Info): void {
+  if (info.Swarm?.LocalNodeState === "inactive" && info.Warnings?.some((text) => text.includes("own swarm mode")))
+    throw new CliError(
+      "this host is in Docker's own swarm, not in Drydock's. 'drydock migrate' moves its services.\nIf 'sudo docker swarm init' has made it by mistake: sudo docker swarm leave --force && sudo drydock swarm init",
+    )
+}

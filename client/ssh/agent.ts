@@ -12,6 +12,8 @@ declare module "http" {
   }
 }
 
+type Dialer = Pick<SshHost, "dial" | "canShareLogin">
+
 const turns_max = 4
 /** A request without a response may be waiting for a later one, as `wait` does for `start`. */
 const turn_ms_max = 5_000
@@ -20,11 +22,11 @@ const body_ms_max = 200
 
 /** Keeps connections between requests. Idle ones do not keep the command from ending. */
 export class SshAgent extends Agent {
-  readonly #host: SshHost
+  readonly #host: Dialer
   readonly #socket: string | undefined
   readonly #turns = new Set<Promise<unknown>>()
 
-  constructor(host: SshHost, socket: string | undefined) {
+  constructor(host: Dialer, socket: string | undefined) {
     super({ keepAlive: true })
     this.#host = host
     this.#socket = socket

@@ -12,7 +12,7 @@ const guides: Readonly<Record<string, string>> = {
   explain: "planning.md#why-is-my-task-pending",
   history: "history.md#what-changed",
   "install-plugins": "install.md#plugins-of-the-docker-command",
-  machine: "terminal.md#break-a-simulated-cluster",
+  machine: "servers.md",
   migrate: "migrating.md",
   "network doctor": "networking.md#troubleshoot-a-network",
   "node drain": "maintenance.md#drain-a-node",

@@ -3,34 +3,46 @@ import { createInterface } from "node:readline"
 import { eventually } from "../../testbed/eventually.ts"
 import { Lan, within } from "../../testbed/lan.ts"
 import { DebianHost } from "./debian-host.ts"
+import { Laptop } from "./laptop.ts"
 
 export const swarm = "docker -H unix:///run/drydock.sock"
 export const createService = `${swarm} service create --detach --no-resolve-image --restart-delay 1s`
 
-export async function install(host: DebianHost, deb: string): Promise<void> {
+const makeBox = `
+  mkdir -p box/bin; cp /bin/busybox box/bin; chroot box /bin/busybox --install -s /bin
+  tar -c -C box . | docker import - box`
+
+export const removeDocker = `
+  systemctl stop docker.socket docker containerd
+  dpkg --purge docker.io containerd runc
+  groupdel docker || true`
+
+async function install(host: DebianHost, deb: string): Promise<void> {
   host.put(deb, "drydock.deb")
   await host.run("apt install --yes --no-install-recommends -o Dpkg::Options::=--force-confold ./drydock.deb")
 }
 
-/** Hosts with a real systemd and the Debian package. A global service responds on port 8080 with its node's name. */
+/** Hosts with a real systemd and sshd, and a laptop. A global service responds on port 8080 with its node's name. */
 export class SystemdCluster {
   readonly #lan = new Lan()
-  readonly #client = this.#lan.add()
   readonly first = new DebianHost(this.#lan)
   readonly hosts: ReadonlyArray<DebianHost>
+  readonly laptop: Laptop
 
   constructor(size: number) {
     this.hosts = [this.first, ...Array.from({ length: size - 1 }, () => new DebianHost(this.#lan))]
+    this.laptop = new Laptop(this.#lan.add())
   }
 
-  /** `role`: of all hosts but the first, which is a manager. */
-  async start(deb: string, role: "manager" | "worker"): Promise<void> {
-    const { first, hosts } = this
-    await Promise.all(hosts.map((host, index) => prepare(host, `host${index + 1}`, deb)))
-    await first.run(`${swarm} swarm init`)
-    const token = await first.run(`${swarm} swarm join-token --quiet ${role}`)
-    for (const host of hosts.slice(1)) await host.run(`${swarm} swarm join --token ${token} ${first.machine?.address}`)
-    await first.run(`
+  /** Boots the hosts, without Drydock. */
+  async boot(): Promise<void> {
+    await Promise.all(this.hosts.map((host) => host.boot().then(() => this.laptop.rent(host))))
+  }
+
+  /** Starts the service for `underLoad`. */
+  async serve(): Promise<void> {
+    await Promise.all(this.hosts.map((host) => host.run(makeBox)))
+    await this.first.run(`
       ${swarm} network create --driver overlay back
       ${createService} --name web --mode global --network back --publish 8080:80 --hostname '{{.Node.Hostname}}' \\
         --stop-signal SIGKILL --health-cmd 'wget -qO- 127.0.0.1' --health-interval 1s --health-retries 30 \\
@@ -40,11 +52,11 @@ export class SystemdCluster {
   /** Sends requests through `entry` while `act` runs, and until all hosts serve again. */
   async underLoad(
     entry: DebianHost,
-    act: () => Promise<void>,
+    act: () => Promise<unknown>,
   ): Promise<{ readonly sent: number; readonly lost: number }> {
     const request = `curl --silent --fail --noproxy '*' --max-time 20 http://${entry.machine?.address}:8080/`
     const script = `while ((SECONDS < 900)); do ${request} || echo lost; sleep 0.05; done`
-    const client = spawn(...within(this.#client.namespace, "bash", ["-c", script]))
+    const client = spawn(...within(this.laptop.machine.namespace, "bash", ["-c", script]))
     const responses: Array<string> = []
     createInterface({ input: client.stdout }).on("line", (line) => responses.push(line))
     const allServe = async (): Promise<void> => {
@@ -67,6 +79,7 @@ export class SystemdCluster {
 
   async remove(): Promise<void> {
     await Promise.all(this.hosts.map((host) => host.remove()))
+    this.laptop.remove()
     this.#lan.remove()
   }
 }
@@ -76,8 +89,7 @@ export async function prepare(host: DebianHost, name: string, deb: string): Prom
   await install(host, deb)
   await host.run(`
     apt install --yes --no-install-recommends rsync
-    mkdir -p box/bin; cp /bin/busybox box/bin; chroot box /bin/busybox --install -s /bin
-    tar -c -C box . | docker import - box
+    ${makeBox}
     printf '%s\\n' DRYDOCK_NODE_NAME=${name} DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 >>/etc/default/drydock
     systemctl start drydock`)
 }

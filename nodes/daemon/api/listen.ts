@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
+import { orReport } from "../../../core/or-report.ts"
 import { onUpgrade, tcpKeepAlive } from "../../api/connections.ts"
 import { skipLengthCheck } from "../../api/server.ts"
 import type { ApiHandlers } from "./handlers.ts"
@@ -74,7 +75,11 @@ export const listen: (
   })
   if (host.type === "unix") yield* removeStale(host.path)
   yield* Effect.acquireRelease(bind(server, host), () => close(server, host, open))
-  if (host.type === "unix") yield* restrictAccess(host.path)
+  if (host.type === "unix") {
+    const lacksGroup = process.getuid?.() === 0 && dockerGroup() === undefined
+    yield* restrictAccess(host.path)
+    if (lacksGroup) yield* Effect.forkScoped(awaitDockerGroup(host.path))
+  }
   const bound = server.address()
   if (host.type === "unix" || bound === null || typeof bound === "string") return `unix://${pathOf(host)}`
   return `tcp://${bound.family === "IPv6" ? `[${bound.address}]` : bound.address}:${bound.port}`
@@ -153,6 +158,12 @@ const restrictAccess = (path: string): Effect.Effect<void, ListenError> =>
     },
     catch: (error) => new ListenError({ message: `cannot set the permissions of ${path}: ${String(error)}` }),
   })
+
+/** Docker may be installed after the daemon has started. */
+const awaitDockerGroup = Effect.fnUntraced(function* (path: string) {
+  while (dockerGroup() === undefined) yield* Effect.sleep("2 seconds")
+  yield* restrictAccess(path).pipe(orReport("cannot give the socket to the group docker"))
+})
 
 function dockerGroup(): number | undefined {
   const file = "/etc/group"

@@ -6,10 +6,15 @@ export const isolationTable = "inet drydock-isolation"
 /**
  * The nftables rules that keep containers away from the host, which has an address on every bridge. `internal`: the
  * bridges of internal networks. `ingress`: that of the ingress network, which their tasks may be on too.
+ * `closedPort`: the VXLAN port of a node that uses only the tunnel. The kernel listens on it at every address.
  */
-export function isolationRules(internal: ReadonlyArray<string>, ingress: string | undefined): string {
+export function isolationRules(
+  internal: ReadonlyArray<string>,
+  ingress: string | undefined,
+  closedPort?: number,
+): string {
   const bridges = [...internal, ...(ingress ? [ingress] : [])]
-  if (bridges.length === 0) return ""
+  if (bridges.length === 0 && closedPort === undefined) return ""
   return [
     `table ${isolationTable} {}`,
     `flush table ${isolationTable}`,
@@ -25,6 +30,7 @@ export function isolationRules(internal: ReadonlyArray<string>, ingress: string 
     "}",
     "chain input {",
     "type filter hook input priority -10;",
+    ...(closedPort === undefined ? [] : [`udp dport ${closedPort} iifname != lo drop`]),
     ...bridges.map((bridge) => `iifname ${bridge} jump isolated`),
     "}",
     // The engine has such rules too, but published ports are let through before them.

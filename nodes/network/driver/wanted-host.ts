@@ -3,7 +3,7 @@ import type { Network } from "../../../core/model/network.ts"
 import type { KernelOptions } from "../host/kernel.ts"
 import type { HostState, WantedHost } from "../host/state.ts"
 import type { IngressRoute } from "../ingress/routes.ts"
-import type { Peer } from "../record.ts"
+import { type Peer, vxlanPort } from "../record.ts"
 import { tunnelParts, tunnelTable } from "../tunnel/device.ts"
 import type { FrameTunnel } from "../tunnel/frame-tunnel.ts"
 import type { NetworkView } from "../view.ts"
@@ -123,7 +123,9 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
   // Until the published ports are known, the ingress network stays as it is.
   const ingress = wanted.devices.get(ingressBridge) ?? have.devices.get(ingressBridge) ?? "gone"
   const ofIngress = (all: ReadonlySet<string>) => [...all].filter((one) => one.endsWith(` ${ingressMark}`))
-  const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge)
+  const own = uses.view.networks.map((id) => ownPeer(uses.view, uses.nodeId, id)).find((peer) => peer?.isTunnelled)
+  const closedPort = own && (own.dataPathPort ?? vxlanPort)
+  const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge, closedPort)
   return {
     ...wanted,
     rules: new Set([...(wanted.rules ?? ofIngress(have.rules)), ...routing.rules]),

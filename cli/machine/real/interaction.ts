@@ -1,0 +1,49 @@
+import { CliError } from "../../../client/errors.ts"
+import type { SavedServer } from "../../../client/servers/metadata.ts"
+import { Server } from "../../../client/servers/server.ts"
+import type { Cli } from "../../cli.ts"
+import { confirmed } from "../../confirm.ts"
+import { readHidden } from "../../swarm/unlock.ts"
+
+export const logIn = (cli: Cli, destination: Pick<SavedServer, "name" | "ssh">): Promise<Server> =>
+  Server.logIn(destination, () => {
+    if (cli.console?.isTerminal) return readHidden(cli, `Password for sudo on ${destination.name}: `)
+    throw new CliError(`${destination.name}: sudo needs a password. Run this in a terminal, or log in as root`)
+  })
+
+export interface Step {
+  readonly title: string
+  run(): Promise<unknown>
+}
+
+/** Shows the steps, asks on a terminal, and runs them until one fails. Nothing can read standard input afterwards. */
+export async function carryOut(cli: Cli, steps: ReadonlyArray<Step>, yes: boolean): Promise<void> {
+  const plan = steps.map(({ title }, index) => `  ${index + 1}. ${title}`).join("\n")
+  if (yes || !cli.console?.isTerminal) cli.out(`${plan}\n`)
+  else if (!(await confirmed(cli, plan))) throw new CliError("cancelled")
+
+  for (const [index, step] of steps.entries()) {
+    cli.out(`[${index + 1}/${steps.length}] ${step.title}\n`)
+    try {
+      await step.run()
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error
+      throw new CliError(`${error.message}\nStopped at step ${index + 1}. Fix the cause, and run this command again.`)
+    }
+  }
+}
+
+const wait_ms = 120_000
+
+/** Repeats `attempt` until it throws no CliError. */
+export async function retry<A>(cli: Cli, attempt: () => Promise<A>): Promise<A> {
+  const deadline = cli.now() + wait_ms
+  for (;;) {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!(error instanceof CliError) || cli.now() > deadline) throw error
+    }
+    await cli.sleep(500)
+  }
+}

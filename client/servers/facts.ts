@@ -1,0 +1,73 @@
+import { CliError } from "../errors.ts"
+import { fieldOf, type Server } from "./server.ts"
+
+/** What a host has before anything is changed. */
+export interface Facts {
+  readonly system: string
+  /** In Debian's words, such as amd64. */
+  readonly architecture: string
+  readonly hasDocker: boolean
+  readonly isInDockerSwarm: boolean
+  /** Of the Debian package; empty unless it is completely installed. */
+  readonly version: string
+  readonly isRunning: boolean
+  /** It has the identity of a node on its disk. */
+  readonly isNode: boolean
+  readonly mayUseSocket: boolean
+  readonly dataDir: string
+  /** The versions before whose installation the data directory was saved. */
+  readonly copies: ReadonlyArray<string>
+}
+
+/** Gives a script the daemon's options, and its data directory as $data. */
+export const readOptions = `
+if [ -f /etc/default/drydock ]; then set -a; . /etc/default/drydock; set +a; fi
+data=$(realpath -m "\${DRYDOCK_DATA_DIR:-/var/lib/drydock}")`
+
+const script = `
+if [ -f /etc/os-release ]; then . /etc/os-release; fi
+echo "system=\${PRETTY_NAME:-$(uname)}"
+case $ID in debian | ubuntu) ;; *) exit 0 ;; esac
+[ -d /run/systemd/system ] || exit 0
+flock /run/drydock-machine.lock true
+${readOptions}
+set +e
+echo "architecture=$(dpkg --print-architecture)"
+echo "dockerd=$(command -v dockerd)"
+echo "swarm=$(docker -H unix:///var/run/docker.sock info --format '{{.Swarm.LocalNodeState}}')"
+echo "swarmFile=$(ls /var/lib/docker/swarm/docker-state.json)"
+echo "snap=$(ls /snap/bin/docker)"
+dpkg-query --show --showformat '\${db:Status-Status}=\${Version}\\n' drydock
+echo "program=$(command -v drydock)"
+echo "daemon=$(systemctl is-active drydock)"
+echo "identity=$(ls "$data/node.json")"
+echo "data=$data"
+echo copies=$(ls -d "$data".before-* | sed 's/.*before-//')
+echo "groups=$(id -Gn "$1")"`
+
+/** Throws CliError for a host that the Debian package does not serve. */
+export async function readFacts(server: Server): Promise<Facts> {
+  const output = await server.run("check the host", script, [server.user])
+  const field = (name: string): string => fieldOf(output, name)
+  const unsupported = (reason: string): CliError =>
+    new CliError(`${server.name} ${reason}. To set it up by hand, see "Install" in the manual's daemon.md`)
+
+  if (!field("architecture"))
+    throw unsupported(`runs ${field("system")}, and this command needs Debian or Ubuntu with systemd`)
+  if (field("snap")) throw unsupported("has Docker as a snap, which cannot see the daemon's mounts")
+  if (!/^((\/usr)?\/bin\/drydock)?$/.test(field("program")))
+    throw unsupported(`has ${field("program")}, which is not from the Debian package`)
+
+  return {
+    system: field("system"),
+    architecture: field("architecture"),
+    hasDocker: field("dockerd") !== "",
+    isInDockerSwarm: field("swarm") ? field("swarm") !== "inactive" : field("swarmFile") !== "",
+    version: field("installed"),
+    isRunning: field("daemon") === "active",
+    dataDir: field("data"),
+    copies: field("copies").split(" "),
+    isNode: field("identity") !== "",
+    mayUseSocket: server.user === "root" || field("groups").split(" ").includes("docker"),
+  }
+}

@@ -1,0 +1,149 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { dirname, join } from "node:path"
+import { beforeEach, describe, expect, it } from "vitest"
+import type { Cli } from "../../cli/cli.ts"
+import { processContext } from "../../cli/process.ts"
+import { main } from "../../cli/run.ts"
+import { contextFile, findContext } from "../../client/context.ts"
+import { chooseEndpoint, defaultServers } from "../../client/endpoint.ts"
+import { mayRunSimulation } from "../../client/local-daemon.ts"
+import { checkQuorumWithout, upgradeRank } from "../../client/servers/cluster.ts"
+import { isPublic } from "../../client/servers/ports.ts"
+import { savedCluster } from "../../client/servers/saved.ts"
+import type { Node } from "../../client/types.ts"
+import { swarmModeWarning } from "../../nodes/daemon/swarm-mode.ts"
+import { drydock } from "./helper.ts"
+
+const env = { DOCKER_CONFIG: "" }
+const addressOf = (name: string): string => `ssh://${name}.invalid/run/drydock.sock`
+
+function writeContext(Name: string, Host: string, Metadata: object = {}): void {
+  mkdirSync(dirname(contextFile(env, Name)), { recursive: true })
+  writeFileSync(contextFile(env, Name), JSON.stringify({ Name, Metadata, Endpoints: { docker: { Host } } }))
+}
+
+/** Format 1, as 0.6.0 writes it. */
+const metadata = (roles: Readonly<Record<string, string>>) => ({
+  drydock: {
+    format: 1,
+    servers: Object.entries(roles).map(([name, role]) => ({ name, ssh: `ssh://${name}.invalid`, nodeId: name, role })),
+  },
+})
+
+beforeEach(() => {
+  env.DOCKER_CONFIG = mkdtempSync(join(tmpdir(), "machines-"))
+  writeContext("drydock", addressOf("a"), metadata({ a: "manager", b: "worker", c: "manager" }))
+  return () => rmSync(env.DOCKER_CONFIG, { recursive: true })
+})
+
+/** Runs a command that needs no connection. */
+async function machine(line: string): Promise<{ readonly code: number; readonly text: string }> {
+  let text = ""
+  const out = (more: string | Uint8Array): void => {
+    text += more
+  }
+  const connect = (): Cli => ({ ...processContext.connect(addressOf("a")), env, out, err: out })
+  return { code: await main(["machine", ...line.split(" ")], { out, err: out, connect }), text }
+}
+
+describe("saved servers", () => {
+  it("give their context the addresses of all managers", () => {
+    const endpoint = chooseEndpoint("", { ...env, DOCKER_CONTEXT: "drydock" })
+    expect(endpoint).toEqual({ host: addressOf("a"), others: [addressOf("c")] })
+  })
+
+  it.skipIf(mayRunSimulation())(
+    "come before the laptop's own engine, and after any cluster that the user has chosen",
+    () => {
+      expect(defaultServers("", env)?.host).toBe(addressOf("a"))
+      expect(defaultServers("tcp://other", env)).toBeUndefined()
+      expect(defaultServers("", { ...env, DOCKER_HOST: "tcp://other" })).toBeUndefined()
+      expect(defaultServers("", { ...env, DOCKER_CONTEXT: "default" })).toBeUndefined()
+
+      writeFileSync(join(env.DOCKER_CONFIG, "config.json"), '{"currentContext":"own"}')
+      writeContext("own", "unix:///Users/ada/.docker/run/docker.sock")
+      expect(defaultServers("", env)?.host).toBe(addressOf("a"))
+      writeContext("own", "ssh://other")
+      expect(defaultServers("", env)).toBeUndefined()
+    },
+  )
+
+  it("are found again from the address that env prints", async () => {
+    expect((await machine("env b")).text).toContain(`export DOCKER_HOST=${addressOf("b")}\n`)
+    writeContext("staging", addressOf("s"), metadata({ s: "manager" }))
+    expect(savedCluster({ ...env, DOCKER_HOST: addressOf("s") }).context).toBe("staging")
+  })
+
+  it("are only forgotten by rm, and their context goes with the last", async () => {
+    expect((await machine("rm a")).text).toContain("keeps running")
+    expect(findContext(env, "drydock")).toEqual({ host: addressOf("c") })
+    expect((await machine("rm b c")).code).toBe(0)
+    expect(findContext(env, "drydock")).toBeUndefined()
+  })
+
+  it.each(["stop a", "start a", "crash a", "cut a b", "heal", "fail a engine-down", "create d"])(
+    "refuse %s",
+    async (line) => {
+      expect(await machine(line)).toEqual({ code: 1, text: expect.stringContaining("are real servers") })
+    },
+  )
+
+  it("do not hide a simulated machine of the same name", async () => {
+    const { exitCode } = await drydock(["machine", "crash", "a"], { "POST /drydock/machines/a/crash": {} }, { env })
+    expect(exitCode).toBe(0)
+  })
+
+  it("never replace another context, or one of a later release", async () => {
+    writeContext("drydock", "tcp://other")
+    expect((await machine("create --ssh d.invalid d")).text).toContain("has not made it")
+    writeContext("drydock", addressOf("a"), { drydock: { format: 2, servers: [] } })
+    expect((await machine("create --ssh d.invalid d")).text).toContain("later release")
+  })
+})
+
+it.each([
+  ["create --ssh d.invalid --cpus 2 d", "only for simulated"],
+  ["create --role worker d", "needs --ssh"],
+  ["create --ssh d.invalid --role boss d", "manager or worker"],
+  ["create --ssh d.invalid/path d", "--ssh takes"],
+  ["create --ssh d.invalid d/e", "invalid machine name"],
+  ["upgrade d", "no such machine"],
+])("machine %s is refused before it connects", async (line, reason) => {
+  expect((await machine(line)).text).toContain(reason)
+})
+
+it("addresses count as public unless they are in a private range", () => {
+  const addresses = ["10.0.0.1", "172.31.0.1", "172.32.0.1", "192.168.0.1", "100.64.0.1", "203.0.113.7"]
+  expect(addresses.filter(isPublic)).toEqual(["172.32.0.1", "203.0.113.7"])
+})
+
+describe("an upgrade", () => {
+  /** L is the leader, f a follower, u an unreachable manager, and w a worker. */
+  const node = (ID: string): Node =>
+    ({
+      ID,
+      Spec: { Role: ID === "w" ? "worker" : "manager" },
+      Status: { State: "ready" },
+      ...(ID !== "w" && {
+        ManagerStatus: { Leader: ID === "L", Reachability: ID === "u" ? "unreachable" : "reachable" },
+      }),
+    }) as Node
+  const restartFirst = (kinds: string) => () => checkQuorumWithout(node(kinds.charAt(0)), [...kinds].map(node))
+
+  it("takes broken nodes first, then workers, followers and the leader", () => {
+    expect([..."Lwfu"].sort((a, b) => upgradeRank(node(a)) - upgradeRank(node(b))).join("")).toBe("uwfL")
+  })
+
+  it("restarts no manager that the quorum needs while another is away", () => {
+    for (const kinds of ["fLu", "Lffu", "fLfuu"]) expect(restartFirst(kinds), kinds).toThrow("lose the quorum")
+    for (const kinds of ["L", "fL", "fLf", "uLf", "wLfu", "fLffu"]) expect(restartFirst(kinds), kinds).not.toThrow()
+  })
+})
+
+it("a deploy to a host that is only in Docker's own swarm says so", async () => {
+  const body = { Swarm: { LocalNodeState: "inactive" }, Warnings: [swarmModeWarning] }
+  const stdin = "services: { web: { image: nginx } }"
+  const { stderr } = await drydock(["stack", "deploy", "-c", "-", "shop"], { "GET /info": { body } }, { stdin })
+  expect(stderr).toContain("sudo drydock swarm init")
+})

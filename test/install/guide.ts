@@ -1,0 +1,32 @@
+import { mkdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect } from "vitest"
+import { prepareGuestbook } from "../../testbed/guestbook.ts"
+import type { Laptop } from "./laptop.ts"
+import { outcomeOf, succeeded } from "./project.ts"
+import type { SystemdCluster } from "./systemd-cluster.ts"
+import { root } from "./testbed.ts"
+
+export const readGuide = (name: string): string => readFileSync(join(root, `docs/${name}.md`), "utf8")
+
+export const firstBlock = (guide: string): string => /^```\w+\n(.*?)^```/ms.exec(readGuide(guide))?.[1] ?? ""
+
+/** Runs a command of the guide to servers, counted from 1. It must print the lines that the guide shows. */
+export async function followGuide(laptop: Laptop, number: number): Promise<void> {
+  const step = firstBlock("servers").split(/^\$ /m)[number] ?? expect.unreachable("the guide has no such command")
+  const [command, ...lines] = step.trim().split("\n")
+  const printed = await laptop.run(`cd guestbook; ${command}`)
+  expect(printed).not.toContain("SWMTKN")
+  for (const line of lines.filter((line) => line !== "...")) expect(printed).toContain(line)
+}
+
+/** Gives the hosts the images that they would pull for the guestbook. */
+export async function addBaseImages({ hosts, laptop }: SystemdCluster): Promise<void> {
+  const prepared = hosts.map((host, index) => {
+    const folder = join(laptop.home, `images${index}`)
+    mkdirSync(folder)
+    const env = { PATH: "/usr/bin", DOCKER_HOST: `unix://${join(host.pathOf(""), "../run/docker.sock")}` }
+    return prepareGuestbook({ folder, docker: (...args) => outcomeOf("docker", args, { env }).then(succeeded) })
+  })
+  await Promise.all(prepared)
+}
