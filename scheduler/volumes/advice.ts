@@ -2,7 +2,7 @@ import { nodeName } from "../../core/model/node.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import type { Reader } from "../../core/store/reader.ts"
 import { acceptsNode, bindingOf } from "./binding.ts"
-import { type Candidate, candidatesOf, compareAges } from "./other-copies.ts"
+import { type Candidate, candidatesOf, compareAges, unseenNodes } from "./other-copies.ts"
 import { ageOf, expectedCopy, hostOf } from "./records.ts"
 
 /* What a user can do about a volume whose data is not at its home. */
@@ -41,6 +41,15 @@ export function unconfirmedHome(reader: Reader, record: VolumeRecord): string {
       ? `start or remove the nodes that do not answer, or ${anyCopy}`
       : useAdvice(reader, record)
   return `the managers were recovered, and cannot tell which copy is the newest: ${Doubt.Found}; ${advice}`
+}
+
+/** For a volume without a home, which may have been created after the restored backup was made. */
+export function unseenAdvice(reader: Reader, record: VolumeRecord): string | undefined {
+  const [first, ...others] = unseenNodes(reader)
+  if (first === undefined) return undefined
+
+  const nodes = `${nodeArgument(reader, first)}${others.length > 0 ? ` and ${others.length} more` : ""}`
+  return `it may be on a node that has not answered since the restore; start or remove ${nodes}, or ${useAdvice(reader, record)}`
 }
 
 /** For a home that was removed, or has lost the data. */

@@ -1,7 +1,7 @@
 import { each, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
 import type { Task } from "../../core/model/task.ts"
-import type { VolumeRecord } from "../../core/model/volume.ts"
+import type { VolumeCopy, VolumeRecord } from "../../core/model/volume.ts"
 import { hasThirdFormat, readsThirdFormat } from "../../core/store/cluster-format.ts"
 import { specOf } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
@@ -11,6 +11,7 @@ import { areOwnersHeld, bindingOf, boundVolumes } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { noteUser, settleHome } from "./homes.ts"
 import { reasonOfStrays } from "./kept/strays.ts"
+import { unseenNodes } from "./other-copies.ts"
 import { changeVolume, newHome } from "./records.ts"
 import { touchedTasks } from "./touched.ts"
 import { reasonAfterCheck, reasonBeforeCheck, reasonOfSurplus } from "./waiting.ts"
@@ -20,7 +21,7 @@ type Verdict =
   | { readonly type: "wait"; readonly reason: string | undefined }
   | { readonly type: "place"; readonly nodeId: string | undefined }
 
-/** For each volume and home that was queried, how many nodes with a copy were down at the last check. */
+/** For each volume and home that was queried, how many nodes that may have a copy were down at the last check. */
 type Queried = Map<string, number>
 
 /**
@@ -109,8 +110,9 @@ function check({ tx, random }: CycleInput, record: VolumeRecord, queried: Querie
   // A node of an earlier release would never answer.
   if (home !== undefined && !readsThirdFormat(home)) return true
 
-  // A survey is repeated when a node with a copy returns, because its answer may settle which copy is the newest.
-  const silent = Fixed ? [] : record.Copies.filter(({ Node }) => tx.get("nodes", Node)?.Status.State === "down")
+  // A survey is repeated when a node that may have a copy returns, because its answer may settle which copy is the newest.
+  const isDown = ({ Node }: VolumeCopy): boolean => tx.get("nodes", Node)?.Status.State === "down"
+  const silent = Fixed ? [] : [...record.Copies.filter(isDown), ...unseenNodes(tx)]
   const key = `${ID} ${Epoch} ${Fixed}`
   const wasAsked = silent.length >= (queried.get(key) ?? Number.POSITIVE_INFINITY)
   queried.set(key, silent.length)

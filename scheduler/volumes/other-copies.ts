@@ -13,6 +13,12 @@ export function lacksHome(reader: Reader, { Home = "", Fixed, Missing, Surveyed,
   return Missing === true || (reader.get("nodes", Home)?.Status.State ?? "down") === "down"
 }
 
+/** The nodes that may have any volume, because the managers know them only from a backup. */
+export const unseenNodes = (reader: Reader): ReadonlyArray<string> =>
+  [...reader.all("nodes")]
+    .filter(({ Status, Description }) => Status.IsUnseen && Description.Hostname)
+    .map(({ ID }) => ID)
+
 /** A node has reported its copy. The record lacks that if the node has joined again, under a new ID. */
 export function noteCopy(tx: Transaction, name: string, Node: string, mark: FoundMark): void {
   const record = tx.get("volumes", name)

@@ -4,7 +4,7 @@ import type { VolumeRecord } from "../../core/model/volume.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { type Reader, specOf } from "../../core/store/reader.ts"
 import { constraintsOf, nodeMatches } from "../placement/constraint.ts"
-import { downAdvice, missingAdvice, unconfirmedHome, useAdvice } from "./advice.ts"
+import { downAdvice, missingAdvice, unconfirmedHome, unseenAdvice, useAdvice } from "./advice.ts"
 import { bindingOf, boundVolumes, mayReturnHome, recordsOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { candidatesOf } from "./other-copies.ts"
@@ -54,7 +54,11 @@ export function reasonAfterCheck(
     const { ID, Fixed, Home, Missing, Copies } = record
     if (Missing && record.NewBy) return `waiting for another task to create volume ${ID} on ${hostOf(reader, Home)}`
     if (Missing) return `waiting for volume ${ID} on ${hostOf(reader, Home)} (missing)${missingAdvice(reader, record)}`
-    if (!isChecked || Fixed || Copies.length === 0) continue
+    if (!isChecked || Fixed) continue
+
+    const unseen = unseenAdvice(reader, record)
+    if (unseen) return `waiting for a home of volume ${ID}: ${unseen}`
+    if (Copies.length === 0) continue
     const hosts = candidatesOf(reader, record)
       .map(({ nodeId }) => hostOf(reader, nodeId))
       .join(", ")

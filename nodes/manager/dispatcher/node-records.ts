@@ -101,6 +101,7 @@ export function setNodeState(
     ...node,
     Status: {
       ...addressOf(node),
+      ...unseenFlag(node),
       State: state,
       Message: message,
       ...(detail && { Detail: detail }),
@@ -121,8 +122,8 @@ function standing(node: Node, error: string | undefined): NodeStatus {
   if (error === undefined) return { State: "ready" }
   const Message = `the engine does not answer: ${error}`
   return node.Status.State === "down"
-    ? { State: "down", Message, DownSince: downSince(node) }
-    : { State: "disconnected", Message }
+    ? { ...unseenFlag(node), State: "down", Message, DownSince: downSince(node) }
+    : { ...unseenFlag(node), State: "disconnected", Message }
 }
 
 /** Since when a node is down, in steady time. If that was not recorded, it was down at its last write at the latest. */
@@ -139,6 +140,8 @@ export function demoteLeavingManager(tx: Transaction, nodeId: string): boolean {
   tx.update("nodes", { ...node, Spec: { ...node.Spec, Role: "worker" } })
   return true
 }
+
+const unseenFlag = ({ Status: { IsUnseen } }: Node): { readonly IsUnseen?: boolean } => (IsUnseen ? { IsUnseen } : {})
 
 const addressOf = (node: Node): { readonly Addr?: string } =>
   node.Status.Addr === undefined ? {} : { Addr: node.Status.Addr }

@@ -95,13 +95,16 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const store = ClusterStore.decode(snapshot)
   const cluster = clusterOf(store)
   if (cluster?.RootCA === undefined) return refuse(400, "the backup has no root certificate")
+
   const members = store.find("nodes", "group", "member")
   const predecessor = predecessorOf(store, host)
   const tx = store.begin(host.now)
   for (const node of new Set([...members, ...store.find("nodes", "role", "manager")])) demote(tx, node)
+  for (const node of [...tx.all("nodes")]) tx.update("nodes", { ...node, Status: { ...node.Status, IsUnseen: true } })
   const raftId = takeRaftId(tx, cluster)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx)
+
   const index = store.index + 1
   store.apply(tx.changeSet(), index)
   const data = store.encode()

@@ -5,7 +5,7 @@ import { seconds } from "../../../core/instant.ts"
 import { createBackup } from "../../../nodes/node/backup/create.ts"
 import { encodeHeader } from "../../../nodes/node/backup/format.ts"
 import type { Cluster } from "../../../sim/index.ts"
-import { database } from "./helper.ts"
+import { database, withVolume } from "./helper.ts"
 
 /** Returns a function that restores the backup on the manager's host, while the workers keep running. */
 function backUp(cluster: Cluster) {
@@ -61,6 +61,50 @@ describe("after a restore", () => {
     expect(() => move("worker2")).toThrow("is in doubt after a recovery")
     cluster.start("worker2")
     expect(seen()).toEqual(["worker2: first second"])
+  })
+
+  describe("a volume that is newer than the backup, and on a node that is down,", () => {
+    function deployedAgain() {
+      const world = database("stay")
+      const { cluster } = world
+      const restore = backUp(cluster)
+      cluster.createService(withVolume("wiki", "stay", "pages"))
+      world.runsOn("worker2", "wiki")
+      world.shell("echo page > /data/log", "wiki")
+      cluster.crash("worker2")
+
+      restore()
+      cluster.createService(withVolume("wiki", "stay", "pages"))
+      expect(world.seen("wiki")).toEqual([])
+      return world
+    }
+
+    it("is waited for, and used when its node returns", () => {
+      const { cluster, seen } = deployedAgain()
+      cluster.start("worker2")
+      expect(seen("wiki")).toEqual(["worker2: page"])
+    })
+
+    it("starts empty once its node is removed", () => {
+      const { cluster, seen } = deployedAgain()
+      cluster.removeNode("worker2")
+      expect(seen("wiki")).toEqual(["worker1: "])
+    })
+
+    it("starts empty with the command in its task's message", () => {
+      const { cluster, seen, waiting } = deployedAgain()
+      expect(waiting("wiki")).toMatch(/start or remove worker2, or .*'drydock volume use --empty pages worker1'$/)
+      cluster.request({ op: "volume.use", name: "pages", node: "worker1", empty: true })
+      expect(seen("wiki")).toEqual(["worker1: "])
+    })
+  })
+
+  it("a new volume does not wait for a node that has answered and then failed", () => {
+    const { cluster, seen } = database("stay")
+    backUp(cluster)()
+    cluster.crash("worker2")
+    cluster.createService(withVolume("wiki", "stay", "pages"))
+    expect(seen("wiki")).toEqual(["worker1: "])
   })
 
   it("the user can confirm the old home, and a move then does not overwrite the newer copy", () => {
