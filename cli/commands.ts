@@ -6,7 +6,7 @@ const service: Group = {
   summary: "Manage services",
   anyManager: true,
   commands: {
-    create: { summary: "Create a new service", load: () => import("./service/create.ts") },
+    create: { summary: "Create a new service", withoutReader: "finish", load: () => import("./service/create.ts") },
     inspect: {
       summary: "Display detailed information on one or more services",
       load: () => import("./service/inspect.ts"),
@@ -14,10 +14,23 @@ const service: Group = {
     logs: { summary: "Fetch the logs of a service or task", load: () => import("./service/logs.ts") },
     ls: { summary: "List services", aliases: ls, load: () => import("./service/ls.ts") },
     ps: { summary: "List the tasks of one or more services", load: () => import("./service/ps.ts") },
-    rm: { summary: "Remove one or more services", aliases: rm, load: () => import("./service/rm.ts") },
-    rollback: { summary: "Revert changes to a service's configuration", load: () => import("./service/rollback.ts") },
-    scale: { summary: "Scale one or multiple replicated services", load: () => import("./service/scale.ts") },
-    update: { summary: "Update a service", load: () => import("./service/update.ts") },
+    rm: {
+      summary: "Remove one or more services",
+      aliases: rm,
+      withoutReader: "finish",
+      load: () => import("./service/rm.ts"),
+    },
+    rollback: {
+      summary: "Revert changes to a service's configuration",
+      withoutReader: "finish",
+      load: () => import("./service/rollback.ts"),
+    },
+    scale: {
+      summary: "Scale one or multiple replicated services",
+      withoutReader: "finish",
+      load: () => import("./service/scale.ts"),
+    },
+    update: { summary: "Update a service", withoutReader: "finish", load: () => import("./service/update.ts") },
   },
 }
 
@@ -31,6 +44,7 @@ const node: Group = {
     },
     drain: {
       summary: "Move all tasks off a node, and wait until they run elsewhere",
+      withoutReader: "finish",
       load: () => import("./node/drain/command.ts"),
     },
     inspect: {
@@ -58,7 +72,11 @@ const node: Group = {
 const swarm: Group = {
   summary: "Manage Swarm",
   commands: {
-    backup: { summary: "Save the swarm's state to a file", load: () => import("./swarm/backup/backup.ts") },
+    backup: {
+      summary: "Save the swarm's state to a file",
+      withoutReader: "fail",
+      load: () => import("./swarm/backup/backup.ts"),
+    },
     ca: { summary: "Display and rotate the root CA", anyManager: true, load: () => import("./swarm/ca.ts") },
     init: { summary: "Initialize a swarm", load: () => import("./swarm/init.ts") },
     join: {
@@ -71,7 +89,11 @@ const swarm: Group = {
       load: () => import("./swarm/membership.ts").then(named("joinToken")),
     },
     leave: { summary: "Leave the swarm", load: () => import("./swarm/membership.ts").then(named("leave")) },
-    restore: { summary: "Restore a swarm from a backup on this host", load: () => import("./swarm/backup/restore.ts") },
+    restore: {
+      summary: "Restore a swarm from a backup on this host",
+      withoutReader: "finish",
+      load: () => import("./swarm/backup/restore.ts"),
+    },
     unlock: { summary: "Unlock swarm", load: () => import("./swarm/unlock.ts") },
     "unlock-key": {
       summary: "Manage the unlock key",
@@ -118,18 +140,29 @@ const stack: Group = {
     deploy: {
       summary: "Deploy a new stack or update an existing stack",
       aliases: ["up"],
+      withoutReader: "finish",
       load: () => import("./stack/deploy.ts"),
     },
     diff: {
       summary: "Show the changes of a deployment",
+      withoutReader: "finish",
       load: () => import("./stack/diff.ts"),
     },
     history: { summary: "List the releases of a stack", load: () => import("./stack/history.ts") },
     logs: { summary: "Fetch the logs of a stack's services", load: () => import("./stack/logs.ts") },
     ls: { summary: "List stacks", aliases: ls, load: () => import("./stack/listings.ts").then(named("ls")) },
     ps: { summary: "List the tasks in the stack", load: () => import("./stack/listings.ts").then(named("ps")) },
-    rm: { summary: "Remove one or more stacks", aliases: ["remove", "down"], load: () => import("./stack/rm.ts") },
-    rollback: { summary: "Return a stack to an earlier release", load: () => import("./stack/rollback.ts") },
+    rm: {
+      summary: "Remove one or more stacks",
+      aliases: ["remove", "down"],
+      withoutReader: "finish",
+      load: () => import("./stack/rm.ts"),
+    },
+    rollback: {
+      summary: "Return a stack to an earlier release",
+      withoutReader: "finish",
+      load: () => import("./stack/rollback.ts"),
+    },
     services: {
       summary: "List the services in the stack",
       load: () => import("./stack/listings.ts").then(named("services")),
@@ -143,6 +176,7 @@ const network: Group = {
     create: { summary: "Create a network", load: () => import("./network/create.ts") },
     doctor: {
       summary: "Diagnose connectivity of overlay networks between nodes",
+      withoutReader: "finish",
       load: () => import("./network/doctor.ts"),
     },
     inspect: {
@@ -266,7 +300,11 @@ export const root: Group = {
       anyManager: true,
       load: () => import("./planning/capacity.ts"),
     },
-    chaos: { summary: "Test Raft or whole clusters with random faults", load: () => import("./chaos/command.ts") },
+    chaos: {
+      summary: "Test Raft or whole clusters with random faults",
+      withoutReader: "finish",
+      load: () => import("./chaos/command.ts"),
+    },
     daemon: {
       summary: "Run a cluster node on this host's Docker engine",
       load: () => import("./daemon/command.ts"),
@@ -274,6 +312,7 @@ export const root: Group = {
     deploy: {
       summary: "Build a compose project and run it on the cluster",
       anyManager: true,
+      withoutReader: "finish",
       load: () => import("./deploy/command.ts"),
     },
     down: {
@@ -299,14 +338,17 @@ export const root: Group = {
     rebalance: {
       summary: "Move tasks to less busy nodes",
       anyManager: true,
+      withoutReader: "finish",
       load: () => import("./planning/rebalance.ts"),
     },
     rehearse: {
       summary: "Test a stack against failures and suggest fixes",
+      withoutReader: "finish",
       load: () => import("./rehearse/command.ts"),
     },
     migrate: {
       summary: "Move a Docker swarm or a compose project to Drydock",
+      withoutReader: "finish",
       load: () => import("./migrate/command.ts"),
     },
     snapshot: {

@@ -28,6 +28,7 @@ async function run(root: Group, argv: ReadonlyArray<string>, context: ProcessCon
   const wantsHelp = before.flags.help === true || before.args[0] === "help"
   const words = await withGroupOptions(root, before.args[0] === "help" ? before.args.slice(1) : before.args)
   if (before.flags.version === true) return showVersion(context)
+
   const { entry, path, rest } = find(root, words, context.program)
   if (isGroup(entry)) return runGroup(entry, path, rest, context)
   const { command } = await entry.load()
@@ -35,11 +36,14 @@ async function run(root: Group, argv: ReadonlyArray<string>, context: ProcessCon
   const parsed = parseCommand(command, path, rest)
   if (parsed.flags.help === true && command.flags.help === undefined) return showHelp(entry, command, path, context)
   checkArity(command, path, parsed.args.length)
+
   const hostAfter = command.flags.host === undefined ? String(parsed.flags.host) : ""
   const given = Object.fromEntries([...before.changed].map((name) => [name, before.flags[name]]))
   const anyManager = entry.anyManager ?? root.commands[path[1] ?? ""]?.anyManager
   const options = { ...given, ...(anyManager && { anyManager }) }
   const cli = guardedOutput(context.connect(hostAfter || String(before.flags.host), options))
+
+  context.setWithoutReader?.(entry.withoutReader ?? "stop")
   try {
     await command.run(cli, parsed)
   } catch (error) {

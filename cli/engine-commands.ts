@@ -3,15 +3,24 @@ import { type CommandEntry, type Group, ls, named } from "./table.ts"
 // Docker's commands for one host: containers, images and volumes.
 
 const leaf = {
-  build: { summary: "Build an image from a Dockerfile", load: () => import("./image/build.ts") },
+  build: {
+    summary: "Build an image from a Dockerfile",
+    withoutReader: "finish",
+    load: () => import("./image/build.ts"),
+  },
   cp: {
     summary: "Copy files/folders between a container and the local filesystem",
     load: () => import("./container/cp.ts"),
   },
-  push: { summary: "Upload an image to a registry", load: () => import("./image/push.ts").then(named("push")) },
+  push: {
+    summary: "Upload an image to a registry",
+    withoutReader: "finish",
+    load: () => import("./image/push.ts").then(named("push")),
+  },
   run: { summary: "Create and run a new container from an image", load: () => import("./container/run.ts") },
   tag: {
     summary: "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE",
+    withoutReader: "finish",
     load: () => import("./image/push.ts").then(named("tag")),
   },
   exec: {
@@ -99,14 +108,26 @@ export const volume: Group = {
       summary: "Show or set the policy of volumes without a label",
       load: () => import("./volume/default.ts"),
     },
-    export: { summary: "Write a volume's data to a tar archive", load: () => import("./volume/archive/export.ts") },
-    import: { summary: "Replace a volume's data with a tar archive", load: () => import("./volume/archive/import.ts") },
+    export: {
+      summary: "Write a volume's data to a tar archive",
+      withoutReader: "fail",
+      load: () => import("./volume/archive/export.ts"),
+    },
+    import: {
+      summary: "Replace a volume's data with a tar archive",
+      withoutReader: "finish",
+      load: () => import("./volume/archive/import.ts"),
+    },
     inspect: {
       summary: "Display detailed information on one or more volumes",
       load: () => import("./volume/inspect.ts"),
     },
     ls: { summary: "List volumes", aliases: ls, load: () => import("./volume/ls.ts") },
-    move: { summary: "Move a volume and its tasks to another node", load: () => import("./volume/move.ts") },
+    move: {
+      summary: "Move a volume and its tasks to another node",
+      withoutReader: "finish",
+      load: () => import("./volume/move.ts"),
+    },
     prune: { summary: "Remove unused local volumes", load: () => import("./volume/prune.ts") },
     rm: { summary: "Remove one or more volumes", aliases: ["remove"], load: () => import("./volume/rm.ts") },
     use: { summary: "Make a node's copy of a volume its home", load: () => import("./volume/use.ts") },

@@ -12,6 +12,7 @@ import { Managers } from "../client/managers/managers.ts"
 import { shownText } from "../core/shown-text.ts"
 import { drydockVersion } from "../core/version.ts"
 import type { Cli, Console, Signals } from "./cli.ts"
+import type { WithoutReader } from "./table.ts"
 
 /** Process environment of a command line. Tests provide their own. */
 export interface ProcessContext {
@@ -19,11 +20,14 @@ export interface ProcessContext {
   err(text: string | Uint8Array): void
   /** `host` is what --host said, or "". */
   connect(host: string, options?: ConnectionOptions): Cli
+  setWithoutReader?(action: WithoutReader): void
   /** What the user types to call it, if not `drydock`. */
   readonly program?: string
   /** The cluster where nothing names one, if not this host's daemon or the simulated one. */
   readonly defaultHost?: string
 }
+
+let withoutReader: WithoutReader = "stop"
 
 /** The real process: its streams, environment, signals and clock. */
 export const processContext: ProcessContext = {
@@ -32,6 +36,9 @@ export const processContext: ProcessContext = {
   },
   err: (text) => {
     process.stderr.write(text)
+  },
+  setWithoutReader(action) {
+    withoutReader = action
   },
   connect(flag, options = {}) {
     const env = withOptions(process.env, flag, options)
@@ -102,14 +109,15 @@ export function endWithNpm(): void {
   timer.unref()
 }
 
-/**
- * What becomes of a command whose output cannot be written: it ends, in silence if its reader has gone (`| head -1`, a
- * terminal that was closed).
- */
+/** A command whose output cannot be written fails. If only its reader has gone (`| head -1`, a closed terminal), the command decides. */
 export function endWithOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code === "EPIPE" || (error.code === "EIO" && !fstatSync(stream.fd).isFile())) process.exit(0)
+      const isReaderGone = error.code === "EPIPE" || (error.code === "EIO" && !fstatSync(stream.fd).isFile())
+      if (isReaderGone && withoutReader === "finish") return
+      // A command that has failed already keeps its exit code.
+      if (isReaderGone && withoutReader === "stop") process.exit()
+
       writeError(`cannot write the output: ${error.message}\n`)
       process.exit(1)
     })

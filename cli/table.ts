@@ -1,11 +1,19 @@
 import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 
+/**
+ * What a command does when nobody reads its output any more. A listing just stops. A command whose exit code is a
+ * verdict finishes its work, and one whose output is its work fails.
+ */
+export type WithoutReader = "stop" | "finish" | "fail"
+
 /** An entry of the command table. Its name is its key in the group; `load` imports the module when it is needed. */
 export interface CommandEntry {
   readonly summary: string
   /** It is about the cluster and not one host, so it continues on another manager if its own fails. */
   readonly anyManager?: true
+  /** Default: "stop". */
+  readonly withoutReader?: WithoutReader
   readonly aliases?: ReadonlyArray<string>
   readonly load: () => Promise<{ readonly command: Command }>
 }
