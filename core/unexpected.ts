@@ -12,6 +12,7 @@ const lastReasons = new Map<string, string>()
 export function reportUnexpectedTo(reporter: Reporter): Reporter {
   const before = report
   report = reporter
+  lastReasons.clear()
   return before
 }
 

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Queue from "effect/Queue"
 import * as Stream from "effect/Stream"
 import type { ApiError } from "../../core/errors.ts"
@@ -103,9 +104,11 @@ export const converse = Effect.fnUntraced(function* (
 ) {
   const { id, stdin, begin } = attachment
   const runFork = Effect.runForkWith(yield* Effect.context<never>())
+  const scope = yield* Effect.scope
+
   const keys = new DetachKeys(attachment.detachKeys)
   const input = (data: string, ends = false): void => {
-    if (stdin !== "none") runFork(engine.request({ op: "input", id, data, ends }))
+    if (stdin !== "none") runFork(engine.request({ op: "input", id, data, ends })).pipe(Fiber.runIn(scope))
   }
   const onData = (data: Buffer): void => {
     const text = keys.filter(data.toString("latin1"))
@@ -114,13 +117,14 @@ export const converse = Effect.fnUntraced(function* (
   }
   const onEnd = (): void => input("", stdin === "once")
   const read = Effect.sync(() => void socket.on("data", onData).on("end", onEnd).resume())
+
   const write = (bytes: Uint8Array) => (socket.writableLength > unsent_max ? socket.destroy() : socket.write(bytes))
   socket.on("error", () => socket.destroy()).cork()
   const uncork = Effect.sync(() => socket.uncork())
   const relayed = relay(engine, { ...attachment, begin: Effect.andThen(begin, read) }, write)
   yield* Effect.all([relayed, Effect.delay(uncork, held_ms)], { concurrency: 2 })
   socket.end()
-})
+}, Effect.scoped)
 
 function output(engine: LocalEngine, attachment: Attachment) {
   let unsent = 0

@@ -1,5 +1,8 @@
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
 import * as Result from "effect/Result"
+import * as Scope from "effect/Scope"
 import { randomBytes } from "../../core/platform/crypto.ts"
 import type { SimulatedContainer } from "../../machine/engine/container.ts"
 import type { EngineRequest } from "../../machine/engine/engine-request.ts"
@@ -53,7 +56,10 @@ export function connect(
   hear: (data: string) => void,
 ): { send(data: string): void; close(): void } {
   const id = randomBytes(8).toString("hex")
-  const tell = (request: EngineRequest) => void Effect.runFork(paced.engineRequest(host, request))
+  const scope = Scope.makeUnsafe()
+  const tell = (request: EngineRequest) =>
+    void Effect.runFork(paced.engineRequest(host, request)).pipe(Fiber.runIn(scope))
+
   const stop = host.engine.listen(id, ({ data }) => hear(data))
   tell({ op: "connect", id, containerId: container.Id, port: target })
   return {
@@ -61,6 +67,8 @@ export function connect(
     close() {
       stop()
       tell({ op: "disconnect", id })
+      // The requests are applied by now. Only the waits for their answers end.
+      void Effect.runPromise(Scope.close(scope, Exit.void))
     },
   }
 }

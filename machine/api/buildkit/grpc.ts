@@ -2,7 +2,6 @@ import type { ClientHttp2Session, IncomingHttpHeaders, OutgoingHttpHeaders, Serv
 import { connect, performServerHandshake } from "node:http2"
 import type { Duplex } from "node:stream"
 import * as Effect from "effect/Effect"
-import * as Fiber from "effect/Fiber"
 import { Status } from "./messages.ts"
 import { encode } from "./protobuf.ts"
 
@@ -77,13 +76,18 @@ export function serveGrpc(socket: Duplex, methods: Readonly<Record<string, Metho
 }
 
 function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method: Method): void {
-  let fiber: Fiber.Fiber<void> | undefined
+  const closed = new AbortController()
+  stream.on("close", () => closed.abort())
+
+  let isCalled = false
   const send = (message: Uint8Array): void => {
     if (stream.writableLength > unsent_max) stream.destroy()
     else if (!stream.destroyed) stream.write(framed(message))
   }
   const take = unframe((request) => {
-    fiber ??= method({ headers, request, send }).pipe(
+    if (isCalled) return
+    isCalled = true
+    method({ headers, request, send }).pipe(
       Effect.match({
         onSuccess: (last) => {
           if (last) send(last)
@@ -97,14 +101,11 @@ function answer(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, method:
           Effect.sync(() => end(stream, { message: "internal error" })),
         ),
       ),
-      Effect.runFork,
+      (call) => Effect.runFork(call, { signal: closed.signal }),
     )
   })
   stream.on("data", (chunk: Buffer) => {
     if (!take(chunk)) stream.destroy()
-  })
-  stream.on("close", () => {
-    if (fiber) Effect.runFork(Fiber.interrupt(fiber))
   })
 }
 

@@ -1,4 +1,5 @@
 import { type Duplex, PassThrough } from "node:stream"
+import { reportUnless } from "../../../core/unexpected.ts"
 import { drydockVersion } from "../../../core/version.ts"
 import type { Envelope } from "../../protocol/envelope.ts"
 import { type Peer, peerOf } from "../../protocol/peer.ts"
@@ -139,9 +140,12 @@ export class LinkTable implements Links {
       peer.lastUsedAt = performance.now()
       if (peer.redial === undefined) this.#dial(peer)
     }
+
+    const error = new Error(peer?.live ? "no stream can be opened: too many, or its header is too large" : "no link")
+    if (peer?.live) reportUnless(`the link to a node carries at most ${wireLimits.streams_max} connections`, error)
     const none = new PassThrough()
     none.on("error", () => {})
-    none.destroy(new Error(peer?.live ? "no stream can be opened: too many, or its header is too large" : "no link"))
+    none.destroy(error)
     return none
   }
 

@@ -2,6 +2,7 @@ import { once } from "node:events"
 import type { Duplex } from "node:stream"
 import { afterEach, describe, expect, it } from "vitest"
 import type { Role } from "../../../core/model/node.ts"
+import { reportUnexpectedTo } from "../../../core/unexpected.ts"
 import type { Envelope } from "../../../nodes/protocol/envelope.ts"
 import { joinStreams } from "../../../nodes/transport/join-streams.ts"
 import { openWindow } from "../../../nodes/transport/link/stream.ts"
@@ -313,7 +314,14 @@ export function linksContract(name: string, begin: () => Promise<Setting>): void
       b.seen.onStream = (_, stream) => stream.pipe(stream)
       const streams = Array.from({ length: 256 }, () => a.links.openStream(b.id, {}))
       await eventually("all are open", () => b.links.metrics().links[0]?.streams === 256)
-      expect(a.links.openStream(b.id, {}).destroyed).toBe(true)
+
+      const reports: string[] = []
+      const before = reportUnexpectedTo((what) => reports.push(what))
+      const surplus = a.links.openStream(b.id, {})
+      reportUnexpectedTo(before)
+      expect(surplus.destroyed).toBe(true)
+      expect(reports).toEqual(["the link to a node carries at most 256 connections"])
+
       const [first] = streams
       first?.end("still here")
       expect(first && (await contents(first)).toString()).toBe("still here")
