@@ -8,7 +8,7 @@ import type { Envelope } from "../protocol/envelope.ts"
 import type { Peer } from "../protocol/peer.ts"
 import type { UploadQuery, UploadStatus } from "../protocol/shipping.ts"
 import type { Done, ShippingContext } from "../shipping/host.ts"
-import { ImageLoader } from "../shipping/image-loader.ts"
+import { type ImageLoader, startLoader } from "../shipping/image-loader.ts"
 import { ImageServer } from "../shipping/image-server.ts"
 import { type ImageSweeper, startSweeper } from "../shipping/image-sweeper.ts"
 import type { ControlClient } from "./control-client.ts"
@@ -109,7 +109,7 @@ export class NodeShipping {
 
     this.#startSweeper()
     this.#sweeper?.pulling(command.image)
-    this.#loader ??= new ImageLoader(this.#context, () => this.#managers())
+    this.#loader ??= startLoader(this.#context, () => this.#managers())
     this.#loader.pull(command.image, command.reload ?? false, (answer) =>
       this.#node.engineEvent(
         Result.isSuccess(answer)

@@ -106,3 +106,6 @@ export class ImageLoader {
 }
 
 const write = (load: ImageLoad, bytes: Uint8Array): Routine<unknown> => call((done) => load.write(bytes, done))
+
+/** A function, so that the web page can load this module later. */
+export const startLoader = (...args: ConstructorParameters<typeof ImageLoader>): ImageLoader => new ImageLoader(...args)

@@ -22,6 +22,7 @@ export const withProjectKeys: Later["withProjectKeys"] = (...args) => later().wi
 export const exportVolume: Later["exportVolume"] = (...args) => later().exportVolume(...args)
 export const importVolume: Later["importVolume"] = (...args) => later().importVolume(...args)
 export const layersOf: Later["layersOf"] = (...args) => later().layersOf(...args)
+export const startLoader: Later["startLoader"] = (...args) => later().startLoader(...args)
 export const startSweeper: Later["startSweeper"] = (...args) => later().startSweeper(...args)
 export const reviewImages: Later["reviewImages"] = (...args) => later().reviewImages(...args)
 export const installImport: Later["installImport"] = (...args) => later().installImport(...args)
