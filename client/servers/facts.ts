@@ -1,3 +1,4 @@
+import { isIPv4 } from "node:net"
 import { CliError } from "../errors.ts"
 import { fieldOf, type Server } from "./server.ts"
 
@@ -6,6 +7,7 @@ export interface Facts {
   readonly system: string
   /** In Debian's words, such as amd64. */
   readonly architecture: string
+  readonly addresses: ReadonlyArray<string>
   readonly hasDocker: boolean
   readonly isInDockerSwarm: boolean
   /** Of the Debian package; empty unless it is completely installed. */
@@ -33,6 +35,7 @@ flock /run/drydock-machine.lock true
 ${readOptions}
 set +e
 echo "architecture=$(dpkg --print-architecture)"
+echo "addresses=$(hostname --all-ip-addresses)"
 echo "dockerd=$(command -v dockerd)"
 echo "swarm=$(docker -H unix:///var/run/docker.sock info --format '{{.Swarm.LocalNodeState}}')"
 echo "swarmFile=$(ls /var/lib/docker/swarm/docker-state.json)"
@@ -61,6 +64,7 @@ export async function readFacts(server: Server): Promise<Facts> {
   return {
     system: field("system"),
     architecture: field("architecture"),
+    addresses: field("addresses").split(" ").filter(isIPv4),
     hasDocker: field("dockerd") !== "",
     isInDockerSwarm: field("swarm") ? field("swarm") !== "inactive" : field("swarmFile") !== "",
     version: field("installed"),

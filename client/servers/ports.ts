@@ -94,5 +94,10 @@ export function describeBlocked(paths: ReadonlyArray<Path>): string {
   ])
   const tunnel = paths.some(({ protocol }) => protocol === "udp") ? ["With --tunnel, no UDP port is needed."] : []
   const advice = "Open them only to these addresses, also in your provider's firewall, and run this command again."
-  return [...lines, advice, ...tunnel].join("\n")
+  return [
+    ...lines,
+    advice,
+    "If the new server has another address, as behind NAT, pass --advertise-addr.",
+    ...tunnel,
+  ].join("\n")
 }

@@ -94,6 +94,10 @@ describe("saved servers", () => {
     expect(exitCode).toBe(0)
   })
 
+  it("are not upgraded by a command that is aimed at another cluster", async () => {
+    expect((await drydock(["machine", "upgrade"], {}, { env })).stderr).toContain("is not a saved server")
+  })
+
   it("never replace another context, or one of a later release", async () => {
     writeContext("drydock", "tcp://other")
     expect((await machine("create --ssh d.invalid d")).text).toContain("has not made it")

@@ -89,9 +89,9 @@ describe.skipIf(lacksTestbed())("three fresh servers with systemd and sshd", () 
   })
 
   it("machine ls shows changed roles, and another context refuses a worker of this swarm", async () => {
-    await laptop.run("drydock node demote host2 host3")
+    await laptop.run("drydock node demote host2")
     await worker.until(`${swarm} info | grep 'Is Manager: false'`)
-    await manager.until(`${swarm} info | grep 'Managers: 1'`)
+    await manager.until(`${swarm} node demote host3 && ${swarm} info | grep 'Managers: 1'`)
     expect(await laptop.run("drydock machine ls --format '{{.Role}}'")).toBe("manager\nworker\nworker")
     expect((await laptop.try(`DOCKER_CONTEXT=other ${createSecond}`)).stderr).toContain("is in another swarm")
   })

@@ -12,6 +12,7 @@ import {
 } from "../../../client/servers/cluster.ts"
 import { type Facts, readFacts } from "../../../client/servers/facts.ts"
 import { apiAddress, type SavedServer } from "../../../client/servers/metadata.ts"
+import { isPublic } from "../../../client/servers/ports.ts"
 import {
   checkOwnContext,
   readCluster,
@@ -105,6 +106,8 @@ async function setUpSteps(cli: Cli, situation: Situation, options: CreateOptions
     throw new CliError(`the cluster has another node named ${name}. If that is gone for good: drydock node rm ${name}`)
   const own = await planPeer(server, view?.nodes ?? [], options)
   if (view) await checkPorts(cli, own, cluster, view)
+  const exposed = own.isTunnelled ? undefined : facts.addresses.find(isPublic)
+  if (exposed) cli.err(`VXLAN has no authentication: keep its UDP port (4789) closed at ${exposed}, or pass --tunnel\n`)
   const content = readPackage(cli, options.package, facts.architecture)
 
   const start = async (): Promise<void> => {

@@ -12,7 +12,7 @@ import {
   withTimeout,
 } from "../../../client/servers/cluster.ts"
 import { type Facts, readFacts } from "../../../client/servers/facts.ts"
-import type { SavedServer } from "../../../client/servers/metadata.ts"
+import { apiAddress, type SavedServer } from "../../../client/servers/metadata.ts"
 import { type SavedCluster, savedCluster } from "../../../client/servers/saved.ts"
 import type { Server } from "../../../client/servers/server.ts"
 import { discardPackage, installPackage, saveData, uploadPackage } from "../../../client/servers/steps.ts"
@@ -48,6 +48,8 @@ export async function upgradeServers(cli: Cli, names: ReadonlyArray<string>, opt
   const cluster = savedCluster(cli.env, cli.hostOption)
   if (cluster.servers.length === 0)
     throw new CliError("there are no real machines. Add each with: drydock machine create --ssh USER@HOST NAME")
+  if (!cluster.servers.map(apiAddress).includes(cli.host))
+    throw new CliError(`${cli.host} is not a saved server. try: drydock --context ${cluster.context} machine upgrade`)
   const chosen = names.length > 0 ? [...new Set(names)].map((name) => serverNamed(cluster, name)) : cluster.servers
 
   const targets: Array<Target> = []
