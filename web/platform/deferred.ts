@@ -44,6 +44,7 @@ export const cgroupMount: Later["cgroupMount"] = (...args) => later().cgroupMoun
 export const systemMounts: Later["systemMounts"] = (...args) => later().systemMounts(...args)
 
 // Only protected volumes need these, and the example's stack has none.
+export const unseenAdvice: Later["unseenAdvice"] = (...args) => later().unseenAdvice(...args)
 export const useAdvice: Later["useAdvice"] = (...args) => later().useAdvice(...args)
 export const unconfirmedHome: Later["unconfirmedHome"] = (...args) => later().unconfirmedHome(...args)
 export const missingAdvice: Later["missingAdvice"] = (...args) => later().missingAdvice(...args)

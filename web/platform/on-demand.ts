@@ -19,7 +19,7 @@ export { reviewImages } from "../../nodes/shipping/review.ts"
 export { explainTask } from "../../scheduler/explain/explain.ts"
 export { planOf } from "../../scheduler/plan/plan.ts"
 export { execute, rebalancing } from "../../scheduler/rebalance.ts"
-export { downAdvice, missingAdvice, unconfirmedHome, useAdvice } from "../../scheduler/volumes/advice.ts"
+export { downAdvice, missingAdvice, unconfirmedHome, unseenAdvice, useAdvice } from "../../scheduler/volumes/advice.ts"
 export { applyImportReport, endImport, importOrder, superviseImport } from "../../scheduler/volumes/imports.ts"
 export {
   attemptError,
