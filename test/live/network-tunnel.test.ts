@@ -75,6 +75,7 @@ describe.skipIf(cannot !== undefined)(
       await swarm("network", "create", "--driver", "overlay", "front")
       await create("web", ...quick, "--mode", "global", "--network", "front", "nginx:alpine")
       await eventually("all answer", async () => expect((await answers(2, "web")).size).toBe(3))
+      expect(await fleet.engines[2]?.inNamespace("nft", "list", "ruleset")).toContain('dport 4789 iifname != "lo" drop')
     })
 
     it("a published port of such a node leads to containers elsewhere, and they see the client's own address", async () => {

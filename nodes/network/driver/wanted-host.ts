@@ -124,7 +124,10 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
   const ingress = wanted.devices.get(ingressBridge) ?? have.devices.get(ingressBridge) ?? "gone"
   const ofIngress = (all: ReadonlySet<string>) => [...all].filter((one) => one.endsWith(` ${ingressMark}`))
   const own = uses.view.networks.map((id) => ownPeer(uses.view, uses.nodeId, id)).find((peer) => peer?.isTunnelled)
-  const closedPort = own && (own.dataPathPort ?? vxlanPort)
+  const hasVxlan = [ingressDevice, ...uses.view.networks.map(deviceName)].some(
+    (name) => (wanted.devices.get(name) ?? have.devices.get(name) ?? "gone") !== "gone",
+  )
+  const closedPort = own && hasVxlan ? (own.dataPathPort ?? vxlanPort) : undefined
   const isolation = isolationRules(internal.sort(), ingress === "gone" ? undefined : ingressBridge, closedPort)
   return {
     ...wanted,
