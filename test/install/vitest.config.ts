@@ -7,6 +7,7 @@ export default defineConfig({
     globalSetup: "test/install/make-release.ts",
     testTimeout: 900_000,
     hookTimeout: 900_000,
-    maxWorkers: 2,
+    // More than the cores: the tests on systemd hosts mostly wait.
+    maxWorkers: 3,
   },
 })
