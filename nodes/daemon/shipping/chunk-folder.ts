@@ -42,6 +42,7 @@ export class ChunkFolder {
   /** As in the version file. 0: not read or written yet. */
   #format = 0
   #mayHavePlainChunks = true
+  #mayHaveForeignChunks = true
   readonly #writing = new Set<Promise<void>>()
   #wiped: Promise<unknown> = Promise.resolve()
 
@@ -51,8 +52,20 @@ export class ChunkFolder {
   }
 
   async list(): Promise<ReadonlyArray<string>> {
+    const key = this.#keys.dataKey()
+    if (key && this.#mayHaveForeignChunks) await this.#betweenWrites(() => this.#removeForeign(key))
     await this.#wiped
     return this.#list()
+  }
+
+  /** The folder may have outlived its node's key. Nothing could read such chunks, and an upload would skip them. */
+  async #removeForeign(key: Uint8Array): Promise<void> {
+    const hashes = checkChunkFormat(this.#path) === format ? await this.#list() : []
+    for (const hash of hashes) {
+      const head = await readHead(join(this.#path, hash)).catch(reporting("cannot read a chunk", "ENOENT"))
+      if (head && sealing.isBox(head) && !sealing.isFor(key, head)) await this.remove(hash)
+    }
+    this.#mayHaveForeignChunks = false
   }
 
   async #list(): Promise<ReadonlyArray<string>> {
@@ -141,11 +154,15 @@ export class ChunkFolder {
 
   /** The folder itself stays, because it may be a link or a mount. */
   wipe(): Promise<void> {
-    const wiping = Promise.allSettled([this.#wiped, ...this.#writing]).then(async () => {
+    return this.#betweenWrites(async () => {
       for (const hash of await this.#list()) await this.remove(hash)
       await this.remove(versionFile)
       this.#format = 0
     })
+  }
+
+  #betweenWrites(wipe: () => Promise<void>): Promise<void> {
+    const wiping = Promise.allSettled([this.#wiped, ...this.#writing]).then(wipe)
     this.#wiped = Promise.allSettled([wiping])
     return wiping
   }

@@ -51,7 +51,7 @@ export function open(key: Uint8Array, box: Uint8Array, context: string): Uint8Ar
 }
 
 /** Whether a box has the ID of this key. */
-const isFor = (key: Uint8Array, box: Uint8Array): boolean =>
+export const isFor = (key: Uint8Array, box: Uint8Array): boolean =>
   Buffer.compare(keyId(key), box.subarray(1, 1 + keyId_bytes)) === 0
 
 const authenticated = (head: Uint8Array, context: string): Uint8Array =>

@@ -57,3 +57,15 @@ it("autolock encrypts earlier and later chunks, which stay readable without it, 
   await withKey(1).write("c".repeat(64), content)
   expect(readFileSync(join(path, "version.json"), "utf8")).toContain('"format":2')
 })
+
+it("chunks that a lost key has encrypted do not count as present, so that a restore writes them again", async () => {
+  const path = emptyFolder()
+  const [own, content] = ["b".repeat(64), Buffer.from("a layer")]
+  const withKey = (key?: Uint8Array) => new ChunkFolder(path, { dataKey: () => key, hasAutolock: () => true })
+  await withKey(Buffer.alloc(32, 1)).write(hash, content)
+  expect(await withKey().list()).toEqual([hash])
+
+  const restored = withKey(Buffer.alloc(32, 2))
+  await restored.write(own, content)
+  expect(await restored.list()).toEqual([own])
+})
