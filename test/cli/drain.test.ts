@@ -94,6 +94,11 @@ describe("drydock node drain", () => {
     expect((await drain("--force worker1")).code).toBe(0)
   })
 
+  it("needs no force in a script for a volume of which each node has its own", async () => {
+    const { drain } = await started({ cache: { Labels: { "drydock.volume": "per-node" }, TaskTemplate: withData } })
+    expect((await drain("worker1")).code).toBe(0)
+  })
+
   it("fails when a task finds no node, also when it is run again", async () => {
     const { drain } = await started({ web: pinned, api: {} })
     for (const { code, text } of [await drain("worker1"), await drain("worker1")]) {

@@ -8,6 +8,7 @@ import { nodeName } from "../../../core/model/node.ts"
 import { volumeLabel } from "../../../core/model/volume-labels.ts"
 import { shownLine } from "../../../core/shown-text.ts"
 import type { Plan } from "../../../scheduler/plan/plan.ts"
+import { claimsOfSpec } from "../../../scheduler/volumes/claims.ts"
 import { bool, duration } from "../../args/flag.ts"
 import type { Cli } from "../../cli.ts"
 import { command as define, exactly } from "../../command.ts"
@@ -22,8 +23,7 @@ import type { Progress } from "./progress.ts"
 
 const defaultTimeout_ms = minutes(30)
 
-const withoutData = `Nothing was changed, because a task would start without its data.
-Give its service the label ${volumeLabel}=follow to take the data along, or pass --force.`
+const withoutData = "Nothing was changed, because a task would start without its data."
 
 export const command = define({
   usage: "[OPTIONS] self|NODE",
@@ -51,7 +51,7 @@ export const command = define({
     const isHarmful = leftBehind.length > 0 || (plan?.Unplaced.length ?? 0) > 0
     if (isHarmful && !flags.force && cli.console?.isTerminal && !(await confirmed(cli, "")))
       throw new CliError("Nothing was changed.")
-    if (plan?.LeftBehind?.length && !flags.force && !cli.console?.isTerminal) throw new CliError(withoutData)
+    if (leftBehind.length > 0 && !flags.force && !cli.console?.isTerminal) await refuseLostData(cli, plan)
 
     // The node may have been written while the question was open.
     const current = await api.inspectNode(cli.engine, node.ID)
@@ -65,6 +65,18 @@ export const command = define({
     for (const line of leftBehind) cli.err(`Warning: ${shownLine(line)}\n`)
   },
 })
+
+/** Volumes stay behind. That is harmless only if no task uses them, or if each node is meant to have its own. */
+async function refuseLostData(cli: Cli, plan: Plan | undefined): Promise<void> {
+  if (plan === undefined) throw new CliError(`${withoutData}\nTo drain the node anyway, pass --force.`)
+
+  const advice = `Give its service the label ${volumeLabel}=follow to take the data along, or pass --force.`
+  for (const { Service, Slot, Volume } of plan.LeftBehind ?? []) {
+    const { Spec } = await api.inspectService(cli.engine, Service)
+    const claim = claimsOfSpec(Spec, Slot).find(({ name }) => name === Volume)
+    if (claim?.label !== "per-node") throw new CliError(`${withoutData}\n${advice}`)
+  }
+}
 
 const print = (cli: Cli, lines: ReadonlyArray<string>): void => cli.out(`${lines.map(shownLine).join("\n")}\n`)
 
