@@ -87,7 +87,7 @@ export const NodeStatus = struct("swarm.NodeStatus", {
   Detail: own(text),
   /** Its state is unknown because its daemon has announced that it stops. */
   IsStopped: own(bool),
-  /** It has not been ready since a restore, so it may have volumes that the backup does not know. */
+  /** It has not been ready since the managers were recovered, so it may have volumes that they do not know. */
   IsUnseen: own(bool),
   /** When it was marked down, in steady time (store/steady-time.ts). Managers of 0.4.0 do not write it. */
   DownSince: own(int64),

@@ -35,21 +35,22 @@ export function unconfirmedHome(reader: Reader, record: VolumeRecord): string {
   const anyCopy = `choose a copy with 'drydock volume use ${ID} NODE'`
   if (Doubt === undefined) return `the managers were recovered, and are asking the nodes; wait for them, or ${anyCopy}`
 
+  const orImport = candidatesOf(reader, record).length > 0 ? "" : `restore it with 'drydock volume import ${ID}', or `
   // All known copies are outdated, so the newest is probably on a node that has not answered.
   const advice =
     Doubt.Newest === undefined && Doubt.Silent.length > 0
       ? `start or remove the nodes that do not answer, or ${anyCopy}`
-      : useAdvice(reader, record)
+      : `${orImport}${useAdvice(reader, record)}`
   return `the managers were recovered, and cannot tell which copy is the newest: ${Doubt.Found}; ${advice}`
 }
 
-/** For a volume without a home, which may have been created after the restored backup was made. */
+/** For a volume without a home, which may have been created after the state that the managers have recovered. */
 export function unseenAdvice(reader: Reader, record: VolumeRecord): string | undefined {
   const [first, ...others] = unseenNodes(reader)
   if (first === undefined) return undefined
 
   const nodes = `${nodeArgument(reader, first)}${others.length > 0 ? ` and ${others.length} more` : ""}`
-  return `it may be on a node that has not answered since the restore; start or remove ${nodes}, or ${useAdvice(reader, record)}`
+  return `it may be on a node that has not answered since the recovery; start or remove ${nodes}, or ${useAdvice(reader, record)}`
 }
 
 /** For a home that was removed, or has lost the data. */

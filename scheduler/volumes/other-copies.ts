@@ -13,7 +13,7 @@ export function lacksHome(reader: Reader, { Home = "", Fixed, Missing, Surveyed,
   return Missing === true || (reader.get("nodes", Home)?.Status.State ?? "down") === "down"
 }
 
-/** The nodes that may have any volume, because the managers know them only from a backup. */
+/** The nodes that may have any volume, because the managers know them only from before a recovery. */
 export const unseenNodes = (reader: Reader): ReadonlyArray<string> =>
   [...reader.all("nodes")]
     .filter(({ Status, Description }) => Status.IsUnseen && Description.Hostname)

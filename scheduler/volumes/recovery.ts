@@ -11,8 +11,10 @@ import { changeVolume, endMove } from "./records.ts"
 
 /** For a store that may have gone back in time. */
 export function unconfirmHomes(tx: Transaction): void {
+  for (const node of [...tx.all("nodes")]) tx.update("nodes", { ...node, Status: { ...node.Status, IsUnseen: true } })
   for (const record of [...tx.all("volumes")])
     if (record.Import) endImport(tx, record, { Error: "the managers were recovered" })
+
   // A protected volume without a home may have got one since.
   const mayExist = (record: VolumeRecord) => record.Home !== undefined || bindingOf(tx, record).policy !== "per-node"
   const names = [...tx.all("volumes")].filter(mayExist).map(({ ID }) => ID)

@@ -100,7 +100,6 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const predecessor = predecessorOf(store, host)
   const tx = store.begin(host.now)
   for (const node of new Set([...members, ...store.find("nodes", "role", "manager")])) demote(tx, node)
-  for (const node of [...tx.all("nodes")]) tx.update("nodes", { ...node, Status: { ...node.Status, IsUnseen: true } })
   const raftId = takeRaftId(tx, cluster)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx)

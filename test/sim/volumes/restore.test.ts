@@ -99,6 +99,15 @@ describe("after a restore", () => {
     })
   })
 
+  it("a task whose data was lost with its node names the import of a backup", () => {
+    const { cluster, waiting } = database("stay")
+    const restore = backUp(cluster)
+    cluster.crash("worker1")
+    restore()
+    cluster.removeNode("worker1")
+    expect(waiting()).toContain("'drydock volume import data', or start without data")
+  })
+
   it("a new volume does not wait for a node that has answered and then failed", () => {
     const { cluster, seen } = database("stay")
     backUp(cluster)()
@@ -170,4 +179,26 @@ it("a manager that missed a move and forces a new cluster names the newest copy,
   for (const name of [survivor, "worker2"]) cluster.crash(name)
   for (const name of [survivor, "worker2"]) cluster.start(name)
   expect(seen()).toEqual(["worker2: first second"])
+})
+
+it("a manager that missed a new volume and forces a new cluster waits for that volume's node", () => {
+  const { cluster, runsOn, shell, seen } = database("stay", { managers: 3 })
+  const managers = ["manager1", "manager2", "manager3"]
+  const survivor = managers.find((name) => name !== cluster.leader()) ?? ""
+  cluster.run(seconds(5))
+  cluster.crash(survivor)
+  cluster.createService(withVolume("wiki", "stay", "pages"))
+  runsOn("worker2", "wiki")
+  shell("echo page > /data/log", "wiki")
+
+  for (const name of [...managers, "worker2"]) if (name !== survivor) cluster.crash(name)
+  cluster.start(survivor)
+  cluster.run(seconds(10))
+  cluster.init(survivor, { forceNewCluster: true })
+  cluster.run(seconds(60))
+  cluster.createService(withVolume("wiki", "stay", "pages"))
+  expect(seen("wiki")).toEqual([])
+
+  cluster.start("worker2")
+  expect(seen("wiki")).toEqual(["worker2: page"])
 })
