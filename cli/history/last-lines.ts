@@ -7,6 +7,11 @@ import type { WhyStatement } from "../../nodes/protocol/history.ts"
 import type { Cli } from "../cli.ts"
 
 const lines_max = 10
+const linesRead_max = 200
+
+/** Node, Java and .NET print the error above its stack trace, which would fill all the lines. */
+const withShortTraces = (log: string): string =>
+  log.replace(/^(([ \t]+)at .*\r?\n)(?:[ \t]+at .*\r?\n){2,}(?=\s*\S)/gm, "$1$2...\n")
 
 /** The header of a log frame: stream, three zeros and length. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is what frames begin with
@@ -15,9 +20,9 @@ const withoutFrames = (body: string): string => body.replace(/[\0-\x02]\0\0\0[\s
 /** Undefined if the log cannot be read. */
 export async function lastLogLines(cli: Cli, task: Task): Promise<ReadonlyArray<string> | undefined> {
   try {
-    const query = { stdout: 1, stderr: 1, tail: lines_max }
+    const query = { stdout: 1, stderr: 1, tail: linesRead_max }
     const body = await api.getUnknown(cli.engine, at("tasks", task.ID, "/logs"), { query })
-    return withoutFrames(body === undefined ? "" : String(body))
+    return withShortTraces(withoutFrames(body === undefined ? "" : String(body)))
       .split("\n")
       .filter((line) => line.trim() !== "")
       .slice(-lines_max)

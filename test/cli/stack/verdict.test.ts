@@ -107,6 +107,14 @@ describe("a deploy that is waited for", () => {
     },
   )
 
+  it("shows the error above a long stack trace", async () => {
+    const body = frame(`Error: no such module\n${"    at load (app.js:1:1)\n".repeat(12)}Node.js v22\n`)
+    const outcome = await deploy(cluster(web, [failed], { "GET /tasks/task-id/logs": { body } }), ["--timeout", "5s"])
+    expect(outcome.stderr).toContain(
+      "  | Error: no such module\n  |     at load (app.js:1:1)\n  |     ...\n  | Node.js v22\n",
+    )
+  })
+
   it("times out when it does not get there, and says that there are no logs where none can be had", async () => {
     const outcome = await deploy(cluster(web, [failed]), ["--timeout", "5s"])
     expect(outcome.exitCode).toBe(5)
