@@ -54,6 +54,7 @@ describe("the documentation", () => {
   })
 
   it.each([
+    ["chaos", 1, "stack.test.ts"],
     ["testing-tools", 0, "autoscaler.test.ts"],
     ["state-machines", 0, "lock.ts"],
     ["state-machines", 1, "lock.test.ts"],
