@@ -1,36 +1,27 @@
 import { compose } from "./compose-commands.ts"
 import * as engineCommands from "./engine-commands.ts"
-import { type Group, ls, named, rm } from "./table.ts"
+import { type CommandEntry, type Group, ls, named, rm } from "./table.ts"
 
 const service: Group = {
   summary: "Manage services",
   anyManager: true,
   commands: {
-    create: { summary: "Create a new service", withoutReader: "finish", load: () => import("./service/create.ts") },
+    create: { summary: "Create a new service", load: () => import("./service/create.ts") },
     inspect: {
       summary: "Display detailed information on one or more services",
       load: () => import("./service/inspect.ts"),
     },
-    logs: { summary: "Fetch the logs of a service or task", load: () => import("./service/logs.ts") },
+    logs: {
+      summary: "Fetch the logs of a service or task",
+      withoutReader: "stop",
+      load: () => import("./service/logs.ts"),
+    },
     ls: { summary: "List services", aliases: ls, load: () => import("./service/ls.ts") },
     ps: { summary: "List the tasks of one or more services", load: () => import("./service/ps.ts") },
-    rm: {
-      summary: "Remove one or more services",
-      aliases: rm,
-      withoutReader: "finish",
-      load: () => import("./service/rm.ts"),
-    },
-    rollback: {
-      summary: "Revert changes to a service's configuration",
-      withoutReader: "finish",
-      load: () => import("./service/rollback.ts"),
-    },
-    scale: {
-      summary: "Scale one or multiple replicated services",
-      withoutReader: "finish",
-      load: () => import("./service/scale.ts"),
-    },
-    update: { summary: "Update a service", withoutReader: "finish", load: () => import("./service/update.ts") },
+    rm: { summary: "Remove one or more services", aliases: rm, load: () => import("./service/rm.ts") },
+    rollback: { summary: "Revert changes to a service's configuration", load: () => import("./service/rollback.ts") },
+    scale: { summary: "Scale one or multiple replicated services", load: () => import("./service/scale.ts") },
+    update: { summary: "Update a service", load: () => import("./service/update.ts") },
   },
 }
 
@@ -44,7 +35,6 @@ const node: Group = {
     },
     drain: {
       summary: "Move all tasks off a node, and wait until they run elsewhere",
-      withoutReader: "finish",
       load: () => import("./node/drain/command.ts"),
     },
     inspect: {
@@ -89,11 +79,7 @@ const swarm: Group = {
       load: () => import("./swarm/membership.ts").then(named("joinToken")),
     },
     leave: { summary: "Leave the swarm", load: () => import("./swarm/membership.ts").then(named("leave")) },
-    restore: {
-      summary: "Restore a swarm from a backup on this host",
-      withoutReader: "finish",
-      load: () => import("./swarm/backup/restore.ts"),
-    },
+    restore: { summary: "Restore a swarm from a backup on this host", load: () => import("./swarm/backup/restore.ts") },
     unlock: { summary: "Unlock swarm", load: () => import("./swarm/unlock.ts") },
     "unlock-key": {
       summary: "Manage the unlock key",
@@ -116,12 +102,20 @@ const task: Group = {
       summary: "Display detailed information on one or more tasks",
       load: () => import("./task.ts").then(named("inspect")),
     },
-    logs: { summary: "Fetch the logs of a task", load: () => import("./task.ts").then(named("logs")) },
+    logs: {
+      summary: "Fetch the logs of a task",
+      withoutReader: "stop",
+      load: () => import("./task.ts").then(named("logs")),
+    },
     ls: { summary: "List tasks", aliases: ls, load: () => import("./task.ts").then(named("ls")) },
   },
 }
 
-const events = { summary: "Get real time events from the server", load: () => import("./system/events.ts") }
+const events: CommandEntry = {
+  summary: "Get real time events from the server",
+  withoutReader: "stop",
+  load: () => import("./system/events.ts"),
+}
 const info = { summary: "Display system-wide information", load: () => import("./system/info.ts") }
 
 const system: Group = {
@@ -140,29 +134,19 @@ const stack: Group = {
     deploy: {
       summary: "Deploy a new stack or update an existing stack",
       aliases: ["up"],
-      withoutReader: "finish",
       load: () => import("./stack/deploy.ts"),
     },
-    diff: {
-      summary: "Show the changes of a deployment",
-      withoutReader: "finish",
-      load: () => import("./stack/diff.ts"),
-    },
+    diff: { summary: "Show the changes of a deployment", load: () => import("./stack/diff.ts") },
     history: { summary: "List the releases of a stack", load: () => import("./stack/history.ts") },
-    logs: { summary: "Fetch the logs of a stack's services", load: () => import("./stack/logs.ts") },
+    logs: {
+      summary: "Fetch the logs of a stack's services",
+      withoutReader: "stop",
+      load: () => import("./stack/logs.ts"),
+    },
     ls: { summary: "List stacks", aliases: ls, load: () => import("./stack/listings.ts").then(named("ls")) },
     ps: { summary: "List the tasks in the stack", load: () => import("./stack/listings.ts").then(named("ps")) },
-    rm: {
-      summary: "Remove one or more stacks",
-      aliases: ["remove", "down"],
-      withoutReader: "finish",
-      load: () => import("./stack/rm.ts"),
-    },
-    rollback: {
-      summary: "Return a stack to an earlier release",
-      withoutReader: "finish",
-      load: () => import("./stack/rollback.ts"),
-    },
+    rm: { summary: "Remove one or more stacks", aliases: ["remove", "down"], load: () => import("./stack/rm.ts") },
+    rollback: { summary: "Return a stack to an earlier release", load: () => import("./stack/rollback.ts") },
     services: {
       summary: "List the services in the stack",
       load: () => import("./stack/listings.ts").then(named("services")),
@@ -176,7 +160,6 @@ const network: Group = {
     create: { summary: "Create a network", load: () => import("./network/create.ts") },
     doctor: {
       summary: "Diagnose connectivity of overlay networks between nodes",
-      withoutReader: "finish",
       load: () => import("./network/doctor.ts"),
     },
     inspect: {
@@ -300,11 +283,7 @@ export const root: Group = {
       anyManager: true,
       load: () => import("./planning/capacity.ts"),
     },
-    chaos: {
-      summary: "Test Raft or whole clusters with random faults",
-      withoutReader: "finish",
-      load: () => import("./chaos/command.ts"),
-    },
+    chaos: { summary: "Test Raft or whole clusters with random faults", load: () => import("./chaos/command.ts") },
     daemon: {
       summary: "Run a cluster node on this host's Docker engine",
       load: () => import("./daemon/command.ts"),
@@ -312,7 +291,6 @@ export const root: Group = {
     deploy: {
       summary: "Build a compose project and run it on the cluster",
       anyManager: true,
-      withoutReader: "finish",
       load: () => import("./deploy/command.ts"),
     },
     down: {
@@ -338,25 +316,23 @@ export const root: Group = {
     rebalance: {
       summary: "Move tasks to less busy nodes",
       anyManager: true,
-      withoutReader: "finish",
       load: () => import("./planning/rebalance.ts"),
     },
     rehearse: {
       summary: "Test a stack against failures and suggest fixes",
-      withoutReader: "finish",
       load: () => import("./rehearse/command.ts"),
     },
     migrate: {
       summary: "Move a Docker swarm or a compose project to Drydock",
-      withoutReader: "finish",
       load: () => import("./migrate/command.ts"),
     },
     snapshot: {
       summary: "Export a swarm without its secrets, for rehearsals",
+      withoutReader: "fail",
       load: () => import("./system/snapshot.ts"),
     },
-    sim: { summary: "Run a simulated cluster", load: () => import("./sim/command.ts") },
-    watch: { summary: "Show a live view of a cluster", load: () => import("./system/watch.ts") },
+    sim: { summary: "Run a simulated cluster", withoutReader: "stop", load: () => import("./sim/command.ts") },
+    watch: { summary: "Show a live view of a cluster", withoutReader: "stop", load: () => import("./system/watch.ts") },
     compose,
     config,
     container: engineCommands.container,

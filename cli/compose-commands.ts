@@ -6,6 +6,7 @@ export const compose: Group = {
   commands: {
     attach: {
       summary: "Attach local standard input, output, and error streams to a service's running container",
+      withoutReader: "fail",
       load: () => import("./compose/commands/exec.ts").then(named("attach")),
     },
     build: {
@@ -23,6 +24,7 @@ export const compose: Group = {
     },
     cp: {
       summary: "Copy files/folders between a service container and the local filesystem",
+      withoutReader: "fail",
       load: () => import("./compose/commands/copy.ts").then(named("cp")),
     },
     create: {
@@ -35,14 +37,17 @@ export const compose: Group = {
     },
     events: {
       summary: "Receive real time events from containers",
+      withoutReader: "stop",
       load: () => import("./compose/commands/logs.ts").then(named("events")),
     },
     exec: {
       summary: "Execute a command in a running container",
+      withoutReader: "fail",
       load: () => import("./compose/commands/exec.ts").then(named("exec")),
     },
     export: {
       summary: "Export a service container's filesystem as a tar archive",
+      withoutReader: "fail",
       load: () => import("./compose/commands/copy.ts").then(named("exportFiles")),
     },
     images: {
@@ -55,6 +60,7 @@ export const compose: Group = {
     },
     logs: {
       summary: "View output from containers",
+      withoutReader: "stop",
       load: () => import("./compose/commands/logs.ts").then(named("logs")),
     },
     ls: {
@@ -79,12 +85,14 @@ export const compose: Group = {
     },
     run: {
       summary: "Run a one-off command on a service",
+      withoutReader: "fail",
       load: () => import("./compose/commands/run.ts").then(named("run")),
     },
     scale: { summary: "Scale services", load: () => import("./compose/commands/up.ts").then(named("scale")) },
     start: { summary: "Start services", load: () => import("./compose/commands/lifecycle.ts").then(named("start")) },
     stats: {
       summary: "Display a live stream of container(s) resource usage statistics",
+      withoutReader: "stop",
       load: () => import("./compose/commands/ps.ts").then(named("stats")),
     },
     stop: { summary: "Stop services", load: () => import("./compose/commands/lifecycle.ts").then(named("stop")) },
@@ -96,7 +104,11 @@ export const compose: Group = {
       summary: "Unpause services",
       load: () => import("./compose/commands/lifecycle.ts").then(named("unpause")),
     },
-    up: { summary: "Create and start containers", load: () => import("./compose/commands/up.ts").then(named("up")) },
+    up: {
+      summary: "Create and start containers",
+      withoutReader: "fail",
+      load: () => import("./compose/commands/up.ts").then(named("up")),
+    },
     version: {
       summary: "Show the version information",
       load: () => import("./compose/commands/list.ts").then(named("version")),
@@ -108,6 +120,7 @@ export const compose: Group = {
     },
     watch: {
       summary: "Watch build context for service and rebuild/refresh containers when files are updated",
+      withoutReader: "fail",
       load: () => import("./compose/commands/up.ts").then(named("watch")),
     },
   },

@@ -43,7 +43,8 @@ async function run(root: Group, argv: ReadonlyArray<string>, context: ProcessCon
   const options = { ...given, ...(anyManager && { anyManager }) }
   const cli = guardedOutput(context.connect(hostAfter || String(before.flags.host), options))
 
-  context.setWithoutReader?.(entry.withoutReader ?? "stop")
+  const isDetached = parsed.flags.detach === true || parsed.flags.wait === true
+  if (entry.withoutReader && !isDetached) context.setWithoutReader?.(entry.withoutReader)
   try {
     await command.run(cli, parsed)
   } catch (error) {

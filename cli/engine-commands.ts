@@ -3,32 +3,30 @@ import { type CommandEntry, type Group, ls, named } from "./table.ts"
 // Docker's commands for one host: containers, images and volumes.
 
 const leaf = {
-  build: {
-    summary: "Build an image from a Dockerfile",
-    withoutReader: "finish",
-    load: () => import("./image/build.ts"),
-  },
+  build: { summary: "Build an image from a Dockerfile", load: () => import("./image/build.ts") },
   cp: {
     summary: "Copy files/folders between a container and the local filesystem",
+    withoutReader: "fail",
     load: () => import("./container/cp.ts"),
   },
-  push: {
-    summary: "Upload an image to a registry",
-    withoutReader: "finish",
-    load: () => import("./image/push.ts").then(named("push")),
+  push: { summary: "Upload an image to a registry", load: () => import("./image/push.ts").then(named("push")) },
+  run: {
+    summary: "Create and run a new container from an image",
+    withoutReader: "fail",
+    load: () => import("./container/run.ts"),
   },
-  run: { summary: "Create and run a new container from an image", load: () => import("./container/run.ts") },
   tag: {
     summary: "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE",
-    withoutReader: "finish",
     load: () => import("./image/push.ts").then(named("tag")),
   },
   exec: {
     summary: "Execute a command in a container, or in a task on any node",
+    withoutReader: "fail",
     load: () => import("./container/exec.ts"),
   },
   stats: {
     summary: "Display the resource usage of containers, and of tasks on any node",
+    withoutReader: "stop",
     load: () => import("./container/cluster-stats.ts"),
   },
   ps: { summary: "List containers", load: () => import("./container/ls.ts") },
@@ -40,7 +38,7 @@ const leaf = {
     summary: "Kill one or more running containers",
     load: () => import("./container/lifecycle.ts").then(named("kill")),
   },
-  logs: { summary: "Fetch the logs of a container", load: () => import("./container/logs.ts") },
+  logs: { summary: "Fetch the logs of a container", withoutReader: "stop", load: () => import("./container/logs.ts") },
   restart: {
     summary: "Restart one or more containers",
     load: () => import("./container/lifecycle.ts").then(named("restart")),
@@ -48,6 +46,7 @@ const leaf = {
   rm: { summary: "Remove one or more containers", load: () => import("./container/lifecycle.ts").then(named("rm")) },
   start: {
     summary: "Start one or more stopped containers",
+    withoutReader: "fail",
     load: () => import("./container/lifecycle.ts").then(named("start")),
   },
   stop: {
@@ -113,21 +112,13 @@ export const volume: Group = {
       withoutReader: "fail",
       load: () => import("./volume/archive/export.ts"),
     },
-    import: {
-      summary: "Replace a volume's data with a tar archive",
-      withoutReader: "finish",
-      load: () => import("./volume/archive/import.ts"),
-    },
+    import: { summary: "Replace a volume's data with a tar archive", load: () => import("./volume/archive/import.ts") },
     inspect: {
       summary: "Display detailed information on one or more volumes",
       load: () => import("./volume/inspect.ts"),
     },
     ls: { summary: "List volumes", aliases: ls, load: () => import("./volume/ls.ts") },
-    move: {
-      summary: "Move a volume and its tasks to another node",
-      withoutReader: "finish",
-      load: () => import("./volume/move.ts"),
-    },
+    move: { summary: "Move a volume and its tasks to another node", load: () => import("./volume/move.ts") },
     prune: { summary: "Remove unused local volumes", load: () => import("./volume/prune.ts") },
     rm: { summary: "Remove one or more volumes", aliases: ["remove"], load: () => import("./volume/rm.ts") },
     use: { summary: "Make a node's copy of a volume its home", load: () => import("./volume/use.ts") },

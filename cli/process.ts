@@ -27,7 +27,9 @@ export interface ProcessContext {
   readonly defaultHost?: string
 }
 
-let withoutReader: WithoutReader = "stop"
+let withoutReader: WithoutReader = "finish"
+/** Streams whose reader has gone. They never drain. */
+const unread = new Set<NodeJS.WriteStream>()
 
 /** The real process: its streams, environment, signals and clock. */
 export const processContext: ProcessContext = {
@@ -114,7 +116,7 @@ export function endWithOutput(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       const isReaderGone = error.code === "EPIPE" || (error.code === "EIO" && !fstatSync(stream.fd).isFile())
-      if (isReaderGone && withoutReader === "finish") return
+      if (isReaderGone && withoutReader === "finish") return void unread.add(stream)
       // A command that has failed already keeps its exit code.
       if (isReaderGone && withoutReader === "stop") process.exit()
 
@@ -136,7 +138,17 @@ export function writeError(text: string): void {
 /** Writes to a pipe do not block, so without this a slow reader would make the output pile up in memory. */
 async function drained(): Promise<void> {
   for (const stream of [process.stdout, process.stderr])
-    if (stream.writableNeedDrain) await new Promise((resolve) => stream.once("drain", resolve))
+    if (stream.writableNeedDrain && !unread.has(stream)) await drainOrError(stream)
+}
+
+function drainOrError(stream: NodeJS.WriteStream): Promise<void> {
+  return new Promise((resolve) => {
+    const done = (): void => {
+      stream.off("drain", done).off("error", done)
+      resolve()
+    }
+    stream.on("drain", done).on("error", done)
+  })
 }
 
 async function readStdin(limit = Number.POSITIVE_INFINITY): Promise<Buffer> {

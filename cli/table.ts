@@ -2,8 +2,8 @@ import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 
 /**
- * What a command does when nobody reads its output any more. A listing just stops. A command whose exit code is a
- * verdict finishes its work, and one whose output is its work fails.
+ * What a command does when nobody reads its output any more. Most finish their work, so that the exit code is true.
+ * An endless log stops. A command that passes on an archive or a container's output fails, unless it is detached.
  */
 export type WithoutReader = "stop" | "finish" | "fail"
 
@@ -12,7 +12,7 @@ export interface CommandEntry {
   readonly summary: string
   /** It is about the cluster and not one host, so it continues on another manager if its own fails. */
   readonly anyManager?: true
-  /** Default: "stop". */
+  /** Default: "finish". */
   readonly withoutReader?: WithoutReader
   readonly aliases?: ReadonlyArray<string>
   readonly load: () => Promise<{ readonly command: Command }>

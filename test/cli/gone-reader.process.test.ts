@@ -37,6 +37,24 @@ describe("when nobody reads its output,", () => {
     expect(await exitCodeOf("service inspect nosuch")).toBe(1)
   })
 
+  it("a command with several arguments gets to the last one", async () => {
+    expect(await exitCodeOf("secret create first -", "x")).toBe(0)
+    expect(await exitCodeOf("secret rm first nosuch")).toBe(1)
+  })
+
+  it("a container's command is not reported as a success, and its endless log ends", async () => {
+    expect(await exitCodeOf("pull busybox")).toBe(0)
+    expect(await exitCodeOf("run --name pings busybox ping 127.0.0.1")).toBe(1)
+    expect(await exitCodeOf("logs --follow pings")).toBe(0)
+  })
+
+  it("compose up finishes in the background, and fails in the foreground", async () => {
+    const file = "services: { web: { image: nginx } }"
+    expect(await exitCodeOf("compose -p site -f - up --detach", file)).toBe(0)
+    expect(await exitCodeOf("exec site-web-1 true")).toBe(0)
+    expect(await exitCodeOf("compose -p site -f - up", file)).toBe(1)
+  })
+
   it("a deploy that fails says so in its exit code", async () => {
     const file =
       "services: { job: { image: busybox, command: 'false', deploy: { restart_policy: { condition: none } } } }"
