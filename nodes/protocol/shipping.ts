@@ -17,6 +17,8 @@ export const reviewed_max = 100
 export interface ImageReview {
   readonly kept: ReadonlyArray<string>
   readonly removable: ReadonlyArray<string>
+  /** The cluster's `RestoredAt`. */
+  readonly restoredAt?: number | undefined
 }
 
 export const fetchOutcomes = ["found", "missing", "forbidden", "busy"] as const

@@ -39,6 +39,8 @@ export interface EngineImages {
 export interface OwnImages {
   readonly nodeId: string
   readonly images: ReadonlyArray<string>
+  /** The last restore of the cluster that the list takes into account. */
+  readonly restoredAt?: number | undefined
 }
 
 export interface OwnImagesStorage {
@@ -52,6 +54,8 @@ export interface ShippingHost {
   readonly disk: ChunkDisk
   readonly images: EngineImages
   readonly ownImages: OwnImagesStorage
+  /** Writes to the host's log, if it has one. A reason that repeats is written once. */
+  readonly warn?: (what: string, reason: string) => void
   /** Fails if the result would be larger than a chunk. */
   readonly gunzip: (packed: Uint8Array, done: Done<Uint8Array>) => void
 }

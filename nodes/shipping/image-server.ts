@@ -123,7 +123,7 @@ export class ImageServer {
 
   *#review(from: Peer, images: ReadonlyArray<string>): Routine<Uint8Array | Fetched["outcome"]> {
     if (this.#manager.store().get("nodes", from.id) === undefined) return "forbidden"
-    const review = yield* reviewImages(this.#manager, this.replica, images)
+    const review = yield* reviewImages(this.#context, this.#manager, this.replica, images)
     return review ? Buffer.from(JSON.stringify(review)) : "missing"
   }
 

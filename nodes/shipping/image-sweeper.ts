@@ -19,6 +19,7 @@ export class ImageSweeper {
   readonly #own: Set<string>
   /** Pulled since the sweep began, so the manager's answer may be outdated. */
   readonly #justPulled = new Set<string>()
+  #restoredAt: number | undefined
   #hasAdopted = false
   #isSaved = true
   #isRunning = false
@@ -32,6 +33,7 @@ export class ImageSweeper {
 
     const stored = context.ownImages.read()
     this.#own = new Set(stored?.nodeId === nodeId ? stored.images : [])
+    this.#restoredAt = stored?.restoredAt
     this.#routines.run(this.#run())
   }
 
@@ -50,40 +52,53 @@ export class ImageSweeper {
     this.#isRunning = true
     while (!this.#hasAdopted || this.#own.size > 0) {
       yield* this.#routines.sleep(interval_ms)
-      // It fails while the engine or the manager is away, or if the manager is too old to know the question.
-      yield* attempt(this.#sweep())
+      const swept = yield* attempt(this.#sweep())
+      // 503: the manager is away, or too old to know the question.
+      if (Result.isFailure(swept) && swept.failure.status !== 503)
+        this.#context.warn?.("cannot look for old images", swept.failure.message)
       this.#save()
     }
     this.#isRunning = false
   }
 
   *#sweep(): Routine<void> {
-    const { images } = this.#context
     if (!this.#hasAdopted) {
-      const { kept } = yield* this.#review(yield* call(images.shipped))
-      this.#add(kept)
+      for (const { kept } of yield* this.#review(yield* call(this.#context.images.shipped))) this.#add(kept)
       this.#hasAdopted = true
     }
 
     this.#justPulled.clear()
-    const { removable } = yield* this.#review([...this.#own])
-    for (const image of removable) {
-      if (this.#justPulled.has(image) || !this.#own.has(image)) continue
-      const isGone = yield* attempt(call<boolean>((done) => images.remove(image, done)))
-      if (!Result.getOrUndefined(isGone) || this.#justPulled.has(image)) continue
-      this.#own.delete(image)
-      this.#isSaved = false
-    }
+    const reviews = yield* this.#review([...this.#own])
+    if (reviews.some(({ restoredAt }) => restoredAt !== this.#restoredAt)) this.#forgetUnknown(reviews)
+    else for (const image of reviews.flatMap(({ removable }) => removable)) yield* this.#remove(image)
   }
 
-  *#review(images: ReadonlyArray<string>): Routine<ImageReview> {
+  /** Restored managers know no image that is newer than their backup. The engines have its only copies, so it stays. */
+  #forgetUnknown(reviews: ReadonlyArray<ImageReview>): void {
+    const known = new Set([...this.#justPulled, ...reviews.flatMap(({ kept }) => kept)])
+    for (const image of this.#own) if (!known.has(image)) this.#own.delete(image)
+    this.#restoredAt = reviews[0]?.restoredAt
+    this.#isSaved = false
+  }
+
+  *#remove(image: string): Routine<void> {
+    if (this.#justPulled.has(image) || !this.#own.has(image)) return
+    const isGone = yield* attempt(call<boolean>((done) => this.#context.images.remove(image, done)))
+    if (Result.isFailure(isGone)) return this.#context.warn?.("cannot remove an old image", isGone.failure.message)
+
+    if (!isGone.success || this.#justPulled.has(image)) return
+    this.#own.delete(image)
+    this.#isSaved = false
+  }
+
+  *#review(images: ReadonlyArray<string>): Routine<ReadonlyArray<ImageReview>> {
     const parts: Array<ImageReview> = []
     for (let at = 0; at < images.length; at += reviewed_max) {
       const request = { image: `review ${this.#context.now()} ${at}`, review: images.slice(at, at + reviewed_max) }
       const { content } = yield* this.fetcher.fetch(request, this.#sources)
       parts.push(JSON.parse(Buffer.from(content).toString()))
     }
-    return { kept: parts.flatMap(({ kept }) => kept), removable: parts.flatMap(({ removable }) => removable) }
+    return parts
   }
 
   #add(images: ReadonlyArray<string>): void {
@@ -93,7 +108,11 @@ export class ImageSweeper {
   }
 
   #save(): void {
-    this.#isSaved ||= this.#context.ownImages.write({ nodeId: this.#nodeId, images: [...this.#own] })
+    this.#isSaved ||= this.#context.ownImages.write({
+      nodeId: this.#nodeId,
+      images: [...this.#own],
+      restoredAt: this.#restoredAt,
+    })
   }
 }
 

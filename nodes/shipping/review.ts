@@ -1,7 +1,9 @@
 import { complete } from "../../core/files/work.ts"
 import { namedImages } from "../../scheduler/image-reaper.ts"
 import { replicationOf } from "../manager/controlapi/images.ts"
+import { clusterOf } from "../manager/controlapi/swarm.ts"
 import type { ImageReview } from "../protocol/shipping.ts"
+import type { ShippingHost } from "./host.ts"
 import type { LocalManager, Replica } from "./replica.ts"
 import type { Routine } from "./routine.ts"
 
@@ -10,12 +12,18 @@ import type { Routine } from "./routine.ts"
  * lack an image that is still needed, there are none, because the engines may have the only copies of its layers.
  */
 export function* reviewImages(
+  { warn }: ShippingHost,
   { store, readsLocally }: LocalManager,
   replica: Replica,
   images: ReadonlyArray<string>,
 ): Routine<ImageReview | undefined> {
   const isKept = (image: string): boolean => store().get("images", image) !== undefined
-  if (images.every(isKept)) return { kept: images, removable: [] }
+  const answer = (removable: ReadonlyArray<string>): ImageReview => ({
+    kept: images.filter(isKept),
+    removable,
+    restoredAt: clusterOf(store())?.RestoredAt,
+  })
+  if (images.every(isKept)) return answer([])
 
   // A store that is behind lacks the newest records.
   if (!readsLocally()) return undefined
@@ -23,9 +31,12 @@ export function* reviewImages(
   yield* replica.catchUp()
   if (!readsLocally()) return undefined
 
-  const hasAllLayers = [...complete(namedImages(store()))].every((image) => {
+  const lacking = [...complete(namedImages(store()))].find((image) => {
     const record = store().get("images", image)
-    return record !== undefined && replica.holds(record) && replicationOf(store(), image).IsHeld
+    return record === undefined || !replica.holds(record) || !replicationOf(store(), image).IsHeld
   })
-  return { kept: images.filter(isKept), removable: hasAllLayers ? images.filter((image) => !isKept(image)) : [] }
+  if (lacking === undefined) return answer(images.filter((image) => !isKept(image)))
+
+  warn?.("nodes keep their old images", `managers lack layers of ${lacking}, which a service or kept release needs`)
+  return answer([])
 }

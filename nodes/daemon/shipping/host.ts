@@ -3,6 +3,7 @@ import { gunzip } from "node:zlib"
 import * as Result from "effect/Result"
 import { refuse } from "../../../core/errors.ts"
 import { limits } from "../../../core/limits.ts"
+import { reportUnless } from "../../../core/unexpected.ts"
 import type { UnixAddress } from "../../engine/client/client.ts"
 import type { Done, ShippingHost } from "../../shipping/host.ts"
 import type { Log } from "../log.ts"
@@ -41,10 +42,11 @@ export function liveShipping({ dataDir, folder, engine, log, failed }: LiveShipp
       remove: (hash, done) => settle(logged(folder.remove(hash)), done),
       wipe: () => void logged(folder.wipe()),
     },
+    warn: reportUnless,
     ownImages: ownImagesFile(dataDir),
     images: {
       shipped: (done) => settle(shippedNames(engine), done),
-      remove: (image, done) => settle(logged(removeUnused(engine, image)), done),
+      remove: (image, done) => settle(removeUnused(engine, image), done),
       has: (image, done) => settle(layersOf(engine, image).then(Boolean), done),
       layers: (image, done) => settle(similarLayers(engine, image), done),
       load: (image) => {

@@ -6,7 +6,11 @@ import type { OwnImagesStorage } from "../../shipping/host.ts"
 import { readPrivateFile, writePrivateFile } from "../private-file.ts"
 
 const format = 1
-const schema = Schema.Struct({ nodeId: Schema.String, images: Schema.Array(Schema.String) })
+const schema = Schema.Struct({
+  nodeId: Schema.String,
+  images: Schema.Array(Schema.String),
+  restoredAt: Schema.optional(Schema.Number),
+})
 
 /** `images.json`. Losing it only leaves old images in the engine, so no error of it stops the node. */
 export function ownImagesFile(dataDir: string): OwnImagesStorage {

@@ -69,8 +69,11 @@ export class Fillers {
     return Effect.gen({ self: this }, function* () {
       this.#held.length = 0
       const list = { path: "/containers/json", query: { all: true, filters: { label } } }
+      // The probe of `LogRotation` has the same label, and may be removing itself.
+      const unlessGone = (error: EngineError) =>
+        error.status === 404 || error.status === 409 ? Effect.void : Effect.fail(error)
       for (const { Id } of yield* this.#docker.call<ReadonlyArray<{ readonly Id: string }>>(list))
-        yield* this.#delete(`/containers/${Id}`)
+        yield* Effect.catch(this.#delete(`/containers/${Id}`), unlessGone)
       for (const name of yield* volumeNames(this.#docker, { label, dangling: ["true"] }))
         yield* this.#delete(`/volumes/${name}`)
       return (yield* volumeNames(this.#docker, { label })).length > 0

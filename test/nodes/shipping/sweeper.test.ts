@@ -1,6 +1,13 @@
+import * as Result from "effect/Result"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { refuse } from "../../../core/errors.ts"
+import { complete } from "../../../core/files/work.ts"
 import { isShipped } from "../../../core/model/shipped-image.ts"
+import { createBackup } from "../../../nodes/node/backup/create.ts"
+import { encodeHeader } from "../../../nodes/node/backup/format.ts"
+import type { Done, EngineImages } from "../../../nodes/shipping/host.ts"
 import { ImageServer } from "../../../nodes/shipping/image-server.ts"
+import * as hostShipping from "../../../sim/cluster/host-shipping.ts"
 import { Shop, webSpec } from "./shop.ts"
 
 const shippedOn = (shop: Shop, host = "worker1"): ReadonlyArray<string> =>
@@ -18,7 +25,52 @@ async function withOldImage(managers = 1) {
   return { shop, image, cluster: shop.cluster, worker: shop.client("worker1") }
 }
 
+/** Gives the hosts that start from now on a common log. */
+function withLog(images: Partial<EngineImages> = {}): ReadonlySet<string> {
+  const lines = new Set<string>()
+  const { simulatedShipping } = hostShipping
+  const spy = vi.spyOn(hostShipping, "simulatedShipping").mockImplementation((...args) => {
+    const host = simulatedShipping(...args)
+    return { ...host, images: { ...host.images, ...images }, warn: (what, reason) => lines.add(`${what}: ${reason}`) }
+  })
+  onTestFinished(() => spy.mockRestore())
+  return lines
+}
+
 describe("a node", () => {
+  it.each([
+    ["shipped", "cannot look for old images: broken"],
+    ["remove", "cannot remove an old image: broken"],
+  ])("logs its engine's error in '%s'", async (operation, line) => {
+    const fail = (done: Done<never>): void => done(refuse(500, "broken"))
+    const log = withLog(operation === "shipped" ? { shipped: fail } : { remove: (_, done) => fail(done) })
+    await (await withOldImage()).cluster.run("65m")
+    expect([...log]).toEqual([line])
+  })
+
+  it("keeps an image that is newer than a restored backup, and still removes later ones", async () => {
+    const shop = new Shop(1)
+    const { cluster } = shop
+    const { header, snapshot } = Result.getOrThrow(complete(createBackup(cluster.world.bestStore(), 0)))
+    const backup = Buffer.concat([encodeHeader(header), snapshot]).toString("base64")
+    const { image } = await shop.deploy("after the backup")
+
+    cluster.isolate("manager1")
+    cluster.leave("manager1", { force: true })
+    cluster.apply({ type: "restore", host: "manager1", request: { listenAddr: "", advertiseAddr: "" }, backup })
+    cluster.heal()
+    await cluster.run("5m")
+    expect(shippedOn(shop)).toEqual([image])
+
+    await shop.deploy("after the restore")
+    cluster.removeStack("shop")
+    cluster.crash("worker1")
+    await cluster.run("65m")
+    cluster.start("worker1")
+    await cluster.run("3m")
+    expect(shippedOn(shop)).toEqual([image])
+  })
+
   it("keeps the images of recent uploads, and later only those that a rollback can need", async () => {
     const shop = new Shop(1)
     const images: Array<string> = []
@@ -67,12 +119,14 @@ describe("a node", () => {
 })
 
 describe("nothing is removed", () => {
-  it("while the managers lack layers", async () => {
+  it("while the managers lack layers, and their log says so", async () => {
+    const log = withLog()
     const { shop, cluster, image } = await withOldImage()
     const current = await shop.deploy("new")
     shop.host("manager1").chunks.clear()
     await cluster.run("65m")
     expect(shippedOn(shop)).toContain(image)
+    expect([...log]).toEqual([expect.stringContaining(`managers lack layers of ${current.image}`)])
 
     await shop.ship()
     await cluster.run("2m")
