@@ -228,6 +228,7 @@ const config: Group = {
 
 const machine: Group = {
   summary: "Manage real servers and simulated machines",
+  usesServers: "unless-simulating",
   commands: {
     create: {
       summary: "Set up a server over ssh, or create a simulated machine",
@@ -290,6 +291,7 @@ export const root: Group = {
     },
     deploy: {
       summary: "Build a compose project and run it on the cluster",
+      usesServers: "if-only-cluster",
       anyManager: true,
       load: () => import("./deploy/command.ts"),
     },

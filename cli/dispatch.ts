@@ -40,7 +40,8 @@ async function run(root: Group, argv: ReadonlyArray<string>, context: ProcessCon
   const hostAfter = command.flags.host === undefined ? String(parsed.flags.host) : ""
   const given = Object.fromEntries([...before.changed].map((name) => [name, before.flags[name]]))
   const anyManager = entry.anyManager ?? root.commands[path[1] ?? ""]?.anyManager
-  const options = { ...given, ...(anyManager && { anyManager }) }
+  const usesServers = root.commands[path[1] ?? ""]?.usesServers
+  const options = { ...given, ...(anyManager && { anyManager }), ...(usesServers && { usesServers }) }
   const cli = guardedOutput(context.connect(hostAfter || String(before.flags.host), options))
 
   const isDetached = parsed.flags.detach === true || parsed.flags.wait === true

@@ -3,12 +3,13 @@ import { setTimeout as delay } from "node:timers/promises"
 import { parseHost } from "../client/address.ts"
 import type { Endpoint } from "../client/context.ts"
 import type { ConnectionOptions } from "../client/endpoint.ts"
-import { chooseEndpoint, defaultServers, withOptions } from "../client/endpoint.ts"
+import { chooseEndpoint, withOptions } from "../client/endpoint.ts"
 import type { Engine } from "../client/engine-client.ts"
 import { httpEngine } from "../client/http.ts"
 import { findLocalDaemon } from "../client/local-daemon.ts"
 import { failoverEngine } from "../client/managers/failover.ts"
 import { Managers } from "../client/managers/managers.ts"
+import { defaultServers } from "../client/servers/default.ts"
 import { shownText } from "../core/shown-text.ts"
 import { drydockVersion } from "../core/version.ts"
 import type { Cli, Console, Signals } from "./cli.ts"
@@ -49,7 +50,7 @@ export const processContext: ProcessContext = {
     let engine: Engine | undefined
     const { err } = this
     const chosen = () => {
-      if (this.defaultHost === undefined) endpoint ??= defaultServers(flag, env)
+      if (!flag && this.defaultHost === undefined) endpoint ??= defaultServers(env, options.usesServers, err)
       endpoint ??= chooseEndpoint(flag, env, options, this.defaultHost ?? (() => findLocalDaemon(env)))
       return endpoint
     }

@@ -1,3 +1,4 @@
+import type { ServerUse } from "../client/endpoint.ts"
 import type { FlagTable } from "./args/flag.ts"
 import type { Command } from "./command.ts"
 
@@ -12,6 +13,8 @@ export interface CommandEntry {
   readonly summary: string
   /** It is about the cluster and not one host, so it continues on another manager if its own fails. */
   readonly anyManager?: true
+  /** Default: never. Only for entries of the root. */
+  readonly usesServers?: ServerUse
   /** Default: "finish". */
   readonly withoutReader?: WithoutReader
   readonly aliases?: ReadonlyArray<string>
@@ -22,6 +25,7 @@ export interface Group {
   readonly summary: string
   /** For all its commands. */
   readonly anyManager?: true
+  readonly usesServers?: ServerUse
   /** Options that may stand before the subcommand as well as after it. */
   readonly options?: () => Promise<FlagTable>
   readonly commands: Readonly<Record<string, CommandEntry | Group>>

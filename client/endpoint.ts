@@ -1,24 +1,17 @@
 import { join } from "node:path"
 import type { TlsOptions } from "../nodes/engine/client/client.ts"
 import { splitHosts } from "./address.ts"
-import {
-  contextEndpoint,
-  contextFile,
-  dockerConfig,
-  type Endpoint,
-  type Env,
-  findContext,
-  readCertificates,
-  readJson,
-} from "./context.ts"
+import { contextEndpoint, dockerConfig, type Endpoint, type Env, readCertificates } from "./context.ts"
 import { CliError } from "./errors.ts"
-import { mayRunSimulation } from "./local-daemon.ts"
-import { defaultContext, serversIn } from "./servers/metadata.ts"
+
+/** When a command that names no cluster uses the servers of `drydock machine create`. */
+export type ServerUse = "if-only-cluster" | "unless-simulating"
 
 /** What a command line says about the way to the cluster, besides --host. Options that were not given are absent. */
 export interface ConnectionOptions {
   /** The command is about the cluster, so any manager can serve it. */
   readonly anyManager?: boolean
+  readonly usesServers?: ServerUse
   readonly config?: string
   readonly context?: string
   readonly tls?: boolean
@@ -28,7 +21,7 @@ export interface ConnectionOptions {
   readonly tlsverify?: boolean
 }
 
-const simulatedCluster = "tcp://127.0.0.1:2375"
+export const simulatedCluster = "tcp://127.0.0.1:2375"
 export const dockerSocket =
   process.platform === "win32" ? "npipe:////./pipe/docker_engine" : "unix:///var/run/docker.sock"
 
@@ -57,18 +50,6 @@ export function chooseEndpoint(
   const [host, ...others] = [...splitHosts(list), ...(context?.others ?? [])]
   if (host === undefined) throw new CliError(`unable to parse docker host \`${list}\``)
   return { host, ...(others.length > 0 && { others }), tls: context?.tls ?? tlsFiles(env, options) }
-}
-
-/**
- * The servers of `drydock machine create`, unless the user has chosen a cluster. They are not made docker's current
- * context, which would send `docker compose down` on the laptop to them.
- */
-export function defaultServers(flag: string, env: Env): Endpoint | undefined {
-  if (flag || env.DOCKER_HOST || env.DOCKER_CONTEXT) return undefined
-  if (serversIn(readJson(contextFile(env, defaultContext))).length === 0 || mayRunSimulation()) return undefined
-  // Docker Desktop, Colima and rootless Docker select their own context, which is no choice of a cluster.
-  const isOwnEngine = /^(npipe:|unix:.*\/docker\.sock$)/.test(contextEndpoint(env)?.host ?? dockerSocket)
-  return isOwnEngine ? findContext(env, defaultContext) : undefined
 }
 
 /** The engine that a word names: an address, or a docker context. */

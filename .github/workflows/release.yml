@@ -60,8 +60,38 @@ jobs:
           name: ${{ matrix.architecture }}
           path: release/drydock*
 
-  publish:
+  # From the latest release, if there is one, on the hosts of the installation tests.
+  upgrade:
     needs: hosts
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: node:20.20.2-bookworm
+      options: --privileged --init
+      volumes: [/tmp]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - name: Download the latest release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq gh
+          releases=$(gh release list --exclude-drafts --limit 1)
+          [ -n "$releases" ] || exit 0
+          gh release download --pattern '*_amd64.deb' --output /tmp/previous.deb
+          echo DRYDOCK_PREVIOUS_DEB=/tmp/previous.deb >> "$GITHUB_ENV"
+      - run: .ci/run install
+
+  publish:
+    needs: [hosts, upgrade]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

@@ -7,7 +7,7 @@ import { apiAddress, type SavedServer } from "./metadata.ts"
 import type { SavedCluster } from "./saved.ts"
 import { userAgent } from "./server.ts"
 
-/** A manager that has a quorum, and the nodes that it lists. */
+/** A manager that has a quorum, and the nodes that have joined. */
 export interface ClusterView {
   readonly engine: Engine
   readonly nodes: ReadonlyArray<Node>
@@ -22,7 +22,7 @@ export async function viewCluster({ context, servers }: SavedCluster): Promise<C
     const engine = httpEngine(apiAddress(server), userAgent)
     try {
       const nodes = await api.listNodes(engine, withTimeout())
-      if (nodeOf(server, nodes)) return { engine, nodes }
+      if (nodeOf(server, nodes)) return { engine, nodes: nodes.filter(hasJoined) }
       reasons.push(`  ${server.name}: it is in another swarm now`)
     } catch (error) {
       if (!(error instanceof CliError)) throw error
@@ -39,6 +39,9 @@ export const nameOf = (node: Node): string => node.Description?.Hostname ?? node
 
 export const labelOf = (node: Node | undefined, label: string): string =>
   node?.Description?.Engine?.Labels?.[label] ?? ""
+
+/** A join that is under way or was interrupted has an entry without a name, an address or a vote. */
+export const hasJoined = (node: Node): boolean => addressOfNode(node) !== "" || Boolean(node.Description?.Hostname)
 
 export const isManager = (node: Node): boolean => node.Spec.Role === "manager"
 

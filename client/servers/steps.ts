@@ -100,9 +100,9 @@ export async function saveData(server: Server, version: string): Promise<void> {
     trap 'rm -rf "$copy.partial"; systemctl start drydock' EXIT
     systemctl stop drydock
     find "$data" -mindepth 1 -maxdepth 1 ! -name shipped -exec cp -a -t "$copy.partial" {} +
-    if [ -d "$data/shipped" ] && ! cp -al "$data/shipped" "$copy.partial" 2>/dev/null; then
+    if [ -d "$data/shipped" ] && ! cp -al "$data/shipped/." "$copy.partial/shipped" 2>/dev/null; then
       systemctl start drydock
-      cp -a "$data/shipped" "$copy.partial"
+      cp -a "$data/shipped/." "$copy.partial/shipped"
     fi
     systemctl start drydock
     sync --file-system "$copy.partial"

@@ -3,12 +3,13 @@ import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { beforeEach, describe, expect, it } from "vitest"
 import type { Cli } from "../../cli/cli.ts"
+import { root } from "../../cli/commands.ts"
 import { processContext } from "../../cli/process.ts"
 import { main } from "../../cli/run.ts"
 import { contextFile, findContext } from "../../client/context.ts"
-import { chooseEndpoint, defaultServers } from "../../client/endpoint.ts"
-import { mayRunSimulation } from "../../client/local-daemon.ts"
-import { checkQuorumWithout, upgradeRank } from "../../client/servers/cluster.ts"
+import { chooseEndpoint, type ServerUse, simulatedCluster } from "../../client/endpoint.ts"
+import { checkQuorumWithout, hasJoined, upgradeRank } from "../../client/servers/cluster.ts"
+import { defaultServers } from "../../client/servers/default.ts"
 import { isPublic } from "../../client/servers/ports.ts"
 import { savedCluster } from "../../client/servers/saved.ts"
 import type { Node } from "../../client/types.ts"
@@ -53,21 +54,41 @@ describe("saved servers", () => {
     expect(endpoint).toEqual({ host: addressOf("a"), others: [addressOf("c")] })
   })
 
-  it.skipIf(mayRunSimulation())(
-    "come before the laptop's own engine, and after any cluster that the user has chosen",
-    () => {
-      expect(defaultServers("", env)?.host).toBe(addressOf("a"))
-      expect(defaultServers("tcp://other", env)).toBeUndefined()
-      expect(defaultServers("", { ...env, DOCKER_HOST: "tcp://other" })).toBeUndefined()
-      expect(defaultServers("", { ...env, DOCKER_CONTEXT: "default" })).toBeUndefined()
+  function choose(use: ServerUse | undefined, local?: string, variables: object = {}) {
+    const told: Array<string> = []
+    const host = defaultServers(
+      { ...env, ...variables },
+      use,
+      (text) => told.push(text),
+      () => local,
+    )?.host
+    return { host, told: told.join("") }
+  }
+  const deploy = root.commands.deploy?.usesServers
 
-      writeFileSync(join(env.DOCKER_CONFIG, "config.json"), '{"currentContext":"own"}')
-      writeContext("own", "unix:///Users/ada/.docker/run/docker.sock")
-      expect(defaultServers("", env)?.host).toBe(addressOf("a"))
-      writeContext("own", "ssh://other")
-      expect(defaultServers("", env)).toBeUndefined()
-    },
-  )
+  it("get a deploy before the laptop's own engine, and after any cluster that the user has chosen", () => {
+    expect(choose(deploy)).toEqual({ host: addressOf("a"), told: expect.stringContaining("(a, b, c)") })
+    expect(choose(deploy, undefined, { DOCKER_HOST: "tcp://other" })).toEqual({ told: "" })
+    expect(choose(deploy, undefined, { DOCKER_CONTEXT: "default" })).toEqual({ told: "" })
+
+    writeFileSync(join(env.DOCKER_CONFIG, "config.json"), '{"currentContext":"own"}')
+    writeContext("own", "unix:///Users/ada/.docker/run/docker.sock")
+    expect(choose(deploy).host).toBe(addressOf("a"))
+    expect(choose(undefined)).toEqual({ told: "" })
+    writeContext("own", "ssh://other")
+    expect(choose(deploy)).toEqual({ told: "" })
+  })
+
+  it("must be named for all commands but deploy and machine", () => {
+    expect(Object.keys(root.commands).filter((name) => root.commands[name]?.usesServers)).toEqual(["deploy", "machine"])
+    expect(choose(undefined)).toEqual({ told: expect.stringContaining("--context drydock") })
+  })
+
+  it("must be named for a deploy beside a simulation, which gets the other commands", () => {
+    expect(() => choose(deploy, simulatedCluster)).toThrow("two clusters")
+    expect(choose(undefined, simulatedCluster)).toEqual({ told: "" })
+    expect(choose(root.commands.machine?.usesServers, simulatedCluster)).toEqual({ told: "" })
+  })
 
   it("are found again from the address that env prints", async () => {
     expect((await machine("env b")).text).toContain(`export DOCKER_HOST=${addressOf("b")}\n`)
@@ -120,6 +141,12 @@ it.each([
 it("addresses count as public unless they are in a private range", () => {
   const addresses = ["10.0.0.1", "172.31.0.1", "172.32.0.1", "192.168.0.1", "100.64.0.1", "203.0.113.7"]
   expect(addresses.filter(isPublic)).toEqual(["172.32.0.1", "203.0.113.7"])
+})
+
+it("the entry that an interrupted join leaves does not count as a node", () => {
+  const entry = { Spec: { Role: "manager" }, Status: { State: "down" } } as Node
+  expect(hasJoined(entry)).toBe(false)
+  expect(hasJoined({ ...entry, Status: { State: "down", Addr: "10.0.0.2" } })).toBe(true)
 })
 
 describe("an upgrade", () => {

@@ -54,6 +54,7 @@ describe.skipIf(lacksTestbed())("three fresh servers with systemd and sshd", () 
       )
       expect(await host.run("journalctl")).not.toContain("SWMTKN")
     }
+    expect((await laptop.try("drydock stack rm guestbook")).stderr).toContain("--context drydock")
     await laptop.run(`cd guestbook\n${firstBlock("ci")}\ndrydock stack rm guestbook`)
   })
 
@@ -75,23 +76,25 @@ describe.skipIf(lacksTestbed())("three fresh servers with systemd and sshd", () 
     const third = cluster.hosts[2] ?? expect.unreachable("there is no third host")
     await third.run("sed -i '/^Package: drydock$/,/^$/s/^Version:.*/&~earlier/' /var/lib/dpkg/status")
     await manager.run("systemctl stop drydock")
-    await third.until(`${swarm} node ls | grep Unreachable`)
-    expect(await laptop.run("drydock node ls")).toContain("continuing on ssh://")
+    await third.until(`${swarm} node ls | grep 'host1.*Unreachable'`)
+    await third.until(`${swarm} node ls | grep -cE 'Ready +Active +(Leader|Reachable)' | grep -x 2`)
+    expect(await laptop.run("drydock --context drydock node ls")).toContain("continuing on ssh://")
     expect((await laptop.try(upgrade)).stderr).toContain("would lose the quorum")
     await manager.run("systemctl start drydock")
+    await manager.until(`${swarm} node ls | grep -cE 'Ready +Active +(Leader|Reachable)' | grep -x 3`)
 
     await cluster.serve()
     const { lost } = await cluster.underLoad(third, () => laptop.run(upgrade))
     expect(lost).toBe(0)
-    expect(await third.run("ls /var/lib/drydock.before-*/manager.db; dpkg-query --show drydock")).not.toContain(
+    expect(await third.run("ls /var/lib/drydock.before-*/{manager.db,shipped/version.json}; dpkg-query --show drydock")).not.toContain(
       "earlier",
     )
   })
 
   it("machine ls shows changed roles, and another context refuses a worker of this swarm", async () => {
-    await laptop.run("drydock node demote host2")
+    await laptop.run("drydock --context drydock node demote host2 host3")
     await worker.until(`${swarm} info | grep 'Is Manager: false'`)
-    await manager.until(`${swarm} node demote host3 && ${swarm} info | grep 'Managers: 1'`)
+    await manager.until(`${swarm} node ls | grep -cE 'Leader|[Rr]eachable' | grep -x 1`)
     expect(await laptop.run("drydock machine ls --format '{{.Role}}'")).toBe("manager\nworker\nworker")
     expect((await laptop.try(`DOCKER_CONTEXT=other ${createSecond}`)).stderr).toContain("is in another swarm")
   })

@@ -39,7 +39,9 @@ describe.skipIf(lacksTestbed())("three managers of the previous release, under l
       const upgrade = `drydock machine upgrade --package ${released(".deb")}`
       const upgraded = `drydock machine ls --format '{{.Version}}' | grep -cFx ${drydockVersion}`
       const containers = await onAll("docker ps --quiet")
-      await laptop.run("drydock swarm update --autolock; drydock swarm unlock-key --quiet >unlock-key")
+      await laptop.run(
+        "drydock --context drydock --context drydock --context drydock swarm update --autolock; drydock swarm unlock-key --quiet >unlock-key",
+      )
       expect((await laptop.try(`echo wrong | ${upgrade}`)).stderr).toContain("not its unlock key")
 
       await laptop.run(`${upgrade} host2 <unlock-key`)

@@ -312,6 +312,19 @@ describe("a manager's word", () => {
   })
 })
 
+it.each([
+  ["two followers", [1, 2]],
+  ["a follower and the leader", [1, 0]],
+])("%s of three managers can be demoted in a row", (_, order) => {
+  const cluster = new Cluster({ seed: "in a row", managers: 3, workers: 0 })
+  const names = [...new Set([cluster.leader() ?? "", ...cluster.world.managers.map((host) => host.name)])]
+  for (const index of order) cluster.demote(names[index] ?? "")
+  cluster.run(seconds(20))
+  const staying = names.filter((_, index) => !order.includes(index))
+  expect(cluster.world.managers.map((host) => host.name)).toEqual(staying)
+  expect([cluster.leader()]).toEqual(staying)
+})
+
 describe("a manager that is gone for good", () => {
   it("does not count as alive because the leader is new: who is needed for a majority stays", () => {
     const cluster = new Cluster({ seed: "gone", managers: 3, workers: 1 })

@@ -2,6 +2,7 @@ import * as api from "../../../client/api/index.ts"
 import { CliError } from "../../../client/errors.ts"
 import {
   type ClusterView,
+  hasJoined,
   isManager,
   isWell,
   nameOf,
@@ -103,7 +104,9 @@ async function setUpSteps(cli: Cli, situation: Situation, options: CreateOptions
   const { server, facts, cluster, view } = situation
   const { name } = server
   if (view?.nodes.some((node) => nameOf(node) === name))
-    throw new CliError(`the cluster has another node named ${name}. If that is gone for good: drydock node rm ${name}`)
+    throw new CliError(
+      `the cluster has another node named ${name}. If that is gone for good: drydock --context ${cluster.context} node rm ${name}`,
+    )
   const own = await planPeer(server, view?.nodes ?? [], options)
   if (view) await checkPorts(cli, own, cluster, view)
   const exposed = own.isTunnelled ? undefined : facts.addresses.find(isPublic)
@@ -151,9 +154,13 @@ async function save(cli: Cli, { server, ssh, cluster, view }: Situation): Promis
 async function report(cli: Cli, { server, cluster, view }: Situation): Promise<void> {
   const { context, servers } = readCluster(cli.env, cluster.context)
   const isSelected = !cli.env.DOCKER_CONTEXT && servers.map(apiAddress).includes(cli.host)
-  const next = isSelected ? "drydock now uses this cluster" : `Use it with: drydock --context ${context} deploy`
+  const next = isSelected ? "drydock deploy now uses this cluster" : `Use it with: drydock --context ${context} deploy`
   cli.out(`${server.name} is ready. ${next}\n`)
 
   const nodes = await api.listNodes(view?.engine ?? server.engine, withTimeout())
-  if (nodes.filter(isManager).length === 2) cli.out("Add a third manager: two cannot work without each other.\n")
+  const command = `drydock --context ${context} node`
+  for (const { ID } of nodes.filter((node) => !hasJoined(node)))
+    cli.err(`Another join has not finished. If it was interrupted: ${command} demote ${ID}; ${command} rm ${ID}\n`)
+  if (nodes.filter(hasJoined).filter(isManager).length === 2)
+    cli.out("Add a third manager: two cannot work without each other.\n")
 }

@@ -101,7 +101,10 @@ function planUpgrade(
     .map((target) => ({ target, node: memberOf(target, nodes) }))
     .sort((a, b) => upgradeRank(a.node) - upgradeRank(b.node))
   // Once a host has changed, a new copy would not be from before the upgrade.
-  const hasBegun = targets.some(({ facts, version }) => [version, ""].includes(facts.version) || !facts.isRunning)
+  const releases = nodes.filter(isManager).map((node) => labelOf(node, releaseLabel))
+  const hasBegun =
+    new Set(releases).size > 1 ||
+    targets.some(({ facts, version }) => [version, ""].includes(facts.version) || !facts.isRunning)
 
   const saves = pending
     .filter(({ target, node }) => isManager(node) && !(hasBegun && target.facts.copies.includes(target.version)))

@@ -74,20 +74,10 @@ export const leaveGroup = ({ tx }: ControlContext, nodeId: string): Answer<null>
 const lastManager = rpcError("FailedPrecondition", "attempting to demote the last manager of the swarm")
 const quorumLoss = "can't remove member from the raft: this would result in a loss of quorum"
 
-/**
- * Counts actual members (ManagerStatus), not desired roles: a demoted manager is a member until it is removed from the
- * group.
- */
-function keepsQuorumWithout(context: ControlContext, id: string): boolean {
-  let members = 0
-  let reachable = 0
-  for (const node of context.tx.all("nodes")) {
-    if (node.ManagerStatus === undefined || node.ID === id) continue
-    members += 1
-    // A manager that is being demoted no longer counts for the quorum that must remain.
-    if (node.Spec.Role === "manager" && context.managers.reachable.has(node.ID)) reachable += 1
-  }
-  return reachable > members / 2
+/** Counts the members that will stay. `RoleManager` removes the others in an order that keeps the quorum. */
+function keepsQuorumWithout({ tx, managers }: ControlContext, id: string): boolean {
+  const staying = tx.find("nodes", "role", "manager").filter((node) => node.ManagerStatus && node.ID !== id)
+  return staying.filter(({ ID }) => managers.reachable.has(ID)).length > staying.length / 2
 }
 
 export function removeNode(context: ControlContext, name: string, force: boolean): Answer<null> {

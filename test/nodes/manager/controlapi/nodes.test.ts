@@ -89,10 +89,14 @@ describe("node update", () => {
     expect(world.store.get("nodes", "m3")?.Spec.Role).toBe("worker")
   })
 
-  test("does not demote a second of three managers while the first is still leaving", () => {
+  test("demotes a second of three managers while the first is still leaving, if the third answers", () => {
     const world = cluster(3)
     world.get(update(world, "m3", {}))
-    expect(world.refusal(update(world, "m2", {}))).toMatchObject(quorumLoss)
+    world.reachable.delete("m2")
+    expect(world.refusal(update(world, "m1", {}))).toMatchObject(quorumLoss)
+    world.reachable.add("m2")
+    world.get(update(world, "m1", {}))
+    expect(world.store.get("nodes", "m1")?.Spec.Role).toBe("worker")
   })
 
   test("of an unknown node finds nothing", () => {
