@@ -8,6 +8,7 @@ import { hostnameOf, type Inventory } from "./inventory.ts"
 import type { MoveRecords } from "./plan.ts"
 import {
   helperPrefix,
+  isRetired,
   isStopped,
   networkSpec,
   nodeIdInConstraint,
@@ -152,10 +153,14 @@ function comparableService(service: Service, { nodes, networkNames }: Inventory)
       one.replace(nodeIdInConstraint, (id) => hostnameOf(nodes, id) || id),
     ),
   }
-  // The update that stopped it is the migration's own.
-  const wasOnlyStopped = isStopped(service.Spec) && service.PreviousSpec && !isStopped(service.PreviousSpec)
-  const changedAt = wasOnlyStopped ? service.CreatedAt : service.UpdatedAt
+  const changedAt = wasOnlyStopped(service) ? service.CreatedAt : service.UpdatedAt
   return { kind: "service", name: Name, fields, createdAt: service.CreatedAt, changedAt }
+}
+
+/** Whether its last update is one of the two with which the migration stops a service. */
+function wasOnlyStopped({ Spec, PreviousSpec }: Service): boolean {
+  if (PreviousSpec === undefined) return false
+  return [isStopped, isRetired].some((holds) => holds(Spec) && !holds(PreviousSpec))
 }
 
 /** The spec without the migration's own changes. Whoever scales a stopped service wants that number of replicas. */

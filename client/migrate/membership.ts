@@ -10,7 +10,7 @@ import { membershipOf, readInventory } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
 import { type PlannedHost, stoppedMoves } from "./plan.ts"
 import { type MigrationStep, PermanentError, waitFor } from "./run-steps.ts"
-import { originLabel, paused, retired, unpaused } from "./specs.ts"
+import { originLabel, paused, unpaused } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** Where a daemon with default options listens. */
@@ -53,7 +53,7 @@ export function pauseStep(context: SwarmContext): MigrationStep {
       for (const { name } of plan.hosts) await docker.updateNode(name, paused)
     },
     async undo() {
-      await docker.stop(stoppedMoves(plan), retired)
+      await docker.retire(stoppedMoves(plan))
       for (const { name } of plan.hosts) await docker.updateNode(name, unpaused)
     },
   }

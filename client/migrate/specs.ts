@@ -16,7 +16,7 @@ import type { ServiceMove } from "./plan.ts"
 export const parking = "node.labels.drydock.parked==true"
 /** On a service that was stopped for the move: how many replicas it had, or "global". It changes with them in one update, so it is never lost. */
 export const stoppedLabel = "drydock.migrate.stopped"
-/** Holds the name of a retired service's stack. */
+/** Holds the name of a retired service's stack, or nothing. */
 const stackLabel = "drydock.migrate.stack"
 /** On a service whose slots are being placed one by one: its own placement, as JSON. */
 const placementLabel = "drydock.migrate.placement"
@@ -28,6 +28,8 @@ const pausedLabel = "drydock.migrate.paused"
 export const helperPrefix = "drydock-migrate-"
 
 export const isStopped = ({ Labels }: ServiceSpec): boolean => Labels?.[stoppedLabel] !== undefined
+
+export const isRetired = ({ Labels }: ServiceSpec): boolean => Labels?.[stackLabel] !== undefined
 
 export const isBeingPlaced = ({ Labels }: ServiceSpec): boolean => Labels?.[placementLabel] !== undefined
 
@@ -58,7 +60,7 @@ export function stopped(given: ServiceSpec): ServiceSpec {
 export function retired(given: ServiceSpec): ServiceSpec {
   const spec = stopped(given)
   const { [namespaceLabel]: stack, ...others } = spec.Labels ?? {}
-  const Labels = { ...others, ...(stack !== undefined && { [stackLabel]: stack }) }
+  const Labels = { ...others, [stackLabel]: stack ?? "" }
   return spec.Mode?.Replicated ? parked({ ...spec, Labels }) : { ...spec, Labels }
 }
 
@@ -84,7 +86,7 @@ export function resumed(given: ServiceSpec): ServiceSpec {
   if (replicas === undefined) return given
   const spec: ServiceSpec = {
     ...given,
-    Labels: { ...others, ...(stack !== undefined && { [namespaceLabel]: stack }) },
+    Labels: { ...others, ...(stack && { [namespaceLabel]: stack }) },
     ...(given.Mode?.Replicated && { Mode: { Replicated: { Replicas: Number(replicas) } } }),
     ...(placement !== undefined && { TaskTemplate: { ...given.TaskTemplate, Placement: JSON.parse(placement) } }),
   }

@@ -6,7 +6,7 @@ import { networksOf, readObjects } from "./inventory.ts"
 import { copyObjects } from "./objects.ts"
 import { hasStandIn, type ServiceMove, type StackGroup } from "./plan.ts"
 import { type MigrationStep, waitFor } from "./run-steps.ts"
-import { portsOf, resumed, retired, standInName, withoutHostPorts, withPorts } from "./specs.ts"
+import { portsOf, resumed, standInName, withoutHostPorts, withPorts } from "./specs.ts"
 import {
   giveHomes,
   prepareSpecs,
@@ -70,7 +70,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       async run() {
         await oldPortsIfServed()
         const specs = await prepareSpecs(context, alone)
-        await docker.stop(alone, retired)
+        await docker.retire(alone)
         await awaitNoContainer(context, alone, "docker")
         await startInNewSwarm(context, specs)
         await drydock.awaitRunning(alone)
@@ -110,7 +110,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
       async run() {
         await drydock.awaitRunning(withStandIns(beside))
         await ports("taken")
-        await docker.stop(beside, retired)
+        await docker.retire(beside)
       },
       async undo() {
         await ports("lent")
@@ -148,7 +148,7 @@ export function stackSteps(context: SwarmContext, { stacks, services }: StackGro
         if (onHostPorts.length > 0) await clock.sleep(settle_ms)
         await drydock.remove(standInsOf(onHostPorts))
         const specs = await prepareSpecs(context, resting)
-        await docker.stop(periodic, retired)
+        await docker.retire(periodic)
         await startInNewSwarm(context, specs)
         await drydock.awaitCreated(periodic)
         await release()

@@ -11,7 +11,7 @@ import { withoutNulls } from "../without-nulls.ts"
 import { hostnameOf, isRunning } from "./inventory.ts"
 import { PermanentError, type Waiting, waitFor } from "./run-steps.ts"
 import { currentTasks } from "./slots.ts"
-import { isBeingPlaced, isStopped, resumed, stopped, withFirstSlots } from "./specs.ts"
+import { isBeingPlaced, isStopped, resumed, retired, stopped, withFirstSlots } from "./specs.ts"
 
 /** A service that is to run. `hosts` tells how many tasks a global one has. */
 export interface Awaited {
@@ -90,9 +90,19 @@ export class SwarmClient {
     })
   }
 
+  async stop(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
+    for (const { name } of services) await this.update(name, stopped)
+    await this.#awaitEnd(services)
+  }
+
+  /** Stops services that have a successor. It takes two updates, so that `service rollback` returns to a stopped spec too. */
+  async retire(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
+    for (const change of [stopped, retired]) for (const { name } of services) await this.update(name, change)
+    await this.#awaitEnd(services)
+  }
+
   /** Until the nodes have said that no task of them is left. */
-  async stop(services: ReadonlyArray<Pick<Awaited, "name">>, how = stopped): Promise<void> {
-    for (const { name } of services) await this.update(name, how)
+  async #awaitEnd(services: ReadonlyArray<Pick<Awaited, "name">>): Promise<void> {
     for (const { name } of services) {
       const service = await this.service(name)
       const grace_ms = (service?.Spec.TaskTemplate.ContainerSpec?.StopGracePeriod ?? 0) / 1e6
@@ -102,7 +112,7 @@ export class SwarmClient {
     }
   }
 
-  /** Undoes `stop`. */
+  /** Undoes `stop` or `retire`. */
   async resume(name: string, slots?: SlotHosts): Promise<void> {
     const spec = (await this.service(name))?.Spec
     if (spec && isStopped(spec) && slots && resumed(spec).Mode?.Replicated?.Replicas === slots.length)

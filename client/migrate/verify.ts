@@ -10,7 +10,7 @@ import { copyNetworksAndConfigs, lacking, secretReader } from "./objects.ts"
 import { checkRunning } from "./outcome.ts"
 import { runningMoves, type SwarmMigration, stoppedMoves } from "./plan.ts"
 import { ranTwice } from "./run-steps.ts"
-import { digestOf, helperPrefix, isStopped, originLabel, retired } from "./specs.ts"
+import { digestOf, helperPrefix, isStopped, originLabel } from "./specs.ts"
 import type { SwarmClient } from "./swarm-client.ts"
 
 /** Throws if the swarms have changed since the plan was made, so that it would do harm to go this way. */
@@ -61,7 +61,7 @@ async function stopSecondWriters({ docker, drydock, plan }: SwarmContext): Promi
   for (const { name, order } of runningMoves(plan))
     if (order === "stop-first" && (await runs(docker, name)) && (await runs(drydock, name))) twice.push({ name })
   if (twice.length === 0) return
-  await docker.stop(twice, retired)
+  await docker.retire(twice)
   throw ranTwice(
     twice.map(({ name }) => name),
     "in the old swarm",

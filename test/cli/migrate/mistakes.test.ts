@@ -25,6 +25,20 @@ describe("a database that has moved", () => {
     expect(specsOf(site)).toEqual(before)
   })
 
+  it.each([1, 2])("is not started in the old swarm by %i rollbacks there", async (count) => {
+    const site = new TwoSwarms({ bank, later })
+    const before = specsOf(site)
+    await site.migrate("--until", "bank")
+    for (let n = 0; n < count; n++) {
+      site.old.act({ do: "rollback", service: "bank_db" })
+      site.old.run(15_000)
+      expect(hostsRunning(site.old, "bank_db")).toEqual([])
+    }
+
+    expect(await site.migrate("--back")).toEqual(succeeded)
+    expect(specsOf(site)).toEqual(before)
+  })
+
   it("is stopped in the old swarm if something has started it there all the same", async () => {
     const site = new TwoSwarms({ bank, later })
     const { Spec } = site.old.service("bank_db")
