@@ -71,8 +71,8 @@ export function withStackRestrictions(
     const service = context.config.services.get(name) ?? {}
     const keys = new ServiceKeys(name, restrictionsOf(service), spec, target, remarks)
     for (const [key, part] of partsOf(service)) {
-      // The list of ignored keys does not name these. Without its tmpfs, a folder has no size limit.
-      const needsWarning = restricting.has(key) || part.tmpfs?.some((mount) => /[:,]size=/.test(mount))
+      // The list of ignored keys does not name these. Without its tmpfs, a folder is on the disk, and has no size limit.
+      const needsWarning = restricting.has(key) || part.tmpfs?.length
       if (needsWarning && !restricts(part)) keys.drop(key, `${Object.values(part)} needs --compat spec`)
     }
     checkNetworks(keys, context)

@@ -1,3 +1,5 @@
+import * as Result from "effect/Result"
+import type { Answer } from "../../../core/errors.ts"
 import { hours, type Millis } from "../../../core/instant.ts"
 import { defaultTiming, type MemberId } from "../../../raft/index.ts"
 import { clusterEnding, describeAction, perform } from "../../actions/table.ts"
@@ -369,9 +371,18 @@ export class ClusterTarget implements Target, ClusterRun {
       default: {
         const named = withNames(cluster.world, action)
         const words = describeAction(cluster.world, named)
-        if (perform(cluster, named)) this.#actions++
+        const answer = (given: Answer<unknown>): void => this.#noteRefusal(action.do, given)
+        if (perform({ world: cluster.world, apply: (input) => cluster.apply(input, { answer }) }, named))
+          this.#actions++
         return words
       }
     }
+  }
+
+  /** A request without a definite answer, as during an election, may still take effect. */
+  #noteRefusal(step: string, answer: Answer<unknown>): void {
+    if (Result.isSuccess(answer) || answer.failure.status >= 500) return
+    this.#skippedSteps++
+    this.#note(`(${step} is refused: ${answer.failure.message})`)
   }
 }

@@ -84,15 +84,15 @@ describe("a plain deploy", () => {
     })
   })
 
-  it("says that it ignores a tmpfs with a size", async () => {
+  it.each(["/t:size=1m", "/t"])("says that it ignores the tmpfs %s", async (mount) => {
     const { text } = await new ProjectCluster().deploy(
-      app("tmpfs: '/t:size=1m'"),
+      app(`tmpfs: '${mount}'`),
       "--compat",
       "swarm",
       "-c",
       "compose.yaml",
     )
-    expect(text).toContain("/t:size=1m needs --compat spec")
+    expect(text).toContain(`${mount} needs --compat spec`)
   })
 
   it.each(["{ A: $PASSWORD }", "[PASSWORD]"])(

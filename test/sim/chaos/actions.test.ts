@@ -102,6 +102,13 @@ it("a schedule can force a new cluster after the quorum is lost", () => {
   expect([failure, run.acknowledgedWrites]).toEqual([undefined, 1])
 })
 
+it("a step that the cluster refuses is listed with the reason, and counts as skipped", () => {
+  const spec = { Name: "s_a", TaskTemplate: { ContainerSpec: { Image: "nginx" } } }
+  const { steps, run } = play([{ do: "create-service", spec, wait_ms: 1_000 }])
+  expect(steps.join("\n")).toMatch(/create-service is refused: .*name conflicts/)
+  expect(run.coverage.skippedSteps).toBe(1)
+})
+
 describe("a wrong step is refused", () => {
   it.each<[object, string]>([
     [{ do: "toString" }, '"do" of step 1'],
