@@ -17,8 +17,10 @@ export async function removeOldBuilds(builder: Engine, manager: Engine, shipped:
   for (const Repository of new Set(shipped.map(repositoryOf))) {
     const { Images } = await findShippedImages(manager, { body: { Repository, Layers: [] } })
     const old = nameless.filter(({ Id }) => Images.some(({ Config }) => Config.Digest === Id))
-    // The engine refuses with 409 if a container or another image needs it.
+    // The engine refuses with 409 if a container or another image needs it. A parent may be an image of the user's.
     for (const { Id } of old)
-      await api.removeImage(builder, Id).catch(reporting("cannot remove an old build", 404, 409))
+      await api
+        .removeImage(builder, Id, { query: { noprune: true } })
+        .catch(reporting("cannot remove an old build", 404, 409))
   }
 }

@@ -84,7 +84,7 @@ export interface Cluster extends Meta {
   readonly LastRaftID?: number
   /** The sum of all steps of the leaders' wall clocks, in milliseconds (not shown by the Engine API). */
   readonly ClockStepSum?: number
-  /** When it was last restored from a backup, in milliseconds (not shown by the Engine API). */
+  /** When it was last restored from a backup or forced to be a new cluster, in milliseconds (not shown by the Engine API). */
   readonly RestoredAt?: number
   /** The format that managers may write. Absent: 1 (not shown by the Engine API). */
   readonly StoreFormat?: number

@@ -11,6 +11,7 @@ import { changeVolume, endMove } from "./records.ts"
 
 /** For a store that may have gone back in time. */
 export function unconfirmHomes(tx: Transaction): void {
+  for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, RestoredAt: tx.wallTime })
   for (const node of [...tx.all("nodes")]) tx.update("nodes", { ...node, Status: { ...node.Status, IsUnseen: true } })
   for (const record of [...tx.all("volumes")])
     if (record.Import) endImport(tx, record, { Error: "the managers were recovered" })
@@ -25,11 +26,7 @@ export function unconfirmHomes(tx: Transaction): void {
 
 /** `--force-new-cluster` has appended the entry at `index`. The first cycle after it doubts the homes. */
 export function unconfirmHomesOnce(tx: Transaction, index: number): void {
-  for (const cluster of [...tx.all("clusters")]) {
-    if (cluster.Version.Index > index) continue
-    unconfirmHomes(tx)
-    tx.update("clusters", { ...cluster })
-  }
+  if ([...tx.all("clusters")].some(({ Version }) => Version.Index <= index)) unconfirmHomes(tx)
 }
 
 export function unconfirmHome(tx: Transaction, name: string): void {

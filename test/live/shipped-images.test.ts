@@ -182,6 +182,21 @@ describe.skipIf(missingDockerd() !== undefined)(
       expect(await pagesOf(next)).toEqual(["next", "next"])
     })
 
+    it("removing an old image spares its parent, even if that has no name", async () => {
+      const engine = engineWith("classic")
+      const childOf = async (image: string, ...name: ReadonlyArray<string>) => {
+        const container = await engine.docker("create", image, "true")
+        const child = await engine.docker("commit", container, ...name)
+        await engine.docker("rm", container)
+        return child
+      }
+      const parent = await childOf((await engine.docker("images", "-q")).split("\n")[0] ?? "")
+      await childOf(parent, "drydock.invalid/shop/web:child")
+
+      expect(await removeUnused(engine, "drydock.invalid/shop/web:child")).toBe(true)
+      expect(await engine.docker("rmi", "--no-prune", parent)).toContain(`Deleted: ${parent}`)
+    })
+
     it("deploys leave no old build, and logs rotate unless the engine has its own limit", async () => {
       const { folder, socketPath, docker } = engineWith("classic")
       const drydock = async (...args: ReadonlyArray<string>): Promise<string> => {

@@ -46,7 +46,8 @@ export async function removeUnused(engine: UnixAddress, image: string): Promise<
     const users = await send(engine, { path: "/containers/json", query: { all: true, filters: { ancestor: [image] } } })
     if ((users.body as ReadonlyArray<unknown>).length > 0) return false
 
-    await send(engine, { method: "DELETE", path: `/images/${image}` })
+    // It has a parent only where the classic builder has made it, and that may be an image of the user's.
+    await send(engine, { method: "DELETE", path: `/images/${image}`, query: { noprune: true } })
     return true
   } catch (error) {
     if (error instanceof StatusError && [404, 409].includes(error.status)) return error.status === 404

@@ -103,7 +103,6 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const raftId = takeRaftId(tx, cluster)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
   unconfirmHomes(tx)
-  for (const current of [...tx.all("clusters")]) tx.update("clusters", { ...current, RestoredAt: host.now })
 
   const index = store.index + 1
   store.apply(tx.changeSet(), index)
