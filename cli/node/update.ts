@@ -9,6 +9,7 @@ import { atLeast, command as define, exactly } from "../command.ts"
 import { recording } from "../planning/recording.ts"
 import { showPlanOf } from "../planning/show.ts"
 import { toMap } from "../service/options/key-value.ts"
+import { inSequence } from "./in-sequence.ts"
 import { volumesLeftOn } from "./volumes-left.ts"
 
 /**
@@ -22,11 +23,12 @@ async function changeNodes(
   done: (name: string) => string,
 ): Promise<void> {
   for (const name of names) {
-    const node = await api.inspectNode(cli.engine, name)
-    const spec = edit(node)
-    if (spec === undefined) continue
-    await cli.engine.post(at("nodes", node.ID, "/update"), { query: { version: node.Version.Index }, body: spec })
-    cli.out(`${done(name)}\n`)
+    await inSequence(cli, await api.inspectNode(cli.engine, name), async (_, node) => {
+      const spec = edit(node)
+      if (spec === undefined) return
+      await cli.engine.post(at("nodes", node.ID, "/update"), { query: { version: node.Version.Index }, body: spec })
+      cli.out(`${done(name)}\n`)
+    })
   }
 }
 

@@ -178,3 +178,13 @@ it("a deploy to a host that is only in Docker's own swarm says so", async () => 
   const { stderr } = await drydock(["stack", "deploy", "-c", "-", "shop"], { "GET /info": { body } }, { stdin })
   expect(stderr).toContain("sudo drydock swarm init")
 })
+
+it("a demotion is sent again if a new leader has written to the node meanwhile", async () => {
+  let Index = 0
+  const { stdout } = await drydock(["node", "demote", "b"], {
+    "GET /nodes/b": () => ({ body: { ID: "b", Version: { Index: ++Index }, Spec: { Role: "manager" } } }),
+    "POST /nodes/b/update": ({ query }) =>
+      query.version === "2" ? {} : { status: 500, body: { message: "update out of sequence" } },
+  })
+  expect(stdout).toBe("Manager b demoted in the swarm.\n")
+})

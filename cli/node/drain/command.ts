@@ -17,6 +17,7 @@ import { isUnknownRoute } from "../../history/supported.ts"
 import { recording } from "../../planning/recording.ts"
 import { leftBehindLines, planLines, renderPlan } from "../../planning/show.ts"
 import { counted } from "../../watch/words.ts"
+import { inSequence } from "../in-sequence.ts"
 import { idleVolumesOn, volumesLeftOn } from "../volumes-left.ts"
 import { beforeDrain, followDrain } from "./follow.ts"
 import type { Progress } from "./progress.ts"
@@ -85,21 +86,6 @@ const setDrain = (cli: Cli, { ID, Version, Spec }: Node): Promise<unknown> =>
     query: { version: Version.Index },
     body: { ...Spec, Availability: "drain" },
   })
-
-/** A node is also written when it reconnects, which says nothing against the drain. */
-async function inSequence<A>(
-  cli: Cli,
-  node: Node,
-  act: (cli: Cli, node: Node) => Promise<A>,
-  attemptsLeft = 5,
-): Promise<A> {
-  try {
-    return await act(cli, node)
-  } catch (error) {
-    if (attemptsLeft === 1 || !(error instanceof Error && error.message.endsWith("update out of sequence"))) throw error
-    return inSequence(cli, await api.inspectNode(cli.engine, node.ID), act, attemptsLeft - 1)
-  }
-}
 
 /** Undefined on Docker's swarm. */
 async function planDrain(cli: Cli, node: Node): Promise<Plan | undefined> {

@@ -1,0 +1,18 @@
+import * as api from "../../client/api/index.ts"
+import type { Node } from "../../client/types.ts"
+import type { Cli } from "../cli.ts"
+
+/** A node is also written when it reconnects, which says nothing against the drain. */
+export async function inSequence<A>(
+  cli: Cli,
+  node: Node,
+  act: (cli: Cli, node: Node) => Promise<A>,
+  attemptsLeft = 5,
+): Promise<A> {
+  try {
+    return await act(cli, node)
+  } catch (error) {
+    if (attemptsLeft === 1 || !(error instanceof Error && error.message.endsWith("update out of sequence"))) throw error
+    return inSequence(cli, await api.inspectNode(cli.engine, node.ID), act, attemptsLeft - 1)
+  }
+}
