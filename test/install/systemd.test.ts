@@ -86,9 +86,9 @@ describe.skipIf(lacksTestbed())("three fresh servers with systemd and sshd", () 
     await cluster.serve()
     const { lost } = await cluster.underLoad(third, () => laptop.run(upgrade))
     expect(lost).toBe(0)
-    expect(await third.run("ls /var/lib/drydock.before-*/{manager.db,shipped/version.json}; dpkg-query --show drydock")).not.toContain(
-      "earlier",
-    )
+    expect(
+      await third.run("ls /var/lib/drydock.before-*/{manager.db,shipped/version.json}; dpkg-query --show drydock"),
+    ).not.toContain("earlier")
   })
 
   it("machine ls shows changed roles, and another context refuses a worker of this swarm", async () => {
