@@ -40,7 +40,7 @@ describe.skipIf(lacksTestbed())("three managers of the previous release, under l
       const upgraded = `drydock machine ls --format '{{.Version}}' | grep -cFx ${drydockVersion}`
       const containers = await onAll("docker ps --quiet")
       await laptop.run(
-        "drydock --context drydock --context drydock --context drydock swarm update --autolock; drydock swarm unlock-key --quiet >unlock-key",
+        "drydock --context drydock swarm update --autolock; drydock --context drydock swarm unlock-key --quiet >unlock-key",
       )
       expect((await laptop.try(`echo wrong | ${upgrade}`)).stderr).toContain("not its unlock key")
 
@@ -54,7 +54,7 @@ describe.skipIf(lacksTestbed())("three managers of the previous release, under l
       const copies = await onAll(hashOfCopy)
 
       await onAll("apt-mark unhold drydock")
-      await laptop.run(`${upgrade} <unlock-key; drydock swarm update --autolock=false`)
+      await laptop.run(`${upgrade} <unlock-key; drydock --context drydock swarm update --autolock=false`)
       expect(await laptop.run(upgraded)).toBe("3")
       expect(await onAll(hashOfCopy)).toEqual(copies)
       expect(await onAll("docker ps --quiet")).toEqual(containers)
