@@ -2,7 +2,7 @@ import * as api from "../../client/api/index.ts"
 import type { Node } from "../../client/types.ts"
 import type { Cli } from "../cli.ts"
 
-/** A node is also written when it reconnects, which says nothing against the drain. */
+/** A node is also written when it reconnects, which says nothing against the change. */
 export async function inSequence<A>(
   cli: Cli,
   node: Node,

@@ -62,3 +62,4 @@ export const commitMove: Later["commitMove"] = (...args) => later().commitMove(.
 export const finishInstall: Later["finishInstall"] = (...args) => later().finishInstall(...args)
 export const findOtherWriter: Later["findOtherWriter"] = (...args) => later().findOtherWriter(...args)
 export const describeOtherWriter: Later["describeOtherWriter"] = (...args) => later().describeOtherWriter(...args)
+export const applyToMove: Later["applyToMove"] = (...args) => later().applyToMove(...args)

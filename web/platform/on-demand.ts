@@ -21,6 +21,7 @@ export { planOf } from "../../scheduler/plan/plan.ts"
 export { execute, rebalancing } from "../../scheduler/rebalance.ts"
 export { downAdvice, missingAdvice, unconfirmedHome, unseenAdvice, useAdvice } from "../../scheduler/volumes/advice.ts"
 export { applyImportReport, endImport, importOrder, superviseImport } from "../../scheduler/volumes/imports.ts"
+export { applyToMove } from "../../scheduler/volumes/move-reports.ts"
 export {
   attemptError,
   beginAttempt,
