@@ -16,7 +16,7 @@ export function tiersOf(path: string): ReadonlyArray<Tier> {
   return /^test\/(live|parity)\//.test(path) && !path.endsWith(".unit.test.ts") ? ["engines"] : ["in-process"]
 }
 
-/** The tier "slow": files that need over five seconds of CPU time. One such file of each main feature stays in `npm test`. */
+/** The tier "slow": files that compute or wait for over five seconds. One such file of each main feature stays in `npm test`. */
 const slowFiles = new Set(readFileSync("test/slow.txt", "utf8").split(/\s+/))
 
 /** The tiers that run a file. A contract suite's half for real engines stays in "engines". */
