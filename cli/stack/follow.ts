@@ -3,7 +3,7 @@ import { CliError, isNotFound } from "../../client/errors.ts"
 import type { Node, Service, Task } from "../../client/types.ts"
 import { complete } from "../../core/files/work.ts"
 import { Judge, type Look } from "../../nodes/manager/stacks/judge.ts"
-import type { Deployed, ShownRelease } from "../../nodes/protocol/release.ts"
+import { type Deployed, type ShownRelease, unfinishedReason } from "../../nodes/protocol/release.ts"
 import { blamedTask, type ServiceCondition } from "../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../scheduler/condition/in-store.ts"
 import { specDigest } from "../../scheduler/spec-diff.ts"
@@ -136,11 +136,17 @@ class StackWatch {
     const tasks = all.filter((task) => task.JobIteration?.Index === service.JobStatus?.JobIteration.Index)
     const outcome = complete(judge.see(service, tasks, look))
     if (outcome && outcome.verdict === watched.outcome?.verdict) return outcome
+
     const [reason] = judge.condition?.reasons ?? []
     if (reason?.type === "dependency") {
       this.#screen.showText(watched, reason.message)
       return outcome
     }
+    if (this.release?.WaitsFor?.some(({ Name, Reason }) => Name === watched.name && Reason === unfinishedReason)) {
+      this.#screen.showText(watched, unfinishedReason)
+      return outcome
+    }
+
     const { lines } = convergence.seeService(service, look.now)
     this.#screen.showCauses(await causes.read(service, reason ? tasks : []))
     this.#screen.show(

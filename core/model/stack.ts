@@ -76,6 +76,8 @@ export interface Trial {
   readonly Unproven: ReadonlyArray<string>
   /** Others that were not well when it began. */
   readonly Ignored?: ReadonlyArray<string>
+  /** Those that are no jobs, but have finished before. Until the deadline, it is not enough that they run. */
+  readonly OneShots?: ReadonlyArray<string>
   /** In steady time. A service that is degraded by then has failed. */
   readonly Deadline?: number
   /** A service that is unlikely to recover fails before that. */

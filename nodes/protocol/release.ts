@@ -126,6 +126,10 @@ export interface Deployed extends StackPlan {
   readonly Effects?: Plan
 }
 
+/** The reason in `WaitsFor` of a one-shot service that still runs. */
+export const unfinishedReason =
+  "waiting for it to finish, as it did last time. It counts as a server at the timeout, or if it always restarts"
+
 export interface ShownRelease extends Release {
   readonly At: string
   /** While it is deploying, or its rollback is pending: the services that it waits for, and why. */

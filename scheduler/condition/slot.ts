@@ -72,6 +72,9 @@ export function slotCondition<T extends SeenTask>(
   return as(hasEndedByItself(last) ? "given-up" : "stopped", last)
 }
 
+/** How long a task that has ended has lived. */
+export const lifeOf = ({ CreatedAt, Status }: SeenTask): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
+
 /** A task that lived longer was not part of a crash loop. */
 const shortLife_ms = minutes(2)
 /** The same for lives of equal length. Beyond it, they are more likely a nightly restart. */
@@ -84,7 +87,7 @@ export function probationOf({ failures }: SlotCondition<SeenTask>): Millis {
   if (failures.length < 2) return 0
   const crashes = failures.slice(0, 2)
   if (crashes.some(({ Status }) => Status.State === "rejected")) return 0
-  const lives = crashes.map((task) => Date.parse(task.Status.Timestamp) - Date.parse(task.CreatedAt))
+  const lives = crashes.map(lifeOf)
   const longest = Math.max(...lives)
   const limit = longest <= Math.min(...lives) * tolerance ? regularLife_ms : shortLife_ms
   return longest > 0 && longest < limit ? Math.ceil(longest * tolerance) : 0

@@ -8,6 +8,7 @@ import { changesStack, type StackPlan } from "../../protocol/release.ts"
 import type { ControlRequest } from "../controlapi/request.ts"
 import { forgetPreviousSpec, retryService } from "../controlapi/services.ts"
 import { awaitMigrations, type Migration, runningMigrations, skipRun } from "./migrations.ts"
+import { knownOneShots } from "./one-shots.ts"
 import { closeLastRelease, limitsOf, nextTrial, reopenLastRelease } from "./outcomes.ts"
 import { specWork } from "./plan-services.ts"
 import { differingServices, forgetEmptyStack, recordRelease, releasesOf, specsOf } from "./records.ts"
@@ -43,12 +44,14 @@ export function* carryOut(
   if (isNew) yield* closeLastRelease(tx, stack)
   else reopenLastRelease(tx, stack, request)
 
+  const OneShots = yield* knownOneShots(tx, stack, origin.Restores)
   const remarks = yield* takeSteps(context, request, steps)
   if (remarks.Refusals.length > 0 || !isNew || !keepsReleases(tx)) return remarks
 
   const changed = servicesWith(steps, "create", "update", "replace", "retry")
   const Trial: Trial = {
     ...(yield* nextTrial(tx, stack, [...changed, ...drifted])),
+    ...(OneShots.length > 0 && { OneShots }),
     ...limitsOf(tx, request),
     ...guardOf(context, request, [...changed, ...guarded]),
   }

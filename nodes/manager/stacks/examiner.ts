@@ -14,6 +14,8 @@ import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeIncident } from "../history/words.ts"
 import { Judge, type Look, type Outcome } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
+import { mayBeOneShot, oneShot_ms_max } from "./one-shots.ts"
+import { unfinishedReason } from "../../protocol/release.ts"
 import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */
@@ -52,10 +54,11 @@ export class Examiner {
 
   /** `now`: by any monotonic clock. */
   *examine(tx: Transaction, record: ReleaseRecord, now: Instant = 0): Work<Findings> {
-    const { Unproven, Ignored = [], Deadline, FailsFast } = trialOf(record)
+    const { Unproven, Ignored = [], OneShots = [], Deadline, FailsFast } = trialOf(record)
     const unproven = new Set(Unproven)
     const look = lookAt(tx, now, this.#slack_ms)
     const deadline = Deadline === undefined ? undefined : now + Deadline - tx.steadyTime
+    const finishBy = deadline ?? now + Date.parse(record.CreatedAt) + oneShot_ms_max - tx.wallTime
     const failures: Array<ServiceFailure> = []
     const undecided: Array<Undecided> = []
 
@@ -97,6 +100,9 @@ export class Examiner {
       if (outcome === undefined) {
         const Reason = judge.reason ?? `it is ${state === "running" ? "being monitored" : state}`
         undecided.push({ Name, Reason, isUnwell: !isExcused && ["unwell", "stuck"].includes(outlooks[state]) })
+      } else if (outcome.verdict === "converged" && now < finishBy && OneShots.includes(Name) && isUnfinished(entry)) {
+        undecided.push({ Name, Reason: unfinishedReason, isUnwell: false })
+        until = earliest(until, finishBy)
       } else if (outcome.verdict === "converged" || outcome.verdict === "completed") {
         if (unproven.has(Name) && !haveSameTasks(spec, service.Spec)) failures.push(changedByHand(Name))
       } else if (outcome.verdict !== "failed" || !isOptionalJob(record.Services, Name))
@@ -128,6 +134,8 @@ const lookAt = (tx: Transaction, now: Instant, slack_ms: number): Look => ({
   isDown: (id) => isNodeDown(tx.get("nodes", id)),
   nodeOf: (id) => tx.get("nodes", id),
 })
+
+const isUnfinished = ({ service, judge }: Seen): boolean => mayBeOneShot(service) && Boolean(judge.condition?.running)
 
 function hasCrashedSince({ condition }: Judge<Task>, { CreatedAt }: ReleaseRecord): boolean {
   const isRecent = (task: Task): boolean => isOwnFailure(task) && Date.parse(task.UpdatedAt) > Date.parse(CreatedAt)

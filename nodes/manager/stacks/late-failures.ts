@@ -1,12 +1,12 @@
 import type { Work } from "../../../core/files/work.ts"
-import { earliest, type Instant, type Millis } from "../../../core/instant.ts"
+import { earliest, type Instant } from "../../../core/instant.ts"
 import type { Service, ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord, ServiceFailure } from "../../../core/model/stack.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionOf, outlooks, type ServiceCondition } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
-import { probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
+import { lifeOf, probationOf, regularLife_ms } from "../../../scheduler/condition/slot.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import { isOwnFailure } from "../../../scheduler/tasks.ts"
 import { describeReason } from "../history/condition-words.ts"
@@ -48,8 +48,6 @@ const conditionOfSpec = (tx: Transaction, service: Service): Work<ServiceConditi
     isDown: (id) => isNodeDown(tx.get("nodes", id)),
     isCurrent: (task) => !isTaskDirty(tx, service, task),
   })
-
-const lifeOf = ({ CreatedAt, Status }: Task): Millis => Date.parse(Status.Timestamp) - Date.parse(CreatedAt)
 
 /** The tasks of a crash loop, or of a replica that has ended for good; the latest first. */
 function lastingCrashes({ state, slots, reasons }: ServiceCondition<Task>): ReadonlyArray<Task> {

@@ -1,0 +1,38 @@
+// No spec tells a slow script from a server that is never restarted. What the service did last time does.
+
+import type { Work } from "../../../core/files/work.ts"
+import { minutes } from "../../../core/instant.ts"
+import type { Service } from "../../../core/model/service.ts"
+import type { Task } from "../../../core/model/task.ts"
+import type { Transaction } from "../../../core/store/transaction.ts"
+import { conditionIn } from "../../../scheduler/condition/in-store.ts"
+import { lifeOf } from "../../../scheduler/condition/slot.ts"
+import { hasWorked, releasesOf } from "./records.ts"
+
+/** What runs for longer counts as a server, unless the release has a timeout of its own. */
+export const oneShot_ms_max = minutes(10)
+
+export function mayBeOneShot({ Spec, JobStatus }: Service): boolean {
+  const { Condition = "any" } = Spec.TaskTemplate.RestartPolicy ?? {}
+  return Condition !== "any" && !JobStatus && !Spec.EndpointSpec?.Ports?.length
+}
+
+const hasServed = (task: Task): boolean => task.Status.State === "shutdown" && lifeOf(task) > oneShot_ms_max
+
+/** Names of the services that should finish in the next release. Call it before that changes them. */
+export function* knownOneShots(tx: Transaction, stack: string, restores?: number): Work<ReadonlyArray<string>> {
+  const records = releasesOf(tx, stack)
+  // The reason for a rollback may be that a server has begun to exit at once.
+  if (restores !== undefined) return records.find(({ Release }) => Release.Number === restores)?.Trial?.OneShots ?? []
+
+  // A run that has failed, or is not over, says nothing new.
+  const settled = records.findLastIndex((record) => record.Release.Action === "deploy" && hasWorked(record))
+  const deploys = records.slice(settled + 1).filter(({ Release }) => Release.Action === "deploy")
+  const names = new Set(deploys.flatMap(({ Trial }) => Trial?.OneShots ?? []))
+
+  for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
+    const { state } = yield* conditionIn(tx, service, tx.wallTime)
+    if (state === "completed" && !tx.find("tasks", "service", service.ID).some(hasServed)) names.add(service.Spec.Name)
+  }
+  return [...names]
+}
