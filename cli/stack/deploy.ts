@@ -55,6 +55,7 @@ export const command = define({
     })
     caller.err(ignoredText(loaded.ignored))
     const origin = await askingGit
+
     await Deadline.within(caller, timeoutOf(flags.timeout), async (deadline) => {
       const { cli } = deadline
       const specs = await convertForCluster(cli, loaded, namespace)
@@ -67,11 +68,15 @@ export const command = define({
         registryAuth: flags["with-registry-auth"],
         ...(flags["dry-run"] && { preview: "effects" }),
       })
+
       const creations = deployed.Steps.filter(({ Kind, Action }) => Kind === "service" && Action === "create")
       const created = specs.services.filter((spec) => creations.some(({ Name }) => Name === spec.Name))
       if (deployed.Refusals.length === 0) cli.err(await volumesAtRisk(cli, created, specs.services))
       if (flags["dry-run"]) return showDryRun(cli, deployed)
-      await waitForRelease(deadline, deployed, { ...flags, stack: namespace, specs: specs.services })
+
+      const hintsFor = async (service: string): Promise<ReadonlyArray<string>> =>
+        (await import("./ignored-access.ts")).describeIgnoredKeys(loaded, specs, service)
+      await waitForRelease(deadline, deployed, { ...flags, stack: namespace, specs: specs.services, hintsFor })
     })
   },
 })

@@ -37,6 +37,8 @@ export interface WaitOptions extends FollowOptions {
   readonly detach: boolean
   /** The release's specs, if the caller has them. */
   readonly specs?: ReadonlyArray<ServiceSpec>
+  /** Lines to print after the report of a service that has failed. */
+  readonly hintsFor?: (service: string) => Promise<ReadonlyArray<string>>
 }
 
 /** Follows a release that was committed, and ends the command with its verdict. From here on the exit code is never 1. */
@@ -48,10 +50,11 @@ export async function waitForRelease(deadline: Deadline, deployed: Deployed, opt
   const specs = options.specs ?? (await ifAnswered(specsOf(cli, stack))) ?? []
   await ifAnswered(warnOfPausedNodes(cli, deployed, specs))
   if (detach) return warnOfLeftData(cli, specs)
+
   // The web page begins with a detached deploy, and does not load these for it.
   const { follow } = await import("./follow.ts")
   const { followed, release } = await follow(deadline, deployed, options)
-  const verdict = await report(deadline, stack, specs, followed, release)
+  const verdict = await report(deadline, options, specs, followed, release)
   if (verdict !== "interrupted" && verdict !== "unknown") await warnOfLeftData(cli, specs)
   if (exitCodes[verdict] !== 0) throw new CliError("", exitCodes[verdict])
 }
@@ -74,7 +77,7 @@ const specsOf = async (cli: Cli, stack: string): Promise<ReadonlyArray<ServiceSp
 /** Says how it ended: what went wrong on stderr, the verdict on stdout. */
 async function report(
   deadline: Deadline,
-  stack: string,
+  { stack, hintsFor }: WaitOptions,
   specs: ReadonlyArray<ServiceSpec>,
   followed: ReadonlyArray<Followed>,
   release: ShownRelease | undefined,
@@ -84,6 +87,7 @@ async function report(
   const counted = followed.filter(({ name, verdict }) => verdict !== "failed" || !isOptionalJob(specs, name))
   let verdict = worst(counted.map((service) => service.verdict))
   const unwell = followed.filter((service) => exitCodes[service.verdict] !== 0)
+
   const isUndone = release?.Outcome?.Undo !== undefined
   // The rollback has cut the others short.
   const isBlamed = ({ name }: Followed): boolean =>
@@ -92,6 +96,7 @@ async function report(
     const hasTasks = service.verdict !== "superseded" && service.verdict !== "unknown"
     const brief = linesOf([[service.name, service.verdict, ...(service.reason ? [service.reason] : [])].join(": ")])
     cli.err((hasTasks && (await ifAnswered(explain(cli, service)))) || brief)
+    if (hintsFor && hasTasks && service.verdict !== "interrupted") cli.err(linesOf(await hintsFor(service.name)))
   }
 
   if (isUndone) {

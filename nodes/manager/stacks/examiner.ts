@@ -11,11 +11,11 @@ import { outlooks } from "../../../scheduler/condition/condition.ts"
 import { isNodeDown } from "../../../scheduler/condition/in-store.ts"
 import { isTaskDirty } from "../../../scheduler/orchestrator/update/dirty.ts"
 import { isOfIteration, isOwnFailure } from "../../../scheduler/tasks.ts"
+import { unfinishedReason } from "../../protocol/release.ts"
 import { describeIncident } from "../history/words.ts"
 import { Judge, type Look, type Outcome } from "./judge.ts"
 import { lacksNode } from "./lost-nodes.ts"
 import { mayBeOneShot, oneShot_ms_max } from "./one-shots.ts"
-import { unfinishedReason } from "../../protocol/release.ts"
 import { haveSameTasks, isSameButForScale, trialOf } from "./records.ts"
 
 /** A service that does not work yet. */

@@ -84,6 +84,18 @@ describe("a plain deploy", () => {
     })
   })
 
+  it.each(["swarm", "spec"])("names an ignored key again when its service fails, with --compat %s", async (compat) => {
+    const failing = { image: "alpine", command: "false", deploy: { restart_policy: { condition: "none" } } }
+    const file = JSON.stringify({ services: { vpn: { ...failing, privileged: true }, web: failing } })
+    const { code, text } = await new ProjectCluster().deploy(file, "--compat", compat, "-c", "compose.yaml")
+    expect(code).toBe(2)
+    expect(text.match(/^shop_\w+: failed:|Its key \w+ was ignored/gm)).toEqual([
+      "shop_vpn: failed:",
+      "Its key privileged was ignored",
+      "shop_web: failed:",
+    ])
+  })
+
   it.each(["/t:size=1m", "/t"])("says that it ignores the tmpfs %s", async (mount) => {
     const { text } = await new ProjectCluster().deploy(
       app(`tmpfs: '${mount}'`),
