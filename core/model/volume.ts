@@ -25,7 +25,7 @@ export interface VolumeCopy {
   readonly Node: string
   /**
    * "kept": the source of a move, which a move back replaces if it is unchanged. "diverged": a former home, which may
-   * have writes that the home lacks. "foreign": it never was the home.
+   * have writes that the home lacks. "foreign": it never was the home, or was the last one before a survey.
    */
   readonly Kind: "kept" | "diverged" | "foreign"
   readonly AsOf: string

@@ -43,18 +43,21 @@ export interface Candidate {
   readonly copy?: VolumeCopy
 }
 
-/** The newest first. Copies without marks come last, and former homes are the first among them. */
+/** The newest first. Copies without marks come last, and the latest home is the first among them. */
 export function candidatesOf(reader: Reader, record: VolumeRecord): ReadonlyArray<Candidate> {
   const { Home, Copies, Doubt, Replaced, Older } = record
   const all: Array<Candidate> = Copies.toReversed().map((copy) => ({ nodeId: copy.Node, age: copy.Age, copy }))
   const hasFiles = Doubt ? !Doubt.IsHomeBlank : Replaced === "with files"
   if (Home !== undefined && hasFiles) all.unshift({ nodeId: Home, age: Doubt ? Doubt.HomeAge : Older })
 
-  const wasHome = ({ copy }: Candidate): number => Number(copy ? copy.Kind !== "foreign" : Doubt !== undefined)
+  const wasHome = ({ copy }: Candidate): number =>
+    Number(copy ? copy.Kind !== "foreign" || copy.Since !== undefined : Doubt !== undefined)
   const isUp = ({ nodeId }: Candidate): number => Number(reader.get("nodes", nodeId)?.Status.State !== "down")
+  // A host that has joined again has the same copy as its former node. Unmarked homes differ, so they keep their order.
+  const preferUp = (a: Candidate, b: Candidate): number => (a.age === undefined && wasHome(a) ? 0 : isUp(b) - isUp(a))
   return all
     .filter(({ nodeId }) => reader.get("nodes", nodeId))
-    .sort((a, b) => compareAges(b.age, a.age) || wasHome(b) - wasHome(a) || isUp(b) - isUp(a))
+    .sort((a, b) => compareAges(b.age, a.age) || wasHome(b) - wasHome(a) || preferUp(a, b))
 }
 
 export const compareAges = (a: CopyAge | undefined, b: CopyAge | undefined): number =>

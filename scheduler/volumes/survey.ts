@@ -57,7 +57,10 @@ function withFound(
     if (mark?.left) copies = withCopy(copies, { Node, Kind: "kept", AsOf: mark.left.at, Age })
     else copies = withCopy(copies, isAsRecorded ? { ...known, Age } : { Node, Kind: "foreign", AsOf: timestamp, Age })
   }
-  return copies
+
+  // Former homes are recorded in the order of their use, which is all that tells unmarked copies apart.
+  const position = ({ Node }: VolumeCopy): number => recorded.findIndex((copy) => copy.Node === Node && copy.Since)
+  return copies.toSorted((a, b) => position(a) - position(b))
 }
 
 /** The copy from which no move has left, if all others that have a mark are earlier generations of it. */
@@ -86,7 +89,7 @@ function adoptCopy(
 function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArray<Found>, answers: Answers): void {
   const { ID, Home, Since = tx.timestamp } = record
   const foreign = (Node: string, AsOf = tx.timestamp): VolumeCopy => ({ Node, Kind: "foreign", AsOf })
-  const recorded = Home === undefined ? record.Copies : withCopy(record.Copies, foreign(Home, Since))
+  const recorded = Home === undefined ? record.Copies : withCopy(record.Copies, { ...foreign(Home, Since), Since })
   // A global service leaves blank volumes everywhere. A single one was probably created on purpose.
   const found = all.length > 1 ? all.filter(({ isBlank }) => !isBlank) : all
   let Copies = withFound(tx, recorded, found, answers)

@@ -35,6 +35,7 @@ it.each([
   ["a survey is repeated when a node with a copy returns", 456, [2, 3, 34, 44, 45, 62, 63, 64, 65, 66, 67, 68]],
   ["a rollback to an equal spec ends at once", 515, [48, 50, 51, 52]],
   ["an older disk may be reported although it lacks no write", 834, [0, 4, 6, 7, 8, 32, 33, 34, 39, 45, 47]],
+  ["the advice for unmarked copies names the one that was used last", 936, [0, 2, 10, 11, 29, 36, 37]],
 ])("%s", (_, seed, kept) => {
   const plan = drawVolumePlan(seed)
   const steps = plan.steps.filter((_, index) => kept.includes(index))

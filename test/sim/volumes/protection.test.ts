@@ -166,3 +166,25 @@ it.each(["follow", undefined])("a renamed service starts when its former self ha
   cluster.createService(writer("postgres"))
   expect(seen("postgres")[0]).toMatch(/^worker1: first( db)+( postgres)+$/)
 })
+
+it.each([
+  ["worker2", "worker3", "up"],
+  ["worker3", "worker2", "up"],
+  ["worker2", "worker3", "down"],
+])("a volume that gets its label after use on %s and %s is offered on the last, which is %s", (second, last, state) => {
+  const { cluster, runsOn, shell, waiting } = database(undefined)
+  cluster.addHost("worker3")
+  cluster.join("worker3", "worker")
+  for (const host of [second, last]) {
+    cluster.updateService("db", (spec) => withTask(spec, pinnedTo(host)))
+    runsOn(host)
+    shell("echo later > /data/log")
+  }
+  cluster.scale("db", 0)
+  cluster.run(seconds(20))
+  if (state === "down") cluster.crash(last)
+  cluster.run(seconds(30))
+
+  cluster.updateService("db", () => withVolume("db", "stay"))
+  expect(waiting()).toContain(`${last}, ${second}, worker1; choose a copy with 'drydock volume use data ${last}'`)
+})
