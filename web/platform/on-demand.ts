@@ -11,7 +11,18 @@ export { exportVolume, importVolume } from "../../nodes/api/volume-archives.ts"
 export { checkCopy, commitRenewal, enterCopy, giveToUser, isDisposableCopy } from "../../nodes/engine/kept/copies.ts"
 export { applyRelease, mergeStray } from "../../nodes/engine/kept/merge.ts"
 export { explain, plan, rebalance, showCapacity } from "../../nodes/manager/controlapi/planning.ts"
+export {
+  beginVolumeImport,
+  cancelVolumeMove,
+  forgetVolume,
+  moveVolume,
+  setDefaultPolicy,
+  useVolume,
+} from "../../nodes/manager/controlapi/volumes.ts"
 export { why } from "../../nodes/manager/history/why.ts"
+export { removedFiles, rollbackTarget, wantedBy } from "../../nodes/manager/stacks/rollback.ts"
+export { undoTarget, withManualChanges } from "../../nodes/manager/stacks/undo.ts"
+export { undoneSteps } from "../../nodes/manager/stacks/undone-steps.ts"
 export { prepareRestore } from "../../nodes/node/backup/restore.ts"
 export { startLoader } from "../../nodes/shipping/image-loader.ts"
 export { startSweeper } from "../../nodes/shipping/image-sweeper.ts"
@@ -33,7 +44,6 @@ export {
   setMoveState,
   timeLimit,
 } from "../../scheduler/volumes/move-steps.ts"
-export { beginImport, cancelMove, requestMove, useCopy } from "../../scheduler/volumes/requests.ts"
 export { sharingOf } from "../../scheduler/volumes/sharing.ts"
 export { finishSurvey } from "../../scheduler/volumes/survey.ts"
 export { withPlaceholders } from "../../sim/interactive/why-placeholders.ts"

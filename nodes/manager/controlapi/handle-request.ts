@@ -9,6 +9,7 @@ import { admitNode, renewNode } from "./admission.ts"
 import type { ControlAnswers } from "./answers.ts"
 import type { ControlContext } from "./context.ts"
 import { announceImage, findImages, reportImage } from "./images.ts"
+import { listVolumes } from "./list-volumes.ts"
 import { collectItems, type Listing } from "./listing.ts"
 import { createNetwork, inspectNetwork, listNetworks, removeNetwork } from "./networks.ts"
 import { inspectNode, leaveGroup, listNodes, removeNode, updateNode } from "./nodes.ts"
@@ -27,10 +28,9 @@ import { inspectSwarm, swarmInfo } from "./swarm.ts"
 import { unlockKey, updateSwarm } from "./swarm-update.ts"
 import { inspectTask, listTasks } from "./tasks.ts"
 import {
+  beginVolumeImport,
   cancelVolumeMove,
   forgetVolume,
-  importVolume,
-  listVolumes,
   moveVolume,
   setDefaultPolicy,
   useVolume,
@@ -89,7 +89,7 @@ const handlers: { readonly [O in Op]: Handler<O> } = {
   "volume.use": (context, request) => useVolume(context, request),
   "volume.move": (context, request) => moveVolume(context, request),
   "volume.forget": (context, request) => forgetVolume(context, request.name),
-  "volume.import": (context, request) => importVolume(context, request),
+  "volume.import": (context, request) => beginVolumeImport(context, request),
   "volume.cancel": (context, request) => cancelVolumeMove(context, request.name),
   explain: (context, request) => explain(context, request.name),
   capacity: (context, request) => showCapacity(context, request.service),

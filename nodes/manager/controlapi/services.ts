@@ -42,7 +42,7 @@ import { normalizeSpec } from "./service-spec.ts"
 import { carriedLabelsError } from "./validate-labels.ts"
 import { conversionError, modeChange, sctpError, serviceNameTaken, serviceSpecError } from "./validate-service.ts"
 import { missingReferences } from "./validate-task.ts"
-import { volumeLabelsError, volumeWarnings } from "./volumes.ts"
+import { volumeLabelsError, volumeWarnings } from "./volume-checks.ts"
 
 export function listServices(context: ControlContext, filters: Filters, status: boolean): Answer<Listing<ApiService>> {
   const error = unknownFilter(filters, ["name", "id", "label", "mode", "runtime"])

@@ -6,12 +6,12 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { Timers } from "../../../core/timers.ts"
 import { hasEndedByItself } from "../../../scheduler/condition/slot.ts"
 import type { ControlContext } from "../controlapi/context.ts"
+import { forgetPreviousSpec } from "../controlapi/services.ts"
 import { Examiner } from "./examiner.ts"
 import { reviewLateFailures } from "./late-failures.ts"
 import { advance } from "./outcomes.ts"
-import { hasWorked, releasesOf } from "./records.ts"
+import { hasWorked, isSameSpec, releasesOf } from "./records.ts"
 import { undoRelease } from "./release.ts"
-import { forgetUndoneSpecs } from "./undo.ts"
 
 /** Changes are collected for this long. A look reads all tasks of a stack, so a large one gets fewer. */
 const delay_ms_min = 50
@@ -111,5 +111,14 @@ export class ReleaseSupervisor {
     const watch = known?.version === version ? known : { version, since: now, examiner: new Examiner() }
     this.#watches.set(Stack, watch)
     return watch
+  }
+}
+
+/** Once a release is undone, `service rollback` must not bring a part of it back. */
+function forgetUndoneSpecs(context: ControlContext, { Release, Services }: ReleaseRecord): void {
+  if (Release.Undoes === undefined || Release.Outcome?.State !== "good") return
+  for (const spec of Services.filter(({ Name }) => Release.Updated.includes(Name))) {
+    const [service] = context.tx.find("services", "name", spec.Name)
+    if (service && isSameSpec(spec, service.Spec)) forgetPreviousSpec(context, service.ID)
   }
 }

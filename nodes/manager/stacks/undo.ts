@@ -7,8 +7,6 @@ import type { ServiceSpec } from "../../../core/model/service.ts"
 import type { ReleaseRecord } from "../../../core/model/stack.ts"
 import type { Reader } from "../../../core/store/reader.ts"
 import type { WantedStack } from "../../protocol/release.ts"
-import type { ControlContext } from "../controlapi/context.ts"
-import { forgetPreviousSpec } from "../controlapi/services.ts"
 import { isGood, isSameButForScale, isSameSpec, releasesOf, specsOf, trialOf } from "./records.ts"
 
 const byName = (specs: ReadonlyArray<ServiceSpec> = []): ReadonlyMap<string, ServiceSpec> =>
@@ -105,13 +103,4 @@ function lastScaling(records: ReadonlyArray<ReleaseRecord>, name: string): Servi
     return records[index]?.Release.Action === "found" && spec && before && replicasOf(spec) !== replicasOf(before)
   })
   return scaled?.Mode
-}
-
-/** Once a release is undone, `service rollback` must not bring a part of it back. */
-export function forgetUndoneSpecs(context: ControlContext, { Release, Services }: ReleaseRecord): void {
-  if (Release.Undoes === undefined || Release.Outcome?.State !== "good") return
-  for (const spec of Services.filter(({ Name }) => Release.Updated.includes(Name))) {
-    const [service] = context.tx.find("services", "name", spec.Name)
-    if (service && isSameSpec(spec, service.Spec)) forgetPreviousSpec(context, service.ID)
-  }
 }

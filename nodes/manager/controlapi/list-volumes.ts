@@ -1,0 +1,29 @@
+import * as Result from "effect/Result"
+import type { Answer } from "../../../core/errors.ts"
+import { each, type Work } from "../../../core/files/work.ts"
+import { defaultPolicy } from "../../../scheduler/volumes/binding.ts"
+import {
+  type ClusterVolumes,
+  isKnownSomewhere,
+  type ShownVolume,
+  showVolume,
+  unrecordedVolumes,
+} from "../../../scheduler/volumes/view.ts"
+import type { ControlContext } from "./context.ts"
+import type { ControlRequest } from "./request.ts"
+
+/** With `name`, only that volume. */
+export function* listVolumes(
+  { tx }: ControlContext,
+  { name, stack }: Extract<ControlRequest, { readonly op: "volume.homes" }>,
+): Work<Answer<ClusterVolumes>> {
+  const Volumes: Array<ShownVolume> = []
+  // The store may change between two portions of a read.
+  const records = name === undefined ? [...tx.all("volumes")] : [tx.get("volumes", name) ?? []].flat()
+  yield* each(records, (record) => isKnownSomewhere(record) && Volumes.push(showVolume(tx, record)))
+  return Result.succeed({
+    Default: defaultPolicy(tx),
+    Volumes,
+    ...(stack && { Unrecorded: unrecordedVolumes(tx, stack) }),
+  })
+}
