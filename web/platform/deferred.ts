@@ -48,6 +48,11 @@ export const wantedBy: Later["wantedBy"] = (...args) => later().wantedBy(...args
 export const undoTarget: Later["undoTarget"] = (...args) => later().undoTarget(...args)
 export const withManualChanges: Later["withManualChanges"] = (...args) => later().withManualChanges(...args)
 export const undoneSteps: Later["undoneSteps"] = (...args) => later().undoneSteps(...args)
+export const containerBody: Later["containerBody"] = (...args) => later().containerBody(...args)
+export const endpoints: Later["endpoints"] = (...args) => later().endpoints(...args)
+export const exposedPorts: Later["exposedPorts"] = (...args) => later().exposedPorts(...args)
+export const hostConfig: Later["hostConfig"] = (...args) => later().hostConfig(...args)
+export const seccompProfilePath: Later["seccompProfilePath"] = (...args) => later().seccompProfilePath(...args)
 export const cgroupMount: Later["cgroupMount"] = (...args) => later().cgroupMount(...args)
 export const systemMounts: Later["systemMounts"] = (...args) => later().systemMounts(...args)
 

@@ -1,6 +1,13 @@
 // What only typed commands need. The rest of the page reaches it through deferred.ts.
 
 export { withProjectKeys } from "../../compose/convert/project/project-keys.ts"
+export {
+  containerBody,
+  endpoints,
+  exposedPorts,
+  hostConfig,
+  seccompProfilePath,
+} from "../../compose/engine/container-body.ts"
 export { compile } from "../../core/go/template/template.ts"
 export { installImport, packVolume } from "../../machine/engine/volume-archives.ts"
 export { filesOfArchive } from "../../machine/files/unpacked.ts"
