@@ -10,7 +10,7 @@ export const daemonSocket = "/run/drydock.sock"
  */
 export function findLocalDaemon(env: { readonly [name: string]: string | undefined }): string | undefined {
   const own = env.XDG_RUNTIME_DIR ? [`${env.XDG_RUNTIME_DIR}/drydock.sock`] : []
-  const path = [...own, daemonSocket].find((one) => existsSync(one))
+  const path = [...own, daemonSocket].find((socket) => existsSync(socket))
   if (path === undefined) return undefined
   return daemonUnlessSimulated(`unix://${path}`, tcpSockets(), process.getuid?.())
 }

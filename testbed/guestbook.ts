@@ -37,7 +37,9 @@ const images = {
 export async function prepareGuestbook(engine: Pick<Dockerd, "folder" | "docker">): Promise<string> {
   const context = join(engine.folder, "bases")
   mkdirSync(context)
-  for (const name of readdirSync(join(root, "node_modules")).filter((one) => /^(pg|postgres-|split2|xtend)/.test(one)))
+  for (const name of readdirSync(join(root, "node_modules")).filter((name) =>
+    /^(pg|postgres-|split2|xtend)/.test(name),
+  ))
     cpSync(join(root, "node_modules", name), join(context, "node_modules", name), { recursive: true })
   const scripts = { start: startPostgres, npm: "#!/bin/sh\n", pg_isready: '#!/bin/sh\nexec psql "$@" -c ""\n' }
   for (const [name, text] of Object.entries(scripts)) writeFileSync(join(context, name), text, { mode: 0o755 })

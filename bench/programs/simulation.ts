@@ -25,6 +25,7 @@ export async function startSimulation(): Promise<Simulation> {
   child.on("exit", (code, signal) => {
     if (!child.killed) throw new Error(`the simulation has died (${signal ?? `exit code ${code}`})`)
   })
+
   const address = await new Promise<string>((resolve) => {
     createInterface(child.stdout).on("line", (line) => /127\.0\.0\.1:\d+/.exec(line)?.map(resolve))
   })

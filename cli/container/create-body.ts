@@ -73,8 +73,8 @@ export function containerOf(input: RunInput, cli: Cli): object {
   }
   const exposed = [...flags.publish, ...flags.expose].flat().map(({ target, protocol }) => `${target}/${protocol}`)
   const network = networksOf(input)
-  const binds = flags.volume.filter((one) => one.includes(":"))
-  const anonymous = flags.volume.filter((one) => !one.includes(":"))
+  const binds = flags.volume.filter((volume) => volume.includes(":"))
+  const anonymous = flags.volume.filter((volume) => !volume.includes(":"))
   const process = processOf(flags, cli)
   const isAttached = !flags.detach
   const terminal = flags.tty && cli.isTerminal ? cli.console?.size() : undefined
@@ -115,10 +115,10 @@ export function containerOf(input: RunInput, cli: Cli): object {
         Mounts: flags.mount,
         VolumesFrom: flags["volumes-from"],
         Dns: flags.dns,
-        SecurityOpt: flags["security-opt"].map((one) => securityOption(one, cli)),
+        SecurityOpt: flags["security-opt"].map((option) => securityOption(option, cli)),
         Sysctls: toMap(flags.sysctl),
         Ulimits: flags.ulimit.map(ulimitOf),
-        Tmpfs: Object.fromEntries(flags.tmpfs.map((one) => cut(one, ":"))),
+        Tmpfs: Object.fromEntries(flags.tmpfs.map((mount) => cut(mount, ":"))),
       }),
       CpusetCpus: flags["cpuset-cpus"] || undefined,
       MemoryReservation: flags["memory-reservation"],

@@ -29,19 +29,22 @@ export const command = define({
   async run(cli, { flags, changed }) {
     if (flags.format !== "" && flags.quiet)
       cli.err("WARNING: Ignoring custom format, because both --format and --quiet are set.\n")
+
     const last = flags.last ?? -1
+    const latest = flags.latest ? 1 : undefined
     const size =
       flags.size ||
       (!flags.quiet && !changed.has("size") && /{{[^}]*(\.Size\b|\bjson \.(?![A-Za-z]))/.test(flags.format))
     const containers = await api.listContainers(cli.engine, {
       query: {
         all: flags.all ? 1 : undefined,
-        limit: last !== -1 ? last : flags.latest ? 1 : undefined,
+        limit: last === -1 ? latest : last,
         size: size ? 1 : undefined,
       },
       filters: flags.filter,
     })
     const rows = containers.map((container) => containerRow(container, !flags["no-trunc"], engineNow(cli)))
+
     const { quiet } = flags
     const isRaw = flags.format === "raw"
     if (isRaw && quiet) return cli.out(rows.map((row) => `container_id: ${row.ID}\n`).join(""))

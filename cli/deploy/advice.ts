@@ -173,6 +173,7 @@ function pathRows(
   const volume = scope(namespace, pathKey(name))
   const exists = deployed.flatMap(mountsOf).some(({ Source }) => Source === volume)
   const hasIgnored = leftOut.some((inner) => !/(^|\/)\.git$/.test(inner)) && !withIgnored
+
   if (treatment === "ship")
     return [
       ["files", `${name}: a ${mayBeWritten(path, paths) ? "writable" : "read-only"} copy (${size})${without}`],
@@ -187,6 +188,7 @@ function pathRows(
         "only the container's own user can read the copy. For other users: chmod o+rX",
       ),
     ]
+
   const start = treatment === "seed" ? `starts as a copy (${size})${without}` : "starts empty"
   const local = kind === "file" || kind === "folder" ? ". Your local files are not copied" : ""
   const content = exists ? `keeps its content${local}` : `${start} if it is new`
@@ -203,9 +205,11 @@ function writableRows({ paths, namespace, volumes, nodes }: BuiltDeployment, new
     .filter((name) => added.includes(scope(namespace, pathKey(name))))
   const data = volumes.map(({ Name, Origin }) => (Origin?.Kind === "path" ? Origin.Path : Name))
   const written = writable.filter((name) => data.includes(scope(namespace, pathKey(name))))
+
   const unable = nodes.filter(({ Description }) =>
     /root|cannot see/.test(Description?.Engine?.Labels?.[copyErrorLabel] ?? ""),
   )
+
   return [
     ...rowFor("data", written, `keeps what was written, so its service ${waitsForNode}`),
     ...rowFor(
@@ -226,10 +230,12 @@ function volumeRows({ draft, deployed, paths, namespace }: BuiltDeployment): Rea
     specs.flatMap(mountsOf).flatMap((mount) => (isPlainVolume(mount) && !isAnchor(mount) && mount.Source) || [])
   const ofPaths = paths.map(({ name }) => scope(namespace, pathKey(name)))
   const added = names(draft.services).filter((name) => !names(deployed).includes(name) && !ofPaths.includes(name))
+
   const claims = draft.services.flatMap((spec) => claimsOfSpec(spec))
   const hasHome = (volume: string): boolean =>
     claims.some(({ mount, label }) => mount.Source === volume && label !== "per-node")
   const updated = deployed.filter(({ Name }) => !draft.skipped?.includes(Name))
+
   return [
     ...rowFor("data", added.filter(hasHome), "kept on one node with its services. Your local data is not copied"),
     ...rowFor(

@@ -31,19 +31,22 @@ export async function buildContext(cli: Cli, path: string, file: string): Promis
   if (!existsSync(resolve(cli.cwd, path))) throw cannotPrepare(`path ${JSON.stringify(path)} not found`)
   const folder = String(realpathSync(resolve(cli.cwd, path)))
   if (!isFolder(folder)) throw cannotPrepare(`path ${JSON.stringify(path)} not found`)
+
   const add = async (content: string): Promise<BuildContext> => ({
     body: await packContext(folder, { name: addedName, content }),
     dockerfile: addedName,
   })
   if (file === "-") return add(String(await cli.stdin()))
+
   const candidates =
     file === "" ? ["Dockerfile", "dockerfile"].map((name) => resolve(folder, name)) : [resolve(cli.cwd, file)]
-  const found = candidates.find((one) => existsSync(one))
+  const found = candidates.find((candidate) => existsSync(candidate))
   if (found === undefined)
     throw cannotPrepare(
       `unable to evaluate symlinks in Dockerfile path: lstat ${candidates[0]}: no such file or directory`,
     )
   if (isFolder(found)) throw cannotPrepare(`${found} is a directory, not a Dockerfile`)
+
   const name = withSlashes(relative(folder, String(realpathSync(found))))
   if (name.startsWith("../") || isOnDrive(name)) return add(String(readFileSync(found, "utf8")))
   return { body: await packContext(folder, { name }), dockerfile: name }

@@ -70,6 +70,7 @@ export const command = declare({
     const setup = nodeSetup([...versions, ...flags.node], managers, workers)
     if (Result.isFailure(setup)) throw new CliError(setup.failure, 125)
     const { runSimulation } = await import("./run.ts")
+    const defaultStack = flags.demo ? demoStack : undefined
     await runSimulation(cli, {
       managers,
       workers,
@@ -82,7 +83,7 @@ export const command = declare({
       // An explicit port must lead to this cluster, not to an older one.
       mayTakeNextPort: !changed.has("port"),
       seed: flags.seed === "" ? newSeed(cli.now()) : flags.seed,
-      stack: flags.stack !== "" ? { file: flags.stack, name: flags.name } : flags.demo ? demoStack : undefined,
+      stack: flags.stack !== "" ? { file: flags.stack, name: flags.name } : defaultStack,
       record: flags.record === "" ? undefined : flags.record,
       screen: cli.isTerminal && !flags["no-screen"],
       // With fewer managers, the crash of the leader that the demo invites would lose the quorum.

@@ -59,7 +59,7 @@ export async function explain(cli: Cli, followed: Followed): Promise<string> {
   const task = await failedTask(cli, followed)
   if (task === undefined) return head
   const nodes = await api.listNodes(cli.engine)
-  const node = nodes.find((one) => one.ID === task.NodeID)?.Description?.Hostname ?? task.NodeID
+  const node = nodes.find((listed) => listed.ID === task.NodeID)?.Description?.Hostname ?? task.NodeID
   const where = node === undefined || node === "" ? "" : ` on ${node}`
   const error = task.Status.Err ?? ""
   // Docker calls a task "complete" if it exits with 0 when it is stopped for being unhealthy.

@@ -41,6 +41,7 @@ export async function loadFiles(cli: Cli, options: LoadOptions): Promise<LoadedS
   const [first] = files
   if (options.compat === "spec") return loadBySpec(cli, options)
   if (first === undefined) throw new CliError("Specify a Compose file (with --compose-file)")
+
   const sources: SourceFile[] = []
   const broken: ComposeError[] = []
   for (const path of files) {
@@ -49,6 +50,7 @@ export async function loadFiles(cli: Cli, options: LoadOptions): Promise<LoadedS
     else sources.push(source.success)
   }
   if (broken.length > 0) return failWith(cli, broken, command, asJson)
+
   const read: Array<string> = []
   const input: LoadInput = {
     files: sources,
@@ -69,6 +71,7 @@ export async function loadFiles(cli: Cli, options: LoadOptions): Promise<LoadedS
     const { withProjectHint } = await import("../../compose/project-hint.ts")
     return failWith(cli, withProjectHint(loaded.failure, input), command, asJson)
   }
+
   warn(cli, loaded.success.warnings)
   sayRead(cli, files, [...new Set(read)])
   return loaded.success

@@ -77,7 +77,7 @@ async function readState(cli: Cli, stack: WantedStack, services: ReadonlyArray<S
     // The filter matches the beginning of a name, and so finds versions too. Listing all configs would read their data.
     const names = [
       ...own.map(({ Name }) => versionPrefix(Name)),
-      ...used.filter((one) => one.kind === kind).map(({ name }) => name),
+      ...used.filter((file) => file.kind === kind).map(({ name }) => name),
     ]
     return names.length === 0 ? [] : api.listData(cli.engine, kind, { filters: names.map((name) => ["name", name]) })
   }

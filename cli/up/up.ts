@@ -22,9 +22,11 @@ export async function up(cli: Cli, options: UpOptions): Promise<void> {
   const before = folder.read()
   if (before && options.sized) checkSame(before, options)
   const state = before ?? { format: 1, engine: options.engine, machines: machinesOf(options) }
+
   checkSqlite()
   await checkEngine(state.engine)
   if (!before) checkFolder(folder, state)
+
   const cluster = new Cluster(cli, folder, state)
   await checkAddresses(cluster.missing().map((name) => `${name} ${cluster.addressOf(name)}`))
   const made = before ? [] : folder.make()
@@ -33,6 +35,7 @@ export async function up(cli: Cli, options: UpOptions): Promise<void> {
     await cluster.join()
     return names
   }).catch((error: unknown) => rollBack(cli, options, { before, cluster, made, error }))
+
   const first = folder.socketPath(state.machines[0]?.name ?? "")
   if (before && started.length === 0) cli.out("The cluster is already running.\n")
   else if (before) cli.out(`Restarted: ${started.join(", ")}.\n`)

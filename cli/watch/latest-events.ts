@@ -47,10 +47,15 @@ function notInHistory(
   return events.filter((event) => event.kind === "machine" || event.kind === "network" || kept.has(event))
 }
 
+function levelOf({ isBad, isNotable }: Record<"isBad" | "isNotable", boolean>): LatestEvent["level"] {
+  if (isBad) return "bad"
+  return isNotable ? "warn" : "good"
+}
+
 const fromHistory = (event: ShownEvent): LatestEvent => ({
   at: Date.parse(event.At),
   text: withShortImages(sentence(event)),
-  level: event.Level === "warning" ? "bad" : event.Kind === "election" ? "warn" : "good",
+  level: levelOf({ isBad: event.Level === "warning", isNotable: event.Kind === "election" }),
 })
 
 const badStates = new Set<EventFacts["state"]>(["failed", "rejected", "pending", "down", "disconnected"])
@@ -62,6 +67,6 @@ function fromStatus(event: StatusEvent): LatestEvent {
   return {
     at,
     text: withShortImages(text),
-    level: isBad ? "bad" : kind === "raft" || kind === "machine" ? "warn" : "good",
+    level: levelOf({ isBad, isNotable: kind === "raft" || kind === "machine" }),
   }
 }

@@ -37,12 +37,8 @@ export async function runInForeground(
   const { project, progress } = created
   const { services, attached, abortOn, timeout, deadline } = options
   const containers = await chosenContainers(caller, created, [])
-  const followed =
-    services.length > 0
-      ? services
-      : attached.length > 0
-        ? [...attached, options.exitCodeFrom]
-        : [...project.services.keys()]
+  const byDefault = attached.length > 0 ? [...attached, options.exitCodeFrom] : [...project.services.keys()]
+  const followed = services.length > 0 ? services : byDefault
   const shows = ({ service }: LogSource) => attached.includes(service)
   const follows = ({ service }: LogSource) => followed.includes(service)
   const printer = options.printerFor(containers.filter(shows))
@@ -65,7 +61,7 @@ export async function runInForeground(
     stopping.abort()
   }
   const onHookOutput = (name: string, line: string): void => {
-    for (const one of containers) if (one.name === name) printer.hookLine(one, line)
+    for (const container of containers) if (container.name === name) printer.hookLine(container, line)
   }
   const monitor = new Monitor(caller, { printer, shows, follows, onExit })
   const forget = caller.onInterrupt(() => {
@@ -80,7 +76,7 @@ export async function runInForeground(
   })
   try {
     await monitor.open(project.name)
-    const names = containers.filter(shows).map((one) => printer.shortName(one))
+    const names = containers.filter(shows).map((container) => printer.shortName(container))
     if (names.length > 0) caller.out(`Attaching to ${names.join(", ")}\n`)
     const onStarted = (name: string) => monitor.expect(name)
     const started = execute(caller, { ...created, progress: undrawn(progress, true) }, created.starts, {

@@ -64,7 +64,7 @@ export function changesIn(
   const known = new Set<string>()
   const look = (path: string): ReadonlyArray<string> => {
     const found = pathsBelow(path, watchFolder)
-    for (const one of found) known.add(one)
+    for (const file of found) known.add(file)
     if (found.length > 0) return found
     watchers.get(path)?.close()
     watchers.delete(path)

@@ -74,15 +74,15 @@ function ruleOf(key: string, service: Service, trigger: Trigger): WatchRule {
   const isIncluded = trigger.include?.length ? matchedBy(path, trigger.include.join("\n")) : () => true
   // To copy into a bind mount would change the source again.
   const bound = syncs(trigger) ? mountSources(service, "bind").map(real) : []
-  const isOwn = (one: string) =>
-    isWithin(path, one) &&
-    !scratch.test(withSlashes(relative(path, one))) &&
-    !bound.some((source) => isWithin(source, one))
+  const isOwn = (file: string) =>
+    isWithin(path, file) &&
+    !scratch.test(withSlashes(relative(path, file))) &&
+    !bound.some((source) => isWithin(source, file))
   return {
     ...trigger,
     service: key,
     path,
-    matches: (one) => isOwn(one) && isIncluded(one) && !ignores.some(({ matches }) => matches(one)),
+    matches: (file) => isOwn(file) && isIncluded(file) && !ignores.some(({ matches }) => matches(file)),
     enters: (folder) =>
       isOwn(folder) && !ignores.some(({ matches, hasExceptions }) => !hasExceptions && matches(folder)),
   }

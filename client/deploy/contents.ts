@@ -207,7 +207,7 @@ function mountPointsIn({ project }: DeployableProject, { service, mount }: Bind)
   }
   for (const { type, source = "", target = "/" } of volumes)
     add(target, type === "bind" && ["file", "special"].includes(kindOf(source)))
-  for (const one of tmpfs) add(one.replace(/:.*/, ""), false)
+  for (const mount of tmpfs) add(mount.replace(/:.*/, ""), false)
   for (const { source = "", target = source } of configs) add(containerPath("/", target), true)
   for (const { source = "", target = source } of secrets) add(containerPath("/run/secrets", target), true)
   return points

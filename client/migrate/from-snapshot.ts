@@ -52,7 +52,7 @@ export async function planSnapshot(
   const lacks = (kind: "secrets" | "configs" | "services") => (name: string) =>
     !there[kind].some(({ Spec }) => Spec.Name === name)
   const missing: SnapshotObjects = {
-    networks: snapshot.networks.filter(({ Name }) => !there.networks.some((one) => one.Name === Name)),
+    networks: snapshot.networks.filter(({ Name }) => !there.networks.some((network) => network.Name === Name)),
     secrets: snapshot.secrets.filter(lacks("secrets")),
     configs: snapshot.configs.filter(lacks("configs")),
     services: snapshot.services.filter(({ Name }) => lacks("services")(Name)),
@@ -105,7 +105,9 @@ export async function planSnapshot(
         .filter((constraint) => nodeIdInConstraint.test(constraint))
         .map((constraint) => `${spec.Name}: '${constraint}' names a node of the old swarm. Use node.hostname`),
       ...requiredPlugins(spec)
-        .filter(({ Name }) => there.nodes.every((node) => missingPlugins(spec, node).some((one) => one.Name === Name)))
+        .filter(({ Name }) =>
+          there.nodes.every((node) => missingPlugins(spec, node).some((plugin) => plugin.Name === Name)),
+        )
         .map((plugin) => `${spec.Name} will stay pending: no node has ${describePlugin(plugin)}`),
     ]),
   ]

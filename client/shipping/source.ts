@@ -74,6 +74,7 @@ export async function* savedImage(
     ended.abort()
     signal?.throwIfAborted()
   }
+
   const manifests: ReadonlyArray<{ readonly Config: string }> | null = JSON.parse(
     String(texts.get("manifest.json") ?? null),
   )

@@ -99,12 +99,14 @@ export class Upload {
     const sending: Array<Promise<void>> = []
     const failures: Array<unknown> = []
     let count = 0
+
     const put = async (hash: string, content: Uint8Array): Promise<void> => {
       const body = await packChunk(content, usesThreads)
       await manager.put(`/drydock/images/chunks/${hash}`, { ...this.#request, query: { image: image.Name }, body })
       this.bytesSent += this.#sizes.get(hash) ?? 0
       onProgress?.({ phase: "upload", bytes: this.bytesSent, total })
     }
+
     try {
       await this.#local.read(hashes, async (hash, content) => {
         const sent = put(hash, content).catch((error: unknown) => void failures.push(error))

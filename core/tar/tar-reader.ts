@@ -97,6 +97,7 @@ export class TarReader {
       for (const [, key, value] of bytes.toString("latin1").matchAll(/\d+ (path|linkpath)=([^\n]*)\n/g))
         long[key === "path" ? "path" : "linkpath"] = value
     if ("LKx".includes(kind)) return undefined
+
     this.#long = {}
     const path = long.path ?? headerPath(this.#header)
     const target = long.linkpath ?? this.#text(157, 100)
@@ -106,6 +107,7 @@ export class TarReader {
       gid: this.#number(116, 8),
       time: this.#number(136, 12) * 1_000,
     }
+
     if (kind === "0") return memberOf(path, file("", given), bytes, this.#begun)
     if (kind === "5") return memberOf(path, folder(given), bytes)
     if (kind === "2") return memberOf(path, symlink(target, given), bytes)

@@ -58,7 +58,7 @@ export const putArchive: ArchiveHandler = (engine, call) =>
     const reader = new TarReader(yield* uploadOf(call))
     const members = yield* inTurns(collect(reader.read()))
     if (reader.error !== undefined) return yield* Effect.fail(apiError(500, reader.error))
-    const wrong = members.find((one) => one.path.includes("..") && placeOf(one.path) === undefined)
+    const wrong = members.find((member) => member.path.includes("..") && placeOf(member.path) === undefined)
     if (wrong) return yield* Effect.fail(apiError(500, `invalid entry name ${JSON.stringify(textOf(wrong.path))}`))
     const refuses = call.flag("noOverwriteDirNonDir")
     const clash = refuses && (yield* inTurns(clashOf(engine.files(container), path, members)))

@@ -112,7 +112,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const moved = movedVolumeError(gateway.local(), body)
   if (moved) return yield* Effect.fail(moved)
   const host = objectAt(body, "HostConfig")
-  const named = (one: string) => networkOwner(`container:${one}`, engine.containers())
+  const named = (container: string) => networkOwner(`container:${container}`, engine.containers())
   const refused = hostConfigError(host, { cpus: gateway.local().cpus, find: named }, body)
   if (refused) return yield* Effect.fail(apiError(400, refused))
   for (const [given, endpoint] of Object.entries(objectAt(body, "NetworkingConfig", "EndpointsConfig"))) {
@@ -137,8 +137,7 @@ const create = Effect.fnUntraced(function* (gateway: Gateway, engine: LocalEngin
   const wrongMode = modeError(body)
   if (wrongMode) return yield* Effect.fail(apiError(500, wrongMode))
   const error = engine.createError(asked)
-  if (error)
-    return yield* Effect.fail(apiError(/^No such image/.test(error) ? 404 : /^Conflict/.test(error) ? 409 : 400, error))
+  if (error) return yield* Effect.fail(apiError(statusOfCreateError(error), error))
   if (lacksCommand(body)) return yield* Effect.fail(apiError(400, "no command specified"))
   const isGuest = call.header(guestHeader) !== undefined
   // Sockets are only named: what is behind them is simulated.
@@ -336,3 +335,8 @@ const remove = Effect.fnUntraced(function* (engine: LocalEngine, call: Call) {
   yield* engine.request({ op: "remove", containerId: container.Id, volumes: call.flag("v") })
   return nothing(204)
 })
+
+function statusOfCreateError(error: string): 400 | 404 | 409 {
+  if (error.startsWith("No such image")) return 404
+  return error.startsWith("Conflict") ? 409 : 400
+}

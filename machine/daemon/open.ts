@@ -22,6 +22,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
   const file = new EngineFile(join(dataDir, "engine.json"), (error) =>
     log.error("cannot write the simulated engine's state to disk", { reason: String(error) }),
   )
+
   const runner = yield* Effect.acquireRelease(
     Effect.sync(
       () =>
@@ -34,11 +35,12 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
           volumeRemoved: (name) => volumes.removed(name),
         }),
     ),
-    (one) => Effect.sync(() => one.stop()),
+    (running) => Effect.sync(() => running.stop()),
   )
   const volumes: ReturnType<typeof daemonVolumes> = daemonVolumes(runner.engine, options.copyStreams, clock.now, () =>
     file.save(runner.engine, true),
   )
+
   const socketPath = socketIn(dataDir, "engine.sock")
   rmSync(socketPath, { force: true })
   const isOfHost = ({ Type }: Mount): boolean => Type === "bind"
@@ -47,6 +49,7 @@ export const openSimulatedEngine: OpenEngine = Effect.fnUntraced(function* (opti
   }
   const api = { runner, events, hostFolders, hostname: nodeName, now: clock.now, socketPath }
   const address = yield* serveSimulatedApi(api)
+
   const meter = new UsageMeter()
   return {
     address,

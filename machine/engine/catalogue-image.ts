@@ -45,9 +45,11 @@ export function catalogueImage(reference: string, behaviour: ImageBehaviour): Si
   const size =
     behaviour.size ?? knownSize(repository, reference.slice(repository.length)) ?? 20_000_000 + random.int(180_000_000)
   const config = settingsOf(behaviour)
+
   const key = JSON.stringify([reference, size, config])
   const found = images.get(key)
   if (found) return found
+
   const all = catalogueLayers(reference)
   const lowest = all.length > 1 ? Math.min(distributionSizes[knownFiles(reference).distribution] ?? 0, size) : size
   const file: ImageFile = {
@@ -65,8 +67,9 @@ export function catalogueImage(reference: string, behaviour: ImageBehaviour): Si
   }
   const made = imageOf(JSON.stringify({ ...file, os: "linux" }), all.length > 1 ? [lowest, size - lowest] : [size])
   if (typeof made === "string") throw new Error(made)
-  const digest = sha256(manifestOf(made, ({ DiffID }) => all.find((one) => one.DiffID === DiffID)?.length ?? 0))
+  const digest = sha256(manifestOf(made, ({ DiffID }) => all.find((layer) => layer.DiffID === DiffID)?.length ?? 0))
   const image = { ...made, References: [reference], Digests: [`${repository}@${digest}`] }
+
   if (images.size >= known_max) images.clear()
   images.set(key, image)
   return image

@@ -187,10 +187,12 @@ export class ContainerRuntime {
     const container = containers.get(id)
     const run = this.#runs.get(id)
     if (container === undefined || run === undefined) return
+
     this.#runs.delete(id)
     run.kernel?.halt()
     for (const socket of run.server?.sockets ?? []) socket.close()
     outbox.emitAll(readers.append(id, logs.end(id, now)))
+
     const isStopped = run.stops.length > 0 || run.manuallyStopped
     const restarts = !isStopped && !run.isKilled && shouldRestart(container, how.exitCode)
     const ended = containers.set(container, {
@@ -201,6 +203,7 @@ export class ContainerRuntime {
       Error: how.error ?? "",
       FinishedAt: toRfc3339(now),
     })
+
     outbox.emitAll(readers.ended(id))
     if (how.outOfMemory) outbox.emitContainerMessage(now, container, "oom")
     outbox.emitNetworkMessages(now, container, "disconnect")
@@ -210,6 +213,7 @@ export class ContainerRuntime {
       outbox.emit({ type: "done", command, reply: { op: "stop", exitCode: how.exitCode, ...failed } })
     }
     if (isStopped) outbox.emitContainerMessage(now, container, "stop")
+
     if (restarts) {
       const delay_ms = restartDelay(container)
       this.#schedule(now + delay_ms, id, run, { kind: "restart" })

@@ -137,7 +137,7 @@ export class SimulatedVolumes {
     for (const [name, { command }] of this.#receivers) if (!this.#isWanted(command)) this.#receivers.delete(name)
     for (const [name, parcel] of this.#sent) if (!this.#isWanted(parcel)) this.#sent.delete(name)
     const { incoming } = this.#options
-    for (const name of incoming.keys()) if (!transfers.some((one) => one.name === name)) incoming.delete(name)
+    for (const name of incoming.keys()) if (!transfers.some((transfer) => transfer.name === name)) incoming.delete(name)
   }
 
   /** Returns why the command fails. */
@@ -220,13 +220,16 @@ export class SimulatedVolumes {
     const { name, id, to, isLast, verify } = command
     const volume = engine.volumes().find(({ Name }) => Name === name)
     if (volume === undefined) return `volume ${name} does not exist`
+
     const path = `${name}/${manifestFile}`
     const beside = engine.volumeFolder.stat(path) && { manifest: engine.volumeFolder.read(path) }
     const parcel = { name, id, isLast, files: engine.volumeFiles(name), labels: volume.Labels, ...beside }
+
     const Size = bytesBetween(folder(), parcel.files)
     const Bytes = verify ? Size : bytesBetween(this.#sent.get(name)?.files ?? folder(), parcel.files)
     const progress: PassProgress = { Size, Bytes, DoneBytes: Bytes }
     const fail = (error: string): void => emit({ type: "failed", name, id, error })
+
     emit({ type: "progress", name, id, progress: { ...progress, DoneBytes: 0 } })
     this.#options.after(pass_ms + Math.ceil(Bytes / link_bytesPerMs), () => {
       if (!this.#isWanted(command)) return
@@ -250,6 +253,7 @@ export class SimulatedVolumes {
     const { incoming, now } = this.#options
     const copy = incoming.get(name)
     if (copy?.id !== id || !copy.isLast) return "the copy is gone"
+
     let { installed } = copy
     if (installed === undefined) {
       const error = receiveError(name, inspect(engine, command))
@@ -265,6 +269,7 @@ export class SimulatedVolumes {
       installed = { isSetAside }
       incoming.set(name, { ...copy, installed })
     }
+
     emit({ type: "installed", name, id, ...installed })
     return undefined
   }

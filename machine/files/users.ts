@@ -44,7 +44,7 @@ export function userOf(files: Files, text: string): Account | undefined {
   const gid = group === undefined || group === "" ? undefined : groupId(files, group)
   if (group && gid === undefined) return undefined
   const { name = user, uid = Number(user), home = "/", gid: own = 0, shell = "" } = account ?? {}
-  const groups = group ? [] : groupsOf(files).flatMap((one) => (one.members.includes(name) ? one.gid : []))
+  const groups = group ? [] : groupsOf(files).flatMap((entry) => (entry.members.includes(name) ? entry.gid : []))
   return { name, uid, gid: gid ?? own, groups, home, shell }
 }
 

@@ -144,12 +144,14 @@ function checkDataDir(path: string): ReadonlyArray<Finding> {
 export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<Finding>> = Effect.fnUntraced(
   function* ({ engine, dataDir }) {
     if (engine.type === "simulated" || !existsSync(dataDir)) return []
+
     const folder = `${taskFilesFolder(dataDir)}-check-${process.pid}`
     yield* Effect.promise(() =>
       mountTmpfs(folder).catch(reporting("cannot mount a tmpfs", "EACCES", /superuser|only root|permission denied/i)),
     )
     const Source = join(folder, "probe")
     if (Result.isFailure(Result.try(() => mkdirSync(Source)))) return []
+
     const body = {
       Image: `sha256:${"0".repeat(64)}`,
       HostConfig: { Mounts: [{ Type: "bind", Source, Target: "/probe" }] },
@@ -158,6 +160,7 @@ export const checkMounts: (config: DaemonConfig) => Effect.Effect<ReadonlyArray<
     const answer = yield* Effect.result(Effect.timeout(asked, "10 seconds"))
     rmdirSync(Source)
     yield* Effect.promise(() => releaseIfEmpty(folder))
+
     if (Result.isSuccess(answer) || !answer.failure.message?.includes(missingSource)) return []
     return [
       missing(

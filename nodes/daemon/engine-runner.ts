@@ -156,6 +156,7 @@ const dockerRunner: (
     const scope = Scope.forkUnsafe(outer)
     const inScope = <A>(made: Effect.Effect<A, never, Scope.Scope>): A => Effect.runSync(Scope.provide(made, scope))
     const warn = (message: string): void => options.log.warn("networks", { reason: message })
+
     const tunnel = missing ? undefined : inScope(makeFrameTunnel({ warn, open: options.openFrames }))
     const networks =
       tunnel &&
@@ -176,6 +177,7 @@ const dockerRunner: (
           },
         }),
       )
+
     const made = makeDockerEngine({
       disk: volumes.openDisk,
       ...(networks && { networks }),
@@ -214,9 +216,9 @@ const dockerRunner: (
       }
       const { engine } = current
       const asked = current
-      void engine.then((one) => {
-        asked.addressOf = one.addressOf
-        if (asked === current) one.command(number, command)
+      void engine.then((opened) => {
+        asked.addressOf = opened.addressOf
+        if (asked === current) opened.command(number, command)
       })
     },
     describe: Effect.map(engineFacts, ({ info, description }) => {

@@ -66,6 +66,7 @@ export const brokenCommand = faultRule(
     if (missing && !isAdded) yield fault("healthcheck", `${failing}: the image does not contain ${missing}`)
     const config = source.files.map(({ text }) => text).join("\n")
     const isIpv4 = bindsCheckedPortToIpv4(container) || (/\blisten\s+\d/.test(config) && !config.includes("[::]"))
+    const onAlpine = isIpv4 ? undefined : "unless your config also listens on IPv6"
     const isAlpine = tagOf(Image).includes("alpine")
     if (
       programs.includes("wget") &&
@@ -79,11 +80,7 @@ export const brokenCommand = faultRule(
         failing,
         "Alpine's wget connects to localhost over IPv6, and the server listens only on IPv4: use 127.0.0.1",
         {
-          condition: isAlpine
-            ? isIpv4
-              ? undefined
-              : "unless your config also listens on IPv6"
-            : "if the image is based on Alpine",
+          condition: isAlpine ? onAlpine : "if the image is based on Alpine",
           proposal: { edits: [replacement(service, "healthcheck", "localhost", "127.0.0.1")] },
         },
       )

@@ -202,7 +202,8 @@ function fileName({ config, workingDir }: Loaded, path: string): string {
   const shown = withSlashes(path).startsWith(`${withSlashes(workingDir)}/`)
     ? `./${withSlashes(relative(workingDir, path))}`
     : path
-  return `${isIn("secrets") ? "secret" : isIn("configs") ? "config" : "environment"} file ${shown}`
+  if (isIn("secrets")) return `secret file ${shown}`
+  return `${isIn("configs") ? "config" : "environment"} file ${shown}`
 }
 
 /** Throws StackError for what the file format allows and the managers refuse. A rehearsal does not pass through their API, which checks this. */

@@ -128,12 +128,12 @@ export function withStandIns(
       ...(isKept && { ...(Command && { Command }), ...(Args && { Args }) }),
       ...(Healthcheck && { Healthcheck: isChecked ? Healthcheck : { ...Healthcheck, Test: passing } }),
     }
+    const server = isKept ? container : asServer(container)
     return {
       ...spec,
       TaskTemplate: {
         ...spec.TaskTemplate,
-        ContainerSpec:
-          isJob(spec) || jobs.includes(spec.Name) ? asJob(container, said) : isKept ? container : asServer(container),
+        ContainerSpec: isJob(spec) || jobs.includes(spec.Name) ? asJob(container, said) : server,
       },
     }
   })

@@ -68,6 +68,7 @@ export function* roomFor(reader: Reader, now: Instant, service: Service): Work<R
     const Unlimited = nodes > 0 && !modeOf(service.Spec).startsWith("global")
     return { Fit: modeOf(service.Spec).startsWith("global") ? nodes : 0, Unlimited }
   }
+
   const ranking = placer.ranking(now, pipeline.request)
   for (let placed = 0; placed < enough; placed++) {
     yield

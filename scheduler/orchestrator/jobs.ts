@@ -22,6 +22,7 @@ import { mayRestart } from "./restart-policy.ts"
 export function* reconcileReplicatedJob(context: ReconcileContext, service: Service): Work<void> {
   const { tx } = context
   const { maxConcurrent, totalCompletions } = jobSizeOf(service.Spec)
+
   const slots = new Set<number>()
   let underWay = 0
   let completed = 0
@@ -36,6 +37,7 @@ export function* reconcileReplicatedJob(context: ReconcileContext, service: Serv
     else if (!isGivenUp(tx, task)) continue
     slots.add(task.Slot ?? 0)
   }
+
   const room = Math.min(maxConcurrent - underWay, totalCompletions - completed - underWay)
   let slot = 0
   for (let made = 0; made < room; made++) {

@@ -90,7 +90,8 @@ export class DelayedStarts {
   }
 
   #check(tx: Transaction, now: Instant, start: Start): void {
-    const until = now < start.notBefore ? start.notBefore : isOccupied(tx, start.slot) ? start.timeoutAt : now
+    const slotFreeAt = (): Instant => (isOccupied(tx, start.slot) ? start.timeoutAt : now)
+    const until = now < start.notBefore ? start.notBefore : slotFreeAt()
     if (now < until) {
       this.#timers.set(start.taskId, until)
       return

@@ -65,6 +65,7 @@ export function requestOfSpec(reader: Reader, asking: Asking): Request {
   const reserved = spec?.Resources?.Reservations
   const placement = spec?.Placement
   const mounts = spec?.ContainerSpec?.Mounts
+
   return {
     serviceId: ServiceID,
     specId,

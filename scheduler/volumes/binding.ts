@@ -114,15 +114,16 @@ export function areOwnersHeld({ bound }: Binding): boolean {
 
 /** The policy that labels give a volume, or have given it before. Of two labels, "stay" wins. */
 export function ownPolicy(record: VolumeRecord, live: ReadonlyArray<LiveUser>): VolumePolicy | undefined {
-  const deciding = live.filter((one) => !one.claim.isShared || (record.Fixed && !isSpread(one)))
+  const deciding = live.filter((candidate) => !candidate.claim.isShared || (record.Fixed && !isSpread(candidate)))
   const labelled = strongest(deciding.map(({ claim }) => claim.label))
   if (labelled !== undefined) return labelled
   const isGivenUp = (live.length === 1 ? live : deciding).some(
-    (one) => one.claim.label === "per-node" && one.user.Label !== "per-node" && !isJobOrReader(record, one),
+    (candidate) =>
+      candidate.claim.label === "per-node" && candidate.user.Label !== "per-node" && !isJobOrReader(record, candidate),
   )
   if (isGivenUp || record.Policy === "per-node") return undefined
   // Records of 0.4.0 have the policy only in their users.
-  const absent = record.Users.filter((user) => !live.some((one) => one.user === user))
+  const absent = record.Users.filter((user) => !live.some((candidate) => candidate.user === user))
   return record.Policy ?? (record.Fixed && strongest(absent.map(({ Label }) => Label)))
 }
 
@@ -133,14 +134,14 @@ const strongest = (labels: ReadonlyArray<VolumePolicy | undefined>): VolumePolic
 const isJobOrReader = ({ Users }: VolumeRecord, { user, service, claim }: LiveUser): boolean =>
   Users.length > 1 && !protects(user.Label) && (claim.mount.ReadOnly || modeOf(service.Spec) !== "replicated")
 
-function isGuest(reader: Reader, record: VolumeRecord, one: LiveUser, bound: ReadonlyArray<LiveUser>): boolean {
-  if (isSpread(one)) return true
-  if (one.claim.label !== undefined) return false
-  if (isJobOrReader(record, one)) return true
+function isGuest(reader: Reader, record: VolumeRecord, candidate: LiveUser, bound: ReadonlyArray<LiveUser>): boolean {
+  if (isSpread(candidate)) return true
+  if (candidate.claim.label !== undefined) return false
+  if (isJobOrReader(record, candidate)) return true
   // A newcomer that is pinned elsewhere does not take the data away from those that use it.
   const home = reader.get("nodes", record.Home ?? "")
-  const isNewcomer = !one.user.AtHome && bound.some((other) => other.user.AtHome && !isSpread(other))
-  return isNewcomer && home !== undefined && !acceptsNode(one.service, home)
+  const isNewcomer = !candidate.user.AtHome && bound.some((other) => other.user.AtHome && !isSpread(other))
+  return isNewcomer && home !== undefined && !acceptsNode(candidate.service, home)
 }
 
 /** The volumes at whose home the task must run. */

@@ -116,7 +116,7 @@ export function settleHome(turn: Pick<CycleInput, "tx" | "random">, name: string
   record = changeVolume(tx, name, { Policy })
   let binding = bindingOf(tx, record)
   // No container got as far as to create the volume, so the scheduler may choose again.
-  if (record.NewBy === "scheduler" && record.Missing && !binding.bound.some((one) => taskAtHome(record, one)))
+  if (record.NewBy === "scheduler" && record.Missing && !binding.bound.some((binding) => taskAtHome(record, binding)))
     record = changeVolume(tx, name, noHome(record))
   if (record.Unconfirmed) record = askAfterRecovery(turn, record, binding)
   else if (binding.policy === "per-node") record = changeVolume(tx, name, record.Move ? {} : unprotected)

@@ -112,7 +112,7 @@ export function useCopy(
   const members = record.Move?.State === "installing" ? [record] : movingTogether(tx, record)
   endMove(tx, record, { Result: "cancelled", Error: `${name} was made its home` }, members)
   const follows = (service: string): boolean =>
-    bound.some((one) => one.user.Service === service && (one.user.AtHome || acceptsNode(one.service, node)))
+    bound.some((entry) => entry.user.Service === service && (entry.user.AtHome || acceptsNode(entry.service, node)))
   changeVolume(tx, ID, {
     ...newHome(tx, record, node.ID, "diverged"),
     // A report that an earlier volume was removed there must not count for this one.

@@ -94,7 +94,9 @@ function listCandidates(tx: Transaction, record: VolumeRecord, all: ReadonlyArra
   const found = all.length > 1 ? all.filter(({ isBlank }) => !isBlank) : all
   let Copies = withFound(tx, recorded, found, answers)
   // A task that has its node may create the volume, or write to it, at any moment.
-  const inUse = bindingOf(tx, record).bound.flatMap((one) => (one.claim.isShared ? [] : one.tasks.filter(mayBeAlive)))
+  const inUse = bindingOf(tx, record).bound.flatMap((entry) =>
+    entry.claim.isShared ? [] : entry.tasks.filter(mayBeAlive),
+  )
   for (const { NodeID = "" } of inUse) {
     const isSharedEngine = answers.get(NodeID)?.state === "plain" && !all.some(({ nodeId }) => nodeId === NodeID)
     if (!isSharedEngine && !Copies.some(({ Node }) => Node === NodeID)) Copies = withCopy(Copies, foreign(NodeID))

@@ -32,12 +32,12 @@ export function groupOf(reader: Reader, first: VolumeRecord): VolumeGroup {
   const guests: Array<LiveUser> = []
   for (const record of volumes.values()) {
     const { bound, owners } = bindingOf(reader, record)
-    for (const one of bound) {
-      const { service, tasks } = one
-      const slot = one.slot ?? tasks[0]?.Slot ?? 1
-      const isOwner = owners.includes(one)
-      if (isOwner) users.set(`${service.ID} ${slot}`, one)
-      else guests.push(one)
+    for (const entry of bound) {
+      const { service, tasks } = entry
+      const slot = entry.slot ?? tasks[0]?.Slot ?? 1
+      const isOwner = owners.includes(entry)
+      if (isOwner) users.set(`${service.ID} ${slot}`, entry)
+      else guests.push(entry)
       for (const other of isOwner ? volumesOfCompanions(reader, service) : [])
         if (other.Home === first.Home && !volumes.has(other.ID)) volumes.set(other.ID, other)
       const claims = [...claimsOfService(reader, service, slot), ...tasks.flatMap((task) => claimsOfTask(reader, task))]
@@ -107,6 +107,7 @@ export class Targets {
     const source = this.#reader.get("nodes", From)
     const unable = source && copyError(source)
     if (source === undefined || unable) return Result.fail(`${source ? nodeName(source) : From}: ${unable}`)
+
     const placer = yield* this.#ready()
     const companions = group.users.flatMap(({ service }) => companionsOf(this.#reader, service))
     const readBeside = placesOfGuestVolumes(this.#reader, group)
@@ -120,13 +121,17 @@ export class Targets {
       group.volumes.filter((record) => copyOn(record, info.id)?.Kind !== "kept").length,
       info.tasks,
     ]
+
     const ranked: Array<{ readonly info: NodeInfo; readonly rank: ReadonlyArray<number> }> = []
     this.#release(placer, group)
     for (const info of placer.nodes.present()) {
       if (info.id !== From && (Chosen ?? info.id) === info.id) ranked.push({ info, rank: rank(info) })
       yield
     }
-    ranked.sort((a, b) => a.rank.map((value, i) => value - (b.rank[i] ?? 0)).find((one) => one !== 0) ?? 0)
+    ranked.sort(
+      (a, b) => a.rank.map((value, i) => value - (b.rank[i] ?? 0)).find((difference) => difference !== 0) ?? 0,
+    )
+
     const refusals: Array<string> = []
     for (const { info } of ranked) {
       const { node } = info
@@ -138,6 +143,7 @@ export class Targets {
       refusals.push(`${nodeName(node)}: ${refusal}`)
       yield
     }
+
     if (Chosen !== undefined) return Result.fail(refusals[0] ?? "the target was removed")
     const more = refusals.length > refusals_max ? [`${refusals.length - refusals_max} more`] : []
     const listed = [...refusals.slice(0, refusals_max), ...more].join("; ")

@@ -86,9 +86,11 @@ export function showVolume(reader: Reader, record: VolumeRecord): ShownVolume {
     ...(Move.Progress && { Progress: Move.Progress }),
     ...(isStuck(reader, record) && { IsStuck: true }),
   }
+
   const users = liveUsers(reader, record)
   const left = withoutData(reader, record)
   const writers = record.Users.filter(({ OwnSlot }) => OwnSlot !== undefined).map(({ Service }) => Service)
+
   return {
     Name: ID,
     ...(record.Origin?.Stack && { Stack: record.Origin.Stack }),

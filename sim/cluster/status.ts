@@ -36,10 +36,12 @@ export function statusOf(
   const manager = from?.manager
   const store = manager?.store
   const outside = world.hosts.filter(({ running, role }) => running && role === undefined).map(({ name }) => name)
+
   const names = world.hosts.map(({ name }) => name)
   const down = world.hosts.filter(({ running }) => !running).map(({ name }) => name)
   const isolated = names.filter((a) => names.length > 1 && !names.some((b) => a !== b && world.network.connected(a, b)))
   const cut = cutFromLeader(world).filter((name) => !isolated.includes(name))
+
   return {
     now: world.now,
     simulation: {

@@ -12,6 +12,7 @@ export function localViewOf(world: World, host: Host): LocalView {
     containers.filter(({ State }) => isCounted(State)).length
   const paused = count(({ Status }) => Status === "paused")
   const running = count(isUp) - paused
+
   return {
     hostname: host.name,
     ...(host.node?.local() ?? outside(host)),

@@ -17,6 +17,7 @@ export function optionsOf(json: Readonly<Record<string, unknown>>): Result.Resul
   if (orchestrator !== undefined && !isOrchestrator(orchestrator)) return Result.fail("invalid orchestrator")
   if (raftLimits !== undefined && !areLimits(raftLimits)) return Result.fail("invalid limits")
   if (raftTiming !== undefined && !isTiming(raftTiming)) return Result.fail("invalid timeouts")
+
   const more = {
     ...(typeof strict === "boolean" && { strict }),
     ...(raftTiming && { raftTiming }),

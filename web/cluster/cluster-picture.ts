@@ -8,11 +8,13 @@ export function pictureOf(managers: ReadonlyArray<ManagerView>): Picture {
     const { name, running, role, term, log = [], lastIndex, commit, votes, timer, cutFrom = [] } = manager
     // Each heartbeat draws a new timeout. Rings that twitch seven times a second would explain nothing.
     const hearsLeader = role === "follower" && reachedBy(manager, managers).some((other) => other.role === "leader")
+    const roleIfRunning = role === "stopped" ? "outside" : role
+    const timeLeft = timer && role !== "leader" ? timer.left_ms / timer.of_ms : 0
     return {
       name,
-      role: running ? (role === "stopped" ? "outside" : role) : "down",
+      role: running ? roleIfRunning : "down",
       term: term === 0 ? undefined : term,
-      timer: hearsLeader ? 1 : timer && role !== "leader" ? timer.left_ms / timer.of_ms : 0,
+      timer: hearsLeader ? 1 : timeLeft,
       log,
       lastIndex,
       commit,

@@ -126,7 +126,8 @@ ${[...lines, ...(ends.length > 0 ? ends : [down()])].map((line) => `  ${line}`).
 /** A test for `node --test`, with a call for each command. */
 export function asTest(played: Played): string {
   const { seed, managers, workers, strict, end } = played
-  const code = ([method, ...args]: Call) => `cluster.${method}(${args.map((one) => JSON.stringify(one)).join(", ")})`
+  const code = ([method, ...args]: Call) =>
+    `cluster.${method}(${args.map((argument) => JSON.stringify(argument)).join(", ")})`
   const lines = Array.from(sayingsOf(played), ({ call, line }) => (call ? code(call) : `// ${comment(line)}`))
   return testFile({ seed, managers, workers, strict }, lines, end)
 }

@@ -38,6 +38,7 @@ export const workers = 1
 export async function swarm(hosts: ReadonlyArray<Host>): Promise<Subject> {
   const [first, ...others] = hosts
   if (!first) throw new Error("no hosts")
+
   const { docker } = first.dockerd
   await docker("swarm", "init", "--advertise-addr", first.machine.address)
   const { body } = await call(first.dockerd.socketPath, "GET", "/swarm")
@@ -46,6 +47,7 @@ export async function swarm(hosts: ReadonlyArray<Host>): Promise<Subject> {
     const token = at + 1 < managers ? JoinTokens.Manager : JoinTokens.Worker
     await dockerd.docker("swarm", "join", "--token", token, `${first.machine.address}:2377`)
   }
+
   const members = hosts.map(({ dockerd, machine }, at): Member => {
     return {
       name: hostName(at),

@@ -104,10 +104,12 @@ export const commit = composeCommand({
   async run(cli, { flags, args: [service = "", image = ""] }) {
     const { project, progress } = await openOnEngine(cli, flags)
     const container = await containerOf(cli, project.name, service, flags.index)
+
     const name = nameOf(container)
     const step = { id: name, text: `Commit ${name}` }
     progress.tell({ ...step, status: "Committing" })
     if (progress.isDry) return
+
     const [repo, tag] = splitTag(image)
     const { Id } = await api.commitContainer(cli.engine, {
       query: {

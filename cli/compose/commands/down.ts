@@ -83,7 +83,7 @@ export const wait = composeCommand({
     const opened = await openOnEngine(cli, flags, args)
     const { project } = opened
     const running = (await allContainers(cli, project.name)).filter(
-      (one) => args.includes(serviceOf(one)) && isUp(one.State),
+      (container) => args.includes(serviceOf(container)) && isUp(container.State),
     )
     if (running.length === 0) throw new CliError(`no containers for project ${JSON.stringify(project.name)}`)
     const end = async ({ Id }: (typeof running)[number]): Promise<number> => {
@@ -97,7 +97,7 @@ export const wait = composeCommand({
       await takeDownAll(cli, opened)
       await Promise.allSettled(ends)
     }
-    const code = codes.find((one) => one !== 0)
+    const code = codes.find((exitCode) => exitCode !== 0)
     if (code !== undefined) throw new CliError("", code)
   },
 })

@@ -32,6 +32,7 @@ export const exec = composeCommand({
   async run(cli, { flags, args }) {
     const [service = "", ...Cmd] = args
     if (Cmd.length === 0) throw new CliError(`requires at least 2 arg(s), only received ${args.length}`)
+
     const opened = await openNamed(cli, flags)
     const { project, env, progress } = opened
     const deployed = await findDeployed(cli, opened)
@@ -39,6 +40,7 @@ export const exec = composeCommand({
       ? (await runningTasks(cli, deployed, service, flags.index))[0].ID
       : (await containerOf(cli, project.name, service, flags.index)).Id
     if (progress.isDry) return
+
     const request = {
       ...requestOf({
         command: Cmd,

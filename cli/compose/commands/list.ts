@@ -72,7 +72,7 @@ export const images = composeCommand({
   async run(cli, { flags, args }) {
     const { project } = await openOnEngine(cli, flags, args)
     const containers = (await allContainers(cli, project.name)).filter(
-      (one) => args.length === 0 || args.includes(serviceOf(one)),
+      (container) => args.length === 0 || args.includes(serviceOf(container)),
     )
     const rows = await Promise.all(
       containers.map(async (container) => {

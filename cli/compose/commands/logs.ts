@@ -58,8 +58,8 @@ export const logs = composeCommand({
     }
     await interruptible(cli, async (signal) => {
       if (!flags.follow) {
-        for (const one of chosen)
-          await printer.log(one, (await inspectContainer(cli, one.id)).Config.Tty === true, history, signal)
+        for (const container of chosen)
+          await printer.log(container, (await inspectContainer(cli, container.id)).Config.Tty === true, history, signal)
         return
       }
       const monitor = new Monitor(cli, { printer, shows, follows: shows, history })

@@ -109,15 +109,15 @@ export const ps = composeCommand({
     const deployed = await findDeployed(cli, opened)
     const all = deployed ? await deployedContainers(cli, deployed) : await allContainers(cli, project.name)
     const found = all.filter(
-      (one) =>
-        (args.length === 0 || args.includes(serviceOf(one))) &&
-        (flags.all || wanted.length > 0 || !isOneOff(one)) &&
-        (wanted.length > 0 ? wanted.includes(one.State) : flags.all || isUp(one.State)) &&
-        (flags.orphans || project.services.has(serviceOf(one))),
+      (container) =>
+        (args.length === 0 || args.includes(serviceOf(container))) &&
+        (flags.all || wanted.length > 0 || !isOneOff(container)) &&
+        (wanted.length > 0 ? wanted.includes(container.State) : flags.all || isUp(container.State)) &&
+        (flags.orphans || project.services.has(serviceOf(container))),
     )
     if (flags.quiet) return cli.out(found.map(({ Id }) => `${Id}\n`).join(""))
     if (flags.services) return cli.out([...new Set(found.map(serviceOf))].map((name) => `${name}\n`).join(""))
-    const rows = found.map((one) => rowOf(cli, one, !flags["no-trunc"]))
+    const rows = found.map((container) => rowOf(cli, container, !flags["no-trunc"]))
     const format = flags.format || dockerSettings(cli).psFormat || ""
     cli.out(await renderList(deployed ? withNodes : listing, rows, { ...flags, format, quiet: false }))
   },
@@ -131,7 +131,7 @@ export const top = composeCommand({
   async run(cli, { flags, args }) {
     const { project } = await openOnEngine(cli, flags)
     const running = (await allContainers(cli, project.name)).filter(
-      (one) => isUp(one.State) && (args.length === 0 || args.includes(serviceOf(one))),
+      (container) => isUp(container.State) && (args.length === 0 || args.includes(serviceOf(container))),
     )
     const listed = await Promise.all(running.map(({ Id }) => api.listProcesses(cli.engine, Id)))
     const titles = [...new Set(listed.flatMap(({ Titles }) => Titles))]

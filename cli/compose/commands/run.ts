@@ -161,6 +161,7 @@ function runOnCluster(cli: Cli, deployed: Deployed, input: RunInput): Promise<vo
     "volumes",
   ])
   if (flags.detach && flags.rm) throw new CliError("--detach cannot be combined with --rm on a deployed project")
+
   return runDeployed(cli, deployed, key, {
     ...flags,
     command,

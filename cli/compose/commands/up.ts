@@ -110,6 +110,7 @@ export const up = composeCommand({
     const { flags, args: services } = input
     const { timeout, timestamps, "exit-code-from": exitCodeFrom, "quiet-build": quietBuild } = flags
     checkFlags(flags)
+
     const opened = await openProject(cli, flags, services)
     await refuseSecondCopy(cli, opened)
     const { project, progress, env } = opened
@@ -117,10 +118,12 @@ export const up = composeCommand({
     if (removes && isTrue(env.COMPOSE_IGNORE_ORPHANS))
       throw new CliError("cannot combine COMPOSE_IGNORE_ORPHANS and --remove-orphans")
     if (project.services.size === 0 && !flags["all-resources"]) throw new CliError("no service selected")
+
     const selection = { services, noDependencies: flags["no-deps"] }
     const attached = attachedServices(project, selection, flags)
     const watcher = flags.watch ? await import("../../../client/compose/watch.ts") : undefined
     checkUpFlags(flags)
+
     const created = await createProject(
       cli,
       opened,
@@ -140,11 +143,13 @@ export const up = composeCommand({
       if (flags.wait) await execute(cli, created, planReadiness(created.project), { deadline: deadline() })
       return
     }
+
     const style = {
       timestamps,
       noPrefix: flags["no-log-prefix"],
       hasColours: progress.hasColours && !flags["no-color"],
     }
+    const onExit = flags["abort-on-container-exit"] || exitCodeFrom !== "" ? "exit" : undefined
     await runInForeground(cli, created, {
       services,
       attached,
@@ -152,11 +157,7 @@ export const up = composeCommand({
       exitCodeFrom,
       deadline: deadline(),
       printerFor: (containers) => new LogPrinter(cli, created.project, containers, style),
-      abortOn: flags["abort-on-container-failure"]
-        ? "failure"
-        : flags["abort-on-container-exit"] || exitCodeFrom !== ""
-          ? "exit"
-          : undefined,
+      abortOn: flags["abort-on-container-failure"] ? "failure" : onExit,
       meanwhile: watcher?.projectWatcher(cli, created, { quiet: quietBuild, prune: false }),
     })
   },

@@ -43,6 +43,7 @@ function keysFor(state: State): ReadonlyArray<string> {
     const now = isRecorded(state) ? [] : ["T now"]
     return [...back, ...now, "space play", "< -10 s", "> +10 s", "t go to", "[ event back", "] event forward"]
   }
+
   const item = chosenItem(state)
   const isSimulated = state.status.simulation !== undefined
   switch (item?.type) {

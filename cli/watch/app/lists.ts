@@ -101,10 +101,7 @@ export function eventsView(state: State, items: ReadonlyArray<Item>, height: num
       span(" "),
       span(`${clock(at)} `, faint),
       span(`${index === undefined ? "" : `#${index}`} `.padEnd(8), faint),
-      span(
-        kind.padEnd(8),
-        isToCome ? faint : { fg: kind === "raft" ? "title" : kind === "machine" ? "warn" : "faint" },
-      ),
+      span(kind.padEnd(8), isToCome ? faint : { fg: colourOfKind(kind) }),
       span(printable(withShortImages(text), glyphs.unicode), isToCome ? faint : {}),
     ]
   }
@@ -133,4 +130,9 @@ function windowed<Row>(
     .map((row, i) => listRow(draw(row), first + i === chosen.index, { row: first + i, first }, glyphs))
   const title: Line = heading === "" ? blank : [span(heading, titleStyle)]
   return [title, ...lines].map((line) => clip(line, state.size.columns, glyphs.ellipsis))
+}
+
+function colourOfKind(kind: string): "title" | "warn" | "faint" {
+  if (kind === "raft") return "title"
+  return kind === "machine" ? "warn" : "faint"
 }

@@ -45,6 +45,7 @@ export function openText(state: State, what: string, lines: (object: unknown) =>
   const page = pageOf(state)
   const named = (name: string, object: unknown): Transition =>
     still(open(state, { type: "text", name: `${name} ${what}`, lines: lines(object), position: top }))
+
   switch (item?.type) {
     case "node":
       return named(item.node.name, model.nodes.get(item.id))

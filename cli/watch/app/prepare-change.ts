@@ -32,12 +32,14 @@ export async function prepareChange(engine: Engine, change: Change): Promise<Pre
     const body = { ...node.Spec, Availability: change.to }
     return prepareUpdate(engine, { path: at("nodes", node.ID, "/update"), before: node, read, body, notes: [] })
   }
+
   const read = (from: Engine) => api.inspectService(from, change.id, { query: { insertDefaults: false } })
   const service = await read(engine)
   const { Spec, PreviousSpec } = service
   const update = { path: at("services", service.ID, "/update"), before: service, read }
   const isUpdating = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "")
   const caveat = isUpdating ? ["An update is under way. The steps below assume that it finishes first."] : []
+
   if (change.type === "restart") {
     const TaskTemplate = { ...Spec.TaskTemplate, ForceUpdate: (Spec.TaskTemplate.ForceUpdate ?? 0) + 1 }
     return prepareUpdate(engine, { ...update, body: { ...Spec, TaskTemplate }, notes: caveat })
@@ -47,6 +49,7 @@ export async function prepareChange(engine: Engine, change: Change): Promise<Pre
     const notes = [...differences(Spec, PreviousSpec), ...caveat]
     return prepareUpdate(engine, { ...update, body: Spec, query: { rollback: "previous" }, notes })
   }
+
   const ContainerSpec = { ...Spec.TaskTemplate.ContainerSpec, Image: change.image }
   const changed = { ...Spec, TaskTemplate: { ...Spec.TaskTemplate, ContainerSpec } }
   const { spec, unpinned } = await prepareImage({ engine }, changed, true)

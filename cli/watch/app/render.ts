@@ -35,6 +35,7 @@ function bodyOf(state: State): Picture {
   const items = itemsOf(state)
   const page = pageOf(state)
   if (page) return pageView(state, page, items)
+
   const height = bodyRows(state)
   switch (state.view) {
     case "cluster":

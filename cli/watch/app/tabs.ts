@@ -51,7 +51,9 @@ function tabs(state: State, { name, isSpaced, isBare }: Form): Line {
     if (view === "stacks" && !isOpen && state.status.releases === undefined) return []
     const label = isBare && !isOpen ? key : `${key} ${name(view, isOpen)}`
     // Without spacing, the brackets take the place of the spaces around the open tab.
-    const text = isOpen ? `[${label}]` : isSpaced ? ` ${label} ` : followsOpen ? label : ` ${label}`
+    const before = isSpaced || !followsOpen ? " " : ""
+    const after = isSpaced ? " " : ""
+    const text = isOpen ? `[${label}]` : before + label + after
     followsOpen = isOpen
     const style: Style = isOpen ? { fg: "ink", bg: "title" } : { fg: "faint" }
     return clickable([span(text, style)], { key })

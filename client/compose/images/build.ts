@@ -148,13 +148,8 @@ async function buildWithBake(
       const name = whole.secrets.get(source)?.environment
       return name === undefined ? [] : [[name, variables.get(`secrets.${source}`) ?? env[name] ?? ""] as const]
     })
-  const mode = options.quiet
-    ? "quiet"
-    : progress.mode === "json"
-      ? "rawjson"
-      : progress.mode === "tty"
-        ? "auto"
-        : "plain"
+  const buildxModes: Readonly<Record<string, string>> = { json: "rawjson", tty: "auto" }
+  const mode = options.quiet ? "quiet" : (buildxModes[progress.mode] ?? "plain")
   progress.leave()
   await runBuildx(caller, {
     args: [
@@ -236,6 +231,7 @@ async function buildOnEngine(
   const remote = isRemote(context) ? context : undefined
   if (!remote && !existsSync(context))
     throw new CliError(`unable to prepare context: path ${JSON.stringify(context)} not found`)
+
   const inside = remote ? path : withSlashes(relative(context, resolve(context, path)))
   const dockerfile =
     build.dockerfile_inline !== undefined || inside.startsWith("..") || isOnDrive(inside)
@@ -263,6 +259,7 @@ async function buildOnEngine(
     headers: registryConfig(caller),
     ...(!remote && { body: await packContext(context, dockerfile) }),
   } as const
+
   await interruptible(caller, async (signal) => {
     for await (const { stream } of progressOf(caller.engine.stream("/build", { ...request, signal })))
       if (stream !== undefined && !quiet) caller.out(stream)

@@ -64,15 +64,18 @@ export const listen: (
     tls && host.type === "tcp"
       ? createTlsServer({ ...limits, ...tls, minVersion: "TLSv1.2", requestCert: tls.ca !== undefined })
       : createServer(limits)
+
   server.on("request", skipLengthCheck).on("checkContinue", skipLengthCheck)
   server.on("request", front.request(trust))
   server.on("checkContinue", front.checkContinue(trust))
   onUpgrade(server, front.upgrades, front.upgrade(trust))
+
   const open = new Set<Socket>()
   server.on("connection", (socket: Socket) => {
     open.add(socket)
     socket.on("close", () => open.delete(socket))
   })
+
   if (host.type === "unix") yield* removeStale(host.path)
   yield* Effect.acquireRelease(bind(server, host), () => close(server, host, open))
   if (host.type === "unix") {
@@ -80,6 +83,7 @@ export const listen: (
     yield* restrictAccess(host.path)
     if (lacksGroup) yield* Effect.forkScoped(awaitDockerGroup(host.path))
   }
+
   const bound = server.address()
   if (host.type === "unix" || bound === null || typeof bound === "string") return `unix://${pathOf(host)}`
   return `tcp://${bound.family === "IPv6" ? `[${bound.address}]` : bound.address}:${bound.port}`

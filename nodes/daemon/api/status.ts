@@ -79,16 +79,18 @@ export class LiveStatus {
         const message = "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state."
         return Effect.fail(apiError(503, message))
       }
+
       const { store } = manager
       const stored = withManagerStatus(manager, store.all("nodes"))
       const nodes = manager.leaderId === undefined ? this.#contact.withReachability(stored, this.#clock.now()) : stored
       const host = (id: string) => store.get("nodes", id)?.Description.Hostname || id
       if (withSaid) this.#saidUntil = this.#clock.now() + noted_ms
+
       return Effect.succeed({
         now: this.#clock.wall(),
         managers: managerViews(manager, nodes, this.#nodeId, memberView(manager, this.#clock.now(), withSaid)),
         ...(withSaid && {
-          said: this.#said.messages.map((one) => ({ ...one, from: host(one.from), to: host(one.to) })),
+          said: this.#said.messages.map((message) => ({ ...message, from: host(message.from), to: host(message.to) })),
         }),
         nodes,
         services: Array.from(store.all("services"), withoutCredentials),
@@ -132,9 +134,11 @@ function managerViews(
     if (ManagerStatus === undefined) return []
     const name = Description.Hostname || ID
     if (ID === own) return [{ name, nodeId: ID, running: true, ...self, ...voters }]
+
     const running = ManagerStatus.Reachability !== "unreachable"
     const match = self.followers?.find(({ id }) => id === ManagerStatus.RaftID)?.match ?? 0
-    const role = !running ? ("stopped" as const) : ID === leader ? ("leader" as const) : ("follower" as const)
+    const roleIfRunning = ID === leader ? ("leader" as const) : ("follower" as const)
+    const role = running ? roleIfRunning : ("stopped" as const)
     return [
       {
         name,

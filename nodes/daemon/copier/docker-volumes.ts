@@ -137,6 +137,7 @@ export class DockerVolumes implements DaemonVolumes {
       await this.#updateMark(command)
       return emit(await this.#engine.inspect(command))
     }
+
     const transfer = this.#transfers.get(name)
     if (transfer?.id !== id) return
     if (command.op === "merge") return emit({ type: "merged", name, id, note: await this.#merge(command) })
@@ -147,6 +148,7 @@ export class DockerVolumes implements DaemonVolumes {
     }
     if (command.op === "pass") return this.#pass(transfer, command, emit)
     if (command.op === "receive") return this.#inTurn(() => this.#receive(transfer, command, emit))
+
     await this.#inTurn(async () => {
       delete transfer.receiver
       await transfer.copier?.stop()
@@ -192,9 +194,11 @@ export class DockerVolumes implements DaemonVolumes {
         )
     }
     for (const job of transfers) if (!this.#transfers.has(job.name)) this.#transfers.set(job.name, { ...job })
+
     this.#inTurn(() => Promise.all(stopped).then(() => this.#sweep())).catch((error: unknown) =>
       this.#options.warn(`cannot delete partial copies of volumes: ${messageOf(error)}`),
     )
+
     this.#onRemoved = emit
     if (watches && this.#watch === undefined) {
       this.#watch = new AbortController()

@@ -101,7 +101,8 @@ export class EngineVolumes {
       return mountingContainer(first.replace(/^\//, ""), Labels ?? {}, writes) ?? []
     })
     const data = plainFolder(volume)
-    const found = volume === undefined ? "absent" : data ? "plain" : "not-local"
+    const kind = data ? "plain" : "not-local"
+    const found = volume === undefined ? "absent" : kind
     const mark = data ? readMark(data) : undefined
     const isEmpty = data !== undefined && mark !== undefined && isEmptyFolder(data)
     return { type: "inspected", name, id, found, containers, engine: engine.id, mark, isEmpty }

@@ -80,10 +80,12 @@ export class Attachments {
     const { driver, networks, random } = this.#options
     const request = { ...asked, id: newId(random) }
     const withdraw = (): void => this.#withdraw(request.id)
+
     const granted: Effect.Effect<Endpoint | RefusedAttachment> = Effect.callback((resume) => {
       this.#pending.set(request.id, { request, settle: (answer) => resume(Effect.succeed(answer)) })
       this.#report()
     })
+
     const late = new EngineError({ message: tooLate, status: 500 })
     return granted.pipe(
       Effect.timeoutOrElse({ duration: attach_ms, orElse: () => Effect.fail(late) }),
@@ -118,7 +120,7 @@ export class Attachments {
     const { networks } = this.#options
     const releases: Array<() => void> = []
     const release = (): void => {
-      for (const one of releases.splice(0)) one()
+      for (const release of releases.splice(0)) release()
     }
     return Effect.gen({ self: this }, function* () {
       // The engine reports a missing container itself.
@@ -224,6 +226,7 @@ export class Attachments {
       event: ["start", "die", "destroy", "rename", "connect", "disconnect"],
     }
     let isDue = false
+
     const changed = (line: string): void => {
       const { Actor }: Message = JSON.parse(line)
       const { container, "com.docker.swarm.task.id": task } = Actor?.Attributes ?? {}
@@ -235,6 +238,7 @@ export class Attachments {
       })
       this.#options.fork(look.pipe(Effect.delay("10 millis")))
     }
+
     return docker
       .lines({ path: "/events", query: { filters } }, changed, () => this.#options.fork(this.refresh))
       .pipe(
@@ -258,14 +262,17 @@ export class Attachments {
         !(taskLabel in Labels) &&
         Object.entries(NetworkSettings.Networks).some(([name, one]) => bridges.has(one.NetworkID || name))
       const attached = all.filter(isOn)
+
       this.#freed = new Set(attached.flatMap(({ Id, State }) => (hasExited(State) && this.#freed.has(Id) ? [Id] : [])))
       const others = attached.filter(({ Id }) => !this.#freed.has(Id))
       const found = yield* Effect.forEach(others, ({ Id }) => this.#inspect(Id), { concurrency: inspections_max })
       const containers = found.filter((container) => container !== undefined)
+
       const before = this.#endpoints
       this.#endpoints = attached.flatMap(({ NetworkSettings }) => Object.keys(NetworkSettings.Networks)).length
       this.#existing = containers.flatMap((container) => this.#requestsOf(container, bridges))
       this.#report()
+
       for (const container of containers) {
         const requests = this.#requestsOf(container, bridges)
         if (requests.length === 0 && hasExited(container.State.Status)) this.#freed.add(container.Id)

@@ -67,18 +67,21 @@ export class Networks {
     const driver = this.#driver
     // One on the host's network has the host's rules.
     if (driver === undefined || !State.Running || HostConfig.NetworkMode === "host") return Effect.void
-    const attached = new Map(Object.values(NetworkSettings.Networks).map((one) => [one.NetworkID, one.IPAddress]))
+    const attached = new Map(
+      Object.values(NetworkSettings.Networks).map((endpoint) => [endpoint.NetworkID, endpoint.IPAddress]),
+    )
     return Effect.flatMap(this.#own({}), (networks) => {
       const own = networks.filter(({ Id }) => attached.has(Id))
       const networkIds = own.map(({ Labels }) => Labels?.[networkLabel] ?? "")
       const addresses = own.flatMap(({ Id }) => attached.get(Id) ?? [])
-      const places = Object.values(NetworkSettings.Networks).flatMap((one): ReadonlyArray<ContainerPlace> => {
-        const id = own.find(({ Id }) => Id === one.NetworkID)?.Labels?.[networkLabel]
+      const places = Object.values(NetworkSettings.Networks).flatMap((endpoint): ReadonlyArray<ContainerPlace> => {
+        const id = own.find(({ Id }) => Id === endpoint.NetworkID)?.Labels?.[networkLabel]
         const bridge = id === undefined ? undefined : driver.bridge(id)
-        return bridge && one.IPAddress !== ""
-          ? [{ address: one.IPAddress, mac: one.MacAddress, gateway: one.Gateway, node: bridge.address }]
+        return bridge && endpoint.IPAddress !== ""
+          ? [{ address: endpoint.IPAddress, mac: endpoint.MacAddress, gateway: endpoint.Gateway, node: bridge.address }]
           : []
       })
+
       const subnets = new BlockList()
       for (const { Subnet } of own.flatMap(({ IPAM }) => IPAM?.Config ?? [])) {
         const [address = "", length = ""] = Subnet.split("/")
@@ -88,6 +91,7 @@ export class Networks {
       const isOfCluster = (server: string): boolean => subnets.check(server, familyOf(server))
       const nameServers = (Dns ?? []).filter((server) => !isOfCluster(server))
       const clusterServers = (Dns ?? []).filter(isOfCluster)
+
       const taskId = Config.Labels[taskLabel] ?? ""
       const aliases = Object.values(NetworkSettings.Networks).flatMap(({ Aliases }) => Aliases ?? [])
       const container = {
@@ -101,6 +105,7 @@ export class Networks {
         engineNames: [Name.replace(/^\//, ""), Config.Hostname ?? "", ...aliases],
         hasOtherNetworks: own.length < attached.size,
       }
+
       return Effect.andThen(
         Effect.forEach(networkIds, (id) => this.#connect(id)),
         correctInterfaces(State.Pid, places).pipe(

@@ -51,7 +51,8 @@ export function* planFiles(
       yield
       const isOwn = ({ Spec }: Secret): boolean => stackNameOf(Spec) === wanted.Name
       const versions = state.files[Kind].filter(
-        (one) => one.Spec.Name === file.Name || (isOwn(one) && one.Spec.Labels?.[versionOfLabel] === file.Name),
+        (version) =>
+          version.Spec.Name === file.Name || (isOwn(version) && version.Spec.Labels?.[versionOfLabel] === file.Name),
       )
       const next = rotate && hasContent(file) ? () => asVersion(Kind, file, versions, state) : undefined
       const step = planFile(Kind, file, versions, next, remarks)
@@ -91,7 +92,7 @@ function planFile(
 ): FileStep {
   // Earlier releases could create a second version with the same content. Services use the newer one.
   const newestFirst = versions.toSorted((a, b) => Date.parse(b.CreatedAt) - Date.parse(a.CreatedAt))
-  const same = newestFirst.find((one) => hasSameContent(one, file))
+  const same = newestFirst.find((version) => hasSameContent(version, file))
   const present = same ?? (nextVersion ? undefined : versions.find(({ Spec }) => Spec.Name === file.Name))
   if (present === undefined) {
     const Spec = nextVersion?.() ?? file

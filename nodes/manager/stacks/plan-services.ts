@@ -26,6 +26,7 @@ export function* planServices(
   const byName = new Map(state.services.map((service) => [service.Spec.Name, service]))
   const networks = new Map(state.networks.map(({ Id, Name }) => [Id, Name]))
   const steps: Array<ServiceStep> = []
+
   for (const asked of wanted.Services) {
     yield specWork
     const { Name } = asked

@@ -56,7 +56,9 @@ export function recordRelease(
   const earlier = releasesOf(tx, Stack)
   const number = (earlier.at(-1)?.Release.Number ?? 0) + 1
   const Services = inDependencyOrder(specsOf(tx, Stack))
-  const targets = new Set(Services.flatMap(({ TaskTemplate }) => TaskTemplate.Networks ?? []).map((one) => one.Target))
+  const targets = new Set(
+    Services.flatMap(({ TaskTemplate }) => TaskTemplate.Networks ?? []).map((network) => network.Target),
+  )
   const networks = [...targets].flatMap((id) => tx.get("networks", id ?? "") ?? [])
 
   const needed = neededReleases(earlier)

@@ -80,7 +80,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
   const attached = new WeakMap<PublishedContainer, string>()
 
   const place = () => {
-    const id = view.networks.find((one) => view.network(one)?.Spec.Ingress)
+    const id = view.networks.find((networkId) => view.network(networkId)?.Spec.Ingress)
     const network = id === undefined ? undefined : view.network(id)
     const allocation = network?.Allocation
     const node = id === undefined ? undefined : own(id)
@@ -118,7 +118,9 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
     const vxlan = vxlanDevice({ view, network, own: node, path, bridge, device: ingressDevice, have })
     // Includes inactive endpoints, whose open connections must continue.
     const known = view.byNetwork().get(network.ID) ?? []
-    const endpoints = known.flatMap((one) => (one.kind === "endpoint" && one.address !== "" ? [one.address] : []))
+    const endpoints = known.flatMap((entry) =>
+      entry.kind === "endpoint" && entry.address !== "" ? [entry.address] : [],
+    )
     const sourcePorts = dividesSourcePorts() ? sourcePortRange(nodes.indexOf(address)) : undefined
     const addresses = new Set([unnumbered, addressText(`${linkLocal(address)}/64`)])
     return {
@@ -128,7 +130,7 @@ export function makeIngressNetwork({ view, own, host, tunnel, hasZones }: Ingres
       ]),
       rules: hostRules,
       routes: new Set([`${subnet} dev ${bridge} table ${ingressMark}`]),
-      neighbours: new Set(endpoints.map((one) => `${one} lladdr ${macOf(one)} dev ${bridge}`)),
+      neighbours: new Set(endpoints.map((address) => `${address} lladdr ${macOf(address)} dev ${bridge}`)),
       settings: new Map([[reversePath, looseReversePath], ...(forwards ? [[forwarding, "1"] as const] : [])]),
       passable: new Set([bridge]),
       tables: new Map([[tableName, publishedPortRules({ bridge, subnet, host, routes, sourcePorts })]]),

@@ -36,7 +36,10 @@ export function isolationRules(
     // The engine has such rules too, but published ports are let through before them.
     "chain forward {",
     "type filter hook forward priority -10;",
-    ...internal.flatMap((one) => [`iifname ${one} oifname != ${one} drop`, `oifname ${one} iifname != ${one} drop`]),
+    ...internal.flatMap((device) => [
+      `iifname ${device} oifname != ${device} drop`,
+      `oifname ${device} iifname != ${device} drop`,
+    ]),
     "}",
     "}",
   ].join("\n")

@@ -122,7 +122,7 @@ function withHostProtection(wanted: WantedHost, uses: HostUses, have: HostState)
   const internal = overlays.filter(({ network }) => network.Spec.Internal).map(({ bridge }) => bridge)
   // Until the published ports are known, the ingress network stays as it is.
   const ingress = wanted.devices.get(ingressBridge) ?? have.devices.get(ingressBridge) ?? "gone"
-  const ofIngress = (all: ReadonlySet<string>) => [...all].filter((one) => one.endsWith(` ${ingressMark}`))
+  const ofIngress = (all: ReadonlySet<string>) => [...all].filter((rule) => rule.endsWith(` ${ingressMark}`))
   const own = uses.view.networks.map((id) => ownPeer(uses.view, uses.nodeId, id)).find((peer) => peer?.isTunnelled)
   const hasVxlan = [ingressDevice, ...uses.view.networks.map(deviceName)].some(
     (name) => (wanted.devices.get(name) ?? have.devices.get(name) ?? "gone") !== "gone",

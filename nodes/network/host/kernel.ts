@@ -62,7 +62,7 @@ export const hostKernel = (options: KernelOptions): HostKernel => {
     Effect.map(
       hostCommand(
         "sh",
-        ["-c", `exec 2>/dev/null\n${commands.map((one) => `${one}\nprintf "\\036"`).join("\n")}`],
+        ["-c", `exec 2>/dev/null\n${commands.map((command) => `${command}\nprintf "\\036"`).join("\n")}`],
         where,
       ),
       (shown) => shown.split(separator),

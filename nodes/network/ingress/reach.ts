@@ -47,6 +47,7 @@ function reachOne(reach: TaskDialer, protocol: "tcp" | "udp", target: IngressTar
     }
     const failed = (): void => settle(false)
     const late = setTimeout(failed, reach.limits.dial_ms)
+
     if (target.nodeId === reach.nodeId) {
       const address = reach.addressOf(target.taskId)
       if (address === undefined) return failed()

@@ -50,12 +50,14 @@ export class TunnelServer {
       stream.write(Buffer.of(accepted))
       joinStreams(stream, connection, header.protocol === "udp" ? limits.flow_ms : undefined)
     })
+
     const failed = (): void => {
       clearTimeout(late)
       connection.destroy()
       refuse(stream)
     }
     const late = setTimeout(failed, limits.dial_ms)
+
     connection.on("error", reportConnectionError)
     connection.once("error", failed)
     stream.once("close", () => {

@@ -56,7 +56,7 @@ export function readQuery(message: Buffer): Query | ResponseCode | undefined {
   try {
     const { id = 0, questions: [first, ...others] = [], additionals = [] } = dns.decode(message)
     if (first === undefined || others.length > 0) return responseCode.formatError
-    const size = additionals.find((one) => one.type === "OPT")?.udpPayloadSize
+    const size = additionals.find((record) => record.type === "OPT")?.udpPayloadSize
     return {
       id,
       name: first.name === "." ? "" : first.name,

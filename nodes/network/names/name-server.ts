@@ -49,7 +49,7 @@ export function serveNames({ udp, tcp }: NameSockets, answerer: Answerer): void 
     const query = readQuery(message)
     if (query === undefined) return undefined
     if (typeof query === "number") return writeFailure(message, query)
-    const write = (one: Answer): Buffer => writeAnswer(query, one, answerLength_max(query, isStream))
+    const write = (reply: Answer): Buffer => writeAnswer(query, reply, answerLength_max(query, isStream))
     if (!limits.open(from)) return write({ code: responseCode.refused, records: [] })
     try {
       const found = await answerer({ query, message, from, isStream })

@@ -62,7 +62,7 @@ export class NameService {
     return Effect.gen({ self: this }, function* () {
       this.#wanted = networks
       if (!this.#hasLooked) yield* this.#lifecycle.withPermit(Effect.suspend(() => this.#adopt))
-      const isWanted = ({ id }: NamedNetwork): boolean => networks.some((one) => one.id === id)
+      const isWanted = ({ id }: NamedNetwork): boolean => networks.some((network) => network.id === id)
       for (const network of [...this.#joined.values()]) {
         if (isWanted(network) || mayStay(network)) continue
         this.#setJoined(network.id, undefined)

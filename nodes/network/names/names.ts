@@ -53,8 +53,8 @@ export function answerNames(host: NamesHost): Answerer {
   /** The network of a client's address. A node's address has none, because such queries come from outside. */
   const networkOf = (from: string): string | undefined => {
     const address = parseAddress(from)
-    const id = [...host.networkIds()].find((one) => {
-      const subnet = parseCidr(view.network(one)?.Allocation?.IPAM.Config?.[0]?.Subnet ?? "")
+    const id = [...host.networkIds()].find((networkId) => {
+      const subnet = parseCidr(view.network(networkId)?.Allocation?.IPAM.Config?.[0]?.Subnet ?? "")
       return subnet && address && contains(subnet, address)
     })
     return id !== undefined && view.peers(id).some((peer) => withoutPrefix(peer.address) === from) ? undefined : id
@@ -74,7 +74,7 @@ export function answerNames(host: NamesHost): Answerer {
 
   /** Whether containers have rules for these addresses in time. */
   const whenRuled = async (addresses: ReadonlyArray<string>, end: number): Promise<boolean> => {
-    const missing = addresses.flatMap((one) => host.ruled(one) ?? [])
+    const missing = addresses.flatMap((address) => host.ruled(address) ?? [])
     if (missing.length === 0) return true
     const late = new Promise<false>((done) => setTimeout(() => done(false), Math.max(0, end - performance.now())))
     return await Promise.race([Promise.all(missing).then(() => true), late])

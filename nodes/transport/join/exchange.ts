@@ -70,6 +70,7 @@ export const exchange = ({
         })
       },
     )
+
     asked.on("socket", (socket) => {
       const quick = setTimeout(() => socket.destroy(new Error("the TLS handshake timed out")), wireLimits.dial_ms)
       const done = () => clearTimeout(quick)

@@ -239,6 +239,7 @@ export class LinkTable implements Links {
       this.#removeIfIdle(peer)
       return
     }
+
     const now = performance.now()
     const present = peer.live
     if (present) {
@@ -252,10 +253,12 @@ export class LinkTable implements Links {
         return
       }
     }
+
     clearTimeout(peer.redial)
     peer.redial = undefined
     const link = this.#createLink(peer, connection, dialled)
     peer.live = { link, instanceId, since: now }
+
     const before = present ?? peer.replaced
     peer.replaced = undefined
     const isNewInstance =
@@ -268,6 +271,7 @@ export class LinkTable implements Links {
       const { id, role } = identity
       queueMicrotask(() => this.#options.handlers.up({ id, role }))
     }
+
     for (const envelope of peer.takeWaiting()) link.send(envelope)
   }
 

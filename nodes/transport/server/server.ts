@@ -94,6 +94,7 @@ export const makeTransportServer: (
     const tls = tlsOf(request)
     const peer = tls && identify(tls)
     const theirs = readHello(request.headers)
+
     if (!tls || !peer || request.url !== linkPath || !theirs || options.removed(peer.id, peer)) {
       socket.end(refusal("403 Forbidden"))
       return
@@ -107,6 +108,7 @@ export const makeTransportServer: (
       socket.end(refusal("429 Too Many Requests"))
       return
     }
+
     upgrades.handleUpgrade(request, socket, head, (ws) => {
       if (ws.protocol !== subprotocol) return ws.terminate()
       limiter.linked(tls)

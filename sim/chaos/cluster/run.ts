@@ -47,7 +47,7 @@ export const clusterSuite: ChaosSuite<ClusterPlan, Figures> = {
     const sum = (name: Exclude<keyof Figures, "kinds" | "performed" | "elections_ms">): number =>
       runs.reduce((all, run) => all + run[name], 0)
     const drawn = runs.flatMap(({ kinds }) => kinds)
-    const count = (...kinds: ReadonlyArray<string>): number => drawn.filter((one) => kinds.includes(one)).length
+    const count = (...kinds: ReadonlyArray<string>): number => drawn.filter((kind) => kinds.includes(kind)).length
     return [
       `clusters ${runs.length}, virtual hours ${(sum("virtual_ms") / 3_600_000).toFixed(1)}, events ${sum("events")}, steps ${sum("steps")}, entries ${sum("entries")}, leaders ${sum("leaderships")}`,
       ...drawGroups.map((group) => {

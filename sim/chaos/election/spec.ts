@@ -137,6 +137,7 @@ export function checkSpec(spec: ElectionSpec): void {
     allow: optional(listOf(oneOf(unrepeatables))),
   }
   checkFields(spec, fields, "an election", {})
+
   if (spec.checks.length === 0 || spec.sizes?.length === 0) throw new TypeError("checks and sizes must not be empty")
   if (spec.sizes?.includes(1) && spec.checks.includes("failover"))
     throw new TypeError('the check "failover" needs at least two nodes')

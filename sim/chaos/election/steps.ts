@@ -183,6 +183,7 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
     steps: listOf(object),
   }
   checkFields(schedule, parts, "a schedule", {})
+
   const ids = [...nodeIds(schedule.size), ...(setup.hasStore ? ["store"] : [])]
   const known = {
     host: oneOf(["leader", "elected", "new-term", "sender", ...ids]),
@@ -195,5 +196,6 @@ export function checkElectionSchedule(schedule: ElectionSchedule, setup: Setup):
   })
   const rows = Object.fromEntries(stepNames(setup).map((name) => [name, row(name)]))
   const timing = { at_ms: millis, for_ms: millis, after_ms: optional(millis) }
+
   for (const [i, step] of schedule.steps.entries()) checkAction(rows, "do", step, `step ${i + 1}`, {}, timing)
 }

@@ -73,6 +73,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
   integer(1).check(schedule.writeEvery_ms ?? 1, "writeEvery_ms", {})
   flag.check(schedule.atRest ?? true, "atRest", {})
   flag.check(schedule.failover ?? false, "failover", {})
+
   const counts = { manager: schedule.managers, worker: schedule.workers, spare: schedule.spares ?? 0 }
   const hosts = Object.entries(counts).flatMap(([role, length]) => Array.from({ length }, (_, i) => `${role}${i + 1}`))
   const kind = oneOf(Object.keys({ ...tableOperations, ...operations }))
@@ -83,6 +84,7 @@ function checkClusterSchedule(schedule: ClusterSchedule, operations: Operations)
     "partial-partition": { fields: partitionFields(manager) },
     operation: { fields: { operation: recordOf({ kind, n: integer(0), m: integer(0) }) } },
   }
+
   for (const [i, step] of schedule.steps.entries()) {
     checkAction(rows, "do", step, `step ${i + 1}`, { hosts }, { wait_ms: millis, ...timing })
     checkEnding(step, clusterEnding(step), `step ${i + 1}`)

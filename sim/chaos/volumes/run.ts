@@ -70,6 +70,7 @@ export function runVolumePlan(plan: ClusterPlan, options: Pick<RunOptions, "log"
       return unsettled ?? (operator && resolveWaits(cluster.world, operator, runUntil))
     },
   })
+
   const { ledger, chosenCopies = 0, recoveries = 0, followedAdvice = 0 } = operator ?? {}
   const writes = ledger?.copies.writes ?? 0
   const protectedWrites = ledger?.protectedWrites ?? 0

@@ -151,7 +151,7 @@ class RedisClient {
       if (name === "discard") return ok
       if (this.#isAborted) return { error: "EXECABORT Transaction discarded because of previous errors." }
       if (hasConflict) return null
-      const replies = queued.map((one) => [this.#execute(one) ?? null, one] as const)
+      const replies = queued.map((command) => [this.#execute(command) ?? null, command] as const)
       this.#socket.send(`*${replies.length}\r\n`)
       for (const [reply, one] of replies) this.#send(reply, one)
       return undefined

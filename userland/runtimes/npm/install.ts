@@ -60,6 +60,7 @@ export function* install(process: Process, installation: Installation): Run<void
   const { files } = process
   const resolver = new Resolver(offered(files), readLock(files, project), wanted, readLayout(files, project))
   const origins = new Map<string, Origin>()
+
   if (wanted.size > 0) makeFolders(files, modules)
   for (const [name, range] of wanted) {
     const present = readManifest(files, `${modules}/${name}`)
@@ -72,6 +73,7 @@ export function* install(process: Process, installation: Installation): Run<void
     for (const [path, entry] of entriesOf(folder, one)) write(process, installation, path, entry)
     yield* process.sleep(1)
   }
+
   const from = (...kinds: ReadonlyArray<Origin>) =>
     [...origins].flatMap(([name, origin]) => (kinds.includes(origin) ? name : []))
   const [list, lacking] = [`${modules}/.not-installed`, from("nowhere", "tool")]
@@ -82,6 +84,7 @@ export function* install(process: Process, installation: Installation): Run<void
     )
     if (names.length > 0) yield* process.write(`npm ${note}: ${names.join(", ")}\n`, origin === "simulation" ? 1 : 2)
   }
+
   const { size } = resolver.placed
   yield* process.write(`\nadded ${size} package${size === 1 ? "" : "s"}\n`)
 }

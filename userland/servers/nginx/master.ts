@@ -172,7 +172,7 @@ export function* nginx(process: Process, line: CommandLine): Run<number> {
   if (!kernel.policy.isExact || kernel.hasUnknownPorts) kernel.listen(true)
   if (!configuration.isDaemon) return yield* supervise(process, line, configuration)
   const ports = named(configuration.http, "server").flatMap(listensOf)
-  const taken = kernel.listeningPorts.find(({ port }) => ports.some((one) => one.port === port))
+  const taken = kernel.listeningPorts.find(({ port }) => ports.some((wanted) => wanted.port === port))
   if (taken && kernel.policy.isExact) {
     const why = `bind() to 0.0.0.0:${taken.port} failed (98: Address already in use)`
     return yield* fail(process, `nginx: [emerg] ${why}\nnginx: [emerg] still could not bind()`)
