@@ -42,6 +42,9 @@ const hopsMax = 4
 /** After so many failures in a row, registrations repeat as steadily as heartbeats, and get the same slack. */
 const lastingFailures = 10
 
+/** After so many failures, each attempt takes the longest timeout. */
+const outageFailures = 3
+
 /** Limit on the managers learned from nodes that are not managers. It is more than any swarm has. */
 const shownMax = 64
 
@@ -334,6 +337,11 @@ export class Session {
     const { nodeId, random } = this.#options
     const managers = this.#managers.map((manager) => manager.nodeId)
     if (this.#failures === 0 && failed === undefined && managers.includes(nodeId)) return nodeId
+
+    // In a long outage they take turns, so that a recovered manager is found while it waits for forgotten nodes.
+    if (failed !== undefined && this.#failures >= outageFailures && managers.length > 2)
+      return managers[(managers.indexOf(failed) + 1) % managers.length]
+
     const others = managers.filter((manager) => manager !== failed)
     return random.pick(others) ?? failed
   }
