@@ -25,6 +25,7 @@ import { FirstHomes, HomeRecorder } from "./volumes/homes.ts"
 import { VolumeGatherer } from "./volumes/kept/gatherer.ts"
 import { VolumeKeeper } from "./volumes/kept/keeper.ts"
 import { VolumeMover } from "./volumes/mover.ts"
+import { ReconnectTimer } from "./volumes/recovery.ts"
 
 interface Stage {
   readonly loop: ControlLoop
@@ -67,6 +68,7 @@ export class ControlPlane {
       new RestartSupervisor(starts),
       new UpdateSupervisor(starts),
       allocator.tasks,
+      new ReconnectTimer(),
       new HomeGate(),
       new Scheduler(options.isOverdue),
       new FirstHomes(),

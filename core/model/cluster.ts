@@ -80,12 +80,16 @@ export interface Cluster extends Meta {
   readonly JoinTokens?: JoinTokens
   /** "SWMKEY-1-...", if autolock is on. */
   readonly UnlockKey?: string
-  /** Highest ID that a Raft member ever had. */
+  /** No Raft member ever had a higher ID. */
   readonly LastRaftID?: number
   /** The sum of all steps of the leaders' wall clocks, in milliseconds (not shown by the Engine API). */
   readonly ClockStepSum?: number
   /** When it was last restored from a backup or forced to be a new cluster, in milliseconds (not shown by the Engine API). */
   readonly RestoredAt?: number
+  /** It was recovered, so nodes with its certificates may be missing from the store (not shown by the Engine API). */
+  readonly MayLackNodes?: true
+  /** Set while those nodes have this time to reconnect. New protected volumes wait (not shown by the Engine API). */
+  readonly ReconnectWait_s?: number | undefined
   /** The format that managers may write. Absent: 1 (not shown by the Engine API). */
   readonly StoreFormat?: number
   /** Only in simulations. See core/store/policy.ts. */

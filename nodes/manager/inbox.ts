@@ -7,6 +7,7 @@ import { toAgent } from "./dispatcher/session.ts"
 import { relayBatch, replyToReader } from "./log-broker/relay.ts"
 import type { LogSubscriptions } from "./log-broker/subscriptions.ts"
 import type { ManagerState } from "./manager-state.ts"
+import { mayBeForgotten } from "./recovery.ts"
 import type { RequestRouter } from "./request-router.ts"
 import { forwardedRequest } from "./requests.ts"
 
@@ -36,8 +37,11 @@ export class Inbox {
   #fromAgent(from: Peer, message: AgentMessage): void {
     const { state } = this.#options
     const { leader, membership, store } = state
-    // The leader's store has every node, so an unknown sender is ignored.
-    if (leader && !membership.isNode(store, from)) return
+    // The leader's store has every node, so an unknown sender is ignored, unless it returns after a recovery.
+    if (leader && !membership.isNode(store, from)) {
+      if (message.type === "log-batch" || !mayBeForgotten(store, from.id)) return
+    }
+
     if (message.type === "log-batch") state.emit(relayBatch(membership.managers(store), from, message))
     else if (leader) state.emit(leader.dispatcher.receive(state.now, from, message).map(toAgent))
     else if (message.type !== "statuses") state.output(toAgent(membership.redirect(store, from, state.leaderId)))

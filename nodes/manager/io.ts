@@ -62,7 +62,7 @@ export type ManagerOutput =
   /**
    * Another manager claims that this one was removed. That is not trusted: the node renews its certificate to find out.
    */
-  | { readonly type: "removal-claimed" }
+  | { readonly type: "removal-claimed"; readonly by: string | undefined }
   /** For observers: an entry of the log was applied to this manager's store. */
   | { readonly type: "applied"; readonly index: number; readonly changes: ReadonlyArray<Applied> }
   /** For observers. `leader` is a member's ID, 0 when none is known. */

@@ -9,7 +9,6 @@ import type { Random } from "../../core/random.ts"
 import { type Applied, type ChangeSet, encodeChangeSet } from "../../core/store/change.ts"
 import { sizeOf } from "../../core/store/size.ts"
 import { ControlPlane } from "../../scheduler/control-plane.ts"
-import { unconfirmHomesOnce } from "../../scheduler/volumes/recovery.ts"
 import { bootstrap } from "./bootstrap.ts"
 import { raiseFormat } from "./cluster-format.ts"
 import { type ConsensusGroup, groupOf } from "./consensus-group.ts"
@@ -22,6 +21,7 @@ import type { BootstrapOptions } from "./initial-members.ts"
 import type { ManagerOutput } from "./io.ts"
 import type { Membership } from "./membership.ts"
 import type { RaftStore } from "./raft-store.ts"
+import { continueAlone, isBeforeRecovery } from "./recovery.ts"
 import {
   deleteExpiredRecords,
   executeOnce,
@@ -261,12 +261,12 @@ export class Leader {
 
   /** Returns the cycle's entries. */
   *#decide(now: Instant): Work<ReadonlyArray<ChangeSet>> {
-    const { raft, membership, random, founding, recoveredAt } = this.#options
+    const { nodeId, raft, membership, random, founding, recoveredAt } = this.#options
     const tx = raft.store.begin(now + this.#wallOffset)
     if (this.#clockSteps !== 0) tx.recordClockStep(this.#clockSteps)
     this.#clockSteps = 0
     if (this.#isFirstCycle) {
-      if (recoveredAt !== undefined) unconfirmHomesOnce(tx, recoveredAt)
+      if (isBeforeRecovery(tx, recoveredAt)) continueAlone(tx, nodeId, raft.status().id)
       if (founding) bootstrap(tx, founding, random)
       yield* this.dispatcher.begin(tx, now)
       this.#isFirstCycle = false

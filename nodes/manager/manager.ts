@@ -203,7 +203,7 @@ export class Manager implements StateMachine<ManagerInput, ManagerOutput> {
     const state = this.#state
     this.#timing.heard(member, message)
     this.#updateTiming()
-    if (message.type === "removed") state.output({ type: "removal-claimed" })
+    if (message.type === "removed") state.output({ type: "removal-claimed", by: state.membership.nodeIdOf(member) })
     else state.raft.step(state.now, { type: "message", from: member, message })
   }
 

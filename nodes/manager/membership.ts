@@ -11,6 +11,7 @@ import type { Dispatch } from "./dispatcher/session.ts"
 import type { ManagerOutput } from "./io.ts"
 import { MemberDirectory } from "./member-directory.ts"
 import type { ManagerOptions } from "./options.ts"
+import { isBeforeRecovery } from "./recovery.ts"
 
 /** How often a manager that is not yet a voter asks to join the Raft group. */
 const join_ms = 500
@@ -22,15 +23,17 @@ export class Membership {
   readonly #nodeId: string
   readonly #raftId: MemberId
   readonly #addr: string
+  readonly #recoveredAt: number | undefined
   readonly #members: MemberDirectory
   /** When to ask again to join the group; undefined for a voter. */
   #joinAt: Instant | undefined
   #isVoter = false
 
-  constructor({ nodeId, raftId, addr, remotes = [], now }: ManagerOptions) {
+  constructor({ nodeId, raftId, addr, remotes = [], now, recoveredAt }: ManagerOptions) {
     this.#nodeId = nodeId
     this.#raftId = raftId
     this.#addr = addr
+    this.#recoveredAt = recoveredAt
     this.#members = new MemberDirectory(remotes)
     this.#joinAt = now
   }
@@ -87,6 +90,8 @@ export class Membership {
   isManager(store: Reader, from: Peer): boolean {
     if (from.role !== "manager") return false
     if (from.id === this.#nodeId) return true
+    if (isBeforeRecovery(store, this.#recoveredAt)) return false
+
     const cluster = clusterOf(store)
     const { member } = from
     if (cluster === undefined) return this.#members.isInitialManager(from.id) || (member ?? 0) > this.#raftId

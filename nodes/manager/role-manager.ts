@@ -158,7 +158,7 @@ function promote(tx: Transaction, node: Node): void {
 }
 
 /** Its member is gone: the node is a worker. */
-function demote(tx: Transaction, node: Node): void {
+export function demote(tx: Transaction, node: Node): void {
   const { ManagerStatus: _, RaftID: __, ...rest } = node
   tx.update("nodes", { ...rest, Role: "worker", Spec: { ...node.Spec, Role: "worker" } })
 }

@@ -107,11 +107,14 @@ export class CertificateRenewer {
     if (!this.#asking) this.#ask()
   }
 
-  /** Another manager says that the node's member was removed: ask, and go by the answer. */
-  checkMembership(): void {
+  /**
+   * Another manager says that the node's member was removed: ask, and go by the answer. The question goes through that
+   * manager to its leader, because after a recovery the former managers would confirm each other.
+   */
+  checkMembership(claimant: string | undefined): void {
     if (this.#asking || this.#isRemoved) return
     this.#isDoubted = true
-    this.#ask()
+    this.#ask(claimant)
   }
 
   /** Whether the node needs another certificate or member now. */
@@ -147,7 +150,7 @@ export class CertificateRenewer {
     this.#setAlarm(now + Math.max(retry_ms, rest, left))
   }
 
-  #ask(): void {
+  #ask(managerId?: string): void {
     const identity = this.#options.identity()
     if (identity === undefined) return
     const attempt = ++this.#attempt
@@ -161,7 +164,9 @@ export class CertificateRenewer {
     }
     if (problem) this.#report({ type: "invalid", message: problem.message })
     else this.#reported = ""
-    this.#platform.authority.renew(identity, (outcome) => {
+
+    const chosen = identity.managers.find(({ nodeId }) => nodeId === managerId)
+    this.#platform.authority.renew(chosen ? { ...identity, managers: [chosen] } : identity, (outcome) => {
       if (attempt !== this.#attempt) return
       this.#asking = false
       const current = this.#options.identity()

@@ -369,7 +369,7 @@ export class NodeRuntime {
       case "removal-claimed":
         // A node that leaves has nothing else to wait for.
         if (this.#gracefulLeave.isWaiting) this.#memberRemoved()
-        else this.#renewer.checkMembership()
+        else this.#renewer.checkMembership(event.by)
     }
   }
 

@@ -1,17 +1,24 @@
+import { each, type Work } from "../../core/files/work.ts"
 import { newId } from "../../core/id.ts"
+import { type Instant, seconds } from "../../core/instant.ts"
 import type { VolumeRecord } from "../../core/model/volume.ts"
 import { readsThirdFormat } from "../../core/store/cluster-format.ts"
+import type { Reader } from "../../core/store/reader.ts"
 import type { Transaction } from "../../core/store/transaction.ts"
-import type { CycleInput } from "../loop.ts"
+import type { ControlLoop, CycleInput } from "../loop.ts"
 import { type Binding, bindingOf, liveUsers } from "./binding.ts"
 import { endImport } from "./imports.ts"
 import { changeVolume, endMove } from "./records.ts"
 
 /* A backup knows nothing of later moves, and neither may the one manager that goes on after the quorum was lost. */
 
-/** For a store that may have gone back in time. */
-export function unconfirmHomes(tx: Transaction): void {
-  for (const cluster of [...tx.all("clusters")]) tx.update("clusters", { ...cluster, RestoredAt: tx.wallTime })
+/** For a store that may have gone back in time. `managers`: how many it had. */
+export function unconfirmHomes(tx: Transaction, managers: number): void {
+  // A node tries its managers in turn, each for up to 10 s.
+  const ReconnectWait_s = 10 * Math.max(3, managers)
+  for (const cluster of [...tx.all("clusters")])
+    tx.update("clusters", { ...cluster, RestoredAt: tx.wallTime, MayLackNodes: true, ReconnectWait_s })
+
   for (const node of [...tx.all("nodes")]) tx.update("nodes", { ...node, Status: { ...node.Status, IsUnseen: true } })
   for (const record of [...tx.all("volumes")])
     if (record.Import) endImport(tx, record, { Error: "the managers were recovered" })
@@ -24,9 +31,34 @@ export function unconfirmHomes(tx: Transaction): void {
   for (const name of names) unconfirmHome(tx, name)
 }
 
-/** `--force-new-cluster` has appended the entry at `index`. The first cycle after it doubts the homes. */
-export function unconfirmHomesOnce(tx: Transaction, index: number): void {
-  if ([...tx.all("clusters")].some(({ Version }) => Version.Index <= index)) unconfirmHomes(tx)
+/** Undefined once the nodes that a recovered state lacks have had their time to reconnect. */
+export const reconnectWaitOf = (reader: Reader): number | undefined => [...reader.all("clusters")][0]?.ReconnectWait_s
+
+/** Ends that wait. A new leader counts from the start. */
+export class ReconnectTimer implements ControlLoop {
+  readonly name = "wait for forgotten nodes"
+  #deadline: Instant | undefined
+
+  nextWake(): Instant | undefined {
+    return this.#deadline
+  }
+
+  *turn({ tx, now, first }: CycleInput): Work<void> {
+    const wait_s = first ? reconnectWaitOf(tx) : undefined
+    if (wait_s !== undefined) this.#deadline = now + seconds(wait_s)
+    if (this.#deadline === undefined || now < this.#deadline) return
+
+    this.#deadline = undefined
+    yield* each([...tx.all("clusters")], (cluster) => tx.update("clusters", { ...cluster, ReconnectWait_s: undefined }))
+  }
+}
+
+/** A forgotten node is back. No survey has asked it, so the volumes without a certain home need another one. */
+export function repeatSurveys(tx: Transaction): void {
+  for (const { ID, Query, Surveyed, Doubt } of [...tx.all("volumes")]) {
+    if (Query?.Of === "all" || Surveyed || Doubt)
+      changeVolume(tx, ID, { Query: undefined, Surveyed: undefined, Doubt: undefined })
+  }
 }
 
 export function unconfirmHome(tx: Transaction, name: string): void {

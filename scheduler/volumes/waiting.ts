@@ -9,6 +9,7 @@ import { bindingOf, boundVolumes, mayReturnHome, recordsOf } from "./binding.ts"
 import { claimsOfTask } from "./claims.ts"
 import { candidatesOf } from "./other-copies.ts"
 import { hostOf, isBeforeStop } from "./records.ts"
+import { reconnectWaitOf } from "./recovery.ts"
 
 /* Why a bound task cannot start, in the words of `docker service ps`. */
 
@@ -31,7 +32,12 @@ export function reasonBeforeCheck(reader: Reader, volumes: ReadonlyArray<VolumeR
     const { ID, Fixed, Home, Move } = record
     if (record.Import) return `waiting for the import of volume ${ID} on ${hostOf(reader, record.Import.To)}`
     if (record.Unconfirmed) return `waiting for a home of volume ${ID}: ${unconfirmedHome(reader, record)}`
+
+    const wait_s = Fixed ? undefined : reconnectWaitOf(reader)
+    if (wait_s !== undefined)
+      return `waiting for a home of volume ${ID}: the managers were recovered, and nodes have ${wait_s} s to reconnect`
     if (!Fixed) continue
+
     const state = reader.get("nodes", Home ?? "")?.Status.State
     if (state === undefined) return `waiting for volume ${ID} on a removed node${missingAdvice(reader, record)}`
     if (state !== "ready")

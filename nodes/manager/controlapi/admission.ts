@@ -7,6 +7,7 @@ import { type Availability, type Node, type Role, roleOf, unknownDescription } f
 import type { ManagerAddress } from "../../protocol/dispatcher.ts"
 import { sameSecret } from "../../transport/ca/root-ca.ts"
 import { managersIn } from "../member-directory.ts"
+import { findOrReadmit } from "../recovery.ts"
 import type { ControlContext } from "./context.ts"
 import { takeRaftId } from "./raft-ids.ts"
 import { clusterOf } from "./swarm.ts"
@@ -86,7 +87,7 @@ function nodeOfAttempt(tx: ControlContext["tx"], joinId: string): Node | undefin
 export function renewNode(context: ControlContext, nodeId: string, lostMember?: number): Answer<Admission> {
   const { tx } = context
   const cluster = clusterOf(tx)
-  const node = tx.get("nodes", nodeId)
+  const node = findOrReadmit(tx, nodeId)
   if (cluster === undefined || node === undefined) return refuse(403, `node ${nodeId} is not in this swarm`)
   // A retry finds a new Raft ID already assigned, and keeps it. But if that member has become a voter and the node does
   // not know it, an old backup was restored, so that member is lost too.

@@ -5,8 +5,9 @@ import { isOnNode } from "../../../core/model/task.ts"
 import { updatedAt } from "../../../core/store/steady-time.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { adoptTasks } from "../../../scheduler/orchestrator/adoption.ts"
-import { confirmHomes } from "../../../scheduler/volumes/recovery.ts"
+import { confirmHomes, repeatSurveys } from "../../../scheduler/volumes/recovery.ts"
 import type { Peer } from "../../protocol/peer.ts"
+import { findOrReadmit } from "../recovery.ts"
 
 /** A node's request for a session. */
 export interface Registration {
@@ -28,8 +29,9 @@ export interface Registration {
  */
 export function registerNode(tx: Transaction, registration: Registration): void {
   const { peer, description, addr, managerAddr, engineError, features, running = [] } = registration
-  const node = tx.get("nodes", peer.id)
+  const node = findOrReadmit(tx, peer.id)
   if (node === undefined) return
+
   const { Features: _, ...kept } = node
   const moved = node.ManagerStatus && managerAddr !== undefined && { ...node.ManagerStatus, Addr: managerAddr }
   tx.update("nodes", {
@@ -39,6 +41,8 @@ export function registerNode(tx: Transaction, registration: Registration): void 
     Status: { ...standing(node, engineError), Addr: addr },
     ...(moved && { ManagerStatus: moved }),
   })
+
+  if (node.Status.IsUnseen && node.Description.Hostname === "") repeatSurveys(tx)
   if (node.Status.State === "down") adoptTasks(tx, peer.id, running)
   confirmHomes(tx, peer.id, running)
   endWithdrawal(tx, peer.id, running)

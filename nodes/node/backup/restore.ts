@@ -12,8 +12,8 @@ import type { Transaction } from "../../../core/store/transaction.ts"
 import { checksum, none, type Save } from "../../../raft/index.ts"
 import { unconfirmHomes } from "../../../scheduler/volumes/recovery.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
-import { takeRaftId } from "../../manager/controlapi/raft-ids.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
+import { retireManagers } from "../../manager/recovery.ts"
 import { type Addresses, addressesOf } from "../addresses.ts"
 import { wallTime } from "../certificate-validity.ts"
 import type { Platform } from "../platform.ts"
@@ -99,10 +99,9 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   const members = store.find("nodes", "group", "member")
   const predecessor = predecessorOf(store, host)
   const tx = store.begin(host.now)
-  for (const node of new Set([...members, ...store.find("nodes", "role", "manager")])) demote(tx, node)
-  const raftId = takeRaftId(tx, cluster)
+  const raftId = retireManagers(tx)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
-  unconfirmHomes(tx)
+  unconfirmHomes(tx, members.length)
 
   const index = store.index + 1
   store.apply(tx.changeSet(), index)
@@ -144,10 +143,6 @@ function predecessorOf(store: ClusterStore, { advertiseAddr, hostname }: Restori
   const manager = store.find("nodes", "group", "member").find((node) => node.ManagerStatus?.Addr === advertiseAddr)
   const named = store.find("nodes", "name", hostName(hostname))
   return manager ?? (named.length === 1 ? named[0] : undefined)
-}
-
-function demote(tx: Transaction, { ManagerStatus: _, RaftID: __, ...node }: Node): void {
-  tx.update("nodes", { ...node, Role: "worker", Spec: { ...node.Spec, Role: "worker" } })
 }
 
 /** Returns the node's ID. */

@@ -45,6 +45,24 @@ export function backupContract(make: (machines: number) => Promise<TestCluster>)
     expect(await configNames(cluster, 2)).toEqual(["kept"])
   })
 
+  it("takes managers that joined after the backup in as paused workers, although they have a quorum", async () => {
+    const cluster = await make(3)
+    await cluster.init(0)
+    await createConfig(cluster, 0, "kept")
+    const backup = await backUp(cluster, 0)
+    for (const at of [1, 2]) await cluster.join(at, "manager", 0)
+    await createConfig(cluster, 0, "later")
+    for (const at of [1, 2]) await cluster.world.machines[at]?.crash()
+    await cluster.ok((reply) => cluster.node(0).leave(true, reply))
+    await restore(cluster, 0, backup)
+
+    for (const at of [1, 2]) await cluster.world.machines[at]?.start()
+    await cluster.world.until(() => [1, 2].every((at) => cluster.node(at).identity?.role === "worker"), 120_000)
+    await cluster.untilNodes(0, (nodes) => nodes.every(({ Status }) => Status.State === "ready"))
+    expect((await cluster.nodes(0)).map(({ Spec }) => Spec.Availability).sort()).toEqual(["active", "pause", "pause"])
+    expect(await configNames(cluster, 0)).toEqual(["kept"])
+  })
+
   it("restores a backup on a new host as a new node, locked with the same key, and keeps it over a restart", async () => {
     const cluster = await make(3)
     const id = await cluster.init(0, { spec: { ...init.spec, EncryptionConfig: { AutoLockManagers: true } } })

@@ -1,6 +1,10 @@
+import * as Result from "effect/Result"
 import { file, folder } from "../../../core/files/entry.ts"
+import { complete } from "../../../core/files/work.ts"
 import { seconds } from "../../../core/instant.ts"
 import type { ServiceSpec } from "../../../core/model/service.ts"
+import { createBackup } from "../../../nodes/node/backup/create.ts"
+import { encodeHeader } from "../../../nodes/node/backup/format.ts"
 import { Cluster, type ClusterOptions } from "../../../sim/index.ts"
 
 /** A service on the workers with the volume `Source` at /data. */
@@ -96,3 +100,16 @@ export const pinnedTo = (host: string) => ({ Placement: { Constraints: [`node.ho
 /** Another program that writes to the volume "data". */
 export const sidecar = (name: string): ServiceSpec =>
   withTask(withVolume(name, undefined), { ContainerSpec: { Image: "busybox:1", Command: ["sleep", "86400"] } })
+
+/** Returns a function that restores the backup on the manager's host, while the workers keep running. */
+export function backUp(cluster: Cluster) {
+  const { header, snapshot } = Result.getOrThrow(complete(createBackup(cluster.world.bestStore(), 0)))
+  const backup = Buffer.concat([encodeHeader(header), snapshot]).toString("base64")
+  return (wait = seconds(60)) => {
+    cluster.isolate("manager1")
+    cluster.leave("manager1", { force: true })
+    cluster.apply({ type: "restore", host: "manager1", request: { listenAddr: "", advertiseAddr: "" }, backup })
+    cluster.heal()
+    cluster.run(wait)
+  }
+}

@@ -1,24 +1,6 @@
-import * as Result from "effect/Result"
 import { describe, expect, it } from "vitest"
-import { complete } from "../../../core/files/work.ts"
 import { seconds } from "../../../core/instant.ts"
-import { createBackup } from "../../../nodes/node/backup/create.ts"
-import { encodeHeader } from "../../../nodes/node/backup/format.ts"
-import type { Cluster } from "../../../sim/index.ts"
-import { database, withVolume } from "./helper.ts"
-
-/** Returns a function that restores the backup on the manager's host, while the workers keep running. */
-function backUp(cluster: Cluster) {
-  const { header, snapshot } = Result.getOrThrow(complete(createBackup(cluster.world.bestStore(), 0)))
-  const backup = Buffer.concat([encodeHeader(header), snapshot]).toString("base64")
-  return () => {
-    cluster.isolate("manager1")
-    cluster.leave("manager1", { force: true })
-    cluster.apply({ type: "restore", host: "manager1", request: { listenAddr: "", advertiseAddr: "" }, backup })
-    cluster.heal()
-    cluster.run(seconds(60))
-  }
-}
+import { backUp, database, withVolume } from "./helper.ts"
 
 describe("after a restore", () => {
   it("a task that still runs confirms the home of its volume", () => {

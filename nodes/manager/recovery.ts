@@ -1,0 +1,63 @@
+import { limits } from "../../core/limits.ts"
+import { type Node, unknownDescription } from "../../core/model/node.ts"
+import type { Reader } from "../../core/store/reader.ts"
+import type { Transaction } from "../../core/store/transaction.ts"
+import type { MemberId } from "../../raft/index.ts"
+import { unconfirmHomes } from "../../scheduler/volumes/recovery.ts"
+import { clusterOf } from "./controlapi/swarm.ts"
+import { demote } from "./role-manager.ts"
+
+/* A restore and `--force-new-cluster` go on from a state that may lack nodes, managers and volumes. */
+
+/**
+ * Demotes all managers but the survivor, and returns a Raft ID that no member ever had. Managers trust IDs above the
+ * last one that they know. Nothing shows how many were given out since this state, so the count skips to the clock.
+ */
+export function retireManagers(tx: Transaction, survivorId?: string): MemberId {
+  const managers = new Set([...tx.find("nodes", "group", "member"), ...tx.find("nodes", "role", "manager")])
+  for (const node of managers) if (node.ID !== survivorId) demote(tx, node)
+
+  const cluster = clusterOf(tx)
+  const LastRaftID = Math.max((cluster?.LastRaftID ?? 0) + skippedIds_min, Math.floor(tx.wallTime))
+  if (cluster) tx.update("clusters", { ...cluster, LastRaftID })
+  return LastRaftID
+}
+
+/** For a clock that is behind that of an earlier recovery. */
+const skippedIds_min = 1_000
+
+/** Whether the store is still from before the entry that `--force-new-cluster` has appended at `recoveredAt`. */
+export const isBeforeRecovery = (reader: Reader, recoveredAt: number | undefined): boolean =>
+  recoveredAt !== undefined && (clusterOf(reader)?.Version.Index ?? 0) <= recoveredAt
+
+/** The first cycle after `--force-new-cluster`. It cancels a demotion of the survivor, which would leave no manager. */
+export function continueAlone(tx: Transaction, nodeId: string, RaftID: MemberId): void {
+  unconfirmHomes(tx, tx.find("nodes", "group", "member").length)
+  retireManagers(tx, nodeId)
+  const node = tx.get("nodes", nodeId)
+  if (node) tx.update("nodes", { ...node, Role: "manager", RaftID, Spec: { ...node.Spec, Role: "manager" } })
+}
+
+/** Whether a node that has a certificate of this cluster, but is not in the store, may have been lost in a recovery. */
+export function mayBeForgotten(reader: Reader, nodeId: string): boolean {
+  const { MayLackNodes = false, RemovedNodes = [] } = clusterOf(reader) ?? {}
+  // Any node may have dropped off a full list.
+  return MayLackNodes && RemovedNodes.length < limits.removedNodes && !RemovedNodes.includes(nodeId)
+}
+
+/**
+ * The node that a certificate names. A forgotten one is taken in again, because it may have volumes. It becomes a paused
+ * worker: its labels are lost, and so is its removal if there was one.
+ */
+export function findOrReadmit(tx: Transaction, nodeId: string): Node | undefined {
+  const known = tx.get("nodes", nodeId)
+  if (known || !mayBeForgotten(tx, nodeId)) return known
+
+  return tx.create("nodes", {
+    ID: nodeId,
+    Spec: { Role: "worker", Availability: "pause", Labels: {} },
+    Role: "worker",
+    Description: unknownDescription,
+    Status: { State: "unknown", IsUnseen: true },
+  })
+}
