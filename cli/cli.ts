@@ -67,6 +67,8 @@ export interface Cli {
   /** Calls back on SIGINT instead of dying, until the returned function is called. */
   onInterrupt(act: () => void): () => void
   readonly signals?: Signals
+  /** Calls back instead of exiting when the output cannot be written, until the returned function is called. */
+  readonly onLostOutput?: (act: () => void) => () => void
   /** Hears of each file that a stack or project is read from. */
   readonly onRead?: (path: string, bytes: Uint8Array) => void
   /** Takes what was found, where it can be shown in more than words. */

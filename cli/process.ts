@@ -31,6 +31,8 @@ export interface ProcessContext {
 let withoutReader: WithoutReader = "finish"
 /** Streams whose reader has gone. They never drain. */
 const unread = new Set<NodeJS.WriteStream>()
+/** Of commands that have to clean up before they fail for their output. */
+const lostOutputListeners = new Set<() => void>()
 
 /** The real process: its streams, environment, signals and clock. */
 export const processContext: ProcessContext = {
@@ -83,6 +85,10 @@ export const processContext: ProcessContext = {
       sleep: (milliseconds) => delay(milliseconds),
       onInterrupt: (act) => signals.on(["SIGINT"], act),
       signals,
+      onLostOutput(act) {
+        lostOutputListeners.add(act)
+        return () => void lostOutputListeners.delete(act)
+      },
     }
   },
 }
@@ -121,8 +127,10 @@ export function endWithOutput(): void {
       // A command that has failed already keeps its exit code.
       if (isReaderGone && withoutReader === "stop") process.exit()
 
-      writeError(`cannot write the output: ${error.message}\n`)
-      process.exit(1)
+      if (!unread.has(stream)) writeError(`cannot write the output: ${error.message}\n`)
+      if (lostOutputListeners.size === 0) process.exit(1)
+      unread.add(stream)
+      for (const act of lostOutputListeners) act()
     })
   }
 }

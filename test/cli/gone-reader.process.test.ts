@@ -55,6 +55,19 @@ describe("when nobody reads its output,", () => {
     expect(await exitCodeOf("compose -p site -f - up", file)).toBe(1)
   })
 
+  it("compose run on a deployed project fails, and removes its job", async () => {
+    const file = "{ name: shop, services: { web: { image: nginx } } }"
+    expect(await exitCodeOf("deploy -f -", file)).toBe(0)
+    const run = (line: string) =>
+      spawnSync(process.execPath, [main, "-H", host, ...line.split(" ")], { input: file, encoding: "utf8" }).stdout
+    expect(run("compose -f - run -T web echo heard")).toBe("heard\n")
+
+    for (const command of ["echo unheard", "tail -f /etc/hostname"]) {
+      expect(await exitCodeOf(`compose -f - run -T web ${command}`, file)).toBe(1)
+      expect(run("service ls --filter name=shop --format {{.Name}}")).toBe("shop_web\n")
+    }
+  })
+
   it("a deploy that fails says so in its exit code", async () => {
     const file =
       "services: { job: { image: busybox, command: 'false', deploy: { restart_policy: { condition: none } } } }"

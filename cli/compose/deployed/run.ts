@@ -41,6 +41,12 @@ export async function runDeployed(
   const over = new AbortController()
   const interrupt = (): void => over.abort(new CliError("", interrupted))
   const forget = [cli.onInterrupt(interrupt), cli.signals?.on(["SIGHUP"], interrupt)]
+  let isOutputLost = false
+  const forgetOutput = cli.onLostOutput?.(() => {
+    isOutputLost = true
+    over.abort(new CliError(""))
+  })
+
   try {
     const task = await watchJob(cli, ID, over.signal, ({ Status }) => Status.State === "ready")
     await requireUpgrade(cli, [task.NodeID])
@@ -49,8 +55,10 @@ export async function runDeployed(
   } finally {
     over.abort()
     for (const stop of forget) stop?.()
-    await unless([404], cli.engine.delete(at("services", ID)))
+    await unless([404], cli.engine.delete(at("services", ID))).finally(forgetOutput)
   }
+  // The last write may fail after the container has exited.
+  if (isOutputLost) throw new CliError("")
 }
 
 /** Returns the job's task once it is as wanted. Throws CliError if it cannot get there. */
