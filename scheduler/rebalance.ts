@@ -38,6 +38,7 @@ export function* rebalancing(reader: Reader, now: Instant, most: number): Work<R
     // Its data would stay behind.
     if (localVolumes(service.Spec.TaskTemplate).length > 0) continue
     if (replicasOf(service.Spec) === 1 && writesToHost(service.Spec.TaskTemplate)) continue
+    if (reader.find("tasks", "service", service.ID).some((task) => placer.pins.pinOf(reader, task))) continue
     if (companionsOf(reader, service).length > 0) continue
     yield* movesOf(reader, now, placer, service, most, moves)
   }

@@ -26,9 +26,9 @@ export function describePlan(plan: SwarmMigration, inventory: Inventory, simulat
       start_ms === undefined ? "" : ` (about ${Math.ceil(start_ms / 1_000)} s, plus its program's startup time)`
     return `DOWN while it stops (up to ${grace_s} s) and starts${start}: ${move.reason}`
   }
-  const slots = ({ id, keepsSlots }: ServiceMove): string => {
+  const slots = ({ id, keepsSlots, pinsSlots }: ServiceMove): string => {
     const service = inventory.services.find(({ ID }) => ID === id)
-    const hosts = keepsSlots && service ? slotHosts(service, inventory) : undefined
+    const hosts = (keepsSlots || pinsSlots) && service ? slotHosts(service, inventory) : undefined
     return hosts
       ? `. Each slot keeps its host: ${hosts.map((host, index) => `${index + 1} on ${host}`).join(", ")}`
       : ""

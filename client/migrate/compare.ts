@@ -17,6 +17,7 @@ import {
   portsOf,
   resumed,
   unpaused,
+  withoutMarks,
   withPorts,
 } from "./specs.ts"
 
@@ -126,7 +127,7 @@ export function copiedSettings({ Labels, Orchestration, Raft, Dispatcher, TaskDe
 const comparableNode = ({ Description, Spec, CreatedAt }: Node): Comparable => ({
   kind: "node",
   name: Description.Hostname,
-  fields: { ...unpaused(Spec), Name: undefined },
+  fields: { ...unpaused(withoutMarks(Spec)), Name: undefined },
   createdAt: CreatedAt,
   changedAt: undefined,
 })
@@ -137,7 +138,7 @@ function comparableService(service: Service, { nodes, networkNames }: Inventory)
     Networks: legacy,
     TaskTemplate,
     ...outer
-  } = withPorts(intendedSpec(withoutHomes(service.Spec)), portsOf(service))
+  } = withPorts(intendedSpec(withoutHomes(withoutMarks(service.Spec))), portsOf(service))
   const { ContainerSpec = {}, Placement = {}, Networks = legacy, ...task } = TaskTemplate
   const { Labels: ContainerLabels, Secrets, Configs, ...container } = ContainerSpec
   const fields = {

@@ -1,3 +1,4 @@
+import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
 import { volumeLabel } from "../../core/model/volume-labels.ts"
 import { configuredTiming } from "../../nodes/manager/election-timing.ts"
 import type { Service } from "../types.ts"
@@ -12,6 +13,7 @@ export function listDifferences(plan: SwarmMigration, inventory: Inventory): Rea
   return [
     "nodes, services, tasks, networks, secrets and configs get new IDs, and join tokens and certificates are new",
     ...inventory.services.flatMap((service) => idDependencies(service, inventory)),
+    ...pinnedSlots(plan),
     ...newLabels(plan, inventory),
     ...subnetChanges(plan, inventory),
     ...pluginNeeds(inventory),
@@ -48,6 +50,15 @@ const newLabels = ({ groups }: SwarmMigration, { services }: Inventory): Readonl
     .flatMap((group) => group.services)
     .filter(({ id, getsHomes }) => getsHomes && !services.find(({ ID }) => ID === id)?.Spec.Labels?.[volumeLabel])
     .map(({ name }) => describeHomes(name))
+
+const pinnedSlots = ({ groups }: SwarmMigration): ReadonlyArray<string> =>
+  groups
+    .flatMap((group) => group.services)
+    .filter(({ pinsSlots }) => pinsSlots)
+    .map(
+      ({ name }) =>
+        `each replica of ${name} stays with its data, and waits if its host is down: the nodes get the label ${slotLabelPrefix}${name}`,
+    )
 
 function subnetChanges({ pool }: SwarmMigration, { networks }: Inventory): ReadonlyArray<string> {
   const old = networks.map((network) => `${network.Name} (now ${subnetsOf(network).join(", ") || "without one"})`)

@@ -6,7 +6,7 @@ import { hostnameOf, type Inventory, isRunning, networksOf } from "./inventory.t
 import { isPeriodic } from "./periodic.ts"
 import type { PlannedPort, ServiceMove, StackGroup } from "./plan.ts"
 import { currentTasks, localSources, slotHosts, usesSlot } from "./slots.ts"
-import { digestOf, eligibleNodes, isData, isEngineSocket, isHostPort, mountsOf, portsOf } from "./specs.ts"
+import { digestOf, eligibleNodes, isData, isEngineSocket, isHostPort, mountsOf, portsOf, writesData } from "./specs.ts"
 
 /** What the user knows of services, and their specs do not tell. */
 export interface ServiceChoices {
@@ -98,6 +98,13 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
     (localSources(service).length > 0 || hasFixedHostPort(service)) &&
     slotHosts(service, inventory) !== undefined
   const getsHomes = order === "stop-first" && !choices.anyHost.includes(Spec.Name) && canGetHomes(service, inventory)
+  const pinsSlots =
+    !getsHomes &&
+    !choices.anyHost.includes(Spec.Name) &&
+    (keepsSlots || (order === "stop-first" && writesData(Spec))) &&
+    localSources(service).length > 0 &&
+    slotHosts(service, inventory) !== undefined
+
   return {
     id: ID,
     name: Spec.Name,
@@ -111,6 +118,7 @@ function moveOf(service: Service, inventory: Inventory, choices: ServiceChoices,
     ...(periodic && { isPeriodic: true }),
     ...(keepsSlots && { keepsSlots }),
     ...(getsHomes && { getsHomes }),
+    ...(pinsSlots && { pinsSlots }),
   }
 }
 

@@ -54,6 +54,8 @@ export const ServiceMove = Schema.Struct({
   keepsSlots: Schema.optionalKey(Schema.Literal(true)),
   /** It starts on the hosts that it had, and then gets the label that makes them the homes of its volumes. */
   getsHomes: Schema.optionalKey(Schema.Literal(true)),
+  /** Its replicas have data that cannot get homes, so node labels keep them on their hosts. */
+  pinsSlots: Schema.optionalKey(Schema.Literal(true)),
 })
 export type ServiceMove = typeof ServiceMove.Type
 

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto"
 import { namespaceLabel } from "../../compose/index.ts"
 import type { Mount } from "../../core/model/container-spec.ts"
 import type { PortConfig } from "../../core/model/endpoint.ts"
+import { movedLabel, slotLabelPrefix } from "../../core/model/migration-labels.ts"
 import type { NetworkCreate } from "../../core/model/network.ts"
 import type { NodeSpec } from "../../core/model/node.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
@@ -115,6 +116,22 @@ export function isData(mount: Mount): boolean {
   const { Type = "bind", Source, ReadOnly } = mount
   if (!Source || isEngineSocket(mount) || ["/etc/localtime", "/etc/timezone"].includes(Source)) return false
   return Type === "volume" || (Type === "bind" && !ReadOnly)
+}
+
+export const writesData = (spec: ServiceSpec): boolean =>
+  mountsOf(spec).some((mount) => isData(mount) && !mount.ReadOnly)
+
+export const markedAsMoved = (spec: ServiceSpec): ServiceSpec => ({
+  ...spec,
+  Labels: { ...spec.Labels, [movedLabel]: "true" },
+})
+
+/** Without the labels that only the new swarm's services and nodes get. */
+export function withoutMarks<Spec extends ServiceSpec | NodeSpec>(spec: Spec): Spec {
+  const labels = Object.entries(spec.Labels ?? {}).filter(
+    ([key]) => key !== movedLabel && !key.startsWith(slotLabelPrefix),
+  )
+  return spec.Labels ? { ...spec, Labels: Object.fromEntries(labels) } : spec
 }
 
 /** Volumes of plugins count as the host's own: some are. */

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util"
+import { slotLabelPrefix } from "../../core/model/migration-labels.ts"
 import type { ServiceSpec } from "../../core/model/service.ts"
 import { CliError } from "../errors.ts"
 import type { Service } from "../types.ts"
@@ -9,7 +10,7 @@ import { type Inventory, readInventory, readObjects } from "./inventory.ts"
 import { hasStandIn, type ServiceMove } from "./plan.ts"
 import { describePlugin, missingPlugins } from "./plugins.ts"
 import { localSources, slotHosts } from "./slots.ts"
-import { isStopped, parked, standIn, translate, withoutHostPorts } from "./specs.ts"
+import { isStopped, markedAsMoved, parked, standIn, translate, withoutHostPorts, writesData } from "./specs.ts"
 
 /** The specs with which services begin in the new swarm, from what they are in the old one now. Records what it has read. */
 export async function prepareSpecs(
@@ -31,6 +32,7 @@ export async function prepareSpecs(
   return moves.flatMap((move) => {
     const spec = translate(originalOf(move, from), from, to)
     if (hasStandIn(move)) return [withoutHostPorts(spec), standIn(spec, move)]
+    if (move.order === "stop-first" && writesData(spec)) return [markedAsMoved(spec)]
     // One that has run once is not to run again, and a scheduler can scale it up.
     if (move.order === "idle" && !move.isPeriodic && spec.Mode?.Replicated)
       return [{ ...spec, Mode: { Replicated: { Replicas: 0 } } }]
@@ -49,7 +51,7 @@ function recordSlots({ journal }: SwarmContext, move: ServiceMove, from: Invento
   const service = originalOf(move, from)
   if (isStopped(service.Spec) || hasStandIn(move) || (!move.keepsSlots && localSources(service).length === 0)) return
   const hosts = slotHosts(service, from, move.getsHomes ? 1 : 2)
-  if (hosts === undefined && (move.keepsSlots || move.getsHomes))
+  if (hosts === undefined && (move.keepsSlots || move.getsHomes || move.pinsSlots))
     throw new CliError(`${move.name} no longer has one task on each of its hosts, so its slots cannot keep their hosts`)
   const { [move.name]: _, ...others } = journal.records.slots
   journal.amend({ ...journal.records, slots: hosts ? { ...others, [move.name]: hosts } : others })
@@ -60,9 +62,25 @@ const recordedSlots = ({ journal }: SwarmContext, name: string): ReadonlyArray<s
 
 export async function startInNewSwarm(context: SwarmContext, specs: ReadonlyArray<ServiceSpec>): Promise<void> {
   const { plan, drydock, registryAuth } = context
+  const moves = plan.groups.flatMap(({ services }) => services)
   for (const spec of specs) {
     const headers = plan.withRegistryAuth ? registryAuth(spec.TaskTemplate.ContainerSpec?.Image ?? "") : {}
-    await drydock.start(spec, headers, recordedSlots(context, spec.Name))
+    const slots = recordedSlots(context, spec.Name)
+    if (slots && moves.some(({ name, pinsSlots }) => pinsSlots && name === spec.Name))
+      await pinSlots(context, spec.Name, slots)
+    await drydock.start(spec, headers, slots)
+  }
+}
+
+/** The labels are on the nodes, because the next deploy replaces those of the service. */
+async function pinSlots({ plan, drydock }: SwarmContext, service: string, slots: ReadonlyArray<string>): Promise<void> {
+  const label = slotLabelPrefix + service
+  for (const { name } of plan.hosts) {
+    const slot = slots.indexOf(name) + 1
+    await drydock.updateNode(name, (spec) => {
+      const { [label]: _, ...others } = spec.Labels ?? {}
+      return { ...spec, Labels: slot > 0 ? { ...others, [label]: String(slot) } : others }
+    })
   }
 }
 

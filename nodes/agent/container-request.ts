@@ -3,6 +3,7 @@ import { type Millis, nanosToMillis } from "../../core/instant.ts"
 import { containerKeysOf } from "../../core/model/carried/container-keys.ts"
 import type { ContainerSpec, Mount } from "../../core/model/container-spec.ts"
 import { defaultStopGracePeriod } from "../../core/model/defaults.ts"
+import { movedLabel } from "../../core/model/migration-labels.ts"
 import { serviceNetworks } from "../../core/model/network.ts"
 import { withCreatedPaths } from "../../core/model/project-labels.ts"
 import type { Task } from "../../core/model/task.ts"
@@ -58,6 +59,7 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
     spec: { ...assignment.spec, ContainerSpec: containerSpec, ...(LogDriver && { LogDriver }) },
     labels: {
       ...containerSpec.Labels,
+      ...(assignment.serviceLabels?.[movedLabel] && { [movedLabel]: "true" }),
       "com.docker.swarm.node.id": node.id,
       [serviceIdLabel]: task.ServiceID,
       "com.docker.swarm.service.name": serviceName,

@@ -13,6 +13,7 @@ import { nodeWithFolder } from "./host-folders.ts"
 import { type IsOverdue, withLastResorts } from "./last-resort.ts"
 import { NodeIndex } from "./node-index.ts"
 import type { NodeInfo } from "./node-info.ts"
+import { type Pin, PinnedSlots } from "./pinned-slots.ts"
 import { Pipeline } from "./pipeline.ts"
 import { AvoidingRanking, ClusterRanking, Failures, type Ranking, type RankingContext } from "./ranking.ts"
 import type { Request } from "./request.ts"
@@ -49,6 +50,7 @@ export interface Decisions {
  */
 export class Placer {
   readonly nodes = new NodeIndex()
+  readonly pins = new PinnedSlots()
   readonly #failures = new Failures()
   readonly #waiting = new Waiting()
   /** Groups with a member that was not tried yet. */
@@ -85,6 +87,7 @@ export class Placer {
     for (const node of reader.all("nodes")) {
       yield
       this.nodes.putNode(node)
+      this.pins.note(node.ID, node)
       this.#changedNodes.add(node.ID)
       if (node.Status.State === "unknown") this.#awaited.add(node.ID)
     }
@@ -101,6 +104,7 @@ export class Placer {
       const node = reader.get("nodes", change.id)
       if (node) this.nodes.putNode(node)
       else this.nodes.removeNode(change.id)
+      this.pins.note(change.id, node)
       if (node?.Status.State !== "unknown") this.#awaited.delete(change.id)
       this.#changedNodes.add(change.id)
       this.#hasFreedResources = true
@@ -134,6 +138,7 @@ export class Placer {
       request.hasLocalVolumes ||
       claimsOfTask(reader, task).length > 0 ||
       pullerFor(reader, task) ||
+      this.pins.pinOf(reader, task) ||
       (request.writesToHost && nodeWithFolder(reader, task))
     )
       this.#returning.set(id, [
@@ -217,7 +222,11 @@ export class Placer {
     for (const id of [...ids]) {
       const task = reader.get("tasks", id)
       if (task === undefined) continue
-      const found = nodeWithData(reader, this.nodes, task, this.#chosen) ?? nodeWithImage(reader, this.nodes, task)
+      const pin = this.pins.pinOf(reader, task)
+      const found = pin
+        ? this.#pinnedNode(reader, task, pin)
+        : (nodeWithData(reader, this.nodes, task, this.#chosen) ?? nodeWithImage(reader, this.nodes, task))
+
       const wasHeld = this.#held.delete(id)
       if (found !== undefined) this.#waiting.remove(id)
       if (found === "wait") this.#held.add(id)
@@ -225,6 +234,18 @@ export class Placer {
       else if (wasHeld) this.take(reader, id, task)
       yield
     }
+  }
+
+  #pinnedNode(reader: Reader, task: Task, { node, label }: Pin): NodeInfo | "wait" {
+    const info = this.nodes.get(node.ID)
+    if (info === undefined) return "wait"
+    const pipeline = new Pipeline(this.nodes.requestOf(reader, task))
+    if (pipeline.passes(info)) return info
+
+    const obstacle = new Verdicts(pipeline, [info], info.order + 1).explain()
+    const reason = `waiting for ${node.Description.Hostname}, whose label ${label} keeps this replica with its data (${obstacle})`
+    if (task.Status.Err !== reason) this.#unplaced.push({ taskId: task.ID, reason })
+    return "wait"
   }
 
   /** Tasks follow those with the same volume that this round has placed. Returns whether the group has others. */

@@ -96,6 +96,28 @@ describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in it
   it("takes over a stack with its volume and secret, and keeps its network when the engine leaves", async () => {
     expect((await site.migrate(["--settle=0s"])).output).toMatch(/Moved to Drydock.*no health check.*bank_db/s)
     await expect(site.deploy({ bank })).rejects.toThrow("name conflicts with an existing object")
+
+    // What the old swarm would create for the moved service, and for another one.
+    const create = (name: string) => {
+      const options = [`--label=com.docker.swarm.service.name=${name}`, "--volume=bank_data:/data", "--volume=/scratch"]
+      return site.docker("create", "--network=none", ...options, "busybox:1.36", "sleep", "1d")
+    }
+    const other = await create("backup")
+    const volumes = await site.docker("volume", "ls", "-q")
+    await create("bank_db")
+    await eventually("the second writer is gone", async () => (await site.docker("volume", "ls", "-q")) === volumes)
+    expect(site.first.daemon.log()).toContain("bank_db has moved to Drydock")
+    await site.docker("rm", "-v", other)
+
+    // One that has had the time to write keeps its anonymous volume.
+    site.first.daemon.signal("SIGSTOP")
+    const writer = await site.docker("start", await create("bank_db"))
+    await site.docker("exec", writer, "touch", "/scratch/rows")
+    const withRows = await site.docker("volume", "ls", "-q")
+    site.first.daemon.signal("SIGCONT")
+    await eventually("it is gone too", async () => (await site.docker("ps", "-aqf", `id=${writer}`)) === "")
+    expect(await site.docker("volume", "ls", "-q")).toBe(withRows)
+
     expect(await site.migrate(["--finish", "--settle=0s"])).toEqual(succeeded)
     expect(await site.docker("info", "-f", "{{.Swarm.LocalNodeState}}")).toBe("inactive")
     const sum = createHash("md5").update(password).digest("hex")

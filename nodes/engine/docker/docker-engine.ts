@@ -21,6 +21,7 @@ import type { EngineError } from "./error.ts"
 import { TaskFiles } from "./files.ts"
 import { daemonLabel, removeFormerContainers } from "./former-containers.ts"
 import { type NetworkLease, Networks } from "./networks.ts"
+import { fenceOldSwarm } from "./old-swarm.ts"
 
 export interface DockerEngineOptions {
   /** The engine's unix socket, e.g. /var/run/docker.sock. */
@@ -115,6 +116,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
     const flowing = (error: string | undefined) => availability.set("events", error)
     yield* Effect.forkScoped(watchEvents(docker, label, { happened, catchUp: commands.catchUp, flowing }))
     yield* Effect.forkScoped(availability.watch(docker))
+    yield* Effect.forkScoped(fenceOldSwarm({ docker, nodeId, disk, warn }))
     // Without the engine's events, only the process table shows that a container has exited.
     const checkProcesses = Effect.sync(() => {
       if (availability.away.isOpen()) commands.lookAtProcesses()

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs"
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
+import type { NodeSpec } from "../../../core/model/node.ts"
 import type { Simulation } from "../../../sim/cluster/simulation.ts"
 import { randomRuns } from "../../support/runs.ts"
 import { journalOf, succeeded } from "./stacks.ts"
@@ -54,6 +55,38 @@ describe("replicas that have an identity and something on their hosts", () => {
       expect(places(site.new)).toEqual(before)
     }
     expect(site.new.tasks("s_zk")).toHaveLength(12)
+  })
+
+  it.each([
+    ["a volume", member],
+    ["a volume and no template", "volumes: [data:/data]"],
+    ["a folder", `${identity}, volumes: [/tmp:/data]`],
+  ])("wait for their own hosts with %s, also after the next deploy", async (_, keys) => {
+    const site = grownOn(["node3", "node1", "node2"], keys)
+    const before = places(site.old)
+    expect(await site.migrate("--finish")).toEqual(succeeded)
+    const { ID, Version, Spec } = site.new.service("s_zk")
+    const spec = { ...Spec, Labels: {}, TaskTemplate: { ...Spec.TaskTemplate, ForceUpdate: 1 } }
+    site.new.request({ op: "service.update", name: ID, version: Version.Index, spec, rollback: false })
+    site.new.run(60_000)
+    expect(places(site.new)).toEqual(before)
+
+    const change = (fields: Partial<NodeSpec>): ReadonlyArray<string> => {
+      const { ID, Version, Spec } = site.new.node("node3")
+      site.new.request({ op: "node.update", name: ID, version: Version.Index, spec: { ...Spec, ...fields } })
+      site.new.run(90_000)
+      return places(site.new)
+    }
+    expect(change({ Availability: "drain" })).toEqual(["2 on node1", "3 on node2"])
+    expect(
+      site.new
+        .tasks("s_zk")
+        .map(({ Status }) => Status.Err)
+        .join(),
+    ).toContain("waiting for node3, whose label drydock.slot.s_zk")
+    expect(change({ Availability: "active" })).toEqual(before)
+    expect(change({ Availability: "drain" })).toHaveLength(2)
+    expect(change({ Labels: {} })).toHaveLength(3)
   })
 
   it("never run on each other's hosts, there and back, wherever the command is killed", async () => {

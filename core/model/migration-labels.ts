@@ -1,0 +1,8 @@
+/**
+ * On a migrated service that writes data, and on its containers. While such a container runs, its node removes the
+ * containers that Docker's own swarm makes for a service of that name on the same data.
+ */
+export const movedLabel = "drydock.migrate.moved"
+
+/** The node label `drydock.slot.SERVICE=2` makes that replica of the service run on this node, or wait for it. */
+export const slotLabelPrefix = "drydock.slot."
