@@ -5,7 +5,7 @@ import type { FlagValues } from "../args/flag.ts"
 import { timestamp } from "../args/timestamp.ts"
 import type { Cli } from "../cli.ts"
 import type { taskLogFlags } from "./flags.ts"
-import { printAllLogs } from "./print.ts"
+import { type LogSource, printAllLogs } from "./print.ts"
 import { taskLines } from "./task-lines.ts"
 
 /** A service or a task. */
@@ -27,6 +27,7 @@ export async function printTaskLogs(
   cli: Cli,
   targets: ReadonlyArray<LogTarget>,
   flags: FlagValues<typeof taskLogFlags>,
+  findNew?: (signal: AbortSignal) => Promise<ReadonlyArray<LogTarget>>,
 ): Promise<void> {
   if (targets.some(({ tty }) => tty) && !flags.raw) throw new CliError("tty service logs only supported with --raw")
   const query = {
@@ -37,13 +38,16 @@ export async function printTaskLogs(
     // Which task a line is of stands in its details.
     details: flags.details || !flags.raw ? 1 : undefined,
     follow: flags.follow ? 1 : undefined,
-    tail: flags.tail,
   }
-  const sources = targets.map(({ path, tty, digits }) => ({
-    path,
-    query,
-    tty,
-    ...(!flags.raw && { format: taskLines(cli, { ...flags, digits }) }),
-  }))
-  await printAllLogs(cli, sources, flags.follow)
+  const sourcesOf = (found: ReadonlyArray<LogTarget>, tail: string): ReadonlyArray<LogSource> =>
+    found.map(({ path, tty, digits }) => ({
+      path,
+      query: { ...query, tail },
+      tty,
+      ...(!flags.raw && { format: taskLines(cli, { ...flags, digits }) }),
+    }))
+
+  // All lines of a new target were written after the command began, so --tail drops none.
+  const findSources = findNew && (async (signal: AbortSignal) => sourcesOf(await findNew(signal), "all"))
+  await printAllLogs(cli, sourcesOf(targets, flags.tail), flags.follow, findSources)
 }

@@ -1,9 +1,12 @@
 import * as api from "../../client/api/index.ts"
 import { CliError } from "../../client/errors.ts"
+import type { Service } from "../../client/types.ts"
+import type { ServiceSpec } from "../../core/model/service.ts"
 import { descope, scope } from "../../core/model/stack.ts"
+import type { Cli } from "../cli.ts"
 import { atLeast, command as define } from "../command.ts"
 import { taskLogFlags } from "../logs/flags.ts"
-import { printTaskLogs, serviceTarget } from "../logs/task-logs.ts"
+import { type LogTarget, printTaskLogs, serviceTarget } from "../logs/task-logs.ts"
 import { checkStackName, stackFilter } from "./namespace.ts"
 
 export const command = define({
@@ -18,6 +21,7 @@ export const command = define({
     const stack = checkStackName(name)
     const services = await api.listServices(cli.engine, { filters: [stackFilter(stack)] })
     if (services.length === 0) throw new CliError(`nothing found in stack: ${stack}`)
+
     const all = services.map(({ Spec }) => Spec).sort((a, b) => (a.Name < b.Name ? -1 : 1))
     const named = wanted.map((word) => {
       const found = all.find(({ Name }) => Name === scope(stack, word)) ?? all.find(({ Name }) => Name === word)
@@ -25,12 +29,44 @@ export const command = define({
       const names = all.map(({ Name }) => descope(stack, Name)).join(", ")
       throw new CliError(`stack ${stack} has no service ${word}; it has ${names}`)
     })
-    const targets = [...new Set(named.length > 0 ? named : all)].flatMap((spec) => {
+
+    const targetsOf = (spec: ServiceSpec): ReadonlyArray<LogTarget> => {
       const target = serviceTarget(spec.Name, spec)
-      if (!target.tty || flags.raw || named.length > 0) return [target]
+      if (!target.tty || flags.raw || named.includes(spec)) return [target]
       cli.err(`${spec.Name} is left out: the logs of a service with a tty need --raw\n`)
       return []
-    })
-    await printTaskLogs(cli, targets, flags)
+    }
+    const isWanted = ({ Name }: ServiceSpec): boolean => named.length === 0 || named.some((spec) => spec.Name === Name)
+    const newServices = watchServices(cli, stack, services)
+    const findNew = async (signal: AbortSignal) => (await newServices(signal)).filter(isWanted).flatMap(targetsOf)
+
+    const targets = [...new Set(named.length > 0 ? named : all)].flatMap(targetsOf)
+    await printTaskLogs(cli, targets, flags, flags.follow ? findNew : undefined)
   },
 })
+
+/** Each call of the result returns the services that the stack has gained since the last. */
+function watchServices(
+  cli: Cli,
+  stack: string,
+  first: ReadonlyArray<Service>,
+): (signal: AbortSignal) => Promise<ReadonlyArray<ServiceSpec>> {
+  const known = new Set(first.map(({ ID }) => ID))
+  let isFailing = false
+
+  return async (signal) => {
+    try {
+      const services = await api.listServices(cli.engine, { filters: [stackFilter(stack)], signal })
+      const added = services.filter(({ ID }) => !known.has(ID))
+      for (const { ID } of added) known.add(ID)
+      isFailing = false
+      return added.map(({ Spec }) => Spec)
+    } catch (error) {
+      // The open logs outlast an election, so this does too.
+      if (signal.aborted || !(error instanceof CliError)) throw error
+      if (!isFailing) cli.err(`cannot look for new services at the moment: ${error.message}\n`)
+      isFailing = true
+      return []
+    }
+  }
+}
