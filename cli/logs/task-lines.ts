@@ -1,5 +1,5 @@
 import * as api from "../../client/api/index.ts"
-import { CliError } from "../../client/errors.ts"
+import { CliError, isNotFound } from "../../client/errors.ts"
 import type { Cli } from "../cli.ts"
 import { shortId } from "../format/human.ts"
 import { resolver } from "../service/tasks.ts"
@@ -26,7 +26,11 @@ export function taskLines(cli: Cli, style: TaskLineStyle): (line: Buffer) => Pro
   const whose = async (node: string, service: string, id: string): Promise<string> => {
     const host = await name("nodes", node)
     const serviceName = await name("services", service)
-    const task = await api.inspectTask(cli.engine, id)
+    // A slow reader gets lines of tasks that have been removed meanwhile.
+    const task = await api.inspectTask(cli.engine, id).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error
+      return { ID: id, Slot: "?" }
+    })
     const slot = String(task.Slot ?? 0)
     const suffix = style["no-task-ids"] ? "" : `.${style["no-trunc"] ? task.ID : shortId(task.ID)}`
     return `${serviceName}.${slot}${suffix}@${host}${" ".repeat(Math.max(0, style.digits - slot.length))}`

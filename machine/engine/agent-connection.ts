@@ -65,9 +65,10 @@ export class AgentConnection {
       this.#exec(now, number, command)
       return
     }
-    if (command.op === "logs-stop") {
-      outbox.emitAll(readers.stop(command.command))
-      outbox.emit({ type: "done", command: number, reply: { op: "logs-stop" } })
+    if (command.op === "logs-stop" || command.op === "logs-pause") {
+      if (command.op === "logs-stop") outbox.emitAll(readers.stop(command.command))
+      else if (command.isPaused) outbox.emitAll(readers.cut(command.command))
+      outbox.emit({ type: "done", command: number, reply: { op: command.op } })
       return
     }
     if (command.op === "logs") readers.expect(number)

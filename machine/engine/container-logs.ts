@@ -131,8 +131,9 @@ export class ContainerLogs {
 
   read(containerId: string, since: Instant | undefined, tail: number | undefined): ReadonlyArray<LogEntry> {
     const entries = this.#entries.get(containerId) ?? []
-    const recent = since === undefined ? entries : entries.filter(({ at }) => at >= since)
-    return tail === undefined ? [...recent] : tail === 0 ? [] : recent.slice(-tail)
+    // As in Docker, `since` only finds the first line: the clock may have been set back after it.
+    const first = entries.findIndex(({ at }) => at >= (since ?? at))
+    return first < 0 ? [] : entries.slice(Math.max(first, entries.length - (tail ?? entries.length)))
   }
 
   /** How many lines it ever wrote. */

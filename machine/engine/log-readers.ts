@@ -49,6 +49,11 @@ export class LogReaders {
     return this.#expected.delete(number) || this.#following.delete(number) ? [done(number)] : []
   }
 
+  /** Stands for a pause, because a simulated log costs nothing to open again. */
+  cut(command: number): ReadonlyArray<EngineEvent> {
+    return this.#following.delete(command) ? [{ type: "done", command, reply: { op: "logs", isCut: true } }] : []
+  }
+
   #of(containerId: string): ReadonlyArray<number> {
     return [...this.#following].filter(([, id]) => id === containerId).map(([number]) => number)
   }

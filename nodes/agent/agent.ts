@@ -345,7 +345,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       case "failed": {
         const asked = this.#asked.get(event.command)
         this.#asked.delete(event.command)
-        if (this.#logs.done(event.command) || this.#volumes?.engineReplied(event)) break
+        if (this.#logs.done(this.#now, event) || this.#volumes?.engineReplied(event)) break
         if (asked !== undefined && !this.#tasks.prefetches.engineReplied(event)) this.#answered(asked, event)
         break
       }

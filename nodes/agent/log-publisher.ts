@@ -1,6 +1,6 @@
 import { earliest, type Instant, type Millis } from "../../core/instant.ts"
 import { limits } from "../../core/limits.ts"
-import type { EngineCommand } from "../engine/engine.ts"
+import type { EngineCommand, EngineEvent } from "../engine/engine.ts"
 import type { LogAck, LogBatch, LogBatchMessage, LogOptions, LogOrder } from "../protocol/log-broker.ts"
 import { type LogEntry, logEntry_bytes, sizeOf } from "../protocol/log-entry.ts"
 import { LogSource } from "./log-source.ts"
@@ -17,6 +17,8 @@ interface Subscription {
   expires: Instant
   batch: LogBatch | undefined
   resendAt: Instant | undefined
+  /** The reader waits for a sign that the subscription lives. */
+  owesBatch?: boolean
 }
 
 /** What the publisher needs of the agent. */
@@ -44,20 +46,27 @@ export class LogPublisher {
   receive(now: Instant, order: LogOrder): void {
     if (order.type === "logs") this.#order(now, order)
     else if (order.type === "logs-end") this.#end(order.id)
+    else if (order.ack.removed) this.#keep(now, order.id, order.ack.removed)
     else this.#acked(order.id, order.ack)
   }
 
   entries(command: number, entries: ReadonlyArray<LogEntry>): void {
     const source = this.#byCommand.get(command)
     source?.take(entries)
+    // Not left to `take`, which is not called while the agent has no session.
+    if (source && source.bytes >= limits.gatheredLogBytes) this.#pause(source, true)
   }
 
   /** An engine command finished or failed. Returns whether it was a log command. */
-  done(command: number): boolean {
+  done(now: Instant, event: Extract<EngineEvent, { readonly type: "done" | "failed" }>): boolean {
+    const { command } = event
     const source = this.#byCommand.get(command)
     if (source === undefined) return false
     this.#byCommand.delete(command)
-    if (source.command === command) source.end()
+
+    if (event.type === "failed") source.fail(now, event.error)
+    else if (event.reply.op === "logs" && event.reply.isCut) source.command = undefined
+    else source.end()
     return true
   }
 
@@ -70,7 +79,7 @@ export class LogPublisher {
         this.#end(subscription.id)
         continue
       }
-      for (const source of subscription.sources.values()) this.#feed(source)
+      for (const source of subscription.sources.values()) this.#feed(now, source)
       const batch = this.#due(now, subscription)
       if (batch) messages.push({ type: "log-batch", id: subscription.id, reader: subscription.reader, batch })
     }
@@ -101,20 +110,34 @@ export class LogPublisher {
     }
   }
 
-  /** Back pressure: stops reading from the engine when the buffer is full, and resumes when it is empty. */
-  #feed(source: LogSource): void {
-    if (source.bytes >= limits.gatheredLogBytes) {
-      this.#stop(source.command)
-      source.command = undefined
-      return
-    }
-    if (!source.wantsEngine || source.bytes > 0) return
+  /** Renews a subscription for tasks that the leader no longer knows. */
+  #keep(now: Instant, id: string, removed: ReadonlyArray<string>): void {
+    const subscription = this.#subscriptions.get(id)
+    if (subscription === undefined) return
+    this.#order(now, { ...subscription, type: "logs", tasks: removed.map((taskId) => ({ taskId })) })
+    for (const taskId of removed) subscription.sources.get(taskId)?.noteRemoval()
+    subscription.owesBatch = true
+  }
+
+  #pause(source: LogSource, isPaused: boolean): void {
+    if (source.command === undefined || source.isPaused === isPaused) return
+    source.isPaused = isPaused
+    this.#around.command({ op: "logs-pause", command: source.command, isPaused })
+  }
+
+  /** Resumes or opens the engine's stream once half of the buffer is free. */
+  #feed(now: Instant, source: LogSource): void {
+    if (source.bytes > limits.gatheredLogBytes / 2) return
+    this.#pause(source, false)
+    if (!source.wantsEngine) return
+
     const container = this.#around.containerOf(source.taskId)
-    if (container === undefined && source.follow) return
+    if (container === undefined && source.awaitsContainer) return
     if (container === undefined || container === "none") {
-      source.end()
+      source.fail(now, "no such container")
       return
     }
+
     const number = this.#around.command(source.open(container))
     source.command = number
     this.#byCommand.set(number, source)
@@ -130,7 +153,9 @@ export class LogPublisher {
         parts.push(part)
         room -= part.entries.reduce((sum, entry) => sum + sizeOf(entry), logEntry_bytes)
       }
-      if (parts.length === 0) return undefined
+      if (parts.length === 0 && !subscription.owesBatch) return undefined
+      subscription.owesBatch = false
+
       this.#life ??= this.#around.newLife()
       subscription.batch = { batchId: `${this.#life}.${++this.#batches}`, parts }
     } else if (subscription.resendAt !== undefined && now < subscription.resendAt) return undefined
@@ -150,6 +175,12 @@ export class LogPublisher {
       const elsewhere = resume.get(taskId)
       if (elsewhere) this.#stop(source?.restart(elsewhere.position))
       else source?.confirm()
+
+      // A task with more to send goes last, or a busy one would keep the others waiting for ever.
+      if (source?.bytes && subscription.options.follow) {
+        subscription.sources.delete(taskId)
+        subscription.sources.set(taskId, source)
+      }
     }
   }
 

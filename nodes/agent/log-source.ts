@@ -9,6 +9,14 @@ import { type LogEntry, sizeOf } from "../protocol/log-entry.ts"
  */
 const wholeMillisecond = 1_000_000_000
 
+interface Queued {
+  readonly entry: LogEntry
+  /** The position after it. */
+  readonly to: LogPosition | undefined
+  /** It is no line of the log, but says that some are lost. */
+  readonly isGap?: true
+}
+
 /** Streams one task's log to one reader: from the engine into a short queue, and from there to the reader in parts. */
 export class LogSource {
   readonly taskId: string
@@ -17,10 +25,15 @@ export class LogSource {
   #read: LogPosition | undefined
   /** The position at the end of the queue. */
   #gathered: LogPosition | undefined
-  #queue: Array<LogEntry> = []
+  /** The entry before that position, if this source has seen it. */
+  #last: LogEntry | undefined
+  #queue: Array<Queued> = []
   #bytes = 0
   /** The engine command under way. */
   command: number | undefined
+  /** Whether that command is paused. */
+  isPaused = false
+  #isRemoved = false
   /** Entries to drop after reopening the log: `since` repeats all entries of its millisecond. */
   #toSkip: LogPosition | undefined
   /** The engine was asked for the tail of the log, and has not returned a line yet. */
@@ -40,8 +53,9 @@ export class LogSource {
     this.#gathered = read
   }
 
-  get follow(): boolean {
-    return this.#options.follow
+  /** Whether to wait if the task has no container. */
+  get awaitsContainer(): boolean {
+    return this.#options.follow && !this.#isRemoved
   }
 
   get bytes(): number {
@@ -56,6 +70,7 @@ export class LogSource {
   open(containerId: string): EngineCommand {
     const { follow, tail, since } = this.#options
     const from = this.#gathered
+    this.isPaused = false
     this.#toSkip = from
     this.#inexactAt = undefined
     this.#atTail = from === undefined && tail !== undefined
@@ -71,41 +86,57 @@ export class LogSource {
 
   take(entries: ReadonlyArray<LogEntry>): void {
     for (const entry of entries) {
-      if (this.#toSkip?.at === entry.at && this.#toSkip.skip > 0) {
-        this.#toSkip = { at: entry.at, skip: this.#toSkip.skip - 1 }
-        continue
-      }
-      this.#toSkip = undefined
+      if (this.#isRepeated(entry)) continue
       if (this.#atTail) this.#inexactAt = entry.at
       this.#atTail = false
       this.#gathered = this.#after(this.#gathered, entry)
-      this.#queue.push(entry)
-      this.#bytes += sizeOf(entry)
+      this.#last = entry
+      this.#push({ entry, to: this.#gathered })
     }
   }
 
-  /** Marks the end of the log: the engine has no more lines, or the task will never have a container. */
+  /** Marks the end of the log. */
   end(): void {
     this.command = undefined
     this.#exhausted = true
+  }
+
+  /** Ends a log that cannot be read further. One that never existed lacks nothing. */
+  fail(now: Instant, error: string): void {
+    const isAbsent = /no such container|marked for removal|does not support reading/i.test(error)
+    if (this.#gathered || !isAbsent) this.#reportGap(now, error)
+    this.end()
+  }
+
+  /** The task was removed, and the reader has not seen the end of its log. */
+  noteRemoval(): void {
+    this.#isRemoved = true
+    this.#told = false
   }
 
   /** The next part, of about `bytesMax` bytes at most. An unconfirmed part is returned again. */
   part(bytesMax: number): LogPart | undefined {
     if (this.#sent !== undefined) return this.#sent.part
     if (this.#told || (this.#queue.length === 0 && !this.#exhausted)) return undefined
+
     let count = 0
     let bytes = 0
-    let to = this.#read
-    for (const entry of this.#queue) {
-      if (count > 0 && bytes + sizeOf(entry) > bytesMax) break
-      to = this.#after(to, entry)
+    for (const { entry } of this.#queue) {
       bytes += sizeOf(entry)
+      if (count > 0 && bytes > bytesMax) break
       count++
     }
-    const entries = this.#queue.slice(0, count).filter(({ stream }) => this.#options[stream])
-    const done = this.#exhausted && count === this.#queue.length
-    const part = { taskId: this.taskId, ...(this.#read && { from: this.#read }), ...(to && { to }), entries, done }
+
+    const queued = this.#queue.slice(0, count)
+    const to = queued.at(-1)?.to ?? this.#read
+    const part = {
+      taskId: this.taskId,
+      ...(this.#read && { from: this.#read }),
+      ...(to && { to }),
+      entries: queued.filter(({ entry, isGap }) => isGap || this.#options[entry.stream]).map(({ entry }) => entry),
+      done: this.#exhausted && count === this.#queue.length,
+      ...(queued.some(({ isGap }) => isGap) && { hasGap: true }),
+    }
     this.#sent = { part, count }
     return part
   }
@@ -116,7 +147,7 @@ export class LogSource {
     if (sent === undefined) return
     this.#sent = undefined
     this.#read = sent.part.to
-    for (const entry of this.#queue.splice(0, sent.count)) this.#bytes -= sizeOf(entry)
+    for (const { entry } of this.#queue.splice(0, sent.count)) this.#bytes -= sizeOf(entry)
     if (sent.part.done) this.#told = true
   }
 
@@ -125,6 +156,7 @@ export class LogSource {
     const { command } = this
     this.#read = position
     this.#gathered = position
+    this.#last = undefined
     this.#queue = []
     this.#bytes = 0
     this.#sent = undefined
@@ -136,6 +168,34 @@ export class LogSource {
 
   #after(position: LogPosition | undefined, { at }: LogEntry): LogPosition {
     if (at === this.#inexactAt) return { at, skip: wholeMillisecond }
-    return position?.at === at ? { at, skip: position.skip + 1 } : { at, skip: 1 }
+    // The times of stdout and stderr are not in order.
+    return position && at <= position.at ? { at: position.at, skip: position.skip + 1 } : { at, skip: 1 }
+  }
+
+  /** Whether a reopened log repeats this entry. Reports a gap if the repetition does not lead to the last entry. */
+  #isRepeated(entry: LogEntry): boolean {
+    if (this.#toSkip === undefined) return false
+    const { at, skip } = this.#toSkip
+    const isRepeated = entry.at <= at
+    this.#toSkip = isRepeated && skip > 1 ? { at, skip: skip - 1 } : undefined
+    if (this.#toSkip) return true
+
+    const { data, time } = this.#last ?? entry
+    const before = this.#gathered?.skip ?? 0
+    const isSeamless = isRepeated
+      ? entry.data === data && entry.time === time
+      : before >= wholeMillisecond && skip < before
+    if (!isSeamless) this.#reportGap(entry.at, "the log was rotated before they were read")
+    return isRepeated
+  }
+
+  #reportGap(at: Instant, reason: string): void {
+    const data = `drydock: lines are missing here: ${reason.replace(/[^ -~]/g, "?")}\n`
+    this.#push({ entry: { stream: "stderr", at, data }, to: this.#gathered, isGap: true })
+  }
+
+  #push(queued: Queued): void {
+    this.#queue.push(queued)
+    this.#bytes += sizeOf(queued.entry)
   }
 }

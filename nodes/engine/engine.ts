@@ -49,6 +49,8 @@ export type EngineCommand =
       readonly tail?: number
       readonly since?: Instant
     }
+  /** Holds back the events of a `logs` command, or lets them flow again. The engine may cut the command instead. */
+  | { readonly op: "logs-pause"; readonly command: number; readonly isPaused: boolean }
   /** Ends a `logs` command, which is then done at once; no event of it follows. */
   | { readonly op: "logs-stop"; readonly command: number }
 
@@ -146,7 +148,9 @@ export type EngineReply =
   | { readonly op: "remove" }
   | { readonly op: "hook"; readonly exitCode: number; readonly output: string }
   | { readonly op: "list"; readonly containers: ReadonlyArray<ContainerSummary> }
-  | { readonly op: "logs" }
+  /** `isCut`: the log goes on, and another command has to read the rest. */
+  | { readonly op: "logs"; readonly isCut?: true }
+  | { readonly op: "logs-pause" }
   | { readonly op: "logs-stop" }
 
 export type EngineEvent =

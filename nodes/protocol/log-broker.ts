@@ -14,9 +14,11 @@ import type { LogEntry } from "./log-entry.ts"
  *
  * An agent has one batch of a subscription in flight and sends the next when the client has taken it, so a slow client slows down the engine's stream
  * and nothing piles up.
+ *
+ * The leader cannot renew the lease for a task that was removed. The reader's manager does that with acknowledgements, until it has the log's end.
  */
 
-/** A position in a task's log: after all entries before `at` and the first `skip` entries at that millisecond. */
+/** A position in a task's log: `skip` entries after the start of the millisecond `at`, which is the latest so far. */
 export interface LogPosition {
   readonly at: Instant
   readonly skip: number
@@ -86,12 +88,16 @@ export interface LogPart {
   readonly entries: ReadonlyArray<LogEntry>
   /** This is the last part: the task has ended, or `follow` is off. */
   readonly done: boolean
+  /** Lines are lost, and one of the entries says why. */
+  readonly hasGap?: boolean
 }
 
 /** `resume`: tasks for which the reader's position differs from the agent's. Absent position: nothing was read yet. */
 export interface LogAck {
   readonly batchId: string
   readonly resume: ReadonlyArray<{ readonly taskId: string; readonly position?: LogPosition }>
+  /** Removed tasks whose logs the reader still waits for. The agent answers with a batch, even an empty one. */
+  readonly removed?: ReadonlyArray<string>
 }
 
 /** From the leader to an agent. */

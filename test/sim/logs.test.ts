@@ -129,6 +129,47 @@ test("a reader who takes nothing stops the flow, and misses nothing once he goes
   expect(lines.length).toBeGreaterThan(first + 500)
 })
 
+/** A reader that takes nothing while a task writes so many numbered lines of 1 kB, and `meanwhile` happens. */
+function readLate(count: number, meanwhile: (world: Cluster) => void) {
+  const world = cluster(
+    `sleep 10; for i in $(seq ${count}); do echo $i ${"x".repeat(1_000)}; sleep 0.01; done; exec sleep 1d`,
+    1,
+  )
+  const { lines, tickets, reader, state } = read(world, "manager1", "talker", { follow: true }, false)
+  world.run(seconds(30))
+  meanwhile(world)
+  world.run(seconds(40))
+  for (let turn = 0; turn < 200; turn++) {
+    for (const ticket of tickets.splice(0)) reader.taken(ticket)
+    world.run(100)
+  }
+  const numbers = lines.flatMap((line) => Number(line.split(" ")[2]) || [])
+  return { ...state, numbers, notices: lines.filter((line) => line.includes("drydock:")).join("\n") }
+}
+
+const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
+const remove = (world: Cluster) => world.request({ op: "service.remove", name: "talker" })
+
+test("a reader that is further behind than its node buffers gets each line once", () => {
+  expect(readLate(400, () => {})).toMatchObject({ numbers: upTo(400), notices: "" })
+})
+
+test("a slow reader gets the rest of the log after the service was removed", () => {
+  expect(readLate(200, remove)).toEqual({ numbers: upTo(200), notices: "", ended: true, error: "" })
+})
+
+test("a slow reader fails if lines were removed with their container", () => {
+  const { notices, error } = readLate(400, remove)
+  expect(notices).toContain("lines are missing here: no such container")
+  expect(error).toContain("incomplete log stream")
+})
+
+test("a slow reader is told of lines that were rotated away, and gets the later ones", () => {
+  const { notices, numbers } = readLate(1_000, () => {})
+  expect(notices).toMatch(/^.*the log was rotated.*$/)
+  expect(numbers.at(-1)).toBe(1_000)
+})
+
 test("two runs of one seed read the same", () => {
   const run = () => {
     const world = cluster("while true; do echo tick; sleep 0.3; done", 3)

@@ -1,6 +1,7 @@
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
+import type * as Scope from "effect/Scope"
 import { type ApiRequest, open, send, type UnixAddress } from "../client/client.ts"
 import { type EngineError, engineError } from "./error.ts"
 
@@ -41,6 +42,19 @@ export class DockerClient {
         return Boolean(JSON.parse(stat).linkTarget)
       },
       catch: engineError,
+    })
+  }
+
+  /** Opens a body until the scope closes. The result reads its next part, or undefined at its end. */
+  reader(request: ApiRequest): Effect.Effect<Effect.Effect<Buffer | undefined, EngineError>, EngineError, Scope.Scope> {
+    return Effect.gen({ self: this }, function* () {
+      const signal = yield* Effect.abortSignal
+      const body = yield* Effect.tryPromise({
+        try: () => open(this.#address, { ...request, signal }),
+        catch: engineError,
+      })
+      const parts: AsyncIterator<Buffer, undefined> = body[Symbol.asyncIterator]()
+      return Effect.tryPromise({ try: async () => (await parts.next()).value, catch: engineError })
     })
   }
 

@@ -150,7 +150,10 @@ export class Commands {
           return this.#sweep
         })
       case "logs":
-        return Effect.map(this.#logs.read(number, command, tell), () => answer({ op: "logs" }))
+        return Effect.map(this.#logs.read(number, command, tell), answer)
+      case "logs-pause":
+        this.#logs.pause(command.command, command.isPaused)
+        return Effect.sync(() => answer({ op: "logs-pause" }))
       case "logs-stop":
         this.#logs.stop(command.command)
         return Effect.map(Effect.yieldNow, () => answer({ op: "logs-stop" }))

@@ -6,6 +6,8 @@ const headerSize = 8
 export class LogLines {
   readonly #tty: boolean
   #rest: Buffer = Buffer.alloc(0)
+  /** Why the engine could not read on. It sends that in a frame of its own. */
+  error: string | undefined
 
   constructor(tty: boolean) {
     this.#tty = tty
@@ -30,7 +32,9 @@ export class LogLines {
     while (this.#rest.length - at >= headerSize) {
       const end = at + headerSize + this.#rest.readUInt32BE(at + 4)
       if (this.#rest.length < end) break
-      entries.push(entry(this.#rest[at] === 2 ? "stderr" : "stdout", this.#rest.subarray(at + headerSize, end)))
+      const line = this.#rest.subarray(at + headerSize, end)
+      if (this.#rest[at] === 3) this.error = line.toString().trim()
+      else entries.push(entry(this.#rest[at] === 2 ? "stderr" : "stdout", line))
       at = end
     }
     this.#rest = this.#rest.subarray(at)

@@ -1,17 +1,19 @@
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import type { LogEntry } from "../../protocol/log-entry.ts"
-import type { EngineCommand } from "../engine.ts"
+import type { EngineCommand, EngineReply } from "../engine.ts"
 import type { ContainerInspect } from "./api-types.ts"
 import type { DockerClient } from "./client.ts"
-import type { EngineError } from "./error.ts"
+import { EngineError } from "./error.ts"
 import { LogLines } from "./log-lines.ts"
+import { LogSkips } from "./log-skips.ts"
 
 type LogsCommand = Extract<EngineCommand, { readonly op: "logs" }>
 
 /** The logs commands under way. */
 export class LogReaders {
   readonly #docker: DockerClient
-  readonly #stops = new Map<number, () => void>()
+  readonly #readers = new Map<number, { readonly flowing: Latch.Latch; readonly stopped: Latch.Latch }>()
 
   constructor(docker: DockerClient) {
     this.#docker = docker
@@ -22,7 +24,35 @@ export class LogReaders {
     number: number,
     command: LogsCommand,
     tell: (entries: ReadonlyArray<LogEntry>) => void,
-  ): Effect.Effect<void, EngineError> {
+  ): Effect.Effect<EngineReply, EngineError> {
+    const reader = { flowing: Latch.makeUnsafe(true), stopped: Latch.makeUnsafe(false) }
+    this.#readers.set(number, reader)
+    const emit = (entries: ReadonlyArray<LogEntry>): void => {
+      if (entries.length > 0 && !reader.stopped.isOpen()) tell(entries)
+    }
+
+    return this.#stream(command, reader.flowing, emit).pipe(
+      Effect.raceFirst(Effect.as(reader.stopped.await, ended)),
+      Effect.ensuring(Effect.sync(() => this.#readers.delete(number))),
+    )
+  }
+
+  /** The stream stays open, because the engine would have to search the whole log to continue it. */
+  pause(number: number, isPaused: boolean): void {
+    const flowing = this.#readers.get(number)?.flowing
+    if (isPaused) flowing?.closeUnsafe()
+    else flowing?.openUnsafe()
+  }
+
+  stop(number: number): void {
+    this.#readers.get(number)?.stopped.openUnsafe()
+  }
+
+  #stream(
+    command: LogsCommand,
+    flowing: Latch.Latch,
+    emit: (entries: ReadonlyArray<LogEntry>) => void,
+  ): Effect.Effect<EngineReply, EngineError> {
     const path = `/containers/${command.containerId}`
     const query = {
       stdout: true,
@@ -32,30 +62,29 @@ export class LogReaders {
       tail: command.tail,
       since: command.since && seconds(command.since),
     }
-    const told = (entries: ReadonlyArray<LogEntry>): void => {
-      if (entries.length > 0) tell(entries)
-    }
-    const read = (tty: boolean): Effect.Effect<void, EngineError> => {
-      const lines = new LogLines(tty)
-      return Effect.map(
-        this.#docker.stream({ path: `${path}/logs`, query }, (chunk) => told(lines.take(chunk))),
-        () => told(lines.end()),
-      )
-    }
-    const stopped = Effect.callback<void>((resume) => {
-      this.#stops.set(number, () => resume(Effect.void))
-    })
-    return this.#docker.call<ContainerInspect>({ path: `${path}/json` }).pipe(
-      Effect.flatMap(({ Config }) => read(Config.Tty)),
-      Effect.raceFirst(stopped),
-      Effect.ensuring(Effect.sync(() => this.#stops.delete(number))),
-    )
-  }
 
-  stop(number: number): void {
-    this.#stops.get(number)?.()
+    return Effect.gen({ self: this }, function* () {
+      const { Config, HostConfig } = yield* this.#docker.call<ContainerInspect>({ path: `${path}/json` })
+      const lines = new LogLines(Config.Tty)
+      const skips = command.follow ? new LogSkips(HostConfig.LogConfig, Date.now()) : undefined
+      const next = yield* this.#docker.reader({ path: `${path}/logs`, query })
+
+      for (let chunk = yield* next; chunk !== undefined; chunk = yield* next) {
+        const entries = lines.take(chunk)
+        const certain = skips?.beforeSkip(entries, Date.now()) ?? entries
+        emit(certain)
+        if (certain.length < entries.length) return cut
+        yield* flowing.await
+      }
+
+      emit(lines.end())
+      return lines.error === undefined ? ended : yield* new EngineError({ message: lines.error, status: 500 })
+    }).pipe(Effect.scoped)
   }
 }
+
+const ended: EngineReply = { op: "logs" }
+const cut: EngineReply = { op: "logs", isCut: true }
 
 /** The engine takes seconds with nine places and shows what came at that time or later. */
 const seconds = (since: number): number => Number((since / 1_000).toFixed(3))

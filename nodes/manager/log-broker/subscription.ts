@@ -17,7 +17,7 @@ const renew_ms: Millis = 2_000
 const retry_ms: Millis = 500
 /** How long a node may be without a session before the client is warned that its logs are missing. */
 const gap_ms: Millis = 3_000
-/** Without `follow`: how long a node may be silent before its logs are reported as missing. */
+/** Without `follow`, or for a removed task: how long a node may be silent before its logs are reported as missing. */
 const silence_ms: Millis = 10_000
 /** How long to look for a leader that knows where the tasks are. */
 const leaderless_ms: Millis = 10_000
@@ -38,6 +38,9 @@ export class LogSubscription {
   readonly #waiting = new Map<string, { readonly nodeId: string; readonly ack: LogAck }>()
   readonly #began: Instant
   #members: ReadonlyMap<string, LogMember> | undefined
+  /** Members that the leader no longer knows. They stay until their logs have ended. */
+  #removed: ReadonlySet<LogMember> = new Set()
+  #hasGap = false
   #gone = false
   #renewAt: Instant
   #outgoing: Array<LogMessage> = []
@@ -96,12 +99,27 @@ export class LogSubscription {
     const { id } = this
     const read = Object.fromEntries(this.#read)
     this.#outgoing.push({ type: "subscribe", id, selector: this.#selector, options: this.#options, read })
+
+    const byNode = new Map<string, Array<string>>()
+    for (const { nodeId, taskId } of this.#removed) byNode.set(nodeId, [...(byNode.get(nodeId) ?? []), taskId])
+    for (const [nodeId, removed] of byNode) this.#acknowledge({ nodeId, ack: { batchId: "", resume: [], removed } })
   }
 
   members(now: Instant, { members, gone }: Extract<LogMessage, { readonly type: "members" }>): void {
     if (this.#over) return
-    this.#members = new Map(members.map((member) => [member.taskId, member]))
+    const current = new Map(members.map((member) => [member.taskId, member]))
+    const removed = [...(this.#members?.values() ?? [])].filter(
+      ({ taskId }) => !current.has(taskId) && this.#isOpen(taskId),
+    )
+    for (const member of removed) {
+      current.set(member.taskId, member)
+      // Until now, a node without new lines had no reason to send anything.
+      if (!this.#removed.has(member)) this.#heard.set(member.nodeId, now)
+    }
+    this.#members = current
+    this.#removed = new Set(removed)
     this.#gone = gone
+
     for (const { nodeId, taskId, reachable } of members) {
       if (!this.#heard.has(nodeId)) this.#heard.set(nodeId, now)
       if (reachable) {
@@ -121,7 +139,7 @@ export class LogSubscription {
     for (const before of this.#waiting.values()) if (before.nodeId === nodeId) return
     const lines: Array<LogLines> = []
     const resume: Array<LogAck["resume"][number]> = []
-    for (const { taskId, from, to, entries, done } of batch.parts) {
+    for (const { taskId, from, to, entries, done, hasGap } of batch.parts) {
       const member = this.#members?.get(taskId)
       if (member?.nodeId !== nodeId) continue
       const position = this.#read.get(taskId)
@@ -129,6 +147,7 @@ export class LogSubscription {
         if (to) this.#read.set(taskId, to)
         if (entries.length > 0) lines.push({ member, entries })
         if (done) this.#done.add(taskId)
+        if (hasGap) this.#hasGap = true
       } else if (!samePosition(to, position)) resume.push({ taskId, ...(position && { position }) })
     }
     const ack = { nodeId, ack: { batchId: ticket, resume } }
@@ -155,15 +174,22 @@ export class LogSubscription {
     this.#outgoing.push({ type: "ack", id: this.id, nodeId, ack })
   }
 
+  #isOpen(taskId: string): boolean {
+    return !this.#done.has(taskId) && !this.#missing.has(taskId)
+  }
+
   /** Warns the client of missing logs, once per task and outage. */
   #reportGaps(now: Instant): void {
     for (const member of this.#members?.values() ?? []) {
       const { nodeId, taskId } = member
-      if (this.#done.has(taskId) || this.#missing.has(taskId)) continue
+      if (!this.#isOpen(taskId)) continue
       const since = this.#unreachable.get(nodeId)
       const absent = since !== undefined && now - since >= gap_ms
-      const mute = !this.#options.follow && now - (this.#heard.get(nodeId) ?? now) >= silence_ms
+      const isRemoved = this.#removed.has(member)
+      const mute = (isRemoved || !this.#options.follow) && now - (this.#heard.get(nodeId) ?? now) >= silence_ms
       if (!absent && !mute) continue
+
+      this.#hasGap ||= isRemoved
       this.#missing.add(taskId)
       this.#chunks.push({ type: "lines", parts: [{ member, entries: [missing(now, member)] }] })
     }
@@ -175,8 +201,8 @@ export class LogSubscription {
     if (this.#members === undefined || this.#over) return
     const endless = this.#options.follow && this.#selector.services.length > 0 && !this.#gone
     if (endless) return
-    const open = [...this.#members.keys()].some((taskId) => !this.#done.has(taskId) && !this.#missing.has(taskId))
-    if (!open || (this.#gone && this.#members.size === 0)) this.#end(undefined)
+    const open = [...this.#members.keys()].some((taskId) => this.#isOpen(taskId))
+    if (!open) this.#end(this.#hasGap ? "incomplete log stream: some lines are missing" : undefined)
     else this.#renewAt = Math.min(this.#renewAt, now + renew_ms)
   }
 

@@ -34,6 +34,7 @@ const LogPart = Schema.Struct({
     limits.logBatchBytes / logEntry_bytes + 1,
   ),
   done: Schema.Boolean,
+  hasGap: Schema.optionalKey(Schema.Boolean),
 })
 
 const shapes: Shapes = {

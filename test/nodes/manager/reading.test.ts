@@ -18,3 +18,12 @@ test("a node that sends on without waiting for the reader fills no memory, and l
   reading.batch(0, "w1", batch(2))
   expect(reading.chunks()).toMatchObject([{ parts: [{ entries: [{ data: "2\n" }] }] }])
 })
+
+test("a removed task's log ends with an error if its node falls silent, as one of an earlier release does", () => {
+  const reading = new LogSubscription("r", { services: ["s"], tasks: [] }, options, 0)
+  reading.members(0, { type: "members", id: "r", members: [member], gone: false })
+  reading.members(60_000, { type: "members", id: "r", members: [], gone: true })
+  expect(reading.chunks()).toEqual([])
+  reading.members(70_000, { type: "members", id: "r", members: [], gone: true })
+  expect(reading.chunks().at(-1)).toEqual({ type: "end", error: expect.stringContaining("incomplete") })
+})
