@@ -1,11 +1,13 @@
 import type { Instant } from "../../../core/instant.ts"
-import type { Change } from "../../../core/store/change.ts"
+import type { Applied, Change } from "../../../core/store/change.ts"
 import { ClusterStore } from "../../../core/store/store.ts"
+import { tableNames } from "../../../core/store/tables.ts"
 import type { ManagerOutput } from "../../../nodes/manager/io.ts"
 import type { MemberId } from "../../../raft/index.ts"
 import { quorumProblem } from "../../cluster/convergence/hosts.ts"
 import type { Host } from "../../cluster/host.ts"
 import type { World } from "../../cluster/world.ts"
+import type { LogHistory } from "./log-history.ts"
 import { type Checker, type CommittedEntry, OrchestrationViolation, type RunningContainer } from "./observation.ts"
 import { OverdueNodes } from "./overdue-nodes.ts"
 
@@ -17,7 +19,7 @@ const enginesEvery_ms = 250
  * its own, so that checkers see the state as of exactly that entry.
  */
 export class Monitor {
-  readonly store: ClusterStore
+  store: ClusterStore
   /** Entries seen. */
   entries = 0
   leaderships = 0
@@ -27,7 +29,11 @@ export class Monitor {
   #violation: OrchestrationViolation | undefined
   /** When each member last did something. */
   readonly #lastHeard = new Map<MemberId, Instant>()
-  readonly #overdue: OverdueNodes
+  #overdue: OverdueNodes
+  #newest: () => LogHistory | undefined = () => undefined
+  #createCheckers: () => ReadonlyArray<Checker> = () => []
+  /** The log that `store` is of. Undefined: the first. */
+  #followed: LogHistory | undefined
   #term = 0
   #enginesAt = 0
   #withoutQuorum_ms = 0
@@ -39,6 +45,9 @@ export class Monitor {
     this.#checkers = checkers
     this.#overdue = new OverdueNodes(world)
     this.#stopObserving = world.observe((host, output) => {
+      this.#moveToNewLog(host)
+      if (!this.#follows(host)) return
+
       const member = host.manager?.raftId
       if (member !== undefined) this.#lastHeard.set(member, world.now)
       if (output.type === "save" && host.node?.isLeader) this.#overdue.observe(host, output.entries)
@@ -55,10 +64,42 @@ export class Monitor {
     this.#checkers = []
   }
 
+  /** Goes on with fresh checkers whenever `newest` returns another log. */
+  followNewLogs(newest: () => LogHistory | undefined, createCheckers: () => ReadonlyArray<Checker>): void {
+    this.#newest = newest
+    this.#createCheckers = createCheckers
+  }
+
+  #follows(host: Host): boolean {
+    return this.#followed === this.#newest() && (this.#followed?.includes(host) ?? true)
+  }
+
+  /** Starts from the state of a new log's founder, once that has applied all that it has inherited. */
+  #moveToNewLog(host: Host): void {
+    const history = this.#newest()
+    if (history === this.#followed || !history?.includes(host)) return
+    const inherited = host.manager?.store
+    if (inherited === undefined || inherited.index < history.baseIndex) return
+
+    this.#followed = history
+    this.#checkers = this.#createCheckers()
+    this.#overdue = new OverdueNodes(this.#world)
+    this.#term = 0
+    this.store = ClusterStore.decode(inherited.encode())
+
+    // The checkers learn what exists, such as who holds which address. Nobody has decided anything, so there is no verdict.
+    const { store } = this
+    const changes = tableNames.flatMap((table) =>
+      [...store.all(table)].map((object) => ({ table, id: object.ID, before: object, after: object }) as Applied),
+    )
+    for (const checker of this.#checkers)
+      checker.committed?.({ at: this.#world.now, index: store.index, changes, after: store })
+  }
+
   /** Throws the first violation. Call it after every event: a violation must not interrupt a state machine's step. */
   check(): void {
     if (this.#violation) throw this.#violation
-    if (this.#world.now < this.#enginesAt) return
+    if (this.#world.now < this.#enginesAt || this.#followed !== this.#newest()) return
     // Without a quorum, managers can neither mark a node as down nor stop a task.
     if (this.#enginesAt > 0 && quorumProblem(this.#world) !== undefined)
       this.#withoutQuorum_ms += this.#world.now - (this.#enginesAt - enginesEvery_ms)
@@ -81,8 +122,10 @@ export class Monitor {
     }
     for (const checker of this.#checkers) this.#report(checker, checker.engines?.(engines))
     const leader = this.#world.leader()
-    this.#observeRaftGroup(leader)
-    this.#overdue.observe(leader)
+    if (leader === undefined || this.#follows(leader)) {
+      this.#observeRaftGroup(leader)
+      this.#overdue.observe(leader)
+    }
     if (this.#violation) throw this.#violation
   }
 

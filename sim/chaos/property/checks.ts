@@ -4,6 +4,7 @@ import { CommittedIsDurable } from "../../raft/checkers/durability.ts"
 import { ruleCheckers } from "../../raft/checkers/rules.ts"
 import { LeaderCompleteness, StateMachineSafety } from "../../raft/checkers/safety.ts"
 import { allCheckers as allClusterCheckers } from "../cluster/checkers/all.ts"
+import type { LogHistory } from "../cluster/log-history.ts"
 import { Monitor } from "../cluster/monitor.ts"
 import { checkRecovery } from "../liveness/recovery.ts"
 import { type Check, eventually } from "./check.ts"
@@ -15,12 +16,23 @@ export const oneLeaderPerTerm = (): Check => ({
   fitsAnyMembers: true,
   watch(_, target) {
     let checked = 0
+    const winners = new Map<LogHistory | undefined, Map<number, string | number>>()
+
+    // A new log uses the terms of the old one again.
+    const historyOf = (leader: string | number): LogHistory | undefined => {
+      if (!(target instanceof ClusterTarget)) return undefined
+      const host = target.cluster.world.host(String(leader))
+      return host && target.logHistory?.includes(host) ? target.logHistory : undefined
+    }
+
     const early = (): string | undefined => {
-      const { elections } = target
-      for (; checked < elections.length; checked++) {
-        const newest = elections[checked]
-        const rival = elections.find(({ term, leader }) => term === newest?.term && leader !== newest.leader)
-        if (rival) return `${rival.leader} and ${newest?.leader} both lead in term ${rival.term}`
+      for (const { term, leader } of target.elections.slice(checked)) {
+        const history = historyOf(leader)
+        const byTerm = winners.get(history) ?? new Map<number, string | number>()
+        const rival = byTerm.get(term) ?? leader
+        if (rival !== leader) return `${rival} and ${leader} both lead in term ${term}`
+        winners.set(history, byTerm.set(term, leader))
+        checked++
       }
       return undefined
     }
@@ -85,8 +97,8 @@ export const invariants = (): Check => ({
   watch(_, target) {
     const monitor =
       target instanceof ClusterTarget ? new Monitor(target.cluster.world, allClusterCheckers()) : undefined
+    if (target instanceof ClusterTarget) monitor?.followNewLogs(() => target.logHistory, allClusterCheckers)
     const early = (): string | undefined => {
-      if (target instanceof ClusterTarget && target.isLogRewritten) monitor?.stop()
       monitor?.check()
       return target.stall
     }

@@ -1,6 +1,7 @@
 import * as Result from "effect/Result"
 import type { Answer } from "../../../core/errors.ts"
 import { hours, type Millis } from "../../../core/instant.ts"
+import { alreadyPart } from "../../../nodes/node/errors.ts"
 import { defaultTiming, type MemberId } from "../../../raft/index.ts"
 import { clusterEnding, describeAction, perform } from "../../actions/table.ts"
 import { Cluster } from "../../cluster/cluster.ts"
@@ -9,6 +10,7 @@ import type { Election } from "../../cluster/journal.ts"
 import type { RaftView } from "../../cluster/observations.ts"
 import { type Checker, SafetyViolation } from "../../raft/observation.ts"
 import type { EventQueue } from "../../time/event-queue.ts"
+import type { LogHistory } from "../cluster/log-history.ts"
 import { type Operations, pickActions } from "../cluster/operation.ts"
 import { bearableLosses, checkFailover } from "../liveness/failover.ts"
 import { checkHistory, type HistoryVerdict } from "../raft/check-history.ts"
@@ -53,8 +55,6 @@ export class ClusterTarget implements Target, ClusterRun {
   readonly performed: Array<string> = []
   healedAt: Millis | undefined
   stall: string | undefined
-  /** A forced new cluster or a restored backup has ended the log that the checkers follow. */
-  isLogRewritten = false
   readonly #schedule: ClusterSchedule
   readonly #options: ClusterTargetOptions
   readonly #monitor: ManagerMonitor
@@ -74,7 +74,11 @@ export class ClusterTarget implements Target, ClusterRun {
   #due: ReadonlySet<number> = new Set()
   #lastRead: ReadonlyArray<number> | undefined
 
-  constructor(schedule: ClusterSchedule, options: ClusterTargetOptions, checkers: ReadonlyArray<Checker> = []) {
+  constructor(
+    schedule: ClusterSchedule,
+    options: ClusterTargetOptions,
+    checkers: () => ReadonlyArray<Checker> = () => [],
+  ) {
     const { seed, managers, workers, spares = 0, raftLimits, raftTiming, writeEvery_ms, steps } = schedule
     this.#schedule = schedule
     this.#options = options
@@ -88,10 +92,8 @@ export class ClusterTarget implements Target, ClusterRun {
       cold: true,
       strict: options.strict,
       observeRaft: this.#monitor.observe,
-      observeInput: ({ type }) => {
-        if (type !== "init" && type !== "restore") return
-        this.isLogRewritten = true
-        this.#monitor.stopChecking()
+      observeInput: (input) => {
+        if (input.type === "init" || input.type === "restore") this.#monitor.expectNewLog(input.host)
       },
     })
     for (let n = 1; n <= spares; n++) this.cluster.addHost(`spare${n}`)
@@ -109,6 +111,10 @@ export class ClusterTarget implements Target, ClusterRun {
 
   get now(): Millis {
     return this.cluster.now - this.cluster.world.start
+  }
+
+  get logHistory(): LogHistory | undefined {
+    return this.#monitor.history
   }
 
   get isHealed(): boolean {
@@ -180,7 +186,7 @@ export class ClusterTarget implements Target, ClusterRun {
     // A step of a clock is never undone, and one of days may have made certificates invalid.
     if (this.cluster.world.hosts.some(({ conditions }) => Math.abs(conditions.clock().wallOffset) > hours(24)))
       return false
-    return (this.#hasServices || (this.#schedule.workers > 0 && this.checksAtRest)) && !this.isLogRewritten && !isLocked
+    return (this.#hasServices || (this.#schedule.workers > 0 && this.checksAtRest)) && !isLocked
   }
 
   failOver(runUntil: RunUntil, isAsked: boolean): string | undefined {
@@ -214,7 +220,12 @@ export class ClusterTarget implements Target, ClusterRun {
     const carryOut = (action: ClusterAction): boolean => {
       const before = this.#actions
       if (action.do === "partial-partition") this.#partition(action, runUntil)
-      else this.#note(this.#perform(action))
+      else {
+        // A refusal can come at once, and belongs after its step.
+        const place = this.steps.length
+        const words = this.#perform(action)
+        this.steps.splice(place, 0, `${offset(this.now)} ${words}`)
+      }
       this.afterEvent()
       return this.#actions > before
     }
@@ -381,7 +392,9 @@ export class ClusterTarget implements Target, ClusterRun {
 
   /** A request without a definite answer, as during an election, may still take effect. */
   #noteRefusal(step: string, answer: Answer<unknown>): void {
-    if (Result.isSuccess(answer) || answer.failure.status >= 500) return
+    if (Result.isSuccess(answer)) return
+    // Docker gives this definite refusal the status 503.
+    if (answer.failure.status >= 500 && answer.failure !== alreadyPart) return
     this.#skippedSteps++
     this.#note(`(${step} is refused: ${answer.failure.message})`)
   }

@@ -2,6 +2,7 @@ import type { RaftEvent } from "../../../nodes/manager/raft-store.ts"
 import type { MemberId, PersistentState, Raft } from "../../../raft/index.ts"
 import type { Host } from "../../cluster/host.ts"
 import { type Checker, type MemberView, MemoryView, type Observation, saveOf } from "../../raft/observation.ts"
+import { LogHistory } from "../cluster/log-history.ts"
 import { ProtocolEvents } from "./protocol-events.ts"
 
 interface Manager extends MemberView {
@@ -14,24 +15,30 @@ export class ManagerMonitor {
   readonly events = new ProtocolEvents()
   /** The first one. It is not thrown here, because it must not interrupt a manager's step. */
   violation: { readonly checker: string; readonly what: string } | undefined
+  /** Undefined until a forced new cluster or a restored backup has replaced the first log. */
+  history: LogHistory | undefined
+  readonly #createCheckers: () => ReadonlyArray<Checker>
+  readonly #founders = new Set<string>()
   #checkers: ReadonlyArray<Checker>
-  readonly #processes = new WeakMap<Raft, Manager>()
+  #processes = new WeakMap<Raft, Manager>()
   #members: ReadonlyArray<Manager> = []
 
-  constructor(checkers: ReadonlyArray<Checker>) {
-    this.#checkers = checkers
+  constructor(createCheckers: () => ReadonlyArray<Checker>) {
+    this.#createCheckers = createCheckers
+    this.#checkers = createCheckers()
   }
 
   hostOf(member: MemberId): string | undefined {
     return this.#members.find(({ id }) => id === member)?.host
   }
 
-  /** For a forced new cluster or a restored backup, which rewrite the log on purpose. */
-  stopChecking(): void {
-    this.#checkers = []
+  /** The host was asked to force a new cluster or to restore a backup. It may refuse. */
+  expectNewLog(host: string): void {
+    this.#founders.add(host)
   }
 
   readonly observe = (host: Host, raft: Raft, event: RaftEvent): void => {
+    if (event.type === "started" && !this.#follows(host, raft)) return
     const member = event.type === "started" ? this.#start(host, raft, event.stored) : this.#processes.get(raft)
     if (member === undefined) return
     if (event.type === "stepped") this.events.stepped(member.id, event.outputs)
@@ -45,6 +52,19 @@ export class ManagerMonitor {
       one.type === "read" ? { ...one, contexts: one.contexts.map(unique) } : one,
     )
     this.#check({ type: "stepped", member, status: raft.status(), outputs })
+  }
+
+  /** Whether a member that starts has the newest log. If it founds one, the checkers start afresh. */
+  #follows(host: Host, raft: Raft): boolean {
+    const { id, configuration, lastIndex } = raft.status()
+    const isAlone = configuration.voters.length === 1 && configuration.voters[0] === id
+    if (!isAlone || !this.#founders.delete(host.name)) return this.history?.admit(host, id, lastIndex) ?? true
+
+    this.history = new LogHistory(host, id, lastIndex)
+    this.#checkers = this.#createCheckers()
+    this.#processes = new WeakMap()
+    this.#members = []
+    return true
   }
 
   #start(host: Host, raft: Raft, stored: PersistentState): Manager {

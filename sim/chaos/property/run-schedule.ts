@@ -139,11 +139,17 @@ export function runChecks<Run extends ChaosRun>(
 
 function targetOf(schedule: Schedule, checks: ReadonlyArray<Pick<Check, "raftCheckers">>, options: RunOptions) {
   // Two checks may ask for the same checker.
-  const all = checks.flatMap((check) => check.raftCheckers?.() ?? [])
-  const checkers = all.filter((one, i) => all.findIndex(({ name }) => name === one.name) === i)
-  if (schedule.target === "cluster") return new ClusterTarget(schedule, options, checkers)
+  const createCheckers = () =>
+    checks
+      .flatMap((check) => check.raftCheckers?.() ?? [])
+      .filter((checker, i, all) => all.findIndex(({ name }) => name === checker.name) === i)
+  if (schedule.target === "cluster") return new ClusterTarget(schedule, options, createCheckers)
   if (options.setup) throw new TypeError("setup is for schedules of whole clusters")
-  return new RaftTarget(schedule, { ...options.raft, checkers, ...(options.log && { log: options.log }) })
+  return new RaftTarget(schedule, {
+    ...options.raft,
+    checkers: createCheckers(),
+    ...(options.log && { log: options.log }),
+  })
 }
 
 function advance(

@@ -13,18 +13,19 @@ import type { Checker, MemberView, Observation } from "../observation.ts"
 /** A committed entry is durable on a quorum; in a joint configuration, on both. */
 export class CommittedIsDurable implements Checker {
   readonly name = "committed is durable"
-  /** Terms of the durable entries, by index from 1 on. */
-  readonly #durable: Term[] = []
+  /** Entries up to here are durable. A restored log begins with its first member's snapshot. */
+  #durable: Index | undefined
   /** Each member's configuration before this event, which may have changed it. */
   readonly #before = new Map<MemberId, ConfigurationData>()
 
   observe(event: Observation, members: ReadonlyArray<MemberView>): string | undefined {
+    this.#durable ??= event.member.log.snapshot?.index ?? 0
     if (event.type === "started") this.#before.set(event.member.id, event.status.configuration)
     if (event.type !== "stepped") return undefined
     const { member, status } = event
     const configurations = [status.configuration, this.#before.get(member.id) ?? status.configuration]
     this.#before.set(member.id, status.configuration)
-    for (let index = this.#durable.length + 1; index <= status.commit; index++) {
+    for (let index = this.#durable + 1; index <= status.commit; index++) {
       const problem = this.#check(member, index, configurations, members)
       if (problem !== undefined) return problem
     }
@@ -44,7 +45,7 @@ export class CommittedIsDurable implements Checker {
       const on = holders.join(", ") || "none"
       return `member ${member.id} has committed entry ${index} of term ${term}, which is on the disks of: ${on}`
     }
-    this.#durable.push(term)
+    this.#durable = index
     return undefined
   }
 }

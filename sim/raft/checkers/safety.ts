@@ -113,12 +113,15 @@ function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
 /** An entry committed in a term is in the log of the leader of every later term (figure 3, Leader Completeness). */
 export class LeaderCompleteness implements Checker {
   readonly name = "leader completeness"
-  /** By index from 1 on: the committed entry's term, and the term in which it was committed. */
+  /** A restored log begins with its first member's snapshot. */
+  #base: Index | undefined
+  /** By index after that: the committed entry's term, and the term in which it was committed. */
   readonly #committed: { readonly term: Term; readonly committedIn: Term }[] = []
   readonly #leading = new Map<MemberId, Term>()
 
   observe(event: Observation): string | undefined {
     if (event.type === "asked") return undefined
+    this.#base ??= event.member.log.snapshot?.index ?? 0
     if (event.type !== "stepped") {
       this.#leading.delete(event.member.id)
       return undefined
@@ -131,7 +134,7 @@ export class LeaderCompleteness implements Checker {
   }
 
   #learnCommitted(member: MemberView, status: RaftStatus): void {
-    for (let index = this.#committed.length + 1; index <= status.commit; index++) {
+    for (let index = (this.#base ?? 0) + this.#committed.length + 1; index <= status.commit; index++) {
       const entry = member.log.entry(index)
       if (entry === undefined) return
       this.#committed.push({ term: entry.term, committedIn: status.term })
@@ -141,7 +144,7 @@ export class LeaderCompleteness implements Checker {
   #checkLeader(member: MemberView, leads: Term): string | undefined {
     const { log } = member
     for (const [i, { term, committedIn }] of this.#committed.entries()) {
-      const index: Index = i + 1
+      const index: Index = (this.#base ?? 0) + i + 1
       // Entries in a snapshot are checked by StateHash.
       if (index < log.firstIndex && index <= (log.snapshot?.index ?? 0)) continue
       if (committedIn < leads && log.entry(index)?.term !== term) {
