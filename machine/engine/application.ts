@@ -15,6 +15,8 @@ export interface AppHost {
   readonly env: ReadonlyMap<string, string>
   readonly files: FileSystem
   readonly network: NetworkSandbox | undefined
+  /** Identifies this run of the container, for state that a restart loses. */
+  readonly run?: object | undefined
   /** Writes a line to the container's log. */
   readonly log?: (line: string) => void
 }

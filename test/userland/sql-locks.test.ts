@@ -57,3 +57,30 @@ ask(b, "get_lock('m', 2)")`
     beside("mysql", "MYSQL_ROOT_PASSWORD", "python", "pip install pymysql > /dev/null 2>&1; python main", script),
   ).toBe("1 0\n0 2\n0 0\n1 0\nNone 0\n1 0\n")
 })
+
+test.each([
+  ["commits", 9, "11"],
+  ["is killed", 2, "1"],
+])("psql reads the committed row, and its update waits until the other client %s", (_, seconds, result) => {
+  const script = `export PGHOST=db PGUSER=postgres PGPASSWORD=secret
+    psql -qc 'create table t (n int); insert into t values (0)'
+    (echo 'begin; update t set n = 10;'; sleep 3; echo 'commit;') | timeout ${seconds} psql -q &
+    sleep 1; psql -Atc 'select n from t'
+    psql -qAtc 'update t set n = n + 1 returning n'`
+  expect(beside("postgres", "POSTGRES_PASSWORD", "postgres", "sh main", script)).toBe(`0\n${result}\n`)
+})
+
+test("a writer in MySQL gives up on a locked row after 50 s", () => {
+  const script = `import pymysql, time
+a, b = [pymysql.connect(host="db", user="root", password="secret", database="sys").cursor() for _ in "ab"]
+for sql in ["create table t (n int)", "insert into t values (1)", "begin", "delete from t"]:
+    a.execute(sql)
+start = time.time()
+try:
+    b.execute("update t set n = 2")
+except Exception as error:
+    print(error.args[0], round(time.time() - start))`
+  expect(
+    beside("mysql", "MYSQL_ROOT_PASSWORD", "python", "pip install pymysql > /dev/null 2>&1; python main", script),
+  ).toBe("1205 50\n")
+})

@@ -3,7 +3,7 @@ import fc from "fast-check"
 import { expect, test } from "vitest"
 import { FileSystem } from "../../machine/files/file-system.ts"
 import { FileTree } from "../../machine/files/file-tree.ts"
-import { disconnect, initialise, loginError, runSql, type SqlHost } from "../../userland/applications/sql/database.ts"
+import { initialise, loginError, runSql, type SqlHost } from "../../userland/applications/sql/database.ts"
 
 const hostWith = (env: Record<string, string> = {}): SqlHost => ({
   files: new FileSystem([{ path: "/", tree: new FileTree() }], () => 0),
@@ -58,13 +58,12 @@ test("variables and scripts count only for a data folder that is empty", () => {
   expect(codes).toEqual([undefined, "1045 (28000)"])
 })
 
-test("a client that goes takes its open transaction with it, and leaves what others wrote meanwhile", () => {
+test("the data file has nothing of an open transaction, and all that others wrote meanwhile", () => {
   const [host, leaving] = [hostWith({ MYSQL_DATABASE: "shop" }), {}]
   const run = (sql: string, connection = {}) => runSql(host, "mysql", "shop", sql, [], connection)
   run("create table t (a int)")
   run("set autocommit = 0; insert into t values (1); commit; insert into t values (2)", leaving)
   run("insert into t values (2), (3)")
-  disconnect(host, "mysql", leaving)
   expect(run("select a from t").results[0]?.rows.join()).toBe("1,2,3")
 })
 

@@ -1,5 +1,5 @@
 import { SystemError } from "../../machine/files/error.ts"
-import { ClientLocks, type LockTable } from "./sql/locks.ts"
+import { ClientLocks, type LockTable, type Waker } from "./sql/locks.ts"
 
 /** What a database's protocol does with the messages of one connection. */
 export interface MessageHandler {
@@ -17,8 +17,8 @@ export class MessageQueue {
   #received = ""
   #resume: (() => void) | undefined
 
-  constructor(table: LockTable, handler: MessageHandler) {
-    this.locks = new ClientLocks(table, () => this.#retry())
+  constructor(table: LockTable, after: Waker["after"], handler: MessageHandler) {
+    this.locks = new ClientLocks(table, { after, retry: () => this.#retry() })
     this.#handler = handler
   }
 

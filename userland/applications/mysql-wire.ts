@@ -13,8 +13,8 @@ import {
   textRow,
 } from "./mysql-values.ts"
 import type { SqlConnection, SqlFailure } from "./sql/catalog.ts"
-import { disconnect, loginError, passwordOf, runSql, type SqlResult } from "./sql/database.ts"
-import { LockTable } from "./sql/locks.ts"
+import { loginError, passwordOf, runSql, type SqlResult } from "./sql/database.ts"
+import { type LockTable, lockTableOf } from "./sql/locks.ts"
 
 const connectsWithDatabase = 0x8
 /** Also: long passwords, protocol 4.1, transactions, secure connections, several statements and results, plugins. */
@@ -48,7 +48,7 @@ class MysqlClient {
   readonly #queue: MessageQueue
 
   constructor(socket: Socket, server: StreamHost, locks: LockTable) {
-    this.#queue = new MessageQueue(locks, {
+    this.#queue = new MessageQueue(locks, server.after, {
       lengthOf: (received) => (received.length < 4 ? undefined : 4 + new Fields(received.slice(0, 3)).littleEndian(3)),
       handle: (packet) => this.#receive(packet),
       fail: ({ message }) => this.#fail({ code: "1026 (HY000)", message: `Error writing file: ${message}` }),
@@ -75,7 +75,6 @@ class MysqlClient {
 
   #close(): void {
     this.#queue.close()
-    disconnect(this.#server.host(), "mysql", this.#connection)
     this.#socket.close()
   }
 
@@ -178,7 +177,7 @@ const marksOf = (sql: string): ReadonlyArray<string> => (sql.match(placeholders)
 
 /** MySQL on a socket, for client libraries. */
 export const mysqlServer: StreamServer = (server) => {
-  const locks = new LockTable(server.after)
+  const locks = lockTableOf(server.host())
   return (socket) => {
     const client = new MysqlClient(socket, server, locks)
     return (data) => client.take(data)

@@ -3,8 +3,8 @@ import type { ClientSocket, LockServer } from "../../machine/lock-store.ts"
 import { Fields } from "../protocols/fields.ts"
 import { MessageQueue } from "./message-queue.ts"
 import type { SqlConnection, SqlFailure } from "./sql/catalog.ts"
-import { disconnect, loginError, runSql, type SqlLogin, type SqlOutcome, type SqlResult } from "./sql/database.ts"
-import { LockTable } from "./sql/locks.ts"
+import { loginError, runSql, type SqlLogin, type SqlOutcome, type SqlResult } from "./sql/database.ts"
+import { type LockTable, lockTableOf } from "./sql/locks.ts"
 
 const typeIds: Readonly<Record<string, number>> = {
   bool: 16,
@@ -49,7 +49,7 @@ class PostgresClient {
 
   constructor(socket: ClientSocket, server: StreamHost, locks: LockTable, observer?: PostgresObserver) {
     this.#observer = observer
-    this.#queue = new MessageQueue(locks, {
+    this.#queue = new MessageQueue(locks, server.after, {
       lengthOf: (received) => this.#lengthOf(received),
       handle: (message) => this.#receive(message),
       fail: ({ message }) => {
@@ -87,7 +87,6 @@ class PostgresClient {
 
   #close(): void {
     this.#queue.close()
-    disconnect(this.#server.host(), "postgres", this.#connection)
     this.#socket.close()
   }
 
@@ -197,7 +196,7 @@ class PostgresClient {
 
 /** Postgres on a socket, for client libraries. */
 export function postgresServer(server: StreamHost, observer?: PostgresObserver): LockServer {
-  const locks = new LockTable(server.after)
+  const locks = lockTableOf(server.host())
   return (socket) => {
     const client = new PostgresClient(socket, server, locks, observer)
     return (data) => client.take(data)

@@ -86,8 +86,7 @@ export function* mysql(process: Process, args: ReadonlyArray<string>): Run<numbe
     const failure = isTyped || hasOption(line, "f", "force") ? 0 : 1
     return error ? yield* fail(process, `ERROR ${error.code || "2013 (HY000)"}: ${error.message}`, failure) : 0
   }
-  const exitCode = yield* given === undefined
+  return yield* given === undefined
     ? client.each((isContinued) => (isContinued ? "    -> " : `${name}> `), run)
     : run(given)
-  return yield* client.close(exitCode)
 }

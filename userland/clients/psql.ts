@@ -120,13 +120,12 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
   const commands = own ? [`${own} "${line.operands[0]}"`] : lists ? ["\\l"] : valuesOf(line, "c", "command")
   let exitCode = 0
   for (const command of commands) exitCode = yield* run(command, 1)
-  if (commands.length > 0) return yield* client.close(exitCode)
+  if (commands.length > 0) return exitCode
   const path = optionOf(line, "f", "file") ?? "-"
   if (path !== "-") process.setDescriptor(0, process.open(path, "read"))
   const stops = valuesOf(line, "v", "set").some((pair) => /^ON_ERROR_STOP=(1|on)$/.test(pair))
-  exitCode = yield* client.each(
+  return yield* client.each(
     (isContinued) => `${client.login.database}${isContinued ? "-" : "="}# `,
     (sql) => run(sql, stops ? 3 : 0),
   )
-  return yield* client.close(exitCode)
 }

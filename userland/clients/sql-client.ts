@@ -2,12 +2,15 @@ import { textOf } from "../../core/files/bytes.ts"
 import { serverOf } from "../../machine/http/stream.ts"
 import { callServer, connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
-import { type Dialect, isNumeric, type SqlConnection } from "../applications/sql/catalog.ts"
+import { type Dialect, isNumeric } from "../applications/sql/catalog.ts"
 import { copyStart, withInserts } from "../applications/sql/copy.ts"
 import type { SqlLogin, SqlOutcome, SqlResult } from "../applications/sql/database.ts"
-import { askSql } from "../applications/sql/server.ts"
+import { askSql, ToolSession } from "../applications/sql/server.ts"
 import { splitStatements } from "../applications/sql/tokens.ts"
 import { readCommand } from "./prompt.ts"
+
+/** How often a statement that waits for a lock is tried again. */
+const retry_ms = 100
 
 /** What psql and mysql have in common. */
 export class SqlClient {
@@ -16,7 +19,7 @@ export class SqlClient {
   readonly host: string
   readonly port: number
   login: SqlLogin
-  #connection: SqlConnection = {}
+  readonly #session: ToolSession
 
   constructor(process: Process, dialect: Dialect, host: string, port: number, login: SqlLogin) {
     this.#process = process
@@ -24,28 +27,33 @@ export class SqlClient {
     this.host = host
     this.port = port
     this.login = login
+    this.#session = process.adopt(new ToolSession())
   }
 
   /** An error without a code is the connection's. Undefined: the server is no simulated database. */
   *query(sql: string): Run<SqlOutcome | undefined> {
+    let outcome = yield* this.#send(sql)
+    while (outcome?.rest) {
+      const { results, rest } = outcome
+      yield* this.#process.sleep(retry_ms)
+      const next = yield* this.#send(rest)
+      outcome = next && { ...next, results: [...results, ...next.results] }
+    }
+    return outcome
+  }
+
+  *#send(sql: string): Run<SqlOutcome | undefined> {
     const connection = yield* connectTo(this.#process, this.host, this.port, 10_000)
     if (connection.error) return { results: [], database: "", error: { code: "", message: connection.error } }
     const reply = yield* callServer(this.#process, connection, () => ({
-      outcome: askSql(serverOf(connection), this.#dialect, this.login, sql, this.#connection),
+      outcome: askSql(serverOf(connection), this.#dialect, this.login, sql, this.#session),
     }))
     if (reply === undefined)
       return { results: [], database: "", error: { code: "", message: "Connection reset by peer" } }
     const { outcome } = reply
-    this.#connection = outcome?.connection ?? this.#connection
     for (const text of outcome?.warnings ?? []) yield* this.#process.write(`WARNING:  ${text}\n`, 2)
     if (outcome) this.login = { ...this.login, database: outcome.database }
     return outcome
-  }
-
-  /** Takes back what it has not committed, and passes the exit code on. */
-  *close(exitCode: number): Run<number> {
-    if (this.#connection.transaction) yield* this.query("rollback")
-    return exitCode
   }
 
   /** The statement for the rows that follow a COPY. */

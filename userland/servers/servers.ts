@@ -21,6 +21,19 @@ function* runScript(process: Process, argv: ReadonlyArray<string>, env = process
   return yield* process.wait(process.spawn(argv, env))
 }
 
+/** A command may fail only because of the simulation, so a failure is reported, and the server starts. */
+function* runShellScript(process: Process, name: string, env = process.env): Run<void> {
+  const path = `${scripts}/${name}`
+  // The real entrypoint sources a script that is not executable, under its own `set -e`.
+  const isSourced = ((process.kernel.files.find(path)?.mode ?? 0) & 0o111) === 0
+  const report =
+    'echo "$0: not simulated: whether a failed command also fails in the real image, which would stop it" >&2'
+  const sourcing = isSourced ? ["-c", `trap '${report}' ERR; . "$0"`] : []
+
+  const exitCode = yield* runScript(process, ["bash", ...sourcing, path], env)
+  if (exitCode) warn(process, `whether ${name} also exits with ${exitCode} in the real image, which would stop it`)
+}
+
 const sqlFirstStart = (dialect: Dialect): FirstStart =>
   function* (process, begin) {
     const { files, wallClock: now } = process.kernel
@@ -47,9 +60,7 @@ const sqlFirstStart = (dialect: Dialect): FirstStart =>
     ])
     for (const name of all.names) {
       if (name.endsWith(".sh")) {
-        const exitCode = yield* runScript(process, ["bash", `${scripts}/${name}`], env)
-        if (exitCode)
-          warn(process, `whether ${name} also exits with ${exitCode} in the real image, which would stop it`)
+        yield* runShellScript(process, name, env)
         all.isIncomplete = true
         continue
       }
@@ -72,8 +83,9 @@ const mongoFirstStart: FirstStart = function* (process, begin) {
   writeStore(files, [])
   yield* begin()
   let isIncomplete = false
-  for (const path of names.map((name) => `${scripts}/${name}`)) {
-    if (path.endsWith(".sh")) yield* runScript(process, ["bash", path])
+  for (const name of names) {
+    const path = `${scripts}/${name}`
+    if (path.endsWith(".sh")) yield* runShellScript(process, name)
     const exitCode =
       path.endsWith(".js") &&
       (yield* runScript(process, ["mongosh", "--quiet", process.env.get("MONGO_INITDB_DATABASE") || "test", path]))

@@ -1,7 +1,6 @@
 import type { StreamHost } from "../../machine/engine/application.ts"
 import type { LockStore, LockStoreHost } from "../../machine/lock-store.ts"
 import { type PostgresObserver, postgresServer } from "../applications/postgres-wire.ts"
-import type { SqlConnection } from "../applications/sql/catalog.ts"
 import { addLogin, type SqlLogin, type SqlOutcome } from "../applications/sql/database.ts"
 import { asContainer, emptyFiles } from "./host.ts"
 
@@ -16,7 +15,6 @@ const systemColumn = /^column .*\b([xc]min|[xc]max|ctid|tableoid)"? does not exi
 class Strictness implements PostgresObserver {
   readonly #host: LockStoreHost
   readonly #container: StreamHost
-  readonly #inTransaction = new Set<SqlConnection>()
 
   constructor(host: LockStoreHost, container: StreamHost) {
     this.#host = host
@@ -41,17 +39,8 @@ class Strictness implements PostgresObserver {
 
     // Statements take no time, so a timeout matters only while one waits or a transaction is open.
     const timeouts = rest ? ["statement_timeout", "lock_timeout"] : []
-    if (connection.transaction) timeouts.push("idle_in_transaction_session_timeout")
+    if (connection.transaction?.isImplicit === false) timeouts.push("idle_in_transaction_session_timeout")
     for (const name of timeouts) if ((settings.get(name) ?? "0") !== "0") this.refused(name)
-
-    if (connection.transaction) this.#inTransaction.add(connection)
-    for (const other of this.#inTransaction) {
-      if (other.transaction === undefined) this.#inTransaction.delete(other)
-      if (other === connection) continue
-      const names: ReadonlyArray<string> = sql.toLowerCase().match(/(?<=")[^"\s]+(?=")|\w+/g) ?? []
-      const table = other.transaction?.changes.find(({ name }) => names.includes(name.toLowerCase()))
-      if (table) this.refused(`isolation: another transaction has changed ${table.name}, and is still open`)
-    }
   }
 }
 

@@ -68,26 +68,38 @@ export interface Catalog {
   databases: ReadonlyArray<Database>
 }
 
-/** What a statement of a transaction did to a table. */
-export interface TableChange {
-  readonly database: string
-  readonly name: string
-  /** The whole table, if the statement changed more than rows; null: there was none. */
-  readonly before?: Table | null
-  readonly added: ReadonlyArray<Row>
-  readonly removed: ReadonlyArray<Row>
+/** What a transaction has done to a table: changed its rows, or created, altered or dropped it. */
+export type TableChange =
+  | {
+      readonly kind: "rows"
+      readonly added: ReadonlyArray<Row>
+      /** By the IDs of committed rows, which equal rows share: the new versions, or null for deleted ones. */
+      readonly successors: ReadonlyMap<string, ReadonlyArray<Row | null>>
+    }
+  | { readonly kind: "table"; readonly table: Table | undefined }
+
+/** By the IDs of tables. */
+export type Changes = ReadonlyMap<string, TableChange>
+
+/** What a waiting statement saw at its start, and what others have committed since. */
+export interface Snapshot {
+  readonly catalog: Catalog
+  readonly commits: Array<Changes>
 }
 
 export interface Transaction {
   readonly beganAt?: number
-  readonly changes: Array<TableChange>
-  /** Each with how many changes there were. */
-  readonly savepoints: Array<readonly [name: string, changes: number]>
+  /** It has no BEGIN, and ends with its statement or message. */
+  isImplicit: boolean
+  changes: Changes
+  /** For each updated row, the ID that it had before the transaction. */
+  readonly origins: WeakMap<Row, string>
+  readonly savepoints: Array<{ readonly name: string; readonly changes: Changes; readonly locks: number }>
   /** In PostgreSQL, nothing but its end is taken after an error. */
   hasFailed?: boolean
 }
 
-/** What a server remembers of a client between statements, as plain JSON. */
+/** What a server remembers of a client between statements. */
 export interface SqlConnection {
   readonly user?: string
   transaction?: Transaction | undefined
@@ -101,16 +113,28 @@ export interface SqlConnection {
   keepsZero?: boolean
 }
 
-/** The advisory locks of a client. */
+export type LockMode = "shared" | "exclusive"
+
+/** A client's locks: advisory ones, and those on tables, rows and keys. */
 export interface SqlLocks {
-  take(name: string, span: "session" | "transaction", timeout_ms: number): boolean
+  readonly hasSocket: boolean
+  /** How many its transaction holds. */
+  readonly count: number
+  snapshot: Snapshot | undefined
+  /** False: another client has kept it for `timeout_ms`. Errors: LockWait, SqlError. */
+  take(name: string, span: "session" | "transaction" | "instant", timeout_ms: number, mode?: LockMode): boolean
+  /** False: it is another session's. Null: it is nobody's. */
   release(name: string): boolean | null
-  end(span: "session" | "transaction"): void
+  /** Releases the locks of that span, except for a transaction's first `kept`. */
+  end(span: "session" | "transaction", kept?: number): void
+  endStatement(): void
+  /** Reports a commit to the statements that wait. */
+  announce(changes: Changes): void
 }
 
 /** What a statement works with. */
 export interface SqlSession {
-  /** Only a client on a socket has them. */
+  /** Init scripts run alone, and need none. */
   readonly locks?: SqlLocks | undefined
   readonly connection: SqlConnection
   readonly dialect: Dialect
@@ -123,6 +147,7 @@ export interface SqlSession {
   database: string
   /** Rows that it has looked at, and IDs that it has made. */
   work: number
+  hasCommitted?: boolean
 }
 
 /** What a statement gives. `tag`: as PostgreSQL says it, "INSERT 0 1". */
@@ -140,6 +165,7 @@ const postgresErrors = {
   unsupported: "0A000 not simulated: %",
   noTable: '42P01 relation "%" does not exist',
   hasTable: '42P07 relation "%" already exists',
+  hasColumn: '42701 column "%" specified more than once',
   noColumn: '42703 column "%" does not exist',
   ambiguous: '42702 column reference "%" is ambiguous',
   ungrouped: '42803 column "%" must appear in the GROUP BY clause or be used in an aggregate function',
@@ -161,6 +187,9 @@ const postgresErrors = {
   length: "22001 value too long for type character varying($2)",
   manyRows: "21000 more than one row returned by a subquery used as an expression",
   deadlock: "40P01 deadlock detected",
+  rowDeadlock: "40P01 deadlock detected",
+  locked: '55P03 could not obtain lock on row in relation "%"',
+  lockTimeout: "55P03 canceling statement due to lock timeout",
   unionWidth: "42601 each UNION query must have the same number of columns",
   zero: "22012 division by zero",
   noUser: '28000 role "%" does not exist',
@@ -174,6 +203,7 @@ const mysqlErrors: Readonly<Record<Exclude<ErrorKind, "aborted" | "ungrouped" | 
   unsupported: "1235 (42000) not simulated: %",
   noTable: "1146 (42S02) Table '%' doesn't exist",
   hasTable: "1050 (42S01) Table '%' already exists",
+  hasColumn: "1060 (42S21) Duplicate column name '%'",
   noColumn: "1054 (42S22) Unknown column '%' in 'field list'",
   ambiguous: "1052 (23000) Column '%' in field list is ambiguous",
   noDatabase: "1049 (42000) Unknown database '%'",
@@ -193,6 +223,9 @@ const mysqlErrors: Readonly<Record<Exclude<ErrorKind, "aborted" | "ungrouped" | 
   length: "1406 (22001) Data too long for column '%' at row 1",
   manyRows: "1242 (21000) Subquery returns more than 1 row",
   deadlock: "3058 (HY000) Deadlock found when trying to get user-level lock",
+  rowDeadlock: "1213 (40001) Deadlock found when trying to get lock; try restarting transaction",
+  locked: "3572 (HY000) Statement aborted because lock(s) could not be acquired immediately and NOWAIT is set.",
+  lockTimeout: "1205 (HY000) Lock wait timeout exceeded; try restarting transaction",
   unionWidth: "1222 (21000) The used SELECT statements have a different number of columns",
   noUser: "1045 (28000) Access denied for user '%'@'localhost'",
   password: "1045 (28000) Access denied for user '%'@'localhost'",

@@ -1,12 +1,12 @@
+import { editDistance } from "../../../core/edit-distance.ts"
 import { keep, recall } from "../../../machine/engine/application.ts"
-import { SystemError } from "../../../machine/files/error.ts"
 import type { FileSystem } from "../../../machine/files/file-system.ts"
 import type { Catalog, Column, Dialect, SqlConnection, SqlFailure, SqlLocks, SqlSession, Value } from "./catalog.ts"
 import { SqlError } from "./catalog.ts"
 import { withInserts } from "./copy.ts"
 import { LockWait } from "./locks.ts"
 import { splitStatements, Tokens } from "./tokens.ts"
-import { executeInTransaction } from "./transactions.ts"
+import { endTransaction, executeInTransaction } from "./transactions.ts"
 
 /** The container of a database server. All its data is in one file of its data folder, so that a volume keeps it. */
 export interface SqlHost {
@@ -82,11 +82,18 @@ export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
 }
 
 /** Errors that a real server has too, unless something before them was not simulated. */
-const certain = /^(42P0[147]|3D000|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
+const certain = /^(42P0[147]|3D000|42701|1060|2350[235]|23514|1146|1050|1007|104[69]|1062|145[12])/
+
+/** Of syntax errors, only a last comma, a missing semicolon and a misspelt verb are: the parser knows just a part of SQL. */
+function isCertain({ code, message }: SqlFailure): boolean {
+  if (!/^(42601|1064)/.test(code)) return certain.test(code)
+  const [, near = ""] = /near ["'](.*)["']$/.exec(message.toLowerCase()) ?? []
+  return near === ")" || ["create", "insert", "alter", "update"].some((verb) => editDistance(near, verb) <= 1)
+}
 
 /** After these warnings, and after what MySQL's dumps have in comments, keys, numbers or tables may differ from a real server's. */
 const approximate =
-  /^not simulated: (?!privileges|the type|GENERATED|the collation)|\/\*!5000[13] |drop table .*cascade|create sequence/i
+  /^not simulated: (?!privileges|the type|GENERATED ALWAYS:|the collation)|\/\*!5000[13] |drop table .*cascade|create sequence/i
 
 /** The scripts of a first start, one after the other. */
 export class InitScripts {
@@ -122,15 +129,16 @@ export class InitScripts {
       // What refers to something that was passed over is not lost with it.
       session.connection.toleratesOrphans = this.isIncomplete
       const result = attempt(sql, session)
+      if (session.connection.transaction?.isImplicit) endTransaction(session, "COMMIT")
       for (const text of session.warnings) this.log.push(`${name}: WARNING:  ${text}`)
       this.isIncomplete ||= [...session.warnings].some((text) => approximate.test(text))
       session.warnings.clear()
       if (result === undefined || !("code" in result)) continue
       this.log.push(`${name}: ERROR:  ${result.message}`)
-      isRight = this.isIncomplete || !certain.test(result.code)
+      isRight = this.isIncomplete || !isCertain(result)
       if (!isRight) break
       this.isIncomplete = true
-      session.connection.transaction = undefined
+      endTransaction(session, "COMMIT")
     }
     keep(host.files, catalogPath(host, dialect), session.catalog)
     return isRight
@@ -175,7 +183,8 @@ function statementsOf(sql: string, dialect: Dialect): ReadonlyArray<string> {
 }
 
 /** MySQL's settings of a connection, which its dumps have in comments. */
-function readSettings(sql: string, connection: SqlConnection): void {
+function readSettings(sql: string, session: SqlSession): void {
+  const { connection } = session
   if (!/^[ \t]*set\s|\/\*!\d+ +set\s/im.test(sql.slice(0, 20_000))) return
   if (/sql_mode *=/i.test(sql)) connection.keepsZero = /no_auto_value_on_zero/i.test(sql)
   const isOff = (name: string): boolean | undefined => {
@@ -184,7 +193,7 @@ function readSettings(sql: string, connection: SqlConnection): void {
   }
   connection.skipsForeignKeys = isOff("foreign_key_checks") ?? connection.skipsForeignKeys ?? false
   const beginsItself = isOff("autocommit")
-  if (beginsItself === false && connection.beginsItself) connection.transaction = undefined
+  if (beginsItself === false && connection.beginsItself) endTransaction(session, "COMMIT")
   connection.beginsItself = beginsItself ?? connection.beginsItself ?? false
 }
 
@@ -193,7 +202,7 @@ const conditional = /(?<=database )\/\*!\d+ (if not exists) ?\*\/|^\/\*!\d+ (dro
 
 /** Undefined: there is nothing but comments. */
 function attempt(sql: string, session: SqlSession): SqlResult | SqlFailure | undefined {
-  if (session.dialect === "mysql") readSettings(sql, session.connection)
+  if (session.dialect === "mysql") readSettings(sql, session)
   const tokens = new Tokens(session.dialect === "mysql" ? sql.replace(conditional, "$1$2") : sql, session.dialect)
   if (tokens.next === undefined) return undefined
   const shown = (value: Value): string | null =>
@@ -229,35 +238,29 @@ export function runSql(
   let error: SqlFailure | undefined
   let rest: string | undefined
   const statements = statementsOf(sql, dialect)
-  // PostgreSQL runs the statements of one message in one transaction.
-  const isAtomic = dialect === "postgres" && !connection.transaction && !/\b(begin|commit|start)\b/i.test(sql)
+
   for (let at = 0; at < statements.length && !error && !rest; at++) {
     try {
       const result = attempt(statements[at] ?? "", session)
       if (result && "code" in result) error = result
       else if (result) results.push(result)
-      if (connection.transaction === undefined) host.locks?.end("transaction")
+      host.locks?.endStatement()
+
+      // PostgreSQL runs the statements of one message in one transaction.
+      const isLast = error || dialect === "mysql" || at === statements.length - 1
+      if (isLast && connection.transaction?.isImplicit) endTransaction(session, error ? "ROLLBACK" : "COMMIT")
     } catch (thrown) {
       if (!(thrown instanceof LockWait)) throw thrown
       rest = statements.slice(at).join("\n;")
     }
   }
-  const hasChanged = results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag))
+
+  const hasChanged = session.hasCommitted || results.some(({ tag }) => !/^(SELECT|SHOW)/.test(tag))
   // An INSERT that fails has used up its numbers.
-  if (hasChanged ? !(error && isAtomic) : /\b(setval|insert)\b/i.test(sql))
-    keep(host.files, catalogPath(host, dialect), session.catalog)
+  if (hasChanged || /\b(setval|insert)\b/i.test(sql)) keep(host.files, catalogPath(host, dialect), session.catalog)
   const warnings = [...session.warnings]
   for (const text of warnings) host.log?.(`WARNING:  ${text}`)
   return { results, connection, warnings, database: session.database, ...(error && { error }), ...(rest && { rest }) }
-}
-
-/** A client has gone: what it has not committed is taken back, if the disk has room for that. */
-export function disconnect(host: SqlHost, dialect: Dialect, connection: SqlConnection): void {
-  try {
-    if (connection.transaction?.changes.length) runSql(host, dialect, "", "rollback", [], connection)
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error
-  }
 }
 
 export const passwordOf = (host: SqlHost, dialect: Dialect, user: string): string | undefined =>

@@ -1,4 +1,5 @@
 import { type ForeignKey, indexOf, type Row, SqlError, type SqlSession, spend, type Table } from "./catalog.ts"
+import { asSuccessor, idOf, lock, rowLocker } from "./isolation.ts"
 
 /** Undefined: a column is null, and so refers to nothing. MySQL's usual collations ignore case. */
 function keyIn({ dialect }: SqlSession, table: Table, columns: ReadonlyArray<string>, row: Row): string | undefined {
@@ -30,12 +31,20 @@ export function withReferences(
     spend(session, all.length)
     return new Set([undefined, ...all.map((row) => keyOf(parent, targetsOf(parent, key), row))])
   }
+  // Whoever refers to a key shares its lock, and whoever removes the key needs it alone.
+  const lockName = (parent: Table, key: ForeignKey, value = ""): string =>
+    `${idOf(session, parent)}\0reference ${targetsOf(parent, key)} ${value}`
+
   for (const key of changed.length > 0 && isStrict ? (table.references ?? []) : []) {
     const parent = tables.find(({ name }) => name === key.table)
-    const known = parent && keysIn(parent, key, rowsOf(parent))
-    if (known && changed.some((row) => !known.has(keyOf(table, key.columns, row))))
-      throw new SqlError("noParent", key.name)
+    if (parent === undefined) continue
+    const known = keysIn(parent, key, rowsOf(parent))
+    for (const value of changed.flatMap((row) => keyOf(table, key.columns, row) ?? [])) {
+      if (!known.has(value)) throw new SqlError("noParent", key.name)
+      lock(session, lockName(parent, key, value), "shared")
+    }
   }
+
   const parents = rows.length - changed.length < table.rows.length ? [table] : []
   for (const parent of parents)
     for (const child of tables)
@@ -45,7 +54,10 @@ export function withReferences(
           const value = keyOf(child, key.columns, row)
           return before.has(value) && !after.has(value)
         }
+        for (const value of before) if (!after.has(value)) lock(session, lockName(parent, key, value), "exclusive")
         if (!rowsOf(child).some(isOrphan)) continue
+        rowsOf(child).filter(isOrphan).forEach(rowLocker(session, child))
+
         const action = changed.length > 0 ? key.onUpdate : key.onDelete
         if (action === undefined && isStrict) throw new SqlError("hasChild", key.name)
         if (action === undefined) continue
@@ -57,7 +69,13 @@ export function withReferences(
           if (action === "cascade" && changed.length === 0) return []
           const successor = action === "cascade" ? successors.get(keyOf(child, key.columns, row)) : undefined
           const valueAt = (at: number) => successor?.[indexOf(parent, targets[places.indexOf(at)] ?? "")] ?? null
-          return [row.map((value, at) => (places.includes(at) ? valueAt(at) : value))]
+          return [
+            asSuccessor(
+              session,
+              row,
+              row.map((value, at) => (places.includes(at) ? valueAt(at) : value)),
+            ),
+          ]
         }
         next.set(
           child,

@@ -75,7 +75,7 @@ export function setSequence([sequence, value = null, isCalled]: Row, session: Sq
 const forever = Number.POSITIVE_INFINITY
 
 function locksOf({ locks }: SqlSession): SqlLocks {
-  if (locks === undefined) throw new SqlError("unsupported", "advisory locks without a client library")
+  if (!locks?.hasSocket) throw new SqlError("unsupported", "advisory locks without a client library")
   return locks
 }
 

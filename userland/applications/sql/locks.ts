@@ -1,110 +1,141 @@
-import { SqlError, type SqlLocks } from "./catalog.ts"
+import type { AppHost } from "../../../machine/engine/application.ts"
+import { type Changes, type LockMode, type Snapshot, SqlError, type SqlLocks } from "./catalog.ts"
 
 /** A statement cannot go on before another client gives up a lock. */
 export class LockWait extends Error {}
 
-interface Hold {
-  readonly owner: ClientLocks
-  /** How often it was taken for the session. */
-  count: number
-  lastsTransaction: boolean
+interface Wait {
+  readonly name: string
+  readonly mode: LockMode
+  isOver: boolean
 }
 
-/** The advisory locks of a running server. */
+/** The locks of a running server. */
 export class LockTable {
-  readonly holds = new Map<string, Hold>()
-  /** The clients that wait, in the order in which they came, each with the name of its lock. */
-  readonly waiting = new Map<ClientLocks, string>()
-  readonly after: (delay_ms: number, act: () => void) => void
+  readonly clients = new Set<ClientLocks>()
+  /** In the order in which they came. */
+  readonly waiting = new Map<ClientLocks, Wait>()
+}
 
-  constructor(after: LockTable["after"]) {
-    this.after = after
-  }
+const tables = new WeakMap<object, LockTable>()
+
+/** Client libraries and command line clients share one table, which ends with the server's run. */
+export function lockTableOf({ run = {} }: AppHost): LockTable {
+  const table = tables.get(run) ?? new LockTable()
+  tables.set(run, table)
+  return table
+}
+
+/** Resumes a client on a socket. A command line client polls instead. */
+export interface Waker {
+  readonly after: (delay_ms: number, act: () => void) => void
+  /** Executes the statement that waits again. */
+  readonly retry: () => void
 }
 
 /** What one connection holds and waits for. */
 export class ClientLocks implements SqlLocks {
-  readonly #table: LockTable
-  readonly #retry: () => void
-  #wait: { isOver: boolean } | undefined
+  snapshot: Snapshot | undefined
+  readonly table: LockTable
+  readonly #waker: Waker | undefined
+  /** How often each lock was taken for the session. */
+  readonly #ofSession = new Map<string, number>()
+  /** The mode and name of each lock, oldest first. */
+  #ofTransaction = new Set<string>()
 
-  /** `retry`: executes the statement that waits again. */
-  constructor(table: LockTable, retry: () => void) {
-    this.#table = table
-    this.#retry = retry
+  constructor(table: LockTable, waker?: Waker) {
+    this.table = table
+    this.#waker = waker
+    table.clients.add(this)
   }
 
-  /** False: another client has kept it for `timeout_ms`. Errors: LockWait, SqlError. */
-  take(name: string, span: "session" | "transaction", timeout_ms: number): boolean {
-    const { holds, waiting, after } = this.#table
-    const hold = holds.get(name) ?? { owner: this, count: 0, lastsTransaction: false }
-    const isOwn = hold.owner === this
-    if (isOwn) {
-      if (span === "session") hold.count++
-      else hold.lastsTransaction = true
-      holds.set(name, hold)
+  get hasSocket(): boolean {
+    return this.#waker !== undefined
+  }
+
+  get count(): number {
+    return this.#ofTransaction.size
+  }
+
+  take(
+    name: string,
+    span: "session" | "transaction" | "instant",
+    timeout_ms: number,
+    mode: LockMode = "exclusive",
+  ): boolean {
+    const { waiting } = this.table
+    const earlier = waiting.get(this)?.name === name ? waiting.get(this) : undefined
+    const blockers = this.#blockers({ name, mode })
+    if (blockers.length === 0) {
+      if (span === "session") this.#ofSession.set(name, (this.#ofSession.get(name) ?? 0) + 1)
+      if (span === "transaction") this.#ofTransaction.add(`${mode} ${name}`)
+      return true
     }
-    if (isOwn || timeout_ms === 0 || this.#wait?.isOver) {
-      this.#stopWaiting()
-      return isOwn
-    }
-    if (this.#isAwaitedBy(hold.owner)) {
-      this.#stopWaiting()
-      throw new SqlError("deadlock")
-    }
-    const wait = this.#wait ?? { isOver: false }
-    if (this.#wait === undefined && Number.isFinite(timeout_ms))
-      after(timeout_ms, () => {
+
+    if (timeout_ms === 0 || earlier?.isOver) return false
+    if (this.#isAwaitedBy(blockers)) throw new SqlError(span === "session" ? "deadlock" : "rowDeadlock")
+
+    const wait = earlier ?? { name, mode, isOver: false }
+    waiting.set(this, wait)
+    if (earlier === undefined && Number.isFinite(timeout_ms))
+      this.#waker?.after(timeout_ms, () => {
         wait.isOver = true
-        if (this.#wait === wait) this.#retry()
+        if (waiting.get(this) === wait) this.#waker?.retry()
       })
-    this.#wait = wait
-    waiting.set(this, name)
     throw new LockWait()
   }
 
-  /** False: it is not this session's. Null: it is nobody's. */
   release(name: string): boolean | null {
-    const hold = this.#table.holds.get(name)
-    if (hold === undefined) return null
-    if (hold.owner !== this || hold.count === 0) return false
-    hold.count--
-    this.#free(name, hold)
+    const count = this.#ofSession.get(name)
+    if (count === undefined) return this.#blockers({ name, mode: "exclusive" }).length > 0 ? false : null
+
+    if (count > 1) this.#ofSession.set(name, count - 1)
+    else this.#ofSession.delete(name)
+    this.#wakeOthers()
     return true
   }
 
-  /** Gives up all that it has taken for one of these. */
-  end(span: "session" | "transaction"): void {
-    for (const [name, hold] of this.#table.holds) {
-      if (hold.owner !== this) continue
-      if (span === "session") hold.count = 0
-      else hold.lastsTransaction = false
-      this.#free(name, hold)
-    }
+  end(span: "session" | "transaction", kept = 0): void {
+    if (span === "session") this.#ofSession.clear()
+    else this.#ofTransaction = new Set([...this.#ofTransaction].slice(0, kept))
+    this.#wakeOthers()
+  }
+
+  endStatement(): void {
+    this.snapshot = undefined
+    this.table.waiting.delete(this)
+  }
+
+  announce(changes: Changes): void {
+    if (changes.size > 0) for (const { snapshot } of this.table.waiting.keys()) snapshot?.commits.push(changes)
   }
 
   close(): void {
-    this.#stopWaiting()
-    this.end("transaction")
-    this.end("session")
+    this.endStatement()
+    this.table.clients.delete(this)
+    this.#wakeOthers()
   }
 
-  #free(name: string, { count, lastsTransaction }: Hold): void {
-    const { holds, waiting, after } = this.#table
-    if (count > 0 || lastsTransaction) return
-    holds.delete(name)
-    for (const [client, wanted] of waiting) if (wanted === name) after(0, client.#retry)
+  #blockers({ name, mode }: Pick<Wait, "name" | "mode">): ReadonlyArray<ClientLocks> {
+    const conflicts = (other: ClientLocks): boolean =>
+      other.#ofSession.has(name) ||
+      other.#ofTransaction.has(`exclusive ${name}`) ||
+      (mode === "exclusive" && other.#ofTransaction.has(`shared ${name}`))
+    return [...this.table.clients].filter((other) => other !== this && conflicts(other))
   }
 
-  /** Directly or through others. The chain ends: no circle is ever closed. */
-  #isAwaitedBy(other: ClientLocks): boolean {
-    const name = this.#table.waiting.get(other)
-    const next = name === undefined ? undefined : this.#table.holds.get(name)?.owner
-    return next !== undefined && (next === this || this.#isAwaitedBy(next))
+  #wakeOthers(): void {
+    for (const [client, wait] of this.table.waiting)
+      if (client.#blockers(wait).length === 0) client.#waker?.after(0, client.#waker.retry)
   }
 
-  #stopWaiting(): void {
-    this.#wait = undefined
-    this.#table.waiting.delete(this)
+  /** Directly or through others. */
+  #isAwaitedBy(others: ReadonlyArray<ClientLocks>): boolean {
+    const reached = new Set(others)
+    for (const client of reached) {
+      const wait = this.table.waiting.get(client)
+      for (const next of wait ? client.#blockers(wait) : []) reached.add(next)
+    }
+    return reached.has(this)
   }
 }

@@ -1,10 +1,12 @@
 import type { Relation, Row, SqlSession, Table, TableColumn, Value } from "./catalog.ts"
-import { indexOf, primaryKey, SqlError, spend, warn } from "./catalog.ts"
+import { indexOf, SqlError, spend, warn } from "./catalog.ts"
+import { inKeyOrder } from "./changes.ts"
 import type { Expression, ScopeColumn } from "./expression.ts"
 import { withReferences } from "./foreign-keys.ts"
+import { asSuccessor, idOf, lock, rowLocker, targetRows } from "./isolation.ts"
 import { parserOf, readOutputs, readTable, scopeOf, select } from "./select.ts"
 import { Tokens } from "./tokens.ts"
-import { cast, compare, rowKey } from "./values.ts"
+import { cast, rowKey } from "./values.ts"
 
 /** An expression that a table keeps as text. */
 export const compile = (text: string, session: SqlSession, table?: Table): Expression =>
@@ -46,6 +48,13 @@ export function checkUnique(table: Table, rows: ReadonlyArray<Row>, session: Sql
       if (seen.size === seen.add(key).size) throw new SqlError("duplicate", key.split("\n")[0])
 }
 
+/** Whether a key is a duplicate is open while another transaction adds or removes it. */
+function lockKeys(session: SqlSession, table: Table, rows: ReadonlyArray<Row>, span?: "instant"): void {
+  const id = idOf(session, table)
+  for (const key of rows.flatMap((row) => keysOf(table, row, session)))
+    lock(session, `${id}\0key ${key}`, "exclusive", span)
+}
+
 /** Ends a statement that changes rows. The table gets them only if nothing is wrong. */
 function commit(
   tokens: Tokens,
@@ -57,14 +66,24 @@ function commit(
   const columns = tokens.take("returning") ? readOutputs(tokens, session, scopeOf(table)) : []
   if (tokens.next) throw tokens.error()
   spend(session, all.length)
+  lockKeys(session, table, changed)
   checkUnique(table, all, session)
   const rows = columns.length > 0 ? changed.map((row) => columns.map(({ of }) => of([row]))) : []
-  for (const [one, next] of withReferences(session, table, all, tag === "DELETE" ? [] : changed)) one.rows = next
-  // Without ORDER BY, InnoDB gives rows by their primary key, and PostgreSQL gives those last that it wrote last.
-  const at = table.columns.findIndex(({ name }) => session.dialect === "mysql" && name === primaryKey(table)?.[0])
-  const written = new Set(session.dialect === "mysql" ? [] : changed)
-  const order = (row: Row): Value => row[at] ?? Number(written.has(row))
-  table.rows = table.rows.toSorted((a, b) => compare(order(a), order(b), table.columns[at]?.type ?? "int4", session))
+
+  for (const [affected, next] of withReferences(session, table, all, tag === "DELETE" ? [] : changed)) {
+    const kept = new Set(next)
+    lockKeys(
+      session,
+      affected,
+      affected.rows.filter((row) => !kept.has(row)),
+    )
+    affected.rows = next
+  }
+
+  // Without ORDER BY, PostgreSQL returns those rows last that it wrote last.
+  const written = new Set(changed)
+  if (session.dialect === "mysql") table.rows = inKeyOrder(table, table.rows, session)
+  else table.rows = table.rows.toSorted((a, b) => Number(written.has(a)) - Number(written.has(b)))
   return { tag: `${tag} ${changed.length}`, columns, rows }
 }
 
@@ -131,6 +150,10 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
   const mayMerge =
     merge && session.dialect === "postgres" ? parserOf(tokens, session, scope).clause("where") : () => true
   const isResolved = merge || ignores || tokens.take("do nothing")
+
+  const lockRow = rowLocker(session, table)
+  lockKeys(session, table, added, "instant")
+
   const all = [...table.rows]
   const holders = new Map(
     isResolved ? all.flatMap((row, at) => keysOf(table, row, session).map((key) => [key, at] as const)) : [],
@@ -140,11 +163,12 @@ export function insert(tokens: Tokens, session: SqlSession): Relation {
     const keys = isResolved ? keysOf(table, row, session) : []
     const at = keys.flatMap((key) => holders.get(key) ?? [])[0] ?? all.length
     const before = all[at]
+    if (before && merge) lockRow(before)
     if (before && !mayMerge([[...before, ...row]])) continue
     const next = before ? merge?.([...before, ...row]) : row
     if (!next) continue
     for (const key of keys) holders.set(key, at)
-    all[at] = next
+    all[at] = before ? asSuccessor(session, before, next) : next
     changed.push(next)
   }
   const insertId = Number(changed[0]?.[table.columns.findIndex(({ serial }) => serial !== undefined)] ?? 0)
@@ -156,7 +180,13 @@ export function update(tokens: Tokens, session: SqlSession): Relation {
   tokens.expect("set")
   const change = readAssignments(tokens, session, table)
   const isWanted = parserOf(tokens, session, scopeOf(table)).clause("where")
-  const all = table.rows.map((row) => (isWanted([row]) ? change(row) : row))
+  const targets = targetRows(session, table, isWanted)
+
+  // PostgreSQL checks a new row before it waits for the old one.
+  if (session.dialect === "mysql") targets.forEach(rowLocker(session, table))
+  const all = table.rows.map((row) => (targets.has(row) ? asSuccessor(session, row, change(row)) : row))
+  if (session.dialect === "postgres") targets.forEach(rowLocker(session, table))
+
   const changed = all.filter((row, at) => row !== table.rows[at])
   return commit(tokens, session, table, { tag: "UPDATE", all, changed })
 }
@@ -164,6 +194,8 @@ export function update(tokens: Tokens, session: SqlSession): Relation {
 export function deleteRows(tokens: Tokens, session: SqlSession): Relation {
   const table = readTable(tokens, session)
   const isWanted = parserOf(tokens, session, scopeOf(table)).clause("where")
-  const changed = table.rows.filter((row) => isWanted([row]))
-  return commit(tokens, session, table, { tag: "DELETE", all: table.rows.filter((row) => !isWanted([row])), changed })
+  const targets = targetRows(session, table, isWanted)
+  targets.forEach(rowLocker(session, table))
+  const all = table.rows.filter((row) => !targets.has(row))
+  return commit(tokens, session, table, { tag: "DELETE", all, changed: [...targets] })
 }

@@ -2,6 +2,7 @@ import type { Database, Relation, Row, SqlSession, Table } from "./catalog.ts"
 import { databaseOf, isMariaDb, isNumeric, primaryKey, SqlError, spend, warn } from "./catalog.ts"
 import { columnAt, commonType, type Expression, ExpressionParser, type ScopeColumn } from "./expression.ts"
 import { functions } from "./functions.ts"
+import { idOf, latestVersion, lock, rowLocker, visibleRows } from "./isolation.ts"
 import { systemTables } from "./system-tables.ts"
 import type { Tokens } from "./tokens.ts"
 import { compare, rowKey } from "./values.ts"
@@ -30,7 +31,11 @@ export function readTableName(
 export function readTable(tokens: Tokens, session: SqlSession): Table {
   tokens.take(session.dialect === "mysql" ? "ignore" : "only")
   const { database, name, table } = readTableName(tokens, session)
-  if (table) return table
+  if (table) {
+    lock(session, idOf(session, table), "shared", "instant")
+    return table
+  }
+
   const isServers =
     session.dialect === "mysql" ? /^(mysql|sys|\w+_schema)$/.test(database.name) : name.startsWith("pg_")
   if (isServers) throw new SqlError("unsupported", `the server's own table ${name}`)
@@ -75,18 +80,23 @@ const joins = [",", "join", "inner join", "cross join", "left join", "left outer
 function readFrom(tokens: Tokens, session: SqlSession) {
   let scope: ReadonlyArray<ScopeColumn> = []
   let rows: ReadonlyArray<Row> = [[]]
+  const tables: Array<Table> = []
   for (let join = tokens.take("from"); join; join = tokens.take(...joins)) {
     const table = readSource(tokens, session)
+    const visible = visibleRows(session, table)
+    tables.push(table)
     scope = [...scope, ...scopeOf(table, tokens.take("as") || tokens.seesName ? tokens.name() : undefined)]
     const matches = parserOf(tokens, session, scope).clause("on")
     const keepsLeft = join.startsWith("left")
     spend(session, rows.length * table.rows.length)
     rows = rows.flatMap((left) => {
-      const found = table.rows.map((right) => [...left, ...right]).filter((row) => matches([row]))
+      const found = visible
+        .map((right) => (left.length === 0 ? right : [...left, ...right]))
+        .filter((row) => matches([row]))
       return found.length === 0 && keepsLeft ? [[...left, ...table.columns.map(() => null)]] : found
     })
   }
-  return { scope, rows }
+  return { scope, rows, tables }
 }
 
 /** What follows SELECT or RETURNING. */
@@ -129,6 +139,8 @@ interface Selection {
   readonly groups: ReadonlyArray<ReadonlyArray<Row>>
   readonly parser: ExpressionParser
   readonly isDistinct: boolean
+  /** If each group is one row of a stored table. */
+  readonly source?: { readonly table: Table; readonly isWanted: (group: ReadonlyArray<Row>) => boolean }
 }
 
 function rowsOf({ columns, groups, isDistinct }: Selection, session: SqlSession): ReadonlyArray<Row> {
@@ -169,7 +181,7 @@ function readSelection(tokens: Tokens, session: SqlSession): Selection {
   const start = tokens.at
   tokens.skipTo("from", "where", "order", "limit", "union", ")")
   const from = tokens.at
-  const { scope, rows } = readFrom(tokens, session)
+  const { scope, rows, tables } = readFrom(tokens, session)
   const end = tokens.at
   const parser = parserOf(tokens, session, scope)
   tokens.at = start
@@ -186,7 +198,34 @@ function readSelection(tokens: Tokens, session: SqlSession): Selection {
   const groups = (keys ? groupsOf(wanted, (row) => rowKey(valuesIn(row), keys, session)) : ungrouped).filter(isKept)
   if (keys || parser.hasAggregate) checkGrouped(columns, keys ?? [], session)
   if (keys && isMariaDb(session)) for (const key of keys.toReversed()) sortGroups(groups, key, 1, session)
-  return { columns, groups, parser, isDistinct }
+
+  const [table] = tables
+  const isPlain = table?.name && tables.length === 1 && !keys && !parser.hasAggregate && !isDistinct
+  return { columns, groups, parser, isDistinct, ...(isPlain && { source: { table, isWanted } }) }
+}
+
+/** Reads what follows FOR UPDATE, and locks the first `count` rows that still meet the condition. */
+function lockGroups(
+  tokens: Tokens,
+  session: SqlSession,
+  { source, groups }: Selection,
+  count: number,
+): Selection["groups"] {
+  const option = tokens.take("nowait", "skip locked")
+  if (source === undefined) {
+    if (option) throw new SqlError("unsupported", `${option.toUpperCase()} in a join or a derived table`)
+    warn(session, "row locks in a join or a derived table")
+    return groups
+  }
+
+  const lockRow = rowLocker(session, source.table, option)
+  const locked: Array<ReadonlyArray<Row>> = []
+  for (const [row = []] of groups) {
+    if (locked.length >= count) break
+    const latest = latestVersion(session, source.table, row)
+    if (latest && lockRow(latest) && (latest === row || source.isWanted([latest]))) locked.push([latest])
+  }
+  return locked
 }
 
 /** Reads the SELECT after a UNION. A column gets a type that holds the values of both. */
@@ -221,11 +260,13 @@ export function select(tokens: Tokens, session: SqlSession): Relation {
     : []
   const groups = [...selection.groups]
   for (const key of order.reverse()) sortGroups(groups, key, key.sign, session)
-  const shown = rowsOf({ ...selection, groups }, session)
-  const counts = tokens.take("limit") ? tokens.list(() => Number(parser.read().of([]) ?? shown.length)) : []
-  const limit = counts.pop() ?? shown.length
+
+  const counts = tokens.take("limit") ? tokens.list(() => Number(parser.read().of([]) ?? groups.length)) : []
+  const limit = counts.pop() ?? groups.length
   const offset = tokens.take("offset") ? Number(parser.read().of([])) : (counts[0] ?? 0)
-  if (tokens.take("for update")) warn(session, "row locks")
-  const page = shown.slice(offset, offset + limit)
+  const shown = tokens.take("for update")
+    ? lockGroups(tokens, session, { ...selection, groups }, offset + limit)
+    : groups
+  const page = rowsOf({ ...selection, groups: shown }, session).slice(offset, offset + limit)
   return { tag: `SELECT ${page.length}`, columns, rows: page }
 }

@@ -4,7 +4,16 @@ import { catalogColumns, showColumns } from "./columns.ts"
 import { catalogIndexes, catalogTypes, showIndex } from "./indexes.ts"
 import { deleteRows, insert, update } from "./rows.ts"
 import { listing, select } from "./select.ts"
-import { alterSequence, alterTable, createTable, createUniqueIndex, dropTable, passOver, truncate } from "./tables.ts"
+import {
+  alterSequence,
+  alterTable,
+  createIndex,
+  createTable,
+  createUniqueIndex,
+  dropTable,
+  passOver,
+  truncate,
+} from "./tables.ts"
 import type { Tokens } from "./tokens.ts"
 
 function createDatabase(tokens: Tokens, { catalog }: SqlSession): undefined {
@@ -88,6 +97,7 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
   "create table": createTable,
   "alter table": alterTable,
   "drop table": dropTable,
+  "create index": createIndex,
   "create unique index": createUniqueIndex,
   "show server_version": (_, { version }) => listing("server_version", [{ name: /[\d.]+/.exec(version)?.[0] ?? "" }]),
   "create database": createDatabase,
@@ -119,10 +129,10 @@ const statements: Readonly<Record<string, (tokens: Tokens, session: SqlSession) 
 
 /** Statements that have no effect, with a warning unless they are `harmless`. */
 const withoutEffect =
-  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,create index,drop index,create extension,create type,alter type,drop type,create sequence"
+  "set,grant,revoke,flush,lock,unlock,comment,analyze,vacuum,drop index,create extension,create type,alter type,drop type,create sequence"
 /** Those that change no result, or ask for what the simulation does anyway. `database.ts` reads three of MySQL's settings. */
 const harmless =
-  /^(grant|flush|unlock|comment|analyze|vacuum|create index|create sequence \S+( \. \S+)?( as \w+)? start with 1 increment by 1 no minvalue no maxvalue cache 1$|alter type .* owner to|create extension.*(uuid-ossp|pgcrypto|plpgsql)|set (session |local )?(names|character_set|client_|application_name|standard_conforming|check_function|xmloption|row_security|default_table|extra_float|\w+_timeout (=|to) 0|autocommit|foreign_key_checks|search_path (=|to) \W?public\W?$|time.?zone .*(utc|\+00:00)|sql_mode = .no_auto_value_on_zero.$))/i
+  /^(grant|flush|unlock|comment|analyze|vacuum|create sequence \S+( \. \S+)?( as \w+)? start with 1 increment by 1 no minvalue no maxvalue cache 1$|alter type .* owner to|create extension.*(uuid-ossp|pgcrypto|plpgsql)|set (session |local )?(names|character_set|client_|application_name|standard_conforming|check_function|xmloption|row_security|default_table|extra_float|\w+_timeout (=|to) 0|autocommit|foreign_key_checks|search_path (=|to) \W?public\W?$|time.?zone .*(utc|\+00:00)|sql_mode = .no_auto_value_on_zero.$))/i
 /** The first words of all other statements. */
 const unsupported =
   /^(create|alter|drop|show|with|copy|explain|call|replace|(un)?listen|notify|delete|values|table|prepare|execute|deallocate|declare|fetch|close|merge|refresh|reindex|reset|discard|cluster|checkpoint|rename|load|optimize|check|repair|kill|source|delimiter|start|\(|\\)$/

@@ -1,6 +1,7 @@
 import type { ForeignKey, Row, SqlSession, Table, TableColumn } from "./catalog.ts"
 import { databaseOf, indexOf, isMariaDb, primaryKey, SqlError, warn } from "./catalog.ts"
 import { setSequence } from "./functions.ts"
+import { tableAtStart } from "./isolation.ts"
 import { checkUnique, compile, defaultOf, rowChecker } from "./rows.ts"
 import { parserOf, readTable, readTableName } from "./select.ts"
 import type { Tokens } from "./tokens.ts"
@@ -29,6 +30,9 @@ function readCheck(tokens: Tokens, table: Table, name: string): void {
 
 /** Checks a table's rows against its new definition. A CHECK that is not simulated is dropped, with a warning. */
 function completeTable(table: Table, session: SqlSession): void {
+  const twice = table.columns.find(({ name }, at) => table.columns.findIndex((other) => other.name === name) < at)
+  if (twice) throw new SqlError("hasColumn", twice.name)
+
   for (const column of table.columns) if (primaryKey(table)?.includes(column.name)) column.isRequired = true
   for (const check of table.checks ?? []) {
     try {
@@ -85,6 +89,8 @@ const readKeyColumns = (tokens: Tokens, session: SqlSession): ReadonlyArray<stri
 
 /** A column or a constraint. */
 function readDefinition(tokens: Tokens, session: SqlSession, table: Table): void {
+  if (tokens.sees(")")) throw new SqlError("syntax", ")")
+
   const name = tokens.take("constraint") && tokens.seesName && !tokens.sees("foreign key") ? tokens.name() : undefined
   const key = tokens.take("primary key", "unique")
   if (key) {
@@ -147,9 +153,12 @@ function readNextNumber(tokens: Tokens, { columns }: Table): void {
 export function createTable(tokens: Tokens, session: SqlSession): undefined {
   const mayExist = tokens.take("if not exists")
   const { database, name, table: found } = readTableName(tokens, session)
+  // IF NOT EXISTS does not help the second of two transactions that create a table at once.
+  if (found && !tableAtStart(session, found)) throw new SqlError("duplicate", "pg_type_typname_nsp_index")
   if (found && !mayExist) throw new SqlError("hasTable", name)
   const table: Table = { name, columns: [], keys: [], rows: [] }
   tokens.group(() => readDefinition(tokens, session, table))
+  if (tokens.sees("create") || tokens.sees("insert")) throw new SqlError("syntax", tokens.next?.source)
   completeTable(table, session)
   passOver(tokens, session, "auto_increment")
   if (tokens.take("auto_increment")) readNextNumber(tokens, table)
@@ -228,6 +237,14 @@ export function alterTable(tokens: Tokens, session: SqlSession): undefined {
     table.rows = table.rows.map((row) => [...row, ...added(row)])
   })
   completeTable(table, session)
+}
+
+/** It changes no result, but its table must exist. */
+export function createIndex(tokens: Tokens, session: SqlSession): undefined {
+  tokens.skipTo("on")
+  tokens.expect("on")
+  readTable(tokens, session)
+  tokens.skipTo()
 }
 
 /** One of expressions, or of some rows only, is not enforced. */

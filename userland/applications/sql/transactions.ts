@@ -1,106 +1,148 @@
-import type { Catalog, Relation, Row, SqlSession, Table, TableChange, Transaction } from "./catalog.ts"
+import type { Catalog, Relation, SqlSession, Table, Transaction } from "./catalog.ts"
 import { SqlError, warn } from "./catalog.ts"
+import { rowChange, tablesOf, withChanges } from "./changes.ts"
+import { lock } from "./isolation.ts"
+import { LockWait } from "./locks.ts"
 import { execute } from "./statements.ts"
 import type { Tokens } from "./tokens.ts"
 
 /** But for the numbers that it has given out, which no rollback takes back. */
-const definitionOf = ({ columns, keys, references, checks }: Table): string =>
-  JSON.stringify([columns.map((column) => ({ ...column, serial: 0 })), keys, references, checks])
+const definitionOf = (table: Table): string =>
+  JSON.stringify({ ...table, rows: [], columns: table.columns.map((column) => ({ ...column, serial: 0 })) })
 
-const tablesOf = ({ databases }: Catalog): ReadonlyMap<string, Table> =>
-  new Map(
-    databases.flatMap(({ name, tables }) =>
-      tables.map((table) => [
-        `${name}\0${table.name}`,
-        { ...table, columns: table.columns.map((one) => ({ ...one })), keys: [...table.keys] },
-      ]),
-    ),
-  )
-
-function changesBetween(
-  before: ReadonlyMap<string, Table>,
-  after: ReadonlyMap<string, Table>,
-): ReadonlyArray<TableChange> {
-  const without = (rows: ReadonlyArray<Row>, others: ReadonlySet<Row>) => rows.filter((row) => !others.has(row))
-  return [...new Set([...before.keys(), ...after.keys()])].flatMap((key): ReadonlyArray<TableChange> => {
-    const [[database = "", name = ""], old, now] = [key.split("\0"), before.get(key), after.get(key)]
-    if (!old || !now || definitionOf(old) !== definitionOf(now))
-      return [{ database, name, before: old ?? null, added: [], removed: [] }]
-    if (old.rows === now.rows) return []
-    return [
-      { database, name, added: without(now.rows, new Set(old.rows)), removed: without(old.rows, new Set(now.rows)) },
-    ]
-  })
+function begin({ connection, dialect, now }: SqlSession, isImplicit: boolean): Transaction {
+  const began = dialect === "postgres" && { beganAt: now }
+  connection.transaction ??= { ...began, isImplicit, changes: new Map(), origins: new WeakMap(), savepoints: [] }
+  connection.transaction.isImplicit &&= isImplicit
+  return connection.transaction
 }
 
-/** Takes back these rows alone, so that what other clients have written meanwhile stays. */
-function undo({ databases }: Catalog, { database: place, name, before, added, removed }: TableChange): void {
-  const database = databases.find((one) => one.name === place)
-  const table = database?.tables.find((one) => one.name === name)
-  if (database && before !== undefined)
-    database.tables = [...database.tables.filter((one) => one !== table), ...(before ? [before] : [])]
-  else if (table) {
-    const left = new Map<string, number>()
-    for (const key of added.map((row) => JSON.stringify(row))) left.set(key, (left.get(key) ?? 0) + 1)
-    const earlier = [...removed]
-    const rows = table.rows.flatMap((row) => {
-      const key = JSON.stringify(row)
-      const count = left.get(key) ?? 0
-      if (count === 0) return [row]
-      left.set(key, count - 1)
-      return earlier.splice(0, 1)
-    })
-    table.rows = [...rows, ...earlier]
+/** Ends the open transaction, if there is one. A commit goes into the session's catalog. */
+export function endTransaction(session: SqlSession, how: "COMMIT" | "ROLLBACK"): void {
+  const { connection, catalog, locks } = session
+  const changes = connection.transaction?.changes
+  if (changes?.size && how === "COMMIT") {
+    catalog.databases = withChanges(session, changes).databases
+    session.hasCommitted = true
+    locks?.announce(changes)
   }
+  connection.transaction = undefined
+  locks?.end("transaction")
 }
 
-function rollBack(catalog: Catalog, transaction: Transaction | undefined, kept: number): void {
-  for (const change of transaction?.changes.splice(kept).reverse() ?? []) undo(catalog, change)
-  if (transaction) transaction.hasFailed = false
+function leaveSavepoint(tokens: Tokens, { connection, dialect, locks }: SqlSession, rollsBack: boolean): void {
+  const { transaction } = connection
+  const [, name] = [tokens.take("savepoint"), tokens.name()]
+  const savepoint = transaction?.savepoints.findLast((saved) => saved.name === name)
+  if (!transaction || !savepoint) throw new SqlError("noSavepoint", name)
+  transaction.savepoints.splice(transaction.savepoints.indexOf(savepoint) + Number(rollsBack))
+  if (!rollsBack) return
+
+  transaction.changes = savepoint.changes
+  transaction.hasFailed = false
+  // InnoDB keeps its row locks.
+  if (dialect === "postgres") locks?.end("transaction", savepoint.locks)
 }
 
 /** A statement about the transaction itself, and its tag. Undefined: it is another one. */
-function control(tokens: Tokens, { connection, catalog, now }: SqlSession): string | undefined {
-  const { transaction } = connection
+function control(tokens: Tokens, session: SqlSession): string | undefined {
+  const { connection, locks } = session
+  const hasFailed = connection.transaction?.hasFailed
+  if (hasFailed && !["commit", "end", "rollback", "abort"].some((word) => tokens.sees(word)))
+    throw new SqlError("aborted")
   const word = tokens.take("begin", "start transaction", "commit", "end", "rollback", "abort", "savepoint", "release")
   if (word === undefined) return undefined
   tokens.take("work", "transaction")
-  if (word === "begin" || word === "start transaction")
-    connection.transaction ??= { beganAt: now, changes: [], savepoints: [] }
-  else if (word === "savepoint") transaction?.savepoints.push([tokens.name(), transaction.changes.length])
-  else if (word === "release" || tokens.take("to")) {
-    const [, name] = [tokens.take("savepoint"), tokens.name()]
-    const [, kept] = transaction?.savepoints.findLast(([one]) => one === name) ?? []
-    if (kept === undefined) throw new SqlError("noSavepoint", name)
-    if (word !== "release") rollBack(catalog, transaction, kept)
-  } else {
-    const commits = (word === "commit" || word === "end") && !transaction?.hasFailed
-    if (!commits) rollBack(catalog, transaction, 0)
-    connection.transaction = undefined
-    return commits ? "COMMIT" : "ROLLBACK"
+
+  if (word === "begin" || word === "start transaction") begin(session, false)
+  else if (word === "savepoint") {
+    const { savepoints, changes } = begin(session, !connection.beginsItself)
+    savepoints.push({ name: tokens.name(), changes, locks: locks?.count ?? 0 })
+  } else if (word === "release" || tokens.take("to")) leaveSavepoint(tokens, session, word !== "release")
+  else {
+    const how = (word === "commit" || word === "end") && !hasFailed ? "COMMIT" : "ROLLBACK"
+    endTransaction(session, how)
+    return how
   }
   return word.toUpperCase()
 }
 
-/** Executes a statement so that it can be rolled back. Other clients see its changes at once. Errors: SqlError. */
+/** Adds what a statement has made of its copy of the catalog to the transaction. Errors: LockWait, SqlError. */
+function record(session: SqlSession, transaction: Transaction, before: Catalog, after: Catalog, isDdl: boolean): void {
+  const { catalog } = session
+  const [committed, oldTables, newTables] = [tablesOf(catalog), tablesOf(before), tablesOf(after)]
+  const changes = new Map(transaction.changes)
+  for (const id of new Set([...oldTables.keys(), ...newTables.keys()])) {
+    const [base, old, table] = [committed.get(id), oldTables.get(id), newTables.get(id)]
+    if (old && old.rows === table?.rows && (!isDdl || definitionOf(old) === definitionOf(table))) continue
+
+    if (isDdl || !base || !table || changes.get(id)?.kind === "table") {
+      lock(session, id, "exclusive")
+      changes.set(id, { kind: "table", table })
+    } else changes.set(id, rowChange(base, table, transaction.origins))
+  }
+  transaction.changes = changes
+
+  // Users and databases are outside of transactions.
+  catalog.users = after.users
+  catalog.databases = after.databases.map(
+    ({ name }) => catalog.databases.find((database) => database.name === name) ?? { name, tables: [] },
+  )
+}
+
+/** Other clients must not get the numbers that a statement has used, whatever becomes of it. */
+function keepSerials({ catalog }: SqlSession, { changes }: Transaction, after: Catalog): void {
+  const committed = tablesOf(catalog)
+  for (const [id, { columns }] of tablesOf(after)) {
+    const change = changes.get(id)
+    const table = change?.kind === "table" ? change.table : committed.get(id)
+    for (const [at, { serial }] of columns.entries()) {
+      const column = table?.columns[at]
+      if (column && serial !== undefined) column.serial = serial
+    }
+  }
+}
+
+function abort(session: SqlSession, transaction: Transaction, { kind }: SqlError): void {
+  if (session.dialect === "mysql") {
+    if (kind === "rowDeadlock") endTransaction(session, "ROLLBACK")
+  } else if (kind !== "unsupported") {
+    transaction.hasFailed = true
+    session.locks?.end("transaction", transaction.savepoints.at(-1)?.locks)
+  }
+}
+
+/** Executes a statement in the open transaction, or in an implicit one that the caller ends. Errors: LockWait, SqlError. */
 export function executeInTransaction(tokens: Tokens, session: SqlSession): Relation {
-  const { connection, catalog, dialect } = session
+  const { connection, dialect, locks } = session
+  const sees = (...words: ReadonlyArray<string>): boolean => words.some((word) => tokens.sees(word))
+  const isDdl = sees("create", "alter", "drop", "truncate")
+  const commitsFirst = dialect === "mysql" && (isDdl || sees("begin", "start", "lock", "unlock", "grant", "flush"))
+  if (commitsFirst && !connection.transaction?.isImplicit) endTransaction(session, "COMMIT")
+
   const tag = control(tokens, session)
   if (tag !== undefined && tokens.next) warn(session, `the options of ${tag}`)
   if (tag !== undefined) return { tag, columns: [], rows: [] }
-  const commitsAtOnce = dialect === "mysql" && ["create", "alter", "drop", "truncate"].some((word) => tokens.sees(word))
-  if (commitsAtOnce) connection.transaction = undefined
-  else if (connection.beginsItself) connection.transaction ??= { changes: [], savepoints: [] }
-  const { transaction } = connection
-  if (transaction === undefined) return execute(tokens, session)
-  if (transaction.hasFailed) throw new SqlError("aborted")
-  const before = tablesOf(catalog)
+
+  const transaction = begin(session, commitsFirst || !connection.beginsItself)
+  const before = withChanges(session, transaction.changes)
+  const draft = { ...session, catalog: withChanges({ ...session, catalog: before }, new Map()) }
   try {
-    return execute(tokens, session)
+    const relation = execute(tokens, draft)
+    record(session, transaction, before, draft.catalog, isDdl)
+    keepSerials(session, transaction, draft.catalog)
+    session.database = draft.database
+    return relation
   } catch (error) {
-    transaction.hasFailed = dialect === "postgres" && error instanceof SqlError && error.kind !== "unsupported"
+    // MySQL's writers go on with the latest rows instead.
+    if (error instanceof LockWait && locks && dialect === "postgres")
+      locks.snapshot ??= { catalog: before, commits: [] }
+    if (error instanceof SqlError) {
+      if (!isDdl) keepSerials(session, transaction, draft.catalog)
+      abort(session, transaction, error)
+    }
     throw error
   } finally {
-    transaction.changes.push(...changesBetween(before, tablesOf(catalog)))
+    session.work = draft.work
   }
 }

@@ -37,6 +37,12 @@ function mistakeIn({ name, args }: Directive, context: string): string | undefin
   if (!rule.contexts.includes(context)) return `"${name}" directive is not allowed here`
   if (args.length < rule.least || args.length > rule.most) return `invalid number of arguments in "${name}" directive`
   if (name === "proxy_pass" && !/^https?:\/\/|\$/.test(args[0] ?? "")) return "invalid URL prefix"
+
+  const [first = ""] = args
+  if (name === "return" && !/^(\d{1,3}$|https?:\/\/|\$scheme)/.test(first)) return `invalid return code "${first}"`
+  if (name === "listen" && Number(/(?:^|:)(\d+)$/.exec(first)?.[1]) > 65_535)
+    return `invalid port in "${first}" of the "listen" directive`
+
   const isOption = (word: string) =>
     /=|^(default(_server)?|ssl|http2|quic|reuseport|deferred|bind|proxy_protocol)$/.test(word)
   const wrong = name === "listen" ? args.slice(1).find((word) => !isOption(word)) : undefined
@@ -52,6 +58,17 @@ function checkLocations(outer: Directive): void {
     seen.add(key)
   }
   for (const inner of outer.block) checkLocations(inner)
+}
+
+/** Directives that a block may have only once. */
+const single = ["daemon", "root", "alias", "proxy_pass", "try_files", "client_max_body_size"]
+
+function checkDuplicates(outer: Directive): void {
+  for (const name of single) {
+    const [, twice] = named(outer, name)
+    if (twice) throw new ConfigError(`"${name}" directive is duplicate`, twice.place)
+  }
+  for (const inner of outer.block) if (contexts.test(inner.name)) checkDuplicates(inner)
 }
 
 type ConfigFiles = Pick<FileSystem, "find" | "list" | "read">
@@ -91,8 +108,7 @@ export class ConfigReader {
     const block = [...this.#parse(given, "command line", "main"), ...this.#include(this.#path, "main")]
     const main = { name: "main", args: [], block, place: "" }
     if (named(main, "events").length === 0) throw new ConfigError('no "events" section in configuration')
-    const [, twice] = named(main, "daemon")
-    if (twice) throw new ConfigError('"daemon" directive is duplicate', twice.place)
+    checkDuplicates(main)
     checkLocations(main)
     return main
   }

@@ -30,6 +30,8 @@ const rows: ReadonlyArray<readonly [names: string, contexts: string, least: numb
   ["client_max_body_size server_tokens", "http server location if", 1, 1],
   ["root default_type autoindex", "http server location if", 1, 1],
   ["allow deny auth_basic auth_basic_user_file", "http server location limit_except", 1, 1],
+  ["sendfile tcp_nopush tcp_nodelay proxy_http_version proxy_buffering", "http server location if", 1, 1],
+  ["keepalive_timeout", "http server location upstream", 1, 2],
   ["index", "http server location if", 1],
   ["access_log", "http server location if limit_except", 1],
   ["error_page", "http server location if", 2],
@@ -51,7 +53,7 @@ export const rules: ReadonlyMap<string, Rule> = new Map(
 
 /** Implemented without a rule, or tuning that changes no response. */
 const silent =
-  /^(internal|ip_hash|stub_status|resolver|error_log|sendfile|tcp_no(push|delay)|keepalive\w*|multi_accept|use|worker_\w+|\w+_hash_\w+_size|\w+_temp_path|proxy_(http_version|buffer\w*|busy_buffers_size)|gzip_(comp_level|buffers|disable|proxied)|zone)$/
+  /^(internal|ip_hash|stub_status|resolver|error_log|keepalive\w*|multi_accept|use|worker_\w+|\w+_hash_\w+_size|\w+_temp_path|proxy_(buffer\w*|busy_buffers_size)|gzip_(comp_level|buffers|disable|proxied)|zone)$/
 /** Directives that have a rule, with arguments that are not implemented. */
 const unimplemented =
   /^(stream|(fastcgi|uwsgi)_pass|(listen|server) .*\b(ssl|quic|proxy_protocol|max_conns)|proxy_pass https:|access_log (?!off|\/dev\/stdout|\/var\/log\/nginx\/access))|unix:/

@@ -122,8 +122,8 @@ describe("what is not simulated fails the test, although the node swallows the e
     ["listen", "listen released", {}],
     ["set_config", "select set_config('idle_session_timeout', '1s', false)", {}],
     ["the system column xmax", "insert into t values (1) returning xmax = 0", {}],
-    ["row locks", "select * from t for update", {}],
-    ["isolation", "begin; insert into t values (1)", {}],
+    ["row locks", "select * from t, t as u for update", {}],
+    ["the options of BEGIN", "begin isolation level serializable", {}],
     ["lock_timeout", "select pg_advisory_lock(1)", { lock_timeout: 100 }],
     ["TLS", "", { ssl: true }],
   ])("in Postgres: %s", async (what, sql, options) => {

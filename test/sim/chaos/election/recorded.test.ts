@@ -1,5 +1,6 @@
 // Each file in recorded/ is one conversation with a real server: Redis 8.8 and PostgreSQL 15. A line that starts with
-// "a" or "b" is a request of that client, and the next line is the answer.
+// "a" or "b" is a request of that client, and the next line is the answer. After "b&" the conversation goes on while the
+// request waits for a lock, and "b ..." collects its answer.
 //
 // To record them again, set DRYDOCK_RECORD_REDIS and DRYDOCK_RECORD_POSTGRES to the URLs of servers whose data may be deleted.
 import { readFileSync, writeFileSync } from "node:fs"
@@ -45,8 +46,15 @@ const clients = {
 async function converse(connect: () => Promise<Client>, recording: string): Promise<string> {
   const [a, b] = [await connect(), await connect()]
   let text = ""
-  for (const [line, client, request = ""] of recording.matchAll(/^([ab]) (.*)/gm)) {
-    text += `${line}\n  ${JSON.stringify(await (client === "a" ? a : b).ask(request))}\n`
+  let waiting: Promise<unknown> | undefined
+  for (const [line, client, waits, request = ""] of recording.matchAll(/^([ab])(&?) (.*)/gm)) {
+    let answer = request === "..." ? waiting : (client === "a" ? a : b).ask(request)
+    if (waits) {
+      waiting = answer
+      // Longer than deadlock_timeout, so that the request which closes a cycle is the one that fails.
+      answer = Promise.race([answer, new Promise((resolve) => setTimeout(resolve, 1_200, "waits"))])
+    }
+    text += `${line}\n  ${JSON.stringify(await answer)}\n`
   }
   await Promise.all([a.close(), b.close()])
   return text
@@ -66,7 +74,7 @@ it.each(["redis", "postgres"] as const)(
       return () => ({ leads: true })
     }
     const schedule = { seed: 1, size: 1, latency_ms: 1, drift: 0, steps: [] }
-    await assertElection(fc, { timeout_ms: 1_000, store, checks: ["recovery"], start }, { schedule })
+    await assertElection(fc, { timeout_ms: 10_000, store, checks: ["recovery"], start }, { schedule })
     expect(answers).toBe(readFileSync(path, "utf8"))
   },
 )

@@ -152,3 +152,29 @@ describe("a node's process", () => {
     await expect(play(spec)).rejects.toThrow('opened a socket, which needs store: "redis" or "postgres"')
   })
 })
+
+it("the check failover catches a lease that reads a clock from outside the simulation", async () => {
+  const lease = (now: () => number): ElectionSpec => ({
+    timeout_ms: 1_000,
+    checks: ["recovery", "failover"],
+    store({ onMessage }) {
+      let held = { by: "", until: 0 }
+      onMessage((from, _, reply) => {
+        if (held.by === from || held.until < now()) held = { by: from, until: now() + 1_000 }
+        reply(held.by === from)
+      })
+    },
+    start({ request }) {
+      let leads = false
+      setInterval(async () => {
+        leads = (await request("store", "acquire")) === true
+      }, 300)
+      return () => ({ leads })
+    },
+  })
+  await play(lease(() => Date.now()))
+
+  // A kept Date.now hardly moves during a run. This one stands still, however slow the host is.
+  const realTime = Date.now()
+  await expect(play(lease(() => realTime))).rejects.toThrow(/^failover: /)
+})
