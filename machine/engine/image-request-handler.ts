@@ -51,7 +51,7 @@ export class ImageRequestHandler {
   handle(now: Instant, request: ImageRequest): Outcome {
     const { images, outbox } = this.#engine
     if (request.op === "pull") return this.pull(now, request.image, request.auth) ?? { op: "pull" }
-    for (const name of namesGivenBy(request)) this.#engine.rules.built?.add(repositoryOf(name))
+    this.#noteNames(request)
     if (request.op === "tag-image") {
       images.tag(request.id, request.reference)
       outbox.emitImageMessage(now, "tag", request.reference)
@@ -59,6 +59,17 @@ export class ImageRequestHandler {
     }
     const { error, ...result } = this.#outcomeOf(now, request)
     return error ?? { op: request.op, ...result }
+  }
+
+  #noteNames(request: ImageRequest): void {
+    const { built, origins } = this.#engine.rules
+    if (request.op === "push-image") origins?.set(familiarName(request.reference), "registry")
+
+    for (const name of namesGivenBy(request)) {
+      built?.add(repositoryOf(name))
+      // An archive may have been saved from a registry's image.
+      if (request.op !== "load-image" && !origins?.has(familiarName(name))) origins?.set(familiarName(name), "host")
+    }
   }
 
   has(image: string): boolean {
@@ -90,9 +101,16 @@ export class ImageRequestHandler {
 
   /** Returns the error if the pull fails. */
   pull(now: Instant, image: string, auth?: string): string | undefined {
-    const error = this.#engine.registries.pullError(image, auth) ?? this.#fetch(image, auth)
-    if (error === undefined) this.#engine.outbox.emitImageMessage(now, "pull", familiarName(image))
-    return error
+    const { registries, rules, outbox } = this.#engine
+    const name = familiarName(image)
+    const isForgiven = registries.isUnpushed(image) && !this.has(name)
+    const error = registries.pullError(image, auth) ?? this.#fetch(image, auth)
+    if (error !== undefined) return error
+
+    if (isForgiven) rules.forgivenPulls?.add(name)
+    if (!rules.origins?.has(name)) rules.origins?.set(name, "registry")
+    outbox.emitImageMessage(now, "pull", name)
+    return undefined
   }
 
   #fetch(image: string, auth?: string): string | undefined {

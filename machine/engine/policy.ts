@@ -14,6 +14,10 @@ export interface TaskRules {
   readonly strict?: boolean | undefined
   /** The names of the images that some engine has built, tagged or loaded. */
   readonly built?: Set<string>
+  /** Where each reference was first seen. An attempt to push counts as "registry", because outside registries take no pushes. */
+  readonly origins?: Map<string, "host" | "registry">
+  /** The references that a lenient engine has pulled, although only another host has them. */
+  readonly forgivenPulls?: Set<string>
   /** The volumes on which a database has started. Its files are only written at the first query. */
   readonly initialised?: Set<string>
 }

@@ -1,5 +1,5 @@
 import { editDistance } from "../../core/edit-distance.ts"
-import { familiarName } from "../../core/image-name.ts"
+import { familiarName, repositoryOf } from "../../core/image-name.ts"
 import type { AppRequest, AppResponse } from "../http/request.ts"
 import { isLocalName, official } from "../images/official.ts"
 import type { ImageCatalogue } from "./catalogue.ts"
@@ -54,8 +54,9 @@ export class RegistryClient {
     if (!this.isOnline)
       return 'Get "https://registry-1.docker.io/v2/": net/http: request canceled while waiting for connection (Client.Timeout exceeded while awaiting headers)'
     if (exists === false || this.#catalogue.isMisspelt(repository)) return accessDenied(repository)
-    const isUnpushed = this.#rules.strict && this.#rules.built?.has(repository) && isLocalName(image)
-    if (isUnpushed && !this.#catalogue.has(image)) return accessDenied(repository)
+    // Only a registry can have told a digest.
+    const isPinned = image.includes("@") && !isLocalName(image)
+    if (this.#rules.strict && !isPinned && this.isUnpushed(image)) return accessDenied(repository)
     const remote = this.#manifest(image, auth)
     if (remote !== undefined) return typeof remote === "string" ? remote : undefined
     const reference = familiarName(image)
@@ -64,6 +65,14 @@ export class RegistryClient {
     if (tag !== undefined && !reference.includes("@") && !hasSuchTag(repository, tag))
       return `manifest for ${reference} not found: manifest unknown: manifest unknown`
     return undefined
+  }
+
+  /** Whether a host has made the image, and no outside registry has it. Simulated registries answer for themselves. */
+  isUnpushed(image: string): boolean {
+    const { built, origins } = this.#rules
+    const repository = repositoryOf(image)
+    if (!built?.has(repository) || official.has(repository) || this.#catalogue.has(image)) return false
+    return isLocalName(image) || (origins?.get(familiarName(image)) === "host" && this.#find(image) === undefined)
   }
 
   /** What its registry calls an image that can be pulled: "sha256:...". */

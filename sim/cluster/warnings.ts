@@ -31,6 +31,9 @@ export function warnOfGuesses(world: World, strict: boolean | undefined): void {
 }
 
 function forgivenFailure(world: World, engine: SimulatedEngine, container: SimulatedContainer): string | undefined {
+  const image = familiarName(container.Request.spec.ContainerSpec?.Image ?? "")
+  if (world.rules.forgivenPulls?.has(image)) return `${image} was built on another host, and never pushed`
+
   if (!policyOf({ ...container, IsStrict: true }).isExact) return undefined
   const kernel = engine.kernel(container.Id)
   const failure = kernel?.forgiven?.()

@@ -66,6 +66,7 @@ export class World {
   readonly quietTime: QuietTime
   readonly network: Network<Packet>
   readonly trace: Trace | undefined
+  readonly rules: HostEnvironment["rules"]
   readonly #observers = new Set<(host: Host, output: ManagerOutput) => void>()
   readonly #listeners = new Set<(host: Host, message: EngineMessage) => void>()
   readonly #hosts: Array<Host> = []
@@ -97,9 +98,16 @@ export class World {
     this.network = new Network(this.queue, this.#random.fork("network"), {}, () => detector.look())
     this.network.messageFaults.typeOf = messageType
     this.trace = options.trace ? new Trace() : undefined
+    this.rules = {
+      strict: options.strict,
+      built: new Set(),
+      origins: new Map(),
+      forgivenPulls: new Set(),
+      initialised: new Set(),
+    }
     this.#environment = {
       images: options.images ?? [],
-      rules: { strict: options.strict, built: new Set(), initialised: new Set() },
+      rules: this.rules,
       entries: new SharedEntries(),
       packets: new Random(`${this.seed}/packets`),
       memory: new MemoryBudget(),

@@ -1,4 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest"
+import { placeholdersOf } from "../../../sim/cluster/placeholders.ts"
+import { warnOfGuesses } from "../../../sim/cluster/warnings.ts"
 import { Cluster } from "../../../sim/index.ts"
 import { ProjectCluster } from "../../cli/stack/project.ts"
 
@@ -53,14 +55,35 @@ it("a script in a host's folder runs as a placeholder", () => {
   expect(cluster.placeholders()).toContainEqual({ service: "strict_db", reason: expect.stringContaining("/srv/app") })
 })
 
-it("an image that was built on one node runs only there", async () => {
-  const shop = new ProjectCluster({ strict: true })
+async function buildAndRunEverywhere(image: string, strict?: boolean): Promise<ProjectCluster> {
+  const shop = new ProjectCluster({ strict })
   shop.write("Dockerfile", 'FROM alpine\nCMD ["sleep", "1d"]')
-  await shop.run("build", "-t", "myapp", ".")
-  await shop.run("service", "create", "--detach", "--mode", "global", "myapp")
+  await shop.run("build", "-t", image, ".")
+  await shop.run("service", "create", "--detach", "--name", "app", "--mode", "global", image)
   shop.cluster.run("30s")
+  return shop
+}
+
+it.each(["myapp", "acme/myapp", "ghcr.io/acme/myapp:2"])("%s runs only on the node that built it", async (image) => {
+  const shop = await buildAndRunEverywhere(image, true)
   expect(shop.cluster.running().map((task) => shop.cluster.hostOf(task))).toEqual(["manager1"])
   expect((await shop.run("node", "ps", "--no-trunc", "worker1")).text).toMatch(/Rejected.*myapp/)
+})
+
+it("a build does not take the other tags of its repository from the registry", async () => {
+  const shop = await buildAndRunEverywhere("acme/myapp:2", true)
+  await shop.run("service", "update", "--detach", "--image", "acme/myapp:1", "app")
+  shop.cluster.converge()
+  expect(shop.cluster.running()).toHaveLength(shop.cluster.nodes().length)
+})
+
+it("a library that is not strict runs an unpushed image everywhere, and warns", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const shop = await buildAndRunEverywhere("acme/myapp:2")
+  shop.cluster.converge()
+  warnOfGuesses(shop.cluster.world, undefined)
+  expect(warn.mock.calls).toEqual([[expect.stringMatching(/app would fail.*acme.myapp:2.*never pushed/)]])
 })
 
 it("the deploy and why name a placeholder once, however many replicas it has", async () => {
@@ -105,4 +128,39 @@ it.each([
   shop.cluster.run("20s")
   expect(shop.cluster.tasks().map(({ Status }) => Status.State)).toContain("failed")
   expect((await shop.run("service", "logs", "shop_db")).text).toContain(words)
+})
+
+async function deployWithFile(image: string, name: string, text: string): Promise<ProjectCluster["cluster"]> {
+  const shop = new ProjectCluster({ strict: true })
+  const target = `${image === "nginx" ? "/etc/nginx/conf.d" : "/docker-entrypoint-initdb.d"}/${name}`
+  const db = { image, environment: ["POSTGRES_PASSWORD=example"], configs: [{ source: "file", target }] }
+  shop.write(name, text)
+  await shop.deploy(JSON.stringify({ services: { db }, configs: { file: { file: name } } }), "--detach")
+  shop.cluster.run("20s")
+  return shop.cluster
+}
+
+it.each([
+  ["postgres", "a.sql", "CREAT TABLE t (a int);"],
+  ["postgres", "a.sql", "create table t (a int,);"],
+  ["postgres", "a.sql", "create table t (a int) create table u (a int);"],
+  ["postgres", "a.sql", "create table t (a int, a int);"],
+  ["postgres", "a.sql", "create table t (a int not null); insert into t values (null);"],
+  ["postgres", "a.sql", "create index i on missing (a);"],
+  ["nginx", "a.conf", "server { root /a; root /b; }"],
+  ["nginx", "a.conf", "server { sendfile on keepalive_timeout 65; }"],
+  ["nginx", "a.conf", "server { listen 99999; }"],
+  ["nginx", "a.conf", "server { return /login; }"],
+])("%s fails if its %s is: %s", async (image, name, text) => {
+  const cluster = await deployWithFile(image, name, text)
+  expect(cluster.tasks().map(({ Status }) => Status.State)).toContain("failed")
+})
+
+it.each([
+  ["postgres", "false; echo done", 1],
+  ["postgres", "false || echo done", 0],
+  ["mongo", "exit 1", 1],
+])("%s with the init script '%s' has %d placeholders", async (image, text, count) => {
+  const { world } = await deployWithFile(image, "a.sh", text)
+  expect(placeholdersOf(world, () => true)).toHaveLength(count)
 })
