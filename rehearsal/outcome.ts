@@ -66,6 +66,8 @@ export interface ScenarioOutcome {
   readonly timeline?: ReadonlyArray<Moment>
   readonly failure?: string
   readonly refusals?: ReadonlyArray<Refusal>
+  /** Why the leader has rolled back the whole release. */
+  readonly undone?: string
   readonly recording?: string
 }
 

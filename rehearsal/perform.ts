@@ -29,6 +29,9 @@ export interface Stage {
   readonly images: ReadonlyArray<ImageBehaviour>
   /** By their full names, the services as they were deployed. */
   readonly specs: ReadonlyMap<string, ServiceSpec>
+  readonly isProjectDeploy: boolean
+  /** Deploys these images, by the full names of their services, as one release of the project. */
+  release(images: ReadonlyMap<string, string>): void
   serviceName(name: string): string
   run(span: Millis): void
   /** Lets time pass until the managers know which nodes are up, and nothing more becomes of the services. */
@@ -67,8 +70,7 @@ export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): v
   else if ("scale" in action)
     for (const [name, replicas] of Object.entries(action.scale))
       cluster.act({ do: "scale", service: stage.serviceName(name), replicas })
-  else if ("update" in action)
-    for (const [name, change] of Object.entries(action.update)) update(stage, stage.serviceName(name), change)
+  else if ("update" in action) updateAll(stage, action.update)
   else if ("rollback" in action) {
     const { ID, Version, Spec, UpdateStatus } = cluster.service(stage.serviceName(action.rollback))
     if (UpdateStatus?.State?.startsWith("rollback")) throw new ActionError(`${action.rollback} is already rolled back`)
@@ -160,6 +162,21 @@ const withContainer = (spec: ServiceSpec, change: (container: ContainerSpec) => 
   ...spec,
   TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: change(spec.TaskTemplate.ContainerSpec ?? {}) },
 })
+
+/** In a project, services that change together are rolled back together. */
+function updateAll(stage: Stage, given: Readonly<Record<string, ServiceChange>>): void {
+  const changes = Object.entries(given).map(([name, change]) => ({ ...change, name: stage.serviceName(name) }))
+  if (!stage.isProjectDeploy || changes.length < 2 || changes.some(({ canary }) => canary !== undefined)) {
+    for (const change of changes) update(stage, change.name, change)
+    return
+  }
+
+  const images = changes.map(({ name, image, release = "good" }) => {
+    const present = stage.cluster.service(name).Spec.TaskTemplate.ContainerSpec?.Image ?? ""
+    return [name, image ?? releaseImage(present, release)] as const
+  })
+  stage.release(new Map(images))
+}
 
 const week_ns = 7 * 86_400e9
 

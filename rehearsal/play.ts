@@ -47,7 +47,7 @@ export const runOptions = (
   images,
   ports: openPortsOf(profilesOf(stack, images)),
   as: as === "compose" ? undefined : as,
-  rotates: stack.shippedPaths !== undefined,
+  isProjectDeploy: stack.shippedPaths !== undefined,
   previous: previous?.specs,
 })
 

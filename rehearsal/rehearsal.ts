@@ -4,7 +4,9 @@ import { complete } from "../core/files/work.ts"
 import { type Instant, type Millis, nanosToMillis, seconds } from "../core/instant.ts"
 import type { Healthcheck } from "../core/model/container-spec.ts"
 import { isJobMode, isToRun, modeOf, type Service, type ServiceSpec } from "../core/model/index.ts"
+import type { Release } from "../core/model/stack.ts"
 import type { ImageBehaviour } from "../machine/engine/image-behaviour.ts"
+import { releasesOf } from "../nodes/manager/stacks/records.ts"
 import type { Refusal } from "../nodes/protocol/release.ts"
 import { conditionIn } from "../scheduler/condition/in-store.ts"
 import { RequestError } from "../sim/cluster/errors.ts"
@@ -15,7 +17,7 @@ import { defaultStart } from "../sim/cluster/world.ts"
 import { LiveSession } from "../sim/session/live-session.ts"
 import type { Action } from "./action.ts"
 import { Monitor } from "./monitor.ts"
-import { perform, type Stage } from "./perform.ts"
+import { ActionError, perform, type Stage } from "./perform.ts"
 import type { TrafficChange } from "./requests.ts"
 import { prepareNodes, type RehearsedNode, worldOf } from "./shape.ts"
 import { isJob } from "./stack/profile.ts"
@@ -36,8 +38,8 @@ export interface RehearsalOptions {
   readonly running?: StackSpecs | undefined
   /** Whose behaviour the cluster has. Default: Drydock's. */
   readonly as?: Orchestrator | undefined
-  /** Whether deploys replace changed secrets and configs. */
-  readonly rotates?: boolean
+  /** As in `drydock deploy`, deploys replace changed secrets and configs, and a failed release is undone as a whole. */
+  readonly isProjectDeploy?: boolean
   /** The version of this program, if the rehearsal is to be recorded. */
   readonly record?: string | undefined
 }
@@ -62,7 +64,7 @@ export class Rehearsal implements Stage {
   /** The actions so far, with their times. Some of them affect requests. */
   readonly changes: Array<TrafficChange> = []
   readonly #stack: StackSpecs
-  readonly #rotates: boolean
+  readonly isProjectDeploy: boolean
   readonly #ports: OpenPorts | undefined
   /** Undefined unless the rehearsal is recorded. */
   readonly #session: LiveSession | undefined
@@ -75,7 +77,7 @@ export class Rehearsal implements Stage {
 
   constructor(options: RehearsalOptions) {
     const { seed, nodes, stack, running = stack, others, images = [], ports, as, record } = options
-    this.#rotates = options.rotates ?? false
+    this.isProjectDeploy = options.isProjectDeploy ?? false
     this.as = as
     this.#stack = stack
     this.#ports = ports
@@ -122,8 +124,42 @@ export class Rehearsal implements Stage {
 
   /** Deploys a stack, unless the managers refuse it. Returns their reasons. */
   tryDeploy(stack: StackSpecs): ReadonlyArray<Refusal> {
-    const how = { keepImages: true, ...(this.#rotates && { rotate: true }) }
+    const how = { keepImages: true, ...(this.isProjectDeploy && { rotate: true, undo: true }) }
     return this.cluster.request({ op: "stack.deploy", stack: wantedStack(this.#simulated(stack)), ...how }).Refusals
+  }
+
+  release(images: ReadonlyMap<string, string>): void {
+    this.awaitOutcome()
+    const stack = this.#simulated(this.#stack)
+    const services = stack.services.flatMap((spec) => {
+      const Image = images.get(spec.Name)
+      if (Image === undefined) return []
+      // Earlier steps may have scaled it, or rotated its secrets.
+      const { Mode, TaskTemplate } = this.cluster.service(spec.Name).Spec
+      const ContainerSpec = { ...TaskTemplate.ContainerSpec, Image }
+      return { ...spec, ...(Mode && { Mode }), TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } }
+    })
+
+    const Skipped = [...this.specs.keys()].filter((name) => !images.has(name))
+    const wanted = { ...wantedStack({ ...stack, services }), Skipped }
+    const [refusal] = this.cluster.request({ op: "stack.deploy", stack: wanted, undo: true }).Refusals
+    if (refusal) throw new ActionError(refusal.Message)
+  }
+
+  /** The stack's releases, oldest first. */
+  releases(): ReadonlyArray<Release> {
+    const store = this.cluster.world.bestStore()
+    return store ? releasesOf(store, this.namespace).map(({ Release }) => Release) : []
+  }
+
+  /** Waits as `drydock deploy` does: until the last release has proved good, or has failed and been undone. */
+  awaitOutcome(): void {
+    const end = this.now + settling_max
+    while (this.isProjectDeploy && this.now < end) {
+      const { State, Undo } = this.releases().at(-1)?.Outcome ?? {}
+      if (State !== "deploying" && Undo?.State !== "pending") return
+      this.run(250)
+    }
   }
 
   #simulated(part: StackSpecs): StackSpecs {

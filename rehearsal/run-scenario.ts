@@ -80,13 +80,20 @@ function runDeployment(options: RehearsalOptions, previous: StackSpecs, scenario
   const rehearsal = new Rehearsal({ ...options, nodes, running: previous, ports: undefined })
   const { cluster, monitor } = rehearsal
   rehearsal.settle(false)
+  rehearsal.awaitOutcome()
+
   rehearsal.mark()
   const from = rehearsal.now
   const placed = servicesByNode(rehearsal)
   const versions = new Map(rehearsal.services().map(({ Spec }) => [Spec.Name, cluster.running(Spec.Name)]))
   const refusals = deployWhatIsAccepted(rehearsal, options.stack)
   monitor.look(true)
+  rehearsal.awaitOutcome()
   rehearsal.settle()
+
+  const releases = rehearsal.releases()
+  const failed = releases.find((release) => release.Number === releases.at(-1)?.Undoes)
+  const undone = failed?.Outcome?.Reason?.replaceAll(`${rehearsal.namespace}_`, "")
   const services = servicesAfter(rehearsal, rehearsal.services(), scenario, from, placed).map((own) => {
     const name = rehearsal.serviceName(own.service)
     const old = versions.get(name) ?? []
@@ -94,7 +101,10 @@ function runDeployment(options: RehearsalOptions, previous: StackSpecs, scenario
     // Scaling down removes tasks too, but replaces none.
     return { ...own, isReplaced: kept.length < Math.min(old.length, own.desired) }
   })
-  return withRecording({ scenario, lasted_ms: rehearsal.now - from, services, placed, refusals }, rehearsal)
+  return withRecording(
+    { scenario, lasted_ms: rehearsal.now - from, services, placed, refusals, ...(undone && { undone }) },
+    rehearsal,
+  )
 }
 
 /** First what needs most of a cluster as it was, and last what leaves it in ruins. */

@@ -66,6 +66,7 @@ export function deploymentSections(
   const removed = namesIn(previous).filter((name) => !namesIn(stack).includes(name))
   const all = [
     ...lines,
+    ...(outcome.undone ? [`The whole release is then rolled back (${outcome.undone})`] : []),
     ...removed.map((name) => `${name}: is no longer in the file, and keeps running unless you pass ${flag}`),
   ]
   return all.length === 0

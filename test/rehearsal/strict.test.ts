@@ -1,7 +1,10 @@
 import { expect, it } from "vitest"
+import { openRehearsal } from "../../rehearsal/open.ts"
+import { runOptions } from "../../rehearsal/play.ts"
 import { diagnose } from "../../rehearsal/rehearse.ts"
-import { ProjectCluster } from "../cli/stack/project.ts"
-import { app, optionsOf } from "./opened.ts"
+import { runTest } from "../../rehearsal/run-test.ts"
+import { type Outcome, ProjectCluster } from "../cli/stack/project.ts"
+import { app, optionsOf, small } from "./opened.ts"
 
 it.each([
   ["entrypoint: /scripts/run.sh", false],
@@ -23,4 +26,57 @@ it.each([
   shop.write("compose.yaml", app('image: nginx:1.27, volumes: ["./site.conf:/etc/nginx/conf.d/default.conf:ro"]'))
   const { text } = await shop.run("rehearse", "--offline", "--as", "deploy", `${shop.folder}/compose.yaml`)
   expect(text.includes("nginx rejects"), text).toBe(exits)
+})
+
+async function rehearseDeploy(file: object, before: object): Promise<Outcome> {
+  const shop = new ProjectCluster()
+  shop.write("compose.yaml", JSON.stringify(file))
+  shop.write("old.yaml", JSON.stringify(before))
+  const flags = [
+    "--offline",
+    "--as",
+    "deploy",
+    "--managers",
+    "1",
+    "--workers",
+    "0",
+    "--baseline",
+    `${shop.folder}/old.yaml`,
+  ]
+  return shop.run("rehearse", ...flags, `${shop.folder}/compose.yaml`)
+}
+
+const services = { web: { image: "shop/web:1" }, api: { image: "shop/api:1" } }
+
+it("a rehearsed deploy rolls back the whole release if one service fails", async () => {
+  const next = { web: { image: "shop/web:2" }, api: { image: "nosuch/api:2" } }
+  const { code, text } = await rehearseDeploy({ services: next }, { services })
+  expect(text).toMatch(/The whole release is then rolled back \(api/)
+  expect(code).toBe(1)
+})
+
+it("a rehearsed deploy that finds no room for its new task is a problem", async () => {
+  const deploy = { update_config: { order: "start-first" }, resources: { reservations: { memory: "6G" } } }
+  const version = (image: string) => ({ services: { web: { image, deploy } } })
+  const { code, text } = await rehearseDeploy(version("shop/web:2"), version("shop/web:1"))
+  expect(text).toContain("[update-hangs]")
+  expect(code).toBe(1)
+})
+
+it.each([
+  ["good", 1],
+  ["exits", 0],
+])("a step that updates a project's web, and its api to a release that is %s, leaves %d updated", (release, count) => {
+  const steps = [
+    { update: { web: { release: "good" }, api: { release } } },
+    { wait: "2m" },
+    { expect: { "web updated": count } },
+  ]
+  const shop = new ProjectCluster()
+  shop.write("compose.yaml", JSON.stringify({ services, "x-rehearsal": { tests: { release: steps } } }))
+  const options = openRehearsal(`${shop.folder}/compose.yaml`, { ...small, as: "deploy" })
+  const failures = options.tests.map(
+    (test) => runTest({ ...options, ...runOptions(options, 1), calls: new Map(), test }).failure,
+  )
+  expect(failures).toEqual([undefined])
 })
