@@ -54,6 +54,17 @@ describe.skipIf(lacksTestbed())("examples/testing, with the packed package", () 
     ["jest", "", [join(testbed, "jest/bin/jest"), "--runTestsByPath"]],
   ]
 
+  it("seeds the named imports of node:crypto in jest", async () => {
+    project.write(
+      "seeded.spec.js",
+      `import { randomUUID } from "node:crypto"
+      import crypto from "node:crypto"
+      test("is the wrapped function", () => expect(randomUUID).toBe(crypto.randomUUID))`,
+    )
+    const args = ["--setupFiles", "drydock/sim/async", "--runTestsByPath", "seeded.spec.js"]
+    succeeded(await run(join(testbed, "jest/bin/jest"), args, { NODE_OPTIONS: "--experimental-vm-modules" }))
+  })
+
   const rejecting = `test("elects", async () => {
     const start = ({ id, disk }) => {
       setTimeout(async () => {
