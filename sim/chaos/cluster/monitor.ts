@@ -134,6 +134,9 @@ export class Monitor {
     const status = host.manager?.status()
     if (status === undefined) return
     const { configurationIndex: index, configuration } = status
+    // The group that a new log begins with is the operator's choice.
+    if (this.#followed && index <= this.#followed.baseIndex) return
+
     const group = { at: this.#world.now, index, voters: configuration.voters, lastHeard: this.#lastHeard }
     for (const checker of this.#checkers) this.#report(checker, checker.group?.(group))
   }
