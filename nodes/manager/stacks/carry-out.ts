@@ -44,7 +44,7 @@ export function* carryOut(
   if (isNew) yield* closeLastRelease(tx, stack)
   else reopenLastRelease(tx, stack, request)
 
-  const OneShots = yield* knownOneShots(tx, stack, origin.Restores)
+  const OneShots = yield* knownOneShots(tx, stack, origin.Restores, request.timeout)
   const remarks = yield* takeSteps(context, request, steps)
   if (remarks.Refusals.length > 0 || !isNew || !keepsReleases(tx)) return remarks
 

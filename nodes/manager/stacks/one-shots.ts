@@ -1,7 +1,7 @@
 // No spec tells a slow script from a server that is never restarted. What the service did last time does.
 
 import type { Work } from "../../../core/files/work.ts"
-import { minutes } from "../../../core/instant.ts"
+import { type Millis, minutes } from "../../../core/instant.ts"
 import type { Service } from "../../../core/model/service.ts"
 import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
@@ -17,10 +17,20 @@ export function mayBeOneShot({ Spec, JobStatus }: Service): boolean {
   return Condition !== "any" && !JobStatus && !Spec.EndpointSpec?.Ports?.length
 }
 
-const hasServed = (task: Task): boolean => task.Status.State === "shutdown" && lifeOf(task) > oneShot_ms_max
+/** A server can exit with 0 too, so a run that took longer than this deploy would wait is no reason to wait. */
+function hasServed(task: Task, timeout_ms: Millis): boolean {
+  const { State } = task.Status
+  if (State === "complete") return lifeOf(task) > Math.max(oneShot_ms_max, timeout_ms)
+  return State === "shutdown" && lifeOf(task) > oneShot_ms_max
+}
 
 /** Names of the services that should finish in the next release. Call it before that changes them. */
-export function* knownOneShots(tx: Transaction, stack: string, restores?: number): Work<ReadonlyArray<string>> {
+export function* knownOneShots(
+  tx: Transaction,
+  stack: string,
+  restores?: number,
+  timeout_ms: Millis = 0,
+): Work<ReadonlyArray<string>> {
   const records = releasesOf(tx, stack)
   // The reason for a rollback may be that a server has begun to exit at once.
   if (restores !== undefined) return records.find(({ Release }) => Release.Number === restores)?.Trial?.OneShots ?? []
@@ -32,7 +42,8 @@ export function* knownOneShots(tx: Transaction, stack: string, restores?: number
 
   for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
     const { state } = yield* conditionIn(tx, service, tx.wallTime)
-    if (state === "completed" && !tx.find("tasks", "service", service.ID).some(hasServed)) names.add(service.Spec.Name)
+    const wasServer = tx.find("tasks", "service", service.ID).some((task) => hasServed(task, timeout_ms))
+    if (state === "completed" && !wasServer) names.add(service.Spec.Name)
   }
   return [...names]
 }

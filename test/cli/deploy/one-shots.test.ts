@@ -61,6 +61,15 @@ describe("a service that is no job and finished last time", () => {
     expect(await shop.push("sleep 2d")).not.toContain(waiting)
   })
 
+  it("is not waited for if it ran for longer than the deploy would wait, as a server that was shut down does", async () => {
+    const shop = new Scripted()
+    await shop.push("sleep 700")
+    shop.cluster.run("12m")
+    expect(await shop.push("sleep 701")).not.toContain(waiting)
+    shop.cluster.run("12m")
+    expect(await shop.push("sleep 30", 0, ["--timeout", "1h"])).toContain(waiting)
+  })
+
   it("does not delay a rollback to a release in which it was a server", async () => {
     const shop = new Scripted()
     await shop.push("sleep 1d")
