@@ -416,7 +416,11 @@ export class NodeRuntime {
   #renewed(identity: Identity): void {
     const { raftId, founding: _, recoveredAt: __, ...rest } = identity
     const isOtherMember = raftId !== this.#identity?.raftId
-    if (isOtherMember) this.#stopManager()
+    if (isOtherMember) {
+      this.#platform.beforeDiscard?.(identity)
+      this.#stopManager()
+    }
+
     const open = () => {
       this.#platform.links.open(identity)
       this.#addPeers(identity)

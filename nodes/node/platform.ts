@@ -61,6 +61,8 @@ export interface Platform {
   readonly observeMessage?: (from: string, envelope: Envelope) => void
   readonly observeAgent?: (output: AgentOutput) => void
   readonly observeCertificate?: (event: CertificateEvent) => void
+  /** The manager is about to be stopped and its storage wiped, because the node has this new identity. */
+  readonly beforeDiscard?: (next: Identity) => void
   /** Why this host can be no manager, and what helps. Absent, or undefined, where it can. */
   readonly cannotManage?: () => string | undefined
   /** Calls back once the host's networks are as the agent said last. Absent where that takes no time. */

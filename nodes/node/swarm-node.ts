@@ -12,6 +12,7 @@ import { storeWarnings } from "../manager/store-quota.ts"
 import { customRoot } from "../transport/ca/custom-root.ts"
 import { addressesOf, withPort } from "./addresses.ts"
 import { prepareRestore, type Restored, type RestoreRequest } from "./backup/restore.ts"
+import { checkManagersStopped } from "./backup/running-managers.ts"
 import { bootstrapSwarm } from "./bootstrap.ts"
 import { cloneError } from "./clone-refusals.ts"
 import { ControlClient } from "./control-client.ts"
@@ -211,15 +212,21 @@ export class SwarmNode {
       reply(Result.fail(prepared.failure))
       return
     }
-    const { cluster, admission, addresses, save, result } = prepared.success
+
+    const { cluster, admission, addresses, save, formerPeers, result } = prepared.success
     const attempt = ++this.#attempt
     this.#state = "pending"
     this.#await(reply, () => Result.succeed(result))
+
     platform.authority.issue(cluster.RootCA, admission, signingAuthority(cluster)?.expiry ?? 0, (certificate) => {
       if (attempt !== this.#attempt) return
       const identity = { ...admission, certificate, ...addresses }
       const failed = () => this.#refuse(apiError(500, "the backup could not be written to disk: see the daemon's log"))
-      this.#ifAble(identity, () => this.runtime.restore(identity, cluster.UnlockKey, save, failed))
+      checkManagersStopped(platform, identity, formerPeers, (refusal) => {
+        if (attempt !== this.#attempt) return
+        if (refusal) this.#refuse(refusal)
+        else this.#ifAble(identity, () => this.runtime.restore(identity, cluster.UnlockKey, save, failed))
+      })
     })
   }
 

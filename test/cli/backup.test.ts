@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { gunzipSync, gzipSync } from "node:zlib"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest"
 import { main } from "../../cli/run.ts"
 import { httpEngine } from "../../client/http.ts"
 import { LiveWorld } from "../nodes/daemon/live-world.ts"
@@ -12,12 +12,13 @@ const world = new LiveWorld(5)
 const folder = mkdtempSync(join(tmpdir(), "drydock-backup-"))
 const inFolder = (name: string) => join(folder, name)
 
-async function drydock(at: number, line: string, stdin = "") {
+const drydock = (at: number, line: string, stdin = "") => drydockAt(world.machines[at]?.host ?? "", line, stdin)
+
+async function drydockAt(host: string, line: string, stdin = "") {
   let text = ""
   const write = (more: string | Uint8Array) => {
     text += more
   }
-  const host = world.machines[at]?.host ?? ""
   const connect = () => ({
     engine: httpEngine(host, "test"),
     host,
@@ -141,4 +142,48 @@ describe("drydock swarm restore", () => {
     expect((await drydock(2, "secret ls --format {{.Name}}")).text).toBe("password\n")
     expect((await drydock(2, "history")).text).toContain("web was created")
   })
+})
+
+it("a majority that is replaced by mistake saves its state under the unlock key, and a demoted manager saves none", async () => {
+  const hosts = new LiveWorld(4)
+  onTestFinished(() => hosts.end())
+  await hosts.start()
+  const machine = (at: number) => hosts.machines[at] ?? expect.unreachable()
+  async function run(at: number, line: string, stdin = ""): Promise<string> {
+    const { code, text } = await drydockAt(machine(at).host, line, stdin)
+    expect(code, text).toBe(0)
+    return text.trim()
+  }
+  const becomesWorker = (at: number) =>
+    eventually(`machine${at} is a worker`, () => machine(at).daemon.node.identity?.role === "worker")
+  const savedFiles = () =>
+    hosts.machines
+      .flatMap((host) => readdirSync(join(host.folder, "data")).map((name) => join(host.folder, "data", name)))
+      .filter((path) => path.endsWith(".backup"))
+
+  await run(0, "swarm init")
+  await run(0, "swarm backup --no-encrypt alone")
+  const token = await run(0, "swarm join-token --quiet manager")
+  for (const at of [1, 2, 3]) await run(at, `swarm join --token ${token} ${machine(0).address}:2377`)
+  await eventually("machine3 is demoted", () => run(0, "node demote machine3"))
+  await becomesWorker(3)
+  expect(savedFiles()).toEqual([])
+
+  await machine(0).stop()
+  rmSync(join(machine(0).folder, "data"), { recursive: true })
+  await eventually("the others go on", () => run(1, "swarm update --autolock"))
+  await run(1, "secret create newest -", "x")
+  const key = await run(2, "swarm unlock-key --quiet")
+
+  // The backup names no other manager that could be asked.
+  await machine(0).start()
+  await run(0, "swarm restore alone")
+  for (const at of [1, 2]) await becomesWorker(at)
+  const file = await eventually("the state is saved", () => savedFiles()[0])
+  expect(await run(0, "secret ls --quiet")).toBe("")
+
+  await run(0, "swarm leave --force")
+  expect(await drydockAt(machine(0).host, `swarm restore ${file}`)).toEqual(refusal("is encrypted"))
+  await run(0, `swarm restore ${file}`, key)
+  expect(await run(0, "secret ls --format {{.Name}}")).toBe("newest")
 })

@@ -77,7 +77,7 @@ describe("a node that joined after the backup", () => {
     for (const { name } of cluster.world.managers.slice(1)) cluster.crash(name)
     cluster.isolate("manager1")
     cluster.run(seconds(60))
-    restore(seconds(1))
+    restore(seconds(4))
 
     const store = cluster.world.host("manager1")?.manager?.store ?? expect.unreachable()
     cluster.runUntil(() => reconnectWaitOf(store) === undefined, { within: seconds(80) })

@@ -22,6 +22,7 @@ import { admitThrough } from "./admission.ts"
 import { certificateAuthority } from "./certificate-authority.ts"
 import { certificateClient } from "./certificate-client.ts"
 import { credentialsOf } from "./credentials.ts"
+import { isMajorityReplaced, saveDiscardedState } from "./discarded-state.ts"
 import { IdentityFile } from "./identity-file.ts"
 import { NodeLinks } from "./links.ts"
 import { LiveMemberStorage } from "./member-storage.ts"
@@ -129,6 +130,15 @@ export const makeLiveNode: (options: LiveNodeOptions) => Effect.Effect<LiveNode,
       observeCertificate: (event) => {
         if (event.type === "invalid") log.error(event.message, { reason: event.reason })
         else log.warn("this manager's certificate was expired or not yet valid: it has issued a new one")
+      },
+      beforeDiscard: ({ managers }) => {
+        const { manager } = node
+        if (manager === undefined || !isMajorityReplaced(manager, managers)) return
+        const advice = "restore the file if that was a mistake, and then delete it: it has the swarm's secrets"
+        saveDiscardedState(manager.store, dataDir, clock.wall()).then(
+          (file) => log.warn("a recovered manager has replaced this one, whose state was saved", { file, advice }),
+          (error) => log.error("cannot save the state that a recovery has discarded", { reason: String(error) }),
+        )
       },
       cannotManage: () => {
         const lacking = missingSqlite()

@@ -13,7 +13,9 @@ import { checksum, none, type Save } from "../../../raft/index.ts"
 import { unconfirmHomes } from "../../../scheduler/volumes/recovery.ts"
 import type { Admission } from "../../manager/controlapi/admission.ts"
 import { clusterOf } from "../../manager/controlapi/swarm.ts"
+import { managersIn } from "../../manager/member-directory.ts"
 import { retireManagers } from "../../manager/recovery.ts"
+import type { ManagerAddress } from "../../protocol/dispatcher.ts"
 import { type Addresses, addressesOf } from "../addresses.ts"
 import { wallTime } from "../certificate-validity.ts"
 import type { Platform } from "../platform.ts"
@@ -55,6 +57,8 @@ interface RestoredSwarm {
   readonly cluster: Cluster & { readonly RootCA: RootCa }
   readonly admission: Admission
   readonly save: Save
+  /** The backup's other managers, if they would find this host. A restore at another address contacts nobody. */
+  readonly formerPeers: ReadonlyArray<ManagerAddress>
   readonly result: Restored
 }
 
@@ -97,7 +101,10 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
   if (cluster?.RootCA === undefined) return refuse(400, "the backup has no root certificate")
 
   const members = store.find("nodes", "group", "member")
+  const managers = managersIn(store)
+  const others = managers.filter(({ addr }) => addr !== host.advertiseAddr)
   const predecessor = predecessorOf(store, host)
+
   const tx = store.begin(host.now)
   const raftId = retireManagers(tx)
   const nodeId = becomeManager(tx, predecessor, raftId, host)
@@ -123,11 +130,12 @@ function withOnlyManager({ header, snapshot }: Backup, host: RestoringHost): Ans
       compactTo: index,
       entries: [],
     },
+    formerPeers: others.length < managers.length ? others : [],
     result: {
       NodeID: nodeId,
       CreatedAt: header.CreatedAt,
       ...(predecessor && { Replaces: predecessor.Description.Hostname }),
-      ManagerAddrs: members.flatMap(({ ManagerStatus }) => ManagerStatus?.Addr ?? []).sort(),
+      ManagerAddrs: managers.map(({ addr }) => addr).sort(),
       Addr: host.advertiseAddr,
       OtherNodes: store.count("nodes") - 1,
       AutoLock: cluster.UnlockKey !== undefined,

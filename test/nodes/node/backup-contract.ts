@@ -45,6 +45,24 @@ export function backupContract(make: (machines: number) => Promise<TestCluster>)
     expect(await configNames(cluster, 2)).toEqual(["kept"])
   })
 
+  it("refuses a restore at a manager's address until the other managers have lost their quorum", async () => {
+    const cluster = await make(3)
+    await cluster.init(0)
+    for (const at of [1, 2]) await cluster.join(at, "manager", 0)
+    await cluster.untilNodes(0, (nodes) => nodes.every(({ ManagerStatus }) => ManagerStatus))
+    const backup = await backUp(cluster, 0)
+    await cluster.ok((reply) => cluster.node(2).leave(true, reply))
+    await createConfig(cluster, 0, "later")
+
+    const refusal = await cluster.refused((reply) => cluster.node(2).restore(cluster.addresses(2), backup, reply))
+    expect(refusal).toContain("the swarm still has a quorum")
+    expect(await configNames(cluster, 0)).toEqual(["later"])
+
+    await cluster.world.machines[0]?.crash()
+    await restore(cluster, 2, backup)
+    expect(await configNames(cluster, 2)).toEqual([])
+  })
+
   it("takes managers that joined after the backup in as paused workers, although they have a quorum", async () => {
     const cluster = await make(3)
     await cluster.init(0)

@@ -1,0 +1,40 @@
+import * as Result from "effect/Result"
+import { type ApiError, apiError } from "../../../core/errors.ts"
+import type { ManagerAddress } from "../../protocol/dispatcher.ts"
+import type { Identity } from "../identity.ts"
+import type { Platform } from "../platform.ts"
+
+/** A manager without a quorum takes much longer to say so. */
+const answer_ms = 3_000
+
+const stillRunning = (addr: string): ApiError =>
+  apiError(
+    409,
+    `the swarm still has a quorum at ${addr}, and a restore would discard its newer state: join this host to it, or stop all its managers first`,
+  )
+
+/** Refuses a restore if one of these managers renews the certificate, which takes a quorum. */
+export function checkManagersStopped(
+  platform: Platform,
+  identity: Identity,
+  managers: ReadonlyArray<ManagerAddress>,
+  done: (refusal?: ApiError) => void,
+): void {
+  const waiting = new Set(managers)
+  const setAlarm = platform.alarm(() => finish())
+  const finish = (refusal?: ApiError): void => {
+    waiting.clear()
+    setAlarm(undefined)
+    done(refusal)
+  }
+
+  if (waiting.size === 0) finish()
+  else setAlarm(platform.now() + answer_ms)
+
+  for (const manager of managers)
+    platform.authority.renew({ ...identity, managers: [manager] }, (outcome) => {
+      if (!waiting.delete(manager)) return
+      if (outcome && Result.isSuccess(outcome)) finish(stillRunning(manager.addr))
+      else if (waiting.size === 0) finish()
+    })
+}
