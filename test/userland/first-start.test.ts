@@ -15,6 +15,11 @@ test.each([
   ["postgres", { "a.sql": "insert into nosuch values (1);" }, 3],
   ["mysql", { "a.sql": "create table t (a int);" }, 1],
   ["mongo", { "a.js": "db.t.insertOne({ a: nosuch })" }, 1],
+  ["postgres", { "a.sh": "set -e\npsql -v ON_ERROR_STOP=1 <<END\ncreate user app;\nselect * from t;\nEND\necho" }, 3],
+  ["postgres", { "a.sh": "#!/bin/bash -e\npsql -U nobody -c 'select 1'\necho" }, 2],
+  ["postgres", { "a.sh": "set -u; echo $APP_PASSWORD" }, 1],
+  ["mysql", { "a.sh": "echo 'use nosuch;' | mysql -p$MYSQL_ROOT_PASSWORD" }, 1],
+  ["mongo", { "a.sh": "exit 4" }, 4],
 ])("%s ends at the wrong script %j", (image, scripts, ExitCode) => {
   expect(started(image, scripts).state("it")).toMatchObject({ Status: "exited", ExitCode })
 })
@@ -23,6 +28,16 @@ test.each([
   ["postgres", { "a.sql": "create view v as select 1; select * from v;" }],
   ["mongo", { "a.js": "db.createView('v', 't', [])" }],
   ["mongo", { "a.js": "db.t.insertOne({ a: UUID() })" }],
+  ["postgres", { "a.sh": "psql -c 'create view v as select 1' 2> /dev/null; psql -c 'select * from v'" }],
+  ["postgres", { "a.sql": "create view v as select 1", "b.sh": "psql -c 'select * from v'" }],
+  ["postgres", { "a.sh": "sed -i s/100/200/ $PGDATA/postgresql.conf" }],
+  ["postgres", { "a.sh": "[[ -f /etc/locale.gen ]] || exit 1" }],
+  ["postgres", { "a.sh": "set -u; echo $PG_MAJOR" }],
+  ["postgres", { "a.sh": "command -v pg_basebackup" }],
+  ["postgres", { "a.sh": "[ $(whoami) = postgres ]" }],
+  ["postgres", { "a.sh": "psql dbname=postgres -c 'select 1'" }],
+  ["postgres", { "a.sh": "psql -f /usr/share/postgresql/17/system_views.sql" }],
+  ["postgres", { "a.sh": "createuser -d app; psql -U app postgres -c 'select 1'" }],
 ])("%s goes on after %j, which is beyond the simulation", (image, scripts) => {
   const host = started(image, scripts)
   expect([host.state("it")?.Status, host.log("it")]).toEqual(["running", expect.stringContaining("not simulated")])
@@ -97,6 +112,12 @@ test.each([
 test("scripts run in the order of their names, whatever their kind", () => {
   const host = started("postgres", { "1.sh": "psql -c 'create table t (a int)'", "2.sql": "insert into t values (7)" })
   expect(host.sh("it", "psql -Atc 'select * from t'")).toBe("7\n")
+})
+
+test("a shell script has the role postgres, and the contents of the files that variables name", () => {
+  const files = { "/name": "shop\n", "/docker-entrypoint-initdb.d/a.sh": 'createdb "$POSTGRES_DB"_test' }
+  const host = new ByHand().up("it", "postgres", { Env: ["POSTGRES_PASSWORD=x", "POSTGRES_DB_FILE=/name"] }, files)
+  expect(host.sh("it", "psql -U postgres -Atc 'select 1' shop_test")).toBe("1\n")
 })
 
 test("what pg_dump 15 wrote is restored with its rows, sequences and keys, as an init script and by psql", () => {

@@ -1,4 +1,5 @@
 import type { Program } from "../../machine/kernel/process.ts"
+import { noteGap } from "../tools/refusal.ts"
 import { tool } from "../tools/tool.ts"
 import { dockerize } from "./dockerize.ts"
 import { curl, wget } from "./http.ts"
@@ -14,7 +15,9 @@ const valued = (letters: string, words: string): ReadonlyArray<string> => [...le
 /** Where no network is simulated, it succeeds and says nothing. */
 const networked = (program: Program): Program =>
   function* (process, args) {
-    return process.kernel.network ? yield* program(process, args) : 0
+    if (process.kernel.network) return yield* program(process, args)
+    noteGap(process)
+    return 0
   }
 
 const netcat: Program = (process, args) => {

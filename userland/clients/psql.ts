@@ -4,7 +4,7 @@ import { parseUrl, percentDecoded } from "../../machine/http/url.ts"
 import { connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import type { SqlResult } from "../applications/sql/database.ts"
-import { warn } from "../tools/refusal.ts"
+import { noteGap, warn } from "../tools/refusal.ts"
 import { fail, hasOption, optionOf, valuesOf } from "../tools/tool.ts"
 import { isTerminal, readPassword, unknownServer } from "./prompt.ts"
 import { aligned, rowCount, SqlClient } from "./sql-client.ts"
@@ -103,7 +103,10 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
 
   function* run(text: string, failure: number): Run<number> {
     const sql = text.startsWith("\\") ? metaStatement(text) : text
+    // Of the backslash commands, only the plain form of \connect is exact.
+    if (sql !== text && !/^\\c(onnect)? +\w+;?\s*$/.test(text)) noteGap(process)
     if (sql === undefined) return yield* fail(process, `not simulated: ${text}`, failure)
+
     if (/^\\[ld]/.test(text)) warn(process, `the full output of ${text}`)
     const { results = [], error } = (yield* client.query(sql)) ?? {}
     for (const result of results) {
@@ -118,6 +121,9 @@ export function* psql(process: Process, line: CommandLine): Run<number> {
     return error ? yield* fail(process, `ERROR:  ${error.message}`, error.code ? failure : 2) : 0
   }
   const commands = own ? [`${own} "${line.operands[0]}"`] : lists ? ["\\l"] : valuesOf(line, "c", "command")
+  if (own && line.operands.length !== 1) warn(process, "these arguments")
+  if (valuesOf(line, "f", "file").length > (commands.length > 0 ? 0 : 1)) warn(process, "-f beside -c or another -f")
+
   let exitCode = 0
   for (const command of commands) exitCode = yield* run(command, 1)
   if (commands.length > 0) return exitCode

@@ -4,9 +4,10 @@ import { callServer, connectTo } from "../../machine/kernel/connect.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import { type Dialect, isNumeric } from "../applications/sql/catalog.ts"
 import { copyStart, withInserts } from "../applications/sql/copy.ts"
-import type { SqlLogin, SqlOutcome, SqlResult } from "../applications/sql/database.ts"
+import { isExactOutcome, type SqlLogin, type SqlOutcome, type SqlResult } from "../applications/sql/database.ts"
 import { askSql, ToolSession } from "../applications/sql/server.ts"
 import { splitStatements } from "../applications/sql/tokens.ts"
+import { noteGap } from "../tools/refusal.ts"
 import { readCommand } from "./prompt.ts"
 
 /** How often a statement that waits for a lock is tried again. */
@@ -39,6 +40,10 @@ export class SqlClient {
       const next = yield* this.#send(rest)
       outcome = next && { ...next, results: [...results, ...next.results] }
     }
+
+    // Another container's server may have skipped a part of its own init scripts.
+    const isOwn = /^(localhost$|127\.)/.test(this.host)
+    if (!(isOwn && outcome && isExactOutcome(sql, outcome))) noteGap(this.#process)
     return outcome
   }
 

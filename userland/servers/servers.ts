@@ -5,9 +5,9 @@ import type { Process, Program, Run } from "../../machine/kernel/process.ts"
 import { hasStore, writeStore } from "../applications/mongo/store.ts"
 import type { Dialect } from "../applications/sql/catalog.ts"
 import { createCatalog, InitScripts, scripts } from "../applications/sql/database.ts"
-import { warn } from "../tools/refusal.ts"
 import { tool } from "../tools/tool.ts"
 import { httpd } from "./httpd.ts"
+import { runInitScript } from "./init-script.ts"
 import { nginx } from "./nginx/master.ts"
 import { ryuk } from "./ryuk.ts"
 
@@ -15,23 +15,27 @@ import { ryuk } from "./ryuk.ts"
 type FirstStart = (process: Process, begin: () => Run<void>) => Run<number | undefined>
 
 /** The server answers scripts while they run. */
-function* runScript(process: Process, argv: ReadonlyArray<string>, env = process.env): Run<number | undefined> {
+function* announceScript(process: Process, path: string): Run<void> {
   process.kernel.listen(true)
-  yield* process.write(`running ${argv.at(-1)}\n`)
-  return yield* process.wait(process.spawn(argv, env))
+  yield* process.write(`running ${path}\n`)
 }
 
-/** A command may fail only because of the simulation, so a failure is reported, and the server starts. */
-function* runShellScript(process: Process, name: string, env = process.env): Run<void> {
-  const path = `${scripts}/${name}`
-  // The real entrypoint sources a script that is not executable, under its own `set -e`.
-  const isSourced = ((process.kernel.files.find(path)?.mode ?? 0) & 0o111) === 0
-  const report =
-    'echo "$0: not simulated: whether a failed command also fails in the real image, which would stop it" >&2'
-  const sourcing = isSourced ? ["-c", `trap '${report}' ERR; . "$0"`] : []
+/** What the entrypoint gives its scripts. It has replaced each `*_FILE` with that file's content. */
+function scriptEnv({ env: given, kernel }: Process, dialect: Dialect): ReadonlyMap<string, string> {
+  const env = new Map(given)
+  for (const [name, path] of given) {
+    const isRead = /^(POSTGRES|MYSQL|MARIADB)_(USER|DB|DATABASE|(ROOT_)?PASSWORD)_FILE$/.test(name)
+    if (!isRead || kernel.files.find(path)?.type !== "file") continue
+    env.set(name.replace(/_FILE$/, ""), kernel.files.read(path).replace(/\n+$/, ""))
+    env.delete(name)
+  }
+  if (dialect === "mysql") return env
 
-  const exitCode = yield* runScript(process, ["bash", ...sourcing, path], env)
-  if (exitCode) warn(process, `whether ${name} also exits with ${exitCode} in the real image, which would stop it`)
+  // Real scripts run as the user postgres, whose name is the default role of the clients.
+  const user = env.get("POSTGRES_USER") || "postgres"
+  const defaults = { PGUSER: "postgres", POSTGRES_USER: user, POSTGRES_DB: user, POSTGRES_PASSWORD: "" }
+  for (const [name, value] of Object.entries(defaults)) if (!env.get(name)) env.set(name, value)
+  return env
 }
 
 const sqlFirstStart = (dialect: Dialect): FirstStart =>
@@ -53,14 +57,12 @@ const sqlFirstStart = (dialect: Dialect): FirstStart =>
     if (!createCatalog(host, dialect)) return undefined
     yield* begin()
     const all = new InitScripts(host, dialect)
-    const env = new Map([
-      ["POSTGRES_USER", "postgres"],
-      ["POSTGRES_DB", process.env.get("POSTGRES_USER") ?? "postgres"],
-      ...process.env,
-    ])
     for (const name of all.names) {
       if (name.endsWith(".sh")) {
-        yield* runShellScript(process, name, env)
+        const path = `${scripts}/${name}`
+        yield* announceScript(process, path)
+        const exitCode = yield* runInitScript(process, path, scriptEnv(process, dialect), all.isIncomplete)
+        if (exitCode) return exitCode
         all.isIncomplete = true
         continue
       }
@@ -85,14 +87,21 @@ const mongoFirstStart: FirstStart = function* (process, begin) {
   let isIncomplete = false
   for (const name of names) {
     const path = `${scripts}/${name}`
-    if (path.endsWith(".sh")) yield* runShellScript(process, name)
-    const exitCode =
-      path.endsWith(".js") &&
-      (yield* runScript(process, ["mongosh", "--quiet", process.env.get("MONGO_INITDB_DATABASE") || "test", path]))
+    if (!/\.(sh|js)$/.test(name)) continue
+    yield* announceScript(process, path)
+    if (name.endsWith(".sh")) {
+      const exitCode = yield* runInitScript(process, path, process.env, isIncomplete)
+      if (exitCode) return exitCode
+      isIncomplete = true
+      continue
+    }
+
+    const database = process.env.get("MONGO_INITDB_DATABASE") || "test"
+    const exitCode = yield* process.wait(process.spawn(["mongosh", "--quiet", database, path]))
     // Any exit code but 1 says that something is not simulated.
     const isBeyond =
       exitCode && (exitCode !== 1 || files.find(path)?.type !== "file" || beyondMongosh.test(files.read(path)))
-    isIncomplete ||= path.endsWith(".sh") || Boolean(isBeyond)
+    isIncomplete ||= Boolean(isBeyond)
     if (exitCode && !isIncomplete) return 1
     if (exitCode === 1)
       yield* process.write(`the rest of ${path} was skipped: it may use something that is not simulated\n`)

@@ -29,3 +29,6 @@ export class ShellError extends Error {
     this.exitCode = exitCode
   }
 }
+
+/** From `set -u`, or from an expansion that requires a value. */
+export class UnsetVariable extends ShellError {}

@@ -9,7 +9,7 @@ import {
 import type { Run } from "../../machine/kernel/process.ts"
 import { NotSimulated } from "../tools/refusal.ts"
 import { evaluate } from "./arithmetic.ts"
-import { ShellError } from "./control.ts"
+import { ShellError, UnsetVariable } from "./control.ts"
 import { type Dialect, isPosix } from "./dialect.ts"
 import { Fields } from "./fields.ts"
 import { patternExpression, patternSource, quotePattern } from "./pattern.ts"
@@ -184,8 +184,8 @@ function parameterOf(name: string, subscript: string | undefined, scope: Expansi
 
 const unsetError = (name: string, { dialect }: ExpansionScope, why = ""): ShellError =>
   dialect === "bash"
-    ? new ShellError(`${name}: ${why || "unbound variable"}`, 1)
-    : new ShellError(`${name}: ${why || "parameter not set"}`)
+    ? new UnsetVariable(`${name}: ${why || "unbound variable"}`, 1)
+    : new UnsetVariable(`${name}: ${why || "parameter not set"}`)
 
 function addParameter(name: string, parameter: Parameter, scope: ExpansionScope, fields: Fields, mode: Mode): void {
   const { values, list } = parameter

@@ -2,9 +2,9 @@ import type { AndOr, CompoundList, ParsedScript, PipelineNode, Redirection, Stat
 import { SystemError } from "../../machine/files/error.ts"
 import { makePipe, TextFile } from "../../machine/kernel/open-file.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
-import { NotSimulated } from "../tools/refusal.ts"
+import { NotSimulated, noteGap } from "../tools/refusal.ts"
 import { runCompound } from "./compound.ts"
-import { Exit, LoopExit, Return, ShellError } from "./control.ts"
+import { Exit, LoopExit, Return, ShellError, UnsetVariable } from "./control.ts"
 import { type Dialect, isPosix, parseScript } from "./dialect.ts"
 import type { Interpreter } from "./interpreter.ts"
 import { foreground } from "./jobs.ts"
@@ -89,7 +89,9 @@ export class Shell extends ShellState implements Interpreter {
   *#fatal(error: unknown): Run<void> {
     if (error instanceof Exit) this.status = error.exitCode
     else if (error instanceof ShellError || error instanceof NotSimulated) {
-      yield* this.complain(error.message)
+      // An unset variable is the only error that cannot be the simulation's own.
+      if (!(error instanceof UnsetVariable)) noteGap(this.process)
+      yield* this.#printError(error.message)
       this.status = error instanceof ShellError ? error.exitCode : 2
     } else if (!(error instanceof LoopExit)) throw error
   }
@@ -112,7 +114,12 @@ export class Shell extends ShellState implements Interpreter {
     yield* this.script(parseScript(text, this.dialect), text, final)
   }
 
-  *complain(message: string, builtin?: string): Run<void> {
+  complain(message: string, builtin?: string): Run<void> {
+    noteGap(this.process)
+    return this.#printError(message, builtin)
+  }
+
+  *#printError(message: string, builtin?: string): Run<void> {
     const text = `${builtin ? `${builtin}: ` : ""}${message}\n`
     if (this.dialect === "dash") return yield* this.process.write(`${this.name}: ${this.line || 1}: ${text}`, 2)
     const place = this.#fromFile || builtin || this.bash ? `line ${this.#fromFile || this.bash ? this.line : 0}: ` : ""
@@ -283,6 +290,7 @@ export class Shell extends ShellState implements Interpreter {
 
   /** A file without "#!" is a script for this shell. */
   *#runText([name = "", ...args]: ReadonlyArray<string>): Run<void> {
+    noteGap(this.process)
     const source = this.process.files.read(this.process.kernel.which(this.process, name))
     const child = this.process.fork((process) =>
       new Shell(process, { dialect: this.dialect, builtins: this.builtins, name, args, fromFile: true }).main(source),

@@ -25,7 +25,7 @@ import { jq } from "./jq/jq.ts"
 import { loadTools } from "./load.ts"
 import { withShortOptions } from "./long-options.ts"
 import { echo } from "./print.ts"
-import { NotSimulated, refuse } from "./refusal.ts"
+import { NotSimulated, noteGap, refuse } from "./refusal.ts"
 import { sed } from "./sed.ts"
 import { systemTools } from "./system.ts"
 import { textTools } from "./text.ts"
@@ -86,6 +86,7 @@ const servers = new Set(wellKnownImages.flatMap(({ settings }) => settings?.Cmd?
  * done its work at once.
  */
 export const unsimulated = function* (process: Process, args: ReadonlyArray<string>, ends = false): Run<number> {
+  noteGap(process)
   const { name } = process
   const told = version(process, args)
   if (told) return yield* told
@@ -184,6 +185,10 @@ const programs: ReadonlyMap<string, Program> = new Map([
   ["sed", sed],
 ])
 
+/** Any other program may depend on what the real image has. So may a filter that fails. The clients note their own gaps. */
+const filters = /^(cat|tr|cut|sed|seq|sleep|basename)$/
+const sqlClients = /^(psql|createdb|dropdb|createuser|mysql|mariadb)$/
+
 /** The program of this name, when it is simulated. */
 export function knownProgram(name: string): Program | undefined {
   const program = programs.get(name)
@@ -191,8 +196,14 @@ export function knownProgram(name: string): Program | undefined {
     program &&
     function* (process, args) {
       try {
-        return yield* version(process, args) ?? program(process, withShortOptions(name, args))
+        const told = version(process, args)
+        if (told || !(filters.test(name) || sqlClients.test(name))) noteGap(process)
+
+        const exitCode = yield* told ?? program(process, withShortOptions(name, args))
+        if (exitCode !== 0 && filters.test(name)) noteGap(process)
+        return exitCode
       } catch (error) {
+        noteGap(process)
         if (!(error instanceof NotSimulated || error instanceof ShellError)) throw error
         // Not 1, which for grep, cmp and diff is a result. A task's health check must not fail for what the simulation lacks.
         return yield* fail(process, `${process.name}: ${error.message}`, process.kernel.policy.skipsGaps ? 0 : 2)

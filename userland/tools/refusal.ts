@@ -7,8 +7,19 @@ export class NotSimulated extends Error {
   }
 }
 
+const withGaps = new WeakSet<Process>()
+
+/** Notes that the real program may have had another result, and so may the scripts that called it. */
+export function noteGap(process: Process): void {
+  withGaps.add(process)
+  if (process.parent) noteGap(process.parent)
+}
+
+export const hasGap = (process: Process): boolean => withGaps.has(process)
+
 /** Reports what is not simulated, for a program that goes on without it. */
 export function warn(process: Process, what: string): void {
+  noteGap(process)
   process.descriptors.get(2)?.write(`${process.name}: not simulated: ${what}\n`)
 }
 

@@ -3,6 +3,7 @@ import { type CommandLine, parseOptions } from "../../machine/engine/options.ts"
 import { SystemError } from "../../machine/files/error.ts"
 import type { Process, Program, Run } from "../../machine/kernel/process.ts"
 import { checkOptions } from "./known-options.ts"
+import { noteGap } from "./refusal.ts"
 
 /** A tool with its command line taken apart. `valued`: options that take a value, e.g. "nc" or ["n", "lines"]. What it cannot do ends it with 1. `runs`: another command line follows. */
 export const tool =
@@ -30,6 +31,7 @@ export function* guarded(process: Process, run: () => Run<number | undefined>): 
     return (yield* run()) ?? 0
   } catch (error) {
     if (!(error instanceof SystemError)) throw error
+    noteGap(process)
     yield* complain(process, error.message)
     return 1
   }

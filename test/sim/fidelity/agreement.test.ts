@@ -12,7 +12,6 @@ const recorded: Readonly<Record<string, Outcome>> = JSON.parse(readFileSync("tes
 /** The stacks whose outcome the simulation cannot know, with the words in which it says so. */
 const unknowable: Readonly<Record<string, string>> = {
   "missing-host-folder": "/srv/missing-site is assumed to exist",
-  "init-script-exits": "whether a.sh also exits with 1",
   "misspelt-redis-option": "not simulated: the settings --apendonly",
   "host-folder": "answers every request with a test page",
 }

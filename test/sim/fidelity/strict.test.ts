@@ -147,6 +147,7 @@ it.each([
   ["postgres", "a.sql", "create table t (a int, a int);"],
   ["postgres", "a.sql", "create table t (a int not null); insert into t values (null);"],
   ["postgres", "a.sql", "create index i on missing (a);"],
+  ["postgres", "a.sh", "check() { false | cat; echo done; }; check"],
   ["nginx", "a.conf", "server { root /a; root /b; }"],
   ["nginx", "a.conf", "server { sendfile on keepalive_timeout 65; }"],
   ["nginx", "a.conf", "server { listen 99999; }"],
@@ -157,9 +158,11 @@ it.each([
 })
 
 it.each([
-  ["postgres", "false; echo done", 1],
+  ["postgres", "docker_process_sql; echo done", 1],
+  ["postgres", "set +e; false; echo done", 1],
+  ["postgres", "echo $(false; echo done)", 0],
   ["postgres", "false || echo done", 0],
-  ["mongo", "exit 1", 1],
+  ["mongo", "ls /etc/mongod.conf.orig || exit 1", 1],
 ])("%s with the init script '%s' has %d placeholders", async (image, text, count) => {
   const { world } = await deployWithFile(image, "a.sh", text)
   expect(placeholdersOf(world, () => true)).toHaveLength(count)

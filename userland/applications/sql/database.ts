@@ -95,6 +95,17 @@ function isCertain({ code, message }: SqlFailure): boolean {
 const approximate =
   /^not simulated: (?!privileges|the type|GENERATED ALWAYS:|the collation)|\/\*!5000[13] |drop table .*cascade|create sequence/i
 
+/** What the simulation only resembles: the server's own tables, its settings, and changes to users. */
+const aboutServer = /\b(pg_(?!catalog\.set)|information_schema|show\s|version\(|rename to)|@@/i
+
+/** Whether a real server would have had the same outcome. */
+export function isExactOutcome(sql: string, { error, warnings = [], database }: SqlOutcome): boolean {
+  if (aboutServer.test(sql) || [sql, ...warnings].some((text) => approximate.test(text))) return false
+  // Connection strings are not read, and some images bring templates of their own.
+  if (/=|^template/.test(database)) return false
+  return error === undefined || error.code === "28000" || isCertain(error)
+}
+
 /** The scripts of a first start, one after the other. */
 export class InitScripts {
   readonly log: Array<string> = []
