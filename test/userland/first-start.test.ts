@@ -35,6 +35,7 @@ test.each([
   ["postgres", { "a.sh": "set -u; echo $PG_MAJOR" }],
   ["postgres", { "a.sh": "command -v pg_basebackup" }],
   ["postgres", { "a.sh": "[ $(whoami) = postgres ]" }],
+  ["postgres", { "a.sh": "PGUSER=x psql 'postgres:///postgres?user=postgres' -c 'select 1'" }],
   ["postgres", { "a.sh": "psql dbname=postgres -c 'select 1'" }],
   ["postgres", { "a.sh": "psql -f /usr/share/postgresql/17/system_views.sql" }],
   ["postgres", { "a.sh": "createuser -d app; psql -U app postgres -c 'select 1'" }],
@@ -98,6 +99,18 @@ test.each([
     `create table p (id int primary key); ${child}); insert into p select generate_series(1, 3); insert into c values (3)`,
     "3",
   ],
+  ["postgres", "create table c (p text not null default current_user); insert into c default values", "postgres"],
+  ["postgres", "create table c (p serial8 primary key); insert into c default values", "1"],
+  ["postgres", "create table c (p int); insert into c values (1); comment on table c is E'it\\'s; created'", "1"],
+  [
+    "postgres",
+    "create table c (p int not null, k char(2)); insert into c values (1, 'a'); update c set p = (select p from c where k = 'a ')",
+    "1",
+  ],
+  ["postgres", `create table c (p int, q int, "Q" int not null); insert into c (p, "Q") values (1, 2)`, "1"],
+  ["postgres", "create table c (p int); insert into c values (1); /* a /* b */ created */", "1"],
+  ["mariadb:10", "create table c (P int); alter table c add if not exists P int; insert into c values (1)", "1"],
+  ["mysql", "create table c (p int); set autocommit = 0; insert into c values (1); analyze table c", "1"],
   ["postgres", `create table p as select 1 as id; ${child}); insert into c values (1)`, "1"],
 ])("%s takes a script that is right, and keeps its rows (%#)", (image, script, rows) => {
   const host = new ByHand().up(
@@ -106,7 +119,7 @@ test.each([
     { Env: [...passwords.Env, "MYSQL_DATABASE=d"] },
     { "/docker-entrypoint-initdb.d/a.sql": script },
   )
-  expect(host.sh("it", `${image === "mysql" ? "mysql -px d -Ne" : "psql -Atc"} 'select p from c'`)).toBe(`${rows}\n`)
+  expect(host.sh("it", `${image === "postgres" ? "psql -Atc" : "mysql -px d -Ne"} 'select p from c'`)).toBe(`${rows}\n`)
 })
 
 test("scripts run in the order of their names, whatever their kind", () => {

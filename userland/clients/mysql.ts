@@ -2,7 +2,8 @@ import { type CommandLine, parseOptions } from "../../machine/engine/options.ts"
 import type { Process, Run } from "../../machine/kernel/process.ts"
 import type { SqlResult } from "../applications/sql/database.ts"
 import { checkOptions } from "../tools/known-options.ts"
-import { fail, hasOption, optionOf } from "../tools/tool.ts"
+import { warn } from "../tools/refusal.ts"
+import { fail, hasOption, optionOf, valuesOf } from "../tools/tool.ts"
 import { isTerminal, readPassword, unknownServer } from "./prompt.ts"
 import { aligned, rowCount, SqlClient } from "./sql-client.ts"
 
@@ -76,6 +77,7 @@ export function* mysql(process: Process, args: ReadonlyArray<string>): Run<numbe
   if (name.endsWith("dump")) return yield* client.dump()
 
   const given = optionOf(line, "e", "execute")
+  if (valuesOf(line, "e", "execute").length > 1) warn(process, "more than one -e")
   const isTyped = given === undefined && isTerminal(process, 0)
   function* run(sql: string): Run<number> {
     const { results = [], error } = (yield* client.query(sql.replace(/^\s*(exit|quit|status)\b/i, ""))) ?? {}

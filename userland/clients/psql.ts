@@ -12,13 +12,16 @@ import { aligned, rowCount, SqlClient } from "./sql-client.ts"
 function clientOf(process: Process, line: CommandLine, given: string | undefined): SqlClient {
   const { env } = process
   const url = given?.includes("://") ? parseUrl(given, 5432) : undefined
+  // The parameters of a URL are not read.
+  if (given?.includes("?")) noteGap(process)
+
   const [urlUser, urlPassword] = url?.user?.split(":").map(percentDecoded) ?? []
   const host = (url?.host || optionOf(line, "h", "host") || env.get("PGHOST") || "/").replace(/^\/.*/, "localhost")
   const port = url?.port ?? Number(optionOf(line, "p", "port") ?? env.get("PGPORT") ?? 5432)
   const user =
     urlUser ??
     optionOf(line, "U", "username") ??
-    line.operands[1] ??
+    line.operands[hasOption(line, "d", "dbname") ? 0 : 1] ??
     env.get("PGUSER") ??
     userName(process.files, process.user.uid)
   const database = (url ? url.path.replace(/^\/|\?.*/g, "") : given) || env.get("PGDATABASE") || user

@@ -8,7 +8,8 @@ import { hasGap, noteGap, warn } from "../tools/refusal.ts"
 import { fail, guarded } from "../tools/tool.ts"
 
 /** The other builtins look at the image's files and programs, or at the entrypoint's shell. */
-const exactBuiltins = /^(:|\[|test|true|false|echo|printf|set|export|local|readonly|read|shift|exit|return|break|continue)$/
+const exactBuiltins =
+  /^(:|\[|test|true|false|echo|printf|set|export|local|readonly|read|shift|exit|return|break|continue)$/
 
 /** Tests of files and functions, globs in the image's folders, `set +e`, and what differs in a sourced script. */
 const inexactText = /(\[|test|!|&&|\|\||\(|-[ao])\s+-[b-mp-yA-Z]\s|\/[\w.-]*\*|\bset\s.*\+|\$\{?[0!#-]/

@@ -157,6 +157,11 @@ it.each([
   expect(cluster.tasks().map(({ Status }) => Status.State)).toContain("failed")
 })
 
+it("nginx starts with sticky sessions, which its newer releases have", async () => {
+  const cluster = await deployWithFile("nginx", "a.conf", "upstream u { server 127.0.0.1; sticky cookie id; }")
+  expect(cluster.tasks().map(({ Status }) => Status.State)).toEqual(["running"])
+})
+
 it.each([
   ["postgres", "docker_process_sql; echo done", 1],
   ["postgres", "set +e; false; echo done", 1],

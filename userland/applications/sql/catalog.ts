@@ -276,7 +276,8 @@ export const isNumeric = (type: ColumnType): boolean => /^(int|float|numeric)/.t
 
 /** The place of a column. Errors: SqlError. */
 export function indexOf({ columns }: Table, name: string): number {
-  const at = columns.findIndex((one) => one.name.toLowerCase() === name.toLowerCase())
+  let at = columns.findIndex((column) => column.name === name)
+  if (at < 0) at = columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase())
   if (at < 0) throw new SqlError("noColumn", name)
   return at
 }

@@ -17,6 +17,12 @@ const copyOf = (table: Table): Table => ({
   keys: [...table.keys],
 })
 
+/** A copy for a statement to change. It shares only the rows, which never change. */
+export const draftOf = (catalog: Catalog): Catalog => ({
+  ...catalog,
+  databases: catalog.databases.map(({ name, tables }) => ({ name, tables: tables.map(copyOf) })),
+})
+
 /** Without ORDER BY, InnoDB returns rows by their primary key. */
 export function inKeyOrder(table: Table, rows: ReadonlyArray<Row>, session: SqlSession): ReadonlyArray<Row> {
   const at = table.columns.findIndex(({ name }) => name === primaryKey(table)?.[0])
@@ -24,7 +30,13 @@ export function inKeyOrder(table: Table, rows: ReadonlyArray<Row>, session: SqlS
   return type ? rows.toSorted((a, b) => compare(a[at] ?? null, b[at] ?? null, type, session)) : rows
 }
 
+/** A long script would otherwise merge and sort every table that it has filled, for each statement. */
+const merged = new WeakMap<TableChange, { readonly base: Table["rows"]; readonly rows: Table["rows"] }>()
+
 function withRows(table: Table, change: TableChange & { kind: "rows" }, session: SqlSession): Table {
+  const known = merged.get(change)
+  if (known?.base === table.rows) return { ...table, rows: known.rows }
+
   const isMysql = session.dialect === "mysql"
   const appended = new Set(change.added)
   const seen = new Map<string, number>()
@@ -39,24 +51,27 @@ function withRows(table: Table, change: TableChange & { kind: "rows" }, session:
     return isMysql && successor && appended.delete(successor) ? [successor] : []
   })
 
-  const rows = [...kept, ...appended]
-  return { ...table, rows: isMysql ? inKeyOrder(table, rows, session) : rows }
+  const all = [...kept, ...appended]
+  const rows = isMysql ? inKeyOrder(table, all, session) : all
+  merged.set(change, { base: table.rows, rows })
+  return { ...table, rows }
 }
 
-/** A copy of the session's catalog with these changes. It shares only the rows, which never change. */
+/** The session's catalog with these changes. It shares the other tables. */
 export function withChanges(session: SqlSession, changes: Changes): Catalog {
-  const tables = new Map(tablesOf(session.catalog))
-  for (const [id, change] of changes) {
-    const old = tables.get(id)
-    const table = change.kind === "table" ? change.table : old && withRows(old, change, session)
-    if (table) tables.set(id, table)
-    else tables.delete(id)
-  }
-
-  const databases = session.catalog.databases.map(({ name }) => ({
-    name,
-    tables: [...tables].flatMap(([id, table]) => (id === tableId(name, table.name) ? copyOf(table) : [])),
-  }))
+  const databases = session.catalog.databases.map((database) => {
+    const prefix = tableId(database.name, "")
+    const tables = new Map(database.tables.map((table) => [table.name, table]))
+    for (const [id, change] of changes) {
+      if (!id.startsWith(prefix)) continue
+      const name = id.slice(prefix.length)
+      const old = tables.get(name)
+      const table = change.kind === "table" ? change.table : old && withRows(old, change, session)
+      if (table) tables.set(name, table)
+      else tables.delete(name)
+    }
+    return { name: database.name, tables: [...tables.values()] }
+  })
   return { ...session.catalog, databases }
 }
 

@@ -82,18 +82,24 @@ export function createCatalog(host: SqlHost, dialect: Dialect): boolean {
 }
 
 /** Errors that a real server has too, unless something before them was not simulated. */
-const certain = /^(42P0[147]|3D000|42701|1060|2350[235]|23514|1146|1050|1007|104[69]|1062|145[12])/
+const certain = /^(42P0[147]|3D000|42701|1060|2350[35]|23514|1146|1050|1007|104[69]|1062|145[12])/
 
 /** Of syntax errors, only a last comma, a missing semicolon and a misspelt verb are: the parser knows just a part of SQL. */
-function isCertain({ code, message }: SqlFailure): boolean {
+function isCertain({ code, message }: SqlFailure, sql: string): boolean {
+  // A subquery may miss its row, because several types are compared as text.
+  if (code === "23502") return !/\bselect\b/i.test(sql)
   if (!/^(42601|1064)/.test(code)) return certain.test(code)
+
   const [, near = ""] = /near ["'](.*)["']$/.exec(message.toLowerCase()) ?? []
   return near === ")" || ["create", "insert", "alter", "update"].some((verb) => editDistance(near, verb) <= 1)
 }
 
-/** After these warnings, and after what MySQL's dumps have in comments, keys, numbers or tables may differ from a real server's. */
+/**
+ * After these warnings, and after what MySQL's dumps have in comments, keys, numbers or tables may differ from a real server's.
+ * After an escaped quote or a nested comment, statements may be split at the wrong place.
+ */
 const approximate =
-  /^not simulated: (?!privileges|the type|GENERATED ALWAYS:|the collation)|\/\*!5000[13] |drop table .*cascade|create sequence/i
+  /^not simulated: (?!privileges|the type|GENERATED ALWAYS:|the collation)|\/\*!5000[13] |drop table .*cascade|create sequence|\se'[^']*\\'|^\s*\/\*[^*]*\/\*/i
 
 /** What the simulation only resembles: the server's own tables, its settings, and changes to users. */
 const aboutServer = /\b(pg_(?!catalog\.set)|information_schema|show\s|version\(|rename to)|@@/i
@@ -103,7 +109,7 @@ export function isExactOutcome(sql: string, { error, warnings = [], database }: 
   if (aboutServer.test(sql) || [sql, ...warnings].some((text) => approximate.test(text))) return false
   // Connection strings are not read, and some images bring templates of their own.
   if (/=|^template/.test(database)) return false
-  return error === undefined || error.code === "28000" || isCertain(error)
+  return error === undefined || error.code === "28000" || isCertain(error, sql)
 }
 
 /** The scripts of a first start, one after the other. */
@@ -131,7 +137,8 @@ export class InitScripts {
     this.log.push(`${isSql ? "running" : "not simulated:"} ${path}`)
     this.isIncomplete ||= /\.(sh|sql\.\w+)$/.test(name)
     const text = withInserts(isSql ? host.files.read(path).replace(/^\xef\xbb\xbf/, "") : "")
-    const session = sessionOf(host, dialect, catalogOf(host, dialect), ownDatabase(host, dialect), {})
+    const user = dialect === "mysql" ? "root" : (settingOf(host, dialect, "USER") ?? "postgres")
+    const session = sessionOf(host, dialect, catalogOf(host, dialect), ownDatabase(host, dialect), { user })
     const plain = text.replace(/^\\c(?:onnect)? +([^\s;]+)/gm, "use $1;").replace(/^\\(un)?restrict .*/gm, "")
     let isRight = true
     for (const sql of statementsOf(plain, dialect)) {
@@ -146,7 +153,7 @@ export class InitScripts {
       session.warnings.clear()
       if (result === undefined || !("code" in result)) continue
       this.log.push(`${name}: ERROR:  ${result.message}`)
-      isRight = this.isIncomplete || !isCertain(result)
+      isRight = this.isIncomplete || !isCertain(result, sql)
       if (!isRight) break
       this.isIncomplete = true
       endTransaction(session, "COMMIT")

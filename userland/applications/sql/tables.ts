@@ -104,7 +104,7 @@ function readDefinition(tokens: Tokens, session: SqlSession, table: Table): void
     tokens.expect("references")
     readReference(tokens, session, table, columns, name)
   }
-  const isIndex = session.dialect === "mysql" && tokens.take("key", "index", "fulltext")
+  const isIndex = session.dialect === "mysql" && tokens.take("key", "index", "fulltext", "spatial")
   const isCheck = tokens.take("check")
   if (isCheck) readCheck(tokens, table, name ?? `${table.name}_check`)
   if (isIndex) tokens.skipTo("(")
@@ -118,7 +118,7 @@ const columnOptions = [...numbered, "constraint", "primary key", "unique", "not 
 
 function readColumn(tokens: Tokens, session: SqlSession, table: Table): TableColumn {
   const name = tokens.name()
-  const isSerial = /serial$/i.test(tokens.next?.value ?? "")
+  const isSerial = /serial[248]?$/i.test(tokens.next?.value ?? "")
   const column: TableColumn = { name, ...readType(tokens, session), ...(isSerial && { serial: 0, isRequired: true }) }
   // MySQL ignores REFERENCES at a column; MariaDB does not.
   const referrer = session.dialect === "mysql" && !isMariaDb(session) ? { ...table } : table
@@ -215,7 +215,8 @@ export function alterTable(tokens: Tokens, session: SqlSession): undefined {
     if (change === undefined) throw new SqlError("unsupported", `ALTER TABLE ${tokens.next?.source ?? ""}`)
     const condition = tokens.take("if not exists", "if exists")
     const named = tokens.next?.value ?? ""
-    const isThere = table.columns.some((one) => one.name === named)
+    const folded = (name: string): string => (session.dialect === "mysql" ? name.toLowerCase() : name)
+    const isThere = table.columns.some((column) => folded(column.name) === folded(named))
     if (change.startsWith("add") && !(condition && isThere)) readDefinition(tokens, session, table)
     else if (/constraint|foreign/.test(change)) {
       const gone = tokens.name()

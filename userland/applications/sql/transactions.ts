@@ -1,14 +1,10 @@
-import type { Catalog, Relation, SqlSession, Table, Transaction } from "./catalog.ts"
+import type { Catalog, Relation, SqlSession, Transaction } from "./catalog.ts"
 import { SqlError, warn } from "./catalog.ts"
-import { rowChange, tablesOf, withChanges } from "./changes.ts"
+import { draftOf, rowChange, tablesOf, withChanges } from "./changes.ts"
 import { lock } from "./isolation.ts"
 import { LockWait } from "./locks.ts"
 import { execute } from "./statements.ts"
 import type { Tokens } from "./tokens.ts"
-
-/** But for the numbers that it has given out, which no rollback takes back. */
-const definitionOf = (table: Table): string =>
-  JSON.stringify({ ...table, rows: [], columns: table.columns.map((column) => ({ ...column, serial: 0 })) })
 
 function begin({ connection, dialect, now }: SqlSession, isImplicit: boolean): Transaction {
   const began = dialect === "postgres" && { beganAt: now }
@@ -74,7 +70,8 @@ function record(session: SqlSession, transaction: Transaction, before: Catalog, 
   const changes = new Map(transaction.changes)
   for (const id of new Set([...oldTables.keys(), ...newTables.keys()])) {
     const [base, old, table] = [committed.get(id), oldTables.get(id), newTables.get(id)]
-    if (old && old.rows === table?.rows && (!isDdl || definitionOf(old) === definitionOf(table))) continue
+    // A change of the definition makes new rows too.
+    if (old && old.rows === table?.rows) continue
 
     if (isDdl || !base || !table || changes.get(id)?.kind === "table") {
       lock(session, id, "exclusive")
@@ -96,10 +93,10 @@ function keepSerials({ catalog }: SqlSession, { changes }: Transaction, after: C
   for (const [id, { columns }] of tablesOf(after)) {
     const change = changes.get(id)
     const table = change?.kind === "table" ? change.table : committed.get(id)
-    for (const [at, { serial }] of columns.entries()) {
+    columns.forEach(({ serial }, at) => {
       const column = table?.columns[at]
       if (column && serial !== undefined) column.serial = serial
-    }
+    })
   }
 }
 
@@ -117,7 +114,8 @@ export function executeInTransaction(tokens: Tokens, session: SqlSession): Relat
   const { connection, dialect, locks } = session
   const sees = (...words: ReadonlyArray<string>): boolean => words.some((word) => tokens.sees(word))
   const isDdl = sees("create", "alter", "drop", "truncate")
-  const commitsFirst = dialect === "mysql" && (isDdl || sees("begin", "start", "lock", "unlock", "grant", "flush"))
+  const commitsFirst =
+    dialect === "mysql" && (isDdl || sees("begin", "start", "lock", "unlock", "grant", "flush", "analyze"))
   if (commitsFirst && !connection.transaction?.isImplicit) endTransaction(session, "COMMIT")
 
   const tag = control(tokens, session)
@@ -126,7 +124,7 @@ export function executeInTransaction(tokens: Tokens, session: SqlSession): Relat
 
   const transaction = begin(session, commitsFirst || !connection.beginsItself)
   const before = withChanges(session, transaction.changes)
-  const draft = { ...session, catalog: withChanges({ ...session, catalog: before }, new Map()) }
+  const draft = { ...session, catalog: draftOf(before) }
   try {
     const relation = execute(tokens, draft)
     record(session, transaction, before, draft.catalog, isDdl)

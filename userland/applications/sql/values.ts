@@ -6,8 +6,8 @@ import { divide, scaleOf } from "./decimal.ts"
 import type { Tokens } from "./tokens.ts"
 
 const types: ReadonlyArray<readonly [RegExp, ColumnType]> = [
-  [/^(bigint|int8|bigserial)$/, "int8"],
-  [/^((tiny|small|medium)?int(eger|[24])?|(small)?serial)$/, "int4"],
+  [/^(bigint|int8|bigserial|serial8)$/, "int8"],
+  [/^((tiny|small|medium)?int(eger|[24])?|(small)?serial[24]?)$/, "int4"],
   [/^(real|float[48]?|double)$/, "float8"],
   [/^(numeric|decimal)$/, "numeric"],
   [/^bool(ean)?$/, "bool"],

@@ -85,6 +85,6 @@ export const otherDirectives: ReadonlySet<string> = new Set(
   http3 if ignore image internal ip js keepalive large least limit lingering load lock log mail map master max memcached
   merge min mirror modern more mp4 msie multi open otel output override pcre perl port post postpone proxy quic random
   read real recursive referer request reset resolver rewrite satisfy scgi secure send sendfile server set slice source
-  split ssi ssl stub sub subrequest tcp thread timer types underscores uninitialized use userid uwsgi valid variables
+  split ssi ssl sticky stub sub subrequest tcp thread timer tunnel types underscores uninitialized use userid uwsgi valid variables
   worker working xml xslt zone`.split(/\s+/),
 )
