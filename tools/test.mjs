@@ -15,6 +15,9 @@ const argumentsOf = {
   install: "--config=test/install/vitest.config.ts",
 }
 
+/** Simulations make many short-lived objects, which a larger young generation collects with less work. */
+const heapOptions = ["--min-semi-space-size=64", "--max-semi-space-size=64"]
+
 const args = process.argv.slice(2)
 const at = args.indexOf("--tier")
 // A file that is asked for by name runs even if it is slow.
@@ -38,7 +41,7 @@ for (const own of new Set(tiers.map((tier) => argumentsOf[tier]))) {
   const hasEngines = chosen.some((tier) => ["engines", "conformance", "install"].includes(tier))
   const env = { DRYDOCK_TIERS: chosen.join(), DRYDOCK_ENGINES: hasEngines ? "real" : "simulated" }
   const code = await runNode(
-    ["node_modules/vitest/vitest.mjs", "run", ...(own ? [own] : []), ...reporters, ...args],
+    [...heapOptions, "node_modules/vitest/vitest.mjs", "run", ...(own ? [own] : []), ...reporters, ...args],
     env,
   )
   if (code !== 0) process.exitCode = code
