@@ -66,7 +66,7 @@ export function perform(stage: Stage, action: Exclude<Action, TrafficAction>): v
       for (const node of apart.includes(name) ? [] : apart) cluster.act({ do: "cut", host: node, other: name })
   } else if ("heal" in action) cluster.act({ do: "heal" })
   else if ("restart" in action)
-    for (const one of [{ crash: "all" }, { wait: seconds(20) }, { start: "all" }]) perform(stage, one)
+    for (const step of [{ crash: "all" }, { wait: seconds(20) }, { start: "all" }]) perform(stage, step)
   else if ("scale" in action)
     for (const [name, replicas] of Object.entries(action.scale))
       cluster.act({ do: "scale", service: stage.serviceName(name), replicas })

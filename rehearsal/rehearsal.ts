@@ -84,6 +84,7 @@ export class Rehearsal implements Stage {
     this.nodes = nodes
     this.images = images
     this.specs = new Map(stack.services.map((spec) => [spec.Name, spec]))
+
     const all = { ...stack, services: [...stack.services, ...running.services, ...(others?.services ?? [])] }
     const behaviours = behavioursOf(all, images)
     const checks = [
@@ -95,6 +96,7 @@ export class Rehearsal implements Stage {
     const delays = lasting.map(({ TaskTemplate }) => TaskTemplate.RestartPolicy?.Delay ?? 5e9)
     this.#restartDelay = nanosToMillis(Math.max(0, ...delays))
     this.#quietTimeout = (as === "swarm" ? swarmTimeout : drydockTimeout) + this.#undecided + this.#restartDelay
+
     const world = {
       seed: String(seed),
       start: defaultStart,
@@ -108,6 +110,7 @@ export class Rehearsal implements Stage {
     this.cluster = this.#session ?? new Simulation({ ...world, cold: true })
     this.cluster.form()
     this.monitor = new Monitor(this.cluster)
+
     const ask = this.cluster.request.bind(this.cluster)
     prepareNodes(nodes, ask)
     try {

@@ -56,6 +56,7 @@ export class ControlPlane {
     this.#random = options.random
     const allocator = new Allocator()
     const starts = new DelayedStarts()
+
     const loops: ReadonlyArray<ControlLoop> = [
       new Stops(starts),
       new DependencyGate(),
@@ -77,6 +78,7 @@ export class ControlPlane {
       new Reaper(),
       new ImageReaper(),
     ]
+
     this.#stages = loops.map((loop) => ({ loop, first: true, seen: 0, missed: [] }))
   }
 

@@ -26,6 +26,7 @@ export function describePlan(plan: SwarmMigration, inventory: Inventory, simulat
       start_ms === undefined ? "" : ` (about ${Math.ceil(start_ms / 1_000)} s, plus its program's startup time)`
     return `DOWN while it stops (up to ${grace_s} s) and starts${start}: ${move.reason}`
   }
+
   const slots = ({ id, keepsSlots, pinsSlots }: ServiceMove): string => {
     const service = inventory.services.find(({ ID }) => ID === id)
     const hosts = (keepsSlots || pinsSlots) && service ? slotHosts(service, inventory) : undefined
@@ -33,12 +34,14 @@ export function describePlan(plan: SwarmMigration, inventory: Inventory, simulat
       ? `. Each slot keeps its host: ${hosts.map((host, index) => `${index + 1} on ${host}`).join(", ")}`
       : ""
   }
+
   const groups = plan.groups.map(({ stacks, services }, index) => {
     const away = services.filter(({ order }) => order === "stop-first").map(({ name }) => name)
     const together = stacks.length > 1 ? " (together: they share networks or volumes)" : ""
     const felt = away.length === 0 ? "no outage" : `requests that need ${away.join(" or ")} fail for a while`
     return `${index + 1}. ${stacks.join(", ")}${together}: ${felt}\n${table(services.map((move) => [move.name, effect(move) + slots(move)]))}`
   })
+
   const { networks, secrets, configs } = inventory
   return [
     `Hosts\n${table(plan.hosts.map(({ name, role, address, engine }) => [name, role, address, engine ?? "you type there"]))}`,

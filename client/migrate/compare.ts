@@ -141,6 +141,7 @@ function comparableService(service: Service, { nodes, networkNames }: Inventory)
   } = withPorts(intendedSpec(withoutHomes(withoutMarks(service.Spec))), portsOf(service))
   const { ContainerSpec = {}, Placement = {}, Networks = legacy, ...task } = TaskTemplate
   const { Labels: ContainerLabels, Secrets, Configs, ...container } = ContainerSpec
+
   const fields = {
     ...outer,
     ...task,
@@ -150,10 +151,11 @@ function comparableService(service: Service, { nodes, networkNames }: Inventory)
     Secrets: Secrets?.map(({ SecretID: _, ...reference }) => reference),
     Configs: Configs?.map(({ ConfigID: _, ...reference }) => reference),
     Networks: Networks?.map((network) => ({ ...network, Target: networkNames.get(network.Target ?? "") })),
-    Constraints: Placement.Constraints?.filter((one) => one !== parking).map((one) =>
-      one.replace(nodeIdInConstraint, (id) => hostnameOf(nodes, id) || id),
+    Constraints: Placement.Constraints?.filter((constraint) => constraint !== parking).map((constraint) =>
+      constraint.replace(nodeIdInConstraint, (id) => hostnameOf(nodes, id) || id),
     ),
   }
+
   const changedAt = wasOnlyStopped(service) ? service.CreatedAt : service.UpdatedAt
   return { kind: "service", name: Name, fields, createdAt: service.CreatedAt, changedAt }
 }

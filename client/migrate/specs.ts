@@ -91,7 +91,7 @@ export function resumed(given: ServiceSpec): ServiceSpec {
     ...(given.Mode?.Replicated && { Mode: { Replicated: { Replicas: Number(replicas) } } }),
     ...(placement !== undefined && { TaskTemplate: { ...given.TaskTemplate, Placement: JSON.parse(placement) } }),
   }
-  const constraints = constraintsIn(spec).filter((one) => one !== parking)
+  const constraints = constraintsIn(spec).filter((constraint) => constraint !== parking)
   return constraintsIn(spec).includes(parking) ? withConstraints(spec, constraints) : spec
 }
 

@@ -72,6 +72,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
     this.#now = options.now
     this.#timing = options.timing ? { ...defaultAgentTiming, ...options.timing } : defaultAgentTiming
     this.#offersTasks = options.offersTasks ?? true
+
     this.#connection = new Session({ ...options, timing: this.#timing }, options.now)
     this.#news = new ChangeDetector(options.managers)
     this.#reports = new StatusReporter(this.#timing)
@@ -81,6 +82,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       command: (command) => this.#command(command, undefined),
       containerOf: (taskId) => this.#tasks.controllers.get(taskId)?.containerForLogs,
     })
+
     if (options.handlesVolumes) {
       this.#volumes = new VolumeController({
         nodeId: options.nodeId,
@@ -90,6 +92,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
         resume: (taskId) => this.#tasks.resume(taskId),
       })
     }
+
     this.#confirmsNetworks = options.confirmsNetworks ?? false
     this.#tasks = new Tasks({
       controller: {
@@ -110,6 +113,7 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
   step(now: Instant, input: AgentInput | Wake): ReadonlyArray<AgentOutput> {
     this.#now = now
     const before = this.#connection.session
+
     if (input.type === "engine") this.#engineEvent(input.event)
     else if (input.type === "volume") this.#volumes?.handle(now, input.event)
     else if (input.type === "message") this.#receive(input.from, input.message)
@@ -130,9 +134,11 @@ export class Agent implements StateMachine<AgentInput, AgentOutput> {
       this.#wallOffset = input.wallOffset
       this.#connection.heartbeatSlack_ms = input.heartbeatSlack_ms ?? 0
     }
+
     this.#wakeUp()
     if (this.#leaving === undefined) this.#flush(before)
     else this.#continueLeaving(this.#leaving)
+
     const outputs = this.#outputs
     this.#outputs = []
     return outputs

@@ -42,14 +42,17 @@ export function containerRequest(assignment: Assignment, node: TemplateNode): Re
     withCreatedPaths(expanded.success, assignment.serviceLabels),
     task.GenericResources,
   )
+
   const LogDriver = assignment.spec.LogDriver ?? task.LogDriver
   const { secrets = [], configs = [] } = assignment
   const payloads = expandPayloads({ spec: containerSpec, secrets, configs }, context)
   if (Result.isFailure(payloads)) return Result.fail(payloads.failure)
+
   const hostname = containerSpec.Hostname
   const networks = containerNetworks(assignment)
   const lost = assignment.spec.Networks?.find(({ Target }) => !networks.some(({ id }) => id === Target))
   if (lost) return Result.fail(`network ${lost.Target} not found`)
+
   const rotatesLog = !LogDriver && assignment.rotatesLog
   const kept = keptVolumes(assignment)
   return Result.succeed({

@@ -271,17 +271,20 @@ export class Leader {
       yield* this.dispatcher.begin(tx, now)
       this.#isFirstCycle = false
     }
+
     const group = (): ConsensusGroup => groupOf(raft.status())
     const context = (): ControlContext => ({ tx, now: tx.wallTime, random, managers: membership.reachable(group()) })
     if ((this.#releases.nextWake() ?? Number.POSITIVE_INFINITY) <= now) yield* this.#releases.turn(context(), now)
     if (this.#queue.length > 0) yield* this.#executeRequests(context())
     const requested = tx.steps.length
+
     yield* this.dispatcher.write(tx, now)
     if (this.roles.wantsCycle() || tx.steps.some(({ table }) => table === "nodes")) this.roles.write(tx, group())
     if (tx.steps.length > 0) {
       finishRootRotation(tx)
       raiseFormat(tx)
     }
+
     yield* this.#controlPlane.turn(now, tx)
     yield* this.#releases.observe(tx, now)
     if (tx.steps.length > 0) {

@@ -25,17 +25,15 @@ export function deploymentSections(
   const effectsOf = (own: ServiceOutcome): ReadonlyArray<string> => {
     const { service, outage_ms, failed_ms, update, data } = own
     const callers = namesIn(stack).filter((name) => name !== service && calledBy(name, stack.calls).has(service))
-    const isMoveReported = findings.some((one) => one.service === service && one.id === losesVolume.id)
+    const isMoveReported = findings.some((finding) => finding.service === service && finding.id === losesVolume.id)
     const rate = loads.get(service)?.rate
     const failures = rate
       ? `about ${Math.round((rate * failed_ms) / 1_000)} requests fail`
       : `requests fail for ${duration(failed_ms)}`
+    const uptime = outage_ms > 0 ? `is down for ${duration(outage_ms)}` : "stays up"
+
     return [
-      !isWhole(own)
-        ? `ends with ${own.running} of ${own.desired} replicas`
-        : outage_ms > 0
-          ? `is down for ${duration(outage_ms)}`
-          : "stays up",
+      isWhole(own) ? uptime : `ends with ${own.running} of ${own.desired} replicas`,
       ...(failed_ms >= noticed && (rate || outage_ms === 0) ? [failures] : []),
       ...(failed_ms >= noticed && callers.length > 0 ? [`which affects ${listed(callers, "and")}`] : []),
       ...(update && update !== "completed" ? [`the update's state is ${update}`] : []),
@@ -44,7 +42,7 @@ export function deploymentSections(
   }
   const lines = profilesOf(stack).flatMap(({ name, replicas }) => {
     const own = outcomeOf(outcome, name)
-    const old = before.find((one) => one.name === name)
+    const old = before.find((profile) => profile.name === name)
     const refusal = outcome.refusals?.find(({ services }) => services.includes(name))
     if (refusal) return `${name}: refused (${refusal.isChangedFile ? refusal.what : refusal.reason})`
     if (old === undefined) return `${name}: is created`
@@ -53,7 +51,7 @@ export function deploymentSections(
     )
     // The simulated server starts, whatever the real one would do.
     const fatal = findings.find(
-      (one) => one.service === name && one.severity === "cannot-work" && verdictOf(one) === "problem",
+      (finding) => finding.service === name && finding.severity === "cannot-work" && verdictOf(finding) === "problem",
     )
     if (own?.isReplaced && isWhole(own) && fatal) return `${name}: restarts, and then cannot work [${fatal.id}]`
     if (own?.isReplaced || own?.waiting) {

@@ -92,12 +92,14 @@ export class World {
       raftLimits: options.raftLimits,
       raftTiming: options.raftTiming ?? (orchestrator === "swarm" ? swarmTiming : undefined),
     }
+
     this.queue = new EventQueue(this.start)
     this.quietTime = new QuietTime(this.queue, this.#hosts)
     const detector = new FailureDetector(this, orchestrator)
     this.network = new Network(this.queue, this.#random.fork("network"), {}, () => detector.look())
     this.network.messageFaults.typeOf = messageType
     this.trace = options.trace ? new Trace() : undefined
+
     this.rules = {
       strict: options.strict,
       built: new Set(),
@@ -126,6 +128,7 @@ export class World {
         for (const listener of this.#listeners) listener(host, message)
       },
     }
+
     this.#makeHosts(options)
     for (const host of this.hosts) host.start()
   }

@@ -39,7 +39,7 @@ export function* mysql(process: Process, args: ReadonlyArray<string>): Run<numbe
   const isAdmin = name.endsWith("admin")
   const host = optionOf(line, "h", "host") ?? "localhost"
   // "localhost" means the server's Unix socket, whatever its port is.
-  const server = process.kernel.processes.find((one) => /^(mysqld|mariadbd)$/.test(one.name))
+  const server = process.kernel.processes.find((candidate) => /^(mysqld|mariadbd)$/.test(candidate.name))
   const own = server && host === "localhost" ? process.kernel.serverPorts.get(server.pid) : undefined
   const client = new SqlClient(
     process,

@@ -108,7 +108,7 @@ export const makeDockerEngine: (options: DockerEngineOptions) => Effect.Effect<D
         happening.type === "died"
           ? tracker.died(containerId, happening.exitCode)
           : tracker.becomes(containerId, happening.health)
-      for (const one of events) event(one)
+      for (const each of events) event(each)
     }
     const label = `com.docker.swarm.node.id=${nodeId}`
     const run = yield* FiberSet.makeRuntime<never, void, never>()

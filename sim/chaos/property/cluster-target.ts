@@ -83,6 +83,7 @@ export class ClusterTarget implements Target, ClusterRun {
     this.#schedule = schedule
     this.#options = options
     this.#monitor = new ManagerMonitor(checkers)
+
     this.cluster = new Cluster({
       seed,
       managers,
@@ -97,6 +98,7 @@ export class ClusterTarget implements Target, ClusterRun {
       },
     })
     for (let n = 1; n <= spares; n++) this.cluster.addHost(`spare${n}`)
+
     this.#names = new StepNames(this.cluster.world, schedule)
     this.#list = new SharedList(this.cluster)
     this.#hasClients =
@@ -365,8 +367,8 @@ export class ClusterTarget implements Target, ClusterRun {
         const { kind, n, m } = action.operation
         const name = `${kind} ${n} ${m}`
         this.#options.log?.(this.now, `- ${name}`)
-        const done = pickActions(cluster.world, action.operation, this.#options.operations).map((one) =>
-          this.#perform(one),
+        const done = pickActions(cluster.world, action.operation, this.#options.operations).map((operation) =>
+          this.#perform(operation),
         )
         return done.length === 0 ? name : `${name}: ${done.join(", ")}`
       }

@@ -48,8 +48,8 @@ export class ManagerMonitor {
     if (event.type === "asked") this.#check({ type: "asked", member, context: unique(event.context) })
     if (event.type !== "stepped") return
     for (const output of event.outputs) if (output.type === "save") member.log.save(output)
-    const outputs = event.outputs.map((one) =>
-      one.type === "read" ? { ...one, contexts: one.contexts.map(unique) } : one,
+    const outputs = event.outputs.map((given) =>
+      given.type === "read" ? { ...given, contexts: given.contexts.map(unique) } : given,
     )
     this.#check({ type: "stepped", member, status: raft.status(), outputs })
   }

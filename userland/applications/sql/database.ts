@@ -223,6 +223,7 @@ function attempt(sql: string, session: SqlSession): SqlResult | SqlFailure | und
   if (session.dialect === "mysql") readSettings(sql, session)
   const tokens = new Tokens(session.dialect === "mysql" ? sql.replace(conditional, "$1$2") : sql, session.dialect)
   if (tokens.next === undefined) return undefined
+
   const shown = (value: Value): string | null =>
     typeof value === "boolean"
       ? (session.dialect === "mysql" ? "01" : "ft").charAt(Number(value))

@@ -316,6 +316,7 @@ export class ExpressionParser {
   #call(name: string): Expression {
     const tokens = this.#tokens
     const session = this.#session
+
     const [aggregate, resultType] = aggregates.get(name) ?? []
     if (aggregate) {
       this.hasAggregate = true
@@ -325,15 +326,16 @@ export class ExpressionParser {
       tokens.expect(")")
       const of: Expression["of"] = (rows) => {
         const values = rows.map((row) => argument.of([row])).filter((value) => value !== null)
-        const distinct = isDistinct && new Map(values.map((one) => [rowKey([one], [argument], session), one]))
+        const distinct = isDistinct && new Map(values.map((value) => [rowKey([value], [argument], session), value]))
         return aggregate(distinct ? [...distinct.values()] : values, { ...session, type: argument.type })
       }
       return make(resultType ?? (name === "sum" && argument.type === "int4" ? "int8" : argument.type), of, name)
     }
+
     const [run, type] = (session.dialect === "postgres" ? postgresFunctions : functions).get(name) ?? []
     if (run === undefined) throw new SqlError("unsupported", `function ${name}`)
     const args = tokens.sees("(") ? tokens.group(this.read) : []
     const valuesIn = (rows: ReadonlyArray<Row>): Row => args.map(({ of }) => of(rows))
-    return make(type ?? commonType(...args.map((one) => one.type)), (rows) => run(valuesIn(rows), session), name)
+    return make(type ?? commonType(...args.map((arg) => arg.type)), (rows) => run(valuesIn(rows), session), name)
   }
 }

@@ -22,11 +22,11 @@ export function withReferences(
   changed: ReadonlyArray<Row>,
 ): ReadonlyMap<Table, ReadonlyArray<Row>> {
   const next = new Map([[table, rows]])
-  const tables = session.catalog.databases.find((one) => one.tables.includes(table))?.tables
+  const tables = session.catalog.databases.find((database) => database.tables.includes(table))?.tables
   if (tables === undefined || session.connection.skipsForeignKeys) return next
   const isStrict = !session.connection.toleratesOrphans
   const keyOf = keyIn.bind(undefined, session)
-  const rowsOf = (one: Table): ReadonlyArray<Row> => next.get(one) ?? one.rows
+  const rowsOf = (source: Table): ReadonlyArray<Row> => next.get(source) ?? source.rows
   const keysIn = (parent: Table, key: ForeignKey, all: ReadonlyArray<Row>): ReadonlySet<string | undefined> => {
     spend(session, all.length)
     return new Set([undefined, ...all.map((row) => keyOf(parent, targetsOf(parent, key), row))])
@@ -48,7 +48,7 @@ export function withReferences(
   const parents = rows.length - changed.length < table.rows.length ? [table] : []
   for (const parent of parents)
     for (const child of tables)
-      for (const key of child.references?.filter((one) => one.table === parent.name) ?? []) {
+      for (const key of child.references?.filter((reference) => reference.table === parent.name) ?? []) {
         const [before, after] = [keysIn(parent, key, parent.rows), keysIn(parent, key, rowsOf(parent))]
         const isOrphan = (row: Row): boolean => {
           const value = keyOf(child, key.columns, row)

@@ -40,7 +40,7 @@ function completeTable(table: Table, session: SqlSession): void {
     } catch (error) {
       if (!(error instanceof SqlError && error.kind === "unsupported")) throw error
       warn(session, `CHECK ${check.condition} has no effect`)
-      table.checks &&= table.checks.filter((one) => one !== check)
+      table.checks &&= table.checks.filter((other) => other !== check)
     }
   }
   table.rows = table.rows.map(rowChecker(table, session))

@@ -69,8 +69,8 @@ export function unsimulatedIn(outer: Directive, all: string = JSON.stringify(out
     if (isByMethod || (rules.has(name) ? unimplemented.test(text) : !silent.test(name)))
       return name === "types" && block.length === 0 ? [] : `"${text.slice(0, 60)}" has no effect in ${place}`
     // `set`, `map` and named groups define variables.
-    const isOwn = (one: string) =>
-      new RegExp(`"(set","args":\\[|map","args":\\["[^"]*",)"\\$${one}"|<${one}>`).test(all)
+    const isOwn = (variable: string) =>
+      new RegExp(`"(set","args":\\[|map","args":\\["[^"]*",)"\\$${variable}"|<${variable}>`).test(all)
     const variables = [...text.matchAll(/\$\{?(\d|\w+)/g)].flatMap(([, one = ""]) =>
       knownVariables.test(one) || isOwn(one) ? [] : `the variable $${one} is empty in ${place}`,
     )
