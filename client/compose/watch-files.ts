@@ -13,6 +13,9 @@ const pausesMax = 10
 const isPassedOver = (error: unknown): boolean =>
   ["ENOENT", "ENOTDIR", "EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")
 
+const watchError = (folder: string, error: unknown): CliError =>
+  new CliError(`cannot watch ${folder}: ${messageOf(error)}`)
+
 /** A path and all below it, as far as its folders are entered. */
 export function pathsBelow(path: string, enters: (folder: string) => boolean): ReadonlyArray<string> {
   try {
@@ -37,7 +40,9 @@ export function changesIn(
   const watchers = new Map<string, FSWatcher>()
   const changed = new Set<string>()
   let events = 0
+  let failure: CliError | undefined
   let wake = (): void => {}
+
   const watchFolder = (folder: string): boolean => {
     if (signal.aborted || !(enters(folder) || roots.some((root) => root.startsWith(join(folder, "/"))))) return false
     const before = watchers.get(folder)
@@ -50,16 +55,19 @@ export function changesIn(
         events++
         wake()
       })
-      watchers.set(
-        folder,
-        watcher.on("error", () => watcher.close()),
-      )
+      watcher.on("error", (error) => {
+        watcher.close()
+        if (!isPassedOver(error)) failure ??= watchError(folder, error)
+        wake()
+      })
+      watchers.set(folder, watcher)
     } catch (error) {
-      throw isPassedOver(error) ? error : new CliError(`cannot watch ${folder}: ${messageOf(error)}`)
+      throw isPassedOver(error) ? error : watchError(folder, error)
     }
     before?.close()
     return true
   }
+
   /** Paths that were there at the last look. One that came and went between two looks is no change. */
   const known = new Set<string>()
   const look = (path: string): ReadonlyArray<string> => {
@@ -70,6 +78,7 @@ export function changesIn(
     watchers.delete(path)
     return known.delete(path) ? [path] : []
   }
+
   signal.addEventListener("abort", () => {
     for (const watcher of watchers.values()) watcher.close()
     wake()
@@ -77,12 +86,15 @@ export function changesIn(
   const existingAbove = (path: string): string =>
     existsSync(dirname(path)) ? dirname(path) : existingAbove(dirname(path))
   for (const start of new Set([...roots.map(existingAbove), ...roots])) if (!watchers.has(start)) look(start)
+
   return (async function* () {
     while (!signal.aborted) {
-      if (changed.size === 0)
+      if (changed.size === 0 && !failure)
         await new Promise<void>((resolve) => {
           wake = resolve
         })
+      if (failure) throw failure
+
       for (let pauses = 0; events > 0 && pauses < pausesMax; pauses++) {
         events = 0
         await pause(quiet_ms)
