@@ -7,6 +7,7 @@ import type { Task } from "../../../core/model/task.ts"
 import type { Transaction } from "../../../core/store/transaction.ts"
 import { conditionIn } from "../../../scheduler/condition/in-store.ts"
 import { lifeOf } from "../../../scheduler/condition/slot.ts"
+import { newestOf } from "../../../scheduler/tasks.ts"
 import { hasWorked, releasesOf } from "./records.ts"
 
 /** What runs for longer counts as a server, unless the release has a timeout of its own. */
@@ -17,11 +18,11 @@ export function mayBeOneShot({ Spec, JobStatus }: Service): boolean {
   return Condition !== "any" && !JobStatus && !Spec.EndpointSpec?.Ports?.length
 }
 
-/** A server can exit with 0 too, so a run that took longer than this deploy would wait is no reason to wait. */
-function hasServed(task: Task, timeout_ms: Millis): boolean {
-  const { State } = task.Status
-  if (State === "complete") return lifeOf(task) > Math.max(oneShot_ms_max, timeout_ms)
-  return State === "shutdown" && lifeOf(task) > oneShot_ms_max
+/** A server can exit with 0 too, so a last run that took longer than this deploy would wait is no reason to wait. */
+function hasServed(tasks: ReadonlyArray<Task>, timeout_ms: Millis): boolean {
+  const last = newestOf(tasks)
+  if (last && lifeOf(last) > Math.max(oneShot_ms_max, timeout_ms)) return true
+  return tasks.some((task) => task.Status.State === "shutdown" && lifeOf(task) > oneShot_ms_max)
 }
 
 /** Names of the services that should finish in the next release. Call it before that changes them. */
@@ -42,7 +43,7 @@ export function* knownOneShots(
 
   for (const service of tx.find("services", "stack", stack).filter(mayBeOneShot)) {
     const { state } = yield* conditionIn(tx, service, tx.wallTime)
-    const wasServer = tx.find("tasks", "service", service.ID).some((task) => hasServed(task, timeout_ms))
+    const wasServer = hasServed(tx.find("tasks", "service", service.ID), timeout_ms)
     if (state === "completed" && !wasServer) names.add(service.Spec.Name)
   }
   return [...names]

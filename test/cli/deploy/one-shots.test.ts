@@ -70,6 +70,14 @@ describe("a service that is no job and finished last time", () => {
     expect(await shop.push("sleep 30", 0, ["--timeout", "1h"])).toContain(waiting)
   })
 
+  it("is waited for if only an earlier run was that long, as a first import is", async () => {
+    const shop = new Scripted()
+    await shop.push("sleep 700")
+    shop.cluster.run("12m")
+    await shop.push("sleep 1")
+    await shop.push("sleep 15; exit 1", 4)
+  })
+
   it("does not delay a rollback to a release in which it was a server", async () => {
     const shop = new Scripted()
     await shop.push("sleep 1d")
