@@ -179,11 +179,17 @@ it("a majority that is replaced by mistake saves its state under the unlock key,
   await machine(0).start()
   await run(0, "swarm restore alone")
   for (const at of [1, 2]) await becomesWorker(at)
-  const file = await eventually("the state is saved", () => savedFiles()[0])
+  const file = await eventually("the state is saved", () => savedFiles()[0] ?? expect.unreachable())
   expect(await run(0, "secret ls --quiet")).toBe("")
 
   await run(0, "swarm leave --force")
   expect(await drydockAt(machine(0).host, `swarm restore ${file}`)).toEqual(refusal("is encrypted"))
   await run(0, `swarm restore ${file}`, key)
   expect(await run(0, "secret ls --format {{.Name}}")).toBe("newest")
+
+  // A host that leaves must neither keep the secrets nor delete what may be their only copy.
+  const keeper = hosts.machines.findIndex((host) => file.startsWith(host.folder))
+  expect(await drydockAt(machine(keeper).host, "swarm leave --force")).toEqual(refusal(file))
+  rmSync(file)
+  await run(keeper, "swarm leave")
 })

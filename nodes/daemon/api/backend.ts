@@ -17,6 +17,7 @@ import { isOnHost } from "../data-path-address.ts"
 import type { EngineState } from "../engine-state.ts"
 import { systemAddress } from "../host-address.ts"
 import { ask } from "../platform/admission.ts"
+import { discardedStateError } from "../platform/discarded-state.ts"
 import { addressingBeside, freePool } from "../swarm-mode.ts"
 import { listResponse, objectResponse } from "./list-stream.ts"
 import type { LiveStatus } from "./status.ts"
@@ -91,7 +92,11 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
         const own = yield* withDefaultAddresses(withPort(config, (yield* addressing)?.port), request)
         return yield* swarm.restore(own, backup)
       }),
-      leave: (force) => Effect.tap(swarm.leave(force), () => options.onLeave),
+      leave: Effect.fnUntraced(function* (force) {
+        const refusal = discardedStateError(config.dataDir)
+        if (refusal) return yield* Effect.fail(refusal)
+        return yield* Effect.tap(swarm.leave(force), () => options.onLeave)
+      }),
     },
   }
 }

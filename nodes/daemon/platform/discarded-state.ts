@@ -1,6 +1,8 @@
+import { readdirSync } from "node:fs"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
 import * as Result from "effect/Result"
+import { type ApiError, apiError } from "../../../core/errors.ts"
 import { complete } from "../../../core/files/work.ts"
 import type { Instant } from "../../../core/instant.ts"
 import type { ClusterStore } from "../../../core/store/store.ts"
@@ -34,6 +36,18 @@ export async function saveDiscardedState(store: ClusterStore, dataDir: string, n
   const path = join(dataDir, `discarded-${header.CreatedAt.replace(/[-:]|\.\d+/g, "")}.backup`)
   writePrivateFile(path, key ? await encrypt(packed, key) : packed)
   return path
+}
+
+/** A host that leaves must keep no secrets. But the file may be their only copy, so the operator decides. */
+export function discardedStateError(dataDir: string): ApiError | undefined {
+  const names = readdirSync(dataDir).filter((name) => /^discarded-.*\.backup/.test(name))
+  if (names.length === 0) return undefined
+
+  const paths = names.map((name) => join(dataDir, name)).join(", ")
+  return apiError(
+    409,
+    `this node has the state that a recovery replaced, with the swarm's secrets and root key: move or delete ${paths}, and leave again`,
+  )
 }
 
 async function encrypt(bytes: Uint8Array, unlockKey: string): Promise<Uint8Array> {

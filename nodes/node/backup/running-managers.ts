@@ -13,7 +13,13 @@ const stillRunning = (addr: string): ApiError =>
     `the swarm still has a quorum at ${addr}, and a restore would discard its newer state: join this host to it, or stop all its managers first`,
   )
 
-/** Refuses a restore if one of these managers renews the certificate, which takes a quorum. */
+const notAccepted = (addr: string): ApiError =>
+  apiError(
+    409,
+    `the manager at ${addr} still runs and no longer accepts this node, so a restore would start a second swarm: join this host to it, or stop all its managers first`,
+  )
+
+/** Refuses a restore if one of these managers renews the certificate, which takes a quorum, or has removed its node. */
 export function checkManagersStopped(
   platform: Platform,
   identity: Identity,
@@ -35,6 +41,7 @@ export function checkManagersStopped(
     platform.authority.renew({ ...identity, managers: [manager] }, (outcome) => {
       if (!waiting.delete(manager)) return
       if (outcome && Result.isSuccess(outcome)) finish(stillRunning(manager.addr))
+      else if (outcome?.failure.status === 403) finish(notAccepted(manager.addr))
       else if (waiting.size === 0) finish()
     })
 }

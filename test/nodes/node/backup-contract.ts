@@ -63,6 +63,22 @@ export function backupContract(make: (machines: number) => Promise<TestCluster>)
     expect(await configNames(cluster, 2)).toEqual([])
   })
 
+  it("refuses a restore in place of a manager that a running one has removed", async () => {
+    const cluster = await make(2)
+    await cluster.init(0)
+    await cluster.join(1, "manager", 0)
+    await cluster.untilNodes(0, (nodes) => nodes.every(({ ManagerStatus }) => ManagerStatus))
+    const backup = await backUp(cluster, 0)
+
+    const name = cluster.node(1).identity?.nodeId ?? ""
+    await cluster.ok((reply) => cluster.node(1).leave(true, reply))
+    await cluster.untilNodes(0, (nodes) => nodes.some(({ ManagerStatus }) => !ManagerStatus))
+    await cluster.ok((reply) => cluster.node(0).control.request({ op: "node.remove", name, force: true }, reply))
+
+    const refusal = await cluster.refused((reply) => cluster.node(1).restore(cluster.addresses(1), backup, reply))
+    expect(refusal).toContain("would start a second swarm")
+  })
+
   it("takes managers that joined after the backup in as paused workers, although they have a quorum", async () => {
     const cluster = await make(3)
     await cluster.init(0)
