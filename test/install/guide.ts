@@ -11,9 +11,9 @@ export const readGuide = (name: string): string => readFileSync(join(root, `docs
 
 export const firstBlock = (guide: string): string => /^```\w+\n(.*?)^```/ms.exec(readGuide(guide))?.[1] ?? ""
 
-/** Runs a command of the guide to servers, counted from 1. It must print the lines that the guide shows. */
-export async function followGuide(laptop: Laptop, number: number): Promise<void> {
-  const step = firstBlock("servers").split(/^\$ /m)[number] ?? expect.unreachable("the guide has no such command")
+/** Runs a command of a guide, counted from 1. It must print the lines that the guide shows. */
+export async function followGuide(laptop: Laptop, number: number, guide = "servers"): Promise<void> {
+  const step = firstBlock(guide).split(/^\$ /m)[number] ?? expect.unreachable("the guide has no such command")
   const [command, ...lines] = step.trim().split("\n")
   const printed = await laptop.run(`cd guestbook; ${command}`)
   expect(printed).not.toContain("SWMTKN")

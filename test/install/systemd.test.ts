@@ -84,7 +84,7 @@ describe.skipIf(lacksTestbed())("three fresh servers with systemd and sshd", () 
     await manager.until(`${swarm} node ls | grep -cE 'Ready +Active +(Leader|Reachable)' | grep -x 3`)
 
     await cluster.serve()
-    const { lost } = await cluster.underLoad(third, () => laptop.run(upgrade))
+    const { lost } = await cluster.underLoad(third, () => followGuide(laptop, 1, "upgrading"))
     expect(lost).toBe(0)
     expect(
       await third.run("ls /var/lib/drydock.before-*/{manager.db,shipped/version.json}; dpkg-query --show drydock"),
