@@ -98,7 +98,9 @@ export const runBuildx = (caller: Caller, { args, input, env, isDrawn }: BuildxC
     child.stderr?.on("data", write)
     return new Promise<void>((resolve, reject) => {
       const missing = new CliError("this build needs BuildKit: install docker and its buildx plugin")
-      child.on("error", () => reject(missing))
+      child.on("error", ({ code, message }: NodeJS.ErrnoException) =>
+        reject(code === "ENOENT" ? missing : new CliError(`cannot run docker buildx: ${message}`)),
+      )
       child.on("close", (code) => {
         end()
         if (code === 0) resolve()

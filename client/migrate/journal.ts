@@ -96,7 +96,10 @@ export async function exclusively(path: string, act: () => Promise<void>): Promi
   if (process.platform !== "linux") return await act()
   const lock = createServer((socket) => socket.destroy())
   await new Promise<void>((resolve, reject) => {
-    lock.on("error", () => reject(new CliError(`another 'drydock migrate' is using ${path}`)))
+    lock.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      const isTaken = code === "EADDRINUSE"
+      reject(new CliError(isTaken ? `another 'drydock migrate' is using ${path}` : `cannot lock ${path}: ${message}`))
+    })
     lock.listen(`\0drydock-migrate-${createHash("sha256").update(path).digest("hex")}`, resolve)
   })
   try {

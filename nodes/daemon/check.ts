@@ -1,4 +1,4 @@
-import { accessSync, constants, existsSync, mkdirSync, rmdirSync, statfsSync } from "node:fs"
+import { accessSync, constants, existsSync, mkdirSync, rmdirSync, statfsSync, statSync } from "node:fs"
 import { connect, createServer } from "node:net"
 import { dirname, join } from "node:path"
 import * as Effect from "effect/Effect"
@@ -215,6 +215,9 @@ const checkApiHost = (host: ApiHost): Effect.Effect<ReadonlyArray<Finding>> => {
   if (host.type === "tcp") return checkPort("clients", host)
   const { path } = host
   if (!existsSync(path)) return Effect.succeed([ok(`unix://${path} is free for clients`)])
+  if (!statSync(path).isSocket())
+    return Effect.succeed([missing(`${path} exists and is not a socket`, "move it, or choose another --host")])
+
   return Effect.callback((resume) => {
     const done = (finding: Finding) => resume(Effect.succeed([finding]))
     const probe = connect(path)
@@ -222,7 +225,10 @@ const checkApiHost = (host: ApiHost): Effect.Effect<ReadonlyArray<Finding>> => {
       probe.destroy()
       done(missing(`another process listens on unix://${path}`, "stop it, or choose another --host"))
     })
-    probe.on("error", () => done(ok(`unix://${path} is a stale socket, and will be replaced`)))
+    probe.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      if (code === "ECONNREFUSED") done(ok(`unix://${path} is a stale socket, and will be replaced`))
+      else done(missing(`cannot use unix://${path}: ${message}`, "run as its owner, or choose another --host"))
+    })
   })
 }
 

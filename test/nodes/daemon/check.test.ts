@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs"
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs"
 import { createServer, type Server } from "node:http"
 import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
@@ -53,6 +53,11 @@ describe("what a host needs", () => {
   it("is there, and nothing is missing", async () => {
     const good = { Swarm: { LocalNodeState: "inactive" }, IPv4Forwarding: true, BridgeNfIptables: true }
     expect(missing(await check({ engine: await engine(good) }))).toEqual([])
+  })
+
+  it("is a free path for its socket, where a bind mount may have made a folder", async () => {
+    mkdirSync(join(folder, "api.sock"))
+    expect(missing(await check())).toEqual([expect.stringContaining("api.sock exists and is not a socket")])
   })
 
   it("is the program of the firewall that the engine uses", async () => {
