@@ -283,6 +283,7 @@ export const startDaemon: (
       describe: description,
       now: clock.wall,
       onLeave: runner.leaveNetworks ?? Effect.void,
+      warn: (message) => log.warn(message),
       failed: options.failed,
     })
     const hosts = yield* serveApi({

@@ -187,9 +187,9 @@ it("a majority that is replaced by mistake saves its state under the unlock key,
   await run(0, `swarm restore ${file}`, key)
   expect(await run(0, "secret ls --format {{.Name}}")).toBe("newest")
 
-  // A host that leaves must neither keep the secrets nor delete what may be their only copy.
+  // A host that leaves must neither keep the secrets unnoticed nor delete what may be their only copy.
   const keeper = hosts.machines.findIndex((host) => file.startsWith(host.folder))
-  expect(await drydockAt(machine(keeper).host, "swarm leave --force")).toEqual(refusal(file))
-  rmSync(file)
-  await run(keeper, "swarm leave")
+  expect(await drydockAt(machine(keeper).host, "swarm leave")).toEqual(refusal(file))
+  await run(keeper, "swarm leave --force")
+  expect(savedFiles()).toContain(file)
 })

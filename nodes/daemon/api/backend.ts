@@ -33,6 +33,7 @@ export interface DaemonBackendOptions {
   readonly now: () => number
   /** What is still to be done on this machine once its node has left the swarm. */
   readonly onLeave: Effect.Effect<void>
+  readonly warn: (message: string) => void
   /** Told what the node throws. */
   readonly failed: (error: unknown) => void
 }
@@ -94,7 +95,8 @@ export function daemonBackend(options: DaemonBackendOptions): Gateway {
       }),
       leave: Effect.fnUntraced(function* (force) {
         const refusal = discardedStateError(config.dataDir)
-        if (refusal) return yield* Effect.fail(refusal)
+        if (refusal && !force) return yield* Effect.fail(refusal)
+        if (refusal) options.warn(refusal.message)
         return yield* Effect.tap(swarm.leave(force), () => options.onLeave)
       }),
     },

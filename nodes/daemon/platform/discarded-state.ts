@@ -38,7 +38,7 @@ export async function saveDiscardedState(store: ClusterStore, dataDir: string, n
   return path
 }
 
-/** A host that leaves must keep no secrets. But the file may be their only copy, so the operator decides. */
+/** A host that leaves should keep no secrets. But the file may be their only copy, so the operator decides. */
 export function discardedStateError(dataDir: string): ApiError | undefined {
   const names = readdirSync(dataDir).filter((name) => /^discarded-.*\.backup/.test(name))
   if (names.length === 0) return undefined
@@ -46,7 +46,7 @@ export function discardedStateError(dataDir: string): ApiError | undefined {
   const paths = names.map((name) => join(dataDir, name)).join(", ")
   return apiError(
     409,
-    `this node has the state that a recovery replaced, with the swarm's secrets and root key: move or delete ${paths}, and leave again`,
+    `this node has the state that a recovery replaced, with the swarm's secrets and root key: move or delete ${paths}`,
   )
 }
 
