@@ -33,7 +33,9 @@ export class EngineCommands {
 
   execute({ number, command }: Extract<AgentOutput, { readonly type: "command" }>): void {
     this.#last = this.#earlier + number
-    this.#platform.engine(this.#last, command)
+    // Pausing or stopping a log refers to an earlier command by its number.
+    const renumbered = "command" in command ? { ...command, command: this.#earlier + command.command } : command
+    this.#platform.engine(this.#last, renumbered)
   }
 
   /** The event with the agent's own number; undefined when an earlier agent gave the command. */
