@@ -98,16 +98,20 @@ describe.skipIf(missingDockerd() !== undefined)("a daemon beside an engine in it
     await expect(site.deploy({ bank })).rejects.toThrow("name conflicts with an existing object")
 
     // What the old swarm would create for the moved service, and for another one.
-    const create = (name: string) => {
-      const options = [`--label=com.docker.swarm.service.name=${name}`, "--volume=bank_data:/data", "--volume=/scratch"]
+    const create = (service: string, name = `${service}.1.x`) => {
+      const labels = [`service.name=${service}`, `task.name=${service}.1.x`].map(
+        (label) => `--label=com.docker.swarm.${label}`,
+      )
+      const options = [`--name=${name}`, ...labels, "--volume=bank_data:/data", "--volume=/scratch"]
       return site.docker("create", "--network=none", ...options, "busybox:1.36", "sleep", "1d")
     }
     const other = await create("backup")
+    const standalone = await create("bank_db", "of-a-committed-image")
     const volumes = await site.docker("volume", "ls", "-q")
     await create("bank_db")
     await eventually("the second writer is gone", async () => (await site.docker("volume", "ls", "-q")) === volumes)
     expect(site.first.daemon.log()).toContain("bank_db has moved to Drydock")
-    await site.docker("rm", "-v", other)
+    await site.docker("rm", "-v", other, standalone)
 
     // One that has had the time to write keeps its anonymous volume.
     site.first.daemon.signal("SIGSTOP")

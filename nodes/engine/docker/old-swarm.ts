@@ -56,7 +56,7 @@ const removeSecondWriters = Effect.fnUntraced(function* (options: FenceOptions) 
     ({ Labels, State }) => movedLabel in Labels && Labels["com.docker.swarm.node.id"] === nodeId && State !== "created",
   )
 
-  for (const container of containers.filter(({ Labels }) => !(daemonLabel in Labels))) {
+  for (const container of containers.filter(isTaskOfDocker)) {
     const service = container.Labels[serviceLabel]
     const taken = moved.filter(({ Labels }) => Labels[serviceLabel] === service).flatMap(writtenData)
     const data = writtenData(container).find((source) => taken.includes(source))
@@ -68,6 +68,10 @@ const removeSecondWriters = Effect.fnUntraced(function* (options: FenceOptions) 
     yield* unlessGone(remove(options, container))
   }
 })
+
+/** Labels alone do not tell: `docker commit` copies a task's labels to the image, and so to each container of that image. */
+const isTaskOfDocker = ({ Labels, Names }: ContainerListItem): boolean =>
+  !(daemonLabel in Labels) && Names.includes(`/${Labels["com.docker.swarm.task.name"]}`)
 
 const writtenData = ({ Mounts }: ContainerListItem): ReadonlyArray<string> =>
   (Mounts ?? [])
