@@ -31,6 +31,8 @@ export async function carryOut(
   const steps = finish || journal.isFinishing ? [...migration.steps, ...migration.finalSteps] : migration.steps
   if (journal.done < end) await migration.verify("forward")
   await goForward(context, steps, journal, end)
+  if (!finish && !journal.isFinishing) await migration.stopSecondWriters()
+
   if (finish && !journal.isFinishing) {
     const notes = await migration.verify("finish")
     if (notes.length > 0) {
@@ -41,6 +43,7 @@ export async function carryOut(
     journal.record(journal.done)
   }
   if (journal.isFinishing) await goForward(context, steps, journal)
+
   if (journal.done < migration.steps.length) return undefined
   const checked = await migration.checkResult()
   if (journal.isFinishing) journal.remove()
@@ -50,6 +53,7 @@ export async function carryOut(
 /** Undoes all steps, and removes the journal. */
 export async function undo(context: MigrationContext, migration: Migration, journal: Journal): Promise<void> {
   await migration.verify("back")
-  await goBack(context, migration.steps, journal)
+  const hasReturned = journal.done > 0 && (await migration.returnIfDissolved?.())
+  if (!hasReturned) await goBack(context, migration.steps, journal)
   journal.remove()
 }

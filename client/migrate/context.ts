@@ -38,6 +38,10 @@ export interface Migration {
    * Throws if a change since planning makes this direction unsafe. Returns the changes that the user has to confirm.
    */
   verify(way: "forward" | "back" | "finish"): Promise<ReadonlyArray<string>>
+  /** Stops the originals of moved services that were started again, and throws if there were any. */
+  stopSecondWriters(): Promise<void>
+  /** If the new swarm no longer exists, goes back without the steps, which need it. Returns whether it did. */
+  returnIfDissolved?(): Promise<boolean>
   /** Checks the result once all steps are done, and returns a list of what is known and what is not. */
   checkResult(): Promise<string>
   /** Address or context of a manager of the new swarm. */

@@ -5,6 +5,7 @@ import type { Engine } from "../engine-client.ts"
 import { CliError } from "../errors.ts"
 import { type CheckInput, checkMigration } from "./checks.ts"
 import type { Migration, MigrationContext, Recorder, SwarmContext } from "./context.ts"
+import { returnIfDissolved } from "./dissolved.ts"
 import { planGroups, type ServiceChoices } from "./groups.ts"
 import { type Inventory, membershipOf, readInventory } from "./inventory.ts"
 import { joinSteps, leaveSteps, pauseStep } from "./membership.ts"
@@ -14,7 +15,7 @@ import { portsOf } from "./specs.ts"
 import { stackSteps } from "./stack-steps.ts"
 import { reasonOf, surveyHost } from "./survey.ts"
 import { SwarmClient } from "./swarm-client.ts"
-import { checkSwarmResult, verifySwarms } from "./verify.ts"
+import { checkSwarmResult, stopSecondWriters, verifySwarms } from "./verify.ts"
 
 export interface SwarmOptions
   extends ServiceChoices,
@@ -122,6 +123,8 @@ export function swarmMigration(outer: MigrationContext, plan: SwarmMigration, jo
     ],
     finalSteps: leaveSteps(context),
     verify: (way) => verifySwarms(context, way),
+    stopSecondWriters: () => stopSecondWriters(context),
+    returnIfDissolved: () => returnIfDissolved(context),
     checkResult: () => checkSwarmResult(context),
     daemon,
     advice: "Deploy your stack files to that address.",

@@ -79,6 +79,7 @@ export function projectMigration(outer: MigrationContext, tools: ProjectTools, p
         )
       return []
     },
+    stopSecondWriters: () => stopSecondWriters(context),
     checkResult: () => checkRunning(swarm, services, [engine]),
     daemon: plan.daemon,
     advice: `Deploy with: ${deployCommand(plan.source)}\nDo not use 'docker compose' for it any more.`,

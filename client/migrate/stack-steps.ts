@@ -176,7 +176,7 @@ const withStandIns = (moves: ReadonlyArray<ServiceMove>): ReadonlyArray<ServiceM
  * Waits until the engines have no container of these services, because two writers would corrupt a volume. Only the
  * service ID distinguishes the containers of the two swarms.
  */
-const awaitNoContainer = (
+export const awaitNoContainer = (
   context: SwarmContext,
   moves: ReadonlyArray<ServiceMove>,
   of: "docker" | "drydock",

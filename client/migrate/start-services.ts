@@ -79,7 +79,7 @@ async function pinSlots({ plan, drydock }: SwarmContext, service: string, slots:
     const slot = slots.indexOf(name) + 1
     await drydock.updateNode(name, (spec) => {
       const { [label]: _, ...others } = spec.Labels ?? {}
-      return { ...spec, Labels: slot > 0 ? { ...others, [label]: String(slot) } : others }
+      return { ...spec, Labels: slot > 0 ? { ...others, [label]: `${slot}/${slots.length}` } : others }
     })
   }
 }

@@ -1,6 +1,7 @@
-import { isOnNode } from "../../core/model/task-state.ts"
+import { isOnNode, isTerminal } from "../../core/model/task-state.ts"
 import * as api from "../api/index.ts"
 import { CliError } from "../errors.ts"
+import type { Task } from "../types.ts"
 import { type Difference, lostChanges, lostRemovals, objectKey } from "./compare.ts"
 import type { Migration, SwarmContext } from "./context.ts"
 import { staleConstraints } from "./differences.ts"
@@ -10,8 +11,7 @@ import { copyNetworksAndConfigs, lacking, secretReader } from "./objects.ts"
 import { checkRunning } from "./outcome.ts"
 import { runningMoves, type SwarmMigration, stoppedMoves } from "./plan.ts"
 import { ranTwice } from "./run-steps.ts"
-import { digestOf, helperPrefix, isStopped, originLabel } from "./specs.ts"
-import type { SwarmClient } from "./swarm-client.ts"
+import { digestOf, helperPrefix, isStopped, originLabel, parking } from "./specs.ts"
 
 /** Throws if the swarms have changed since the plan was made, so that it would do harm to go this way. */
 export async function verifySwarms(
@@ -54,17 +54,33 @@ function refuseChanges(changes: ReadonlyArray<Difference>): void {
 }
 
 /** No step leaves a service that stops first with tasks in both swarms: somebody else has started it, and that cannot wait for an answer. */
-async function stopSecondWriters({ docker, drydock, plan }: SwarmContext): Promise<void> {
-  const runs = async (swarm: SwarmClient, name: string): Promise<boolean> =>
-    (await swarm.tasks(await swarm.service(name))).some(({ Status }) => isOnNode(Status.State))
+export async function stopSecondWriters(context: SwarmContext): Promise<void> {
+  const { docker, plan } = context
   const twice: Array<{ readonly name: string }> = []
   for (const { name, order } of runningMoves(plan))
-    if (order === "stop-first" && (await runs(docker, name)) && (await runs(drydock, name))) twice.push({ name })
+    if (order === "stop-first" && (await hasSecondWriter(context, name))) twice.push({ name })
   if (twice.length === 0) return
+
   await docker.retire(twice)
   throw ranTwice(
     twice.map(({ name }) => name),
     "in the old swarm",
+  )
+}
+
+async function hasSecondWriter({ docker, drydock }: SwarmContext, name: string): Promise<boolean> {
+  const isActive = ({ Status }: Task): boolean => isOnNode(Status.State)
+  const moved = await drydock.service(name)
+  if (moved === undefined || !(await drydock.tasks(moved)).some(isActive)) return false
+
+  const original = await docker.service(name)
+  const tasks = await docker.tasks(original)
+  if (tasks.some(isActive)) return true
+
+  // The daemon kills second writers, and the old swarm may have given up since. Once parked, they have been reported.
+  if (original?.Spec.TaskTemplate.Placement?.Constraints?.includes(parking)) return false
+  return tasks.some(
+    ({ Status, CreatedAt }) => isTerminal(Status.State) && Date.parse(CreatedAt) > Date.parse(moved.CreatedAt),
   )
 }
 

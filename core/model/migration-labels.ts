@@ -4,5 +4,8 @@
  */
 export const movedLabel = "drydock.migrate.moved"
 
-/** The node label `drydock.slot.SERVICE=2` makes that replica of the service run on this node, or wait for it. */
+/**
+ * The node label `drydock.slot.SERVICE=2/3` makes replica 2 of the service run on this node, or wait for it. It also
+ * says that 3 replicas have data, so that one whose label is lost waits too.
+ */
 export const slotLabelPrefix = "drydock.slot."

@@ -47,28 +47,33 @@ export function* explainTask(reader: Reader, now: Instant, task: Task): Work<Exp
   const pipeline = new Pipeline(placer.nodes.requestOf(reader, task))
   placer.take(reader, task.ID, undefined)
   const avoided = placer.context(now, pipeline).avoided
+
   const isGlobal = task.Slot === undefined
-  const present = [...placer.nodes.present()].filter((info) => !isGlobal || info.id === task.NodeID)
+  const pin = task.NodeID === undefined ? placer.pins.pinOf(reader, task) : undefined
+  const present = [...placer.nodes.present()].filter(({ id }) =>
+    pin ? id === pin.node?.ID : !isGlobal || id === task.NodeID,
+  )
   const Nodes = present.map((info) => explainNode(pipeline, info, avoided?.get(info) ?? 0)).sort(inOrder)
   const fits = Nodes.some((node) => node.Fits)
   const pending = task.NodeID === undefined || task.Status.State === "pending"
+
   const data = dataOf(reader, task)
   const isBound = isBoundTask(reader, task)
   const isAtHome = isBound && data.some(([, nodes]) => nodes.has(task.NodeID ?? ""))
   const withData = present.filter(({ id }) => data.length > 0 && data.every(([, nodes]) => nodes.has(id)))
   // A change that lets a database start with an empty volume is no help.
-  const change = pending && !fits ? nearestChange(pipeline, withData.length > 0 ? withData : present) : undefined
+  const candidates = withData.length > 0 ? withData : present
+  const lacksLabel = pin !== undefined && pin.node === undefined
+  const change = pending && !fits && !lacksLabel ? nearestChange(pipeline, candidates) : undefined
+  const whyPlaced = (): string => (isAtHome ? "its volumes are on that node" : placementSummary(task, Nodes))
+
   return {
     TaskID: task.ID,
     ServiceName: specRecordOf(reader, task)?.ServiceName ?? specId(task.ServiceID, task.SpecVersion),
     ...(task.Slot === undefined ? {} : { Slot: task.Slot }),
     State: task.Status.State,
     ...(task.NodeID === undefined ? {} : { NodeID: task.NodeID }),
-    Summary: pending
-      ? whyPending(task, Nodes)
-      : isAtHome
-        ? "its volumes are on that node"
-        : placementSummary(task, Nodes),
+    Summary: pending ? (pin && task.Status.Err) || whyPending(task, Nodes) : whyPlaced(),
     ...(data.length > 0 && { Data: data.map(([Volume, nodes]) => ({ Volume, Nodes: namesOf(reader, nodes) })) }),
     ...(isBound && { IsBound: true }),
     ...(change && { NearestChange: change }),

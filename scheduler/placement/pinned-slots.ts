@@ -4,7 +4,9 @@ import type { Task } from "../../core/model/task.ts"
 import type { Reader } from "../../core/store/reader.ts"
 
 export interface Pin {
-  readonly node: Node
+  /** Undefined if no node has the label. */
+  readonly node: Node | undefined
+  /** With its value. */
   readonly label: string
 }
 
@@ -20,9 +22,19 @@ export class PinnedSlots {
   }
 
   pinOf(reader: Reader, { ServiceID, Slot }: Task): Pin | undefined {
-    if (this.#nodes.size === 0) return undefined
-    const label = slotLabelPrefix + reader.get("services", ServiceID)?.Spec.Name
-    const node = [...this.#nodes.values()].find(({ Spec }) => Spec.Labels?.[label] === String(Slot))
-    return node && { node, label }
+    if (this.#nodes.size === 0 || Slot === undefined) return undefined
+    // The labels outlive their service, and the next one of that name may have no data.
+    const spec = reader.get("services", ServiceID)?.Spec
+    if (!spec?.TaskTemplate.ContainerSpec?.Mounts?.length) return undefined
+
+    const key = slotLabelPrefix + spec.Name
+    let lost: Pin | undefined
+    for (const node of this.#nodes.values()) {
+      const value = node.Spec.Labels?.[key] ?? ""
+      const [slot, count = 0] = value.split("/").map(Number)
+      if (slot === Slot) return { node, label: `${key}=${value}` }
+      if (Slot <= count) lost = { node: undefined, label: `${key}=${Slot}/${count}` }
+    }
+    return lost
   }
 }

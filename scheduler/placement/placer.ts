@@ -237,15 +237,20 @@ export class Placer {
   }
 
   #pinnedNode(reader: Reader, task: Task, { node, label }: Pin): NodeInfo | "wait" {
-    const info = this.nodes.get(node.ID)
-    if (info === undefined) return "wait"
+    const wait = (reason: string): "wait" => {
+      if (task.Status.Err !== reason) this.#unplaced.push({ taskId: task.ID, reason })
+      return "wait"
+    }
+    const info = node && this.nodes.get(node.ID)
+    if (!node || !info) return wait(`waiting for a node with this replica's data and the label ${label}`)
+
     const pipeline = new Pipeline(this.nodes.requestOf(reader, task))
     if (pipeline.passes(info)) return info
 
     const obstacle = new Verdicts(pipeline, [info], info.order + 1).explain()
-    const reason = `waiting for ${node.Description.Hostname}, whose label ${label} keeps this replica with its data (${obstacle})`
-    if (task.Status.Err !== reason) this.#unplaced.push({ taskId: task.ID, reason })
-    return "wait"
+    return wait(
+      `waiting for ${node.Description.Hostname}, whose label ${label} keeps this replica with its data (${obstacle})`,
+    )
   }
 
   /** Tasks follow those with the same volume that this round has placed. Returns whether the group has others. */

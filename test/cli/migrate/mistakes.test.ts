@@ -49,6 +49,20 @@ describe("a database that has moved", () => {
     expect(await site.migrate("--finish")).toEqual(succeeded)
   })
 
+  it("is reported although its second writer was killed, and no step is left to run", async () => {
+    const site = new TwoSwarms({ bank, later })
+    const { Spec } = site.old.service("bank_db")
+    await site.migrate("--until", "bank")
+    redeploy(site, { ...Spec, TaskTemplate: { ...Spec.TaskTemplate, RestartPolicy: { Condition: "none" } } })
+    for (const { Status } of site.old.tasks("bank_db"))
+      site.old.act({ do: "exit", host: "node2", container: Status.ContainerStatus?.ContainerID ?? "", exitCode: 0 })
+    site.old.run(5_000)
+    expect(hostsRunning(site.old, "bank_db")).toEqual([])
+
+    expect((await site.migrate("--until", "bank")).output).toContain("bank_db RAN TWICE")
+    expect(await site.migrate("--back")).toEqual(succeeded)
+  })
+
   it("cannot start in the old swarm once all stacks have moved, nor too early on the way back", async () => {
     const site = new TwoSwarms({ bank })
     const { Spec } = site.old.service("bank_db")

@@ -86,7 +86,43 @@ describe("replicas that have an identity and something on their hosts", () => {
     ).toContain("waiting for node3, whose label drydock.slot.s_zk")
     expect(change({ Availability: "active" })).toEqual(before)
     expect(change({ Availability: "drain" })).toHaveLength(2)
-    expect(change({ Labels: {} })).toHaveLength(3)
+    expect(site.new.request({ op: "explain", name: "s_zk" }).Tasks[0]?.NearestChange).toEqual(["make node3 active"])
+    expect(change({ Labels: {} })).toEqual(["2 on node1", "3 on node2"])
+    expect(change({ Availability: "active", Labels: { "drydock.slot.s_zk": "1/3" } })).toEqual(before)
+  })
+
+  it.each(["labels", "mounts"])("fail over once all %s are removed", async (what) => {
+    const site = grownOn(hosts)
+    await site.migrate("--finish")
+    for (const { ID, Version, Spec, Description } of site.new.nodes()) {
+      const Availability = Description.Hostname === "node3" ? "drain" : "active"
+      const spec = { ...Spec, Availability, ...(what === "labels" && { Labels: {} }) } as const
+      site.new.request({ op: "node.update", name: ID, version: Version.Index, spec })
+    }
+    if (what === "mounts")
+      site.new.updateService("s_zk", (spec) => ({
+        ...spec,
+        TaskTemplate: { ContainerSpec: { ...spec.TaskTemplate.ContainerSpec, Mounts: [] } },
+      }))
+
+    site.new.run(90_000)
+    expect(places(site.new)).toHaveLength(3)
+  })
+
+  it("go back to their own hosts once all daemons have left the new swarm", async () => {
+    const site = grownOn(["node3", "node1", "node2"])
+    const before = places(site.old)
+    const { Spec } = site.old.service("s_zk")
+    await site.migrate()
+    site.old.updateService("s_zk", () => Spec)
+
+    await site.leave("node1")
+    expect((await site.migrate("--back")).output).toContain("node2 is still in the new swarm")
+    expect(places(site.old)).toEqual([])
+
+    for (const host of hosts) await site.leave(host)
+    expect(await site.migrate("--back")).toEqual(succeeded)
+    expect(places(site.old)).toEqual(before)
   })
 
   it("never run on each other's hosts, there and back, wherever the command is killed", async () => {

@@ -14,6 +14,7 @@ import { migrate } from "../../../cli/migrate/migrate.ts"
 import type { Engine } from "../../../client/engine-client.ts"
 import { CliError } from "../../../client/errors.ts"
 import { engineOf } from "../../../client/in-process.ts"
+import { leaveSwarm } from "../../../client/migrate/membership.ts"
 import { makeApp } from "../../../nodes/api/app.ts"
 import type { HostReport } from "../../../nodes/daemon/api/migration.ts"
 import type { PortHandover } from "../../../nodes/network/ingress/handover.ts"
@@ -75,6 +76,12 @@ export class TwoSwarms {
       readFile: () => Result.succeed(Buffer.from("hunter2")),
     })
     this.old.run(15_000)
+  }
+
+  /** A daemon leaves the new swarm by force. */
+  async leave(host: string): Promise<void> {
+    const daemon = this.#engines.get(`new://${host}`)
+    if (daemon) await leaveSwarm(daemon)
   }
 
   /** `drydock migrate --yes` with the ways to the hosts. */

@@ -1,0 +1,39 @@
+import { isOnNode } from "../../core/model/task-state.ts"
+import { CliError } from "../errors.ts"
+import { requireConfirmation } from "./confirm.ts"
+import type { SwarmContext } from "./context.ts"
+import { handOver } from "./handovers.ts"
+import { isInSwarm, localDaemon } from "./membership.ts"
+import { secretReader } from "./objects.ts"
+import { runningMoves, stoppedMoves } from "./plan.ts"
+import { unpaused } from "./specs.ts"
+import { awaitNoContainer } from "./stack-steps.ts"
+import { resumeInOldSwarm } from "./start-services.ts"
+
+/** The way back from a new swarm that has lost its managers: the user makes its daemons leave, and this does the rest. */
+export async function returnIfDissolved(context: SwarmContext): Promise<boolean> {
+  const { plan, docker, drydock, connect, user } = context
+  if (await isInSwarm(drydock.engine)) return false
+
+  // A daemon that is still a member could start a second writer at any time.
+  for (const { name, daemon } of plan.hosts) {
+    const advice = `run 'docker -H ${localDaemon} swarm leave --force' there first`
+    if (daemon === undefined) await requireConfirmation(user, `${name} cannot be checked: ${advice}.`)
+    else if (await isInSwarm(connect(daemon))) throw new CliError(`${name} is still in the new swarm: ${advice}`)
+  }
+  await awaitNoContainer(context, stoppedMoves(plan), "drydock")
+  await handOver(context, [], "new")
+
+  // A spec that someone has restored meanwhile would start on any host, or not at all if its swarm has given up.
+  for (const move of stoppedMoves(plan)) {
+    const tasks = await docker.tasks(await docker.service(move.name))
+    if (!tasks.some(({ Status }) => isOnNode(Status.State))) await docker.retire([move])
+  }
+
+  user.out("The daemons have left the new swarm. Starting the services in the old one.\n")
+  for (const { name } of plan.hosts) await docker.updateNode(name, unpaused)
+  await resumeInOldSwarm(context, stoppedMoves(plan))
+  await docker.awaitRunning(runningMoves(plan))
+  await docker.removeAfterReaping(secretReader)
+  return true
+}
