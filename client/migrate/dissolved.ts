@@ -6,7 +6,8 @@ import { handOver } from "./handovers.ts"
 import { isInSwarm, localDaemon } from "./membership.ts"
 import { secretReader } from "./objects.ts"
 import { runningMoves, stoppedMoves } from "./plan.ts"
-import { unpaused } from "./specs.ts"
+import { waitFor } from "./run-steps.ts"
+import { isStopped, unpaused } from "./specs.ts"
 import { awaitNoContainer } from "./stack-steps.ts"
 import { resumeInOldSwarm } from "./start-services.ts"
 
@@ -23,12 +24,7 @@ export async function returnIfDissolved(context: SwarmContext): Promise<boolean>
   }
   await awaitNoContainer(context, stoppedMoves(plan), "drydock")
   await handOver(context, [], "new")
-
-  // A spec that someone has restored meanwhile would start on any host, or not at all if its swarm has given up.
-  for (const move of stoppedMoves(plan)) {
-    const tasks = await docker.tasks(await docker.service(move.name))
-    if (!tasks.some(({ Status }) => isOnNode(Status.State))) await docker.retire([move])
-  }
+  for (const { name } of stoppedMoves(plan)) await stopIfRestored(context, name)
 
   user.out("The daemons have left the new swarm. Starting the services in the old one.\n")
   for (const { name } of plan.hosts) await docker.updateNode(name, unpaused)
@@ -36,4 +32,18 @@ export async function returnIfDissolved(context: SwarmContext): Promise<boolean>
   await docker.awaitRunning(runningMoves(plan))
   await docker.removeAfterReaping(secretReader)
   return true
+}
+
+/** A spec that someone has restored meanwhile would start on any host, or not at all if its swarm has given up. */
+async function stopIfRestored(context: SwarmContext, name: string): Promise<void> {
+  const { docker } = context
+  const service = await docker.service(name)
+  if (service === undefined || isStopped(service.Spec)) return
+  if ((await docker.tasks(service)).some(({ Status }) => isOnNode(Status.State))) return
+
+  await docker.retire([{ name }])
+  // Until Docker has reaped a task that must not restart, it counts the slot as taken.
+  await waitFor(context, async () =>
+    (await docker.tasks(service)).some(({ Slot }) => Slot) ? `the tasks of ${name} have not been removed` : undefined,
+  )
 }
