@@ -79,11 +79,11 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
     files: new Map(deployment.seeds),
   }
   const inspected = new Map<string, api.InspectedImage>()
-  const byId = new Map<string, Shipped>()
+  const uploads: Array<{ readonly id: string; readonly name: string; readonly sent: Shipped }> = []
   const results = new Map<string, ReadonlySet<Shipped>>()
   try {
     if (built.length > 0) await build(builder, deployment, built, (key) => ownTags.get(nameOf(key)), options)
-    for (const key of deployment.selected.toSorted()) {
+    for (const key of deployedFirst(deployment)) {
       const platform = images.platforms.get(key)
       const reference = ownTags.get(nameOf(key)) ?? nameOf(key)
       const asked = inspectForPlatform(builder.engine, reference, platform)
@@ -96,12 +96,19 @@ export async function buildAndShip(caller: Cli, deployment: Deployment, options:
         throw new CliError(
           `the image of ${key} was built for ${actual}, not ${platformName(platform)}. Choose another engine with --build-on`,
         )
+
+      // New services with one image share the name of the first. A deployed one keeps its name, or it would restart.
+      const kept = deployedRepository(deployment, key)
+      const id = `${image.Id} ${actual}`
+      const earlier = uploads.find((done) => done.id === id && (kept === undefined || done.name === kept))
+      const name = kept ?? key
       const sent =
-        byId.get(`${image.Id} ${actual}`) ??
-        (await upload(titleOf(deployment, key), repositoryFor(deployment, key), (how) =>
+        earlier?.sent ??
+        (await upload(titleOf(deployment, key), name, (how) =>
           shipImage(builder.engine, reference, { ...how, isLocal, usesThreads, platform }),
         ))
-      byId.set(`${image.Id} ${actual}`, sent)
+      if (!earlier) uploads.push({ id, name, sent })
+
       results.set(titleOf(deployment, key), new Set(results.get(titleOf(deployment, key))).add(sent))
       const [check = "NONE"] = image.Config?.Healthcheck?.Test ?? []
       shipped.images.set(key, { name: sent.image, hasHealthCheck: check !== "NONE" })
@@ -147,10 +154,15 @@ function describeUploads(uploads: ReadonlyArray<Shipped>, { dryRun }: Options): 
   return `${dryRun ? "would upload" : "uploaded"} ${humanSize(bytes, 3)}`
 }
 
-/** Services with one image share the name of the first. One that is deployed alone keeps that name, or it would restart. */
-function repositoryFor({ draft, deployed, namespace }: Deployment, key: string): string {
+function deployedFirst(deployment: Deployment): ReadonlyArray<string> {
+  const rank = (key: string): number => (deployedRepository(deployment, key) === undefined ? 1 : 0)
+  return deployment.selected.toSorted().sort((a, b) => rank(a) - rank(b))
+}
+
+/** The NAME of the shipped image that a service has now. */
+function deployedRepository({ deployed, namespace }: Deployment, key: string): string | undefined {
   const image = deployed.find(({ Name }) => Name === scope(namespace, key))?.TaskTemplate.ContainerSpec?.Image ?? ""
-  return draft.skipped && isShipped(image) ? image.replace(/^.*\/|:.*$/g, "") : key
+  return isShipped(image) ? image.replace(/^.*\/|:.*$/g, "") : undefined
 }
 
 async function build(

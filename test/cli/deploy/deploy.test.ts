@@ -35,6 +35,21 @@ it("builds for every node, restarts nothing for the same sources, and starts a c
   expect(startOf(next)).toBeLessThan(endOf(old))
 })
 
+it("restarts no service when another one begins or ceases to use its image", async () => {
+  const app = { build: "app" }
+  const shop = building({ jobs: app, web: app })
+  shop.write("other/Dockerfile", 'FROM alpine\nSTOPSIGNAL SIGKILL\nCMD ["sleep", "1d"]\n')
+  await shop.deploys()
+
+  const other = { build: "other" }
+  for (const others of [{ backup: app, jobs: app }, { admin: other, jobs: other }, { admin: app }]) {
+    shop.save({ ...others, web: app })
+    await shop.deploys()
+    expect(shop.started("web")).toHaveLength(1)
+  }
+  expect(shop.shell("admin", "cat /version")).toBe("one")
+})
+
 it.each([
   ["has no health check", { healthcheck: undefined }],
   ["writes to a volume", { volumes: ["./data:/data"] }],
